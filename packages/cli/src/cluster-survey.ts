@@ -61,7 +61,7 @@ export async function surveyCluster(endpoints: readonly string[], timeoutMs: num
       });
       clients.set({ url, status, member: connectedMember(client) ?? 0 }, client);
       noteAnswer();
-      await askEach(status.members.map(({ clientUrl }) => clientUrl));
+      await askEach(status.members.map(({ clientUrl }) => clientUrl).filter((known) => known !== ''));
     } catch (error) {
       if (!ConclaveError.is(error)) throw error;
       errors.push(error);

@@ -110,7 +110,7 @@ function sendFile(request: IncomingMessage, response: ServerResponse, file: WebF
 }
 
 /** The page talks to the member that served it, by the name under which it was reached, and to the others when that one is gone. */
-function connectSources({ headers: { host } }: IncomingMessage, { status: { members } }: Member): string {
+function connectSources({ headers: { host } }: IncomingMessage, { members }: Member): string {
   // OriginPolicy has accepted the host, so it is a name or an address and cannot contain another directive.
   const own = host === undefined ? [] : [`ws://${host}`, `wss://${host}`];
   return ["'self'", ...new Set([...own, ...members.map(({ clientUrl }) => new URL(clientUrl).origin)])].join(' ');

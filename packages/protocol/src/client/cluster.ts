@@ -41,6 +41,7 @@ export interface MemberStatus {
   readonly name: string;
   readonly role: MemberRole;
   readonly standing: MemberStanding;
+  /** Empty if Raft counts this member, but the answering member has no record of its addresses. */
   readonly clientUrl: string;
   readonly peerUrl: string;
   /** Log indices. `durable`: synced to its disk. */

@@ -85,9 +85,13 @@ function MemberRow({ cluster, delivery, member, onAction, wanted }: RowProps): J
       <th scope="row">
         <MemberMark id={id} />
         <small>
-          <a href={`${clientUrl.replace(/^ws/, 'http')}/`} title="The dashboard as this member serves it">
-            {new URL(clientUrl).host}
-          </a>
+          {clientUrl === '' ? (
+            'address unknown'
+          ) : (
+            <a href={`${clientUrl.replace(/^ws/, 'http')}/`} title="The dashboard as this member serves it">
+              {new URL(clientUrl).host}
+            </a>
+          )}
           {connection.value.member === id ? ' serves you' : ''}
         </small>
       </th>
