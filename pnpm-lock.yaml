@@ -397,6 +397,9 @@ importers:
       '@conclave/storage':
         specifier: workspace:*
         version: link:../storage
+      lru-cache:
+        specifier: 'catalog:'
+        version: 11.5.3
       pino:
         specifier: 'catalog:'
         version: 10.4.0

@@ -38,7 +38,7 @@ const usage = `usage: npm run bench -- spine [--seconds N] [--directory DIR] [--
        npm run bench -- restart [--keys N] [--directory DIR] [--json]
        npm run bench -- revisions [--seconds N] [--directory DIR] [--json]
        npm run bench -- fan-out [--seconds N] [--directory DIR] [--json]
-       npm run bench -- hostile [--only TEXT] [--seconds N] [--directory DIR] [--json]
+       npm run bench -- hostile [--only TEXT,...] [--same-address] [--seconds N] [--directory DIR] [--json]
        npm run bench:etcd -- [--quick] [--only TEXT] [--directory DIR] [--json]`;
 
 /** On the disk of the working copy, in a folder that nobody commits. */
@@ -145,9 +145,9 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const seconds = secondsOf(given ?? '4');
     return outcome(await measureAudiences({ directory, say, seconds }), audiencesText);
   },
-  hostile: async ({ directory, only, seconds: given }) => {
+  hostile: async ({ directory, only, 'same-address': sameAddress, seconds: given }) => {
     const seconds = secondsOf(given ?? '5');
-    return outcome(await measureHostile({ directory, only, say, seconds }), hostileText);
+    return outcome(await measureHostile({ directory, only, sameAddress, say, seconds }), hostileText);
   },
   etcd: async ({ directory, only, quick }) => {
     const found = await compareWithEtcd({ directory, say, quick, only });
@@ -188,6 +188,7 @@ interface Flags {
     readonly rounds: string;
     readonly 'ttl-ms': string;
     readonly directory: string;
+    readonly 'same-address': boolean;
     readonly quick: boolean;
     readonly only: string;
     readonly json: boolean;
@@ -211,6 +212,7 @@ function flags(): Flags {
         rounds: { type: 'string', default: '20' },
         'ttl-ms': { type: 'string', default: '10000' },
         directory: { type: 'string', default: defaultDirectory },
+        'same-address': { type: 'boolean', default: false },
         quick: { type: 'boolean', default: false },
         only: { type: 'string', default: '' },
         json: { type: 'boolean', default: false },

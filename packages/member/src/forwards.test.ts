@@ -5,7 +5,7 @@ import { limits, type ProtocolError } from '@conclave/protocol';
 import type { Applied } from '@conclave/state-machine';
 import type { Lane, PeerTransport, Timers } from './environment.ts';
 import type { Renewals } from './lease/renewals.ts';
-import { Mutation, type Settled } from './mutation.ts';
+import { Mutation, type Settled, Writer } from './mutation.ts';
 import { Mutations } from './mutations.ts';
 import { decodePeerFrame } from './peer/codec.ts';
 import { LeaderLink } from './peer/leader-link.ts';
@@ -74,7 +74,7 @@ class World {
 
   ask(
     name: string,
-    lane: object,
+    writer: Writer,
     bytes: number,
     then: () => void = () => {},
     deadlineMs: number = Number.POSITIVE_INFINITY,
@@ -85,7 +85,7 @@ class World {
     };
     const identity = { by: 'key', key: new TextEncoder().encode(name) } as const;
     const intent = { identity, author: null, reason: null, client: null, operation: zeros.subarray(0, bytes) };
-    this.mutations.submit(new Mutation(intent, { from: 'client', lane, settle }, deadlineMs));
+    this.mutations.submit(new Mutation(intent, { from: 'client', writer, settle }, deadlineMs));
   }
 
   /** Runs until `isDone`, or for so long. */
@@ -189,16 +189,16 @@ class World {
   }
 }
 
-function lanes(count: number): object[] {
-  return Array.from({ length: count }, () => ({}));
+function writers(count: number): Writer[] {
+  return Array.from({ length: count }, () => new Writer());
 }
 
 test('70 MB of writes that waited for a leader go to it once, in frames that it takes, and a later small one does not wait for them all', () => {
   const world = new World(125 * megabyte);
-  for (const [at, lane] of lanes(10).entries())
-    for (let one = 0; one < 7; one++) world.ask(`${at}/${one}`, lane, megabyte);
+  for (const [at, writer] of writers(10).entries())
+    for (let one = 0; one < 7; one++) world.ask(`${at}/${one}`, writer, megabyte);
   world.mutations.leadership(leader, false);
-  world.ask('small', {}, 100);
+  world.ask('small', new Writer(), 100);
   world.run(30_000, () => world.applied === 71);
   assert.equal(world.applied, 71);
   assert.ok(world.nowMs < 1_000, `70 MB at 125 MB/s took ${world.nowMs} ms`);
@@ -209,13 +209,13 @@ test('70 MB of writes that waited for a leader go to it once, in frames that it 
 
 test('35 MB that waited, and a trickle of small writes: nothing goes twice, because a full socket has lost nothing', () => {
   const world = new World(125 * megabyte);
-  for (const [at, lane] of lanes(5).entries())
-    for (let one = 0; one < 7; one++) world.ask(`${at}/${one}`, lane, megabyte);
+  for (const [at, writer] of writers(5).entries())
+    for (let one = 0; one < 7; one++) world.ask(`${at}/${one}`, writer, megabyte);
   world.mutations.leadership(leader, false);
-  const lane = {};
+  const writer = new Writer();
   let asked = 0;
   for (; asked < 100; asked++) {
-    world.ask(`small ${asked}`, lane, 100);
+    world.ask(`small ${asked}`, writer, 100);
     world.run(20);
   }
   world.run(30_000, () => world.applied === 35 + asked);
@@ -226,10 +226,10 @@ test('over a link of 6 MB/s four clients with 7 MB under way each get 6 MB/s, an
   const world = new World(6 * megabyte);
   world.mutations.leadership(leader, false);
   let asked = 0;
-  const goOn = (lane: object): void => world.ask(`${asked++}`, lane, megabyte, () => goOn(lane));
-  for (const lane of lanes(4)) for (let one = 0; one < 7; one++) goOn(lane);
+  const goOn = (writer: Writer): void => world.ask(`${asked++}`, writer, megabyte, () => goOn(writer));
+  for (const writer of writers(4)) for (let one = 0; one < 7; one++) goOn(writer);
   world.run(8_000);
-  const fifth = {};
+  const fifth = new Writer();
   const since = world.nowMs;
   let smallMs = 0;
   world.ask('small', fifth, 100, () => {
@@ -244,8 +244,8 @@ test('over a link of 6 MB/s four clients with 7 MB under way each get 6 MB/s, an
 test('a link as slow as one may be carries large writes once: patience counts from when they can have arrived', () => {
   const world = new World(bounds.minForwardBytesPerSecond);
   world.mutations.leadership(leader, false);
-  const lane = {};
-  for (let one = 0; one < 8; one++) world.ask(`${one}`, lane, 1_500_000);
+  const writer = new Writer();
+  for (let one = 0; one < 8; one++) world.ask(`${one}`, writer, 1_500_000);
   world.run(120_000, () => world.applied === 8);
   assert.deepEqual([world.applied, world.copies], [8, 0]);
 });
@@ -254,7 +254,7 @@ test('while the socket is full of something else writes wait here, and go on whe
   const world = new World(4 * megabyte);
   world.clog(maxBufferedBytes + megabyte);
   world.mutations.leadership(leader, false);
-  world.ask('one', {}, 100);
+  world.ask('one', new Writer(), 100);
   world.run(2_000);
   assert.deepEqual([world.frameBytes.length, world.refused], [0, 0]);
   world.run(3_000, () => world.applied === 1);
@@ -266,7 +266,7 @@ test('an answer that is lost is asked for again: soon while others are answered,
     const world = new World(125 * megabyte);
     world.losesAnswer = isLost;
     world.mutations.leadership(leader, false);
-    for (const [at, lane] of lanes(10).entries()) world.ask(`${at}`, lane, 100);
+    for (const [at, writer] of writers(10).entries()) world.ask(`${at}`, writer, 100);
     world.run(2 * bounds.forwardPatienceMs, () => world.applied === 10);
     assert.equal(world.applied, 10);
     assert.equal(world.copies, isLost(1) ? 10 : 1);
@@ -276,8 +276,8 @@ test('an answer that is lost is asked for again: soon while others are answered,
   world.losesAnswer = (index) => index === 3;
   world.mutations.leadership(leader, false);
   let asked = 0;
-  const goOn = (lane: object): void => world.ask(`${asked++}`, lane, megabyte, () => goOn(lane));
-  for (const lane of lanes(10)) goOn(lane);
+  const goOn = (writer: Writer): void => world.ask(`${asked++}`, writer, megabyte, () => goOn(writer));
+  for (const writer of writers(10)) goOn(writer);
   world.run(8_000, () => world.answers.some(({ name }) => name === '2'));
   assert.ok(world.nowMs < bounds.forwardPatienceMs + 2_500, `${world.nowMs} ms`);
   assert.equal(world.copies, 1);
@@ -287,7 +287,7 @@ test('messages lost in the lane of heartbeats take nothing along that went in th
   for (const lane of ['control', 'bulk'] as const) {
     const world = new World(megabyte);
     world.mutations.leadership(leader, false);
-    world.ask('one', {}, megabyte);
+    world.ask('one', new Writer(), megabyte);
     world.run(500);
     world.lose(lane);
     world.run(10_000);
@@ -298,7 +298,7 @@ test('messages lost in the lane of heartbeats take nothing along that went in th
 test('who waits for an entry that arrives in a snapshot hears that nobody here has seen what came of it', () => {
   const world = new World(125 * megabyte);
   world.isBehind = true;
-  for (const name of ['first', 'second']) world.ask(name, {}, 100);
+  for (const name of ['first', 'second']) world.ask(name, new Writer(), 100);
   world.mutations.leadership(leader, false);
   world.run(1_000, () => world.log.length === 2);
   world.run(10);
@@ -318,7 +318,7 @@ test('a write with an idempotency key is not passed on again when the cluster ma
   world.losesAnswer = () => true;
   world.isBehind = true;
   world.mutations.leadership(leader, false);
-  world.ask('once', {}, 100);
+  world.ask('once', new Writer(), 100);
   world.run(1_000, () => world.log.length === 1);
   world.mutations.leadership(null, false);
   world.run(limits.idempotencyTtlMs);
@@ -336,10 +336,10 @@ test('a member that stood still does not pass on what it then reads: its client 
   world.mutations.leadership(leader, false);
   world.run(1_000);
   world.nowMs += limits.idempotencyTtlMs;
-  world.ask('long ago', {}, 100, undefined, world.nowMs + bounds.defaultDeadlineMs);
+  world.ask('long ago', new Writer(), 100, undefined, world.nowMs + bounds.defaultDeadlineMs);
   world.run(10_000);
   assert.deepEqual([world.log.length, world.answers.length], [0, 1]);
-  world.ask('now', {}, 100, undefined, world.nowMs + bounds.defaultDeadlineMs);
+  world.ask('now', new Writer(), 100, undefined, world.nowMs + bounds.defaultDeadlineMs);
   world.run(10_000, () => world.applied === 1);
   assert.deepEqual([world.log.length, world.applied], [1, 1]);
 });

@@ -10,6 +10,9 @@ import {
 } from '@conclave/core';
 import { type ClusterStatus, ConnectionShare, ProtocolError } from '@conclave/protocol';
 import type { Applied, StateMachine } from '@conclave/state-machine';
+import { FrameScheduler } from './admission/frame-scheduler.ts';
+import { RequestTables } from './admission/request-window.ts';
+import { Throttle } from './admission/throttle.ts';
 import { Applier } from './applier.ts';
 import { Barrier } from './barrier.ts';
 import { type Booted, boot } from './boot.ts';
@@ -19,10 +22,8 @@ import type { ClientServices } from './client/client-services.ts';
 import type { ClientConnection } from './client/connection.ts';
 import { Connections } from './client/connections.ts';
 import { Dispatch } from './client/dispatch.ts';
-import { FrameScheduler } from './client/frame-scheduler.ts';
 import { Keepalives } from './client/keepalives.ts';
 import { RequestScheduler } from './client/request-scheduler.ts';
-import { RequestTables } from './client/request-window.ts';
 import { SessionClaims } from './client/session-claims.ts';
 import { ClusterClock } from './cluster-clock.ts';
 import { clusterStatus, clusterView, Reports, reportToAll } from './cluster-status.ts';
@@ -42,6 +43,7 @@ import type { PeerHello, Verdict } from './peer/hello.ts';
 import { PeerInbox } from './peer/inbox.ts';
 import { LeaderLink } from './peer/leader-link.ts';
 import { PeerLinks } from './peer/links.ts';
+import type { PeerMessage } from './peer/message.ts';
 import { Pump } from './pump.ts';
 import { Queries } from './queries.ts';
 import { raftOptions } from './raft-options.ts';
@@ -92,6 +94,7 @@ export class Member {
   readonly #connections: Connections;
   readonly #dispatch: Dispatch;
   readonly #scheduler: RequestScheduler;
+  readonly #throttle: Throttle;
   readonly #meters = new Meters();
   /** How this member fares, and what it hears of the others. */
   readonly stats: Stats;
@@ -235,6 +238,10 @@ export class Member {
     const bootId = integerBetween(environment.prng, 1, 2 ** 48);
     this.#door = new Door({ ...settings, storeUuid, bootId }, this.#membership, store.log, environment, fatal);
     this.#leaderLink = new LeaderLink(timers, settings.heartbeatMs, this.#mutations, this.#renewals);
+    const broadcast = (message: PeerMessage): void => {
+      for (const { id } of this.#membership.directory.routes) this.#links.send(id, message);
+    };
+    this.#throttle = new Throttle({ clock, timers, log, meters: this.#meters, broadcast }, settings.throttle ?? true);
     const parts: Parts = {
       clock,
       timers,
@@ -259,6 +266,7 @@ export class Member {
       reports: this.#reports,
       room: this.#room,
       snapshots: this.#snapshots,
+      throttle: this.#throttle,
       transfers: this.#transfers,
     };
     this.stats = new Stats(parts, settings, environment.host);
@@ -316,6 +324,7 @@ export class Member {
       ...this.#environment,
       timers: this.#timers,
       dispatch: this.#dispatch,
+      throttle: this.#throttle,
       frames: new FrameScheduler(this.#environment.clock, this.#timers),
       scheduler: this.#scheduler,
       requestTables: new RequestTables(),
@@ -425,7 +434,6 @@ export class Member {
 
   #sliceEnded(index: Index): void {
     this.#pump.applied(index);
-    this.#mutations.appliedTo(index);
     this.#snapshots.appliedTo(index);
     this.#barrier.appliedTo(index);
     this.#queries.advanced();
@@ -453,7 +461,7 @@ export class Member {
     this.#sweep?.();
     void this.#room.stop();
     const running = [this.#reports, this.stats, this.#retention, this.#leaderLink, this.#staleness, this.#pump];
-    for (const part of [...running, this.#applier]) part.stop();
+    for (const part of [...running, this.#applier, this.#throttle]) part.stop();
     this.#keeper.leaveOffice();
     this.#snapshots.stop();
     this.#transfers.abandon();

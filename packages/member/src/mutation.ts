@@ -1,6 +1,7 @@
 import type { MemberId } from '@conclave/core';
 import { type CommandHeader, type Identity, type Outcome, ProtocolError } from '@conclave/protocol';
 import type { Response } from '@conclave/state-machine';
+import { writeCostMs } from './admission/cost.ts';
 import { owned } from './owned.ts';
 import type { PeerRequestId } from './peer/message.ts';
 import type { RequestTrace } from './request-trace.ts';
@@ -10,12 +11,14 @@ import type { RequestTrace } from './request-trace.ts';
  * itself (`office`); it is worth nothing when the leader no longer leads.
  */
 export type Origin =
-  | { readonly from: 'client'; readonly lane: ProposalLane; readonly settle: (outcome: Settled) => void }
+  | { readonly from: 'client'; readonly writer: Writer; readonly settle: (outcome: Settled) => void }
   | { readonly from: 'peer'; readonly peer: MemberId; readonly request: PeerRequestId }
   | { readonly from: 'office'; readonly decide: () => Uint8Array | null };
 
-/** Identifies a queue of its own among those from which proposals are taken in turn. */
-export type ProposalLane = object;
+/** A client connection, as the write window sees it. */
+export class Writer {
+  expressWrites = 0;
+}
 
 export type Settled = { readonly response: Response; readonly repeated: boolean } | { readonly error: ProtocolError };
 
@@ -38,6 +41,10 @@ export class Mutation {
   deadlineMs: number;
   /** What it counts where bytes are bounded. */
   readonly bytes: number;
+  /** Estimated work for the cluster. */
+  readonly costMs: number;
+  /** Its place in the write window, or null if it has none. */
+  place: 'express' | 'regular' | null = null;
   /** How often it was proposed or passed on without anybody having said what came of that: while it is not 0, only apply knows. */
   openAttempts = 0;
   /** Called once, when the mutation is answered or its client is gone. */
@@ -48,7 +55,9 @@ export class Mutation {
   /** How often it was found waiting. */
   #looks = 0;
 
-  constructor(intent: Intent, origin: Origin, deadlineMs: number) {
+  /** `steps` is the result of `stepsOf` for the operation. */
+  constructor(intent: Intent, origin: Origin, deadlineMs: number, steps = 0) {
+    this.costMs = writeCostMs(intent.operation.length, steps);
     this.intent = intent;
     this.origin = origin;
     this.deadlineMs = deadlineMs;

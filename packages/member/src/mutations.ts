@@ -1,16 +1,16 @@
 import type { Entry, Index, MemberId, Output, Proposal, ProposalId, Term } from '@conclave/core';
 import { commandVersion, encodeCommand, IdMap, type LeaseId } from '@conclave/protocol';
 import type { Applied } from '@conclave/state-machine';
+import { WriteWindow } from './admission/write-window.ts';
 import type { Stamp } from './cluster-clock.ts';
 import type { Clock } from './environment.ts';
 import { FairQueue } from './fair-queue.ts';
 import { Forwards } from './forwards.ts';
 import { KeyDeadline } from './key-deadline.ts';
 import { changeId } from './membership/office.ts';
-import { Mutation } from './mutation.ts';
+import { Mutation, type Writer } from './mutation.ts';
 import type { PeerLinks } from './peer/links.ts';
 import type { Declined, Forward, PeerRequestId, Proposed } from './peer/message.ts';
-import { ProposalWindow } from './proposal-window.ts';
 import type { RequestTrace } from './request-trace.ts';
 import { bounds } from './settings.ts';
 import { growsState } from './space/growth.ts';
@@ -42,7 +42,7 @@ export class Mutations {
   /** Given to core in this turn. */
   #proposing = new IdMap<Mutation>();
   readonly #forwards: Forwards;
-  readonly #window = new ProposalWindow();
+  readonly #window = new WriteWindow();
   /** Stands in the leader's log at this index. Several, when leaders changed in between. */
   #accepted = new IdMap<Accepted[]>();
   /** Of those whose caller traces them: until the index is committed. */
@@ -92,7 +92,8 @@ export class Mutations {
   submit(mutation: Mutation): void {
     this.#count++;
     this.limitDeadline(mutation);
-    this.#enqueue(mutation);
+    const { origin } = mutation;
+    if (origin.from !== 'client' || this.#window.enter(origin.writer, mutation)) this.#enqueue(mutation);
   }
 
   /** Called when a mutation was read: it may not be proposed after the cluster has forgotten its idempotency key. */
@@ -125,7 +126,7 @@ export class Mutations {
 
   /** A client has a lane of its own, a peer one for all its clients: it has taken them in turn already. */
   #laneOf({ origin }: Mutation): object {
-    if (origin.from === 'client') return origin.lane;
+    if (origin.from === 'client') return origin.writer;
     if (origin.from === 'office') return this.#officeLane;
     const known = this.#peerLanes.get(origin.peer);
     if (known !== undefined) return known;
@@ -136,16 +137,13 @@ export class Mutations {
 
   /** As leader: what is to be proposed now. Otherwise passes on to the leader as much, if there is one. */
   takeProposals(max: number): Proposal[] {
+    if (this.#window.canAdmit) for (const mutation of this.#window.admit()) this.#enqueue(mutation);
     if (this.#waiting.length === 0 || this.#leader === null || this.#isHeld) return [];
-    const entries = this.#leads ? Math.min(max, this.#window.entries) : max;
-    const room = this.#leads
-      ? Math.min(bounds.maxProposedBytesPerTurn, this.#window.bytes)
-      : this.#forwards.roomFor(this.#leader);
-    // Applying, or an answer of the leader, makes room and wakes. A socket that was full is looked at again by
-    // `expire`.
-    if (entries <= 0 || room <= 0) return [];
+    const room = this.#leads ? bounds.maxProposedBytesPerTurn : this.#forwards.roomFor(this.#leader);
+    // An answer of the leader makes room and wakes the pump. `expire` checks again on a socket that was full.
+    if (room <= 0) return [];
     const nowMs = this.#clock.nowMs();
-    const taken = this.#waiting.take(entries, room).filter((mutation) => {
+    const taken = this.#waiting.take(max, room).filter((mutation) => {
       // After a pause this comes before `expire`.
       const isOverdue = mutation.deadlineMs <= nowMs;
       if (isOverdue) this.#giveUp(mutation);
@@ -201,11 +199,9 @@ export class Mutations {
   }
 
   accepted(accepted: Output['accepted']): void {
-    let bytes = 0;
     for (const { id, index, term } of accepted) {
       if (id === changeId) continue;
       const mutation = take(this.#proposing, id);
-      bytes += mutation.bytes;
       const { origin } = mutation;
       if (origin.from === 'client') {
         mutation.openAttempts++;
@@ -216,14 +212,6 @@ export class Mutations {
       if (origin.from === 'peer')
         this.#links.send(origin.peer, { type: 'proposed', request: origin.request, index, term });
     }
-    const last = accepted.at(-1);
-    if (last !== undefined) this.#window.add({ lastIndex: last.index, entries: accepted.length, bytes });
-  }
-
-  /** This member has applied everything up to `index`. */
-  appliedTo(index: Index): void {
-    this.#window.appliedTo(index);
-    if (this.#leads && this.#waiting.length > 0 && this.#window.entries > 0) this.#wake();
   }
 
   /** Core did not take it: nothing of it is in the log because of this attempt. */
@@ -338,7 +326,6 @@ export class Mutations {
   leadership(leader: MemberId | null, leads: boolean): void {
     this.#leader = leader;
     this.#leads = leads;
-    this.#window.clear();
     this.#held = false;
     this.#transferring = false;
     this.#recall();
@@ -367,14 +354,16 @@ export class Mutations {
   }
 
   /** Nobody waits any more for what these were to answer. */
-  clientGone(lane: object): void {
-    for (const mutation of this.#waiting.removeLane(lane)) this.#settle(mutation, () => {});
+  clientGone(writer: Writer): void {
+    const unsent = [...this.#window.waiting.removeLane(writer), ...this.#waiting.removeLane(writer)];
+    for (const mutation of unsent) this.#settle(mutation, () => {});
   }
 
   /** Called again and again, by a timer. */
   expire(nowMs: number): void {
     this.#keyDeadline.look(nowMs);
     const overdue = (mutation: Mutation): boolean => mutation.deadlineMs <= nowMs;
+    for (const mutation of this.#window.waiting.remove(overdue)) this.#giveUp(mutation);
     for (const mutation of this.#waiting.remove(overdue)) this.#giveUp(mutation);
     for (const mutation of this.#forwards.remove(overdue)) this.#giveUp(mutation);
     for (const mutation of this.#forwards.takeUnheard(nowMs)) this.#again(mutation);
@@ -389,6 +378,7 @@ export class Mutations {
   }
 
   *#pending(): Iterable<Mutation> {
+    yield* this.#window.waiting.items();
     yield* this.#waiting.items();
     yield* this.#proposing.values();
     yield* this.#forwards.mutations();
@@ -398,6 +388,7 @@ export class Mutations {
   /** This member stops. */
   abandon(): void {
     const all = [...this.#pending()];
+    this.#window.waiting.remove(() => true);
     this.#waiting.remove(() => true);
     this.#forwards.recall();
     this.#proposing = new IdMap();
@@ -433,6 +424,8 @@ export class Mutations {
   #settle(mutation: Mutation, answer: () => void): void {
     if (mutation.isSettled) return;
     this.#count--;
+    if (mutation.origin.from === 'client') this.#window.leave(mutation.origin.writer, mutation);
+    if (this.#window.canAdmit) this.#wake();
     answer();
     mutation.settle();
   }

@@ -1,5 +1,6 @@
 import type { RaftStatus } from '@conclave/core';
 import type { StateMachine } from '@conclave/state-machine';
+import type { Throttle } from './admission/throttle.ts';
 import type { Applier } from './applier.ts';
 import type { Barrier } from './barrier.ts';
 import type { Attachments } from './client/attachments.ts';
@@ -46,5 +47,6 @@ export interface Parts {
   readonly reports: Reports;
   readonly room: DiskRoom;
   readonly snapshots: Snapshots;
+  readonly throttle: Throttle;
   readonly transfers: Transfers;
 }

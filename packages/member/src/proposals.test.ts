@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Index, MemberId, Term } from '@conclave/core';
+import type { MemberId, Proposal } from '@conclave/core';
 import type { Clock } from './environment.ts';
-import { Mutation, type Settled } from './mutation.ts';
+import { Mutation, type Settled, Writer } from './mutation.ts';
 import { Mutations } from './mutations.ts';
 import type { PeerLinks } from './peer/links.ts';
 import { bounds } from './settings.ts';
@@ -29,13 +29,17 @@ function leading(clock: Clock, wake: () => void): Mutations {
 function submit(mutations: Mutations, bytes: number, deadlineMs: number, settle: (settled: Settled) => void): void {
   const operation = new Uint8Array(bytes);
   const intent = { identity: { by: 'none' }, author: null, reason: null, client: null, operation } as const;
-  mutations.submit(new Mutation(intent, { from: 'client', lane: {}, settle }, deadlineMs));
+  mutations.submit(new Mutation(intent, { from: 'client', writer: new Writer(), settle }, deadlineMs));
 }
 
 test('a leader proposes so many bytes a turn, the last of which may go beyond it, and the rest in the turns that follow', () => {
   let wakes = 0;
   const mutations = leading({ nowMs: () => 0, wallMs: () => 0 }, () => wakes++);
-  for (let at = 0; at < count; at++) submit(mutations, bytesOfEach, Number.POSITIVE_INFINITY, () => {});
+  const operation = new Uint8Array(bytesOfEach);
+  const intent = { identity: { by: 'none' }, author: null, reason: null, client: null, operation } as const;
+  for (let request = 0; request < count; request++) {
+    mutations.forwarded(2 as MemberId, { type: 'forward', request, ...intent }, Number.POSITIVE_INFINITY);
+  }
   const turns: number[] = [];
   for (let proposed = 0; proposed < count; ) {
     wakes = 0;
@@ -64,39 +68,17 @@ test('what nobody waits for any more is not proposed, although the deadlines hav
   );
 });
 
-test('a command waits for few others in the log, however many one client has sent before it', () => {
-  let wakes = 0;
-  const mutations = leading({ nowMs: () => 0, wallMs: () => 0 }, () => wakes++);
-  const flooding = {};
-  const submitTo = (lane: object, commands: number, bytes: number): void => {
-    const intent = { identity: { by: 'none' }, author: null, reason: null, client: null } as const;
-    for (let at = 0; at < commands; at++) {
-      const mutation = { ...intent, operation: new Uint8Array(bytes) };
-      mutations.submit(new Mutation(mutation, { from: 'client', lane, settle: () => {} }, Number.POSITIVE_INFINITY));
-    }
-  };
-  let lastIndex = 0;
-  /** Proposes as long as the window allows, and returns how many that were. */
-  const proposeAll = (): number => {
-    const first = lastIndex;
-    for (;;) {
-      const proposals = mutations.takeProposals(bounds.maxProposalsPerTurn);
-      if (proposals.length === 0) return lastIndex - first;
-      mutations.accepted(proposals.map(({ id }) => ({ id, index: ++lastIndex as Index, term: 1 as Term })));
-    }
-  };
-  submitTo(flooding, 10_000, 10);
-  assert.equal(proposeAll(), bounds.maxUnappliedEntries);
-  submitTo({}, 1, 10);
-  assert.equal(proposeAll(), 0);
-  wakes = 0;
-  mutations.appliedTo(bounds.maxProposalsPerTurn as Index);
-  assert.equal(wakes, 1);
-  // Both clients are in the next turn.
-  assert.equal(proposeAll(), bounds.maxProposalsPerTurn);
-  do mutations.appliedTo(lastIndex as Index);
-  while (proposeAll() > 0);
-  assert.equal(lastIndex, 10_001);
-  submitTo(flooding, 100, 1_000_000);
-  assert.equal(proposeAll(), Math.ceil(bounds.maxUnappliedBytes / 1_000_000));
+test('writes beyond the write window are proposed when earlier ones end, or refused at their deadline', () => {
+  const mutations = leading({ nowMs: () => 0, wallMs: () => 0 }, () => {});
+  const codes: unknown[] = [];
+  for (const deadlineMs of [9_000, 9_000, 9_000, 1_000, 9_000]) {
+    submit(mutations, 1_000_000, deadlineMs, (settled) => codes.push('error' in settled && settled.error.code));
+  }
+  const propose = (): readonly Proposal[] => mutations.takeProposals(bounds.maxProposalsPerTurn);
+  const first = propose();
+  assert.deepEqual([first.length, propose().length], [3, 0]);
+  mutations.expire(2_000);
+  assert.deepEqual(codes, ['DEADLINE_EXCEEDED']);
+  for (const { id } of first) mutations.refused(id, 'overloaded');
+  assert.equal(propose().length, 1);
 });

@@ -21,6 +21,8 @@ export interface MemberSettings {
   readonly joinSecret: Uint8Array | null;
   readonly electionMs: number;
   readonly heartbeatMs: number;
+  /** Set to false to never throttle a dominant client (docs/decisions/admission.md). */
+  readonly throttle?: boolean;
   /** What stays of the log behind a checkpoint for members that lag; further behind they get a snapshot. Core's defaults if not given. */
   readonly keptLog?: { readonly entries: number; readonly bytes: number };
   /** How leases are checkpointed, unless a test says otherwise. */
@@ -55,31 +57,51 @@ export const bounds = {
   maxProposalsPerTurn: 1_024,
   /** And so many bytes of them; the last may go beyond it. */
   maxProposedBytesPerTurn: 4_194_304,
-  /**
-   * Entries of a leader that it has not applied, and their bytes. Beyond them commands wait where clients are served in
-   * turn.
-   */
-  maxUnappliedEntries: 2_048,
-  maxUnappliedBytes: 8_388_608,
+  /** Cost of the writes that one member has in flight for its clients: about 1,000 small puts, or 2.5 MB. */
+  writeWindowMs: 50,
+  /** Writes that bypass that window: per connection, in total, and the highest cost of one (a put of about 7 KB). */
+  expressWritesPerConnection: 2,
+  maxExpressWrites: 512,
+  maxExpressWriteMs: 0.2,
+  /** The quota of a throttled client is refilled every tick, and its rate is adjusted every period. */
+  throttleTickMs: 10,
+  throttlePeriodMs: 100,
+  /** A member lags if a timer fires later than this. */
+  maxLoopLagMs: 3,
+  /** A client that caused less work than this on a member in the last second gets no quota there. */
+  unthrottledMs: 15,
+  /** A throttled client keeps this rate, summed over all members: about 1,500 small puts or 5 MB per second. */
+  minThrottledRate: 0.1,
+  /** It also keeps this multiple of what all other clients use together. */
+  dominanceFactor: 2,
+  /** Longest pause that one expensive request or answer can cause. */
+  maxThrottlePauseMs: 1_000,
+  throttleWarningIntervalMs: 60_000,
+  /** A connection is quiet while its recent work, which halves every half-life, is below this. */
+  quietConnectionMs: 1,
+  quietHalfLifeMs: 1_000,
+  /** Largest frame or answer for which a quiet connection is exempt from throttling. */
+  maxQuietBytes: 8_192,
   /** Applying yields to everything else after this time. */
   maxApplySliceMs: 4,
   /** Entries between two looks at the clock while applying. */
   applyBatchEntries: 64,
   /**
    * Requests of all clients that are not answered, and their bytes, counted in blocks. What one connection has below
-   * one block is not counted. Beyond the share of a connection its socket is not read, and what still arrives is
-   * refused as `OVERLOADED`.
+   * one block is not counted. Beyond the share of a connection its socket is not read.
    */
-  maxRequests: 131_072,
+  maxRequests: 32_768,
   requestBlock: 16,
-  maxRequestBytes: 268_435_456,
+  maxRequestBytes: 67_108_864,
   requestBlockBytes: 65_536,
   /** Time for the frames of clients in one turn, once when they are read, and once for those that had to wait. */
   frameSliceMs: 2,
   /** Time for one connection that had to wait, before the next one has its turn. */
   connectionSliceMs: 0.25,
-  /** What a connection used of that time counts half as much after so long. */
-  frameUseHalvedMs: 100,
+  /** Connections with at most this much input waiting have a line of their own. */
+  smallBacklogBytes: 1_024,
+  /** A connection is closed when its frames have waited this long for its window or quota. */
+  maxFrameWaitMs: 60_000,
   /**
    * Time for the answers of one turn, before everything else has its turn. An answer that takes longer is made in
    * several.

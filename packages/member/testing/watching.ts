@@ -1,4 +1,5 @@
 // A state machine and the watches of one member above it, without the rest: time passes when the test says so.
+
 import {
   ConnectionShare,
   decodeEntries,
@@ -10,6 +11,7 @@ import {
   type WatchCreate,
 } from '@conclave/protocol';
 import { Member as Storing } from '../../state-machine/testing/member.ts';
+import type { Throttle } from '../src/admission/throttle.ts';
 import { Dispatch } from '../src/client/dispatch.ts';
 import { Outbox } from '../src/client/outbox.ts';
 import type { ClientSocket, Timers } from '../src/environment.ts';
@@ -17,6 +19,7 @@ import { bounds } from '../src/settings.ts';
 import { Meters } from '../src/stats/meters.ts';
 import { WatchClient } from '../src/watch/watch-client.ts';
 import { WatchHub } from '../src/watch/watch-hub.ts';
+import { disabledThrottle } from './throttle.ts';
 
 const enoughBytes = 1_000_000;
 
@@ -36,6 +39,7 @@ export class WatchWorld {
   /** The state machine and its store. */
   readonly storing: Storing = new Storing();
   readonly hub: WatchHub;
+  readonly throttle: Throttle;
   readonly dispatch: Dispatch;
   /** Memory of the watches of all clients. */
   readonly table: ConnectionShare = new ConnectionShare(bounds.maxWatchBytes / bounds.watchBlockBytes);
@@ -53,6 +57,7 @@ export class WatchWorld {
       },
     };
     const clock = { nowMs: () => this.#nowMs, wallMs: () => 0 };
+    this.throttle = disabledThrottle(clock, timers);
     this.dispatch = new Dispatch(clock, timers);
     this.hub = new WatchHub(this.storing.machine, clock, timers, new Meters());
   }
@@ -113,7 +118,7 @@ export class Watching {
     };
     Object.defineProperty(socket, 'bufferedBytes', { get: () => this.bufferedBytes });
     const address = { host: 'test', port: nextPort++ };
-    const outbox = new Outbox(socket, world.dispatch, address, () => {});
+    const outbox = new Outbox(socket, world, address, () => {});
     this.client = new WatchClient(world.hub, outbox, world.table, address);
   }
 

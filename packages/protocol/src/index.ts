@@ -14,6 +14,7 @@ export type {
   Transferred,
 } from './client/cluster.ts';
 export {
+  ClientFrameReader,
   decodeClientFrame,
   decodeMemberFrame,
   encodeClientFrame,

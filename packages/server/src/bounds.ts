@@ -13,6 +13,15 @@ export const bounds = {
    * messages into pieces of about that size.
    */
   maxMessageFragments: 256,
+  /** WebSocket pings and pongs of one client connection. It is closed above this. */
+  maxControlFramesPerSecond: 100,
+  /** A WebSocket connection is short if it is refused or closed within this time. */
+  shortConnectionMs: 1_000,
+  /** A client may have a burst of short connections, and then one per interval. Beyond that, new connections wait. */
+  shortConnectionBurst: 50,
+  shortConnectionIntervalMs: 20,
+  maxReconnectDelayMs: 500,
+  maxDelayedClients: 1_024,
   /** What a peer may send before it is admitted. */
   maxPeerHelloBytes: 8_192,
   /** Time for an earlier process of a member to answer a ping, when another process connects as the same member. */

@@ -6,9 +6,10 @@ import type { Logger } from 'pino';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { bounds } from './bounds.ts';
 import { closeWebSocket, policyViolation, webSocketServerOptions } from './close-web-socket.ts';
+import { answerPings } from './control-frames.ts';
 import { MetricsPage } from './endpoints/metrics.ts';
 import { answerHttp } from './http.ts';
-import { LargeMessages, readingOf } from './large-messages.ts';
+import { LargeMessages } from './large-messages.ts';
 import type { Endpoint } from './options.ts';
 import type { OriginPolicy } from './origin-policy.ts';
 import { HttpPort } from './port/http-port.ts';
@@ -53,6 +54,8 @@ export class ClientListener {
     this.#sockets = new WebSocketServer({
       ...webSocketServerOptions,
       noServer: true,
+      // `answerPings` does that.
+      autoPong: false,
       maxPayload: wireLimits.maxClientFrameBytes,
       handleProtocols: (offered) => (offered.has(subprotocol) ? subprotocol : false),
     });
@@ -109,7 +112,12 @@ export class ClientListener {
 
   #accept(client: WebSocket, transport: Socket): void {
     client.binaryType = 'nodebuffer';
-    const reading = readingOf(client);
+    // Before `LargeMessages` adds its listener, which must see whether the member has put the message aside.
+    client.on('message', (data: Buffer, isBinary) => {
+      if (isBinary) connection.receive(data);
+      else client.close(1003, 'binary frames only');
+    });
+    const reading = this.#largeMessages.watch(client, transport);
     const connection = this.#member.connectClient({
       send: (frame) => sendWhole(client, transport, frame),
       get bufferedBytes(): number {
@@ -121,10 +129,9 @@ export class ClientListener {
       close: () => client.close(),
     });
     this.#silence.watch(client, transport);
-    this.#largeMessages.watch(client, transport, reading);
-    client.on('message', (data: Buffer, isBinary) => {
-      if (isBinary) connection.receive(data);
-      else client.close(1003, 'binary frames only');
+    answerPings(client, () => {
+      const facts = { address: transport.remoteAddress, limitPerSecond: bounds.maxControlFramesPerSecond };
+      this.#log.warn(facts, 'closed a client connection that sent too many pings or pongs');
     });
     client.on('error', (error: NodeJS.ErrnoException) =>
       this.#log.warn(

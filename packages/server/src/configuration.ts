@@ -32,6 +32,7 @@ export interface MemberConfiguration {
   readonly electionMs: number;
   readonly logLevel: (typeof logLevels)[number];
   readonly logFormat: (typeof logFormats)[number];
+  readonly noThrottle: boolean;
   readonly insecure: boolean;
 }
 
@@ -55,6 +56,7 @@ const layer = z
     electionMs: z.int().min(10).max(maxElectionMs),
     logLevel: z.enum(logLevels),
     logFormat: z.enum(logFormats),
+    noThrottle: z.boolean(),
     insecure: z.boolean(),
   })
   .partial();
@@ -67,6 +69,7 @@ const defaults = {
   electionMs: 1_000,
   logLevel: 'info',
   logFormat: 'json',
+  noThrottle: false,
   insecure: false,
 } as const;
 

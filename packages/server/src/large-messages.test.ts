@@ -4,12 +4,13 @@ import type { Socket } from 'node:net';
 import { test } from 'node:test';
 import type { WebSocket } from 'ws';
 import { bounds } from './bounds.ts';
-import { LargeMessages, readingOf } from './large-messages.ts';
+import { LargeMessages, type Reading } from './large-messages.ts';
 
 /** A WebSocket and its connection, on which a test decides what arrives. */
 class FakeConnection {
   readonly transport: EventEmitter & { readonly remoteAddress: string };
   readonly socket: EventEmitter = new EventEmitter();
+  readonly reading: Reading;
   isOpen = true;
   isPaused = false;
 
@@ -17,7 +18,7 @@ class FakeConnection {
     this.transport = Object.assign(new EventEmitter(), { remoteAddress });
     const pauses = { pause: () => (this.isPaused = true), resume: () => (this.isPaused = false) };
     const socket = Object.assign(this.socket, { ...pauses, terminate: () => this.close() }) as unknown as WebSocket;
-    messages.watch(socket, this.transport as unknown as Socket, readingOf(socket));
+    this.reading = messages.watch(socket, this.transport as unknown as Socket);
   }
 
   receive(bytes: number): void {
@@ -76,4 +77,22 @@ test('control frames are not part of a message, however many a client sends', as
     one.socket.emit('pong', Buffer.alloc(94));
   }
   assert.equal(one.isPaused, false);
+});
+
+test('a large message keeps its slot until the member has handled it', async () => {
+  const messages = new LargeMessages();
+  const held = Array.from({ length: bounds.maxLargeMessages / 2 }, () => new FakeConnection(messages, '10.0.0.1'));
+  for (const one of held) {
+    one.receive(large);
+    one.reading.pause();
+    one.socket.emit('message');
+  }
+  const next = new FakeConnection(messages, '10.0.0.1');
+  next.receive(large);
+  await settled();
+  assert.equal(next.isPaused, true);
+  held[0]?.reading.resume();
+  await settled();
+  assert.equal(next.isPaused, false);
+  next.close();
 });

@@ -7,13 +7,14 @@ import { RequestSlots } from './request-slots.ts';
 /** Head and mask of a control frame from a client (RFC 6455 §5.2). */
 const controlHeadBytes = 6;
 
-/** Stops and continues reading from one client. It is read when every `pause` has had its `resume`. */
+/** Stops and continues reading from one client. */
 export interface Reading {
   pause(): void;
   resume(): void;
 }
 
-export function readingOf(socket: Pick<WebSocket, 'pause' | 'resume'>): Reading {
+/** The socket is read when every `pause` has had its `resume`. */
+function readingOf(socket: Pick<WebSocket, 'pause' | 'resume'>): Reading {
   let pauses = 0;
   return {
     pause: () => {
@@ -26,7 +27,7 @@ export function readingOf(socket: Pick<WebSocket, 'pause' | 'resume'>): Reading 
 }
 
 /**
- * Limits the memory for messages that have arrived in part, which a client can hold without ever ending them.
+ * Limits the memory for large messages that have arrived in part, or that the member has not handled yet.
  *
  * A message that is larger than `smallMessageBytes` needs one of `maxLargeMessages` slots. Until it has one, its client
  * is not read. It must arrive within `messageTimeoutMs`.
@@ -34,18 +35,27 @@ export function readingOf(socket: Pick<WebSocket, 'pause' | 'resume'>): Reading 
 export class LargeMessages {
   readonly #slots = new RequestSlots(bounds.maxLargeMessages);
 
-  /** Observes the messages of `socket`, which runs over `transport`, until it closes. */
-  watch(socket: WebSocket, transport: Socket, reading: Reading): void {
+  /**
+   * Observes the messages of `socket`, which runs over `transport`, until it closes. The member pauses the socket
+   * through the returned object while messages wait, and a large message keeps its slot for that time.
+   */
+  watch(socket: WebSocket, transport: Socket): Reading {
     const client = clientIdentity(transport.remoteAddress);
+    const reading = readingOf(socket);
     let receivedBytes = 0;
-    let ended: AbortController | null = null;
-    let timeout: NodeJS.Timeout;
-    const end = (): void => {
-      receivedBytes = 0;
-      if (ended === null) return;
-      ended.abort();
-      ended = null;
+    let isBacklogged = false;
+    /** Aborting it frees the slot. */
+    let slot: AbortController | null = null;
+    let timeout: NodeJS.Timeout | undefined;
+    const free = (): void => {
       clearTimeout(timeout);
+      slot?.abort();
+      slot = null;
+    };
+    const completed = (): void => {
+      receivedBytes = 0;
+      clearTimeout(timeout);
+      if (!isBacklogged) free();
     };
     const subtract = (data: Buffer): void => {
       receivedBytes = Math.max(0, receivedBytes - data.length - controlHeadBytes);
@@ -53,12 +63,23 @@ export class LargeMessages {
     // Runs before ws takes the data, which can complete the message.
     transport.prependListener('data', (data: Buffer) => {
       receivedBytes += data.length;
-      if (receivedBytes <= bounds.smallMessageBytes || ended !== null) return;
-      ended = new AbortController();
+      if (receivedBytes <= bounds.smallMessageBytes || slot !== null) return;
+      slot = new AbortController();
       timeout = setTimeout(() => socket.terminate(), bounds.messageTimeoutMs);
       reading.pause();
-      void this.#slots.take(client, ended.signal).then(() => reading.resume());
+      void this.#slots.take(client, slot.signal).then(() => reading.resume());
     });
-    socket.on('message', end).on('close', end).on('ping', subtract).on('pong', subtract);
+    socket.on('message', completed).on('close', free).on('ping', subtract).on('pong', subtract);
+    return {
+      pause: () => {
+        isBacklogged = true;
+        reading.pause();
+      },
+      resume: () => {
+        isBacklogged = false;
+        free();
+        reading.resume();
+      },
+    };
   }
 }

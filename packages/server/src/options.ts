@@ -40,6 +40,8 @@ interface RunOptions extends AllowOptions {
   readonly dashboard?: string;
   readonly heartbeatMs?: number;
   readonly electionMs?: number;
+  /** Never throttle a client address that causes most of the load, such as a proxy. */
+  readonly noThrottle?: boolean;
   /** Listen beyond this machine although there is neither encryption nor authentication yet. */
   readonly insecure?: boolean;
   /** The lines of the log go there; standard error if absent. */

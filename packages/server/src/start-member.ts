@@ -132,6 +132,7 @@ async function run(
     ...identity,
     electionMs: options.electionMs ?? 1_000,
     heartbeatMs: options.heartbeatMs ?? 100,
+    throttle: options.noThrottle !== true,
     pid: process.pid,
   };
   const member: Member = await Member.open(settings, environment, storage.storeUuid);

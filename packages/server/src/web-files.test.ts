@@ -18,7 +18,8 @@ writeFileSync(join(folder, 'secret.key'), 'of no type that is served');
 
 test('the dashboard is served from memory, with a policy that lets it talk to the members and run nothing else', async () => {
   const members = [{ clientUrl: 'ws://10.0.0.1:7400' }, { clientUrl: 'ws://10.0.0.2:7400' }];
-  const member = { status: { members }, removed: null } as unknown as Member;
+  // The status also lists members whose address is not on record.
+  const member = { members, status: { members: [...members, { clientUrl: '' }] }, removed: null } as unknown as Member;
   const policy = new OriginPolicy(() => members.map(({ clientUrl }) => clientUrl), {});
   const dashboard = await readWebFiles(folder);
   const listener = new ClientListener(member, policy, pino({ level: 'silent' }), { dashboard });

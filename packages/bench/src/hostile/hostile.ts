@@ -4,7 +4,7 @@ import type { Attack } from '../../../testkit/src/hostile/attack.ts';
 import { Attacker, type Counts } from '../../../testkit/src/hostile/attacker.ts';
 import { attacks } from '../../../testkit/src/hostile/attacks.ts';
 import { OrdinaryClient } from '../../../testkit/src/hostile/ordinary-client.ts';
-import { attackDuring, fillStore } from '../../../testkit/src/hostile/trial.ts';
+import { attackDuring, fillStore, hostileAddress } from '../../../testkit/src/hostile/trial.ts';
 import { TestCluster } from '../../../testkit/src/processes/test-cluster.ts';
 import { CannotRunError } from '../cannot-run.ts';
 import { Workplace } from '../file-system.ts';
@@ -13,12 +13,16 @@ import { shown, table } from '../table.ts';
 
 /** The ordinary client's p99 during an attack, divided by its p99 before. */
 const maxRatio = 3;
+/** Members that have just started are slow, which would flatter the ratio. */
+const warmUpSeconds = 2;
 /** Defaults of a member. `TestCluster` has shorter ones of its own. */
 const timing = { heartbeatMs: 100, electionMs: 1_000 };
 
 export interface HostileOptions {
-  /** Only attacks with this text in their name. */
+  /** Only attacks with one of these comma-separated texts in their name. */
   readonly only: string;
+  /** Attack from the address of the ordinary client. Members then take both for one client, and throttle neither. */
+  readonly sameAddress: boolean;
   /** Length of each measurement: before the attack and during it. */
   readonly seconds: number;
   readonly directory: string;
@@ -47,8 +51,9 @@ export interface HostileReport {
 }
 
 /** Measures what an ordinary client notices of each attack. Every attack has a new cluster. */
-export async function measureHostile({ directory, only, say, seconds }: HostileOptions): Promise<HostileReport> {
-  const chosen = attacks.filter(({ name }) => name.includes(only));
+export async function measureHostile(options: HostileOptions): Promise<HostileReport> {
+  const { directory, only, say } = options;
+  const chosen = attacks.filter(({ name }) => only.split(',').some((text) => name.includes(text)));
   if (chosen.length === 0) {
     throw new CannotRunError(`--only ${only}: no such attack; there are ${attacks.map(({ name }) => name).join(', ')}`);
   }
@@ -56,7 +61,7 @@ export async function measureHostile({ directory, only, say, seconds }: HostileO
   const rows: Row[] = [];
   for (const attack of chosen) {
     say(`${attack.name}: a client ${attack.summary}`);
-    rows.push(await measured(attack, join(workplace.directory, attack.name), seconds));
+    rows.push(await measured(attack, join(workplace.directory, attack.name), options));
   }
   return {
     fileSystem: workplace.fileSystem,
@@ -67,13 +72,15 @@ export async function measureHostile({ directory, only, say, seconds }: HostileO
   };
 }
 
-async function measured({ name }: Attack, directory: string, seconds: number): Promise<Row> {
+async function measured({ name }: Attack, directory: string, { sameAddress, seconds }: HostileOptions): Promise<Row> {
   await using cluster = await TestCluster.start({ ...timing, directoryOf: (id) => join(directory, `${id}`) });
   await fillStore(cluster);
   using attacker = await Attacker.start();
   await using client = await OrdinaryClient.connect(cluster.endpoints);
+  await client.work(warmUpSeconds);
+  const localAddress = sameAddress ? '127.0.0.1' : hostileAddress;
   const before = await client.work(seconds);
-  const trial = await attackDuring(cluster, attacker, { attack: name }, async () => client.work(seconds));
+  const trial = await attackDuring(cluster, attacker, { attack: name, localAddress }, async () => client.work(seconds));
   const { counts, elections, peakBytes, restingBytes, result: during } = trial;
   const p99BeforeMs = percentile(before.latenciesMs, 99);
   const p99DuringMs = percentile(during.latenciesMs, 99);

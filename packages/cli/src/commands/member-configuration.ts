@@ -34,6 +34,7 @@ export const memberOptions: Readonly<Record<string, Option>> = {
   ...timeOptions,
   ...logLevelOption('info'),
   ...logFormatOption,
+  'no-throttle': { type: 'boolean', help: 'never slow down a client address that causes most of the load' },
   insecure: { type: 'boolean', help: 'listen beyond this machine without encryption and authentication' },
 };
 
@@ -94,6 +95,6 @@ function layerOf(parsed: Arguments): ConfigurationLayer {
   for (const flag of Object.keys(allowOptions)) if (parsed.has(flag)) layer[fileNameOf(flag)] = parsed.texts(flag);
   if (parsed.has('log-level')) layer['logLevel'] = logLevel(parsed, 'info');
   if (parsed.has('log-format')) layer['logFormat'] = logFormat(parsed);
-  if (parsed.has('insecure')) layer['insecure'] = parsed.flag('insecure');
+  for (const flag of ['no-throttle', 'insecure']) if (parsed.has(flag)) layer[fileNameOf(flag)] = parsed.flag(flag);
   return layer;
 }

@@ -1,4 +1,7 @@
 import type { ClientAddress, ClientOperation, ClusterStatus, MemberAddress } from '@conclave/protocol';
+import type { FrameScheduler } from '../admission/frame-scheduler.ts';
+import type { RequestTables } from '../admission/request-window.ts';
+import type { Throttle } from '../admission/throttle.ts';
 import type { Backups } from '../backup/backups.ts';
 import type { Clock, Logger, Timers } from '../environment.ts';
 import type { Renewals } from '../lease/renewals.ts';
@@ -12,11 +15,9 @@ import type { WatchClient } from '../watch/watch-client.ts';
 import type { Attachments } from './attachments.ts';
 import type { ClientConnection } from './connection.ts';
 import type { Dispatch } from './dispatch.ts';
-import type { FrameScheduler } from './frame-scheduler.ts';
 import type { Keepalives } from './keepalives.ts';
 import type { Outbox } from './outbox.ts';
 import type { RequestScheduler } from './request-scheduler.ts';
-import type { RequestTables } from './request-window.ts';
 import type { SessionClaims } from './session-claims.ts';
 
 /** The cluster as the welcome describes it. */
@@ -34,6 +35,7 @@ export interface ClientServices {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly dispatch: Dispatch;
+  readonly throttle: Throttle;
   readonly frames: FrameScheduler;
   readonly scheduler: RequestScheduler;
   readonly requestTables: RequestTables;

@@ -8,6 +8,7 @@ import {
   type TransferLeader,
   wireLimits,
 } from '@conclave/protocol';
+import type { RequestWindow } from '../admission/request-window.ts';
 import { asError } from '../defect.ts';
 import { bounds } from '../settings.ts';
 import { TransferError } from '../transfer-refusal.ts';
@@ -15,7 +16,6 @@ import type { ClientServices } from './client-services.ts';
 import type { Outbox } from './outbox.ts';
 import type { Replies } from './replies.ts';
 import type { ScheduledRequest } from './request-scheduler.ts';
-import type { RequestWindow } from './request-window.ts';
 
 export type ClusterRequest = Extract<
   ClientMessage,

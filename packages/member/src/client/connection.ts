@@ -32,11 +32,15 @@ import {
   toErrorBody,
   wireLimits,
 } from '@conclave/protocol';
+import { Budget } from '../admission/budget.ts';
+import { bookkeepingSteps, costMs, stepsOf } from '../admission/cost.ts';
+import { FrameQueue } from '../admission/frame-queue.ts';
+import { RequestWindow } from '../admission/request-window.ts';
 import { asError } from '../defect.ts';
 import type { Cancel, ClientSocket } from '../environment.ts';
 import { LargeCommand } from '../large-command.ts';
 import { mustHaveLevel } from '../level.ts';
-import { Mutation, type Settled } from '../mutation.ts';
+import { Mutation, type Settled, Writer } from '../mutation.ts';
 import { RequestTrace } from '../request-trace.ts';
 import { bounds } from '../settings.ts';
 import { noWatches, type WatchClient } from '../watch/watch-client.ts';
@@ -44,12 +48,9 @@ import type { Attached } from './attachments.ts';
 import { clientIdentity } from './client-identity.ts';
 import type { ClientServices } from './client-services.ts';
 import { ClusterRequests } from './cluster-requests.ts';
-import { FrameQueue } from './frame-queue.ts';
 import type { KeptAlive } from './keepalives.ts';
 import { Outbox } from './outbox.ts';
-import { ReadGate } from './read-gate.ts';
 import { Replies } from './replies.ts';
-import { RequestWindow } from './request-window.ts';
 
 /** When to try a member again that has no leader: about when it may have one. */
 const leaderlessRetryMs = 100;
@@ -68,8 +69,8 @@ export class ClientConnection implements Attached {
   /** Ended while they were here, the last few: their requests are told so. */
   readonly #ended = new Set<LeaseId>();
   readonly #helloTimer: Cancel;
-  /** Identifies its queue among those from which proposals are taken in turn. */
-  readonly #lane = {};
+  readonly #budget: Budget;
+  readonly #writer = new Writer();
   readonly order: number;
   readonly #sinceMs: number;
   /** What it is told unasked before the welcome, which comes first. */
@@ -83,17 +84,20 @@ export class ClientConnection implements Attached {
     this.#services = services;
     this.order = order;
     this.#socket = socket;
-    this.#address = { host: clientIdentity(socket.address), port: socket.port ?? order % 65_536 };
-    this.#outbox = new Outbox(socket, services.dispatch, this.#address, (reason) => this.#overrun(reason));
+    this.#address = { host: clientIdentity(socket.address), port: socket.port ?? 1 + (order % 65_535) };
+    this.#outbox = new Outbox(socket, services, this.#address, (reason) => this.#overrun(reason));
     this.#replies = new Replies(services, this.#outbox, socket.address);
-    const gate = new ReadGate(socket);
-    this.#window = new RequestWindow(gate, services.requestTables, this.#address);
-    this.#frames = new FrameQueue(
-      gate,
-      services.frames,
-      (message, bytes) => this.#handle(message, bytes),
-      (error) => (error instanceof ProtocolError ? this.#end(error) : services.failed(asError(error))),
-    );
+    this.#budget = new Budget(services.throttle, this.#address, 'requests');
+    this.#window = new RequestWindow(services.requestTables, this.#address);
+    this.#frames = new FrameQueue({
+      clock: services.clock,
+      scheduler: services.frames,
+      socket,
+      budget: this.#budget,
+      window: this.#window,
+      handle: (message, bytes) => this.#handle(message, bytes),
+      failed: (error) => (error instanceof ProtocolError ? this.#end(error) : services.failed(asError(error))),
+    });
     this.#cluster = new ClusterRequests(services, this.#outbox, this.#replies, this.#window);
     this.#sinceMs = services.clock.wallMs();
     this.#helloTimer = services.timers.after(bounds.helloTimeoutMs, () => {
@@ -133,7 +137,7 @@ export class ClientConnection implements Attached {
     this.#window.close();
     this.#watches?.close();
     for (const session of this.#sessions) this.#services.attachments.detach(session, this);
-    this.#services.mutations.clientGone(this.#lane);
+    this.#services.mutations.clientGone(this.#writer);
     this.#services.scheduler.clientGone(this.#outbox);
     this.#cluster.close();
     this.#services.connectionClosed(this);
@@ -196,10 +200,6 @@ export class ClientConnection implements Attached {
     if (message.type === 'hello') return this.#hello(message);
     if (this.#state !== 'open' || this.#watches === null) {
       throw new ProtocolError('PROTOCOL', `${message.type}: nothing is answered before the welcome`);
-    }
-    if (!this.#window.hasRoom(bytes) && 'id' in message) {
-      const reason = `${this.#window.requests} requests of this connection wait, and its client has no room for more`;
-      return this.#replies.refuse(message.id, new ProtocolError('OVERLOADED', reason));
     }
     switch (message.type) {
       case 'mutate':
@@ -275,7 +275,7 @@ export class ClientConnection implements Attached {
   }
 
   get #claimant(): Parameters<ClientServices['claims']['take']>[1] {
-    return { by: this, lane: this.#lane, author: this.#replies.author };
+    return { by: this, writer: this.#writer, author: this.#replies.author };
   }
 
   #adopt(standings: readonly SessionStanding[]): void {
@@ -312,9 +312,10 @@ export class ClientConnection implements Attached {
     // A session's commands count against the client that opened it.
     const client = identity.by === 'session' ? null : this.#address;
     const intent = { identity, author: this.#replies.author, reason, client, operation };
-    const origin = { from: 'client', lane: this.#lane, settle } as const;
+    const origin = { from: 'client', writer: this.#writer, settle } as const;
     // `settle` must not hold the intent itself, which the mutation exchanges for a smaller one when it waits for long.
-    const mutation = new Mutation(intent, origin, this.#deadline(deadlineMs));
+    const mutation = new Mutation(intent, origin, this.#deadline(deadlineMs), stepsOf(decoded));
+    this.#budget.chargeRequest(mutation.costMs);
     if (this.#traced?.id === id) mutation.trace = new RequestTrace(this.#traced, operation, this.#services);
     const { mutations, scheduler } = this.#services;
     const answerBytes = this.#services.answerBytes(decoded);
@@ -346,6 +347,7 @@ export class ClientConnection implements Attached {
     const beganMs = clock.nowMs();
     // `settle` must hold neither query nor operation, which keep the frame that they came in.
     const { type } = query;
+    this.#budget.chargeRequest(costMs.read);
     const trace = this.#traced?.id === id ? new RequestTrace(this.#traced, operation, this.#services) : null;
     this.#services.queries.submit({
       number: 0,
@@ -391,8 +393,10 @@ export class ClientConnection implements Attached {
       client: this.#address,
       operation,
     } as const;
-    const origin = { from: 'client', lane: this.#lane, settle } as const;
-    this.#services.mutations.submit(new Mutation(intent, origin, this.#deadline(null)));
+    const origin = { from: 'client', writer: this.#writer, settle } as const;
+    const mutation = new Mutation(intent, origin, this.#deadline(null), bookkeepingSteps);
+    this.#budget.chargeRequest(mutation.costMs);
+    this.#services.mutations.submit(mutation);
   }
 
   /** Opened by an earlier sending, its time runs since then; the client counts from this one, so it is renewed first. */
@@ -415,6 +419,7 @@ export class ClientConnection implements Attached {
   }
 
   #resumeSessions({ id, sessions }: SessionResume, bytes: number): void {
+    this.#budget.charge(costMs.write + sessions.length * costMs.step);
     const answered = this.#window.enter(bytes);
     this.#services.claims.take(sessions, this.#claimant, (standings) => {
       answered();
@@ -426,6 +431,7 @@ export class ClientConnection implements Attached {
 
   #keepalive(message: Keepalive | KeepaliveHolds, bytes: number): void {
     const { id, leases } = message;
+    this.#budget.charge(leases.length * costMs.lease);
     const answered = this.#window.enter(bytes);
     // Renewed over a connection that it has left, it would live on although whoever has it now is gone.
     const elsewhere = new Set(leases.filter((lease) => this.#services.claims.isElsewhere(lease, this)));
@@ -445,6 +451,7 @@ export class ClientConnection implements Attached {
   }
 
   #leaseTimes({ id, leases }: LeaseTimes, bytes: number): void {
+    this.#budget.chargeRequest(costMs.read + leases.length * costMs.lease);
     const answered = this.#window.enter(bytes);
     this.#services.renewals.look(leases, (leftMs) => {
       answered();

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decodeMemberFrame, type MemberMessage, ProtocolError, wireLimits } from '@conclave/protocol';
+import { disabledThrottle } from '../../testing/throttle.ts';
 import type { ClientSocket, Timers } from '../environment.ts';
 import { bounds } from '../settings.ts';
 import { Dispatch } from './dispatch.ts';
@@ -28,7 +29,8 @@ function wire(): Wire {
     resume: () => {},
     close: () => {},
   };
-  const outbox = new Outbox(socket, new Dispatch(clock, timers), { host: 'test', port: 1 }, () => result.overruns++);
+  const services = { dispatch: new Dispatch(clock, timers), throttle: disabledThrottle(clock, timers) };
+  const outbox = new Outbox(socket, services, { host: 'test', port: 1 }, () => result.overruns++);
   const turn = (): void => {
     for (const run of soon.splice(0)) run();
   };

@@ -1,8 +1,11 @@
 import { type ClientAddress, encodeMemberMessage, joinFrame, type MemberMessage, wireLimits } from '@conclave/protocol';
+import { Budget } from '../admission/budget.ts';
+import { costMs } from '../admission/cost.ts';
+import { SharedBlocks } from '../admission/shared-blocks.ts';
+import type { Throttle } from '../admission/throttle.ts';
 import type { ClientSocket } from '../environment.ts';
 import { bounds } from '../settings.ts';
 import type { Dispatch } from './dispatch.ts';
-import { SharedBlocks } from './shared-blocks.ts';
 
 /** In front of the messages of a frame. */
 const frameHeaderBytes = 3;
@@ -13,11 +16,18 @@ const maxFrameValues = 65_536;
 const valuesPerMessage = 64;
 const valuesPerElement = 16;
 
+export interface OutboxServices {
+  readonly dispatch: Dispatch;
+  readonly throttle: Throttle;
+}
+
 /**
  * Messages to one client. All of one turn leave in one frame, or in as few as the limits allow. It counts what the
  * client has not taken yet: whatever can wait is made only when there is room for it.
  */
 export class Outbox {
+  /** Charged for the work of producing answers and events. */
+  readonly budget: Budget;
   readonly #socket: ClientSocket;
   readonly #dispatch: Dispatch;
   readonly #share: SharedBlocks;
@@ -39,7 +49,13 @@ export class Outbox {
   /**
    * `overrun` is called with the reason when the client must be disconnected because it does not take what it is sent.
    */
-  constructor(socket: ClientSocket, dispatch: Dispatch, client: ClientAddress, overrun: (message: string) => void) {
+  constructor(
+    socket: ClientSocket,
+    { dispatch, throttle }: OutboxServices,
+    client: ClientAddress,
+    overrun: (message: string) => void,
+  ) {
+    this.budget = new Budget(throttle, client, 'answers');
     this.#socket = socket;
     this.#dispatch = dispatch;
     this.#share = new SharedBlocks(dispatch.unsent, client, bounds.unsentBlockBytes);
@@ -50,10 +66,10 @@ export class Outbox {
     return this.#isClosed;
   }
 
-  /** The client takes less than it is sent, so watches wait. */
+  /** The client takes less than it is sent or is throttled, so watches wait. */
   get isCongested(): boolean {
     const bytes = this.#socket.bufferedBytes + this.#bytes;
-    return bytes > bounds.maxClientBufferedBytes || !this.#share.hasRoom(bytes);
+    return bytes > bounds.maxClientBufferedBytes || !this.#share.hasRoom(bytes) || !this.budget.allows(0);
   }
 
   /**
@@ -66,7 +82,7 @@ export class Outbox {
   /** Returns whether an answer of about `bytes` can be made now. */
   hasRoom(bytes: number): boolean {
     const unsent = this.#socket.bufferedBytes + this.#bytes + this.#reserved;
-    return unsent <= bounds.maxUnsentAnswerBytes && this.#share.hasRoom(unsent + bytes);
+    return unsent <= bounds.maxUnsentAnswerBytes && this.#share.hasRoom(unsent + bytes) && this.budget.allows(bytes);
   }
 
   /** Keeps room for an answer until `unreserve` is called with the same number. */
@@ -104,6 +120,7 @@ export class Outbox {
     this.#bytes = 0;
     this.#values = 0;
     const frame = joinFrame(messages);
+    this.budget.charge(frame.length * costMs.sentByte);
     this.#given += frame.length;
     this.#socket.send(frame);
     this.#inSocket = this.#socket.bufferedBytes;

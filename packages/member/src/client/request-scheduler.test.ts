@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ProtocolError } from '@conclave/protocol';
+import { disabledThrottle } from '../../testing/throttle.ts';
+import type { Throttle } from '../admission/throttle.ts';
 import type { ClientSocket, Timers } from '../environment.ts';
 import { bounds } from '../settings.ts';
 import { Dispatch } from './dispatch.ts';
@@ -15,6 +17,7 @@ class World {
   nowMs = 0;
   turns = 0;
   readonly scheduler: RequestScheduler;
+  readonly #throttle: Throttle;
   readonly #dispatch: Dispatch;
   #soon: (() => void)[] = [];
   #timers: (() => void)[] = [];
@@ -29,6 +32,7 @@ class World {
       soon: (run) => this.#soon.push(run),
     };
     const clock = { nowMs: () => this.nowMs, wallMs: () => 0 };
+    this.#throttle = disabledThrottle(clock, timers);
     this.#dispatch = new Dispatch(clock, timers);
     this.scheduler = new RequestScheduler(clock, timers, this.#dispatch);
   }
@@ -44,7 +48,12 @@ class World {
       resume: () => {},
       close: () => {},
     };
-    return new Outbox(socket, this.#dispatch, { host, port: ++this.#connections }, () => {});
+    return new Outbox(
+      socket,
+      { dispatch: this.#dispatch, throttle: this.#throttle },
+      { host, port: ++this.#connections },
+      () => {},
+    );
   }
 
   /** One round of the event loop. */

@@ -35,11 +35,7 @@ export class RequestScheduler {
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #dispatch: Dispatch;
-  readonly #classes: Readonly<Record<RequestClass, RoundRobin>> = {
-    small: new RoundRobin(),
-    large: new RoundRobin(),
-    command: new RoundRobin(),
-  };
+  readonly #classes: Readonly<Record<RequestClass, RoundRobin>>;
   /** Large commands that were submitted and not answered. */
   #commands = 0;
   #isScheduled = false;
@@ -49,6 +45,7 @@ export class RequestScheduler {
     this.#clock = clock;
     this.#timers = timers;
     this.#dispatch = dispatch;
+    this.#classes = { small: new RoundRobin(clock), large: new RoundRobin(clock), command: new RoundRobin(clock) };
   }
 
   submit(request: ScheduledRequest, of: RequestClass): void {
@@ -126,9 +123,14 @@ export class RequestScheduler {
 
 /** The requests of each client in order, and the clients in turn. */
 class RoundRobin {
+  readonly #clock: Clock;
   /** In the order of their turns. */
   readonly #ready = new Map<Outbox, ScheduledRequest[]>();
   readonly #blocked = new Map<Outbox, ScheduledRequest[]>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
 
   get isReady(): boolean {
     return this.#ready.size > 0;
@@ -154,7 +156,9 @@ class RoundRobin {
   /** Works on the next request of the client whose turn it is. */
   runOne(hasTime: () => boolean): Progress | null {
     for (const [outbox, queue] of this.#ready) {
+      const beganMs = this.#clock.nowMs();
       const progress = queue[0]?.run(hasTime) ?? 'done';
+      if (progress !== 'blocked') outbox.budget.charge(this.#clock.nowMs() - beganMs);
       // The answer may have been one too many for the client, which is gone now.
       if (this.#ready.get(outbox) !== queue) return progress;
       if (progress === 'done') queue.shift();

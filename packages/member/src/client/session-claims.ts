@@ -2,7 +2,7 @@ import { encodeOperation, type LeaseId, type SessionClaim, type SessionStanding 
 import type { StateMachine } from '@conclave/state-machine';
 import type { Clock } from '../environment.ts';
 import type { Renewals } from '../lease/renewals.ts';
-import { Mutation, type ProposalLane, type Settled } from '../mutation.ts';
+import { Mutation, type Settled, type Writer } from '../mutation.ts';
 import type { Mutations } from '../mutations.ts';
 import { bounds } from '../settings.ts';
 import type { Attached, Attachments } from './attachments.ts';
@@ -13,7 +13,7 @@ type Done = (standings: readonly SessionStanding[] | null) => void;
 /** Who claims, and from which queue its claims are proposed. */
 interface Claimant {
   readonly by: Attached;
-  readonly lane: ProposalLane;
+  readonly writer: Writer;
   readonly author: string | null;
 }
 
@@ -58,7 +58,7 @@ export class SessionClaims {
     return !this.#attachments.isAttached(lease, by) && this.#machine.session(lease) !== null;
   }
 
-  take(claims: readonly SessionClaim[], { author, by, lane }: Claimant, done: Done): void {
+  take(claims: readonly SessionClaim[], { author, by, writer }: Claimant, done: Done): void {
     if (claims.length === 0) return done([]);
     // At once: the client has the time of its sessions to find a member that knows one.
     if (!this.#hasLeader()) return done(null);
@@ -80,7 +80,7 @@ export class SessionClaims {
     // Sent twice, the second would find its own epoch taken: what is lost on the way is claimed anew.
     const intent = { identity: { by: 'none' }, author, reason: null, client: null, operation } as const;
     const deadlineMs = this.#clock.nowMs() + bounds.renewalPatienceMs;
-    this.#mutations.submit(new Mutation(intent, { from: 'client', lane, settle }, deadlineMs));
+    this.#mutations.submit(new Mutation(intent, { from: 'client', writer, settle }, deadlineMs));
   }
 
   #renew(claims: readonly SessionClaim[], taken: readonly SessionClaim[], by: Attached, done: Done): void {

@@ -31,6 +31,7 @@ const tags = {
   snapshotProgress: 11,
   handOver: 12,
   handOverEnded: 13,
+  usage: 14,
   stats: 20,
   inspect: 21,
   inspected: 22,
@@ -93,6 +94,12 @@ function writeMessage(message: PeerMessage): void {
       writer.number(message.pid);
       writer.number(message.knows);
       return writer.byte(message.diskLow ? 1 : 0);
+    case 'usage':
+      writeText(message.top);
+      writer.number(message.topUs);
+      writer.number(message.totalUs);
+      writer.count(message.requesters.length);
+      return message.requesters.forEach(writeText);
     case 'handOver':
       writer.number(message.request);
       return writer.number(message.to ?? 0);
@@ -194,6 +201,11 @@ function readMessage(reader: FrameReader, from: MemberId, to: MemberId): PeerMes
       const [applied, commit, durable] = [reader.number(), reader.number(), reader.number()];
       const [pid, knows] = [reader.number(), reader.number()];
       return { type: 'report', applied, commit, durable, pid, knows, diskLow: reader.byte() === 1 };
+    }
+    case tags.usage: {
+      const [top, topUs, totalUs] = [readText(reader) ?? '', reader.number(), reader.number()];
+      const requesters = Array.from({ length: reader.count(1) }, () => readText(reader) ?? '');
+      return { type: 'usage', top, topUs, totalUs, requesters };
     }
     case tags.handOver: {
       const [request, target] = [reader.number(), reader.number()];

@@ -27,7 +27,7 @@ export class PeerInbox {
   }
 
   #take(from: MemberId, message: PeerMessage): void {
-    const { applier, clock, door, mutations, pump, renewals, reports, snapshots, transfers } = this.#parts;
+    const { applier, clock, door, mutations, pump, renewals, reports, snapshots, throttle, transfers } = this.#parts;
     const stats = this.#stats;
     switch (message.type) {
       case 'raft':
@@ -65,6 +65,8 @@ export class PeerInbox {
         return stats.inspections.askedForSnapshots(from, message);
       case 'inspected':
         return stats.inspections.answered(message);
+      case 'usage':
+        return throttle.receive(from, message);
       case 'report':
         return reports.note(from, message, clock.nowMs());
     }

@@ -64,6 +64,18 @@ export interface Report {
   readonly diskLow: boolean;
 }
 
+/** The work that clients have caused on one member in about the last second. Sent ten times a second under load. */
+export interface UsageReport {
+  readonly type: 'usage';
+  /** The client that caused the most work. */
+  readonly top: string;
+  /** Work of that client and of all clients, in microseconds. */
+  readonly topUs: number;
+  readonly totalUs: number;
+  /** Up to two clients that have sent requests since the previous report. */
+  readonly requesters: readonly string[];
+}
+
 /** A client of the asking member wants leadership to move. */
 export interface HandOver {
   readonly type: 'handOver';
@@ -112,6 +124,7 @@ export type PeerMessage =
   | Renew
   | Renewed
   | Report
+  | UsageReport
   | HandOver
   | HandOverEnded
   | StatsReport

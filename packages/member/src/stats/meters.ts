@@ -13,6 +13,8 @@ export class Meters {
   readonly refusals: Map<ErrorCode, number> = new Map();
   /** Events sent, once for each watch. */
   events = 0;
+  /** Time for which a client was held back by its quota. */
+  throttledMs = 0;
 
   refuse(code: ErrorCode): void {
     this.refused++;

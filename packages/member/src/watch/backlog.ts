@@ -5,7 +5,6 @@ import { bounds } from '../settings.ts';
 import type { Meters } from '../stats/meters.ts';
 import { Delivery, unread } from './delivery.ts';
 import type { Interest } from './interest.ts';
-import { merged } from './selection.ts';
 import type { Watch } from './watch.ts';
 
 export interface BacklogListener {
@@ -68,7 +67,7 @@ export class Backlog {
   beginSnapshot(watch: Watch): void {
     const { revision } = this.#machine;
     watch.phase = 'snapshot';
-    watch.snapshot = { revision, ranges: merged(watch.interest.selectors), range: 0, after: null };
+    watch.snapshot = { revision, ranges: watch.interest.selectors, range: 0, after: null };
     this.#waiting.add(watch);
     this.wake();
   }

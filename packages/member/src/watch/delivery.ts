@@ -1,4 +1,5 @@
 import { encodeEvents, type Revision, type RevisionEvents, wireLimits } from '@conclave/protocol';
+import { costMs } from '../admission/cost.ts';
 import { bounds } from '../settings.ts';
 import type { Meters } from '../stats/meters.ts';
 import { type Interest, shaped } from './interest.ts';
@@ -72,6 +73,7 @@ export class Delivery {
   send(): void {
     for (const [{ outbox }, parcels] of this.#parcels) {
       for (const [bytes, watches] of parcels) {
+        outbox.budget.charge(watches.length * costMs.notification);
         this.#meters.events += (this.#eventsIn.get(bytes) ?? 0) * watches.length;
         for (let at = 0; at < bytes.length; at += wireLimits.maxEventFragmentBytes) {
           const piece = bytes.subarray(at, at + wireLimits.maxEventFragmentBytes);

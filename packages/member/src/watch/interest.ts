@@ -10,6 +10,7 @@ import type { WatchClient } from './watch-client.ts';
  */
 export class Interest {
   readonly name: string;
+  /** In order and without overlap, so that a key matches at most one. */
   readonly selectors: readonly KeyRange[];
   readonly events: WatchedEvents;
   readonly keysOnly: boolean;

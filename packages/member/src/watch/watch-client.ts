@@ -11,8 +11,8 @@ import {
   type WatchCredit,
   wireLimits,
 } from '@conclave/protocol';
+import { SharedBlocks } from '../admission/shared-blocks.ts';
 import type { Outbox } from '../client/outbox.ts';
-import { SharedBlocks } from '../client/shared-blocks.ts';
 import { bounds } from '../settings.ts';
 import type { Watch } from './watch.ts';
 import type { WatchHub } from './watch-hub.ts';

@@ -154,7 +154,7 @@ test('a revision that is too much for one turn reaches all watches, a part of th
 
 test('the memory of watches is bounded in all connections together, and one that is refused can be created later', () => {
   const world = new WatchWorld();
-  const selectors = Array.from({ length: 64 }, (_, at) => ({ key: key(`${'k'.repeat(4_000)}${at}`), end: key('l') }));
+  const selectors = Array.from({ length: 64 }, (_, at) => ({ key: key(`${'k'.repeat(4_000)}${at}`), end: null }));
   const isRefused = (client: Watching, id: number): boolean => {
     client.watch(id, { selectors });
     world.settle();

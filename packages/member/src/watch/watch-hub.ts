@@ -12,7 +12,7 @@ import type { Meters } from '../stats/meters.ts';
 import { Backlog } from './backlog.ts';
 import { Delivery, unread } from './delivery.ts';
 import { Interest, interestName } from './interest.ts';
-import { behindReserved, Selection } from './selection.ts';
+import { behindReserved, merged, Selection } from './selection.ts';
 import { Watch } from './watch.ts';
 import type { WatchClient } from './watch-client.ts';
 
@@ -140,7 +140,7 @@ export class WatchHub {
   }
 
   #interestOf(options: WatchCreate): Interest {
-    const selectors = options.selectors.map(behindReserved);
+    const selectors = merged(options.selectors.map(behindReserved));
     const name = interestName(selectors, options);
     let interest = this.#interests.get(name);
     if (interest === undefined) {

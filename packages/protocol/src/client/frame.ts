@@ -4,10 +4,11 @@
 // no novelty but a fault.
 import { ProtocolError } from '../error.ts';
 import { readClientFrame } from '../frequent/frames.ts';
+import { Reader } from '../reader.ts';
 import { decodedWhole } from '../schema/decode.ts';
 import { encodedView } from '../schema/encode.ts';
 import { list } from '../schema/structure.ts';
-import { SchemaViolation, type Type } from '../schema/type.ts';
+import { SchemaViolation, type Type, within } from '../schema/type.ts';
 import { sliceOfSlab } from '../slab.ts';
 import { type ClientMessage, clientMessage, type MemberMessage, memberMessage } from './message.ts';
 import { wireLimits } from './wire-limits.ts';
@@ -32,6 +33,8 @@ const member: Side<MemberMessage> = {
 
 /** The array header that `joinFrame` writes in front of the messages. */
 const maxFrameHeaderBytes = 3;
+
+const smallFrameBytes = 1_024;
 
 /**
  * One message, for `joinFrame`. Encoded where it arises, so that its fault is told to the one who made it, and not to all whose messages
@@ -83,10 +86,59 @@ export function encodeMemberFrame(messages: readonly MemberMessage[]): Uint8Arra
   return encode(member, messages);
 }
 
-/** What a client sent. Throws PROTOCOL, naming message, field and limit. Binary fields are views of `bytes`. */
+/**
+ * Decodes a frame of a client one message at a time, because a whole frame can take tens of milliseconds. The
+ * constructor and `next` throw PROTOCOL, naming message, field and limit. Binary fields are views of the frame.
+ */
+export class ClientFrameReader {
+  /** Number of messages in the frame. */
+  readonly length: number;
+  /** Small frames and frames of plain requests are cheap, so they are decoded at once. */
+  readonly #source: readonly ClientMessage[] | Reader;
+  #index = 0;
+
+  constructor(bytes: Uint8Array) {
+    checkLength(bytes, client);
+    const messages = readClientFrame(bytes) ?? (bytes.length <= smallFrameBytes ? decode(client, bytes) : null);
+    this.#source = messages ?? new Reader().begin(bytes);
+    this.length = this.#source instanceof Reader ? readMessageCount(this.#source) : this.#source.length;
+  }
+
+  get isAtEnd(): boolean {
+    return this.#index === this.length;
+  }
+
+  /** Returns the next message, or null after the last one. */
+  next(): ClientMessage | null {
+    if (this.isAtEnd) return null;
+    const index = this.#index++;
+    if (!(this.#source instanceof Reader)) return this.#source[index] ?? null;
+    try {
+      const message = clientMessage.read(this.#source);
+      if (this.#index === this.length) this.#source.finish();
+      return message;
+    } catch (error) {
+      throw malformed(within(error, `[${index}]`));
+    }
+  }
+}
+
+function readMessageCount(reader: Reader): number {
+  const max = wireLimits.maxFrameMessages;
+  try {
+    const count = reader.array('where a list belongs');
+    if (count > max) throw new SchemaViolation(`${count} elements, the limit is ${max}`);
+    if (count === 0) reader.finish();
+    return count;
+  } catch (error) {
+    throw malformed(error);
+  }
+}
+
+/** Decodes all messages of a client's frame. Throws like `ClientFrameReader`. */
 export function decodeClientFrame(bytes: Uint8Array): readonly ClientMessage[] {
-  checkLength(bytes, client);
-  return readClientFrame(bytes) ?? decode(client, bytes);
+  const reader = new ClientFrameReader(bytes);
+  return Array.from({ length: reader.length }, () => reader.next() as ClientMessage);
 }
 
 /** What a member sent. Throws like `decodeClientFrame`. */
@@ -129,9 +181,12 @@ function decode<T>(side: Side<T>, bytes: Uint8Array): readonly T[] {
   try {
     return decodedWhole(side.frame, bytes);
   } catch (error) {
-    if (!(error instanceof SchemaViolation)) throw error;
-    throw new ProtocolError('PROTOCOL', `frame: ${error.message}`);
+    throw malformed(error);
   }
+}
+
+function malformed(error: unknown): unknown {
+  return error instanceof SchemaViolation ? new ProtocolError('PROTOCOL', `frame: ${error.message}`) : error;
 }
 
 function checkLength(bytes: Uint8Array, { maxBytes }: Pick<Side<never>, 'maxBytes'>): void {

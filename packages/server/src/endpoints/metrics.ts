@@ -101,6 +101,11 @@ export const metrics: Readonly<Record<string, Definition>> = {
     help: 'Requests that this member answered by an error without asking the state, by code.',
     read: ({ stats }) => [...stats.meters.refusals].map(([code, value]) => ({ labels: { code }, value })),
   },
+  conclave_throttled_seconds_total: {
+    type: 'counter',
+    help: 'Time for which this member held back a client that causes most of the load.',
+    read: ({ stats }) => stats.meters.throttledMs / 1_000,
+  },
   conclave_watch_events_sent_total: {
     type: 'counter',
     help: 'Events sent to watches, once for each watch.',

@@ -7,6 +7,7 @@ import { bounds } from '../bounds.ts';
 import type { Endpoint } from '../options.ts';
 import { ConnectionTable } from './connection-table.ts';
 import { HttpStream } from './http-stream.ts';
+import { ReconnectDelay } from './reconnect-delay.ts';
 import { TaskQueue } from './task-queue.ts';
 
 export interface PortEvents {
@@ -32,6 +33,7 @@ export class HttpPort {
   /** Parses requests. It does not listen: `#accept` gives it connections. */
   readonly #http: Server;
   readonly #parsing = new TaskQueue(bounds.parserShare);
+  readonly #reconnects = new ReconnectDelay();
   readonly #sockets: WebSocketServer;
 
   constructor(maxConnections: number, sockets: WebSocketServer, log: Logger, events: PortEvents) {
@@ -43,6 +45,7 @@ export class HttpPort {
     this.#http = createServer((request, response) => void this.#request(request, response));
     this.#http.on('upgrade', (request: IncomingMessage, stream, head: Buffer) => {
       const { head: rest, transport } = (stream as unknown as HttpStream).detach(head);
+      this.#measureLifetime(transport);
       events.upgrade(request, transport, rest);
     });
   }
@@ -84,7 +87,22 @@ export class HttpPort {
       const facts = { client: clientIdentity(closed.remoteAddress), limit: this.connections.limit };
       this.#log.warn(facts, 'the port is full: closed a connection of the client that has the most');
     }
+    const delayMs = this.#reconnects.delayMs(clientIdentity(socket.remoteAddress), performance.now());
+    if (delayMs === 0) this.#read(socket);
+    else setTimeout(() => this.#read(socket), delayMs);
+  }
+
+  #read(socket: Socket): void {
     if (!socket.destroyed) this.#http.emit('connection', new HttpStream(socket, this.#parsing));
+  }
+
+  #measureLifetime(transport: Socket): void {
+    const client = clientIdentity(transport.remoteAddress);
+    const sinceMs = performance.now();
+    transport.once('close', () => {
+      const nowMs = performance.now();
+      this.#reconnects.closed(client, nowMs - sinceMs, nowMs);
+    });
   }
 
   async #request(request: IncomingMessage, response: ServerResponse): Promise<void> {

@@ -1,14 +1,14 @@
 // Promise P6 against real members: whatever one client does, the requests of others succeed within their default
-// deadlines, the leader stays leader, and the memory of members stays bounded. `npm run bench -- hostile` has all
-// attacks, and latencies.
+// deadlines, the leader stays leader, and the memory of members stays bounded. `npm run bench -- hostile` reports
+// the latencies.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { requires } from '../processes/requires.ts';
 import { TestCluster } from '../processes/test-cluster.ts';
 import { Attacker } from './attacker.ts';
-import { attackNamed } from './attacks.ts';
+import { attackNamed, attacks } from './attacks.ts';
 import { OrdinaryClient } from './ordinary-client.ts';
-import { attackDuring, fillStore } from './trial.ts';
+import { attackDuring, fillStore, hostileAddress } from './trial.ts';
 
 /** Resident memory that no member may exceed under any attack. At rest it takes about 130 MB. */
 const maxMemberBytes = 600_000_000;
@@ -32,19 +32,20 @@ after(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
 
-for (const name of [
-  'pipelined-lists',
-  'pipelined-metrics',
-  'unread-http-answers',
-  'half-sent-bodies',
-  'reconnect-storm',
-]) {
-  const { summary } = attackNamed(name);
-  test(`others are served while a client ${summary}`, { skip, timeout: 120_000 }, async () => {
+/** Members cannot throttle these when they come from the address of the ordinary client. Fair queues must do. */
+const fromSameAddress = ['small-writes', 'large-writes', 'keepalives', 'unread-lists', 'watch-churn'];
+
+const trials = [
+  ...attacks.map((attack) => ({ ...attack, localAddress: hostileAddress })),
+  ...fromSameAddress.map((name) => ({ ...attackNamed(name), localAddress: '127.0.0.1' })),
+];
+
+for (const { localAddress, name, summary } of trials) {
+  test(`others are served while a client at ${localAddress} ${summary}`, { skip, timeout: 120_000 }, async () => {
     const { counts, elections, ended, peakBytes, result } = await attackDuring(
       cluster,
       attacker,
-      { attack: name },
+      { attack: name, localAddress },
       async () => OrdinaryClient.visit(cluster.endpoints, seconds),
     );
     assert.deepEqual({ failures: result.failures, elections, ended }, { failures: [], elections: 0, ended: [] });
@@ -52,3 +53,11 @@ for (const name of [
     assert.ok((counts['connections'] ?? 0) > 0, `the attack did nothing: ${JSON.stringify(counts)}`);
   });
 }
+
+test('members report that they throttled the attacker', { skip }, async () => {
+  const isThrottling = async (endpoint: string): Promise<boolean> => {
+    const metrics = await (await fetch(`${endpoint.replace('ws:', 'http:')}/metrics`)).text();
+    return Number(/^conclave_throttled_seconds_total\S* (\S+)/m.exec(metrics)?.[1]) > 0;
+  };
+  assert.deepEqual(await Promise.all(cluster.endpoints.map(isThrottling)), [true, true, true]);
+});

@@ -11,31 +11,55 @@ const messageMs = 0.02;
 
 class World {
   nowMs = 0;
-  turns = 0;
+  /** Messages that the shared window and the quota still admit. */
+  readonly room = { window: Number.POSITIVE_INFINITY, quota: Number.POSITIVE_INFINITY };
+  readonly #clock = { nowMs: () => this.nowMs, wallMs: () => 0 };
+  readonly #later: (() => void)[] = [];
   #soon: (() => void)[] = [];
   readonly #scheduler: FrameScheduler;
 
   constructor() {
-    const timers: Timers = { after: () => () => {}, soon: (run) => this.#soon.push(run) };
-    this.#scheduler = new FrameScheduler({ nowMs: () => this.nowMs, wallMs: () => 0 }, timers);
+    const timers: Timers = {
+      after: (_, run) => {
+        this.#later.push(run);
+        return () => {};
+      },
+      soon: (run) => this.#soon.push(run),
+    };
+    this.#scheduler = new FrameScheduler(this.#clock, timers);
   }
 
-  connection(): Connected {
+  connection(client = 'a'): Connected {
     const handled: number[] = [];
     const said: string[] = [];
     const handle = (message: ClientMessage): void => {
       this.nowMs += messageMs;
+      this.room.window--;
+      this.room.quota--;
       if ('id' in message) handled.push(message.id);
     };
     const socket = { pause: () => said.push('pause'), resume: () => said.push('resume') };
-    const queue = new FrameQueue(socket, this.#scheduler, handle, (error) => said.push(String(error)));
+    const queue = new FrameQueue({
+      clock: this.#clock,
+      scheduler: this.#scheduler,
+      socket,
+      budget: { client, allows: () => this.room.quota > 0, charge: () => {} },
+      window: { hasRoom: () => this.room.window > 0 },
+      handle,
+      failed: (error) => said.push(String(error)),
+    });
     return { queue, handled, said };
   }
 
   /** One round of the event loop, after its sockets were read. */
   turn(): void {
-    this.turns++;
     for (const run of this.#soon.splice(0)) run();
+  }
+
+  /** Fires all timers. */
+  tick(): void {
+    for (const run of this.#later.splice(0)) run();
+    this.settle();
   }
 
   settle(): void {
@@ -111,4 +135,52 @@ test('a frame that cannot be read ends what was received with it', () => {
   assert.equal(said.length, 1);
   assert.match(said[0] ?? '', /ProtocolError/);
   assert.deepEqual(handled, []);
+});
+
+test('a client with a thousand flooding connections gets no more turns than a client with one', () => {
+  const world = new World();
+  for (let at = 0; at < 1_000; at++) world.connection().queue.receive(frame(500));
+  const other = world.connection('b');
+  other.queue.receive(frame(500));
+  for (let turn = 0; turn < 12; turn++) world.turn();
+  assert.equal(other.handled.length, 500);
+});
+
+for (const limit of ['window', 'quota'] as const) {
+  test(`requests beyond the ${limit} wait without being refused, and blocked connections take turns`, () => {
+    const world = new World();
+    world.room[limit] = 0;
+    const connections = [world.connection(), world.connection(), world.connection()];
+    for (const { queue } of connections) queue.receive(frame(2));
+    for (const round of [[1], [1, 2]]) {
+      for (const { handled } of connections) {
+        world.room[limit] = 1;
+        world.tick();
+        assert.deepEqual(handled, round);
+      }
+    }
+    for (const { said } of connections) assert.deepEqual(said, ['pause', 'resume']);
+  });
+}
+
+test('frames that were blocked for too long end their connection, and are never handled', () => {
+  const world = new World();
+  world.room.window = 0;
+  const { handled, queue, said } = world.connection();
+  queue.receive(frame(1));
+  world.nowMs += bounds.maxFrameWaitMs + 1;
+  world.room.window = 1;
+  world.tick();
+  assert.deepEqual(handled, []);
+  assert.match(said.at(-1) ?? '', /could not be started within 60000 ms/);
+});
+
+test('a large frame is decoded a message at a time, and nothing after a fault in it is handled', () => {
+  const world = new World();
+  const { handled, queue, said } = world.connection();
+  queue.receive(frame(1_000).subarray(0, -1));
+  queue.receive(frame(1));
+  world.settle();
+  assert.equal(handled.length, 999);
+  assert.match(said.at(-1) ?? '', /frame: \[999\]/);
 });

@@ -1,0 +1,58 @@
+import type { ClientAddress } from '@conclave/protocol';
+import { bounds } from '../settings.ts';
+import type { Direction, Throttle } from './throttle.ts';
+
+/**
+ * Charges one direction of one connection to its client.
+ *
+ * A quiet connection is exempt from the quota of its client. That keeps sessions alive and operators served when they
+ * share an address with a flood, as all programs behind one proxy do.
+ */
+export class Budget {
+  readonly client: string;
+  readonly #throttle: Throttle;
+  readonly #direction: Direction;
+  /** Port 0 stands for HTTP, where each request has a new connection that would always be quiet. */
+  readonly #canBeQuiet: boolean;
+  /** Recent work of this connection, as of `#decayedAtMs`. */
+  #usedMs = 0;
+  #decayedAtMs = 0;
+
+  constructor(throttle: Throttle, { host, port }: ClientAddress, direction: Direction) {
+    this.client = host;
+    this.#throttle = throttle;
+    this.#direction = direction;
+    this.#canBeQuiet = port !== 0;
+  }
+
+  /** Returns whether a frame or an answer of about `bytes` may be worked on now. */
+  allows(bytes: number): boolean {
+    if (!this.#throttle.isExhausted(this.client, this.#direction)) return true;
+    return bytes <= bounds.maxQuietBytes && this.#isQuiet();
+  }
+
+  charge(costMs: number): void {
+    this.#throttle.record(this.client, costMs);
+    this.#decay();
+    this.#usedMs += costMs;
+    if (!this.#isQuiet()) this.#throttle.deduct(this.client, this.#direction, costMs);
+  }
+
+  /** Charges a read or a write. Unlike a keepalive, it has an application waiting for it. */
+  chargeRequest(costMs: number): void {
+    this.#throttle.requested(this.client);
+    this.charge(costMs);
+  }
+
+  #isQuiet(): boolean {
+    this.#decay();
+    return this.#canBeQuiet && this.#usedMs < bounds.quietConnectionMs;
+  }
+
+  #decay(): void {
+    const nowMs = this.#throttle.periodBeganMs;
+    if (nowMs === this.#decayedAtMs) return;
+    if (this.#usedMs > 0) this.#usedMs *= 0.5 ** ((nowMs - this.#decayedAtMs) / bounds.quietHalfLifeMs);
+    this.#decayedAtMs = nowMs;
+  }
+}

@@ -1,0 +1,39 @@
+// Admission control counts work in milliseconds of event loop time. Work that is done on the spot is measured. This
+// file estimates the rest: work that is done later, in batches, or on other members. Only the proportions matter much.
+import type { ClientOperation } from '@conclave/protocol';
+
+/** Estimated costs in milliseconds. */
+export const costMs = {
+  /** Replicating, syncing and applying a small put or delete. */
+  write: 0.05,
+  writtenByte: 0.000_02,
+  /** One compare or operation of a transaction, or one lock of a request for several. */
+  step: 0.02,
+  /** Confirming and answering a small read. */
+  read: 0.02,
+  /** Asking the leader about one lease. */
+  lease: 0.002,
+  /** Encoding and sending one byte to a client. */
+  sentByte: 0.000_005,
+  /** Passing one revision to one watch. */
+  notification: 0.001,
+} as const;
+
+/** Estimates the cost of a command whose operation is `bytes` long when encoded. */
+export function writeCostMs(bytes: number, steps: number): number {
+  return costMs.write + bytes * costMs.writtenByte + steps * costMs.step;
+}
+
+/** Sessions, leases and locks each update several tables. */
+export const bookkeepingSteps = 3;
+
+/** Returns how much more work than a put it is to apply `operation`, in steps. */
+export function stepsOf(operation: ClientOperation): number {
+  if (operation.type === 'put' || operation.type === 'delete') return 0;
+  if (operation.type !== 'txn') return bookkeepingSteps + ('claims' in operation ? operation.claims.length : 0);
+  return operation.compares.length + Math.max(stepsOfBranch(operation.then), stepsOfBranch(operation.else));
+}
+
+function stepsOfBranch(branch: readonly ClientOperation[]): number {
+  return branch.reduce((sum, step) => sum + 1 + (step.type === 'txn' ? stepsOf(step) : 0), 0);
+}
