@@ -35,6 +35,7 @@ test('the command line goes before the environment, and that before the file; th
     electionMs: 400,
     logLevel: 'warn',
     logFormat: 'json',
+    noThrottle: false,
     insecure: true,
   });
 });
