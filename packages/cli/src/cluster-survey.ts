@@ -74,7 +74,10 @@ export async function surveyCluster(endpoints: readonly string[], timeoutMs: num
     await Promise.all([...clients.values()].map(async (client) => client.close()));
   };
   const answers = onePerMember([...clients.keys()]);
-  const best = mostShared(answers);
+  // Behind a tunnel, advertised addresses can lead to another cluster. Its members must not outvote the endpoints.
+  const direct = [...clients.keys()].filter(({ url }) => endpoints.includes(url));
+  const clusterIds = new Set(direct.map(({ status }) => status.clusterId));
+  const best = mostShared(answers.filter(({ status }) => clusterIds.has(status.clusterId)));
   const client = best === null ? undefined : clients.get(best);
   if (best === null || client === undefined) {
     await close();

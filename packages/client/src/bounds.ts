@@ -19,6 +19,8 @@ export const bounds = {
   /** How long it may be silent while the client only waits for events. Less if a session has a short TTL. */
   patienceMs: 5_000,
   minPatienceMs: 250,
+  /** Allowance for timers, which may fire a fraction of a millisecond early. */
+  timerToleranceMs: 2,
   /** Connection attempts of one client at a time. */
   maxConnectionAttempts: 4,
   /**

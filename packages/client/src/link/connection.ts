@@ -38,7 +38,7 @@ function endedBy(error: ProtocolError, retryAfterMs: number): ConnectionEnd {
 }
 
 export interface ConnectionListener {
-  /** The connection is open. The hello follows. */
+  /** The connection is open. The hello follows unless the listener closes the connection. */
   opened(): void;
   /** Made when it leaves, so that epochs and times are those of this moment. */
   hello(): Hello;
@@ -103,6 +103,7 @@ export class Connection {
     if (this.#state !== 'opening') return;
     this.#state = 'greeting';
     this.#listener.opened();
+    if (this.#state !== 'greeting') return;
     this.#helloSentMs = this.#environment.clock.nowMs();
     this.#writer.add(encodeClientMessage(this.#listener.hello()));
     this.#writer.flush();

@@ -273,6 +273,17 @@ test('an address that is silent once is tried again alongside, because a load ba
   assert.equal(tookMs < 2_000, true, `${tookMs} ms`);
 });
 
+test('a tunnel that opens while the client awaits another welcome gets no hello, and is tried again', () => {
+  const behaviors = { 'ws://tunnel': 400, 'ws://m1': 'never welcomes' } as const;
+  const scene = new Scene(behaviors, { configured: ['ws://tunnel'], advertised: ['ws://m1'] });
+  scene.connected();
+  scene.cut();
+  scene.pass(500);
+  assert.deepEqual([scene.dialed[1]?.hasSent, scene.dialed[1]?.isClosed], [false, true]);
+  scene.connected();
+  assert.equal(scene.current?.url, 'ws://tunnel');
+});
+
 test('a member that drops its clients soon after the welcome does not keep them', () => {
   const scene = new Scene(well, { configured: members });
   scene.connected();

@@ -69,21 +69,19 @@ export class Dialer {
     this.#greeted = null;
   }
 
-  /** To be called before the hello is sent. */
+  /** Must be called before the hello is sent. Closes the connection if another one is waiting for its welcome. */
   opened(connection: Connection): void {
-    const nowMs = this.#environment.clock.nowMs();
-    for (const attempt of this.#pending) {
-      if (attempt.connection === connection) continue;
-      // It had its chance, and a later attempt was faster.
-      if (nowMs - attempt.startedMs >= bounds.attemptDelayMs) this.#giveUp(attempt, nowMs);
-      else attempt.connection.close();
-    }
-    this.#pending = [];
+    this.#pending = this.#pending.filter((attempt) => attempt.connection !== connection);
+    if (this.#greeted !== null) return connection.close();
+    // An address that has never worked may lead to another cluster, so it must not cancel attempts at one that has.
+    const isProven = this.#endpoints.hasWorked(connection.url);
+    this.#cancelAttempts(this.#pending.filter((other) => isProven || !this.#endpoints.hasWorked(other.connection.url)));
     this.#greeted = connection;
     this.#awaitWelcome(connection);
   }
 
   welcomed({ url }: Connection): void {
+    this.#cancelAttempts(this.#pending);
     this.#isActive = false;
     this.#cancelTimer();
     this.#greeted = null;
@@ -98,7 +96,17 @@ export class Dialer {
       this.#cancelTimer();
     }
     this.#endpoints.failed(connection.url, this.#environment.clock.nowMs(), end);
-    this.#schedule(this.#pauseMs);
+    if (this.#greeted === null) this.#schedule(this.#pauseMs);
+  }
+
+  #cancelAttempts(attempts: readonly Attempt[]): void {
+    const nowMs = this.#environment.clock.nowMs();
+    this.#pending = this.#pending.filter((attempt) => !attempts.includes(attempt));
+    for (const attempt of attempts) {
+      // The attempt counts as failed if a later one overtook it despite its head start.
+      if (nowMs - attempt.startedMs >= bounds.attemptDelayMs) this.#giveUp(attempt, nowMs);
+      else attempt.connection.close();
+    }
   }
 
   /**
@@ -176,7 +184,7 @@ export class Dialer {
     for (const attempt of this.#pending) {
       const silentMs = nowMs - attempt.startedMs;
       if (silentMs >= bounds.maxWelcomeMs) this.#giveUp(attempt, nowMs);
-      else if (silentMs >= bounds.attemptDelayMs) this.#noteSilence(attempt, nowMs);
+      else if (silentMs >= bounds.attemptDelayMs - bounds.timerToleranceMs) this.#noteSilence(attempt, nowMs);
     }
     this.#pending = this.#pending.filter(({ startedMs }) => nowMs - startedMs < bounds.maxWelcomeMs);
   }

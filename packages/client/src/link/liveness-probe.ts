@@ -1,12 +1,10 @@
 import type { MemberMessage } from '@conclave/protocol';
+import { bounds } from '../bounds.ts';
 import type { Cancel, Environment } from '../environment.ts';
 import type { Link, LinkUser } from './link.ts';
 
 /** Request id of the probes. The exchange never reaches it. */
 const probeId = 0xffff_ffff;
-
-/** Timers may fire a fraction of a millisecond early. */
-const timerToleranceMs = 2;
 
 export interface Patience {
   /** Time between two checks. Asked anew for each. */
@@ -85,7 +83,7 @@ export class LivenessProbe implements LinkUser {
       this.#probedMs = null;
       return;
     }
-    const problem = this.#problem(patienceMs / 2 - timerToleranceMs);
+    const problem = this.#problem(patienceMs / 2 - bounds.timerToleranceMs);
     if (problem !== null) this.#link.leave(problem);
   }
 

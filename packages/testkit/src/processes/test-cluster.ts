@@ -11,6 +11,8 @@ import { type TemporaryDirectory, temporaryDirectory } from './temporary-directo
 import { waitFor } from './wait-for.ts';
 
 export interface ClusterOptions {
+  /** Cluster name. Clusters with the same name and the same founders have the same id. */
+  readonly name?: string;
   readonly members?: number;
   readonly heartbeatMs?: number;
   readonly electionMs?: number;
@@ -53,7 +55,7 @@ export interface Site {
 export const patienceMs = 30_000;
 
 export class TestCluster implements AsyncDisposable {
-  readonly name = 'test';
+  readonly name: string;
   readonly directory: TemporaryDirectory;
   /** By the id of the member that peers reach through it. They know which member a connection comes from, by its id. */
   readonly links: Map<number, Proxy> = new Map();
@@ -74,8 +76,17 @@ export class TestCluster implements AsyncDisposable {
   private constructor(
     directory: TemporaryDirectory,
     plans: MemberPlan[],
-    { allowOrigin, electionMs = 500, env = {}, heartbeatMs = 50, logLevel = 'warn', maxOpenFiles }: ClusterOptions,
+    {
+      allowOrigin,
+      electionMs = 500,
+      env = {},
+      heartbeatMs = 50,
+      logLevel = 'warn',
+      maxOpenFiles,
+      name = 'test',
+    }: ClusterOptions,
   ) {
+    this.name = name;
     this.directory = directory;
     this.#plans = plans;
     this.#env = env;
