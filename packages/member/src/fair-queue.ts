@@ -48,6 +48,10 @@ export class FairQueue<Item> {
     for (const queue of this.#lanes.values()) yield* queue;
   }
 
+  hasLane(lane: Lane): boolean {
+    return this.#lanes.has(lane);
+  }
+
   removeLane(lane: Lane): Item[] {
     const items = this.#lanes.get(lane) ?? [];
     this.#lanes.delete(lane);

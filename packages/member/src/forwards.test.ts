@@ -3,6 +3,8 @@ import { test } from 'node:test';
 import { type Entry, EntryKind, type Index, type MemberId, type Term } from '@conclave/core';
 import { limits, type ProtocolError } from '@conclave/protocol';
 import type { Applied } from '@conclave/state-machine';
+import { disabledThrottle } from '../testing/throttle.ts';
+import { WriteWindow } from './admission/write-window.ts';
 import type { Lane, PeerTransport, Timers } from './environment.ts';
 import type { Renewals } from './lease/renewals.ts';
 import { Mutation, type Settled, Writer } from './mutation.ts';
@@ -57,6 +59,7 @@ class World {
     this.mutations = new Mutations(
       this.#links,
       { nowMs: () => this.nowMs, wallMs: () => this.nowMs },
+      new WriteWindow(disabledThrottle()),
       () => ({ clusterTimeMs: 0, wallTimeMs: 0 }),
       () => 1,
       () => this.#wake(),
@@ -190,7 +193,7 @@ class World {
 }
 
 function writers(count: number): Writer[] {
-  return Array.from({ length: count }, () => new Writer());
+  return Array.from({ length: count }, () => new Writer('a'));
 }
 
 test('70 MB of writes that waited for a leader go to it once, in frames that it takes, and a later small one does not wait for them all', () => {
@@ -198,7 +201,7 @@ test('70 MB of writes that waited for a leader go to it once, in frames that it 
   for (const [at, writer] of writers(10).entries())
     for (let one = 0; one < 7; one++) world.ask(`${at}/${one}`, writer, megabyte);
   world.mutations.leadership(leader, false);
-  world.ask('small', new Writer(), 100);
+  world.ask('small', new Writer('a'), 100);
   world.run(30_000, () => world.applied === 71);
   assert.equal(world.applied, 71);
   assert.ok(world.nowMs < 1_000, `70 MB at 125 MB/s took ${world.nowMs} ms`);
@@ -212,7 +215,7 @@ test('35 MB that waited, and a trickle of small writes: nothing goes twice, beca
   for (const [at, writer] of writers(5).entries())
     for (let one = 0; one < 7; one++) world.ask(`${at}/${one}`, writer, megabyte);
   world.mutations.leadership(leader, false);
-  const writer = new Writer();
+  const writer = new Writer('a');
   let asked = 0;
   for (; asked < 100; asked++) {
     world.ask(`small ${asked}`, writer, 100);
@@ -229,7 +232,7 @@ test('over a link of 6 MB/s four clients with 7 MB under way each get 6 MB/s, an
   const goOn = (writer: Writer): void => world.ask(`${asked++}`, writer, megabyte, () => goOn(writer));
   for (const writer of writers(4)) for (let one = 0; one < 7; one++) goOn(writer);
   world.run(8_000);
-  const fifth = new Writer();
+  const fifth = new Writer('a');
   const since = world.nowMs;
   let smallMs = 0;
   world.ask('small', fifth, 100, () => {
@@ -244,7 +247,7 @@ test('over a link of 6 MB/s four clients with 7 MB under way each get 6 MB/s, an
 test('a link as slow as one may be carries large writes once: patience counts from when they can have arrived', () => {
   const world = new World(bounds.minForwardBytesPerSecond);
   world.mutations.leadership(leader, false);
-  const writer = new Writer();
+  const writer = new Writer('a');
   for (let one = 0; one < 8; one++) world.ask(`${one}`, writer, 1_500_000);
   world.run(120_000, () => world.applied === 8);
   assert.deepEqual([world.applied, world.copies], [8, 0]);
@@ -254,7 +257,7 @@ test('while the socket is full of something else writes wait here, and go on whe
   const world = new World(4 * megabyte);
   world.clog(maxBufferedBytes + megabyte);
   world.mutations.leadership(leader, false);
-  world.ask('one', new Writer(), 100);
+  world.ask('one', new Writer('a'), 100);
   world.run(2_000);
   assert.deepEqual([world.frameBytes.length, world.refused], [0, 0]);
   world.run(3_000, () => world.applied === 1);
@@ -287,7 +290,7 @@ test('messages lost in the lane of heartbeats take nothing along that went in th
   for (const lane of ['control', 'bulk'] as const) {
     const world = new World(megabyte);
     world.mutations.leadership(leader, false);
-    world.ask('one', new Writer(), megabyte);
+    world.ask('one', new Writer('a'), megabyte);
     world.run(500);
     world.lose(lane);
     world.run(10_000);
@@ -298,7 +301,7 @@ test('messages lost in the lane of heartbeats take nothing along that went in th
 test('who waits for an entry that arrives in a snapshot hears that nobody here has seen what came of it', () => {
   const world = new World(125 * megabyte);
   world.isBehind = true;
-  for (const name of ['first', 'second']) world.ask(name, new Writer(), 100);
+  for (const name of ['first', 'second']) world.ask(name, new Writer('a'), 100);
   world.mutations.leadership(leader, false);
   world.run(1_000, () => world.log.length === 2);
   world.run(10);
@@ -318,7 +321,7 @@ test('a write with an idempotency key is not passed on again when the cluster ma
   world.losesAnswer = () => true;
   world.isBehind = true;
   world.mutations.leadership(leader, false);
-  world.ask('once', new Writer(), 100);
+  world.ask('once', new Writer('a'), 100);
   world.run(1_000, () => world.log.length === 1);
   world.mutations.leadership(null, false);
   world.run(limits.idempotencyTtlMs);
@@ -336,10 +339,10 @@ test('a member that stood still does not pass on what it then reads: its client 
   world.mutations.leadership(leader, false);
   world.run(1_000);
   world.nowMs += limits.idempotencyTtlMs;
-  world.ask('long ago', new Writer(), 100, undefined, world.nowMs + bounds.defaultDeadlineMs);
+  world.ask('long ago', new Writer('a'), 100, undefined, world.nowMs + bounds.defaultDeadlineMs);
   world.run(10_000);
   assert.deepEqual([world.log.length, world.answers.length], [0, 1]);
-  world.ask('now', new Writer(), 100, undefined, world.nowMs + bounds.defaultDeadlineMs);
+  world.ask('now', new Writer('a'), 100, undefined, world.nowMs + bounds.defaultDeadlineMs);
   world.run(10_000, () => world.applied === 1);
   assert.deepEqual([world.log.length, world.applied], [1, 1]);
 });

@@ -37,6 +37,9 @@ export class LargeCommand implements ScheduledRequest {
   run(): Progress {
     if (!this.outbox.hasRoom(this.#answerBytes)) return 'blocked';
     this.outbox.reserve(this.#answerBytes);
+    // If it waited in the write window, it would keep the large commands of other clients waiting.
+    this.#mutation.place = 'reserved';
+    this.outbox.budget.charge(this.#mutation.costMs);
     this.#mutation.onSettled = () => {
       this.outbox.unreserve(this.#answerBytes);
       this.#scheduler.commandEnded();

@@ -13,6 +13,7 @@ import type { Applied, StateMachine } from '@conclave/state-machine';
 import { FrameScheduler } from './admission/frame-scheduler.ts';
 import { RequestTables } from './admission/request-window.ts';
 import { Throttle } from './admission/throttle.ts';
+import { WriteWindow } from './admission/write-window.ts';
 import { Applier } from './applier.ts';
 import { Barrier } from './barrier.ts';
 import { type Booted, boot } from './boot.ts';
@@ -148,9 +149,15 @@ export class Member {
     this.#barrier = new Barrier(this.#pump, booted.boot.applied, clock);
     this.#staleness = new Staleness(this.#barrier, clock, timers, settings.heartbeatMs);
     this.#clusterClock = new ClusterClock(clock);
+    const broadcast = (message: PeerMessage): void => {
+      for (const { id } of this.#membership.directory.routes) this.#links.send(id, message);
+    };
+    const pacing = { clock, timers, log, meters: this.#meters, broadcast, writesAllowed: () => this.#pump.wake() };
+    this.#throttle = new Throttle(pacing, settings.throttle ?? true);
     this.#mutations = new Mutations(
       this.#links,
       clock,
+      new WriteWindow(this.#throttle),
       () => this.#clusterClock.stamp(),
       () => machine.level,
       () => this.#pump.wake(),
@@ -238,10 +245,6 @@ export class Member {
     const bootId = integerBetween(environment.prng, 1, 2 ** 48);
     this.#door = new Door({ ...settings, storeUuid, bootId }, this.#membership, store.log, environment, fatal);
     this.#leaderLink = new LeaderLink(timers, settings.heartbeatMs, this.#mutations, this.#renewals);
-    const broadcast = (message: PeerMessage): void => {
-      for (const { id } of this.#membership.directory.routes) this.#links.send(id, message);
-    };
-    this.#throttle = new Throttle({ clock, timers, log, meters: this.#meters, broadcast }, settings.throttle ?? true);
     const parts: Parts = {
       clock,
       timers,

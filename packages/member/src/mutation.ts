@@ -17,7 +17,12 @@ export type Origin =
 
 /** A client connection, as the write window sees it. */
 export class Writer {
+  readonly client: string;
   expressWrites = 0;
+
+  constructor(client: string) {
+    this.client = client;
+  }
 }
 
 export type Settled = { readonly response: Response; readonly repeated: boolean } | { readonly error: ProtocolError };
@@ -43,8 +48,8 @@ export class Mutation {
   readonly bytes: number;
   /** Estimated work for the cluster. */
   readonly costMs: number;
-  /** Its place in the write window, or null if it has none. */
-  place: 'express' | 'regular' | null = null;
+  /** Its place in the write window, or null if it has none. A `reserved` write is limited elsewhere. */
+  place: 'express' | 'regular' | 'reserved' | null = null;
   /** How often it was proposed or passed on without anybody having said what came of that: while it is not 0, only apply knows. */
   openAttempts = 0;
   /** Called once, when the mutation is answered or its client is gone. */

@@ -1,7 +1,7 @@
 import type { Entry, Index, MemberId, Output, Proposal, ProposalId, Term } from '@conclave/core';
 import { commandVersion, encodeCommand, IdMap, type LeaseId } from '@conclave/protocol';
 import type { Applied } from '@conclave/state-machine';
-import { WriteWindow } from './admission/write-window.ts';
+import type { WriteWindow } from './admission/write-window.ts';
 import type { Stamp } from './cluster-clock.ts';
 import type { Clock } from './environment.ts';
 import { FairQueue } from './fair-queue.ts';
@@ -42,7 +42,7 @@ export class Mutations {
   /** Given to core in this turn. */
   #proposing = new IdMap<Mutation>();
   readonly #forwards: Forwards;
-  readonly #window = new WriteWindow();
+  readonly #window: WriteWindow;
   /** Stands in the leader's log at this index. Several, when leaders changed in between. */
   #accepted = new IdMap<Accepted[]>();
   /** Of those whose caller traces them: until the index is committed. */
@@ -67,6 +67,7 @@ export class Mutations {
   constructor(
     links: PeerLinks,
     clock: Clock,
+    window: WriteWindow,
     stamp: () => Stamp,
     level: () => number,
     wake: () => void,
@@ -74,6 +75,7 @@ export class Mutations {
     isShort: () => boolean,
   ) {
     this.#links = links;
+    this.#window = window;
     this.#clock = clock;
     this.#keyDeadline = new KeyDeadline(clock);
     this.#forwards = new Forwards(links, clock);
@@ -355,7 +357,7 @@ export class Mutations {
 
   /** Nobody waits any more for what these were to answer. */
   clientGone(writer: Writer): void {
-    const unsent = [...this.#window.waiting.removeLane(writer), ...this.#waiting.removeLane(writer)];
+    const unsent = [...this.#window.removeWriter(writer), ...this.#waiting.removeLane(writer)];
     for (const mutation of unsent) this.#settle(mutation, () => {});
   }
 
@@ -363,7 +365,7 @@ export class Mutations {
   expire(nowMs: number): void {
     this.#keyDeadline.look(nowMs);
     const overdue = (mutation: Mutation): boolean => mutation.deadlineMs <= nowMs;
-    for (const mutation of this.#window.waiting.remove(overdue)) this.#giveUp(mutation);
+    for (const mutation of this.#window.remove(overdue)) this.#giveUp(mutation);
     for (const mutation of this.#waiting.remove(overdue)) this.#giveUp(mutation);
     for (const mutation of this.#forwards.remove(overdue)) this.#giveUp(mutation);
     for (const mutation of this.#forwards.takeUnheard(nowMs)) this.#again(mutation);
@@ -378,7 +380,7 @@ export class Mutations {
   }
 
   *#pending(): Iterable<Mutation> {
-    yield* this.#window.waiting.items();
+    yield* this.#window.waiting();
     yield* this.#waiting.items();
     yield* this.#proposing.values();
     yield* this.#forwards.mutations();
@@ -388,7 +390,7 @@ export class Mutations {
   /** This member stops. */
   abandon(): void {
     const all = [...this.#pending()];
-    this.#window.waiting.remove(() => true);
+    this.#window.remove(() => true);
     this.#waiting.remove(() => true);
     this.#forwards.recall();
     this.#proposing = new IdMap();

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberId, Proposal } from '@conclave/core';
+import { disabledThrottle } from '../testing/throttle.ts';
+import { WriteWindow } from './admission/write-window.ts';
 import type { Clock } from './environment.ts';
 import { Mutation, type Settled, Writer } from './mutation.ts';
 import { Mutations } from './mutations.ts';
@@ -15,6 +17,7 @@ function leading(clock: Clock, wake: () => void): Mutations {
   const mutations = new Mutations(
     {} as PeerLinks,
     clock,
+    new WriteWindow(disabledThrottle()),
     () => stamp,
     () => 1,
     wake,
@@ -29,7 +32,7 @@ function leading(clock: Clock, wake: () => void): Mutations {
 function submit(mutations: Mutations, bytes: number, deadlineMs: number, settle: (settled: Settled) => void): void {
   const operation = new Uint8Array(bytes);
   const intent = { identity: { by: 'none' }, author: null, reason: null, client: null, operation } as const;
-  mutations.submit(new Mutation(intent, { from: 'client', writer: new Writer(), settle }, deadlineMs));
+  mutations.submit(new Mutation(intent, { from: 'client', writer: new Writer('a'), settle }, deadlineMs));
 }
 
 test('a leader proposes so many bytes a turn, the last of which may go beyond it, and the rest in the turns that follow', () => {

@@ -59,6 +59,8 @@ export const bounds = {
   maxProposedBytesPerTurn: 4_194_304,
   /** Cost of the writes that one member has in flight for its clients: about 1,000 small puts, or 2.5 MB. */
   writeWindowMs: 50,
+  /** Cost of the waiting writes that one client may start before the next client has its turn. */
+  writeTurnMs: 0.5,
   /** Writes that bypass that window: per connection, in total, and the highest cost of one (a put of about 7 KB). */
   expressWritesPerConnection: 2,
   maxExpressWrites: 512,
@@ -70,13 +72,15 @@ export const bounds = {
   maxLoopLagMs: 3,
   /** A client that caused less work than this on a member in the last second gets no quota there. */
   unthrottledMs: 15,
-  /** A throttled client keeps this rate, summed over all members: about 1,500 small puts or 5 MB per second. */
+  /** A throttled client keeps this rate, summed over all members: about 2,000 small puts or 5 MB per second. */
   minThrottledRate: 0.1,
   /** It also keeps this multiple of what all other clients use together. */
   dominanceFactor: 2,
   /** Longest pause that one expensive request or answer can cause. */
   maxThrottlePauseMs: 1_000,
   throttleWarningIntervalMs: 60_000,
+  /** Live events are throttled only for a connection on which one revision matches more watches than this. */
+  maxUnthrottledFanOut: 64,
   /** A connection is quiet while its recent work, which halves every half-life, is below this. */
   quietConnectionMs: 1,
   quietHalfLifeMs: 1_000,

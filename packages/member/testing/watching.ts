@@ -57,7 +57,7 @@ export class WatchWorld {
       },
     };
     const clock = { nowMs: () => this.#nowMs, wallMs: () => 0 };
-    this.throttle = disabledThrottle(clock, timers);
+    this.throttle = disabledThrottle();
     this.dispatch = new Dispatch(clock, timers);
     this.hub = new WatchHub(this.storing.machine, clock, timers, new Meters());
   }

@@ -13,6 +13,13 @@ export const bounds = {
    * messages into pieces of about that size.
    */
   maxMessageFragments: 256,
+  /** Input of a client that ws parses at once. */
+  inputPieceBytes: 4_096,
+  /** Time for the input of all clients in one turn. After it, only small input is parsed on arrival. */
+  inputSliceMs: 3,
+  smallInputBytes: 512,
+  /** Input that is parsed in search of the client's close frame. After it, the connection ends by timeout. */
+  maxClosingBytes: 16_384,
   /** WebSocket pings and pongs of one client connection. It is closed above this. */
   maxControlFramesPerSecond: 100,
   /** A WebSocket connection is short if it is refused or closed within this time. */

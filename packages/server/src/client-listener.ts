@@ -16,6 +16,7 @@ import { HttpPort } from './port/http-port.ts';
 import { refuse } from './refuse.ts';
 import { RequestSlots } from './request-slots.ts';
 import { type SilenceBounds, SilenceWatch } from './silence.ts';
+import { SocketReader } from './socket-reader.ts';
 import type { WebFile } from './web-files.ts';
 import { sendWhole } from './whole-frame.ts';
 
@@ -36,6 +37,7 @@ export class ClientListener {
   readonly #port: HttpPort;
   readonly #sockets: WebSocketServer;
   readonly #silence: SilenceWatch;
+  readonly #reader = new SocketReader();
   readonly #largeMessages = new LargeMessages();
 
   constructor(
@@ -54,7 +56,6 @@ export class ClientListener {
     this.#sockets = new WebSocketServer({
       ...webSocketServerOptions,
       noServer: true,
-      // `answerPings` does that.
       autoPong: false,
       maxPayload: wireLimits.maxClientFrameBytes,
       handleProtocols: (offered) => (offered.has(subprotocol) ? subprotocol : false),
@@ -94,6 +95,7 @@ export class ClientListener {
       if (forbidden === null) return this.#accept(client, transport);
       // A page can read the reason of a closed WebSocket, but not the response to a refused upgrade.
       client.on('error', () => {});
+      this.#reader.attach(client, transport);
       closeWebSocket(client, policyViolation, forbidden);
     });
   }
@@ -112,12 +114,20 @@ export class ClientListener {
 
   #accept(client: WebSocket, transport: Socket): void {
     client.binaryType = 'nodebuffer';
-    // Before `LargeMessages` adds its listener, which must see whether the member has put the message aside.
+    let handledMs = 0;
+    // This listener must run first: `LargeMessages` keeps the slot of a message if the member pauses the socket here.
     client.on('message', (data: Buffer, isBinary) => {
+      const beganMs = performance.now();
       if (isBinary) connection.receive(data);
       else client.close(1003, 'binary frames only');
+      handledMs += performance.now() - beganMs;
     });
-    const reading = this.#largeMessages.watch(client, transport);
+    const input = this.#reader.attach(client, transport, (tookMs) => {
+      // The member has charged its own time already.
+      connection.charge(tookMs - handledMs);
+      handledMs = 0;
+    });
+    const reading = this.#largeMessages.watch(client, transport, input);
     const connection = this.#member.connectClient({
       send: (frame) => sendWhole(client, transport, frame),
       get bufferedBytes(): number {

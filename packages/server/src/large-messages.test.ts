@@ -4,7 +4,8 @@ import type { Socket } from 'node:net';
 import { test } from 'node:test';
 import type { WebSocket } from 'ws';
 import { bounds } from './bounds.ts';
-import { LargeMessages, type Reading } from './large-messages.ts';
+import { LargeMessages } from './large-messages.ts';
+import type { Reading } from './socket-reader.ts';
 
 /** A WebSocket and its connection, on which a test decides what arrives. */
 class FakeConnection {
@@ -18,7 +19,7 @@ class FakeConnection {
     this.transport = Object.assign(new EventEmitter(), { remoteAddress });
     const pauses = { pause: () => (this.isPaused = true), resume: () => (this.isPaused = false) };
     const socket = Object.assign(this.socket, { ...pauses, terminate: () => this.close() }) as unknown as WebSocket;
-    this.reading = messages.watch(socket, this.transport as unknown as Socket);
+    this.reading = messages.watch(socket, this.transport as unknown as Socket, pauses);
   }
 
   receive(bytes: number): void {
@@ -66,6 +67,7 @@ test('a large message that does not arrive in time ends its connection, and a sm
   small?.receive(bounds.smallMessageBytes);
   done?.receive(large);
   done?.socket.emit('message');
+  await settled();
   context.mock.timers.tick(bounds.messageTimeoutMs);
   assert.deepEqual([slow?.isOpen, small?.isOpen, done?.isOpen], [false, true, true]);
 });

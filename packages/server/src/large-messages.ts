@@ -3,34 +3,16 @@ import { clientIdentity } from '@conclave/member';
 import type { WebSocket } from 'ws';
 import { bounds } from './bounds.ts';
 import { RequestSlots } from './request-slots.ts';
+import type { Reading } from './socket-reader.ts';
 
 /** Head and mask of a control frame from a client (RFC 6455 §5.2). */
 const controlHeadBytes = 6;
-
-/** Stops and continues reading from one client. */
-export interface Reading {
-  pause(): void;
-  resume(): void;
-}
-
-/** The socket is read when every `pause` has had its `resume`. */
-function readingOf(socket: Pick<WebSocket, 'pause' | 'resume'>): Reading {
-  let pauses = 0;
-  return {
-    pause: () => {
-      if (pauses++ === 0) socket.pause();
-    },
-    resume: () => {
-      if (--pauses === 0) socket.resume();
-    },
-  };
-}
 
 /**
  * Limits the memory for large messages that have arrived in part, or that the member has not handled yet.
  *
  * A message that is larger than `smallMessageBytes` needs one of `maxLargeMessages` slots. Until it has one, its client
- * is not read. It must arrive within `messageTimeoutMs`.
+ * is not read. It must then arrive within `messageTimeoutMs`.
  */
 export class LargeMessages {
   readonly #slots = new RequestSlots(bounds.maxLargeMessages);
@@ -39,9 +21,8 @@ export class LargeMessages {
    * Observes the messages of `socket`, which runs over `transport`, until it closes. The member pauses the socket
    * through the returned object while messages wait, and a large message keeps its slot for that time.
    */
-  watch(socket: WebSocket, transport: Socket): Reading {
+  watch(socket: WebSocket, transport: Socket, reading: Reading): Reading {
     const client = clientIdentity(transport.remoteAddress);
-    const reading = readingOf(socket);
     let receivedBytes = 0;
     let isBacklogged = false;
     /** Aborting it frees the slot. */
@@ -65,9 +46,12 @@ export class LargeMessages {
       receivedBytes += data.length;
       if (receivedBytes <= bounds.smallMessageBytes || slot !== null) return;
       slot = new AbortController();
-      timeout = setTimeout(() => socket.terminate(), bounds.messageTimeoutMs);
+      const { signal } = slot;
       reading.pause();
-      void this.#slots.take(client, slot.signal).then(() => reading.resume());
+      void this.#slots.take(client, signal).then(() => {
+        if (!signal.aborted && !isBacklogged) timeout = setTimeout(() => socket.terminate(), bounds.messageTimeoutMs);
+        reading.resume();
+      });
     });
     socket.on('message', completed).on('close', free).on('ping', subtract).on('pong', subtract);
     return {

@@ -1,9 +1,9 @@
 import type { ClientAddress } from '@conclave/protocol';
 import { bounds } from '../settings.ts';
-import type { Direction, Throttle } from './throttle.ts';
+import type { Stage, Throttle } from './throttle.ts';
 
 /**
- * Charges one direction of one connection to its client.
+ * Charges the requests or the answers of one connection to its client.
  *
  * A quiet connection is exempt from the quota of its client. That keeps sessions alive and operators served when they
  * share an address with a flood, as all programs behind one proxy do.
@@ -11,23 +11,23 @@ import type { Direction, Throttle } from './throttle.ts';
 export class Budget {
   readonly client: string;
   readonly #throttle: Throttle;
-  readonly #direction: Direction;
+  readonly #stage: Stage;
   /** Port 0 stands for HTTP, where each request has a new connection that would always be quiet. */
   readonly #canBeQuiet: boolean;
   /** Recent work of this connection, as of `#decayedAtMs`. */
   #usedMs = 0;
   #decayedAtMs = 0;
 
-  constructor(throttle: Throttle, { host, port }: ClientAddress, direction: Direction) {
+  constructor(throttle: Throttle, { host, port }: ClientAddress, stage: Stage) {
     this.client = host;
     this.#throttle = throttle;
-    this.#direction = direction;
+    this.#stage = stage;
     this.#canBeQuiet = port !== 0;
   }
 
   /** Returns whether a frame or an answer of about `bytes` may be worked on now. */
   allows(bytes: number): boolean {
-    if (!this.#throttle.isExhausted(this.client, this.#direction)) return true;
+    if (!this.#throttle.isExhausted(this.client, this.#stage)) return true;
     return bytes <= bounds.maxQuietBytes && this.#isQuiet();
   }
 
@@ -35,13 +35,7 @@ export class Budget {
     this.#throttle.record(this.client, costMs);
     this.#decay();
     this.#usedMs += costMs;
-    if (!this.#isQuiet()) this.#throttle.deduct(this.client, this.#direction, costMs);
-  }
-
-  /** Charges a read or a write. Unlike a keepalive, it has an application waiting for it. */
-  chargeRequest(costMs: number): void {
-    this.#throttle.requested(this.client);
-    this.charge(costMs);
+    if (!this.#isQuiet()) this.#throttle.deduct(this.client, this.#stage, costMs);
   }
 
   #isQuiet(): boolean {

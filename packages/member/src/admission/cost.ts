@@ -1,5 +1,5 @@
 // Admission control counts work in milliseconds of event loop time. Work that is done on the spot is measured. This
-// file estimates the rest: work that is done later, in batches, or on other members. Only the proportions matter much.
+// file estimates the rest: work that is done later, in batches, or on other members.
 import type { ClientOperation } from '@conclave/protocol';
 
 /** Estimated costs in milliseconds. */

@@ -46,6 +46,11 @@ export class FrameQueue {
     return this.#options.budget.client;
   }
 
+  /** Monotonic time since which messages have been waiting here, or null if they are handled on arrival. */
+  get waitingSinceMs(): number | null {
+    return this.#pausedAtMs;
+  }
+
   get backlogBytes(): number {
     return this.#backlogBytes;
   }

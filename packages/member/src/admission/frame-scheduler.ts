@@ -57,7 +57,7 @@ export class FrameScheduler {
   #serve(queue: FrameQueue, nowMs: number): void {
     if (queue.isBlocked) return this.add(queue);
     queue.run(nowMs, nowMs + bounds.connectionSliceMs);
-    // Even if it is blocked now: it must end up behind those that did not get their turn.
+    // A queue that is blocked now also goes to the back, so the others are first when there is room again.
     if (!queue.isEmpty) this.#lineUp(queue);
   }
 

@@ -7,7 +7,7 @@ import type { UsageReport } from '../peer/message.ts';
 import { bounds } from '../settings.ts';
 import { Scheduler } from '../testing/scheduler.ts';
 import { Budget } from './budget.ts';
-import { type Direction, Throttle } from './throttle.ts';
+import { type Stage, Throttle } from './throttle.ts';
 
 const ids = [1, 2, 3] as MemberId[];
 const largeFrameBytes = bounds.maxQuietBytes + 1;
@@ -15,6 +15,7 @@ const largeFrameBytes = bounds.maxQuietBytes + 1;
 /** A connection that tries to cause `rate` milliseconds of work in each millisecond. */
 interface Demand {
   readonly budget: Budget;
+  readonly throttle: Throttle;
   readonly rate: number;
 }
 
@@ -38,7 +39,11 @@ class Cluster {
     const clock = { nowMs: () => time.now, wallMs: () => 0 };
     const log = { info: () => {}, warn: (facts: unknown) => this.warnings.push(facts), error: () => {} };
     this.#throttles = ids.map(
-      (id) => new Throttle({ clock, timers, log, meters, broadcast: (report) => this.#send(id, report) }, isEnabled),
+      (id) =>
+        new Throttle(
+          { clock, timers, log, meters, writesAllowed: () => {}, broadcast: (report) => this.#send(id, report) },
+          isEnabled,
+        ),
     );
   }
 
@@ -49,8 +54,9 @@ class Cluster {
     }
   }
 
-  connect(member: number, host: string, rate = 0, direction: Direction = 'requests'): Demand {
-    return { budget: new Budget(this.#throttles[member - 1] as Throttle, { host, port: 1 }, direction), rate };
+  connect(member: number, host: string, rate = 0, stage: Stage = 'requests'): Demand {
+    const throttle = this.#throttles[member - 1] as Throttle;
+    return { throttle, budget: new Budget(throttle, { host, port: 1 }, stage), rate };
   }
 
   /** Returns the part of each demand that was admitted. */
@@ -58,7 +64,8 @@ class Cluster {
     const tallies = demands.map((demand) => ({ ...demand, admitted: 0 }));
     for (let at = 0; at < forMs; at++) {
       for (const tally of tallies.filter(({ budget }) => budget.allows(largeFrameBytes))) {
-        tally.budget.chargeRequest(tally.rate);
+        tally.throttle.requested(tally.budget.client);
+        tally.budget.charge(tally.rate);
         tally.admitted++;
       }
       this.time.runUntil(this.time.now + 1);
@@ -100,7 +107,7 @@ test('a flood is stopped within the turn in which it begins', () => {
   cluster.run(1_000, cluster.connect(2, 'other', 0.02));
   const { budget } = cluster.connect(1, 'flood');
   let admittedMs = 0;
-  for (; admittedMs < 1_000 && budget.allows(0); admittedMs++) budget.chargeRequest(1);
+  for (; admittedMs < 1_000 && budget.allows(0); admittedMs++) budget.charge(1);
   assert.equal(admittedMs, bounds.unthrottledMs);
 });
 
@@ -139,14 +146,14 @@ test('a quiet connection of a throttled address is served, and the debt of a cli
   assert.equal(flood.budget.allows(100), true);
 });
 
-test('the events that a client is sent do not hold up its requests', () => {
+test('the large answers of a client do not hold up its requests', () => {
   const cluster = new Cluster();
-  const [events, requests] = cluster.steady(
-    cluster.connect(1, 'watcher', 1, 'answers'),
-    cluster.connect(1, 'watcher', 0.01),
+  const [answers, requests] = cluster.steady(
+    cluster.connect(1, 'reader', 1, 'answers'),
+    cluster.connect(1, 'reader', 0.01),
     cluster.connect(1, 'other', 0.01),
   );
-  assertNear(events, bounds.minThrottledRate);
+  assertNear(answers, bounds.minThrottledRate);
   assert.equal(requests, 1);
 });
 

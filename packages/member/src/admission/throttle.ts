@@ -5,24 +5,28 @@ import { bounds } from '../settings.ts';
 import type { Meters } from '../stats/meters.ts';
 import { Usage } from './usage.ts';
 
-/** The two directions are paced separately, so that events that others cause never hold up a client's requests. */
-export type Direction = 'requests' | 'answers';
+/** Reading requests, starting writes and producing large answers are paced separately, so none starves the others. */
+export type Stage = 'requests' | 'writes' | 'answers';
+const stages: readonly Stage[] = ['requests', 'writes', 'answers'];
 
 export interface ThrottleServices extends Pick<Environment, 'clock' | 'log' | 'timers'> {
   readonly meters: Pick<Meters, 'throttledMs'>;
   /** Sends a report to all other members. */
   readonly broadcast: (report: UsageReport) => void;
+  /** Called when writes that waited for their quota may go ahead. The other stages poll. */
+  readonly writesAllowed: () => void;
 }
 
-/** A token bucket for each direction of the dominant client. */
+/** A token bucket for each stage of the dominant client. */
 interface Quota {
   readonly client: string;
   /** Milliseconds of work that are added to each balance per millisecond. */
   rate: number;
-  readonly balanceMs: Record<Direction, number>;
-  /** In this period, the client has spent from a balance, and has found one empty. */
-  hasSpent: boolean;
-  wasExhausted: boolean;
+  readonly balanceMs: Record<Stage, number>;
+  /** The stages in which the client has caused work in this period. */
+  readonly spent: Set<Stage>;
+  /** The stages whose balance was empty at some time in this period. */
+  readonly exhausted: Set<Stage>;
 }
 
 const rateIncrease = 1.25;
@@ -57,11 +61,11 @@ export class Throttle {
   }
 
   /** Returns whether `client` has used up its quota for now. */
-  isExhausted(client: string, direction: Direction): boolean {
-    return this.#quota?.client === client && this.#quota.balanceMs[direction] <= 0;
+  isExhausted(client: string, stage: Stage): boolean {
+    return this.#quota?.client === client && this.#quota.balanceMs[stage] <= 0;
   }
 
-  /** Records that `client` waits for an answer, and so deserves protection. */
+  /** Records that `client` has sent a read or a write. Keepalives do not count, because no application waits. */
   requested(client: string): void {
     if (this.#isEnabled) this.#usage.requested(client);
   }
@@ -78,13 +82,13 @@ export class Throttle {
   }
 
   /** Deducts work from the quota of `client`, if it has one. */
-  deduct(client: string, direction: Direction, costMs: number): void {
+  deduct(client: string, stage: Stage, costMs: number): void {
     const quota = this.#quota;
     if (quota?.client !== client) return;
-    // The debt is limited, so that the client never takes this member for dead.
-    const balanceMs = Math.max(quota.balanceMs[direction] - costMs, -quota.rate * bounds.maxThrottlePauseMs);
-    quota.balanceMs[direction] = balanceMs;
-    quota.hasSpent = true;
+    // The debt is limited, because a measured time can include a pause of this process.
+    const balanceMs = Math.max(quota.balanceMs[stage] - costMs, -quota.rate * bounds.maxThrottlePauseMs);
+    quota.balanceMs[stage] = balanceMs;
+    quota.spent.add(stage);
   }
 
   receive(peer: MemberId, report: UsageReport): void {
@@ -105,8 +109,10 @@ export class Throttle {
     this.#timer = timers.after(delayMs, () => {
       const nowMs = clock.nowMs();
       this.#hasLagged ||= nowMs - sinceMs - delayMs > bounds.maxLoopLagMs;
+      const wereWritesHeld = this.#quota !== null && this.#quota.balanceMs.writes <= 0;
       this.#refill(nowMs - sinceMs);
       if (this.#quota === null || nowMs - this.#periodBeganMs >= bounds.throttlePeriodMs) this.#endPeriod(nowMs);
+      if (wereWritesHeld) this.#services.writesAllowed();
       if (this.#usage.isIdle && this.#quota === null) this.#timer = null;
       else this.#scheduleTick();
     });
@@ -116,14 +122,14 @@ export class Throttle {
     const quota = this.#quota;
     if (quota === null) return;
     const { balanceMs, client, rate } = quota;
-    if (balanceMs.requests <= 0 || balanceMs.answers <= 0) {
-      quota.wasExhausted = true;
+    const empty = stages.filter((stage) => balanceMs[stage] <= 0);
+    for (const stage of empty) quota.exhausted.add(stage);
+    if (empty.length > 0) {
       this.#services.meters.throttledMs += elapsedMs;
       this.#warn(client);
     }
     const maxMs = rate * bounds.throttlePeriodMs;
-    balanceMs.requests = Math.min(balanceMs.requests + rate * elapsedMs, maxMs);
-    balanceMs.answers = Math.min(balanceMs.answers + rate * elapsedMs, maxMs);
+    for (const stage of stages) balanceMs[stage] = Math.min(balanceMs[stage] + rate * elapsedMs, maxMs);
   }
 
   #endPeriod(nowMs: number): void {
@@ -138,16 +144,16 @@ export class Throttle {
   #adjust(quota: Quota, nowMs: number): void {
     const load = this.#usage.loadOf(quota.client, nowMs);
     // A client that exhausts its quota keeps it: the quota may be the only reason why it is not dominant.
-    if (load === null || !(load.isDominant || quota.wasExhausted)) {
+    if (load === null || !(load.isDominant || quota.exhausted.size > 0)) {
       this.#quota = null;
       return;
     }
     if (this.#hasLagged && load.areOthersWaiting) quota.rate *= rateDecrease;
     // A period in which the client only paid off a debt says nothing about how much the member can take.
-    else if (quota.wasExhausted && quota.hasSpent) quota.rate *= rateIncrease;
+    else if ([...quota.exhausted].some((stage) => quota.spent.has(stage))) quota.rate *= rateIncrease;
     quota.rate = Math.max(quota.rate, load.guaranteedRate);
-    quota.wasExhausted = false;
-    quota.hasSpent = false;
+    quota.exhausted.clear();
+    quota.spent.clear();
   }
 
   #limitIfDominant(client: string): void {
@@ -155,7 +161,8 @@ export class Throttle {
     const load = this.#usage.loadOf(client, this.#services.clock.nowMs());
     if (load === null || !load.isDominant) return;
     const rate = Math.max(load.rate, load.guaranteedRate);
-    this.#quota = { client, rate, balanceMs: { requests: 0, answers: 0 }, hasSpent: false, wasExhausted: false };
+    const balanceMs = { requests: 0, writes: 0, answers: 0 };
+    this.#quota = { client, rate, balanceMs, spent: new Set(), exhausted: new Set() };
     this.#scheduleTick();
   }
 

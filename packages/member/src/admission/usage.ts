@@ -21,7 +21,7 @@ const activeMs = 3_000;
 const decayPerPeriod = 1 - bounds.throttlePeriodMs / memoryMs;
 /** A client whose usage has decayed to this is dropped from the table. */
 const negligibleMs = 0.1;
-/** Of any two clients, at least one is not the dominant one. */
+/** Two are enough, because only one client can be dominant. */
 const reportedRequesters = 2;
 const microsecondsPerMs = 1_000;
 

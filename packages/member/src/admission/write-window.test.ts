@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { disabledThrottle } from '../../testing/throttle.ts';
 import { Mutation, Writer } from '../mutation.ts';
 import { bounds } from '../settings.ts';
 import { WriteWindow } from './write-window.ts';
@@ -18,12 +19,13 @@ function flood(window: WriteWindow, writer: Writer, bytes: number, steps = 0): M
 }
 
 test('the window holds many small writes, but few large values and few long transactions', () => {
-  const admitted = (bytes: number, steps = 0): number => flood(new WriteWindow(), new Writer(), bytes, steps).length;
+  const admitted = (bytes: number, steps = 0): number =>
+    flood(new WriteWindow(disabledThrottle()), new Writer('a'), bytes, steps).length;
   assert.deepEqual([admitted(100), admitted(1_000_000), admitted(20_000, 1_000)], [964, 3, 3]);
 });
 
 test('a small write of another connection does not wait for a flood, and a large one waits for one turn', () => {
-  const [window, flooding, other] = [new WriteWindow(), new Writer(), new Writer()];
+  const [window, flooding, other] = [new WriteWindow(disabledThrottle()), new Writer('a'), new Writer('a')];
   const inFlight = flood(window, flooding, 1_000_000);
   for (let at = 0; at < 2 * bounds.maxExpressWrites; at++) {
     const small = write(other, 100);
@@ -36,9 +38,34 @@ test('a small write of another connection does not wait for a flood, and a large
   assert.equal(window.admit().includes(large), true);
 });
 
-test('express places are limited, however many connections write', () => {
-  const window = new WriteWindow();
-  flood(window, new Writer(), 1_000_000);
-  const writers = Array.from({ length: 10_000 }, () => new Writer());
-  assert.equal(writers.filter((one) => window.enter(one, write(one, 100))).length, bounds.maxExpressWrites);
+test('a client with many connections gets half of the express places, and no more turns than another client', () => {
+  const window = new WriteWindow(disabledThrottle());
+  const [flooding, other] = [new Writer('a'), new Writer('b')];
+  const inFlight = flood(window, flooding, 1_000_000);
+  const writers = Array.from({ length: 10_000 }, () => new Writer('a'));
+  assert.equal(writers.filter((one) => window.enter(one, write(one, 100))).length, bounds.maxExpressWrites / 2);
+  const large = write(other, 100_000);
+  assert.deepEqual([window.enter(other, write(other, 100)), window.enter(other, large)], [true, false]);
+  for (const one of inFlight) window.leave(flooding, one);
+  assert.equal(window.admit().includes(large), true);
+});
+
+test('a small write does not overtake the waiting writes of its own connection', () => {
+  const [window, writer] = [new WriteWindow(disabledThrottle()), new Writer('a')];
+  flood(window, writer, 1_000_000);
+  assert.equal(window.enter(writer, write(writer, 100)), false);
+});
+
+test('the writes of a throttled client wait for its quota, and those of others pass them', () => {
+  let balanceMs = 0;
+  const window = new WriteWindow({
+    isExhausted: (client) => client === 'a' && balanceMs <= 0,
+    deduct: (_client, _stage, costMs) => (balanceMs -= costMs),
+    record: () => {},
+  });
+  const [throttled, other] = [new Writer('a'), new Writer('b')];
+  assert.deepEqual([flood(window, throttled, 100).length, window.canAdmit], [0, false]);
+  assert.equal(window.enter(other, write(other, 100_000)), true);
+  balanceMs = 1;
+  assert.equal(window.admit().length, 20);
 });

@@ -1,29 +1,44 @@
+import { FairShare } from '@conclave/protocol';
 import { FairQueue } from '../fair-queue.ts';
 import type { Mutation, Writer } from '../mutation.ts';
 import { bounds } from '../settings.ts';
+import type { Throttle } from './throttle.ts';
+
+type Quotas = Pick<Throttle, 'deduct' | 'isExhausted' | 'record'>;
 
 /**
  * Limits the writes of this member's clients that are on their way through the log.
  *
  * The log is first in, first out, so a new write waits for every write in it. The window keeps that line short. Further
- * writes wait here instead, where connections take turns. The first few small writes of each connection use separate
- * express places, so they do not wait here behind a flood.
+ * writes wait here, where clients take turns, and so do the connections of each client. The first small writes of a
+ * connection use separate express places. The writes of a throttled client wait here too, so its keepalives pass them.
  */
 export class WriteWindow {
-  /** Writes that are not admitted yet, by connection. */
-  readonly waiting: FairQueue<Mutation> = new FairQueue(({ costMs }) => costMs);
+  readonly #throttle: Quotas;
+  /** Writes that are not admitted yet, by client. The first client is next. */
+  readonly #waiting = new Map<string, FairQueue<Mutation>>();
+  readonly #express = new FairShare(bounds.maxExpressWrites);
   /** Cost of the writes in regular places. */
   #regularMs = 0;
-  #expressWrites = 0;
+
+  constructor(throttle: Quotas) {
+    this.#throttle = throttle;
+  }
 
   /** Returns true if the write may go ahead now. Otherwise it waits, and `admit` returns it later. */
   enter(writer: Writer, mutation: Mutation): boolean {
+    const { client } = writer;
+    if (mutation.place === 'reserved') return true;
     if (this.#hasExpressPlace(writer, mutation)) {
-      mutation.place = 'express';
       writer.expressWrites++;
-      this.#expressWrites++;
-    } else if (this.waiting.length === 0 && this.#regularMs < bounds.writeWindowMs) this.#takeRegularPlace(mutation);
-    else this.waiting.add(writer, mutation);
+      this.#express.take(client);
+      this.#place(client, mutation, 'express');
+    } else if (this.#hasRoomFor(client) && !this.canAdmit) this.#place(client, mutation, 'regular');
+    else {
+      const queue = this.#waiting.get(client) ?? new FairQueue<Mutation>(({ costMs }) => costMs);
+      this.#waiting.set(client, queue);
+      queue.add(writer, mutation);
+    }
     return mutation.place !== null;
   }
 
@@ -32,30 +47,65 @@ export class WriteWindow {
     if (place === 'regular') this.#regularMs -= costMs;
     if (place !== 'express') return;
     writer.expressWrites--;
-    this.#expressWrites--;
+    this.#express.release(writer.client);
   }
 
   get canAdmit(): boolean {
-    return this.waiting.length > 0 && this.#regularMs < bounds.writeWindowMs;
+    if (this.#waiting.size === 0 || this.#isFull) return false;
+    for (const client of this.#waiting.keys()) if (this.#hasRoomFor(client)) return true;
+    return false;
   }
 
   /** Returns the waiting writes that fit now. The last one may exceed the window, so no write is too large. */
   admit(): readonly Mutation[] {
-    const admitted = this.waiting.take(bounds.maxProposalsPerTurn, bounds.writeWindowMs - this.#regularMs);
-    for (const mutation of admitted) this.#takeRegularPlace(mutation);
+    const admitted: Mutation[] = [];
+    // A client that had its turn moves to the end, where the loop reaches it again.
+    for (const [client, queue] of this.#waiting) {
+      if (this.#isFull) break;
+      if (!this.#hasRoomFor(client)) continue;
+      for (const mutation of queue.take(queue.length, bounds.writeTurnMs)) {
+        this.#place(client, mutation, 'regular');
+        admitted.push(mutation);
+      }
+      this.#waiting.delete(client);
+      if (queue.length > 0) this.#waiting.set(client, queue);
+    }
     return admitted;
   }
 
-  #hasExpressPlace({ expressWrites }: Writer, { costMs }: Mutation): boolean {
-    return (
-      expressWrites < bounds.expressWritesPerConnection &&
-      costMs <= bounds.maxExpressWriteMs &&
-      this.#expressWrites < bounds.maxExpressWrites
-    );
+  *waiting(): Iterable<Mutation> {
+    for (const queue of this.#waiting.values()) yield* queue.items();
   }
 
-  #takeRegularPlace(mutation: Mutation): void {
-    mutation.place = 'regular';
-    this.#regularMs += mutation.costMs;
+  /** Removes and returns the waiting writes that are `unwanted`. */
+  remove(unwanted: (mutation: Mutation) => boolean): Mutation[] {
+    return [...this.#waiting.values()].flatMap((queue) => queue.remove(unwanted));
+  }
+
+  /** Removes and returns the waiting writes of one connection. */
+  removeWriter(writer: Writer): Mutation[] {
+    return this.#waiting.get(writer.client)?.removeLane(writer) ?? [];
+  }
+
+  get #isFull(): boolean {
+    return this.#regularMs >= bounds.writeWindowMs;
+  }
+
+  #hasRoomFor(client: string): boolean {
+    return !this.#isFull && !this.#throttle.isExhausted(client, 'writes');
+  }
+
+  #hasExpressPlace(writer: Writer, { costMs }: Mutation): boolean {
+    const { client, expressWrites } = writer;
+    if (expressWrites >= bounds.expressWritesPerConnection || costMs > bounds.maxExpressWriteMs) return false;
+    const wouldOvertake = this.#waiting.get(client)?.hasLane(writer) ?? false;
+    return !wouldOvertake && this.#express.hasRoom(client) && !this.#throttle.isExhausted(client, 'writes');
+  }
+
+  #place(client: string, mutation: Mutation, place: 'express' | 'regular'): void {
+    mutation.place = place;
+    if (place === 'regular') this.#regularMs += mutation.costMs;
+    this.#throttle.record(client, mutation.costMs);
+    this.#throttle.deduct(client, 'writes', mutation.costMs);
   }
 }

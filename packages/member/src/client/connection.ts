@@ -70,7 +70,7 @@ export class ClientConnection implements Attached {
   readonly #ended = new Set<LeaseId>();
   readonly #helloTimer: Cancel;
   readonly #budget: Budget;
-  readonly #writer = new Writer();
+  readonly #writer: Writer;
   readonly order: number;
   readonly #sinceMs: number;
   /** What it is told unasked before the welcome, which comes first. */
@@ -87,6 +87,7 @@ export class ClientConnection implements Attached {
     this.#address = { host: clientIdentity(socket.address), port: socket.port ?? 1 + (order % 65_535) };
     this.#outbox = new Outbox(socket, services, this.#address, (reason) => this.#overrun(reason));
     this.#replies = new Replies(services, this.#outbox, socket.address);
+    this.#writer = new Writer(this.#address.host);
     this.#budget = new Budget(services.throttle, this.#address, 'requests');
     this.#window = new RequestWindow(services.requestTables, this.#address);
     this.#frames = new FrameQueue({
@@ -125,6 +126,11 @@ export class ClientConnection implements Attached {
 
   receive(frame: Uint8Array): void {
     this.#frames.receive(frame);
+  }
+
+  /** Charges the client for time that was spent on this connection outside the member. */
+  charge(tookMs: number): void {
+    this.#budget.charge(tookMs);
   }
 
   /** The connection is gone. Its sessions live on, until they are taken over or their time is up. */
@@ -275,7 +281,7 @@ export class ClientConnection implements Attached {
   }
 
   get #claimant(): Parameters<ClientServices['claims']['take']>[1] {
-    return { by: this, writer: this.#writer, author: this.#replies.author };
+    return { by: this, writer: this.#writer, isHandshake: this.#state === 'greeting', author: this.#replies.author };
   }
 
   #adopt(standings: readonly SessionStanding[]): void {
@@ -315,7 +321,7 @@ export class ClientConnection implements Attached {
     const origin = { from: 'client', writer: this.#writer, settle } as const;
     // `settle` must not hold the intent itself, which the mutation exchanges for a smaller one when it waits for long.
     const mutation = new Mutation(intent, origin, this.#deadline(deadlineMs), stepsOf(decoded));
-    this.#budget.chargeRequest(mutation.costMs);
+    this.#services.throttle.requested(this.#address.host);
     if (this.#traced?.id === id) mutation.trace = new RequestTrace(this.#traced, operation, this.#services);
     const { mutations, scheduler } = this.#services;
     const answerBytes = this.#services.answerBytes(decoded);
@@ -347,7 +353,8 @@ export class ClientConnection implements Attached {
     const beganMs = clock.nowMs();
     // `settle` must hold neither query nor operation, which keep the frame that they came in.
     const { type } = query;
-    this.#budget.chargeRequest(costMs.read);
+    this.#services.throttle.requested(this.#address.host);
+    this.#budget.charge(costMs.read);
     const trace = this.#traced?.id === id ? new RequestTrace(this.#traced, operation, this.#services) : null;
     this.#services.queries.submit({
       number: 0,
@@ -395,7 +402,7 @@ export class ClientConnection implements Attached {
     } as const;
     const origin = { from: 'client', writer: this.#writer, settle } as const;
     const mutation = new Mutation(intent, origin, this.#deadline(null), bookkeepingSteps);
-    this.#budget.chargeRequest(mutation.costMs);
+    this.#services.throttle.requested(this.#address.host);
     this.#services.mutations.submit(mutation);
   }
 
@@ -451,7 +458,7 @@ export class ClientConnection implements Attached {
   }
 
   #leaseTimes({ id, leases }: LeaseTimes, bytes: number): void {
-    this.#budget.chargeRequest(costMs.read + leases.length * costMs.lease);
+    this.#budget.charge(costMs.read + leases.length * costMs.lease);
     const answered = this.#window.enter(bytes);
     this.#services.renewals.look(leases, (leftMs) => {
       answered();
@@ -463,6 +470,6 @@ export class ClientConnection implements Attached {
   }
 
   #deadline(deadlineMs: number | null): number {
-    return this.#services.clock.nowMs() + (deadlineMs ?? bounds.defaultDeadlineMs);
+    return (this.#frames.waitingSinceMs ?? this.#services.clock.nowMs()) + (deadlineMs ?? bounds.defaultDeadlineMs);
   }
 }

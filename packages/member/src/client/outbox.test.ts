@@ -29,7 +29,7 @@ function wire(): Wire {
     resume: () => {},
     close: () => {},
   };
-  const services = { dispatch: new Dispatch(clock, timers), throttle: disabledThrottle(clock, timers) };
+  const services = { dispatch: new Dispatch(clock, timers), throttle: disabledThrottle() };
   const outbox = new Outbox(socket, services, { host: 'test', port: 1 }, () => result.overruns++);
   const turn = (): void => {
     for (const run of soon.splice(0)) run();

@@ -26,7 +26,7 @@ export interface OutboxServices {
  * client has not taken yet: whatever can wait is made only when there is room for it.
  */
 export class Outbox {
-  /** Charged for the work of producing answers and events. */
+  /** Charged for the work of producing answers. */
   readonly budget: Budget;
   readonly #socket: ClientSocket;
   readonly #dispatch: Dispatch;
@@ -34,6 +34,8 @@ export class Outbox {
   readonly #overrun: (message: string) => void;
   #messages: Uint8Array[] = [];
   #bytes = 0;
+  /** `#bytes` without events, whose size the writers decide and not this client. */
+  #chargedBytes = 0;
   #values = 0;
   /** Bytes in the socket at the last look. */
   #inSocket = 0;
@@ -66,10 +68,10 @@ export class Outbox {
     return this.#isClosed;
   }
 
-  /** The client takes less than it is sent or is throttled, so watches wait. */
+  /** The client takes less than it is sent, so watches wait. */
   get isCongested(): boolean {
     const bytes = this.#socket.bufferedBytes + this.#bytes;
-    return bytes > bounds.maxClientBufferedBytes || !this.#share.hasRoom(bytes) || !this.budget.allows(0);
+    return bytes > bounds.maxClientBufferedBytes || !this.#share.hasRoom(bytes);
   }
 
   /**
@@ -109,6 +111,7 @@ export class Outbox {
     if (this.#messages.push(bytes) === 1) this.#dispatch.add(this);
     this.#dispatch.added(bytes.length);
     this.#bytes += bytes.length;
+    if (message.type !== 'watchEvents') this.#chargedBytes += bytes.length;
     this.#values += values;
     if (this.#bytes > bounds.unsentBlockBytes) this.#count();
   }
@@ -120,7 +123,8 @@ export class Outbox {
     this.#bytes = 0;
     this.#values = 0;
     const frame = joinFrame(messages);
-    this.budget.charge(frame.length * costMs.sentByte);
+    this.budget.charge(this.#chargedBytes * costMs.sentByte);
+    this.#chargedBytes = 0;
     this.#given += frame.length;
     this.#socket.send(frame);
     this.#inSocket = this.#socket.bufferedBytes;

@@ -32,7 +32,7 @@ class World {
       soon: (run) => this.#soon.push(run),
     };
     const clock = { nowMs: () => this.nowMs, wallMs: () => 0 };
-    this.#throttle = disabledThrottle(clock, timers);
+    this.#throttle = disabledThrottle();
     this.#dispatch = new Dispatch(clock, timers);
     this.scheduler = new RequestScheduler(clock, timers, this.#dispatch);
   }

@@ -14,6 +14,8 @@ type Done = (standings: readonly SessionStanding[] | null) => void;
 interface Claimant {
   readonly by: Attached;
   readonly writer: Writer;
+  /** The claim is part of the hello, so the connection makes it only once. */
+  readonly isHandshake: boolean;
   readonly author: string | null;
 }
 
@@ -58,7 +60,7 @@ export class SessionClaims {
     return !this.#attachments.isAttached(lease, by) && this.#machine.session(lease) !== null;
   }
 
-  take(claims: readonly SessionClaim[], { author, by, writer }: Claimant, done: Done): void {
+  take(claims: readonly SessionClaim[], { author, by, isHandshake, writer }: Claimant, done: Done): void {
     if (claims.length === 0) return done([]);
     // At once: the client has the time of its sessions to find a member that knows one.
     if (!this.#hasLeader()) return done(null);
@@ -80,7 +82,10 @@ export class SessionClaims {
     // Sent twice, the second would find its own epoch taken: what is lost on the way is claimed anew.
     const intent = { identity: { by: 'none' }, author, reason: null, client: null, operation } as const;
     const deadlineMs = this.#clock.nowMs() + bounds.renewalPatienceMs;
-    this.#mutations.submit(new Mutation(intent, { from: 'client', writer, settle }, deadlineMs));
+    const mutation = new Mutation(intent, { from: 'client', writer, settle }, deadlineMs);
+    // Sessions would expire while their claim waits behind a flood of writes from the same address.
+    if (isHandshake) mutation.place = 'reserved';
+    this.#mutations.submit(mutation);
   }
 
   #renew(claims: readonly SessionClaim[], taken: readonly SessionClaim[], by: Attached, done: Done): void {

@@ -88,7 +88,7 @@ export class Backlog {
 
   /** Returns whether a client could take something. */
   #work(): boolean {
-    const ready = [...this.#waiting].filter((watch) => watch.canTake);
+    const ready = [...this.#waiting].filter((watch) => this.#isReady(watch));
     this.#continueFirst(ready);
     const untilMs = this.#clock.nowMs() + bounds.answerSliceMs;
     this.#hasTime = () => this.#clock.nowMs() < untilMs;
@@ -96,19 +96,28 @@ export class Backlog {
     for (const watch of ready) {
       if (bytes >= bounds.catchUpBytesPerTurn) break;
       // It may have been served with an earlier one of this turn, or have ended, or have had enough.
-      if (!this.#waiting.has(watch) || !watch.canTake) continue;
+      if (!this.#waiting.has(watch) || !this.#isReady(watch)) continue;
       // To the end of the line.
       this.#waiting.delete(watch);
       this.#waiting.add(watch);
       bytes += bounds.catchUpStepBytes;
+      const { client, isReplaying } = watch;
+      const beganMs = this.#clock.nowMs();
       try {
         bytes += watch.phase === 'snapshot' ? this.#sendSnapshotPiece(watch) : this.#readHistory(watch, ready);
       } catch (error) {
         this.#trouble(watch, error);
       }
+      if (isReplaying) client.outbox.budget.charge(this.#clock.nowMs() - beganMs);
       if (this.#unfinished !== null) break;
     }
     return ready.length > 0;
+  }
+
+  #isReady(watch: Watch): boolean {
+    // The quota does not interrupt a piece, which would have to be read again from its start.
+    const needsQuota = watch.isReplaying && this.#unfinished?.watch !== watch;
+    return watch.canTake && (!needsQuota || watch.client.outbox.budget.allows(0));
   }
 
   /**

@@ -1,5 +1,4 @@
 import { encodeEvents, type Revision, type RevisionEvents, wireLimits } from '@conclave/protocol';
-import { costMs } from '../admission/cost.ts';
 import { bounds } from '../settings.ts';
 import type { Meters } from '../stats/meters.ts';
 import { type Interest, shaped } from './interest.ts';
@@ -71,16 +70,18 @@ export class Delivery {
 
   /** Watches of one client that get the same bytes go into one message; a revision too large for one goes in pieces. */
   send(): void {
-    for (const [{ outbox }, parcels] of this.#parcels) {
+    for (const [client, parcels] of this.#parcels) {
+      let notified = 0;
       for (const [bytes, watches] of parcels) {
-        outbox.budget.charge(watches.length * costMs.notification);
+        notified += watches.length;
         this.#meters.events += (this.#eventsIn.get(bytes) ?? 0) * watches.length;
         for (let at = 0; at < bytes.length; at += wireLimits.maxEventFragmentBytes) {
           const piece = bytes.subarray(at, at + wireLimits.maxEventFragmentBytes);
           const more = at + piece.length < bytes.length;
-          outbox.add({ type: 'watchEvents', watches, more, bytes: piece });
+          client.outbox.add({ type: 'watchEvents', watches, more, bytes: piece });
         }
       }
+      client.notified(notified);
     }
   }
 }

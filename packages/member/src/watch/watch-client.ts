@@ -11,6 +11,7 @@ import {
   type WatchCredit,
   wireLimits,
 } from '@conclave/protocol';
+import { costMs } from '../admission/cost.ts';
 import { SharedBlocks } from '../admission/shared-blocks.ts';
 import type { Outbox } from '../client/outbox.ts';
 import { bounds } from '../settings.ts';
@@ -29,6 +30,8 @@ export class WatchClient {
   readonly #watches = new Map<number, Watch>();
   readonly #share: SharedBlocks;
   #bytes = 0;
+  /** Its watches overlap so much that they multiply the work for a revision. Only then are live events throttled. */
+  #isAmplifying = false;
 
   /** `table` counts the memory that the watches of all clients take, in blocks. */
   constructor(hub: WatchHub, outbox: Outbox, table: ConnectionShare, client: ClientAddress) {
@@ -45,7 +48,13 @@ export class WatchClient {
   }
 
   get isCongested(): boolean {
-    return this.outbox.isCongested;
+    return this.outbox.isCongested || (this.#isAmplifying && !this.outbox.budget.allows(0));
+  }
+
+  /** Records that one revision was sent to this many watches of the connection. */
+  notified(watches: number): void {
+    this.#isAmplifying = watches > bounds.maxUnthrottledFanOut;
+    if (this.#isAmplifying) this.outbox.budget.charge(watches * costMs.notification);
   }
 
   create(message: WatchCreate): void {

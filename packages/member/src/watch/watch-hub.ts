@@ -57,12 +57,11 @@ export class WatchHub {
   create(client: WatchClient, options: WatchCreate): Watch {
     const { revision } = this.#machine;
     const { from } = options;
-    const next = from.at === 'revision' ? from.revision : revision + 1;
-    const watch = new Watch(client, this.#interestOf(options), options, next, this.#clock.nowMs());
+    const watch = new Watch(client, this.#interestOf(options), options, revision, this.#clock.nowMs());
     this.#watches.add(watch);
     client.outbox.add({ type: 'watchCreated', watch: watch.id, revision });
     if (from.at === 'snapshot') this.#backlog.beginSnapshot(watch);
-    else if (next > revision) this.#goLive(watch);
+    else if (watch.next > revision) this.#goLive(watch);
     else this.#backlog.catchUp(watch);
     this.#scheduleLook();
     return watch;

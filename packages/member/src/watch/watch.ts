@@ -23,6 +23,7 @@ export class Watch {
   readonly interest: Interest;
   readonly progressMs: number | null;
   readonly onCompaction: WatchCreate['onCompaction'];
+  readonly #createdAt: Revision;
   phase: WatchPhase = 'behind';
   /** Everything that it selects before this revision was sent. */
   next: Revision;
@@ -34,15 +35,22 @@ export class Watch {
   /** Revisions of which the client wants to be told as soon as everything up to them was sent: the first and the last of them. */
   asked: { readonly first: Revision; readonly last: Revision } | null = null;
 
-  constructor(client: WatchClient, interest: Interest, options: WatchCreate, next: Revision, nowMs: number) {
+  /** `revision` is the current revision of the state. */
+  constructor(client: WatchClient, interest: Interest, options: WatchCreate, revision: Revision, nowMs: number) {
     this.id = options.watch;
     this.client = client;
     this.interest = interest;
     this.progressMs = options.progressMs;
     this.onCompaction = options.onCompaction;
-    this.next = next;
+    this.#createdAt = revision;
+    this.next = options.from.at === 'revision' ? options.from.revision : revision + 1;
     this.credit = options.creditBytes;
     this.lastSentMs = nowMs;
+  }
+
+  /** True while it receives a snapshot or history from before its creation. Both are throttled like large reads. */
+  get isReplaying(): boolean {
+    return this.phase === 'snapshot' || this.next <= this.#createdAt;
   }
 
   get canTake(): boolean {

@@ -1,13 +1,14 @@
 import type { Attack } from './attack.ts';
 import * as connections from './attacks/connections.ts';
 import * as http from './attacks/http.ts';
+import * as messages from './attacks/messages.ts';
 import * as reads from './attacks/reads.ts';
 import * as requests from './attacks/requests.ts';
 import * as tables from './attacks/tables.ts';
 import * as watches from './attacks/watches.ts';
 import * as webSocket from './attacks/web-socket.ts';
 
-const modules = [http, connections, webSocket, reads, watches, requests, tables];
+const modules = [http, connections, webSocket, reads, watches, requests, tables, messages];
 
 /** All attacks. */
 export const attacks: readonly Attack[] = modules.flatMap((module) =>
