@@ -172,3 +172,33 @@ test('the memory of watches is bounded in all connections together, and one that
   assert.equal(world.table.taken, 0);
   assert.equal(isRefused(other, 51), false);
 });
+
+test('a throttled client gets live events at once, and its snapshots and old history when it has quota', (context) => {
+  const world = new WatchWorld();
+  const client = world.client();
+  world.do(put('a', '1'));
+  const throttled = context.mock.method(client.client.outbox.budget, 'allows', () => false);
+  client.watch(1);
+  client.watch(2, { from: { at: 'revision', revision: 1 } });
+  client.watch(3, { from: { at: 'snapshot' } });
+  world.do(put('a', '2'));
+  world.pass(1_000);
+  assert.deepEqual([client.told(1), client.told(2), client.told(3)], [['2: a=2'], [], []]);
+  throttled.mock.restore();
+  world.pass(1_000);
+  assert.deepEqual(client.told(2), ['1: a=1', '2: a=2']);
+  assert.deepEqual(client.told(3), ['state 1: a=1', 'synced 1', '2: a=2']);
+});
+
+test('a throttled connection with very many watches of one key falls behind, and misses nothing', (context) => {
+  const world = new WatchWorld();
+  const client = world.client();
+  for (let id = 1; id <= bounds.maxUnthrottledFanOut + 1; id++) client.watch(id, onlyA);
+  const throttled = context.mock.method(client.client.outbox.budget, 'allows', () => false);
+  for (const value of ['1', '2', '3']) world.do(put('a', value));
+  world.pass(1_000);
+  assert.deepEqual(client.told(1), ['1: a=1']);
+  throttled.mock.restore();
+  world.pass(1_000);
+  assert.deepEqual(client.told(1), ['1: a=1', '2: a=2', '3: a=3']);
+});

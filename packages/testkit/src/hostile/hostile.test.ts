@@ -8,10 +8,12 @@ import { TestCluster } from '../processes/test-cluster.ts';
 import { Attacker } from './attacker.ts';
 import { attackNamed, attacks } from './attacks.ts';
 import { OrdinaryClient } from './ordinary-client.ts';
+import { residentMemory } from './resident-memory.ts';
 import { attackDuring, fillStore, hostileAddress } from './trial.ts';
 
 /** Resident memory that no member may exceed under any attack. At rest it takes about 130 MB. */
 const maxMemberBytes = 600_000_000;
+const maxRestingBytes = 230_000_000;
 /** Time for which the ordinary client works during each attack. */
 const seconds = 1.5;
 
@@ -19,13 +21,24 @@ const skip = requires('linux');
 let cluster: TestCluster;
 let attacker: Attacker;
 
-before(async () => {
-  if (skip !== false) return;
+async function startCluster(): Promise<void> {
   // Far longer than a busy machine delays a heartbeat, and far shorter than a successful attack does.
   cluster = await TestCluster.start({ heartbeatMs: 100, electionMs: 3_000 });
   await fillStore(cluster);
+}
+
+before(async () => {
+  if (skip !== false) return;
+  await startCluster();
   attacker = await Attacker.start();
 });
+
+/** Processes keep freed memory for a while, and one attack must not count against the next. */
+async function replaceClusterIfGrown(): Promise<void> {
+  if (cluster.ids.every((id) => residentMemory(cluster.member(id).pid).bytes < maxRestingBytes)) return;
+  await cluster[Symbol.asyncDispose]();
+  await startCluster();
+}
 
 after(async () => {
   attacker?.[Symbol.dispose]();
@@ -42,6 +55,7 @@ const trials = [
 
 for (const { localAddress, name, summary } of trials) {
   test(`others are served while a client at ${localAddress} ${summary}`, { skip, timeout: 120_000 }, async () => {
+    await replaceClusterIfGrown();
     const { counts, elections, ended, peakBytes, result } = await attackDuring(
       cluster,
       attacker,
@@ -54,10 +68,16 @@ for (const { localAddress, name, summary } of trials) {
   });
 }
 
-test('members report that they throttled the attacker', { skip }, async () => {
-  const isThrottling = async (endpoint: string): Promise<boolean> => {
+test('every member throttles a flood that another client competes with', { skip, timeout: 120_000 }, async () => {
+  const throttledSeconds = async (endpoint: string): Promise<number> => {
     const metrics = await (await fetch(`${endpoint.replace('ws:', 'http:')}/metrics`)).text();
-    return Number(/^conclave_throttled_seconds_total\S* (\S+)/m.exec(metrics)?.[1]) > 0;
+    return Number(/^conclave_throttled_seconds_total\S* (\S+)/m.exec(metrics)?.[1] ?? 0);
   };
-  assert.deepEqual(await Promise.all(cluster.endpoints.map(isThrottling)), [true, true, true]);
+  await using client = await OrdinaryClient.connect(cluster.endpoints);
+  await attackDuring(cluster, attacker, { attack: 'small-writes' }, async () => {
+    for (const endpoint of cluster.endpoints) {
+      const earlier = await throttledSeconds(endpoint);
+      while ((await throttledSeconds(endpoint)) === earlier) await client.work(0.2);
+    }
+  });
 });

@@ -4,6 +4,7 @@ import { type ClientMessage, encodeOperation, wireLimits } from '@conclave/proto
 import type { Attack, Target } from '../attack.ts';
 import { framed, opcodes, pause, useConnections, webSocketFrame } from '../raw-connection.ts';
 import { mutate } from './mutation.ts';
+import { allKeys } from './reads.ts';
 
 const chunkBytes = 65_536;
 const key = Buffer.from('hostile');
@@ -13,14 +14,17 @@ function chunkOf(frame: Buffer): Buffer {
   return Buffer.concat(Array.from({ length: Math.floor(chunkBytes / frame.length) }, () => frame));
 }
 
+function readOf(name: Uint8Array): Uint8Array {
+  return encodeOperation({ ...allKeys, range: { key: name, end: null } });
+}
+
 function frameOf(count: number, message: (id: number) => ClientMessage): Buffer {
   return framed(...Array.from({ length: count }, (_, at) => message(at + 1)));
 }
 
-async function flood(target: Target, connections: number, bytes: Buffer, first?: Buffer): Promise<void> {
+async function flood(target: Target, connections: number, bytes: Buffer): Promise<void> {
   await useConnections(target, connections, async (connection) => {
     connection.discard();
-    if (first !== undefined) connection.socket.write(first);
     await connection.flood(bytes, () => target.count('chunks'));
   });
 }
@@ -101,16 +105,7 @@ export const abandonedReads: Attack = {
   name: 'abandoned-reads',
   summary: 'requests reads that wait an hour for a future revision and disconnects, repeatedly',
   run: async (target) => {
-    const operation = encodeOperation({
-      type: 'range',
-      range: { key: Buffer.alloc(1_800, 1), end: null },
-      revision: null,
-      limit: 0,
-      order: 'ascending',
-      keysOnly: false,
-      countOnly: false,
-      modifiedSince: null,
-    });
+    const operation = readOf(Buffer.alloc(1_800, 1));
     const query = { type: 'query', consistency: 'linearizable', minRevision: 2 ** 40, operation } as const;
     const frame = frameOf(1_024, (id) => ({ ...query, id, deadlineMs: wireLimits.maxDeadlineMs }));
     await useConnections(target, 4, (connection) => {
@@ -124,18 +119,9 @@ export const abandonedReads: Attack = {
 
 export const parkedFrames: Attack = {
   name: 'parked-frames',
-  summary: 'fills its request window and then sends 64 KiB of empty frames, on 2,500 connections to one member',
+  summary: 'fills its request window and then sends 8,000 empty frames, on 2,500 connections to one member',
   run: async (target) => {
-    const operation = encodeOperation({
-      type: 'range',
-      range: { key, end: null },
-      revision: null,
-      limit: 0,
-      order: 'ascending',
-      keysOnly: false,
-      countOnly: false,
-      modifiedSince: null,
-    });
+    const operation = readOf(key);
     const query = { type: 'query', consistency: 'local', minRevision: 2 ** 40, operation } as const;
     const reads = frameOf(128, (id) => ({ ...query, id, deadlineMs: wireLimits.maxDeadlineMs }));
     const bytes = Buffer.concat([reads, chunkOf(emptyFrame).subarray(0, 8_000 * emptyFrame.length)]);

@@ -1,9 +1,9 @@
 // Reads that cost the client a few bytes and the member much work or memory.
-import { encodeOperation, type Operation, wireLimits } from '@conclave/protocol';
+import { encodeOperation, type Operation, type Range, wireLimits } from '@conclave/protocol';
 import type { Attack } from '../attack.ts';
 import { framed, type Request, useConnections } from '../raw-connection.ts';
 
-const allKeys = {
+export const allKeys: Range = {
   type: 'range',
   range: { key: new Uint8Array(), end: new Uint8Array() },
   revision: null,
@@ -12,7 +12,7 @@ const allKeys = {
   keysOnly: false,
   countOnly: false,
   modifiedSince: null,
-} as const;
+};
 
 function queries(count: number, operation: Operation): Buffer {
   const encoded = encodeOperation(operation);

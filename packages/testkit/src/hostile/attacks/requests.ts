@@ -74,3 +74,9 @@ export const keepaliveFlood: Attack = {
     await flood(target, 4, requests);
   },
 };
+
+export const leaseTimes: Attack = {
+  name: 'lease-times',
+  summary: 'requests the remaining time of 1,024 leases as fast as possible on 8 connections to each member',
+  run: async (target) => flood(target, 8, [{ type: 'leaseTimes', id: 1, leases: unknownLeases }]),
+};

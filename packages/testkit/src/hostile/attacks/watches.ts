@@ -93,3 +93,30 @@ export const watchChurn: Attack = {
     });
   },
 };
+
+export const historyReplays: Attack = {
+  name: 'history-replays',
+  summary: 'creates 4,096 watches that begin at early revisions on each of 4 connections to each member',
+  run: async (target) => {
+    const frames = allWatches((id) => ({ selectors: [everyKey], from: { at: 'revision', revision: 1 + (id % 500) } }));
+    await useConnections(target, 4, async (connection) => {
+      connection.discard();
+      for (const frame of frames) await write(connection.socket, frame);
+    });
+  },
+};
+
+export const progressRequests: Attack = {
+  name: 'progress-requests',
+  summary: 'requests the progress of 4,096 watches as fast as possible on 4 connections to each member',
+  run: async (target) => {
+    const frames = allWatches(() => ({ selectors: [{ key: busyPrefix, end: null }], from: { at: 'now' } }));
+    const watches = Array.from({ length: wireLimits.maxWatchesPerConnection }, (_, at) => at + 1);
+    const request = framed({ type: 'progressRequest', watches, revision: 0 });
+    await useConnections(target, 4, async (connection) => {
+      connection.discard();
+      for (const frame of frames) await write(connection.socket, frame);
+      await connection.flood(request, () => target.count('requests'));
+    });
+  },
+};
