@@ -37,7 +37,7 @@ export class LargeCommand implements ScheduledRequest {
   run(): Progress {
     if (!this.outbox.hasRoom(this.#answerBytes)) return 'blocked';
     this.outbox.reserve(this.#answerBytes);
-    // If it waited in the write window, it would keep the large commands of other clients waiting.
+    // Bypass the write window: this command holds one of the few slots for large commands.
     this.#mutation.place = 'reserved';
     this.outbox.budget.charge(this.#mutation.costMs);
     this.#mutation.onSettled = () => {

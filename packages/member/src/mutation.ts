@@ -48,7 +48,7 @@ export class Mutation {
   readonly bytes: number;
   /** Estimated work for the cluster. */
   readonly costMs: number;
-  /** Its place in the write window, or null if it has none. A `reserved` write is limited elsewhere. */
+  /** Its place in the write window, or null if it has none. A `reserved` write bypasses the window. */
   place: 'express' | 'regular' | 'reserved' | null = null;
   /** How often it was proposed or passed on without anybody having said what came of that: while it is not 0, only apply knows. */
   openAttempts = 0;

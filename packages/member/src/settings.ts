@@ -65,6 +65,8 @@ export const bounds = {
   expressWritesPerConnection: 2,
   maxExpressWrites: 512,
   maxExpressWriteMs: 0.2,
+  /** A hello that resumes at most this many sessions bypasses the write window. */
+  maxReservedClaims: 8,
   /** The quota of a throttled client is refilled every tick, and its rate is adjusted every period. */
   throttleTickMs: 10,
   throttlePeriodMs: 100,
@@ -81,6 +83,8 @@ export const bounds = {
   throttleWarningIntervalMs: 60_000,
   /** Live events are throttled only for a connection on which one revision matches more watches than this. */
   maxUnthrottledFanOut: 64,
+  /** A watch that had no credit for more revisions than this is throttled while it catches up on them. */
+  maxUnthrottledRevisions: 1_000,
   /** A connection is quiet while its recent work, which halves every half-life, is below this. */
   quietConnectionMs: 1,
   quietHalfLifeMs: 1_000,

@@ -18,7 +18,7 @@ export const bounds = {
   /** Time for the input of all clients in one turn. After it, only small input is parsed on arrival. */
   inputSliceMs: 3,
   smallInputBytes: 512,
-  /** Input that is parsed in search of the client's close frame. After it, the connection ends by timeout. */
+  /** Maximum bytes parsed while waiting for the client's close frame. */
   maxClosingBytes: 16_384,
   /** WebSocket pings and pongs of one client connection. It is closed above this. */
   maxControlFramesPerSecond: 100,

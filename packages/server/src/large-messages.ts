@@ -11,8 +11,8 @@ const controlHeadBytes = 6;
 /**
  * Limits the memory for large messages that have arrived in part, or that the member has not handled yet.
  *
- * A message that is larger than `smallMessageBytes` needs one of `maxLargeMessages` slots. Until it has one, its client
- * is not read. It must then arrive within `messageTimeoutMs`.
+ * A message that is larger than `smallMessageBytes` needs one of `maxLargeMessages` slots. Its connection is paused
+ * until a slot is free. It has `messageTimeoutMs` to get the slot, and the same time again to arrive.
  */
 export class LargeMessages {
   readonly #slots = new RequestSlots(bounds.maxLargeMessages);
@@ -28,6 +28,10 @@ export class LargeMessages {
     /** Aborting it frees the slot. */
     let slot: AbortController | null = null;
     let timeout: NodeJS.Timeout | undefined;
+    const restartTimeout = (): void => {
+      clearTimeout(timeout);
+      timeout = setTimeout(() => socket.terminate(), bounds.messageTimeoutMs);
+    };
     const free = (): void => {
       clearTimeout(timeout);
       slot?.abort();
@@ -47,9 +51,10 @@ export class LargeMessages {
       if (receivedBytes <= bounds.smallMessageBytes || slot !== null) return;
       slot = new AbortController();
       const { signal } = slot;
+      restartTimeout();
       reading.pause();
       void this.#slots.take(client, signal).then(() => {
-        if (!signal.aborted && !isBacklogged) timeout = setTimeout(() => socket.terminate(), bounds.messageTimeoutMs);
+        if (!signal.aborted && !isBacklogged) restartTimeout();
         reading.resume();
       });
     });

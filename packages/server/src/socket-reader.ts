@@ -4,7 +4,7 @@ import type { WebSocket } from 'ws';
 import { bounds } from './bounds.ts';
 import { TaskQueue } from './port/task-queue.ts';
 
-/** Stops and continues reading from one client. It is read when every `pause` has had its `resume`. */
+/** Pauses and resumes reading from one connection. Calls nest. */
 export interface Reading {
   pause(): void;
   resume(): void;
@@ -24,7 +24,7 @@ interface Input {
  * Feeds the input of clients to ws a piece at a time.
  *
  * Left alone, ws parses everything that has arrived, even after a pause. That can be ten thousand frames for each
- * connection. Here the input stays in the socket as bytes, and clients take turns once the slice of a turn is used up.
+ * connection. Here the input stays in the socket as bytes. After `inputSliceMs`, clients are served round-robin.
  */
 export class SocketReader {
   readonly #tasks = new TaskQueue(1);

@@ -5,7 +5,7 @@ import type { Stage, Throttle } from './throttle.ts';
 /**
  * Charges the requests or the answers of one connection to its client.
  *
- * A quiet connection is exempt from the quota of its client. That keeps sessions alive and operators served when they
+ * A quiet connection is exempt from these two quotas. That keeps sessions alive and operators served when they
  * share an address with a flood, as all programs behind one proxy do.
  */
 export class Budget {

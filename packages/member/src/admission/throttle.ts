@@ -5,9 +5,9 @@ import { bounds } from '../settings.ts';
 import type { Meters } from '../stats/meters.ts';
 import { Usage } from './usage.ts';
 
-/** Reading requests, starting writes and producing large answers are paced separately, so none starves the others. */
-export type Stage = 'requests' | 'writes' | 'answers';
-const stages: readonly Stage[] = ['requests', 'writes', 'answers'];
+/** Reading requests, regular writes, express writes and large answers are paced separately, so none starves another. */
+export type Stage = 'requests' | 'writes' | 'express' | 'answers';
+const stages: readonly Stage[] = ['requests', 'writes', 'express', 'answers'];
 
 export interface ThrottleServices extends Pick<Environment, 'clock' | 'log' | 'timers'> {
   readonly meters: Pick<Meters, 'throttledMs'>;
@@ -161,7 +161,7 @@ export class Throttle {
     const load = this.#usage.loadOf(client, this.#services.clock.nowMs());
     if (load === null || !load.isDominant) return;
     const rate = Math.max(load.rate, load.guaranteedRate);
-    const balanceMs = { requests: 0, writes: 0, answers: 0 };
+    const balanceMs = { requests: 0, writes: 0, express: 0, answers: 0 };
     this.#quota = { client, rate, balanceMs, spent: new Set(), exhausted: new Set() };
     this.#scheduleTick();
   }

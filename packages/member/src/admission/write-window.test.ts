@@ -69,3 +69,19 @@ test('the writes of a throttled client wait for its quota, and those of others p
   balanceMs = 1;
   assert.equal(window.admit().length, 20);
 });
+
+test('a small write passes the throttled writes of another connection from the same address', () => {
+  const window = new WriteWindow({ isExhausted: (_, stage) => stage === 'writes', deduct: () => {}, record: () => {} });
+  assert.equal(flood(window, new Writer('proxy'), 1_000_000).length, 0);
+  const neighbor = new Writer('proxy');
+  assert.equal(window.enter(neighbor, write(neighbor, 100)), true);
+});
+
+test('clients share the window by cost, so small writes are not crowded out by large ones', () => {
+  const [window, large, small] = [new WriteWindow(disabledThrottle()), new Writer('a'), new Writer('b')];
+  const inFlight = flood(window, large, 1_000_000);
+  flood(window, small, 100);
+  for (const one of inFlight) window.leave(large, one);
+  const { length } = window.admit();
+  assert.ok(length > 300, `${length} writes were admitted`);
+});

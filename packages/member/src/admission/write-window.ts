@@ -6,6 +6,13 @@ import type { Throttle } from './throttle.ts';
 
 type Quotas = Pick<Throttle, 'deduct' | 'isExhausted' | 'record'>;
 
+/** The waiting writes of one client. */
+interface Line {
+  readonly queue: FairQueue<Mutation>;
+  /** Negative after a large write, which the client pays for by skipping turns (deficit round robin). */
+  creditMs: number;
+}
+
 /**
  * Limits the writes of this member's clients that are on their way through the log.
  *
@@ -16,7 +23,7 @@ type Quotas = Pick<Throttle, 'deduct' | 'isExhausted' | 'record'>;
 export class WriteWindow {
   readonly #throttle: Quotas;
   /** Writes that are not admitted yet, by client. The first client is next. */
-  readonly #waiting = new Map<string, FairQueue<Mutation>>();
+  readonly #waiting = new Map<string, Line>();
   readonly #express = new FairShare(bounds.maxExpressWrites);
   /** Cost of the writes in regular places. */
   #regularMs = 0;
@@ -35,9 +42,9 @@ export class WriteWindow {
       this.#place(client, mutation, 'express');
     } else if (this.#hasRoomFor(client) && !this.canAdmit) this.#place(client, mutation, 'regular');
     else {
-      const queue = this.#waiting.get(client) ?? new FairQueue<Mutation>(({ costMs }) => costMs);
-      this.#waiting.set(client, queue);
-      queue.add(writer, mutation);
+      const line = this.#waiting.get(client) ?? { queue: new FairQueue<Mutation>(({ costMs }) => costMs), creditMs: 0 };
+      this.#waiting.set(client, line);
+      line.queue.add(writer, mutation);
     }
     return mutation.place !== null;
   }
@@ -60,31 +67,34 @@ export class WriteWindow {
   admit(): readonly Mutation[] {
     const admitted: Mutation[] = [];
     // A client that had its turn moves to the end, where the loop reaches it again.
-    for (const [client, queue] of this.#waiting) {
+    for (const [client, line] of this.#waiting) {
       if (this.#isFull) break;
       if (!this.#hasRoomFor(client)) continue;
-      for (const mutation of queue.take(queue.length, bounds.writeTurnMs)) {
+      const { queue } = line;
+      line.creditMs += bounds.writeTurnMs;
+      for (const mutation of queue.take(queue.length, line.creditMs)) {
+        line.creditMs -= mutation.costMs;
         this.#place(client, mutation, 'regular');
         admitted.push(mutation);
       }
       this.#waiting.delete(client);
-      if (queue.length > 0) this.#waiting.set(client, queue);
+      if (queue.length > 0) this.#waiting.set(client, line);
     }
     return admitted;
   }
 
   *waiting(): Iterable<Mutation> {
-    for (const queue of this.#waiting.values()) yield* queue.items();
+    for (const { queue } of this.#waiting.values()) yield* queue.items();
   }
 
   /** Removes and returns the waiting writes that are `unwanted`. */
   remove(unwanted: (mutation: Mutation) => boolean): Mutation[] {
-    return [...this.#waiting.values()].flatMap((queue) => queue.remove(unwanted));
+    return [...this.#waiting.values()].flatMap(({ queue }) => queue.remove(unwanted));
   }
 
   /** Removes and returns the waiting writes of one connection. */
   removeWriter(writer: Writer): Mutation[] {
-    return this.#waiting.get(writer.client)?.removeLane(writer) ?? [];
+    return this.#waiting.get(writer.client)?.queue.removeLane(writer) ?? [];
   }
 
   get #isFull(): boolean {
@@ -98,14 +108,14 @@ export class WriteWindow {
   #hasExpressPlace(writer: Writer, { costMs }: Mutation): boolean {
     const { client, expressWrites } = writer;
     if (expressWrites >= bounds.expressWritesPerConnection || costMs > bounds.maxExpressWriteMs) return false;
-    const wouldOvertake = this.#waiting.get(client)?.hasLane(writer) ?? false;
-    return !wouldOvertake && this.#express.hasRoom(client) && !this.#throttle.isExhausted(client, 'writes');
+    const wouldOvertake = this.#waiting.get(client)?.queue.hasLane(writer) ?? false;
+    return !wouldOvertake && this.#express.hasRoom(client) && !this.#throttle.isExhausted(client, 'express');
   }
 
   #place(client: string, mutation: Mutation, place: 'express' | 'regular'): void {
     mutation.place = place;
     if (place === 'regular') this.#regularMs += mutation.costMs;
     this.#throttle.record(client, mutation.costMs);
-    this.#throttle.deduct(client, 'writes', mutation.costMs);
+    this.#throttle.deduct(client, place === 'express' ? place : 'writes', mutation.costMs);
   }
 }

@@ -254,6 +254,7 @@ export class ClientConnection implements Attached {
     if (clusterId !== null && foundedClusterId(clusterId) !== foundedClusterId(own)) {
       throw new ProtocolError('INVALID_ARGUMENT', `this is cluster ${own}, not ${clusterId}`);
     }
+    this.#budget.charge(sessions.length * costMs.step);
     this.#state = 'greeting';
     this.#replies.author = author;
     this.#services.claims.take(sessions, this.#claimant, (standings) => {

@@ -84,7 +84,7 @@ export class SessionClaims {
     const deadlineMs = this.#clock.nowMs() + bounds.renewalPatienceMs;
     const mutation = new Mutation(intent, { from: 'client', writer, settle }, deadlineMs);
     // Sessions would expire while their claim waits behind a flood of writes from the same address.
-    if (isHandshake) mutation.place = 'reserved';
+    if (isHandshake && claims.length <= bounds.maxReservedClaims) mutation.place = 'reserved';
     this.#mutations.submit(mutation);
   }
 

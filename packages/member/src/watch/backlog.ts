@@ -20,6 +20,8 @@ type Steps<Piece> = Generator<undefined, Piece, undefined>;
 interface Unfinished {
   readonly watch: Watch;
   readonly steps: Steps<HistoryPage | Response>;
+  /** Time spent on it so far. It is charged at the end, so that it does not use up the quota for its own delivery. */
+  tookMs: number;
 }
 
 /**
@@ -102,22 +104,28 @@ export class Backlog {
       this.#waiting.add(watch);
       bytes += bounds.catchUpStepBytes;
       const { client, isReplaying } = watch;
+      const earlierMs = this.#unfinished?.tookMs ?? 0;
       const beganMs = this.#clock.nowMs();
       try {
         bytes += watch.phase === 'snapshot' ? this.#sendSnapshotPiece(watch) : this.#readHistory(watch, ready);
       } catch (error) {
         this.#trouble(watch, error);
       }
-      if (isReplaying) client.outbox.budget.charge(this.#clock.nowMs() - beganMs);
-      if (this.#unfinished !== null) break;
+      const tookMs = earlierMs + this.#clock.nowMs() - beganMs;
+      if (this.#unfinished !== null) {
+        this.#unfinished.tookMs = tookMs;
+        break;
+      }
+      if (isReplaying) client.outbox.budget.charge(tookMs);
     }
     return ready.length > 0;
   }
 
   #isReady(watch: Watch): boolean {
+    const { outbox } = watch.client;
     // The quota does not interrupt a piece, which would have to be read again from its start.
-    const needsQuota = watch.isReplaying && this.#unfinished?.watch !== watch;
-    return watch.canTake && (!needsQuota || watch.client.outbox.budget.allows(0));
+    if (this.#unfinished?.watch === watch) return watch.credit > 0 && !outbox.isCongested;
+    return watch.canTake && (!watch.isReplaying || outbox.budget.allows(0));
   }
 
   /**
@@ -141,7 +149,7 @@ export class Backlog {
       const { done, value } = steps.next();
       if (done === true) return value;
     } while (this.#hasTime());
-    this.#unfinished = { watch, steps };
+    this.#unfinished = { watch, steps, tookMs: 0 };
     return null;
   }
 

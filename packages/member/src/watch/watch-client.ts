@@ -86,9 +86,7 @@ export class WatchClient {
   credit({ bytes, watch: id }: WatchCredit): void {
     // It may have ended while the credit was on its way.
     const watch = this.#watches.get(id);
-    if (watch === undefined) return;
-    watch.credit = Math.min(watch.credit + bytes, wireLimits.maxCreditBytes);
-    this.#hub.credited(watch);
+    if (watch !== undefined) this.#hub.credit(watch, bytes);
   }
 
   progress({ revision, watches }: ProgressRequest): void {

@@ -202,3 +202,18 @@ test('a throttled connection with very many watches of one key falls behind, and
   world.pass(1_000);
   assert.deepEqual(client.told(1), ['1: a=1', '2: a=2', '3: a=3']);
 });
+
+test('history that piled up because a client withheld credit is throttled', (context) => {
+  const world = new WatchWorld();
+  const client = world.client();
+  client.watch(1, { creditBytes: 1 });
+  const revisions = bounds.maxUnthrottledRevisions + 10;
+  for (let at = 0; at < revisions; at++) world.do(put('a', `${at}`));
+  const throttled = context.mock.method(client.client.outbox.budget, 'allows', () => false);
+  client.client.credit({ type: 'watchCredit', watch: 1, bytes: 1_000_000 });
+  world.pass(1_000);
+  assert.equal(client.told(1).length, 1);
+  throttled.mock.restore();
+  world.pass(1_000);
+  assert.equal(client.told(1).length, revisions);
+});

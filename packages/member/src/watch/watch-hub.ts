@@ -88,7 +88,8 @@ export class WatchHub {
   }
 
   /** The client can take more. */
-  credited(watch: Watch): void {
+  credit(watch: Watch, bytes: number): void {
+    watch.grant(bytes, this.#machine.revision);
     if (this.#backlog.has(watch)) this.#backlog.wake();
   }
 

@@ -1,4 +1,5 @@
-import type { KeyRange, Revision, WatchCreate } from '@conclave/protocol';
+import { type KeyRange, type Revision, type WatchCreate, wireLimits } from '@conclave/protocol';
+import { bounds } from '../settings.ts';
 import type { Interest } from './interest.ts';
 import type { WatchClient } from './watch-client.ts';
 
@@ -23,7 +24,8 @@ export class Watch {
   readonly interest: Interest;
   readonly progressMs: number | null;
   readonly onCompaction: WatchCreate['onCompaction'];
-  readonly #createdAt: Revision;
+  /** The client has chosen to read history up to this revision, by its start revision or by withholding credit. */
+  #replayUntil: Revision;
   phase: WatchPhase = 'behind';
   /** Everything that it selects before this revision was sent. */
   next: Revision;
@@ -42,19 +44,26 @@ export class Watch {
     this.interest = interest;
     this.progressMs = options.progressMs;
     this.onCompaction = options.onCompaction;
-    this.#createdAt = revision;
+    this.#replayUntil = revision;
     this.next = options.from.at === 'revision' ? options.from.revision : revision + 1;
     this.credit = options.creditBytes;
     this.lastSentMs = nowMs;
   }
 
-  /** True while it receives a snapshot or history from before its creation. Both are throttled like large reads. */
+  /** True while it receives a snapshot or history that its client chose. Both are throttled like large reads. */
   get isReplaying(): boolean {
-    return this.phase === 'snapshot' || this.next <= this.#createdAt;
+    return this.phase === 'snapshot' || this.next <= this.#replayUntil;
   }
 
   get canTake(): boolean {
     return this.credit > 0 && !this.client.isCongested;
+  }
+
+  /** Adds credit when the state is at `revision`. */
+  grant(bytes: number, revision: Revision): void {
+    const wasStalled = this.phase === 'behind' && this.credit <= 0;
+    if (wasStalled && revision - this.next > bounds.maxUnthrottledRevisions) this.#replayUntil = revision;
+    this.credit = Math.min(this.credit + bytes, wireLimits.maxCreditBytes);
   }
 
   sent(bytes: number, next: Revision, nowMs: number): void {
