@@ -7,7 +7,7 @@ import { bounds } from '../bounds.ts';
  * Only short-lived connections count, so thousands of clients behind one proxy can reconnect at once after a failover.
  */
 export class ReconnectDelay {
-  /** By client: the monotonic time until which its short connections have used up the allowed rate. */
+  /** Monotonic time until which new connections must wait, for each client. */
   readonly #spentUntilMs = new LRUCache<string, number>({ max: bounds.maxDelayedClients });
 
   /** Records that a connection of `client` has closed `livedMs` after it requested an upgrade. */
