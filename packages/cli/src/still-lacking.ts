@@ -33,7 +33,7 @@ async function deliveries(client: Client, timeoutMs: number): Promise<readonly S
   try {
     return await snapshotDeliveries(client, { timeoutMs });
   } catch (error) {
-    // A member of an older release does not know the question.
+    // Progress is only informational, and the leader may be unreachable.
     if (ConclaveError.is(error)) return [];
     throw error;
   }

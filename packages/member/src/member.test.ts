@@ -47,7 +47,7 @@ test('a lock goes to the first that asked, then to the next when it is released 
   const [a, b, c] = await clientsOf(context);
   const name = { kind: 'lock', name: bytes('deploy') } as const;
   const claims = [{ mode: 'exclusive', name }] as const;
-  const rest = { wait: true, value: null, lockDelayMs: 0, keeping: [] };
+  const rest = { wait: true, value: null, lockDelayMs: 0, keeping: [], priority: 0 };
   const acquire: Operation = { type: 'lockAcquire', claims, ...rest };
   const [first, second, third] = [await a.openSession(60_000), await b.openSession(1_000), await c.openSession(60_000)];
   const held = await a.ask(acquire, { session: first, sequence: 1 });
@@ -73,7 +73,7 @@ test('who waits for a renewal when a member stops is told that nothing was confi
     await other.wait('welcome');
     // Its keepalives are gathered for seconds.
     const session = await other.openSession(limits.maxTtlMs);
-    other.send({ type: 'keepalive', id: 99, leases: [session] }, { type: 'statusRequest', id: 100 });
+    other.send({ type: 'keepalive', id: 99, leases: [session], holds: [] }, { type: 'statusRequest', id: 100 });
     await other.wait('status');
     await cluster.kill(id);
     const last = other.received.slice(-2);

@@ -48,7 +48,6 @@ import type { PeerMessage } from './peer/message.ts';
 import { Pump } from './pump.ts';
 import { Queries } from './queries.ts';
 import { raftOptions } from './raft-options.ts';
-import { featuresOf } from './request-trace.ts';
 import { RetentionOffice } from './retention/retention-office.ts';
 import { bounds, type MemberAddress, type MemberSettings } from './settings.ts';
 import { Snapshots, tooFarBehind } from './snapshot/snapshots.ts';
@@ -341,7 +340,6 @@ export class Member {
       stats: this.stats,
       meters: this.#meters,
       commands: commandsOf(this.#settings),
-      features: featuresOf(this.#environment),
       level: () => this.#machine.level,
       watches: (outbox, client) => new WatchClient(this.#hub, outbox, watchTable, client),
       cluster: () => clusterView(this.#settings, this.members, this.#machine, this.#leadership.leader),

@@ -1,4 +1,4 @@
-import { decodeOperation, type ErrorCode, knownFeatures, type Traced, traceFeature } from '@conclave/protocol';
+import { decodeOperation, type ErrorCode, type Traced } from '@conclave/protocol';
 import type { Response } from '@conclave/state-machine';
 import type { Environment } from './environment.ts';
 import type { Settled } from './mutation.ts';
@@ -27,11 +27,6 @@ export interface TracedRequest {
 const maxPhases = 32;
 
 type Tracing = Pick<Environment, 'clock' | 'traced'>;
-
-/** Clients say which requests are traced only where somebody wants to know. */
-export function featuresOf({ traced }: Tracing): readonly string[] {
-  return traced === undefined ? knownFeatures.filter((feature) => feature !== traceFeature) : knownFeatures;
-}
 
 /** Only of requests whose caller records a trace: nothing is measured for others. */
 export class RequestTrace {

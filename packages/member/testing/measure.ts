@@ -98,7 +98,8 @@ async function throughFollower(): Promise<void> {
   for (let round = 0; round < 3; round++) {
     const cpu = process.cpuUsage();
     const from = performance.now();
-    for (const [n, leases] of [...chunks()].entries()) client.send({ type: 'keepalive', id: 1_000_000 + n, leases });
+    for (const [n, leases] of [...chunks()].entries())
+      client.send({ type: 'keepalive', id: 1_000_000 + n, leases, holds: [] });
     await client.wait('keepaliveAnswer', ({ id }) => id === 1_000_000 + Math.ceil(count / perKeepalive) - 1);
     const { system, user } = process.cpuUsage(cpu);
     client.received.length = 0;

@@ -66,7 +66,6 @@ export class RawClient {
       type: 'hello',
       minVersion: 1,
       maxVersion: 1,
-      features: [],
       author: 'test',
       clusterId: null,
       sessions: [],
@@ -145,7 +144,7 @@ export class RawClient {
   }
 
   /** To the request `id`. Rejects when it is an error. */
-  async answer<T extends 'result' | 'sessionsResumed' | 'keepaliveHoldsAnswer'>(
+  async answer<T extends 'result' | 'sessionsResumed' | 'keepaliveAnswer'>(
     type: T,
     id: number,
   ): Promise<Extract<MemberMessage, { type: T }>> {

@@ -3,9 +3,7 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import * as arbitrary from '../testing/arbitrary.ts';
 import {
-  decodeClientMutation,
   decodeClientOperation,
-  decodeClientQuery,
   decodeCommand,
   decodeEvents,
   decodeOperation,
@@ -124,19 +122,6 @@ test('a client may not propose what only members propose', () => {
   assert.deepEqual(decodeClientOperation(encodeOperation(put)), put);
 });
 
-test('a mutation is not taken for a query, nor a query for a mutation', () => {
-  const list = encodeOperation({ type: 'leases', after: 0, limit: 0 });
-  assert.throws(() => decodeClientMutation(list), { code: 'INVALID_ARGUMENT', message: /leases is asked as a query/ });
-  assert.throws(() => decodeClientQuery(encodeOperation(put)), {
-    code: 'INVALID_ARGUMENT',
-    message: /this put writes/,
-  });
-  assert.equal(decodeClientQuery(list).type, 'leases');
-  assert.equal(decodeClientMutation(encodeOperation(put)).type, 'put');
-  assert.equal(decodeClientQuery(encodeOperation(txn)).type, 'txn', 'it only reads');
-  assert.equal(decodeClientMutation(encodeOperation(txn)).type, 'txn', 'and may be logged as well');
-});
-
 test('whatever comes in, a decoder gives an operation or names the fault', () => {
   const changes = fc.array(fc.tuple(fc.nat(), fc.nat({ max: 255 })), { minLength: 1, maxLength: 3 });
   fc.assert(
@@ -224,7 +209,7 @@ test('a transaction reads no old revision and has a bounded number of operations
 });
 
 test('a campaign publishes a value and a lock does not', () => {
-  const acquire = { type: 'lockAcquire', wait: true, lockDelayMs: 0, keeping: [] } as const;
+  const acquire = { type: 'lockAcquire', wait: true, lockDelayMs: 0, keeping: [], priority: 0 } as const;
   const alone = (name: LockName): LockClaim[] => [{ mode: 'exclusive', name }];
   const lock = { kind: 'lock', name: bytes('a') } as const;
   const election = { kind: 'election', name: bytes('a') } as const;

@@ -59,20 +59,6 @@ export function decodeClientOperation(bytes: Uint8Array): ClientOperation {
   return value;
 }
 
-/** What a `mutate` may ask for. Throws INVALID_ARGUMENT for what only reads, too: it does not belong into the log. */
-export function decodeClientMutation(bytes: Uint8Array): ClientMutation {
-  const value = decodeClientOperation(bytes);
-  if (isQuery(value)) throw new ProtocolError('INVALID_ARGUMENT', `operation: ${value.type} is asked as a query`);
-  return value;
-}
-
-/** What a `query` may ask for: queries, and transactions that only read. */
-export function decodeClientQuery(bytes: Uint8Array): Query | Txn {
-  const value = decodeClientOperation(bytes);
-  if (isReadOnly(value)) return value;
-  throw new ProtocolError('INVALID_ARGUMENT', `operation: this ${value.type} writes, and is no query`);
-}
-
 /**
  * A member makes `sessionOpen` and `sessionAttach` of the messages that carry the secret; the leader alone decides on expiry and the end of a delay, keeps the time of leases, puts
  * the founding members on record, and raises the cluster's level.
@@ -125,7 +111,6 @@ const queryTypes: ReadonlySet<string> = new Set<Query['type']>([
   'leaseKeys',
   'leases',
   'lock',
-  'lockPriorities',
   'lockRequest',
   'locks',
   'members',

@@ -25,15 +25,9 @@ export {
 } from './client/frame.ts';
 export { gatheringMs } from './client/gathering.ts';
 export {
-  changedFeature,
   type Hello,
-  holdsFeature,
-  knownFeatures,
   type MemberAddress,
-  progressFeature,
   type SessionClaim,
-  statsFeature,
-  traceFeature,
   type Welcome,
 } from './client/handshake.ts';
 export type { ClientMessage, MemberMessage } from './client/message.ts';
@@ -54,8 +48,6 @@ export type {
   HoldProof,
   Keepalive,
   KeepaliveAnswer,
-  KeepaliveHolds,
-  KeepaliveHoldsAnswer,
   LeaseStanding,
   LeaseTimes,
   LeaseTimesAnswer,
@@ -87,9 +79,7 @@ export {
   type ClientMutation,
   type ClientOperation,
   type Command,
-  decodeClientMutation,
   decodeClientOperation,
-  decodeClientQuery,
   decodeCommand,
   decodeEntries,
   decodeEvents,

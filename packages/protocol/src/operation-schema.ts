@@ -89,6 +89,7 @@ export const lockClaim: Union<LockClaim> = union<LockClaim, 'mode'>('LockClaim',
 });
 
 const acquireFields = {
+  priority: shared.lockPriority,
   claims: list(lockClaim, limits.maxLockClaims),
   wait: boolean,
   value: nullable(shared.value),
@@ -209,7 +210,6 @@ export const operation: Union<Operation> = union<Operation, 'type'>('operation',
     },
     rule: convertRule,
   },
-  priorityAcquire: { tag: 18, fields: { priority: shared.lockPriority, ...acquireFields }, rule: acquireRule },
   range: rangeCase,
   lease: { tag: 33, fields: { lease: shared.leaseId } },
   leases: { tag: 34, fields: { after: integer('id or 0', 0), limit: integer('count', 0, limits.maxListEntries) } },
@@ -227,7 +227,6 @@ export const operation: Union<Operation> = union<Operation, 'type'>('operation',
     tag: 39,
     fields: { lease: shared.leaseId, after: nullable(shared.key), limit: integer('count', 0, limits.maxListEntries) },
   },
-  lockPriorities: { tag: 47, fields: { name: shared.lockName } },
   lockRequest: { tag: 38, fields: { session: shared.leaseId, sequence: shared.sequence } },
   history: {
     tag: 40,

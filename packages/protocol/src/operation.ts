@@ -148,6 +148,7 @@ export interface LockRequestId {
  */
 export interface LockAcquire {
   readonly type: 'lockAcquire';
+  readonly priority: number;
   /** No lock twice. */
   readonly claims: readonly LockClaim[];
   /** False: answer `refused` instead of queueing when it cannot be granted at once. */
@@ -161,16 +162,6 @@ export interface LockAcquire {
    * other's kept holds is refused, DEADLOCK. Without it nobody knows what the caller would give back meanwhile, and it waits.
    */
   readonly keeping: readonly number[];
-}
-
-/**
- * An acquire whose turn comes before that of all whose priority is lower; `LockAcquire` has none, which is 0. Among equals the log index decides.
- * Whoever has a low one may wait for ever. From level 3 on.
- */
-export interface PriorityAcquire extends Omit<LockAcquire, 'type'> {
-  readonly type: 'priorityAcquire';
-  /** 1 to `limits.maxLockPriority`. */
-  readonly priority: number;
 }
 
 /** Ends the hold, never a newer one. The next in the queue is granted in the same entry. */
@@ -335,7 +326,6 @@ export type Mutation =
   | SessionAttach
   | SessionClose
   | LockAcquire
-  | PriorityAcquire
   | LockRelease
   | LockBreak
   | LockCancel
@@ -397,12 +387,6 @@ export interface LockQuery {
   readonly name: LockName;
 }
 
-/** Which of the requests that `LockQuery` lists as waiting have a priority. */
-export interface LockPrioritiesQuery {
-  readonly type: 'lockPriorities';
-  readonly name: LockName;
-}
-
 /** What has become of one request for locks. */
 export interface LockRequestQuery {
   readonly type: 'lockRequest';
@@ -431,7 +415,6 @@ export type Query =
   | LeaseKeysQuery
   | LeaseList
   | LockQuery
-  | LockPrioritiesQuery
   | LockRequestQuery
   | LockList
   | MemberList;

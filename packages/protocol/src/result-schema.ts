@@ -19,7 +19,6 @@ import type {
   PastHold,
   PutResult,
   RangeResult,
-  RequestPriority,
   Result,
   SessionStanding,
   TxnResult,
@@ -97,11 +96,6 @@ export const lockWaiter: Structure<LockWaiter> = structure<LockWaiter>('LockWait
   mode: claimMode,
   count: shared.count,
   sinceWallMs: shared.wallTimeMs,
-});
-
-export const requestPriority: Structure<RequestPriority> = structure<RequestPriority>('RequestPriority', {
-  session: shared.leaseId,
-  sequence: shared.sequence,
   priority: shared.lockPriority,
 });
 
@@ -233,7 +227,6 @@ export const resultOnWire: Union<OnWire> = union<OnWire, 'type'>('result', 'type
   locks: { tag: 36, fields: { locks: list(lockSummary, limits.maxListEntries), more: boolean } },
   members: { tag: 37, fields: { leaseReads: boolean, members: list(memberDescription, maxListedMembers) } },
   leaseKeys: { tag: 39, fields: { keys: list(shared.key, limits.maxListEntries), more: boolean } },
-  lockPriorities: { tag: 47, fields: { priorities: list(requestPriority, limits.maxListEntries) } },
   lockRequest: { tag: 38, fields: { request: nullable(lockStanding) } },
   history: {
     tag: 40,

@@ -208,16 +208,6 @@ export interface LockDescription {
   readonly past: readonly PastHold[];
 }
 
-export interface LockPrioritiesResult {
-  readonly type: 'lockPriorities';
-  /** Of those that wait and have one, the first `limits.maxListEntries` in the order of their turns. */
-  readonly priorities: readonly RequestPriority[];
-}
-
-export interface RequestPriority extends LockRequestId {
-  readonly priority: number;
-}
-
 export interface LockRequestResult {
   readonly type: 'lockRequest';
   /** Null: the session has no such request, or none any more. */
@@ -262,13 +252,14 @@ export interface MemberDescription {
 }
 
 export interface LockWaiter extends LockRequestId {
+  readonly priority: number;
   readonly mode: LockClaim['mode'];
   /** Permits; 1 of a lock. */
   readonly count: number;
   readonly sinceWallMs: number;
 }
 
-export interface LockHolder extends LockWaiter {
+export interface LockHolder extends Omit<LockWaiter, 'priority'> {
   readonly fence: Fence;
   /** Null: it holds. Else the hold has ended, and its place is kept for so long from then. */
   readonly delayMs: number | null;
@@ -304,7 +295,6 @@ export type Result =
   | LeaseKeysResult
   | LeaseListResult
   | LockQueryResult
-  | LockPrioritiesResult
   | LockRequestResult
   | LockListResult
   | MemberAddResult

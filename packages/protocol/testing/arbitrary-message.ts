@@ -22,7 +22,6 @@ const few = { maxLength: 4 } as const;
 const name = text(wireLimits.maxNameBytes);
 const url = text(wireLimits.maxUrlBytes);
 const version = upTo(0xffff);
-const features = fc.array(name, few);
 const deadlineMs = orNull(fc.integer({ min: 0, max: wireLimits.maxDeadlineMs }));
 const bytes = bin(1, 300);
 
@@ -47,7 +46,6 @@ export const clientMessage: fc.Arbitrary<ClientMessage> = fc.oneof<fc.Arbitrary<
   typed('hello', {
     minVersion: version,
     maxVersion: version,
-    features,
     author: orNull(name),
     clusterId: orNull(name),
     sessions: fc.array(claim, few),
@@ -63,8 +61,7 @@ export const clientMessage: fc.Arbitrary<ClientMessage> = fc.oneof<fc.Arbitrary<
   typed('sessionOpen', { id: uint32, ttlMs, secret: bin(16, 16), metadata }),
   typed('sessionResume', { id: uint32, sessions: fc.array(claim, few) }),
   typed('leaseTimes', { id: uint32, leases: fc.array(id, few) }),
-  typed('keepalive', { id: uint32, leases: fc.array(id, few) }),
-  typed('keepaliveHolds', {
+  typed('keepalive', {
     id: uint32,
     leases: fc.array(id, few),
     holds: fc.array(record({ session: id, sequence: id, fence: id }), few),
@@ -121,7 +118,7 @@ const status: fc.Arbitrary<ClusterStatus> = record({
 export const memberMessage: fc.Arbitrary<MemberMessage> = fc.oneof<fc.Arbitrary<MemberMessage>[]>(
   typed('welcome', {
     version,
-    features,
+    tracing: bool,
     clusterId: name,
     incarnation: id,
     memberId: id,
@@ -140,8 +137,7 @@ export const memberMessage: fc.Arbitrary<MemberMessage> = fc.oneof<fc.Arbitrary<
     id: uint32,
     leases: fc.array(record({ lease: id, remainingMs: orNull(fc.integer({ min: 1, max: limits.maxTtlMs })) }), few),
   }),
-  typed('keepaliveAnswer', { id: uint32, leases: fc.array(record({ lease: id, ttlMs: orNull(ttlMs) }), few) }),
-  typed('keepaliveHoldsAnswer', {
+  typed('keepaliveAnswer', {
     id: uint32,
     leases: fc.array(record({ lease: id, ttlMs: orNull(ttlMs) }), few),
     lost: orNull(fc.array(fc.integer({ min: 0, max: wireLimits.maxHoldsPerKeepalive - 1 }), few)),

@@ -176,7 +176,8 @@ export const operation: fc.Arbitrary<Operation> = fc.oneof<fc.Arbitrary<Operatio
       priority: fc.integer({ min: 0, max: limits.maxLockPriority }),
     })
     .map(({ claims: claimed, value: published, wait, lockDelayMs, keeping: kept, priority }) => ({
-      ...(priority % 2 === 0 ? { type: 'lockAcquire' as const } : { type: 'priorityAcquire' as const, priority }),
+      type: 'lockAcquire' as const,
+      priority,
       claims: claimed,
       wait,
       value: claimed[0]?.name.kind === 'election' ? published : null,
@@ -246,7 +247,6 @@ export const operation: fc.Arbitrary<Operation> = fc.oneof<fc.Arbitrary<Operatio
   typed('leaseKeys', { lease: id, after: orNull(key), limit: fc.integer({ min: 0, max: limits.maxListEntries }) }),
   typed('leases', { after: revision, limit: fc.integer({ min: 0, max: limits.maxListEntries }) }),
   typed('lock', { name: lockName }),
-  typed('lockPriorities', { name: lockName }),
   typed('lockRequest', { session: id, sequence: id }),
   typed('locks', {
     kind: lockKind,
@@ -287,7 +287,7 @@ const waiting = {
   count: revision,
   sinceWallMs: revision,
 };
-const waiter: fc.Arbitrary<LockWaiter> = record(waiting);
+const waiter: fc.Arbitrary<LockWaiter> = record({ ...waiting, priority: fc.nat(limits.maxLockPriority) });
 const holder: fc.Arbitrary<LockHolder> = record({
   ...waiting,
   fence: id,
@@ -386,12 +386,6 @@ export const result: fc.Arbitrary<Result> = fc.oneof<fc.Arbitrary<Result>[]>(
       { maxLength: 4 },
     ),
     more: bool,
-  }),
-  typed('lockPriorities', {
-    priorities: fc.array(
-      record({ session: id, sequence: id, priority: fc.integer({ min: 1, max: limits.maxLockPriority }) }),
-      { maxLength: 4 },
-    ),
   }),
   typed('lockRequest', { request: orNull(lockStanding) }),
 );

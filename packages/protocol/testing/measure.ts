@@ -4,7 +4,7 @@ import { decodeClientFrame, encodeClientFrame, encodeClientMessage, joinFrame } 
 import { clientMessage } from '../src/client/message.ts';
 import type { Mutate } from '../src/client/request.ts';
 import {
-  decodeClientMutation,
+  decodeClientOperation,
   decodeCommand,
   decodeOperation,
   encodeCommand,
@@ -53,7 +53,7 @@ for (const size of [16, 64]) {
   measure('member: frame, by the tables', size, () => decodedWhole(frameType, frame));
   measure('member: frame and operations', size, () => {
     for (const message of decodeClientFrame(frame))
-      if (message.type === 'mutate') decodeClientMutation(message.operation);
+      if (message.type === 'mutate') decodeClientOperation(message.operation);
   });
   measure('member: frame and operations, by the tables', size, () => {
     for (const message of decodedWhole(frameType, frame)) {

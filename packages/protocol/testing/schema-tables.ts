@@ -30,7 +30,6 @@ import {
   lockWaiter,
   memberDescription,
   pastHold,
-  requestPriority,
   resultOnWire,
   sessionStanding,
 } from '../src/result-schema.ts';
@@ -84,7 +83,6 @@ const structures: readonly Pick<Structure<object>, 'name' | 'fields' | 'rule' | 
   lockSummary,
   lockHolder,
   lockWaiter,
-  requestPriority,
   pastHold,
   seedMember,
   leaseRemaining,

@@ -58,7 +58,6 @@ const hello: ClientMessage = {
   type: 'hello',
   minVersion: 1,
   maxVersion: 1,
-  features: [],
   author: null,
   clusterId: null,
   sessions: [],

@@ -331,7 +331,10 @@ function compareLock(found: Result | Refusal, model: Model, name: LockName): voi
         delayMs: request.delayMs > 0 ? request.delayMs : null,
       })),
       waiting: upgrading.length + queue.length,
-      queue: [...upgrading.map((request) => ({ ...waiter(request), mode: 'exclusive' })), ...queue.map(waiter)],
+      queue: [
+        ...upgrading.map((request) => ({ ...waiter(request), mode: 'exclusive', priority: 0 })),
+        ...queue.map((request) => ({ ...waiter(request), priority: request.priority })),
+      ],
       past: model.past.find(({ lock }) => lock === nameText(name))?.holds ?? [],
     }),
   });

@@ -28,7 +28,7 @@ export function answerBytes(state: State, operation: Operation): number {
   if (type === 'leaseKeys') return listBytes(operation.limit, state.leases.get(operation.lease)?.keys.size ?? 0);
   if (type === 'leases') return listBytes(operation.limit, state.leases.size);
   if (type === 'locks') return listBytes(operation.limit, state.locks.size);
-  if (type === 'lock' || type === 'lockPriorities') return requestsBytes(state.locks.get(lockKey(operation.name)));
+  if (type === 'lock') return requestsBytes(state.locks.get(lockKey(operation.name)));
   return overheadBytes;
 }
 

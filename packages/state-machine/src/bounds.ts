@@ -38,9 +38,6 @@ export const maxKeyedResponseBytes = 4_096;
 /** Expired idempotency keys that one entry removes. Takes about a millisecond. */
 export const maxEvictionsPerEntry = 512;
 
-/** The command version from which on a session has only a share of those who may wait for locks. */
-export const sessionShareSince = 3;
-
 /**
  * What a request for a lock counts towards `limits.maxChangesPerEntry` of its session, whose end is one entry. The end
  * of a hold takes twice as long as that of a key, and an election also publishes one.

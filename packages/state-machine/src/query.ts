@@ -4,7 +4,7 @@ import { queryRange, queryRangeInSteps } from './keys/range.ts';
 import { complete, type Steps } from './keys/steps.ts';
 import { queryTxnInSteps } from './keys/txn.ts';
 import { listLeasesInSteps, queryLease, queryLeaseKeys } from './leases/lease-query.ts';
-import { listLocks, queryLock, queryLockPriorities, queryLockRequest } from './locks/lock-query.ts';
+import { listLocks, queryLock, queryLockRequest } from './locks/lock-query.ts';
 import { listMembers } from './members/member-query.ts';
 import type { State } from './state.ts';
 
@@ -31,8 +31,6 @@ export function* runQueryInSteps(state: State, query: Query | Txn): Steps<Result
       return queryLeaseKeys(state, query);
     case 'lock':
       return queryLock(state, query);
-    case 'lockPriorities':
-      return queryLockPriorities(state, query);
     case 'lockRequest':
       return queryLockRequest(state, query);
     case 'locks':

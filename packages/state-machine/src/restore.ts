@@ -1,4 +1,3 @@
-import { commandVersion } from '@conclave/protocol';
 import { commit } from './apply/commit.ts';
 import { Draft } from './apply/draft.ts';
 import { revisionsPerIncarnation } from './bounds.ts';
@@ -56,16 +55,5 @@ function forgetMembers({ cluster, ledger, members }: State): void {
 }
 
 function draftOf(state: State, wallTimeMs: number): Draft {
-  return new Draft(
-    0,
-    0,
-    commandVersion,
-    wallTimeMs,
-    null,
-    'restore',
-    state.counters.revision + 1,
-    null,
-    0,
-    unknownClient,
-  );
+  return new Draft(0, 0, wallTimeMs, null, 'restore', state.counters.revision + 1, null, 0, unknownClient);
 }

@@ -42,13 +42,9 @@ export interface LogEntry {
 
 export type Header = Partial<Omit<CommandHeader, 'version'>>;
 
-export function command(
-  operation: Operation | Uint8Array,
-  header: Header = {},
-  version: number = commandVersion,
-): Uint8Array {
+export function command(operation: Operation | Uint8Array, header: Header = {}): Uint8Array {
   const full: CommandHeader = {
-    version,
+    version: commandVersion,
     clusterTimeMs: 0,
     wallTimeMs: 0,
     identity: { by: 'none' },

@@ -10,7 +10,6 @@ import {
   type LockState,
   limits,
   type Operation,
-  type PriorityAcquire,
   ProtocolError,
   type Result,
 } from '@conclave/protocol';
@@ -20,22 +19,13 @@ import { claimOf, nameText, sameLock } from './model-claims.ts';
 type LockOperation = Extract<
   Operation,
   {
-    type:
-      | 'lockAcquire'
-      | 'priorityAcquire'
-      | 'lockRelease'
-      | 'lockBreak'
-      | 'lockCancel'
-      | 'lockConvert'
-      | 'lockDelayEnd'
-      | 'proclaim';
+    type: 'lockAcquire' | 'lockRelease' | 'lockBreak' | 'lockCancel' | 'lockConvert' | 'lockDelayEnd' | 'proclaim';
   }
 >;
 
 export function runOnLocks(model: Model, operation: LockOperation): Result | null {
   switch (operation.type) {
     case 'lockAcquire':
-    case 'priorityAcquire':
       return { type: 'lockAcquire', ...acquire(model, operation), revision: model.reached };
     case 'lockRelease': {
       const hold = model.request(mustHaveSession(model), operation.sequence);
@@ -131,7 +121,7 @@ function mustHaveSession(model: Model): number {
   return session;
 }
 
-function acquire(model: Model, operation: LockAcquire | PriorityAcquire): LockState {
+function acquire(model: Model, operation: LockAcquire): LockState {
   const session = mustHaveSession(model);
   const { claims, keeping, lockDelayMs, value, wait } = operation;
   for (const claim of claims) {
@@ -145,7 +135,7 @@ function acquire(model: Model, operation: LockAcquire | PriorityAcquire): LockSt
     session,
     sequence: sequenceOf(model),
     claims,
-    priority: operation.type === 'priorityAcquire' ? operation.priority : 0,
+    priority: operation.priority,
     order,
     value,
     lockDelayMs,

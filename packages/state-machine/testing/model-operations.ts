@@ -71,7 +71,6 @@ export function runInModel(model: Model, operation: Operation): Result | null {
       }
       return null;
     case 'lockAcquire':
-    case 'priorityAcquire':
     case 'lockRelease':
     case 'lockBreak':
     case 'lockCancel':
@@ -100,7 +99,6 @@ export function runInModel(model: Model, operation: Operation): Result | null {
     case 'leaseKeys':
     case 'leases':
     case 'lock':
-    case 'lockPriorities':
     case 'lockRequest':
     case 'locks':
       throw new ProtocolError('INVALID_ARGUMENT', '');

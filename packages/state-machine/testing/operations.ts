@@ -9,7 +9,6 @@ import type {
   LockName,
   LockRelease,
   LockRequestId,
-  PriorityAcquire,
   Proclaim,
   Put,
   Range,
@@ -88,13 +87,12 @@ export function acquire(name: LockName, more: Partial<LockAcquire> = {}): LockAc
   return acquireAll([{ mode: 'exclusive', name }], { value, ...more });
 }
 
-/** 0: as it is. */
-export function withPriority(asked: LockAcquire, priority: number): LockAcquire | PriorityAcquire {
-  return priority === 0 ? asked : { ...asked, type: 'priorityAcquire', priority };
+export function withPriority(asked: LockAcquire, priority: number): LockAcquire {
+  return { ...asked, priority };
 }
 
 export function acquireAll(claims: readonly LockClaim[], more: Partial<LockAcquire> = {}): LockAcquire {
-  return { type: 'lockAcquire', claims, wait: true, value: null, lockDelayMs: 0, keeping: [], ...more };
+  return { type: 'lockAcquire', claims, wait: true, value: null, lockDelayMs: 0, keeping: [], priority: 0, ...more };
 }
 
 export function share(name: LockName, more: Partial<LockAcquire> = {}): LockAcquire {

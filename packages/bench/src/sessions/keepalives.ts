@@ -79,7 +79,6 @@ class KeepaliveStream {
             type: 'hello',
             minVersion: protocolVersion,
             maxVersion: protocolVersion,
-            features: [],
             author: null,
             clusterId: null,
             sessions: [],
@@ -106,7 +105,9 @@ class KeepaliveStream {
       } else this.#fail(new Error(`a keepalive was answered by ${message.type}`));
     }
     if (due.length === 0) return;
-    this.#send(due.map((group) => ({ type: 'keepalive', id: group + 1, leases: this.#groups[group] ?? [] })));
+    this.#send(
+      due.map((group) => ({ type: 'keepalive', id: group + 1, leases: this.#groups[group] ?? [], holds: [] })),
+    );
     const nowMs = performance.now();
     for (const group of due) this.#sentMs[group] = nowMs;
   }

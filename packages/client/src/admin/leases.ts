@@ -51,7 +51,7 @@ export async function renewLease(client: Client, lease: number, options: CallOpt
       changes: false,
       repeatable: true,
       bytes: 0,
-      message: (id) => ({ type: 'keepalive', id, leases: [lease] }),
+      message: (id) => ({ type: 'keepalive', id, leases: [lease], holds: [] }),
     },
     waitingFor(core, options),
   );

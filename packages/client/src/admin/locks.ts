@@ -21,7 +21,6 @@ import {
 } from '../argument.ts';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
 import { type Client, checkClient } from '../client.ts';
-import { ConclaveError } from '../error.ts';
 import type { Key } from '../keys/key-space.ts';
 import { toBytes, toText } from '../text.ts';
 
@@ -122,27 +121,7 @@ export async function inspectLock(client: Client, name: Key, options: KindOption
   const { kind = 'lock', ...call } = options;
   const lockName = { kind, name: toBytes(name, 'name') };
   const { lock } = await client.perform({ type: 'lock', name: lockName }, call);
-  return infoOf(lock, lock.queue.length === 0 ? noPriorities : await prioritiesOf(client, lockName, call));
-}
-
-type Priorities = ReadonlyMap<string, number>;
-
-const noPriorities: Priorities = new Map();
-
-/** By request, whose priority never changes: it does not matter that the queue may have moved on meanwhile. */
-async function prioritiesOf(client: Client, name: LockName, call: CallOptions): Promise<Priorities> {
-  try {
-    const { priorities } = await client.perform({ type: 'lockPriorities', name }, call);
-    return new Map(priorities.map((one) => [requestKey(one), one.priority]));
-  } catch (error) {
-    // A member of a release that knows of none: nobody has one.
-    if (ConclaveError.is(error, 'INVALID_ARGUMENT')) return noPriorities;
-    throw error;
-  }
-}
-
-function requestKey({ sequence, session }: LockRequestId): string {
-  return `${session}:${sequence}`;
+  return infoOf(lock);
 }
 
 /** Everything that is held, awaited or delayed, in the order of names; fetched a thousand at a time. */
@@ -177,17 +156,14 @@ export async function breakLock(client: Client, name: Key, options: BreakOptions
   return { broken, delayMs };
 }
 
-function infoOf(
-  { holders, holding, limit, name, past, queue, waiting }: LockDescription,
-  priorities: Priorities,
-): LockInfo {
+function infoOf({ holders, holding, limit, name, past, queue, waiting }: LockDescription): LockInfo {
   return {
     ...nameOf(name),
     permits: limit,
     holding,
     holders: holders.map(holderOf),
     waiting,
-    queue: queue.map((waiter) => ({ ...requestOf(waiter), priority: priorities.get(requestKey(waiter)) ?? 0 })),
+    queue: queue.map((waiter) => ({ ...requestOf(waiter), priority: waiter.priority })),
     past: past.map(pastOf),
   };
 }
@@ -205,7 +181,7 @@ function holderOf({ delayMs, fence, ...waiter }: LockHolder): LockHolderInfo {
   return { ...requestOf(waiter), fence, delayMs };
 }
 
-function requestOf({ count, mode, sequence, session, sinceWallMs }: LockWaiter): LockRequestInfo {
+function requestOf({ count, mode, sequence, session, sinceWallMs }: Omit<LockWaiter, 'priority'>): LockRequestInfo {
   return { session, sequence, mode, count, since: new Date(sinceWallMs) };
 }
 

@@ -11,9 +11,7 @@ import {
   type StatsNews,
   type StatsQuestion,
   type StatsSpan,
-  statsFeature,
   statsSpans,
-  type Welcome,
 } from '@conclave/protocol';
 import { checkOptions, integer, needsValue, oneOf, type Rules } from '../argument.ts';
 import { bounds } from '../bounds.ts';
@@ -141,16 +139,11 @@ class Following implements LinkUser {
       if (state === 'closed') this.end(clientClosed());
     });
     link.use(this);
-    if (link.isReady) this.#ask(link.has(statsFeature));
+    if (link.isReady) this.connected();
   }
 
-  connected(welcome: Welcome): void {
-    this.#ask(welcome.features.includes(statsFeature));
-  }
-
-  #ask(isKnown: boolean): void {
-    if (isKnown) this.#core.link.send({ type: 'statsFollow', on: true });
-    else this.end(unknownThere());
+  connected(): void {
+    this.#core.link.send({ type: 'statsFollow', on: true });
   }
 
   /** Others may follow, too. */
@@ -181,7 +174,7 @@ class Following implements LinkUser {
     const { link } = this.#core;
     this.#offState();
     link.leaveOut(this);
-    if (--this.#core.followers === 0 && link.has(statsFeature)) link.send({ type: 'statsFollow', on: false });
+    if (--this.#core.followers === 0 && link.isReady) link.send({ type: 'statsFollow', on: false });
   }
 }
 
@@ -199,11 +192,7 @@ async function ask<Q extends StatsQuestion>(
       changes: false,
       repeatable: true,
       bytes: 0,
-      message: (id) => {
-        // A member that does not know the message would close the connection.
-        if (!core.link.has(statsFeature)) throw unknownThere();
-        return { type: 'statsAsk', id, question: encoded };
-      },
+      message: (id) => ({ type: 'statsAsk', id, question: encoded }),
     },
     waitingFor(core, options),
   );
@@ -221,8 +210,4 @@ function readable<T>(decode: (bytes: Uint8Array) => T, bytes: Uint8Array): T {
   } catch (error) {
     throw asConclaveError(error);
   }
-}
-
-function unknownThere(): ConclaveError {
-  return new ConclaveError('UNSUPPORTED_VERSION', 'this member runs a release that keeps no statistics');
 }

@@ -27,7 +27,7 @@ class Hand {
   });
 
   ask(what: string, deadlineMs: number, failed: string[] = []): Request {
-    const message = (id: number) => ({ type: 'keepalive', id, leases: [] }) as const;
+    const message = (id: number) => ({ type: 'keepalive', id, leases: [], holds: [] }) as const;
     const spec = { what, lane: new Lane(), changes: false, repeatable: true, bytes: 1, message };
     const request = new Request(
       spec,

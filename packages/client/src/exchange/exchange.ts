@@ -3,7 +3,6 @@ import {
   type ErrorBody,
   encodeClientMessage,
   type MemberMessage,
-  traceFeature,
   type Welcome,
   wireLimits,
 } from '@conclave/protocol';
@@ -281,7 +280,7 @@ export class Exchange implements LinkUser {
 
   #trace(trace: RequestTrace, message: ClientMessage, id: number): void {
     trace.sent(message);
-    const traceparent = this.#link.has(traceFeature) ? trace.parent : null;
+    const traceparent = this.#link.isTracing ? trace.parent : null;
     if (traceparent !== null) this.#link.send({ type: 'traced', id, traceparent });
   }
 

@@ -6,7 +6,7 @@ import { Lane } from './lane.ts';
 import { Request } from './request.ts';
 
 function request(lane: Lane, what: string, numbered: boolean): Request {
-  const message = (id: number) => ({ type: 'keepalive', id, leases: [] }) as const;
+  const message = (id: number) => ({ type: 'keepalive', id, leases: [], holds: [] }) as const;
   const spec = { what, lane, changes: true, repeatable: true, numbered, bytes: 1, message };
   const nobody = (): void => {};
   return new Request(spec, Number.POSITIVE_INFINITY, nobody, nobody, new Deadlines(realEnvironment));

@@ -4,7 +4,6 @@ import type {
   ErrorBody,
   ErrorMessage,
   KeepaliveAnswer,
-  KeepaliveHoldsAnswer,
   LeaseTimesAnswer,
   MemberMessage,
   Outcome,
@@ -23,7 +22,6 @@ import type { RequestTrace } from './trace.ts';
 export type AnswerMessage =
   | ResultMessage
   | KeepaliveAnswer
-  | KeepaliveHoldsAnswer
   | LeaseTimesAnswer
   | SessionsResumed
   | StatusMessage
@@ -203,7 +201,6 @@ const replies: ReadonlySet<string> = new Set<Reply['type']>([
   'result',
   'error',
   'keepaliveAnswer',
-  'keepaliveHoldsAnswer',
   'leaseTimesAnswer',
   'sessionsResumed',
   'status',

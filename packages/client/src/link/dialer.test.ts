@@ -141,7 +141,7 @@ class Scene {
     return {
       type: 'welcome',
       version: protocolVersion,
-      features: [],
+      tracing: false,
       clusterId: 'c',
       incarnation: 1,
       memberId: 1,

@@ -19,7 +19,7 @@ const nobody = { author: null, claims: () => [], arriving: () => {}, stateChange
 const welcome: Welcome = {
   type: 'welcome',
   version: protocolVersion,
-  features: [],
+  tracing: false,
   clusterId: 'c',
   incarnation: 1,
   memberId: 1,

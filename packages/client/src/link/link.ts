@@ -1,7 +1,6 @@
 import {
   type ClientMessage,
   encodeClientMessage,
-  knownFeatures,
   type MemberMessage,
   minProtocolVersion,
   protocolVersion,
@@ -46,7 +45,7 @@ export class Link {
   readonly #endpoints: Endpoints;
   readonly #dialer: Dialer;
   #users: readonly LinkUser[] = [];
-  #features: readonly string[] = [];
+  #tracing = false;
   #connection: Connection | null = null;
   #state: ClientState = 'connecting';
   #welcomedMs = 0;
@@ -103,9 +102,9 @@ export class Link {
     this.#users = this.#users.filter((one) => one !== user);
   }
 
-  /** Whether the member that we are connected to has it. */
-  has(feature: string): boolean {
-    return this.isReady && this.#features.includes(feature);
+  /** Whether the member records traces. */
+  get isTracing(): boolean {
+    return this.isReady && this.#tracing;
   }
 
   start(): void {
@@ -147,7 +146,6 @@ export class Link {
         type: 'hello',
         minVersion: minProtocolVersion,
         maxVersion: protocolVersion,
-        features: knownFeatures,
         author: this.#options.author,
         clusterId: this.#clusterId,
         sessions: this.#options.claims(),
@@ -174,7 +172,7 @@ export class Link {
     this.#clusterId = welcome.clusterId;
     this.#member = welcome.memberId;
     this.#incarnation = welcome.incarnation;
-    this.#features = welcome.features;
+    this.#tracing = welcome.tracing;
     this.#welcomedMs = this.#environment.clock.nowMs();
     this.#endpoints.learn(welcome.members);
     this.#state = 'ready';

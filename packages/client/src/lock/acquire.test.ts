@@ -48,6 +48,7 @@ async function grantedAfter(
       value: null,
       lockDelayMs: 0,
       keeping: [],
+      priority: 0,
     },
     { deadlineMs: Number.POSITIVE_INFINITY },
   );

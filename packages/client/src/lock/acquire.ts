@@ -1,11 +1,4 @@
-import {
-  type Broken,
-  decodeResult,
-  encodeOperation,
-  type LockAcquire,
-  type LockState,
-  type PriorityAcquire,
-} from '@conclave/protocol';
+import { type Broken, decodeResult, encodeOperation, type LockAcquire, type LockState } from '@conclave/protocol';
 import type { Environment } from '../environment.ts';
 import { asConclaveError, ConclaveError } from '../error.ts';
 import type { Exchange, Waiting } from '../exchange/exchange.ts';
@@ -20,9 +13,6 @@ import { awaken } from './waiting.ts';
 export type Acquisition = { readonly hold: Hold } | 'refused' | 'again';
 
 type Standing = LockState & { readonly sentMs: number };
-
-/** Without a priority it is asked for as before there were any: a cluster at a lower level knows it. */
-export type AcquireOperation = LockAcquire | PriorityAcquire;
 
 /** How long the cluster is asked whether a grant stands; then asked again, for as long as the caller waits. */
 const confirmTimeoutMs = 5_000;
@@ -39,7 +29,7 @@ export class Acquire implements GrantListener {
   readonly #environment: Environment;
   readonly #exchange: Exchange;
   readonly #core: SessionCore;
-  readonly #operation: AcquireOperation;
+  readonly #operation: LockAcquire;
   readonly #encoded: Uint8Array;
   readonly #waiting: Waiting;
   readonly #what: string;
@@ -55,7 +45,7 @@ export class Acquire implements GrantListener {
     exchange: Exchange,
     core: SessionCore,
     what: string,
-    operation: AcquireOperation,
+    operation: LockAcquire,
     waiting: Waiting,
   ) {
     this.#environment = environment;
@@ -209,7 +199,7 @@ export class Acquire implements GrantListener {
 }
 
 /** Throws ConclaveError for names that cannot be locked. */
-export function encodeAcquire(operation: AcquireOperation): Uint8Array {
+export function encodeAcquire(operation: LockAcquire): Uint8Array {
   try {
     return encodeOperation(operation);
   } catch (error) {

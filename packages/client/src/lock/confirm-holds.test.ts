@@ -49,18 +49,12 @@ test('a forced release that the holder was not told of is found out by its next 
   const harness = await Harness.start(context);
   const { kept, network } = await brokenUnheard(harness, (message) => message);
   await outlives(harness, kept);
-  assert.deepEqual([...sent(network)], ['keepaliveHolds']);
+  assert.deepEqual([...sent(network)], ['keepalive']);
 });
 
-test('a member without the feature is asked by a query, and one that lags when it says so', async (context) => {
+test('holds are confirmed by a query if the member lags too far to confirm them with the keepalive', async (context) => {
   const harness = await Harness.start(context);
-  const old = await brokenUnheard(harness, (one) => (one.type === 'welcome' ? { ...one, features: [] } : one));
-  await outlives(harness, old.kept);
-  assert.deepEqual([...sent(old.network)].toSorted(), ['keepalive', 'query']);
-  await old.kept.release();
-  const late = await brokenUnheard(harness, (one) =>
-    one.type === 'keepaliveHoldsAnswer' ? { ...one, lost: null } : one,
-  );
+  const late = await brokenUnheard(harness, (one) => (one.type === 'keepaliveAnswer' ? { ...one, lost: null } : one));
   await outlives(harness, late.kept);
-  assert.deepEqual([...sent(late.network)].toSorted(), ['keepaliveHolds', 'query']);
+  assert.deepEqual([...sent(late.network)].toSorted(), ['keepalive', 'query']);
 });

@@ -159,9 +159,9 @@ test('a hold whose upgrade was granted unheard is not taken for broken: its fenc
   const { client, network } = await harness.client();
   const { client: other } = await harness.client();
   let deaf = true;
-  // A member without the feature, which is asked by guards; and a push that does not arrive.
+  // The member lags, so holds are confirmed by guard queries. The grant notification is lost.
   network.filters.replace = (message) => {
-    if (message.type === 'welcome') return { ...message, features: [] };
+    if (message.type === 'keepaliveAnswer') return { ...message, lost: null };
     return message.type === 'granted' && deaf ? { type: 'contended', session: 999_999, sequence: 1 } : message;
   };
   network.current?.cut();

@@ -119,9 +119,7 @@ test('a hold that nobody confirmed in time is given back, though its session liv
   const lock = await client.lock('held', { session });
   // Its writes keep the session alive; of its holds they say nothing.
   network.filters.refuse = ({ type }) =>
-    type === 'keepalive' || type === 'keepaliveHolds'
-      ? { code: 'UNAVAILABLE', message: 'not now', outcome: 'not-applied', details: {} }
-      : null;
+    type === 'keepalive' ? { code: 'UNAVAILABLE', message: 'not now', outcome: 'not-applied', details: {} } : null;
   await until(async () => {
     await client.put('mine', 'x', { session });
     return lock.signal.aborted;

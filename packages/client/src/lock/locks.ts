@@ -1,4 +1,4 @@
-import { type LockClaim, limits } from '@conclave/protocol';
+import { type LockAcquire, type LockClaim, limits } from '@conclave/protocol';
 import { checkOptions, integer, oneOf, type Rule, type Rules } from '../argument.ts';
 import { bounds } from '../bounds.ts';
 import { type CallOptions, callRules, waitingFor } from '../call.ts';
@@ -7,7 +7,7 @@ import { ConclaveError } from '../error.ts';
 import { coreOf, type Session, sessionRule, ttlRule } from '../session/session.ts';
 import type { SessionCore } from '../session/session-core.ts';
 import { toText } from '../text.ts';
-import { Acquire, type AcquireOperation, encodeAcquire } from './acquire.ts';
+import { Acquire, encodeAcquire } from './acquire.ts';
 import type { Hold } from './hold.ts';
 import { type Held, HeldHandle, keepingRule, keptBy, type Lock } from './lock.ts';
 import { enter } from './reentrant.ts';
@@ -91,16 +91,15 @@ function operationOf(
   { claims, value, wait }: AcquireRequest,
   keeping: readonly number[],
   { lockDelayMs = 0, priority = 0 }: HoldOptions,
-): AcquireOperation {
-  const wanted = { claims, wait, value, lockDelayMs, keeping };
-  return priority === 0 ? { type: 'lockAcquire', ...wanted } : { type: 'priorityAcquire', priority, ...wanted };
+): LockAcquire {
+  return { type: 'lockAcquire', claims, wait, value, lockDelayMs, keeping, priority };
 }
 
 async function attempt(
   core: ClientCore,
   owner: SessionCore,
   what: string,
-  operation: AcquireOperation,
+  operation: LockAcquire,
   waiting: ReturnType<typeof waitingFor>,
 ): ReturnType<Acquire['run']> {
   return new Acquire(core.environment, core.exchange, owner, what, operation, waiting).run();

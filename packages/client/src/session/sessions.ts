@@ -1,7 +1,6 @@
 import {
   gatheringMs,
-  holdsFeature,
-  type KeepaliveHoldsAnswer,
+  type KeepaliveAnswer,
   type MemberMessage,
   type SessionClaim,
   type SessionStanding,
@@ -36,8 +35,6 @@ export class Sessions implements LinkUser {
   #keepaliveAtMs = 0;
   /** The last keepalive was confirmed: this member is of use. */
   #isConfirmed = true;
-  /** The member of this connection says with a keepalive what is held. */
-  #asksWithKeepalive = false;
   #isClosed = false;
 
   /** `created`: there is more at stake now. */
@@ -134,7 +131,6 @@ export class Sessions implements LinkUser {
     const claimed = this.#claimed;
     this.#claimed = [];
     this.#isConfirmed = true;
-    this.#asksWithKeepalive = welcome.features.includes(holdsFeature);
     claimed.forEach((core, at) => {
       const standing: SessionStanding | undefined = welcome.sessions[at];
       core.resumed(standing?.ttlMs ?? null, helloSentMs);
@@ -241,12 +237,12 @@ export class Sessions implements LinkUser {
   /** Of all that these sessions hold, what the keepalive confirms itself; the rest is asked for beside it. */
   #divideHolds(cores: readonly SessionCore[], untilMs: number): readonly Hold[] {
     const holds = cores.flatMap((core) => [...core.holds]);
-    const withIt = this.#asksWithKeepalive ? holds.slice(0, wireLimits.maxHoldsPerKeepalive) : [];
+    const withIt = holds.slice(0, wireLimits.maxHoldsPerKeepalive);
     holds[0]?.confirmTogether(this.#exchange, holds.slice(withIt.length), untilMs);
     return withIt;
   }
 
-  #confirmHolds(holds: readonly Hold[], lost: KeepaliveHoldsAnswer['lost'], sentMs: number, untilMs: number): void {
+  #confirmHolds(holds: readonly Hold[], lost: KeepaliveAnswer['lost'], sentMs: number, untilMs: number): void {
     if (lost === null) return holds[0]?.confirmTogether(this.#exchange, holds, untilMs);
     const isLost = new Set(lost);
     holds.forEach((hold, place) => {
@@ -268,14 +264,11 @@ export class Sessions implements LinkUser {
           changes: false,
           repeatable: false,
           bytes: 0,
-          message: (id) =>
-            proofs.length === 0
-              ? { type: 'keepalive', id, leases }
-              : { type: 'keepaliveHolds', id, leases, holds: proofs },
+          message: (id) => ({ type: 'keepalive', id, leases, holds: proofs }),
         },
         { deadlineMs: untilMs },
       );
-      if (message.type !== 'keepaliveAnswer' && message.type !== 'keepaliveHoldsAnswer') return;
+      if (message.type !== 'keepaliveAnswer') return;
       this.#isConfirmed = true;
       // Together with those that were answered with it, and never later than counted from the keepalive: reading them together costs a member a fifth less.
       this.#keepaliveBy(this.#environment.clock.nowMs() + this.#keepaliveMs() - gatheringMs(this.shortestTtlMs));
@@ -284,7 +277,7 @@ export class Sessions implements LinkUser {
         if (ttlMs === null) core?.ended('expired');
         else core?.confirmed(sentMs);
       }
-      if (message.type === 'keepaliveHoldsAnswer') this.#confirmHolds(holds, message.lost, sentMs, untilMs);
+      this.#confirmHolds(holds, message.lost, sentMs, untilMs);
     } catch {
       // Asked again soon; the deadline does not move.
       this.#isConfirmed = false;

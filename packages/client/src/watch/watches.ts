@@ -1,7 +1,5 @@
 import {
-  changedFeature,
   type MemberMessage,
-  progressFeature,
   type Revision,
   type WatchEnded,
   type WatchEvents,
@@ -24,8 +22,6 @@ export class Watches implements LinkUser, StreamWire {
   readonly #saw: (revision: Revision) => void;
   readonly #streams = new Set<WatchStream>();
   readonly #byWireId = new Map<number, WatchStream>();
-  /** Of the member at the other end. */
-  #features: readonly string[] = [];
   #nextId = 1;
   #refusals = 0;
   #isClosed = false;
@@ -56,10 +52,6 @@ export class Watches implements LinkUser, StreamWire {
 
   create(stream: WatchStream): void {
     if (!this.#link.isReady || !stream.canBegin) return;
-    if (isForChanged(stream) && !this.#features.includes(changedFeature)) {
-      const message = 'watch: changedOnly needs a newer release of the member';
-      return stream.fail(new ConclaveError('UNSUPPORTED_VERSION', message));
-    }
     const id = this.#nextId;
     this.#nextId = id === maxWatchId ? 1 : id + 1;
     this.#byWireId.set(id, stream);
@@ -72,9 +64,8 @@ export class Watches implements LinkUser, StreamWire {
     if (stream.wanted !== null) this.requestProgress(stream, stream.wanted);
   }
 
-  /** Members that do not know it say how far they are when the watch has been quiet for a while. */
   requestProgress(stream: WatchStream, revision: Revision): void {
-    if (stream.wireId === null || !this.#features.includes(progressFeature)) return;
+    if (stream.wireId === null) return;
     this.#link.send({ type: 'progressRequest', watches: [stream.wireId], revision });
   }
 
@@ -102,7 +93,6 @@ export class Watches implements LinkUser, StreamWire {
   }
 
   connected(welcome: Welcome): void {
-    this.#features = welcome.features;
     for (const stream of this.#streams) {
       stream.connected(welcome);
       this.create(stream);
@@ -149,8 +139,4 @@ export class Watches implements LinkUser, StreamWire {
     const waitMs = backoffMs(this.#refusals++, this.#environment.random);
     this.#environment.timers.after(waitMs, () => this.create(stream));
   }
-}
-
-function isForChanged({ options: { events } }: WatchStream): boolean {
-  return events === 'changed' || events === 'changedPut';
 }

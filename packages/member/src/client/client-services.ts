@@ -51,8 +51,6 @@ export interface ClientServices {
   readonly stats: Stats;
   readonly meters: Meters;
   readonly commands: Commands;
-  /** Those of `knownFeatures` that this member has. */
-  readonly features: readonly string[];
   readonly traced?: (request: TracedRequest) => void;
   /** Of the cluster. */
   level(): number;

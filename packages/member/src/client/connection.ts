@@ -14,7 +14,6 @@ import {
   type Hello,
   isReadOnly,
   type Keepalive,
-  type KeepaliveHolds,
   type LeaseId,
   type LeaseTimes,
   type MemberMessage,
@@ -217,7 +216,6 @@ export class ClientConnection implements Attached {
       case 'sessionResume':
         return this.#resumeSessions(message, bytes);
       case 'keepalive':
-      case 'keepaliveHolds':
         return this.#keepalive(message, bytes);
       case 'leaseTimes':
         return this.#leaseTimes(message, bytes);
@@ -240,7 +238,7 @@ export class ClientConnection implements Attached {
     }
   }
 
-  #hello({ author, clusterId, features, maxVersion, minVersion, sessions }: Hello): void {
+  #hello({ author, clusterId, maxVersion, minVersion, sessions }: Hello): void {
     if (this.#state !== 'new') throw new ProtocolError('PROTOCOL', 'hello: it was said before');
     const version = commonVersion(minVersion, maxVersion);
     if (version === null) {
@@ -270,7 +268,7 @@ export class ClientConnection implements Attached {
       this.#outbox.add({
         type: 'welcome',
         version,
-        features: features.filter((feature) => this.#services.features.includes(feature)),
+        tracing: this.#services.traced !== undefined,
         ...this.#services.cluster(),
         windowRequests: bounds.windowRequests,
         windowBytes: bounds.windowBytes,
@@ -437,23 +435,21 @@ export class ClientConnection implements Attached {
     });
   }
 
-  #keepalive(message: Keepalive | KeepaliveHolds, bytes: number): void {
-    const { id, leases } = message;
+  #keepalive(message: Keepalive, bytes: number): void {
+    const { holds, id, leases } = message;
     this.#budget.charge(leases.length * costMs.lease);
     const answered = this.#window.enter(bytes);
     // Renewed over a connection that it has left, it would live on although whoever has it now is gone.
     const elsewhere = new Set(leases.filter((lease) => this.#services.claims.isElsewhere(lease, this)));
     for (const session of elsewhere) this.#push({ type: 'sessionEnded', session, cause: 'fenced' });
     const renewed = elsewhere.size === 0 ? leases : leases.filter((lease) => !elsewhere.has(lease));
-    const holds = message.type === 'keepalive' ? [] : message.holds;
     const done = (answer: KeptAlive | null): void => {
       answered();
       if (answer === null)
         return this.#replies.refuse(id, new ProtocolError('UNAVAILABLE', 'no leader could confirm it'));
       const { lost, ttlsMs } = answer;
       const standing = renewed.map((lease, at) => ({ lease, ttlMs: ttlsMs[at] ?? null }));
-      if (message.type === 'keepalive') this.#outbox.add({ type: 'keepaliveAnswer', id, leases: standing });
-      else this.#outbox.add({ type: 'keepaliveHoldsAnswer', id, leases: standing, lost });
+      this.#outbox.add({ type: 'keepaliveAnswer', id, leases: standing, lost });
     };
     this.#services.keepalives.take({ leases: renewed, holds, done });
   }

@@ -170,15 +170,23 @@ test('a keepalive names what is lost, through any member, as soon as the break w
     for (const [at, text] of ['a', 'b', 'c'].entries()) {
       const name = { kind: 'lock', name: bytes(text) } as const;
       const claims = [{ mode: 'exclusive', name }] as const;
-      const acquire = { type: 'lockAcquire', claims, wait: false, value: null, lockDelayMs: 0, keeping: [] } as const;
+      const acquire = {
+        type: 'lockAcquire',
+        claims,
+        wait: false,
+        value: null,
+        lockDelayMs: 0,
+        keeping: [],
+        priority: 0,
+      } as const;
       const sequence = at + 1;
       const held = await holder.ask(acquire, { session, sequence });
       assert.ok(held.type === 'lockAcquire' && held.state === 'held');
       proofs.push({ session, sequence, fence: held.fence });
     }
     const ask = async (id: number, holds: readonly HoldProof[]): Promise<readonly number[] | null> => {
-      holder.send({ type: 'keepaliveHolds', id, leases: [session], holds });
-      const answer = await holder.answer('keepaliveHoldsAnswer', id);
+      holder.send({ type: 'keepalive', id, leases: [session], holds });
+      const answer = await holder.answer('keepaliveAnswer', id);
       assert.deepEqual(answer.leases, [{ lease: session, ttlMs: 60_000 }]);
       return answer.lost;
     };

@@ -41,6 +41,7 @@ function wire(): Wire {
 const progress = (revision: number): MemberMessage => ({ type: 'watchProgress', watches: [1], revision });
 const keepalive = (id: number): MemberMessage => ({
   type: 'keepaliveAnswer',
+  lost: [],
   id,
   leases: Array.from({ length: wireLimits.maxLeasesPerKeepalive }, (_, at) => ({
     lease: 2 ** 40 + at,

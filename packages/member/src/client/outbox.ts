@@ -167,15 +167,14 @@ export class Outbox {
 /** Elements of the lists that a message carries. */
 function elementsOf(message: MemberMessage): number {
   switch (message.type) {
-    case 'keepaliveAnswer':
     case 'leaseTimesAnswer':
       return message.leases.length;
-    case 'keepaliveHoldsAnswer':
+    case 'keepaliveAnswer':
       return message.leases.length + (message.lost?.length ?? 0) / valuesPerElement;
     case 'sessionsResumed':
       return message.sessions.length;
     case 'welcome':
-      return message.sessions.length + message.members.length + message.features.length;
+      return message.sessions.length + message.members.length;
     case 'membersChanged':
       return message.members.length;
     case 'status':

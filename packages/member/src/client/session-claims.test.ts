@@ -75,7 +75,7 @@ test('a keepalive renews what is on its connection, and plain leases; for a sess
   const granted = await a.ask({ type: 'leaseGrant', ttlMs: 9_000 });
   const lease = granted.type === 'leaseGrant' ? granted.lease : 0;
   await b.ask(get('k'));
-  for (const client of [a, b]) client.send({ type: 'keepalive', id: 99, leases: [session, lease] });
+  for (const client of [a, b]) client.send({ type: 'keepalive', id: 99, leases: [session, lease], holds: [] });
   assert.deepEqual((await a.wait('keepaliveAnswer')).leases, [
     { lease: session, ttlMs: 60_000 },
     { lease, ttlMs: 9_000 },

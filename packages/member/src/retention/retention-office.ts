@@ -3,7 +3,6 @@ import type { StateMachine } from '@conclave/state-machine';
 import type { ClusterClock } from '../cluster-clock.ts';
 import type { Cancel, Clock, Timers } from '../environment.ts';
 import type { LeaseKeeper } from '../lease/lease-keeper.ts';
-import { commandsOf } from '../level.ts';
 import type { Mutations } from '../mutations.ts';
 import { bounds, type MemberSettings } from '../settings.ts';
 
@@ -49,8 +48,8 @@ export class RetentionOffice {
   }
 
   #look(): void {
-    const { clock, machine, settings } = this.#world;
-    const mayPropose = this.#keeper.isInOffice && machine.level >= commandsOf(settings).levelOf('retentionApply');
+    const { clock, machine } = this.#world;
+    const mayPropose = this.#keeper.isInOffice;
     if (!mayPropose || !machine.isRetentionDue(this.#clusterClock.stamp().clusterTimeMs)) this.#patientUntilMs = 0;
     else if (clock.nowMs() >= this.#patientUntilMs) {
       this.#patientUntilMs = clock.nowMs() + bounds.retentionRepeatMs;

@@ -17,7 +17,6 @@ test('the leader has history compacted by the rules, on all members and on their
   await until(() => cluster.leader !== null);
   const client = new RawClient(cluster.member(1) as Member);
   await client.wait('welcome');
-  await until(() => cluster.ids.every((id) => (cluster.member(id)?.status.level ?? 0) >= 4));
   const same = { longerPrefixes: null, longerAgeMs: null, longerChanges: null };
   await client.ask({ type: 'retentionSet', ageMs: 0, revisions: 32, ...same });
   client.send({

@@ -9,7 +9,6 @@ const grows: Readonly<Record<Exclude<Operation['type'], 'txn'>, boolean>> = {
   leaseGrant: true,
   sessionOpen: true,
   lockAcquire: true,
-  priorityAcquire: true,
   proclaim: true,
   delete: false,
   leaseRevoke: false,
@@ -38,7 +37,6 @@ const grows: Readonly<Record<Exclude<Operation['type'], 'txn'>, boolean>> = {
   leases: false,
   lock: false,
   locks: false,
-  lockPriorities: false,
   lockRequest: false,
   members: false,
 };

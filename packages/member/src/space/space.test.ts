@@ -90,7 +90,7 @@ test('while no majority has room, what would let the state grow is refused throu
   const [first] = clients as [RawClient];
   const session = await first.openSession(60_000);
   const name = { kind: 'lock', name: bytes('deploy') } as const;
-  const rest = { wait: true, value: null, lockDelayMs: 0, keeping: [] };
+  const rest = { wait: true, value: null, lockDelayMs: 0, keeping: [], priority: 0 };
   const acquire: Operation = { type: 'lockAcquire', claims: [{ mode: 'exclusive', name }], ...rest };
   const held = await first.ask(acquire, { session, sequence: 1 });
   const fence = held.type === 'lockAcquire' && held.state === 'held' ? held.fence : 0;

@@ -3,7 +3,7 @@ import { limits } from '../limits.ts';
 import type { LeaseId } from '../operation.ts';
 import type { SessionStanding } from '../result.ts';
 import { sessionStanding } from '../result-schema.ts';
-import { bytes, integer, nullable, text } from '../schema/primitive.ts';
+import { boolean, bytes, integer, nullable, text } from '../schema/primitive.ts';
 import { type CaseTable, list, type Structure, structure } from '../schema/structure.ts';
 import type { Type } from '../schema/type.ts';
 import * as shared from '../schema/vocabulary.ts';
@@ -21,8 +21,6 @@ export interface Hello {
   readonly type: 'hello';
   readonly minVersion: number;
   readonly maxVersion: number;
-  /** Abilities of the client that a version does not imply, by name. */
-  readonly features: readonly string[];
   /** Author of everything that comes over this connection, until there is authentication. Null: unknown. */
   readonly author: string | null;
   /** The cluster that the client was connected to before; another one refuses it. Null: any. */
@@ -41,8 +39,8 @@ export interface MemberAddress {
 export interface Welcome {
   readonly type: 'welcome';
   readonly version: number;
-  /** Those of the client's features that this member has too. */
-  readonly features: readonly string[];
+  /** Whether the member records traces. */
+  readonly tracing: boolean;
   readonly clusterId: string;
   /** Grows with each restore from a backup: revisions of another incarnation mean something else. */
   readonly incarnation: number;
@@ -59,32 +57,7 @@ export interface Welcome {
   readonly sessions: readonly SessionStanding[];
 }
 
-/** Feature: `keepaliveHolds` and its answer. */
-export const holdsFeature = 'holds';
-
-/** Feature: `progressRequest`. */
-export const progressFeature = 'progress';
-
-/** Feature: watches for `changed` and `changedPut`. */
-export const changedFeature = 'changed';
-
-/** Feature: how members fare: the messages of stats.ts. */
-export const statsFeature = 'stats';
-
-/** Feature: `traced`. Of members in whose process there is OpenTelemetry's API. */
-export const traceFeature = 'trace';
-
-/** All that this release knows. */
-export const knownFeatures: readonly string[] = [
-  holdsFeature,
-  progressFeature,
-  changedFeature,
-  statsFeature,
-  traceFeature,
-];
-
 const version = integer('version', 1, 0xffff);
-const features = list(text('feature', wireLimits.maxNameBytes), wireLimits.maxFeatures);
 export const clusterId: Type<string> = text('cluster id', wireLimits.maxNameBytes);
 export const memberId: Type<number> = integer('member id', 1);
 
@@ -112,7 +85,6 @@ export const helloCase: CaseTable<Hello, 'type'> = {
   fields: {
     minVersion: version,
     maxVersion: version,
-    features,
     author: nullable(text('author', limits.maxAuthorBytes)),
     clusterId: nullable(clusterId),
     sessions: list(sessionClaim, wireLimits.maxSessionsPerConnection),
@@ -125,7 +97,7 @@ export const welcomeCase: CaseTable<Welcome, 'type'> = {
   tag: 64,
   fields: {
     version,
-    features,
+    tracing: boolean,
     clusterId,
     incarnation: integer('incarnation', 1),
     memberId,

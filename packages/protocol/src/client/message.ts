@@ -35,12 +35,8 @@ import {
   grantedCase,
   type Keepalive,
   type KeepaliveAnswer,
-  type KeepaliveHolds,
-  type KeepaliveHoldsAnswer,
   keepaliveAnswerCase,
   keepaliveCase,
-  keepaliveHoldsAnswerCase,
-  keepaliveHoldsCase,
   type LeaseTimes,
   type LeaseTimesAnswer,
   leaseTimesAnswerCase,
@@ -95,7 +91,6 @@ export type ClientMessage =
   | SessionOpenRequest
   | SessionResume
   | Keepalive
-  | KeepaliveHolds
   | LeaseTimes
   | WatchCreate
   | WatchCredit
@@ -114,7 +109,6 @@ export type MemberMessage =
   | ErrorMessage
   | SessionsResumed
   | KeepaliveAnswer
-  | KeepaliveHoldsAnswer
   | LeaseTimesAnswer
   | Granted
   | Broken
@@ -141,7 +135,6 @@ export const clientMessage: Union<ClientMessage> = union<ClientMessage, 'type'>(
   sessionOpen: sessionOpenCase,
   sessionResume: sessionResumeCase,
   keepalive: keepaliveCase,
-  keepaliveHolds: keepaliveHoldsCase,
   leaseTimes: leaseTimesCase,
   watchCreate: watchCreateCase,
   watchCredit: watchCreditCase,
@@ -161,7 +154,6 @@ export const memberMessage: Union<MemberMessage> = union<MemberMessage, 'type'>(
   error: errorCase,
   sessionsResumed: sessionsResumedCase,
   keepaliveAnswer: keepaliveAnswerCase,
-  keepaliveHoldsAnswer: keepaliveHoldsAnswerCase,
   leaseTimesAnswer: leaseTimesAnswerCase,
   granted: grantedCase,
   broken: brokenCase,

@@ -38,27 +38,10 @@ export interface SessionsResumed {
   readonly sessions: readonly SessionStanding[];
 }
 
-/**
- * Renews sessions of this connection, and leases, which anybody may renew. Answered by `keepaliveAnswer` or `error`. A session that is not, or
- * no longer, this connection's is not renewed: `sessionEnded` with `fenced` comes before the answer, which does not name it.
- */
-export interface Keepalive {
-  readonly type: 'keepalive';
-  readonly id: number;
-  readonly leases: readonly LeaseId[];
-}
-
 export interface LeaseStanding {
   readonly lease: LeaseId;
   /** Confirmed, counted from when the keepalive was sent. Null: it has ended. */
   readonly ttlMs: number | null;
-}
-
-/** In the order of the request, without sessions of other connections. Given only after a confirmation of leadership that began after the keepalive had arrived. */
-export interface KeepaliveAnswer {
-  readonly type: 'keepaliveAnswer';
-  readonly id: number;
-  readonly leases: readonly LeaseStanding[];
 }
 
 /** A hold: the acquire that has it, and its fence. */
@@ -70,18 +53,18 @@ export interface HoldProof {
 }
 
 /**
- * A keepalive that asks, too, which of these holds are lost. Only to members that have the feature `holds`. Answered by `keepaliveHoldsAnswer` or
+ * A keepalive that asks, too, which of these holds are lost. Only to members that have the feature `holds`. Answered by `keepaliveAnswer` or
  * `error`.
  */
-export interface KeepaliveHolds {
-  readonly type: 'keepaliveHolds';
+export interface Keepalive {
+  readonly type: 'keepalive';
   readonly id: number;
   readonly leases: readonly LeaseId[];
   readonly holds: readonly HoldProof[];
 }
 
-export interface KeepaliveHoldsAnswer {
-  readonly type: 'keepaliveHoldsAnswer';
+export interface KeepaliveAnswer {
+  readonly type: 'keepaliveAnswer';
   readonly id: number;
   /** As in `keepaliveAnswer`. */
   readonly leases: readonly LeaseStanding[];
@@ -171,19 +154,14 @@ export const sessionResumeCase: CaseTable<SessionResume, 'type'> = {
   fields: { id: requestId, sessions: list(sessionClaim, wireLimits.maxSessionsPerConnection) },
 };
 
-export const keepaliveCase: CaseTable<Keepalive, 'type'> = {
-  tag: 6,
-  fields: { id: requestId, leases: list(shared.leaseId, wireLimits.maxLeasesPerKeepalive) },
-};
-
 export const holdProof: Structure<HoldProof> = structure<HoldProof>('HoldProof', {
   session: shared.leaseId,
   sequence: shared.sequence,
   fence: shared.fence,
 });
 
-export const keepaliveHoldsCase: CaseTable<KeepaliveHolds, 'type'> = {
-  tag: 14,
+export const keepaliveCase: CaseTable<Keepalive, 'type'> = {
+  tag: 6,
   fields: {
     id: requestId,
     leases: list(shared.leaseId, wireLimits.maxLeasesPerKeepalive),
@@ -208,11 +186,6 @@ export const sessionsResumedCase: CaseTable<SessionsResumed, 'type'> = {
 
 export const keepaliveAnswerCase: CaseTable<KeepaliveAnswer, 'type'> = {
   tag: 68,
-  fields: { id: requestId, leases: list(leaseStanding, wireLimits.maxLeasesPerKeepalive) },
-};
-
-export const keepaliveHoldsAnswerCase: CaseTable<KeepaliveHoldsAnswer, 'type'> = {
-  tag: 85,
   fields: {
     id: requestId,
     leases: list(leaseStanding, wireLimits.maxLeasesPerKeepalive),

@@ -27,7 +27,6 @@ export const wireLimits = {
   /** Flow control: what a watch may have outstanding. */
   maxCreditBytes: 67_108_864,
   maxDeadlineMs: 3_600_000,
-  maxFeatures: 64,
   maxNameBytes: 128,
   maxUrlBytes: 512,
   maxMembers: 64,

@@ -72,7 +72,7 @@ export const lockNameBytes: Type<Uint8Array> = bytes('lock name', 1, limits.maxL
 
 export const lockName: Structure<LockName> = structure<LockName>('LockName', { kind: lockKind, name: lockNameBytes });
 
-export const lockPriority: Type<number> = integer('priority', 1, limits.maxLockPriority);
+export const lockPriority: Type<number> = integer('priority', 0, limits.maxLockPriority);
 
 export const lockRequestId: Structure<LockRequestId> = structure<LockRequestId>('LockRequestId', {
   session: leaseId,

@@ -84,7 +84,6 @@ export async function askMember(
           type: 'hello',
           minVersion: minProtocolVersion,
           maxVersion: protocolVersion,
-          features: [],
           author,
           clusterId: null,
           sessions: [],

@@ -105,9 +105,8 @@ export class Holders {
       const held = await wish.obtain(await client.client(), options);
       if (held !== null) return await this.#keep(client, held, options, kept, old);
     } catch (error) {
-      // Who wants to stand before others may wait for one of them, and asks for what not all members may know yet.
+      // Who wants to stand before others may wait for one of them.
       const also: ConclaveErrorCode[] = kept.length > 0 || priority > 0 ? ['DEADLOCK'] : [];
-      if (priority > 0) also.push('UNSUPPORTED_VERSION');
       if (expectedError(error, `${client.name}, a holder,`, also).code === 'DEADLOCK') this.counts.deadlocks++;
     }
     this.counts.denied++;
@@ -208,8 +207,7 @@ export class Holders {
         await this.#whileHolding(client);
       }
     } catch (error) {
-      // Before all members know of it, the cluster says so.
-      const also = ['DEADLOCK', 'UNSUPPORTED_VERSION'] as const;
+      const also = ['DEADLOCK'] as const;
       if (expectedError(error, `${client.name}, who changes a mode,`, also).code === 'DEADLOCK')
         this.counts.deadlocks++;
     }

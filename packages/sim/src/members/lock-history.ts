@@ -181,7 +181,7 @@ export class LockHistory implements MemberObserver {
       session,
       sequence,
       order: entry.index,
-      priority: operation.type === 'priorityAcquire' ? operation.priority : 0,
+      priority: operation.priority,
       claims,
       state: 'new',
       fence: 0,

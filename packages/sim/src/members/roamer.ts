@@ -170,7 +170,6 @@ export class Roamer {
               type: 'hello',
               minVersion: minProtocolVersion,
               maxVersion: protocolVersion,
-              features: [],
               author: this.#name,
               clusterId: null,
               sessions: claims,
@@ -310,9 +309,10 @@ export class Roamer {
     const { random, settings } = this.#world;
     const name: LockName = { kind: 'lock', name: Buffer.from(`l${random.integer(0, settings.locks)}`) };
     const claim = random.chance(0.5) ? ({ mode: 'exclusive', name } as const) : ({ mode: 'shared', name } as const);
-    const priority = random.chance(0.1) ? ({ type: 'priorityAcquire', priority: 7 } as const) : null;
+    const priority = random.chance(0.1) ? 7 : 0;
     return {
-      ...(priority ?? { type: 'lockAcquire' }),
+      type: 'lockAcquire',
+      priority,
       claims: [claim],
       wait: random.chance(0.5),
       value: null,
@@ -329,7 +329,7 @@ export class Roamer {
       if (line !== undefined && !this.#isStopped) this.#open(line);
       return;
     }
-    const message = { type: 'keepalive', leases: [this.#session] } as const;
+    const message = { type: 'keepalive', leases: [this.#session], holds: [] } as const;
     const newest = this.#isStopped ? undefined : this.#now;
     for (const line of this.#lines) {
       if (!line.isWelcome || line.isOver || (line !== newest && !random.chance(oldShare))) continue;

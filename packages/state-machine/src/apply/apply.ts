@@ -100,13 +100,13 @@ function draftOf(
   state: State,
   index: number,
   term: number,
-  { author, client, reason, version, wallTimeMs }: CommandHeader,
+  { author, client, reason, wallTimeMs }: CommandHeader,
   session: SessionLease | null,
   sequence: number,
 ): Draft {
   const revision = state.counters.revision + 1;
   const counted = session?.client ?? client ?? unknownClient;
-  return new Draft(index, term, version, wallTimeMs, author, reason, revision, session, sequence, counted);
+  return new Draft(index, term, wallTimeMs, author, reason, revision, session, sequence, counted);
 }
 
 function answered(state: State, response: Response | null, repeated: boolean): Applied {

@@ -56,8 +56,6 @@ const noChanges: readonly PinnedChange[] = [];
 export class Draft {
   readonly index: number;
   readonly term: number;
-  /** Under which it was proposed: an old entry means for ever what it meant. */
-  readonly version: number;
   readonly wallTimeMs: number;
   readonly author: string | null;
   readonly reason: string | null;
@@ -82,7 +80,6 @@ export class Draft {
   constructor(
     index: number,
     term: number,
-    version: number,
     wallTimeMs: number,
     author: string | null,
     reason: string | null,
@@ -93,7 +90,6 @@ export class Draft {
   ) {
     this.index = index;
     this.term = term;
-    this.version = version;
     this.wallTimeMs = wallTimeMs;
     this.author = author;
     this.reason = reason;

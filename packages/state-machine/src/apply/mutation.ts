@@ -61,7 +61,6 @@ function run(state: State, draft: Draft, operation: Operation): Result | null {
     case 'sessionClose':
       return sessionClose(state, draft, operation);
     case 'lockAcquire':
-    case 'priorityAcquire':
       return lockAcquire(state, draft, operation);
     case 'lockRelease':
       return lockRelease(state, draft, operation);
@@ -108,7 +107,6 @@ function run(state: State, draft: Draft, operation: Operation): Result | null {
     case 'leaseKeys':
     case 'leases':
     case 'lock':
-    case 'lockPriorities':
     case 'lockRequest':
     case 'locks':
     case 'members':

@@ -5,7 +5,6 @@ import {
   type LockClaim,
   type LockStanding,
   type LockState,
-  type PriorityAcquire,
   ProtocolError,
 } from '@conclave/protocol';
 import type { Draft } from '../apply/draft.ts';
@@ -20,13 +19,13 @@ import { type Claim, inTurn, Lock, LockRequest, lockKey, requestEventBytes, requ
 import { checkLockPlaces } from './lock-places.ts';
 import { addWaiter, checkWaiterQuota } from './waiter-quota.ts';
 
-export function lockAcquire(state: State, draft: Draft, operation: LockAcquire | PriorityAcquire): LockAcquireResult {
+export function lockAcquire(state: State, draft: Draft, operation: LockAcquire): LockAcquireResult {
   const session = sessionOfDraft(draft, 'lockAcquire');
   checkElectionValue(operation.value);
   const request = requestFor(state, draft, session, operation);
   const atOnce = mayHoldAtOnce(request);
   if (!atOnce && !operation.wait) return answer(draft, { state: 'refused' });
-  if (!atOnce) checkWaiterQuota(state, draft, session);
+  if (!atOnce) checkWaiterQuota(state, session);
   checkLease(session, requestWeight(request.claims), requestEventBytes(request.claims));
   if (!atOnce) lineUp(session, request);
   enter(state, session, request);
@@ -50,14 +49,8 @@ export function requestState(request: LockRequest): LockStanding {
 }
 
 /** Changes nothing yet: what it names may be refused. */
-function requestFor(
-  state: State,
-  draft: Draft,
-  session: SessionLease,
-  operation: LockAcquire | PriorityAcquire,
-): LockRequest {
-  const { keeping, lockDelayMs, value } = operation;
-  const priority = operation.type === 'priorityAcquire' ? operation.priority : 0;
+function requestFor(state: State, draft: Draft, session: SessionLease, operation: LockAcquire): LockRequest {
+  const { keeping, lockDelayMs, priority, value } = operation;
   const claims = operation.claims.map((claim) => claimOn(state, session.client, claim));
   const kept = value === null ? null : value.slice();
   const { sequence, index, wallTimeMs } = draft;

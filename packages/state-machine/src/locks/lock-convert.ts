@@ -44,7 +44,7 @@ function toExclusive(
     return answer(draft, 'held', hold.fence);
   }
   if (!wait) return answer(draft, 'refused', hold.fence);
-  checkWaiterQuota(state, draft, session);
+  checkWaiterQuota(state, session);
   beginUpgrading(session, hold, lock, keeping);
   addWaiter(state, session);
   if (lock.queue.size === 0) notifyContended(draft, lock, hold);

@@ -3,8 +3,6 @@ import {
   type LockHolder,
   type LockList,
   type LockListResult,
-  type LockPrioritiesQuery,
-  type LockPrioritiesResult,
   type LockQuery,
   type LockQueryResult,
   type LockRequestQuery,
@@ -12,7 +10,6 @@ import {
   type LockSummary,
   type LockWaiter,
   limits,
-  type RequestPriority,
 } from '@conclave/protocol';
 import { latin1Of } from '../keys/key-bytes.ts';
 import type { State } from '../state.ts';
@@ -37,14 +34,6 @@ export function queryLock(state: State, { name }: LockQuery): LockQueryResult {
           past,
         };
   return { type: 'lock', lock: described };
-}
-
-export function queryLockPriorities(state: State, { name }: LockPrioritiesQuery): LockPrioritiesResult {
-  const priorities: RequestPriority[] = [];
-  for (const { owner, priority, sequence } of firstOf(state.locks.get(lockKey(name))?.queue ?? [])) {
-    if (priority > 0) priorities.push({ session: owner, sequence, priority });
-  }
-  return { type: 'lockPriorities', priorities };
 }
 
 export function queryLockRequest(state: State, query: LockRequestQuery): LockRequestResult {
@@ -80,9 +69,12 @@ function summaryOf(lock: Lock): LockSummary {
 /** Whoever waits to have it alone stands before all others. */
 function queueOf(lock: Lock): LockWaiter[] {
   const { queue, upgrading } = lock;
-  const waiters = firstOf(queue).map((request) => waiterOf(lock, request));
+  const waiters = firstOf(queue).map((request) => ({ ...describeClaim(lock, request), priority: request.priority }));
   if (upgrading === null) return waiters;
-  return [{ ...waiterOf(lock, upgrading), mode: 'exclusive' as const }, ...waiters].slice(0, limits.maxListEntries);
+  return [{ ...describeClaim(lock, upgrading), mode: 'exclusive' as const, priority: 0 }, ...waiters].slice(
+    0,
+    limits.maxListEntries,
+  );
 }
 
 function waitingFor({ queue, upgrading }: Lock): number {
@@ -113,12 +105,15 @@ function firstOf(requests: Iterable<LockRequest>): LockRequest[] {
   return listed;
 }
 
-function waiterOf(lock: Lock, { claims, owner, sequence, sinceWallMs }: LockRequest): LockWaiter {
+function describeClaim(
+  lock: Lock,
+  { claims, owner, sequence, sinceWallMs }: LockRequest,
+): Omit<LockWaiter, 'priority'> {
   const { count, mode } = claims.find((claim) => claim.lock === lock)!;
   return { session: owner, sequence, mode, count, sinceWallMs };
 }
 
 function holderOf(lock: Lock, request: LockRequest): LockHolder {
   const { delayMs, fence, isDelayed } = request;
-  return { ...waiterOf(lock, request), fence, delayMs: isDelayed ? delayMs : null };
+  return { ...describeClaim(lock, request), fence, delayMs: isDelayed ? delayMs : null };
 }

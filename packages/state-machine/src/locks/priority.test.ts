@@ -34,15 +34,7 @@ test('the highest priority is granted first, equals as they came, also behind a 
     const found = member.machine.query({ type: 'lock', name: a });
     const order = [7, 5, 3, 6, 2, 4];
     assert.deepEqual(found.type === 'lock' && found.lock.queue.map((waiter) => waiter.session), order);
-    assert.deepEqual(member.machine.query({ type: 'lockPriorities', name: a }), {
-      type: 'lockPriorities',
-      priorities: [
-        { session: 7, sequence: 1, priority: 255 },
-        { session: 5, sequence: 1, priority: 9 },
-        { session: 3, sequence: 1, priority: 5 },
-        { session: 6, sequence: 1, priority: 5 },
-      ],
-    });
+    assert.deepEqual(found.type === 'lock' && found.lock.queue.map((waiter) => waiter.priority), [255, 9, 5, 5, 0, 0]);
     const turns: string[] = [];
     for (const [at, holder] of [1, ...order.slice(0, -1)].entries()) {
       turns.push(...granted(member.do(release(1, at + 1), session(holder, 2))));

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ClientAddress, limits, type Operation } from '@conclave/protocol';
-import { command, Member } from '../../testing/member.ts';
+import { Member } from '../../testing/member.ts';
 import { acquire, expire, lock, session, sessionOpen, share } from '../../testing/operations.ts';
 import type { Applied } from '../apply/apply.ts';
 
@@ -67,15 +67,6 @@ test('one session cannot use up the share of its client, and the error names the
   assert.equal(waiters.wait(id, 1), 0);
   waiters.ask(id, { type: 'lockCancel', sequence: 7 });
   assert.equal(waiters.wait(id, 2), 1);
-});
-
-test('an entry that was proposed before sessions had a limit means what it meant', () => {
-  const waiters = new Waiters();
-  const id = waiters.open(flood);
-  waiters.wait(id, perSession);
-  const { identity } = session(id, perSession + 1, perSession - 500);
-  const old = command(acquire(lock('0')), { identity }, 2);
-  assert.equal(codeOf(waiters.member.apply({ term: 1, command: old })), null);
 });
 
 test('a client with many sessions leaves places for others of its host, and for other hosts', () => {

@@ -1,16 +1,14 @@
 // How many requests may wait for locks: each client has a share of the places in the cluster, and one session cannot
 // use all of it.
 import { limits } from '@conclave/protocol';
-import type { Draft } from '../apply/draft.ts';
-import { sessionShareSince } from '../bounds.ts';
 import { limitExceeded } from '../keys/plan.ts';
 import type { SessionLease } from '../leases/lease.ts';
 import { checkShare } from '../shares.ts';
 import type { State } from '../state.ts';
 
 /** Throws LIMIT_EXCEEDED if no further request of the session may wait. */
-export function checkWaiterQuota({ shares }: State, { version }: Draft, { client, session }: SessionLease): void {
-  if (version >= sessionShareSince && session.waiting >= limits.maxWaitingRequestsPerSession) {
+export function checkWaiterQuota({ shares }: State, { client, session }: SessionLease): void {
+  if (session.waiting >= limits.maxWaitingRequestsPerSession) {
     throw limitExceeded(
       'as many requests of this session wait for locks as may of one',
       limits.maxWaitingRequestsPerSession,

@@ -15,7 +15,6 @@ const hello: ClientMessage = {
   type: 'hello',
   minVersion: 1,
   maxVersion: 1,
-  features: [],
   author: 'hostile',
   clusterId: null,
   sessions: [],

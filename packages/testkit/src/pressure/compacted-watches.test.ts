@@ -75,11 +75,6 @@ test('slow watches through members that are killed and stopped miss nothing but 
 }, async () => {
   await using cluster = await TestCluster.start();
   await using writer = await connect({ endpoints: cluster.endpoints });
-  await waitFor(
-    async () => (await writer.status()).level >= 4,
-    patienceMs,
-    () => 'the cluster does not rise to level 4',
-  );
   const same = { longerPrefixes: null, longerAgeMs: null, longerChanges: null };
   await writer.perform({ type: 'retentionSet', ageMs: 0, revisions: keptRevisions, ...same });
   let isOver = false;

@@ -69,7 +69,7 @@ export const keepaliveFlood: Attack = {
   run: async (target) => {
     const requests = Array.from(
       { length: 200 },
-      (_, at): Request => ({ type: 'keepalive', id: at + 1, leases: unknownLeases }),
+      (_, at): Request => ({ type: 'keepalive', id: at + 1, leases: unknownLeases, holds: [] }),
     );
     await flood(target, 4, requests);
   },

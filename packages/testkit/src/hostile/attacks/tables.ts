@@ -98,6 +98,7 @@ function acquire(name: string): LockAcquire {
     value: null,
     lockDelayMs: 0,
     keeping: [],
+    priority: 0,
   };
 }
 
