@@ -47,7 +47,7 @@ test('a lock goes to the first that asked, then to the next when it is released 
   const [a, b, c] = await clientsOf(context);
   const name = { kind: 'lock', name: bytes('deploy') } as const;
   const claims = [{ mode: 'exclusive', name }] as const;
-  const rest = { wait: true, value: null, lockDelayMs: 0, keeping: [], priority: 0 };
+  const rest = { wait: true, value: null, lockDelayMs: 0, heldLocks: [], priority: 0 };
   const acquire: Operation = { type: 'lockAcquire', claims, ...rest };
   const [first, second, third] = [await a.openSession(60_000), await b.openSession(1_000), await c.openSession(60_000)];
   const held = await a.ask(acquire, { session: first, sequence: 1 });
@@ -56,7 +56,7 @@ test('a lock goes to the first that asked, then to the next when it is released 
   assert.deepEqual(queued.type === 'lockAcquire' && queued.state, 'queued');
   await c.ask(acquire, { session: third, sequence: 1 });
   const fence = held.type === 'lockAcquire' && held.state === 'held' ? held.fence : 0;
-  await a.ask({ type: 'lockRelease', sequence: 1, fence, heir: null }, { session: first, sequence: 2 });
+  await a.ask({ type: 'lockRelease', sequence: 1, fence, successor: null }, { session: first, sequence: 2 });
   const granted = await b.wait('granted');
   assert.ok(granted.fence > fence);
   // Nobody renews the second session: it expires, and the third gets the lock.

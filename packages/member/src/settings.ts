@@ -137,7 +137,7 @@ export const bounds = {
   minForwardBytesPerSecond: 131_072,
   /** A renewal that was passed on and not answered for so long counts as not confirmed. */
   renewalPatienceMs: 3_000,
-  /** Keepalives of bare leases, for which somebody may wait, wait so long for others. Those of sessions: `gatheringMs`. */
+  /** Keepalives of bare leases, for which somebody may wait, wait so long for others. Those of sessions: `keepaliveBatchMs`. */
   leaseGatherMs: 25,
   /** When so many leases are to be renewed, waiting for more saves nothing. */
   enoughKeptLeases: 512,

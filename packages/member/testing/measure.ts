@@ -100,7 +100,7 @@ async function throughFollower(): Promise<void> {
     const from = performance.now();
     for (const [n, leases] of [...chunks()].entries())
       client.send({ type: 'keepalive', id: 1_000_000 + n, leases, holds: [] });
-    await client.wait('keepaliveAnswer', ({ id }) => id === 1_000_000 + Math.ceil(count / perKeepalive) - 1);
+    await client.wait('keepaliveResponse', ({ id }) => id === 1_000_000 + Math.ceil(count / perKeepalive) - 1);
     const { system, user } = process.cpuUsage(cpu);
     client.received.length = 0;
     const us = (user + system) / count;

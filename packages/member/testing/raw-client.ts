@@ -144,7 +144,7 @@ export class RawClient {
   }
 
   /** To the request `id`. Rejects when it is an error. */
-  async answer<T extends 'result' | 'sessionsResumed' | 'keepaliveAnswer'>(
+  async answer<T extends 'result' | 'sessionsResumed' | 'keepaliveResponse'>(
     type: T,
     id: number,
   ): Promise<Extract<MemberMessage, { type: T }>> {

@@ -3,14 +3,14 @@ import type { LockAcquire, LockClaim, LockConvert } from './operation.ts';
 import type { Rule } from './schema/structure.ts';
 import { SchemaViolation } from './schema/type.ts';
 
-type Fields = Pick<LockAcquire, 'claims' | 'value' | 'keeping' | 'wait'>;
+type Fields = Pick<LockAcquire, 'claims' | 'value' | 'heldLocks' | 'wait'>;
 
 export const acquireRule: Rule<Fields> = {
   text:
     'there is a claim; no lock is claimed twice; permits are of a semaphore, at most its limit, and nothing else is; ' +
     'an election is claimed alone, exclusively and with a value, which nothing else has; ' +
     'no hold is kept twice, and none unless it waits',
-  check: ({ claims, keeping, value, wait }) => {
+  check: ({ claims, heldLocks, value, wait }) => {
     const [first] = claims;
     if (first === undefined) throw new SchemaViolation('nothing is claimed', null, 'claims');
     for (const claim of claims) checkClaim(claim);
@@ -19,23 +19,23 @@ export const acquireRule: Rule<Fields> = {
     if (campaigns !== (value !== null)) {
       throw new SchemaViolation(campaigns ? 'a campaign needs one' : 'only an election publishes one', null, 'value');
     }
-    checkKept(keeping, wait);
+    checkKept(heldLocks, wait);
   },
 };
 
-export const convertRule: Rule<Pick<LockConvert, 'keeping' | 'mode' | 'sequence' | 'wait'>> = {
+export const convertRule: Rule<Pick<LockConvert, 'heldLocks' | 'mode' | 'sequence' | 'wait'>> = {
   text: 'only what becomes exclusive waits; no hold is kept twice, not the one that is converted, and none unless it waits',
-  check: ({ keeping, mode, sequence, wait }) => {
+  check: ({ heldLocks, mode, sequence, wait }) => {
     if (wait && mode === 'shared') throw new SchemaViolation('nobody waits to share what he has', null, 'wait');
-    checkKept(keeping, wait);
-    if (keeping.includes(sequence)) throw new SchemaViolation('the hold itself is kept anyway', null, 'keeping');
+    checkKept(heldLocks, wait);
+    if (heldLocks.includes(sequence)) throw new SchemaViolation('the hold itself is kept anyway', null, 'heldLocks');
   },
 };
 
-function checkKept(keeping: readonly number[], wait: boolean): void {
-  if (keeping.length === 0) return;
-  if (!wait) throw new SchemaViolation('what does not wait keeps nothing meanwhile', null, 'keeping');
-  if (new Set(keeping).size < keeping.length) throw new SchemaViolation('a hold stands twice', null, 'keeping');
+function checkKept(heldLocks: readonly number[], wait: boolean): void {
+  if (heldLocks.length === 0) return;
+  if (!wait) throw new SchemaViolation('what does not wait keeps nothing meanwhile', null, 'heldLocks');
+  if (new Set(heldLocks).size < heldLocks.length) throw new SchemaViolation('a hold stands twice', null, 'heldLocks');
 }
 
 function checkClaim(claim: LockClaim): void {

@@ -9,6 +9,6 @@ export function restoredClusterId(founded: string, origin: string): string {
 }
 
 /** Without what a restore added: by it clients know their cluster again, to whom the incarnation tells the rest. */
-export function foundedClusterId(clusterId: string): string {
+export function originalClusterId(clusterId: string): string {
   return clusterId.replace(restored, '');
 }

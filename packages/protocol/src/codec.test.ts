@@ -209,7 +209,7 @@ test('a transaction reads no old revision and has a bounded number of operations
 });
 
 test('a campaign publishes a value and a lock does not', () => {
-  const acquire = { type: 'lockAcquire', wait: true, lockDelayMs: 0, keeping: [], priority: 0 } as const;
+  const acquire = { type: 'lockAcquire', wait: true, lockDelayMs: 0, heldLocks: [], priority: 0 } as const;
   const alone = (name: LockName): LockClaim[] => [{ mode: 'exclusive', name }];
   const lock = { kind: 'lock', name: bytes('a') } as const;
   const election = { kind: 'election', name: bytes('a') } as const;

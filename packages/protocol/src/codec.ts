@@ -20,8 +20,8 @@ import { list } from './schema/structure.ts';
 import { SchemaViolation, type Type } from './schema/type.ts';
 import { keyValue } from './schema/vocabulary.ts';
 import { sliceOfSlab } from './slab.ts';
-import type { StatsAnswer, StatsNews, StatsQuestion } from './stats.ts';
-import { statsAnswer, statsNews, statsQuestion } from './stats-schema.ts';
+import type { StatsQuery, StatsResult, StatsUpdate } from './stats.ts';
+import { statsQuestion, statsResponse, statsUpdate } from './stats-schema.ts';
 
 /** Bytes of an encoded `CommandHeader`: author, reason, key and the numbers, with room. */
 const maxHeaderBytes = 1_024;
@@ -155,33 +155,33 @@ export function decodeEntries(bytes: Uint8Array): readonly KeyValue[] {
 }
 
 /** Throws INVALID_ARGUMENT for what the schema does not know. */
-export function encodeStatsQuestion(value: StatsQuestion): Uint8Array {
+export function encodeStatsQuery(value: StatsQuery): Uint8Array {
   return write(statsQuestion, value, 'INVALID_ARGUMENT', 'question');
 }
 
 /** Throws INVALID_ARGUMENT. */
-export function decodeStatsQuestion(bytes: Uint8Array): StatsQuestion {
+export function decodeStatsQuery(bytes: Uint8Array): StatsQuery {
   return read(statsQuestion, bytes, 'INVALID_ARGUMENT', 'question');
 }
 
 /** Throws INTERNAL for what the schema does not know. */
-export function encodeStatsAnswer(value: StatsAnswer): Uint8Array {
-  return write(statsAnswer, value, 'INTERNAL', 'answer');
+export function encodeStatsResult(value: StatsResult): Uint8Array {
+  return write(statsResponse, value, 'INTERNAL', 'answer');
 }
 
 /** Throws PROTOCOL. */
-export function decodeStatsAnswer(bytes: Uint8Array): StatsAnswer {
-  return read(statsAnswer, bytes, 'PROTOCOL', 'answer');
+export function decodeStatsResult(bytes: Uint8Array): StatsResult {
+  return read(statsResponse, bytes, 'PROTOCOL', 'answer');
 }
 
 /** Throws INTERNAL for what the schema does not know. */
-export function encodeStatsNews(value: StatsNews): Uint8Array {
-  return write(statsNews, value, 'INTERNAL', 'news');
+export function encodeStatsUpdate(value: StatsUpdate): Uint8Array {
+  return write(statsUpdate, value, 'INTERNAL', 'news');
 }
 
 /** Throws PROTOCOL. */
-export function decodeStatsNews(bytes: Uint8Array): StatsNews {
-  return read(statsNews, bytes, 'PROTOCOL', 'news');
+export function decodeStatsUpdate(bytes: Uint8Array): StatsUpdate {
+  return read(statsUpdate, bytes, 'PROTOCOL', 'news');
 }
 
 /** The header's array, then the operation's bytes as they are. Throws INVALID_ARGUMENT or TOO_LARGE. */

@@ -28,8 +28,8 @@ test('every operation, result, event and message has golden bytes', () => {
   assert.deepEqual(uncovered('client', 'client-frames'), []);
   assert.deepEqual(uncovered('member', 'member-frames'), []);
   assert.deepEqual(uncovered('KeyEvent', 'events'), []);
-  assert.deepEqual(uncovered('StatsQuestion', 'stats-questions'), []);
-  assert.deepEqual(uncovered('StatsAnswer', 'stats-answers'), []);
+  assert.deepEqual(uncovered('StatsQuery', 'stats-questions'), []);
+  assert.deepEqual(uncovered('StatsResult', 'stats-answers'), []);
 });
 
 /** Cases of the union of which no sample of the file holds one. */

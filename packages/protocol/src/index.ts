@@ -23,7 +23,7 @@ export {
   encodeMemberMessage,
   joinFrame,
 } from './client/frame.ts';
-export { gatheringMs } from './client/gathering.ts';
+export { keepaliveBatchMs } from './client/gathering.ts';
 export {
   type Hello,
   type MemberAddress,
@@ -45,19 +45,19 @@ export type {
   Broken,
   Contended,
   Granted,
-  HoldProof,
+  HoldRef,
   Keepalive,
-  KeepaliveAnswer,
-  LeaseStanding,
+  KeepaliveResponse,
   LeaseTimes,
-  LeaseTimesAnswer,
+  LeaseTimesResponse,
+  LeaseTtl,
   SessionEndCause,
   SessionEnded,
   SessionOpenRequest,
   SessionResume,
   SessionsResumed,
 } from './client/session.ts';
-export type { StatsAnswerMessage, StatsAsk, StatsFollow, StatsNewsMessage } from './client/stats.ts';
+export type { StatsRequest, StatsResponse, StatsSubscribe, StatsUpdateMessage } from './client/stats.ts';
 export type { Traced } from './client/trace.ts';
 export type {
   ProgressRequest,
@@ -74,7 +74,7 @@ export type {
   WatchSynced,
 } from './client/watch.ts';
 export { wireLimits } from './client/wire-limits.ts';
-export { foundedClusterId, restoredClusterId } from './cluster-id.ts';
+export { originalClusterId, restoredClusterId } from './cluster-id.ts';
 export {
   type ClientMutation,
   type ClientOperation,
@@ -85,17 +85,17 @@ export {
   decodeEvents,
   decodeOperation,
   decodeResult,
-  decodeStatsAnswer,
-  decodeStatsNews,
-  decodeStatsQuestion,
+  decodeStatsQuery,
+  decodeStatsResult,
+  decodeStatsUpdate,
   encodeCommand,
   encodeEntries,
   encodeEvents,
   encodeOperation,
   encodeResult,
-  encodeStatsAnswer,
-  encodeStatsNews,
-  encodeStatsQuestion,
+  encodeStatsQuery,
+  encodeStatsResult,
+  encodeStatsUpdate,
   isQuery,
   isReadOnly,
 } from './codec.ts';

@@ -94,7 +94,7 @@ const acquireFields = {
   wait: boolean,
   value: nullable(shared.value),
   lockDelayMs: integer('delay in ms', 0, limits.maxLockDelayMs),
-  keeping: list(shared.sequence, limits.maxKeptHolds),
+  heldLocks: list(shared.sequence, limits.maxKeptHolds),
 };
 
 const term = integer('term', 1);
@@ -150,7 +150,7 @@ export const operation: Union<Operation> = union<Operation, 'type'>('operation',
   lockAcquire: { tag: 7, fields: acquireFields, rule: acquireRule },
   lockRelease: {
     tag: 8,
-    fields: { sequence: shared.sequence, fence: shared.fence, heir: nullable(shared.lockRequestId) },
+    fields: { sequence: shared.sequence, fence: shared.fence, successor: nullable(shared.lockRequestId) },
   },
   lockCancel: { tag: 9, fields: { sequence: shared.sequence } },
   proclaim: {
@@ -206,7 +206,7 @@ export const operation: Union<Operation> = union<Operation, 'type'>('operation',
       sequence: shared.sequence,
       mode: choice<LockConvert['mode']>('mode', { exclusive: 0, shared: 1 }),
       wait: boolean,
-      keeping: list(shared.sequence, limits.maxKeptHolds),
+      heldLocks: list(shared.sequence, limits.maxKeptHolds),
     },
     rule: convertRule,
   },

@@ -161,7 +161,7 @@ export interface LockAcquire {
    * Sequences of holds of the same session that the caller keeps while it waits for this one. A cycle of requests that wait for each
    * other's kept holds is refused, DEADLOCK. Without it nobody knows what the caller would give back meanwhile, and it waits.
    */
-  readonly keeping: readonly number[];
+  readonly heldLocks: readonly number[];
 }
 
 /** Ends the hold, never a newer one. The next in the queue is granted in the same entry. */
@@ -171,7 +171,7 @@ export interface LockRelease {
   readonly sequence: number;
   readonly fence: Fence;
   /** A request in the queue that is granted next, before its turn. Of an exclusive hold of one lock. Null: the first in the queue. */
-  readonly heir: LockRequestId | null;
+  readonly successor: LockRequestId | null;
 }
 
 /**
@@ -207,7 +207,7 @@ export interface LockConvert {
   /** If others share it: to be granted when they have given it back. Meanwhile it stays shared. */
   readonly wait: boolean;
   /** As in `lockAcquire`; the hold itself is kept in any case, and not named. */
-  readonly keeping: readonly number[];
+  readonly heldLocks: readonly number[];
 }
 
 /** Replaces the value that the leader of an election publishes, while it leads under this fence. */
@@ -225,7 +225,7 @@ export interface Compact {
 }
 
 /** What a member of the cluster is to be. The leader's office brings the configuration of Raft to it (docs/decisions/membership.md). */
-export type WantedRole = 'voter' | 'learner';
+export type DesiredRole = 'voter' | 'learner';
 
 /** A new member under an id that no other member ever had. It takes part once it has proved its secret to the others. */
 export interface MemberAdd {
@@ -236,7 +236,7 @@ export interface MemberAdd {
   readonly peerUrl: string;
   /** SHA-256 of the secret in the join token. */
   readonly joinSecretHash: Uint8Array;
-  readonly role: WantedRole;
+  readonly role: DesiredRole;
 }
 
 /** Null: as it is. */
@@ -252,7 +252,7 @@ export interface MemberUpdate {
 export interface MemberRoleChange {
   readonly type: 'memberRole';
   readonly member: number;
-  readonly role: WantedRole | 'removed';
+  readonly role: DesiredRole | 'removed';
 }
 
 /** Settings of the cluster as a whole. Null: as it is. */
@@ -273,7 +273,7 @@ export interface SeedMember {
   readonly name: string;
   readonly clientUrl: string;
   readonly peerUrl: string;
-  readonly role: WantedRole;
+  readonly role: DesiredRole;
 }
 
 /**

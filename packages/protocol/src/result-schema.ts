@@ -2,6 +2,7 @@
 import { limits } from './limits.ts';
 import { retention } from './operation-schema.ts';
 import type {
+  ActiveLockState,
   DeleteResult,
   HoldEnd,
   LeaseDescription,
@@ -11,7 +12,6 @@ import type {
   LockDescription,
   LockHolder,
   LockReleaseResult,
-  LockStanding,
   LockState,
   LockSummary,
   LockWaiter,
@@ -20,7 +20,7 @@ import type {
   PutResult,
   RangeResult,
   Result,
-  SessionStanding,
+  SessionTtl,
   TxnResult,
 } from './result.ts';
 import type { KeyChange } from './retention.ts';
@@ -69,7 +69,7 @@ export const leaseDescription: Structure<LeaseDescription> = structure<LeaseDesc
   holds: shared.count,
 });
 
-export const sessionStanding: Structure<SessionStanding> = structure<SessionStanding>('SessionStanding', {
+export const sessionStanding: Structure<SessionTtl> = structure<SessionTtl>('SessionTtl', {
   session: shared.leaseId,
   ttlMs: nullable(shared.ttlMs),
 });
@@ -140,7 +140,7 @@ export const lockState: Union<LockState> = union<LockState, 'state'>('LockState'
   cancelled: { tag: 5, fields: {} },
 });
 
-export const lockStanding: Union<LockStanding> = union<LockStanding, 'state'>('LockStanding', 'state', {
+export const lockStanding: Union<ActiveLockState> = union<ActiveLockState, 'state'>('ActiveLockState', 'state', {
   held: heldCase,
   queued: queuedCase,
 });

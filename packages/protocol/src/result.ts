@@ -1,7 +1,7 @@
 // What comes back. One result type per operation that can be asked for, by the same name; what a leader proposes by itself has no
 // result, because nobody waits for one; errors are `ProtocolError`s (`error.ts`).
 
-import type { Fence, Key, LeaseId, LockClaim, LockName, LockRequestId, Revision, WantedRole } from './operation.ts';
+import type { DesiredRole, Fence, Key, LeaseId, LockClaim, LockName, LockRequestId, Revision } from './operation.ts';
 import type { HistoryResult, RetentionApplyResult, RetentionSetResult } from './retention.ts';
 
 /** A key as it stands at some revision. */
@@ -74,11 +74,11 @@ export interface SessionOpenResult {
 export interface SessionAttachResult {
   readonly type: 'sessionAttach';
   /** In the order of the claims. */
-  readonly sessions: readonly SessionStanding[];
+  readonly sessions: readonly SessionTtl[];
 }
 
 /** What became of a claim to a session. */
-export interface SessionStanding {
+export interface SessionTtl {
   readonly session: LeaseId;
   /** Null: the session has ended, the secret is not its own, or the epoch is not larger than any before. */
   readonly ttlMs: number | null;
@@ -96,14 +96,14 @@ export type LockState =
   | { readonly state: 'cancelled' };
 
 /** Of a request that is there. */
-export type LockStanding = Extract<LockState, { state: 'held' | 'queued' }>;
+export type ActiveLockState = Extract<LockState, { state: 'held' | 'queued' }>;
 
 export type LockAcquireResult = { readonly type: 'lockAcquire'; readonly revision: Revision } & LockState;
 
 export interface LockReleaseResult {
   readonly type: 'lockRelease';
   readonly revision: Revision;
-  /** `ended`: it had ended before. `kept`: the heir does not wait, so the hold goes on. */
+  /** `ended`: it had ended before. `kept`: the successor does not wait, so the hold goes on. */
   readonly outcome: 'released' | 'ended' | 'kept';
 }
 
@@ -211,7 +211,7 @@ export interface LockDescription {
 export interface LockRequestResult {
   readonly type: 'lockRequest';
   /** Null: the session has no such request, or none any more. */
-  readonly request: LockStanding | null;
+  readonly request: ActiveLockState | null;
 }
 
 export interface MemberAddResult {
@@ -248,7 +248,7 @@ export interface MemberDescription {
   readonly name: string;
   readonly clientUrl: string;
   readonly peerUrl: string;
-  readonly role: WantedRole | 'removed';
+  readonly role: DesiredRole | 'removed';
 }
 
 export interface LockWaiter extends LockRequestId {

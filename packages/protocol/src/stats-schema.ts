@@ -13,10 +13,10 @@ import {
   type MemberSample,
   type MemberStats,
   type SnapshotDelivery,
-  type StatsAnswer,
-  type StatsNews,
-  type StatsQuestion,
+  type StatsQuery,
+  type StatsResult,
   type StatsSpan,
+  type StatsUpdate,
   statsLimits,
   statsSpans,
   type TermCause,
@@ -116,7 +116,7 @@ export const memberDetails: Structure<MemberDetails> = structure<MemberDetails>(
   alarms,
 });
 
-export const statsNews: Structure<StatsNews> = structure<StatsNews>('StatsNews', {
+export const statsUpdate: Structure<StatsUpdate> = structure<StatsUpdate>('StatsUpdate', {
   members: list(memberStats, wireLimits.maxMembers),
   terms,
 });
@@ -134,14 +134,14 @@ export const snapshotDelivery: Structure<SnapshotDelivery> = structure<SnapshotD
 
 const span = choice<StatsSpan>('span', { minutes: 0, hours: 1, day: 2 });
 
-export const statsQuestion: Union<StatsQuestion> = union<StatsQuestion, 'about'>('StatsQuestion', 'about', {
+export const statsQuestion: Union<StatsQuery> = union<StatsQuery, 'about'>('StatsQuery', 'about', {
   samples: { tag: 0, fields: { member: nullable(memberId), span } },
   member: { tag: 1, fields: { member: nullable(memberId) } },
   health: { tag: 2, fields: {} },
   snapshots: { tag: 3, fields: {} },
 });
 
-export const statsAnswer: Union<StatsAnswer> = union<StatsAnswer, 'about'>('StatsAnswer', 'about', {
+export const statsResponse: Union<StatsResult> = union<StatsResult, 'about'>('StatsResult', 'about', {
   samples: { tag: 0, fields: { samples: list(memberSample, statsSpans.hours.samples) } },
   member: { tag: 1, fields: { details: memberDetails } },
   health: { tag: 2, fields: { health: clusterHealth } },

@@ -98,7 +98,7 @@ export interface MemberStats {
   readonly alarms: readonly Alarm[];
 }
 
-export interface StatsNews {
+export interface StatsUpdate {
   readonly members: readonly MemberStats[];
   /** The latest terms, the newest last. */
   readonly terms: readonly TermRecord[];
@@ -153,7 +153,7 @@ export interface SnapshotDelivery {
 }
 
 /** `member` null: the one that is asked. */
-export type StatsQuestion =
+export type StatsQuery =
   | { readonly about: 'samples'; readonly member: number | null; readonly span: StatsSpan }
   /** Passed on to the member, because nobody else knows. */
   | { readonly about: 'member'; readonly member: number | null }
@@ -161,7 +161,7 @@ export type StatsQuestion =
   /** Passed on to the leader, because nobody else knows. */
   | { readonly about: 'snapshots' };
 
-export type StatsAnswer =
+export type StatsResult =
   /** The oldest first. A member that was down has a gap. */
   | { readonly about: 'samples'; readonly samples: readonly MemberSample[] }
   | { readonly about: 'member'; readonly details: MemberDetails }

@@ -9,7 +9,7 @@ import type { WatchCreate, WatchStart } from '../src/client/watch.ts';
 import { wireLimits } from '../src/client/wire-limits.ts';
 import { type ErrorCode, errorCodes } from '../src/error.ts';
 import { limits } from '../src/limits.ts';
-import type { SessionStanding } from '../src/result.ts';
+import type { SessionTtl } from '../src/result.ts';
 import { bin, bool, id, identity, keyRange, metadata, orNull, record, revision, text } from './arbitrary.ts';
 
 const typed = <N extends string, T extends object>(type: N, fields: { [K in keyof T]: fc.Arbitrary<T[K]> }) =>
@@ -26,7 +26,7 @@ const deadlineMs = orNull(fc.integer({ min: 0, max: wireLimits.maxDeadlineMs }))
 const bytes = bin(1, 300);
 
 const claim: fc.Arbitrary<SessionClaim> = record({ session: id, secret: bin(16, 16), epoch: id });
-const standing: fc.Arbitrary<SessionStanding> = record({ session: id, ttlMs: orNull(ttlMs) });
+const standing: fc.Arbitrary<SessionTtl> = record({ session: id, ttlMs: orNull(ttlMs) });
 const member: fc.Arbitrary<MemberAddress> = record({ id, name, clientUrl: url });
 const error: fc.Arbitrary<ErrorBody> = record({
   code: fc.constantFrom(...(Object.keys(errorCodes) as ErrorCode[])),
@@ -83,8 +83,8 @@ export const clientMessage: fc.Arbitrary<ClientMessage> = fc.oneof<fc.Arbitrary<
   typed('statusRequest', { id: uint32 }),
   typed('transferLeader', { id: uint32, to: orNull(id) }),
   typed('backupRead', { id: uint32, chunk: upTo(0xffff_ffff) }),
-  typed('statsFollow', { on: bool }),
-  typed('statsAsk', { id: uint32, question: bin(1, 100) }),
+  typed('statsSubscribe', { on: bool }),
+  typed('statsRequest', { id: uint32, query: bin(1, 100) }),
   typed('traced', { id: uint32, traceparent: name }),
 );
 
@@ -133,11 +133,11 @@ export const memberMessage: fc.Arbitrary<MemberMessage> = fc.oneof<fc.Arbitrary<
   typed('result', { id: uint32, stalenessMs: orNull(revision), result: bytes }),
   typed('error', { id: uint32, error }),
   typed('sessionsResumed', { id: uint32, sessions: fc.array(standing, few) }),
-  typed('leaseTimesAnswer', {
+  typed('leaseTimesResponse', {
     id: uint32,
     leases: fc.array(record({ lease: id, remainingMs: orNull(fc.integer({ min: 1, max: limits.maxTtlMs })) }), few),
   }),
-  typed('keepaliveAnswer', {
+  typed('keepaliveResponse', {
     id: uint32,
     leases: fc.array(record({ lease: id, ttlMs: orNull(ttlMs) }), few),
     lost: orNull(fc.array(fc.integer({ min: 0, max: wireLimits.maxHoldsPerKeepalive - 1 }), few)),
@@ -165,8 +165,8 @@ export const memberMessage: fc.Arbitrary<MemberMessage> = fc.oneof<fc.Arbitrary<
   typed('status', { id: uint32, status }),
   typed('transferred', { id: uint32, leaderId: id }),
   typed('backupChunk', { id: uint32, bytes: orNull(bytes) }),
-  typed('statsNews', { news: bytes }),
-  typed('statsAnswer', { id: uint32, answer: bytes }),
+  typed('statsUpdate', { update: bytes }),
+  typed('statsResponse', { id: uint32, result: bytes }),
   typed('membersChanged', { leaderId: orNull(id), members: fc.array(member, few) }),
   typed('goodbye', { error, retryAfterMs: orNull(revision) }),
 );

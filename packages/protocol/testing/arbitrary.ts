@@ -18,10 +18,10 @@ import type {
   TxnOperation,
 } from '../src/operation.ts';
 import type {
+  ActiveLockState,
   KeyValue,
   LockAcquireResult,
   LockHolder,
-  LockStanding,
   LockState,
   LockWaiter,
   PastHold,
@@ -97,7 +97,7 @@ const claims: fc.Arbitrary<LockClaim[]> = fc.oneof(
     selector: ({ name }) => `${name.kind} ${name.name.join()}`,
   }),
 );
-const keeping = fc.uniqueArray(id, { maxLength: 4 });
+const heldLocks = fc.uniqueArray(id, { maxLength: 4 });
 
 const typed = <N extends string, T extends object>(type: N, fields: { [K in keyof T]: fc.Arbitrary<T[K]> }) =>
   record({ type: fc.constant(type), ...fields }) as fc.Arbitrary<{ type: N } & T>;
@@ -172,31 +172,31 @@ export const operation: fc.Arbitrary<Operation> = fc.oneof<fc.Arbitrary<Operatio
       wait: bool,
       value,
       lockDelayMs: fc.integer({ min: 0, max: limits.maxLockDelayMs }),
-      keeping,
+      heldLocks,
       priority: fc.integer({ min: 0, max: limits.maxLockPriority }),
     })
-    .map(({ claims: claimed, value: published, wait, lockDelayMs, keeping: kept, priority }) => ({
+    .map(({ claims: claimed, value: published, wait, lockDelayMs, heldLocks: kept, priority }) => ({
       type: 'lockAcquire' as const,
       priority,
       claims: claimed,
       wait,
       value: claimed[0]?.name.kind === 'election' ? published : null,
       lockDelayMs,
-      keeping: wait ? kept : [],
+      heldLocks: wait ? kept : [],
     })),
-  typed('lockRelease', { sequence: id, fence: id, heir: orNull(requestId) }),
+  typed('lockRelease', { sequence: id, fence: id, successor: orNull(requestId) }),
   typed('lockBreak', { name: lockName, fence: id, holder: orNull(requestId), now: bool }),
   typed('lockCancel', { sequence: id }),
   fc
-    .record({ sequence: id, mode: fc.constantFrom('exclusive' as const, 'shared' as const), wait: bool, keeping })
-    .map(({ keeping: kept, mode, sequence, wait }) => {
+    .record({ sequence: id, mode: fc.constantFrom('exclusive' as const, 'shared' as const), wait: bool, heldLocks })
+    .map(({ heldLocks: kept, mode, sequence, wait }) => {
       const waits = wait && mode === 'exclusive';
       return {
         type: 'lockConvert' as const,
         sequence,
         mode,
         wait: waits,
-        keeping: waits ? kept.filter((one) => one !== sequence) : [],
+        heldLocks: waits ? kept.filter((one) => one !== sequence) : [],
       };
     }),
   record({ name: bin(1, 40), fence: id, value }).map(({ name, fence, value: published }) => ({
@@ -276,7 +276,7 @@ const lockState: fc.Arbitrary<LockState> = fc.oneof<fc.Arbitrary<LockState>[]>(
   record({ state: fc.constant('queued' as const), ahead: revision }),
   record({ state: fc.constantFrom('refused' as const, 'cancelled' as const) }),
 );
-const lockStanding: fc.Arbitrary<LockStanding> = fc.oneof<fc.Arbitrary<LockStanding>[]>(
+const lockStanding: fc.Arbitrary<ActiveLockState> = fc.oneof<fc.Arbitrary<ActiveLockState>[]>(
   record({ state: fc.constant('held' as const), fence: id }),
   record({ state: fc.constant('queued' as const), ahead: revision }),
 );

@@ -11,22 +11,22 @@ import {
   decodeEvents,
   decodeOperation,
   decodeResult,
-  decodeStatsAnswer,
-  decodeStatsNews,
-  decodeStatsQuestion,
+  decodeStatsQuery,
+  decodeStatsResult,
+  decodeStatsUpdate,
   encodeCommand,
   encodeEntries,
   encodeEvents,
   encodeOperation,
   encodeResult,
-  encodeStatsAnswer,
-  encodeStatsNews,
-  encodeStatsQuestion,
+  encodeStatsQuery,
+  encodeStatsResult,
+  encodeStatsUpdate,
 } from '../src/codec.ts';
 import type { RevisionEvents } from '../src/event.ts';
 import type { Operation } from '../src/operation.ts';
 import type { KeyValue, Result } from '../src/result.ts';
-import type { StatsAnswer, StatsNews, StatsQuestion } from '../src/stats.ts';
+import type { StatsQuery, StatsResult, StatsUpdate } from '../src/stats.ts';
 
 export interface Sample {
   readonly name: string;
@@ -50,9 +50,9 @@ export const goldenFiles: Readonly<Record<string, GoldenFile>> = {
     encode: (value) => encodeCommand((value as Command).header, (value as Command).operation),
     decode: decodeCommand,
   },
-  'stats-questions': { encode: (value) => encodeStatsQuestion(value as StatsQuestion), decode: decodeStatsQuestion },
-  'stats-answers': { encode: (value) => encodeStatsAnswer(value as StatsAnswer), decode: decodeStatsAnswer },
-  'stats-news': { encode: (value) => encodeStatsNews(value as StatsNews), decode: decodeStatsNews },
+  'stats-questions': { encode: (value) => encodeStatsQuery(value as StatsQuery), decode: decodeStatsQuery },
+  'stats-answers': { encode: (value) => encodeStatsResult(value as StatsResult), decode: decodeStatsResult },
+  'stats-news': { encode: (value) => encodeStatsUpdate(value as StatsUpdate), decode: decodeStatsUpdate },
   'client-frames': { encode: (value) => encodeClientFrame(value as ClientMessage[]), decode: decodeClientFrame },
   'member-frames': { encode: (value) => encodeMemberFrame(value as MemberMessage[]), decode: decodeMemberFrame },
 };

@@ -43,9 +43,9 @@ import {
   memberSample,
   memberStats,
   snapshotDelivery,
-  statsAnswer,
-  statsNews,
   statsQuestion,
+  statsResponse,
+  statsUpdate,
   termRecord,
   timings,
 } from '../src/stats-schema.ts';
@@ -63,14 +63,14 @@ export const unions: Readonly<Record<string, Pick<Union<object>, 'cases' | 'defi
   result: resultOnWire,
   LockClaim: lockClaim,
   LockState: lockState,
-  LockStanding: lockStanding,
+  ActiveLockState: lockStanding,
   KeyEvent: keyEvent,
   Identity: identity,
   client: clientMessage,
   member: memberMessage,
   WatchStart: watchStart,
-  StatsQuestion: statsQuestion,
-  StatsAnswer: statsAnswer,
+  StatsQuery: statsQuestion,
+  StatsResult: statsResponse,
 };
 
 const structures: readonly Pick<Structure<object>, 'name' | 'fields' | 'rule' | 'definition'>[] = [
@@ -110,7 +110,7 @@ const structures: readonly Pick<Structure<object>, 'name' | 'fields' | 'rule' | 
   memberDetails,
   clusterHealth,
   snapshotDelivery,
-  statsNews,
+  statsUpdate,
 ];
 
 /** `operation.put`, `Compare.value`, `KeyRange`, …  */

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Environment, LostAcknowledgedError, Member, type MemberAddress, type MemberId } from '@conclave/member';
-import { foundedClusterId } from '@conclave/protocol';
+import { originalClusterId } from '@conclave/protocol';
 import { condemnDirectory, initStorage, openStorage, readIdentity, type Storage } from '@conclave/storage';
 import { destination, type Logger, type LoggerOptions, pino } from 'pino';
 import { bounds } from './bounds.ts';
@@ -226,7 +226,7 @@ async function openOrInit(directory: string, identity: MemberIdentity): Promise<
 /** Name and founders are those of the command line; that the cluster was restored, only the directory knows. */
 async function ownClusterId(directory: string, { clusterId, joinSecret }: MemberIdentity): Promise<string> {
   const { clusterId: found } = await readIdentity(directory);
-  return joinSecret === null && foundedClusterId(found) === clusterId ? found : clusterId;
+  return joinSecret === null && originalClusterId(found) === clusterId ? found : clusterId;
 }
 
 function ownAddress({ id, members }: MemberIdentity): MemberAddress {

@@ -1,5 +1,5 @@
 import {
-  type HoldProof,
+  type HoldRef,
   type LeaseId,
   type Operation,
   ProtocolError,
@@ -245,7 +245,7 @@ export class StateMachine {
   }
 
   /** Whether the request that is meant holds: under this fence, or a later one of the same hold. */
-  isHeld({ fence, sequence, session }: HoldProof): boolean {
+  isHeld({ fence, sequence, session }: HoldRef): boolean {
     const lease = this.#state.leases.get(session);
     const request = isSession(lease) ? lease.session.requests.get(sequence) : undefined;
     return request !== undefined && !request.isWaiting && request.fence >= fence;

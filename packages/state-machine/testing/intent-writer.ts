@@ -78,7 +78,7 @@ export class Writer {
       const meant = this.#model.requests.filter(isMeant);
       return (meant.find((hold) => hold.session === session) ?? meant.at(-1))?.session ?? null;
     }
-    const sequence = 'keeping' in wanted ? wanted.keeping[0] : wanted.type === 'lockRelease' && wanted.sequence;
+    const sequence = 'heldLocks' in wanted ? wanted.heldLocks[0] : wanted.type === 'lockRelease' && wanted.sequence;
     const holds = this.#model.requests.filter((request) => request.fence > 0 && request.sequence === sequence);
     return (holds.find((hold) => hold.session === session) ?? holds[0])?.session ?? null;
   }

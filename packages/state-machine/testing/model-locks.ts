@@ -32,11 +32,11 @@ export function runOnLocks(model: Model, operation: LockOperation): Result | nul
       if (hold === null || hold.fence === 0 || hold.fence !== operation.fence) {
         return { type: 'lockRelease', revision: model.reached, outcome: 'ended' };
       }
-      const heir = operation.heir && heirIn(model, hold, operation.heir);
-      if (operation.heir !== null && heir === null) {
+      const successor = operation.successor && heirIn(model, hold, operation.successor);
+      if (operation.successor !== null && successor === null) {
         return { type: 'lockRelease', revision: model.reached, outcome: 'kept' };
       }
-      endHold(model, hold, 0, 'release', 'released', heir);
+      endHold(model, hold, 0, 'release', 'released', successor);
       model.notifications.push(released(hold));
       return { type: 'lockRelease', revision: model.reached, outcome: 'released' };
     }
@@ -123,7 +123,7 @@ function mustHaveSession(model: Model): number {
 
 function acquire(model: Model, operation: LockAcquire): LockState {
   const session = mustHaveSession(model);
-  const { claims, keeping, lockDelayMs, value, wait } = operation;
+  const { claims, heldLocks, lockDelayMs, value, wait } = operation;
   for (const claim of claims) {
     const limit = limitOf(model, claim.name);
     if (claim.mode === 'permits' && limit !== null && limit !== claim.limit) {
@@ -139,7 +139,7 @@ function acquire(model: Model, operation: LockAcquire): LockState {
     order,
     value,
     lockDelayMs,
-    keeping: keeping.filter((one) => (model.request(session, one)?.fence ?? 0) > 0),
+    heldLocks: heldLocks.filter((one) => (model.request(session, one)?.fence ?? 0) > 0),
     upgrading: false,
     fence: 0,
     sinceWallMs: header!.wallTimeMs,
@@ -195,7 +195,7 @@ function upgraderOf(model: Model, name: LockName): ModelRequest | null {
 function convert(
   model: Model,
   hold: ModelRequest,
-  { keeping, mode, wait }: LockConvert,
+  { heldLocks, mode, wait }: LockConvert,
 ): 'held' | 'queued' | 'refused' {
   const [claim, ...others] = hold.claims;
   if (others.length > 0 || claim?.name.kind !== 'lock') throw new ProtocolError('INVALID_ARGUMENT', '');
@@ -219,11 +219,13 @@ function convert(
     return 'held';
   }
   if (!wait) return 'refused';
-  const before = hold.keeping;
+  const before = hold.heldLocks;
   hold.upgrading = true;
-  hold.keeping = keeping.filter((one) => one !== hold.sequence && (model.request(hold.session, one)?.fence ?? 0) > 0);
+  hold.heldLocks = heldLocks.filter(
+    (one) => one !== hold.sequence && (model.request(hold.session, one)?.fence ?? 0) > 0,
+  );
   if (somebodyWaitsForEver(model)) {
-    Object.assign(hold, { upgrading: false, keeping: before });
+    Object.assign(hold, { upgrading: false, heldLocks: before });
     throw new ProtocolError('DEADLOCK', '');
   }
   if (model.queue(name).length > 0) return 'queued';
@@ -308,10 +310,10 @@ function isWaiting({ fence, upgrading }: ModelRequest): boolean {
 
 /** Who waits while one of these holds is kept. */
 function keepersOf(model: Model, holds: readonly ModelRequest[]): ModelRequest[] {
-  return model.requests.filter(({ fence, keeping, sequence, session, upgrading }) =>
+  return model.requests.filter(({ fence, heldLocks, sequence, session, upgrading }) =>
     holds.some((hold) => {
       if (session !== hold.session || !(fence === 0 || upgrading)) return false;
-      return keeping.includes(hold.sequence) || (upgrading && sequence === hold.sequence);
+      return heldLocks.includes(hold.sequence) || (upgrading && sequence === hold.sequence);
     }),
   );
 }
@@ -322,7 +324,7 @@ function endHold(
   delayMs: number,
   cause: 'lease' | 'release',
   end: HoldEnd,
-  heir: ModelRequest | null,
+  successor: ModelRequest | null,
 ): void {
   notePast(model, hold, end);
   conclude(model, hold, { state: 'released', fence: hold.fence });
@@ -333,9 +335,9 @@ function endHold(
   } else {
     model.requests = model.requests.filter((request) => request !== hold);
   }
-  if (heir !== null) {
-    grant(model, heir);
-    notifyGranted(model, heir);
+  if (successor !== null) {
+    grant(model, successor);
+    notifyGranted(model, successor);
   }
   grantWaiting(model);
   const { name } = hold.claims[0]!;
@@ -365,9 +367,9 @@ function breakHold(model: Model, hold: ModelRequest, now: boolean): number {
 function heirIn(model: Model, hold: ModelRequest, { sequence, session }: LockRequestId): ModelRequest | null {
   const [claim, ...others] = hold.claims;
   if (claim?.mode !== 'exclusive' || others.length > 0) throw new ProtocolError('INVALID_ARGUMENT', '');
-  const heir = model.request(session, sequence);
-  const waits = heir !== null && heir.fence === 0 && heir.claims.length === 1;
-  return waits && sameLock(heir.claims[0]!.name, claim.name) ? heir : null;
+  const successor = model.request(session, sequence);
+  const waits = successor !== null && successor.fence === 0 && successor.claims.length === 1;
+  return waits && sameLock(successor.claims[0]!.name, claim.name) ? successor : null;
 }
 
 function cancel(model: Model, sequence: number): 'queued' | 'held' | 'ended' {

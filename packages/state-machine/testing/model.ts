@@ -1,13 +1,13 @@
 // A second implementation of the whole state machine, to compare with: arrays, copies and loops, nothing kept that can be found out, no
 // limit but those that a short log can reach. It shares the vocabulary with the first and not a line of its logic.
 import {
+  type ActiveLockState,
   type CommandHeader,
   decodeCommand,
   decodeOperation,
   type Identity,
   type LockClaim,
   type LockName,
-  type LockStanding,
   type LockState,
   limits,
   type Operation,
@@ -52,7 +52,7 @@ export interface ModelRequest {
   readonly order: number;
   readonly value: Uint8Array | null;
   readonly lockDelayMs: number;
-  keeping: readonly number[];
+  heldLocks: readonly number[];
   /** It shares its only lock, and wants it alone. */
   upgrading: boolean;
   /** 0 while it waits. */
@@ -177,7 +177,7 @@ export class Model {
     return found === undefined || found.delayMs > 0 ? null : found;
   }
 
-  standing(request: ModelRequest): LockStanding {
+  standing(request: ModelRequest): ActiveLockState {
     if (request.fence > 0) return { state: 'held', fence: request.fence };
     const before = request.claims.map(({ name }) => this.holders(name).length + this.queue(name).indexOf(request));
     return { state: 'queued', ahead: Math.max(...before) };

@@ -92,7 +92,7 @@ export function withPriority(asked: LockAcquire, priority: number): LockAcquire 
 }
 
 export function acquireAll(claims: readonly LockClaim[], more: Partial<LockAcquire> = {}): LockAcquire {
-  return { type: 'lockAcquire', claims, wait: true, value: null, lockDelayMs: 0, keeping: [], priority: 0, ...more };
+  return { type: 'lockAcquire', claims, wait: true, value: null, lockDelayMs: 0, heldLocks: [], priority: 0, ...more };
 }
 
 export function share(name: LockName, more: Partial<LockAcquire> = {}): LockAcquire {
@@ -103,8 +103,8 @@ export function permits(name: LockName, count: number, limit: number, more: Part
   return acquireAll([{ mode: 'permits', name, limit, count }], more);
 }
 
-export function release(sequence: number, fence: number, heir: LockRequestId | null = null): LockRelease {
-  return { type: 'lockRelease', sequence, fence, heir };
+export function release(sequence: number, fence: number, successor: LockRequestId | null = null): LockRelease {
+  return { type: 'lockRelease', sequence, fence, successor };
 }
 
 export function proclaim(name: LockName, fence: number, value: string): Proclaim {

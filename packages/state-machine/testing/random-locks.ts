@@ -53,8 +53,8 @@ export const onLocks: readonly { weight: number; arbitrary: fc.Arbitrary<Resolve
       })
       .map((of) => (model: Model): Operation => {
         const published = of.claims[0]!.name.kind === 'election' ? bytes(of.value) : null;
-        const keeping = keptIn(model, of.keep, of.wait);
-        const asked = acquireAll(of.claims, { wait: of.wait, lockDelayMs: of.delay, value: published, keeping });
+        const heldLocks = keptIn(model, of.keep, of.wait);
+        const asked = acquireAll(of.claims, { wait: of.wait, lockDelayMs: of.delay, value: published, heldLocks });
         return withPriority(asked, of.priority);
       }),
   },
@@ -62,8 +62,12 @@ export const onLocks: readonly { weight: number; arbitrary: fc.Arbitrary<Resolve
     weight: 4,
     arbitrary: fc.tuple(name, rarely, fc.nat({ max: 5 })).map(([of, miss, inherits]) => (model: Model) => {
       const { fence, sequence } = holdOf(model, of, miss);
-      const heir = model.queue(of)[inherits];
-      return release(sequence, fence, heir === undefined ? null : { session: heir.session, sequence: heir.sequence });
+      const successor = model.queue(of)[inherits];
+      return release(
+        sequence,
+        fence,
+        successor === undefined ? null : { session: successor.session, sequence: successor.sequence },
+      );
     }),
   },
   {
@@ -90,8 +94,8 @@ export const onLocks: readonly { weight: number; arbitrary: fc.Arbitrary<Resolve
         const holders = model.holders(of);
         const sequence = holders[at % Math.max(1, holders.length)]?.sequence ?? at + 1;
         const wait = !down && !tries;
-        const keeping = keptIn(model, keep, wait).filter((kept) => kept !== sequence);
-        return { type: 'lockConvert', sequence, mode: down ? 'shared' : 'exclusive', wait, keeping };
+        const heldLocks = keptIn(model, keep, wait).filter((kept) => kept !== sequence);
+        return { type: 'lockConvert', sequence, mode: down ? 'shared' : 'exclusive', wait, heldLocks };
       }),
   },
   {
@@ -177,14 +181,15 @@ export const entanglement: fc.Arbitrary<Intent[]> = fc
           const session = (at % 5) + 1;
           const kept = keptBy(model, session, sparing);
           const hold = model.requests.find((request) => request.session === session && request.sequence === kept[0]);
-          if (what === 'take' || hold === undefined) return withPriority(acquireAll(claims, { keeping: kept }), before);
+          if (what === 'take' || hold === undefined)
+            return withPriority(acquireAll(claims, { heldLocks: kept }), before);
           if (what === 'give') return release(hold.sequence, hold.fence);
           return {
             type: 'lockConvert',
             sequence: hold.sequence,
             mode: 'exclusive',
             wait: true,
-            keeping: kept.slice(1),
+            heldLocks: kept.slice(1),
           };
         };
         return { ...opening, operation: wanted, identity: 'session', slot: at };

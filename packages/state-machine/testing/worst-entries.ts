@@ -84,7 +84,7 @@ for (const count of [1_000, longest]) {
     const first = all.open(1 + Math.ceil(count / perSession));
     all.do(first, acquire(lock('a')));
     for (let at = 0; at < count; at++) all.do(first + 1 + Math.floor(at / perSession), share(lock('a')));
-    return () => all.do(first, { type: 'lockRelease', sequence: 1, fence: 1, heir: null });
+    return () => all.do(first, { type: 'lockRelease', sequence: 1, fence: 1, successor: null });
   });
 }
 
@@ -101,7 +101,7 @@ timed('break 10,000 shared holds', () => {
   const first = all.open(2 + longest / perSession);
   all.do(first, acquire(lock('a')));
   for (let at = 0; at < longest; at++) all.do(first + 1 + Math.floor(at / perSession), share(lock('a')));
-  all.do(first, { type: 'lockRelease', sequence: 1, fence: 1, heir: null });
+  all.do(first, { type: 'lockRelease', sequence: 1, fence: 1, successor: null });
   return () => all.do(first, { type: 'lockBreak', name: lock('a'), fence: 2, holder: null, now: false });
 });
 
@@ -149,7 +149,7 @@ timed('release of a semaphore with 9,999 waiters', () => {
   all.do(first, permits(semaphore('a'), limit, limit));
   for (let at = 0; at < longest; at++)
     all.do(first + 1 + Math.floor(at / perSession), permits(semaphore('a'), 1, limit));
-  return () => all.do(first, { type: 'lockRelease', sequence: 1, fence: 1, heir: null });
+  return () => all.do(first, { type: 'lockRelease', sequence: 1, fence: 1, successor: null });
 });
 
 timed('1,024 compares with a lock that 10,000 share', () => {
@@ -169,7 +169,7 @@ timed('deadlock search', () => {
   all.do(first + 1, acquire(lock('kept')));
   all.do(first, acquire(lock('a')));
   for (let at = 0; at < longest; at++) all.do(first + 1 + Math.floor(at / perSession), acquire(lock('a')));
-  return () => all.do(first + 5, acquire(lock('a'), { keeping: [1] }));
+  return () => all.do(first + 5, acquire(lock('a'), { heldLocks: [1] }));
 });
 
 timed('end of a lease with 10,000 keys', () => {

@@ -98,7 +98,7 @@ class KeepaliveStream {
     const due: number[] = [];
     for (const message of decodeMemberFrame(frame)) {
       if (message.type === 'welcome') due.push(...this.#groups.keys());
-      else if (message.type === 'keepaliveAnswer') {
+      else if (message.type === 'keepaliveResponse') {
         const group = message.id - 1;
         this.#answers.record(Math.max(1, Math.round((performance.now() - (this.#sentMs[group] ?? 0)) * 1_000)));
         due.push(group);

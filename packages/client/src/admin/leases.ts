@@ -55,7 +55,7 @@ export async function renewLease(client: Client, lease: number, options: CallOpt
     },
     waitingFor(core, options),
   );
-  if (message.type !== 'keepaliveAnswer') throw new ConclaveError('PROTOCOL', `answered by ${message.type}`);
+  if (message.type !== 'keepaliveResponse') throw new ConclaveError('PROTOCOL', `answered by ${message.type}`);
   const [standing] = message.leases;
   if (standing === undefined) throw new ConclaveError('FENCED', `lease ${lease} is a session of another client`);
   return standing.ttlMs;
@@ -127,7 +127,7 @@ export async function leaseTimesLeft(
       },
       waitingFor(core, options),
     );
-    if (message.type !== 'leaseTimesAnswer') throw new ConclaveError('PROTOCOL', `answered by ${message.type}`);
+    if (message.type !== 'leaseTimesResponse') throw new ConclaveError('PROTOCOL', `answered by ${message.type}`);
     for (const { remainingMs } of message.leases) left.push(remainingMs);
   }
   return left;

@@ -1,10 +1,10 @@
 import {
+  type DesiredRole,
   encodeJoinToken,
   joinSecretBytes,
   limits,
   type MemberDescription,
   memberUrlProblem,
-  type WantedRole,
 } from '@conclave/protocol';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { check, checkOptions, integer, oneOf, type Rule, type Rules, shortText } from '../argument.ts';
@@ -18,7 +18,7 @@ export interface MemberRecord {
   readonly clientUrl: string;
   readonly peerUrl: string;
   /** `removed`: its id is never given again. */
-  readonly role: WantedRole | 'removed';
+  readonly role: DesiredRole | 'removed';
 }
 
 export interface ClusterRecord {
@@ -35,7 +35,7 @@ export interface AddMemberOptions extends WriteOptions {
   /** For people. `member-ID`, if not given. */
   readonly name?: string;
   /** `voter`, if not given: it votes once it has caught up. */
-  readonly role?: WantedRole;
+  readonly role?: DesiredRole;
 }
 
 const url: Rule = {
@@ -87,7 +87,7 @@ export async function addMember(client: Client, options: AddMemberOptions): Prom
 export async function setMemberRole(
   client: Client,
   member: number,
-  role: WantedRole | 'removed',
+  role: DesiredRole | 'removed',
   options: WriteOptions = {},
 ): Promise<boolean> {
   checkClient(client);

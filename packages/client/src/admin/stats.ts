@@ -1,16 +1,16 @@
 import {
   type ClusterHealth,
-  decodeStatsAnswer,
-  decodeStatsNews,
-  encodeStatsQuestion,
+  decodeStatsResult,
+  decodeStatsUpdate,
+  encodeStatsQuery,
   type MemberDetails,
   type MemberMessage,
   type MemberSample,
   type SnapshotDelivery,
-  type StatsAnswer,
-  type StatsNews,
-  type StatsQuestion,
+  type StatsQuery,
+  type StatsResult,
   type StatsSpan,
+  type StatsUpdate,
   statsSpans,
 } from '@conclave/protocol';
 import { checkOptions, integer, needsValue, oneOf, type Rules } from '../argument.ts';
@@ -33,8 +33,8 @@ export {
   type MemberSample,
   type MemberStats,
   type SnapshotDelivery,
-  type StatsNews,
   type StatsSpan,
+  type StatsUpdate,
   statsSpans,
   type TermCause,
   type TermRecord,
@@ -98,7 +98,7 @@ export async function snapshotDeliveries(
 export async function* watchStats(
   client: Client,
   options: Pick<CallOptions, 'signal'> = {},
-): AsyncGenerator<StatsNews, void, void> {
+): AsyncGenerator<StatsUpdate, void, void> {
   checkOptions(options, observeRules);
   const { signal } = options;
   const core = coreOfClient(client);
@@ -143,21 +143,21 @@ class Following implements LinkUser {
   }
 
   connected(): void {
-    this.#core.link.send({ type: 'statsFollow', on: true });
+    this.#core.link.send({ type: 'statsSubscribe', on: true });
   }
 
   /** Others may follow, too. */
   message(message: MemberMessage): boolean {
-    if (message.type !== 'statsNews') return false;
-    if (this.#news.push(message.news) > bounds.maxStatsNews) this.#news.shift();
+    if (message.type !== 'statsUpdate') return false;
+    if (this.#news.push(message.update) > bounds.maxStatsNews) this.#news.shift();
     this.#wake();
     return false;
   }
 
-  async next(): Promise<StatsNews> {
+  async next(): Promise<StatsUpdate> {
     for (;;) {
       const news = this.#news.shift();
-      if (news !== undefined) return readable(decodeStatsNews, news);
+      if (news !== undefined) return readable(decodeStatsUpdate, news);
       if (this.#failure !== null) throw this.#failure;
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
@@ -174,17 +174,17 @@ class Following implements LinkUser {
     const { link } = this.#core;
     this.#offState();
     link.leaveOut(this);
-    if (--this.#core.followers === 0 && link.isReady) link.send({ type: 'statsFollow', on: false });
+    if (--this.#core.followers === 0 && link.isReady) link.send({ type: 'statsSubscribe', on: false });
   }
 }
 
-async function ask<Q extends StatsQuestion>(
+async function ask<Q extends StatsQuery>(
   client: Client,
   question: Q,
   options: CallOptions,
-): Promise<Extract<StatsAnswer, { readonly about: Q['about'] }>> {
+): Promise<Extract<StatsResult, { readonly about: Q['about'] }>> {
   const core = coreOfClient(client);
-  const encoded = encodeStatsQuestion(question);
+  const encoded = encodeStatsQuery(question);
   const { message } = await core.exchange.ask(
     {
       what: `stats.${question.about}`,
@@ -192,12 +192,12 @@ async function ask<Q extends StatsQuestion>(
       changes: false,
       repeatable: true,
       bytes: 0,
-      message: (id) => ({ type: 'statsAsk', id, question: encoded }),
+      message: (id) => ({ type: 'statsRequest', id, query: encoded }),
     },
     waitingFor(core, options),
   );
-  const answer = message.type === 'statsAnswer' ? readable(decodeStatsAnswer, message.answer) : null;
-  if (answer?.about === question.about) return answer as Extract<StatsAnswer, { readonly about: Q['about'] }>;
+  const answer = message.type === 'statsResponse' ? readable(decodeStatsResult, message.result) : null;
+  if (answer?.about === question.about) return answer as Extract<StatsResult, { readonly about: Q['about'] }>;
   throw new ConclaveError(
     'PROTOCOL',
     `a question about ${question.about} was answered by ${answer?.about ?? message.type}`,

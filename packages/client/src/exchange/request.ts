@@ -3,13 +3,13 @@ import type {
   ClientMessage,
   ErrorBody,
   ErrorMessage,
-  KeepaliveAnswer,
-  LeaseTimesAnswer,
+  KeepaliveResponse,
+  LeaseTimesResponse,
   MemberMessage,
   Outcome,
   ResultMessage,
   SessionsResumed,
-  StatsAnswerMessage,
+  StatsResponse,
   StatusMessage,
   Transferred,
 } from '@conclave/protocol';
@@ -21,13 +21,13 @@ import type { RequestTrace } from './trace.ts';
 
 export type AnswerMessage =
   | ResultMessage
-  | KeepaliveAnswer
-  | LeaseTimesAnswer
+  | KeepaliveResponse
+  | LeaseTimesResponse
   | SessionsResumed
   | StatusMessage
   | Transferred
   | BackupChunk
-  | StatsAnswerMessage;
+  | StatsResponse;
 
 /** `sentMs`: when the sending that was answered left. `firstSentMs`: when the request left first, perhaps on another connection. */
 export interface Answered<M extends AnswerMessage = AnswerMessage> {
@@ -200,13 +200,13 @@ export type Reply = AnswerMessage | ErrorMessage;
 const replies: ReadonlySet<string> = new Set<Reply['type']>([
   'result',
   'error',
-  'keepaliveAnswer',
-  'leaseTimesAnswer',
+  'keepaliveResponse',
+  'leaseTimesResponse',
   'sessionsResumed',
   'status',
   'transferred',
   'backupChunk',
-  'statsAnswer',
+  'statsResponse',
 ]);
 
 export function isReply(message: MemberMessage): message is Reply {

@@ -47,7 +47,7 @@ async function grantedAfter(
       wait: true,
       value: null,
       lockDelayMs: 0,
-      keeping: [],
+      heldLocks: [],
       priority: 0,
     },
     { deadlineMs: Number.POSITIVE_INFINITY },

@@ -54,7 +54,7 @@ test('a forced release that the holder was not told of is found out by its next 
 
 test('holds are confirmed by a query if the member lags too far to confirm them with the keepalive', async (context) => {
   const harness = await Harness.start(context);
-  const late = await brokenUnheard(harness, (one) => (one.type === 'keepaliveAnswer' ? { ...one, lost: null } : one));
+  const late = await brokenUnheard(harness, (one) => (one.type === 'keepaliveResponse' ? { ...one, lost: null } : one));
   await outlives(harness, late.kept);
   assert.deepEqual([...sent(late.network)].toSorted(), ['keepalive', 'query']);
 });

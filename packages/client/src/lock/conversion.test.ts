@@ -161,7 +161,7 @@ test('a hold whose upgrade was granted unheard is not taken for broken: its fenc
   let deaf = true;
   // The member lags, so holds are confirmed by guard queries. The grant notification is lost.
   network.filters.replace = (message) => {
-    if (message.type === 'keepaliveAnswer') return { ...message, lost: null };
+    if (message.type === 'keepaliveResponse') return { ...message, lost: null };
     return message.type === 'granted' && deaf ? { type: 'contended', session: 999_999, sequence: 1 } : message;
   };
   network.current?.cut();

@@ -32,7 +32,7 @@ export class Conversion implements GrantListener {
   }
 
   /** False: others share it, and it was not to wait. Rejects with ConclaveError only. */
-  async run(mode: Mode, wait: boolean, keeping: readonly number[]): Promise<boolean> {
+  async run(mode: Mode, wait: boolean, heldLocks: readonly number[]): Promise<boolean> {
     const hold = this.#hold;
     if (hold.isConverting) {
       throw new ConclaveError('INVALID_ARGUMENT', `${this.#what}: another change of it is under way`);
@@ -40,7 +40,7 @@ export class Conversion implements GrantListener {
     hold.isConverting = true;
     hold.core.waiters.set(hold.sequence, this);
     try {
-      const isMade = await this.#run(mode, wait, keeping);
+      const isMade = await this.#run(mode, wait, heldLocks);
       this.#over();
       return isMade;
     } catch (error) {
@@ -71,8 +71,8 @@ export class Conversion implements GrantListener {
     this.#hold.core.waiters.delete(this.#hold.sequence);
   }
 
-  async #run(mode: Mode, wait: boolean, keeping: readonly number[]): Promise<boolean> {
-    const { fence, outcome } = await this.#ask({ mode, wait, keeping }, this.#waiting);
+  async #run(mode: Mode, wait: boolean, heldLocks: readonly number[]): Promise<boolean> {
+    const { fence, outcome } = await this.#ask({ mode, wait, heldLocks }, this.#waiting);
     if (outcome === 'refused') return false;
     if (outcome === 'ended' || fence === null) throw this.#ended();
     if (outcome === 'queued') await this.#granted(fence);
@@ -128,7 +128,7 @@ export class Conversion implements GrantListener {
   /** Asked until it is answered, or the session ends. */
   async #takeBack(): Promise<void> {
     try {
-      const back = { mode: 'shared', wait: false, keeping: [] } as const;
+      const back = { mode: 'shared', wait: false, heldLocks: [] } as const;
       const { fence } = await this.#ask(back, { deadlineMs: Number.POSITIVE_INFINITY }, true);
       if (fence === null) this.#ended();
       else this.#hold.converted(fence);

@@ -1,4 +1,4 @@
-import type { Broken, Fence, HoldProof, LockName, LockRequestId } from '@conclave/protocol';
+import type { Broken, Fence, HoldRef, LockName, LockRequestId } from '@conclave/protocol';
 import { Emitter } from '../emitter.ts';
 import { ConclaveError } from '../error.ts';
 import type { Exchange } from '../exchange/exchange.ts';
@@ -122,7 +122,7 @@ export class Hold {
   }
 
   /** For a keepalive. */
-  get proof(): HoldProof {
+  get proof(): HoldRef {
     return { ...this.#id, fence: this.fence };
   }
 

@@ -130,28 +130,28 @@ export class HeldHandle implements Lock {
   }
 
   /**
-   * To the heir; if that one does not wait any more (`kept`), to the next in turn. Once: later calls get the same promise. It never rejects:
+   * To the successor; if that one does not wait any more (`kept`), to the next in turn. Once: later calls get the same promise. It never rejects:
    * asked until it is answered, or the session ends, which releases it too.
    */
-  protected async giveBack(heir: LockRequestId | null): Promise<LockReleaseResult['outcome']> {
-    this.#released ??= this.#giveBack(heir);
+  protected async giveBack(successor: LockRequestId | null): Promise<LockReleaseResult['outcome']> {
+    this.#released ??= this.#giveBack(successor);
     return this.#released;
   }
 
-  async #giveBack(heir: LockRequestId | null): Promise<LockReleaseResult['outcome']> {
+  async #giveBack(successor: LockRequestId | null): Promise<LockReleaseResult['outcome']> {
     // Ours ends here before it ends there.
     this.hold.end('it was released', undefined);
-    const outcome = await this.#askRelease(heir);
+    const outcome = await this.#askRelease(successor);
     if (outcome === 'kept') await this.#askRelease(null);
     return outcome;
   }
 
-  async #askRelease(heir: LockRequestId | null): Promise<LockReleaseResult['outcome']> {
+  async #askRelease(successor: LockRequestId | null): Promise<LockReleaseResult['outcome']> {
     const { core, fence, isConverting, sequence } = this.hold;
     if (core.isFinal) return 'ended';
     // Whatever its fence is there by now.
     const ending = { type: 'lockCancel', sequence } as const;
-    const operation = encodeOperation(isConverting ? ending : { type: 'lockRelease', sequence, fence, heir });
+    const operation = encodeOperation(isConverting ? ending : { type: 'lockRelease', sequence, fence, successor });
     const mutation = { what: `release of ${this.name}`, operation, reason: null, givesBack: true } as const;
     try {
       const result = await core.mutate(mutation, { deadlineMs: Number.POSITIVE_INFINITY });

@@ -92,7 +92,7 @@ function operationOf(
   keeping: readonly number[],
   { lockDelayMs = 0, priority = 0 }: HoldOptions,
 ): LockAcquire {
-  return { type: 'lockAcquire', claims, wait, value, lockDelayMs, keeping, priority };
+  return { type: 'lockAcquire', claims, wait, value, lockDelayMs, heldLocks: keeping, priority };
 }
 
 async function attempt(

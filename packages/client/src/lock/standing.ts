@@ -1,4 +1,4 @@
-import { decodeResult, encodeOperation, type LockRequestId, type LockStanding } from '@conclave/protocol';
+import { type ActiveLockState, decodeResult, encodeOperation, type LockRequestId } from '@conclave/protocol';
 import type { Exchange, Waiting } from '../exchange/exchange.ts';
 
 /** Where a request for a lock stands, as of now; null: it neither waits nor holds. */
@@ -7,7 +7,7 @@ export async function standingOf(
   id: LockRequestId,
   what: string,
   waiting: Waiting,
-): Promise<{ readonly standing: LockStanding | null; readonly sentMs: number }> {
+): Promise<{ readonly standing: ActiveLockState | null; readonly sentMs: number }> {
   const operation = encodeOperation({ type: 'lockRequest', ...id });
   const { message, sentMs } = await exchange.ask(
     {

@@ -164,7 +164,7 @@ export class SessionCore {
 
   async #isAlive(session: number): Promise<boolean> {
     const { message, sentMs } = await this.#askVital((id) => ({ type: 'keepalive', id, leases: [session], holds: [] }));
-    const standing = message.type === 'keepaliveAnswer' ? message.leases[0] : undefined;
+    const standing = message.type === 'keepaliveResponse' ? message.leases[0] : undefined;
     if (standing === undefined || standing.ttlMs === null) return false;
     this.liveness.confirm(sentMs);
     return true;

@@ -1,9 +1,9 @@
 import {
-  gatheringMs,
-  type KeepaliveAnswer,
+  type KeepaliveResponse,
+  keepaliveBatchMs,
   type MemberMessage,
   type SessionClaim,
-  type SessionStanding,
+  type SessionTtl,
   type Welcome,
   wireLimits,
 } from '@conclave/protocol';
@@ -132,7 +132,7 @@ export class Sessions implements LinkUser {
     this.#claimed = [];
     this.#isConfirmed = true;
     claimed.forEach((core, at) => {
-      const standing: SessionStanding | undefined = welcome.sessions[at];
+      const standing: SessionTtl | undefined = welcome.sessions[at];
       core.resumed(standing?.ttlMs ?? null, helloSentMs);
     });
     for (const core of this.#cores) if (core.isFinal && !core.isAttached) void core.resume();
@@ -242,7 +242,7 @@ export class Sessions implements LinkUser {
     return withIt;
   }
 
-  #confirmHolds(holds: readonly Hold[], lost: KeepaliveAnswer['lost'], sentMs: number, untilMs: number): void {
+  #confirmHolds(holds: readonly Hold[], lost: KeepaliveResponse['lost'], sentMs: number, untilMs: number): void {
     if (lost === null) return holds[0]?.confirmTogether(this.#exchange, holds, untilMs);
     const isLost = new Set(lost);
     holds.forEach((hold, place) => {
@@ -268,10 +268,10 @@ export class Sessions implements LinkUser {
         },
         { deadlineMs: untilMs },
       );
-      if (message.type !== 'keepaliveAnswer') return;
+      if (message.type !== 'keepaliveResponse') return;
       this.#isConfirmed = true;
       // Together with those that were answered with it, and never later than counted from the keepalive: reading them together costs a member a fifth less.
-      this.#keepaliveBy(this.#environment.clock.nowMs() + this.#keepaliveMs() - gatheringMs(this.shortestTtlMs));
+      this.#keepaliveBy(this.#environment.clock.nowMs() + this.#keepaliveMs() - keepaliveBatchMs(this.shortestTtlMs));
       for (const { lease, ttlMs } of message.leases) {
         const core = this.#byId(lease);
         if (ttlMs === null) core?.ended('expired');

@@ -1,10 +1,10 @@
 import {
   type BackupRead,
   type ClientMessage,
-  encodeStatsAnswer,
+  encodeStatsResult,
   ProtocolError,
-  type StatsAnswer,
-  type StatsAsk,
+  type StatsRequest,
+  type StatsResult,
   type TransferLeader,
   wireLimits,
 } from '@conclave/protocol';
@@ -19,7 +19,7 @@ import type { ScheduledRequest } from './request-scheduler.ts';
 
 export type ClusterRequest = Extract<
   ClientMessage,
-  { type: 'statusRequest' | 'transferLeader' | 'backupRead' | 'statsFollow' | 'statsAsk' }
+  { type: 'statusRequest' | 'transferLeader' | 'backupRead' | 'statsSubscribe' | 'statsRequest' }
 >;
 
 /** What a client asks about members, and not about the state that they replicate. */
@@ -47,9 +47,9 @@ export class ClusterRequests {
         return this.#transferLeader(message, bytes);
       case 'backupRead':
         return this.#readBackup(message, bytes);
-      case 'statsFollow':
+      case 'statsSubscribe':
         return this.#services.stats.follow(this.#outbox, message.on);
-      case 'statsAsk':
+      case 'statsRequest':
         return this.#ask(message, bytes);
     }
   }
@@ -108,12 +108,12 @@ export class ClusterRequests {
     });
   }
 
-  #ask({ id, question }: StatsAsk, bytes: number): void {
-    const reply = (answer: StatsAnswer): void =>
-      this.#outbox.add({ type: 'statsAnswer', id, answer: encodeStatsAnswer(answer) });
+  #ask({ id, query }: StatsRequest, bytes: number): void {
+    const reply = (answer: StatsResult): void =>
+      this.#outbox.add({ type: 'statsResponse', id, result: encodeStatsResult(answer) });
     this.#schedule(id, bytes, bounds.smallAnswerBytes, (answered) => {
       this.#services.stats
-        .ask(question)
+        .ask(query)
         .then(reply, (error: unknown) => this.#replies.refuse(id, error))
         .finally(answered)
         .catch((error: unknown) => this.#services.failed(asError(error)));

@@ -9,7 +9,6 @@ import {
   decodeClientOperation,
   decodeOperation,
   encodeOperation,
-  foundedClusterId,
   type Granted,
   type Hello,
   isReadOnly,
@@ -19,6 +18,7 @@ import {
   type MemberMessage,
   type Mutate,
   minProtocolVersion,
+  originalClusterId,
   ProtocolError,
   protocolVersion,
   type QueryRequest,
@@ -26,7 +26,7 @@ import {
   type SessionEndCause,
   type SessionOpenRequest,
   type SessionResume,
-  type SessionStanding,
+  type SessionTtl,
   type Traced,
   toErrorBody,
   wireLimits,
@@ -230,8 +230,8 @@ export class ClientConnection implements Attached {
       case 'statusRequest':
       case 'transferLeader':
       case 'backupRead':
-      case 'statsFollow':
-      case 'statsAsk':
+      case 'statsSubscribe':
+      case 'statsRequest':
         return this.#cluster.take(message, bytes);
       case 'traced':
         this.#traced = message;
@@ -249,7 +249,7 @@ export class ClientConnection implements Attached {
     }
     const own = this.#services.cluster().clusterId;
     // A cluster that was restored is the same to its clients: the incarnation tells them what it means for them.
-    if (clusterId !== null && foundedClusterId(clusterId) !== foundedClusterId(own)) {
+    if (clusterId !== null && originalClusterId(clusterId) !== originalClusterId(own)) {
       throw new ProtocolError('INVALID_ARGUMENT', `this is cluster ${own}, not ${clusterId}`);
     }
     this.#budget.charge(sessions.length * costMs.step);
@@ -283,7 +283,7 @@ export class ClientConnection implements Attached {
     return { by: this, writer: this.#writer, isHandshake: this.#state === 'greeting', author: this.#replies.author };
   }
 
-  #adopt(standings: readonly SessionStanding[]): void {
+  #adopt(standings: readonly SessionTtl[]): void {
     for (const { session } of standings) {
       if (this.#services.attachments.isAttached(session, this)) this.#sessions.add(session);
     }
@@ -449,7 +449,7 @@ export class ClientConnection implements Attached {
         return this.#replies.refuse(id, new ProtocolError('UNAVAILABLE', 'no leader could confirm it'));
       const { lost, ttlsMs } = answer;
       const standing = renewed.map((lease, at) => ({ lease, ttlMs: ttlsMs[at] ?? null }));
-      this.#outbox.add({ type: 'keepaliveAnswer', id, leases: standing, lost });
+      this.#outbox.add({ type: 'keepaliveResponse', id, leases: standing, lost });
     };
     this.#services.keepalives.take({ leases: renewed, holds, done });
   }
@@ -462,7 +462,7 @@ export class ClientConnection implements Attached {
       if (leftMs === null)
         return this.#replies.refuse(id, new ProtocolError('UNAVAILABLE', 'no leader could confirm it'));
       const times = leases.map((lease, at) => ({ lease, remainingMs: leftMs[at] ?? null }));
-      this.#outbox.add({ type: 'leaseTimesAnswer', id, leases: times });
+      this.#outbox.add({ type: 'leaseTimesResponse', id, leases: times });
     });
   }
 

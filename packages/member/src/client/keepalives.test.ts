@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Member } from '@conclave/member';
-import type { HoldProof, LeaseId } from '@conclave/protocol';
+import type { HoldRef, LeaseId } from '@conclave/protocol';
 import { TestCluster } from '../../testing/cluster.ts';
 import { bytes, RawClient } from '../../testing/raw-client.ts';
 import type { Timers } from '../environment.ts';
@@ -48,7 +48,7 @@ class Stage {
   }
 
   take(leases: readonly LeaseId[], ...sequences: readonly number[]): void {
-    const holds = sequences.map((sequence): HoldProof => ({ session: 7, sequence, fence: 1 }));
+    const holds = sequences.map((sequence): HoldRef => ({ session: 7, sequence, fence: 1 }));
     this.keepalives.take({ leases, holds, done: (answer) => this.answers.push(answer) });
   }
 
@@ -166,7 +166,7 @@ test('a keepalive names what is lost, through any member, as soon as the break w
   const [operator] = clients as [RawClient];
   for (const holder of clients) {
     const session = await holder.openSession(60_000);
-    const proofs: HoldProof[] = [];
+    const proofs: HoldRef[] = [];
     for (const [at, text] of ['a', 'b', 'c'].entries()) {
       const name = { kind: 'lock', name: bytes(text) } as const;
       const claims = [{ mode: 'exclusive', name }] as const;
@@ -176,7 +176,7 @@ test('a keepalive names what is lost, through any member, as soon as the break w
         wait: false,
         value: null,
         lockDelayMs: 0,
-        keeping: [],
+        heldLocks: [],
         priority: 0,
       } as const;
       const sequence = at + 1;
@@ -184,14 +184,14 @@ test('a keepalive names what is lost, through any member, as soon as the break w
       assert.ok(held.type === 'lockAcquire' && held.state === 'held');
       proofs.push({ session, sequence, fence: held.fence });
     }
-    const ask = async (id: number, holds: readonly HoldProof[]): Promise<readonly number[] | null> => {
+    const ask = async (id: number, holds: readonly HoldRef[]): Promise<readonly number[] | null> => {
       holder.send({ type: 'keepalive', id, leases: [session], holds });
-      const answer = await holder.answer('keepaliveAnswer', id);
+      const answer = await holder.answer('keepaliveResponse', id);
       assert.deepEqual(answer.leases, [{ lease: session, ttlMs: 60_000 }]);
       return answer.lost;
     };
     assert.deepEqual(await ask(100, proofs), []);
-    const [, b] = proofs as [HoldProof, HoldProof];
+    const [, b] = proofs as [HoldRef, HoldRef];
     const name = { kind: 'lock', name: bytes('b') } as const;
     await operator.ask({ type: 'lockBreak', name, fence: b.fence, holder: null, now: true });
     const lost = await ask(101, [...proofs, { ...b, sequence: 99 }, { ...b, session: 999 }]);

@@ -1,4 +1,4 @@
-import { gatheringMs, type HoldProof, type LeaseId, limits } from '@conclave/protocol';
+import { type HoldRef, keepaliveBatchMs, type LeaseId, limits } from '@conclave/protocol';
 import type { StateMachine } from '@conclave/state-machine';
 import type { Barrier } from '../barrier.ts';
 import type { Cancel, Clock, Timers } from '../environment.ts';
@@ -15,7 +15,7 @@ export interface KeptAlive {
 
 interface Asked {
   readonly leases: readonly LeaseId[];
-  readonly holds: readonly HoldProof[];
+  readonly holds: readonly HoldRef[];
   /** Null: leadership could not be confirmed. */
   readonly done: (answer: KeptAlive | null) => void;
 }
@@ -67,10 +67,10 @@ export class Keepalives {
   /** How long the one of them that lives shortest can wait for others. */
   #spareMs(leases: readonly LeaseId[]): number {
     // Those of a session that moved on are none any more: then there may be no lease at all.
-    let spareMs = gatheringMs(limits.maxTtlMs);
+    let spareMs = keepaliveBatchMs(limits.maxTtlMs);
     for (const lease of leases) {
       const ttlMs = this.#machine.sessionTtlMs(lease);
-      spareMs = Math.min(spareMs, ttlMs === null ? bounds.leaseGatherMs : gatheringMs(ttlMs));
+      spareMs = Math.min(spareMs, ttlMs === null ? bounds.leaseGatherMs : keepaliveBatchMs(ttlMs));
     }
     return spareMs;
   }

@@ -40,7 +40,7 @@ function wire(): Wire {
 
 const progress = (revision: number): MemberMessage => ({ type: 'watchProgress', watches: [1], revision });
 const keepalive = (id: number): MemberMessage => ({
-  type: 'keepaliveAnswer',
+  type: 'keepaliveResponse',
   lost: [],
   id,
   leases: Array.from({ length: wireLimits.maxLeasesPerKeepalive }, (_, at) => ({

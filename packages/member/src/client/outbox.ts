@@ -167,9 +167,9 @@ export class Outbox {
 /** Elements of the lists that a message carries. */
 function elementsOf(message: MemberMessage): number {
   switch (message.type) {
-    case 'leaseTimesAnswer':
+    case 'leaseTimesResponse':
       return message.leases.length;
-    case 'keepaliveAnswer':
+    case 'keepaliveResponse':
       return message.leases.length + (message.lost?.length ?? 0) / valuesPerElement;
     case 'sessionsResumed':
       return message.sessions.length;
@@ -191,8 +191,8 @@ function elementsOf(message: MemberMessage): number {
     case 'granted':
     case 'result':
     case 'sessionEnded':
-    case 'statsAnswer':
-    case 'statsNews':
+    case 'statsResponse':
+    case 'statsUpdate':
     case 'transferred':
     case 'watchCreated':
     case 'watchEnded':

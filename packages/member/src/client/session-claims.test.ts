@@ -76,11 +76,11 @@ test('a keepalive renews what is on its connection, and plain leases; for a sess
   const lease = granted.type === 'leaseGrant' ? granted.lease : 0;
   await b.ask(get('k'));
   for (const client of [a, b]) client.send({ type: 'keepalive', id: 99, leases: [session, lease], holds: [] });
-  assert.deepEqual((await a.wait('keepaliveAnswer')).leases, [
+  assert.deepEqual((await a.wait('keepaliveResponse')).leases, [
     { lease: session, ttlMs: 60_000 },
     { lease, ttlMs: 9_000 },
   ]);
-  assert.deepEqual((await b.wait('keepaliveAnswer')).leases, [{ lease, ttlMs: 9_000 }]);
+  assert.deepEqual((await b.wait('keepaliveResponse')).leases, [{ lease, ttlMs: 9_000 }]);
   const fenced = b.received.find(({ type }) => type === 'sessionEnded');
   assert.ok(fenced?.type === 'sessionEnded' && fenced.session === session && fenced.cause === 'fenced');
   assert.ok(!a.received.some(({ type }) => type === 'sessionEnded'));

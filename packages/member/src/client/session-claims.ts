@@ -1,4 +1,4 @@
-import { encodeOperation, type LeaseId, type SessionClaim, type SessionStanding } from '@conclave/protocol';
+import { encodeOperation, type LeaseId, type SessionClaim, type SessionTtl } from '@conclave/protocol';
 import type { StateMachine } from '@conclave/state-machine';
 import type { Clock } from '../environment.ts';
 import type { Renewals } from '../lease/renewals.ts';
@@ -8,7 +8,7 @@ import { bounds } from '../settings.ts';
 import type { Attached, Attachments } from './attachments.ts';
 
 /** Null: it could not be found out whether they live. */
-type Done = (standings: readonly SessionStanding[] | null) => void;
+type Done = (standings: readonly SessionTtl[] | null) => void;
 
 /** Who claims, and from which queue its claims are proposed. */
 interface Claimant {
@@ -103,7 +103,7 @@ function standings(
   claims: readonly SessionClaim[],
   living: readonly SessionClaim[],
   ttlsMs: readonly (number | null)[],
-): SessionStanding[] {
+): SessionTtl[] {
   const ttlOf = new Map(living.map(({ session }, at) => [session, ttlsMs[at] ?? null]));
   return claims.map(({ session }) => ({ session, ttlMs: ttlOf.get(session) ?? null }));
 }

@@ -91,7 +91,7 @@ export interface HandOverEnded {
   readonly refusal: TransferRefusal | null;
 }
 
-/** How a member fares, told to all others about once a second: encoded `StatsNews`. */
+/** How a member fares, told to all others about once a second: encoded `StatsUpdate`. */
 export interface StatsReport {
   readonly type: 'stats';
   readonly news: Uint8Array;
@@ -109,7 +109,7 @@ export interface InspectSnapshots {
   readonly request: PeerRequestId;
 }
 
-/** Encoded `StatsAnswer`. */
+/** Encoded `StatsResult`. */
 export interface Inspected {
   readonly type: 'inspected';
   readonly request: PeerRequestId;

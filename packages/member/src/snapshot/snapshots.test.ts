@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Member } from '@conclave/member';
-import { decodeStatsAnswer, encodeStatsQuestion, type SnapshotDelivery } from '@conclave/protocol';
+import { decodeStatsResult, encodeStatsQuery, type SnapshotDelivery } from '@conclave/protocol';
 import { TestCluster } from '../../testing/cluster.ts';
 import { get, put, RawClient } from '../../testing/raw-client.ts';
 
@@ -118,10 +118,10 @@ test('how far a member is with its snapshot is known through every other one, un
   await operator.wait('welcome');
   let id = 1_000;
   const deliveries = async (): Promise<readonly SnapshotDelivery[]> => {
-    const question = encodeStatsQuestion({ about: 'snapshots' });
-    operator.send({ type: 'statsAsk', id: ++id, question });
-    const answered = await operator.wait('statsAnswer', (message) => message.id === id);
-    const answer = decodeStatsAnswer(answered.answer);
+    const query = encodeStatsQuery({ about: 'snapshots' });
+    operator.send({ type: 'statsRequest', id: ++id, query });
+    const answered = await operator.wait('statsResponse', (message) => message.id === id);
+    const answer = decodeStatsResult(answered.result);
     return answer.about === 'snapshots' ? answer.deliveries : [];
   };
   assert.deepEqual(await deliveries(), []);

@@ -90,7 +90,7 @@ test('while no majority has room, what would let the state grow is refused throu
   const [first] = clients as [RawClient];
   const session = await first.openSession(60_000);
   const name = { kind: 'lock', name: bytes('deploy') } as const;
-  const rest = { wait: true, value: null, lockDelayMs: 0, keeping: [], priority: 0 };
+  const rest = { wait: true, value: null, lockDelayMs: 0, heldLocks: [], priority: 0 };
   const acquire: Operation = { type: 'lockAcquire', claims: [{ mode: 'exclusive', name }], ...rest };
   const held = await first.ask(acquire, { session, sequence: 1 });
   const fence = held.type === 'lockAcquire' && held.state === 'held' ? held.fence : 0;
@@ -112,7 +112,7 @@ test('while no majority has room, what would let the state grow is refused throu
   const txn = await first.ask({ type: 'txn', compares: [], then: [remove('a'), get('b') as TxnOperation], else: [] });
   assert.equal(txn.type, 'txn');
   assert.equal((await first.ask({ type: 'leaseRevoke', lease })).type, 'leaseRevoke');
-  const release: Operation = { type: 'lockRelease', sequence: 1, fence, heir: null };
+  const release: Operation = { type: 'lockRelease', sequence: 1, fence, successor: null };
   assert.equal((await first.ask(release, { session, sequence: 3 })).type, 'lockRelease');
   await first.ask({ type: 'sessionClose', session });
   const joinSecretHash = new Uint8Array(32);

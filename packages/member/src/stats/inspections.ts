@@ -1,12 +1,12 @@
 import type { MemberId } from '@conclave/core';
 import {
   type ClientDetails,
-  decodeStatsAnswer,
-  encodeStatsAnswer,
+  decodeStatsResult,
+  encodeStatsResult,
   type MemberDetails,
   ProtocolError,
   type SnapshotDelivery,
-  type StatsAnswer,
+  type StatsResult,
   statsLimits,
 } from '@conclave/protocol';
 import type { Cancel, Host } from '../environment.ts';
@@ -16,7 +16,7 @@ import { bounds } from '../settings.ts';
 import type { Watchman } from './watchman.ts';
 
 interface Waiting {
-  readonly resolve: (answer: StatsAnswer) => void;
+  readonly resolve: (answer: StatsResult) => void;
   readonly reject: (error: ProtocolError) => void;
   readonly patience: Cancel;
 }
@@ -33,7 +33,7 @@ export class Inspections {
   readonly #startedMs: number;
   readonly #waiting = new Map<PeerRequestId, Waiting>();
   /** Questions to other members that are not answered yet. All who ask meanwhile get the same answer. */
-  readonly #asking = new Map<string, Promise<StatsAnswer>>();
+  readonly #asking = new Map<string, Promise<StatsResult>>();
   /** To collect them takes long when there are ten thousand connections. */
   #details: { readonly untilMs: number; readonly details: MemberDetails } | null = null;
 
@@ -66,14 +66,14 @@ export class Inspections {
     return answer.about === 'snapshots' ? answer.deliveries : elsewhere(leader, answer);
   }
 
-  async #ask(member: MemberId, type: 'inspect' | 'inspectSnapshots'): Promise<StatsAnswer> {
+  async #ask(member: MemberId, type: 'inspect' | 'inspectSnapshots'): Promise<StatsResult> {
     const question = `${type} ${member}`;
     const answer = this.#asking.get(question) ?? this.#send(member, type).finally(() => this.#asking.delete(question));
     this.#asking.set(question, answer);
     return answer;
   }
 
-  async #send(member: MemberId, type: 'inspect' | 'inspectSnapshots'): Promise<StatsAnswer> {
+  async #send(member: MemberId, type: 'inspect' | 'inspectSnapshots'): Promise<StatsResult> {
     const { links, timers } = this.#parts;
     return new Promise((resolve, reject) => {
       const request = links.takeRequest();
@@ -87,21 +87,21 @@ export class Inspections {
   }
 
   asked(from: MemberId, { request }: Inspect): void {
-    const answer = encodeStatsAnswer({ about: 'member', details: this.#own() });
+    const answer = encodeStatsResult({ about: 'member', details: this.#own() });
     this.#parts.links.send(from, { type: 'inspected', request, answer });
   }
 
   askedForSnapshots(from: MemberId, { request }: InspectSnapshots): void {
     const { links, snapshots } = this.#parts;
     void snapshots.deliveries().then((deliveries) => {
-      links.send(from, { type: 'inspected', request, answer: encodeStatsAnswer({ about: 'snapshots', deliveries }) });
+      links.send(from, { type: 'inspected', request, answer: encodeStatsResult({ about: 'snapshots', deliveries }) });
     });
   }
 
   answered({ answer: bytes, request }: Inspected): void {
     const waiting = this.#take(request);
     try {
-      waiting?.resolve(decodeStatsAnswer(bytes));
+      waiting?.resolve(decodeStatsResult(bytes));
     } catch (error) {
       // A member of another release says it otherwise.
       if (!(error instanceof ProtocolError)) throw error;
@@ -144,7 +144,7 @@ export class Inspections {
   }
 }
 
-function elsewhere(member: MemberId, { about }: StatsAnswer): never {
+function elsewhere(member: MemberId, { about }: StatsResult): never {
   throw new ProtocolError('UNAVAILABLE', `member ${member} has answered about ${about}, which it was not asked`);
 }
 

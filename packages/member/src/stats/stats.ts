@@ -1,15 +1,15 @@
 import type { MemberId } from '@conclave/core';
 import {
   type Alarm,
-  decodeStatsNews,
-  decodeStatsQuestion,
-  encodeStatsNews,
+  decodeStatsQuery,
+  decodeStatsUpdate,
+  encodeStatsUpdate,
   type MemberSample,
   type MemberStats,
   ProtocolError,
-  type StatsAnswer,
-  type StatsNews,
+  type StatsResult,
   type StatsSpan,
+  type StatsUpdate,
   statsLimits,
   statsSpans,
 } from '@conclave/protocol';
@@ -123,7 +123,7 @@ export class Stats {
     this.#lookForTrouble(known);
     this.#note(id, fresh, this.watchman.alarms);
     const own = { member: id, ...fresh, alarms: this.watchman.alarms };
-    const news = encodeStatsNews({ members: [own], terms: this.terms.latest });
+    const news = encodeStatsUpdate({ members: [own], terms: this.terms.latest });
     for (const peer of known) if (peer !== id) links.send(peer, { type: 'stats', news });
     for (const member of this.#samples.keys()) if (!known.includes(member as MemberId)) this.#forget(member);
     this.#tell();
@@ -173,9 +173,9 @@ export class Stats {
 
   /** What another member says of itself. One of another release may say it otherwise: that is no reason to part. */
   heard(from: MemberId, bytes: Uint8Array): void {
-    let news: StatsNews;
+    let news: StatsUpdate;
     try {
-      news = decodeStatsNews(bytes);
+      news = decodeStatsUpdate(bytes);
     } catch (error) {
       if (error instanceof ProtocolError) return;
       throw error;
@@ -202,8 +202,8 @@ export class Stats {
   }
 
   /** Rejects with ProtocolError. */
-  async ask(bytes: Uint8Array): Promise<StatsAnswer> {
-    const question = decodeStatsQuestion(bytes);
+  async ask(bytes: Uint8Array): Promise<StatsResult> {
+    const question = decodeStatsQuery(bytes);
     switch (question.about) {
       case 'samples': {
         const { member, span } = question;
@@ -226,7 +226,7 @@ export class Stats {
       const last = { minutes: samples.minutes.slice(-1), hours: samples.hours.slice(-1), day: samples.day.slice(-1) };
       return { member, ...last, alarms: this.#alarmsOf(member) };
     });
-    follower.add({ type: 'statsNews', news: encodeStatsNews({ members, terms: this.terms.all }) });
+    follower.add({ type: 'statsUpdate', update: encodeStatsUpdate({ members, terms: this.terms.all }) });
   }
 
   #tell(): void {
@@ -234,7 +234,7 @@ export class Stats {
       const members = [...this.#samples.keys()].map((member) => {
         return { member, ...(this.#fresh.get(member) ?? none), alarms: this.#alarmsOf(member) };
       });
-      const news = encodeStatsNews({ members, terms: this.terms.all });
+      const news = encodeStatsUpdate({ members, terms: this.terms.all });
       this.#send(news, [...this.#followers]);
     }
     this.#fresh.clear();
@@ -246,7 +246,7 @@ export class Stats {
    */
   #send(news: Uint8Array, followers: readonly Outbox[]): void {
     for (const follower of followers.slice(0, followersPerTurn)) {
-      if (!follower.isCongested) follower.add({ type: 'statsNews', news });
+      if (!follower.isCongested) follower.add({ type: 'statsUpdate', update: news });
     }
     const rest = followers.slice(followersPerTurn);
     if (rest.length > 0) this.#parts.timers.soon(() => this.#send(news, rest));

@@ -5,6 +5,6 @@ const maxGatheringMs = 250;
  * Milliseconds that a member lets the keepalive of a session wait for others, to pass them on and answer them together. None of the ttl is lost: both sides count from before
  * or after it. Clients know it as well: each counts the time to its next keepalive from the answer, less this, and so comes back with those it was answered with.
  */
-export function gatheringMs(ttlMs: number): number {
+export function keepaliveBatchMs(ttlMs: number): number {
   return Math.min(ttlMs / gatheringsPerTtl, maxGatheringMs);
 }

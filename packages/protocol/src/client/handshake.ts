@@ -1,7 +1,7 @@
 // The first message of each side. Nothing else is read from a connection before its hello.
 import { limits } from '../limits.ts';
 import type { LeaseId } from '../operation.ts';
-import type { SessionStanding } from '../result.ts';
+import type { SessionTtl } from '../result.ts';
 import { sessionStanding } from '../result-schema.ts';
 import { boolean, bytes, integer, nullable, text } from '../schema/primitive.ts';
 import { type CaseTable, list, type Structure, structure } from '../schema/structure.ts';
@@ -54,7 +54,7 @@ export interface Welcome {
   readonly windowBytes: number;
   /** The largest frame that this member takes. At most `wireLimits.maxClientFrameBytes`. */
   readonly maxFrameBytes: number;
-  readonly sessions: readonly SessionStanding[];
+  readonly sessions: readonly SessionTtl[];
 }
 
 const version = integer('version', 1, 0xffff);

@@ -34,11 +34,11 @@ import {
   type Granted,
   grantedCase,
   type Keepalive,
-  type KeepaliveAnswer,
+  type KeepaliveResponse,
   keepaliveAnswerCase,
   keepaliveCase,
   type LeaseTimes,
-  type LeaseTimesAnswer,
+  type LeaseTimesResponse,
   leaseTimesAnswerCase,
   leaseTimesCase,
   type SessionEnded,
@@ -51,10 +51,10 @@ import {
   sessionsResumedCase,
 } from './session.ts';
 import {
-  type StatsAnswerMessage,
-  type StatsAsk,
-  type StatsFollow,
-  type StatsNewsMessage,
+  type StatsRequest,
+  type StatsResponse,
+  type StatsSubscribe,
+  type StatsUpdateMessage,
   statsAnswerCase,
   statsAskCase,
   statsFollowCase,
@@ -99,8 +99,8 @@ export type ClientMessage =
   | StatusRequest
   | TransferLeader
   | BackupRead
-  | StatsFollow
-  | StatsAsk
+  | StatsSubscribe
+  | StatsRequest
   | Traced;
 
 export type MemberMessage =
@@ -108,8 +108,8 @@ export type MemberMessage =
   | ResultMessage
   | ErrorMessage
   | SessionsResumed
-  | KeepaliveAnswer
-  | LeaseTimesAnswer
+  | KeepaliveResponse
+  | LeaseTimesResponse
   | Granted
   | Broken
   | Contended
@@ -124,8 +124,8 @@ export type MemberMessage =
   | MembersChanged
   | Transferred
   | BackupChunk
-  | StatsNewsMessage
-  | StatsAnswerMessage
+  | StatsUpdateMessage
+  | StatsResponse
   | Goodbye;
 
 export const clientMessage: Union<ClientMessage> = union<ClientMessage, 'type'>('client message', 'type', {
@@ -143,8 +143,8 @@ export const clientMessage: Union<ClientMessage> = union<ClientMessage, 'type'>(
   statusRequest: statusRequestCase,
   transferLeader: transferLeaderCase,
   backupRead: backupReadCase,
-  statsFollow: statsFollowCase,
-  statsAsk: statsAskCase,
+  statsSubscribe: statsFollowCase,
+  statsRequest: statsAskCase,
   traced: tracedCase,
 });
 
@@ -153,8 +153,8 @@ export const memberMessage: Union<MemberMessage> = union<MemberMessage, 'type'>(
   result: resultCase,
   error: errorCase,
   sessionsResumed: sessionsResumedCase,
-  keepaliveAnswer: keepaliveAnswerCase,
-  leaseTimesAnswer: leaseTimesAnswerCase,
+  keepaliveResponse: keepaliveAnswerCase,
+  leaseTimesResponse: leaseTimesAnswerCase,
   granted: grantedCase,
   broken: brokenCase,
   contended: contendedCase,
@@ -169,7 +169,7 @@ export const memberMessage: Union<MemberMessage> = union<MemberMessage, 'type'>(
   membersChanged: membersChangedCase,
   transferred: transferredCase,
   backupChunk: backupChunkCase,
-  statsNews: statsNewsCase,
-  statsAnswer: statsAnswerCase,
+  statsUpdate: statsNewsCase,
+  statsResponse: statsAnswerCase,
   goodbye: goodbyeCase,
 });

@@ -2,7 +2,7 @@
 import { limits } from '../limits.ts';
 import type { Fence, LeaseId, LeaseRemaining } from '../operation.ts';
 import { leaseRemaining } from '../operation-schema.ts';
-import type { SessionStanding } from '../result.ts';
+import type { SessionTtl } from '../result.ts';
 import { sessionStanding } from '../result-schema.ts';
 import { boolean, choice, integer, nullable, text } from '../schema/primitive.ts';
 import { record } from '../schema/record.ts';
@@ -35,17 +35,17 @@ export interface SessionResume {
 export interface SessionsResumed {
   readonly type: 'sessionsResumed';
   readonly id: number;
-  readonly sessions: readonly SessionStanding[];
+  readonly sessions: readonly SessionTtl[];
 }
 
-export interface LeaseStanding {
+export interface LeaseTtl {
   readonly lease: LeaseId;
   /** Confirmed, counted from when the keepalive was sent. Null: it has ended. */
   readonly ttlMs: number | null;
 }
 
 /** A hold: the acquire that has it, and its fence. */
-export interface HoldProof {
+export interface HoldRef {
   readonly session: LeaseId;
   /** Of the acquire. */
   readonly sequence: number;
@@ -53,21 +53,21 @@ export interface HoldProof {
 }
 
 /**
- * A keepalive that asks, too, which of these holds are lost. Only to members that have the feature `holds`. Answered by `keepaliveAnswer` or
+ * A keepalive that asks, too, which of these holds are lost. Only to members that have the feature `holds`. Answered by `keepaliveResponse` or
  * `error`.
  */
 export interface Keepalive {
   readonly type: 'keepalive';
   readonly id: number;
   readonly leases: readonly LeaseId[];
-  readonly holds: readonly HoldProof[];
+  readonly holds: readonly HoldRef[];
 }
 
-export interface KeepaliveAnswer {
-  readonly type: 'keepaliveAnswer';
+export interface KeepaliveResponse {
+  readonly type: 'keepaliveResponse';
   readonly id: number;
-  /** As in `keepaliveAnswer`. */
-  readonly leases: readonly LeaseStanding[];
+  /** As in `keepaliveResponse`. */
+  readonly leases: readonly LeaseTtl[];
   /**
    * Places in the request, from 0, of what is not held any more: of a state that has everything acknowledged before the keepalive arrived. All others
    * are held, under that fence or a later one. Null: this member's state is not that new, and nothing is known.
@@ -75,7 +75,7 @@ export interface KeepaliveAnswer {
   readonly lost: readonly number[] | null;
 }
 
-/** How much time leases and sessions have left, anybody's; renews nothing. Answered by `leaseTimesAnswer` or `error`. */
+/** How much time leases and sessions have left, anybody's; renews nothing. Answered by `leaseTimesResponse` or `error`. */
 export interface LeaseTimes {
   readonly type: 'leaseTimes';
   readonly id: number;
@@ -83,8 +83,8 @@ export interface LeaseTimes {
 }
 
 /** In the order of the request; confirmed like a keepalive. `remainingMs` null: it has ended. */
-export interface LeaseTimesAnswer {
-  readonly type: 'leaseTimesAnswer';
+export interface LeaseTimesResponse {
+  readonly type: 'leaseTimesResponse';
   readonly id: number;
   readonly leases: readonly LeaseRemaining[];
 }
@@ -134,7 +134,7 @@ export interface SessionEnded {
   readonly cause: SessionEndCause;
 }
 
-export const leaseStanding: Structure<LeaseStanding> = structure<LeaseStanding>('LeaseStanding', {
+export const leaseStanding: Structure<LeaseTtl> = structure<LeaseTtl>('LeaseTtl', {
   lease: shared.leaseId,
   ttlMs: nullable(shared.ttlMs),
 });
@@ -154,7 +154,7 @@ export const sessionResumeCase: CaseTable<SessionResume, 'type'> = {
   fields: { id: requestId, sessions: list(sessionClaim, wireLimits.maxSessionsPerConnection) },
 };
 
-export const holdProof: Structure<HoldProof> = structure<HoldProof>('HoldProof', {
+export const holdProof: Structure<HoldRef> = structure<HoldRef>('HoldRef', {
   session: shared.leaseId,
   sequence: shared.sequence,
   fence: shared.fence,
@@ -174,7 +174,7 @@ export const leaseTimesCase: CaseTable<LeaseTimes, 'type'> = {
   fields: { id: requestId, leases: list(shared.leaseId, wireLimits.maxLeasesPerKeepalive) },
 };
 
-export const leaseTimesAnswerCase: CaseTable<LeaseTimesAnswer, 'type'> = {
+export const leaseTimesAnswerCase: CaseTable<LeaseTimesResponse, 'type'> = {
   tag: 84,
   fields: { id: requestId, leases: list(leaseRemaining, wireLimits.maxLeasesPerKeepalive) },
 };
@@ -184,7 +184,7 @@ export const sessionsResumedCase: CaseTable<SessionsResumed, 'type'> = {
   fields: { id: requestId, sessions: list(sessionStanding, wireLimits.maxSessionsPerConnection) },
 };
 
-export const keepaliveAnswerCase: CaseTable<KeepaliveAnswer, 'type'> = {
+export const keepaliveAnswerCase: CaseTable<KeepaliveResponse, 'type'> = {
   tag: 68,
   fields: {
     id: requestId,

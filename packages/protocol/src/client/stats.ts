@@ -4,45 +4,45 @@ import type { CaseTable } from '../schema/structure.ts';
 import { requestId } from './request.ts';
 import { wireLimits } from './wire-limits.ts';
 
-/** From now on, or not any more, `statsNews` comes: at once with the last of everything, then every second. */
-export interface StatsFollow {
-  readonly type: 'statsFollow';
+/** From now on, or not any more, `statsUpdate` comes: at once with the last of everything, then every second. */
+export interface StatsSubscribe {
+  readonly type: 'statsSubscribe';
   readonly on: boolean;
 }
 
-export interface StatsNewsMessage {
-  readonly type: 'statsNews';
-  /** Encoded `StatsNews`. */
-  readonly news: Uint8Array;
+export interface StatsUpdateMessage {
+  readonly type: 'statsUpdate';
+  /** Encoded `StatsUpdate`. */
+  readonly update: Uint8Array;
 }
 
-/** Answered by `statsAnswer` or `error`. */
-export interface StatsAsk {
-  readonly type: 'statsAsk';
+/** Answered by `statsResponse` or `error`. */
+export interface StatsRequest {
+  readonly type: 'statsRequest';
   readonly id: number;
-  /** Encoded `StatsQuestion`. */
-  readonly question: Uint8Array;
+  /** Encoded `StatsQuery`. */
+  readonly query: Uint8Array;
 }
 
-export interface StatsAnswerMessage {
-  readonly type: 'statsAnswer';
+export interface StatsResponse {
+  readonly type: 'statsResponse';
   readonly id: number;
-  /** Encoded `StatsAnswer`. */
-  readonly answer: Uint8Array;
+  /** Encoded `StatsResult`. */
+  readonly result: Uint8Array;
 }
 
-export const statsFollowCase: CaseTable<StatsFollow, 'type'> = { tag: 20, fields: { on: boolean } };
+export const statsFollowCase: CaseTable<StatsSubscribe, 'type'> = { tag: 20, fields: { on: boolean } };
 
-export const statsAskCase: CaseTable<StatsAsk, 'type'> = {
+export const statsAskCase: CaseTable<StatsRequest, 'type'> = {
   tag: 21,
-  fields: { id: requestId, question: bytes('question', 1, wireLimits.maxNameBytes) },
+  fields: { id: requestId, query: bytes('query', 1, wireLimits.maxNameBytes) },
 };
 
 const told = bytes('bytes', 1, wireLimits.maxStatsBytes);
 
-export const statsNewsCase: CaseTable<StatsNewsMessage, 'type'> = { tag: 91, fields: { news: told } };
+export const statsNewsCase: CaseTable<StatsUpdateMessage, 'type'> = { tag: 91, fields: { update: told } };
 
-export const statsAnswerCase: CaseTable<StatsAnswerMessage, 'type'> = {
+export const statsAnswerCase: CaseTable<StatsResponse, 'type'> = {
   tag: 92,
-  fields: { id: requestId, answer: told },
+  fields: { id: requestId, result: told },
 };

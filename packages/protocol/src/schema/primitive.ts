@@ -34,7 +34,7 @@ export const boolean: Type<boolean> = {
   read: (from) => from.boolean(),
 };
 
-/** MessagePack bin of `min` to `max` bytes. What `read` gives is a view of the frame: copy it before keeping it. */
+/** MessagePack bin of `min` to `max` bytes. What `read` gives is a view of the frame: copy it before heldLocks it. */
 export function bytes(name: string, min: number, max: number): Type<Uint8Array> {
   const check = (value: Uint8Array): Uint8Array => {
     if (value.length < min) throw new SchemaViolation(`${value.length} bytes, at least ${min} are needed`);

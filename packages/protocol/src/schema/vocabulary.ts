@@ -1,6 +1,6 @@
 // The types that operations, results, events and messages share.
 import { limits } from '../limits.ts';
-import type { KeyRange, LockKind, LockName, LockRequestId, WantedRole } from '../operation.ts';
+import type { DesiredRole, KeyRange, LockKind, LockName, LockRequestId } from '../operation.ts';
 import { isReservedKey } from '../reserved-key.ts';
 import type { KeyValue } from '../result.ts';
 import { bytes, choice, integer, nullable, text } from './primitive.ts';
@@ -121,9 +121,9 @@ function mustBeUrl(url: string): string {
   return url;
 }
 
-export const wantedRole: Type<WantedRole> = choice<WantedRole>('role', { learner: 0, voter: 1 });
+export const wantedRole: Type<DesiredRole> = choice<DesiredRole>('role', { learner: 0, voter: 1 });
 
-export const memberRole: Type<WantedRole | 'removed'> = choice<WantedRole | 'removed'>('role', {
+export const memberRole: Type<DesiredRole | 'removed'> = choice<DesiredRole | 'removed'>('role', {
   learner: 0,
   voter: 1,
   removed: 2,

@@ -249,7 +249,7 @@ export class Holders {
       // That of the present hold is the client's own session, as long as it lives.
       const operation =
         releases || present.signal.aborted
-          ? ({ type: 'lockRelease', sequence, fence: held.fence, heir: null } as const)
+          ? ({ type: 'lockRelease', sequence, fence: held.fence, successor: null } as const)
           : ({ type: 'lockCancel', sequence } as const);
       await sdk.perform(operation, options);
       return { revision: null, wrote: false, items: null };

@@ -296,7 +296,7 @@ export class Roamer {
     if (roll < 0.85 && sequence !== this.#sequence) return { type: 'lockCancel', sequence };
     const hold = this.#holds.length === 0 ? null : random.pick(this.#holds);
     if (hold === null) return this.#put();
-    return { type: 'lockRelease', sequence: hold.sequence, fence: hold.fence, heir: null };
+    return { type: 'lockRelease', sequence: hold.sequence, fence: hold.fence, successor: null };
   }
 
   #put(): ClientMutation {
@@ -317,7 +317,7 @@ export class Roamer {
       wait: random.chance(0.5),
       value: null,
       lockDelayMs: random.pick([0, 200]),
-      keeping: [],
+      heldLocks: [],
     };
   }
 

@@ -83,8 +83,8 @@ function writeRequest(writer: RecordWriter, request: LockRequest): void {
       .u32(count);
   }
   writer.u64(request.order).u64(request.fence).u64(request.sinceWallMs);
-  writer.u32(request.lockDelayMs).u32(request.delayMs).nullableBlob(request.value).u16(request.keeping.length);
-  for (const sequence of request.keeping) writer.u64(sequence);
+  writer.u32(request.lockDelayMs).u32(request.delayMs).nullableBlob(request.value).u16(request.heldLocks.length);
+  for (const sequence of request.heldLocks) writer.u64(sequence);
   if (request.isDelayed) {
     writer.u8(request.endedBy === null ? 0 : 1);
     if (request.endedBy !== null) writeClient(writer, request.endedBy);

@@ -266,7 +266,7 @@ function place(state: State, request: LockRequest): void {
 function keep(request: LockRequest): void {
   if (!(request.isWaiting || request.isUpgrading) || request.session === null) return;
   const { requests } = request.session.session;
-  for (const sequence of request.keeping) requests.get(sequence)?.keptBy.add(request);
+  for (const sequence of request.heldLocks) requests.get(sequence)?.keptBy.add(request);
 }
 
 /** Somebody holds it or a delay runs, or it would have been granted to the first that waits. */

@@ -76,8 +76,8 @@ export function loadRequest(state: State, key: Uint8Array, value: Uint8Array): L
   const lockDelayMs = reader.u32();
   const delayMs = reader.u32();
   const published = reader.nullableBlob()?.slice() ?? null;
-  const keeping: number[] = [];
-  for (let left = reader.u16(); left > 0; left--) keeping.push(reader.u64());
+  const heldLocks: number[] = [];
+  for (let left = reader.u16(); left > 0; left--) heldLocks.push(reader.u64());
   const endedBy = delayMs === 0 || reader.u8() === 0 ? null : readClient(reader);
   const priority = hasPriority ? reader.u8() : 0;
   reader.expect(priority > 0 === hasPriority, 'a priority that is none');
@@ -92,7 +92,7 @@ export function loadRequest(state: State, key: Uint8Array, value: Uint8Array): L
     order,
     lockDelayMs,
     published,
-    keeping,
+    heldLocks,
     sinceWallMs,
   );
   request.fence = fence;

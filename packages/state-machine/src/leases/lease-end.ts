@@ -38,7 +38,7 @@ function endRequests(state: State, draft: Draft, { session, ttlMs }: SessionLeas
   grantWaiting(state, draft, [...waiting, ...upgrading].flatMap(locksOf));
   const holds = requests.filter(({ isWaiting }) => !isWaiting).toSorted(byTurn);
   for (const hold of holds) {
-    endHold(state, draft, hold, { end, cause: 'lease', delayMs: delayAfter(hold, ttlMs, end), heir: null });
+    endHold(state, draft, hold, { end, cause: 'lease', delayMs: delayAfter(hold, ttlMs, end), successor: null });
   }
 }
 

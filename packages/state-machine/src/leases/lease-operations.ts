@@ -11,7 +11,7 @@ import {
   type SessionOpen,
   type SessionOpenResult,
   type SessionProof,
-  type SessionStanding,
+  type SessionTtl,
 } from '@conclave/protocol';
 import type { Draft } from '../apply/draft.ts';
 import { latin1Of } from '../keys/key-bytes.ts';
@@ -52,7 +52,7 @@ export function sessionAttach(state: State, draft: Draft, { sessions }: SessionA
   return { type: 'sessionAttach', sessions: sessions.map((proof) => attach(state, draft, proof)) };
 }
 
-function attach(state: State, draft: Draft, { epoch, secretHash, session: id }: SessionProof): SessionStanding {
+function attach(state: State, draft: Draft, { epoch, secretHash, session: id }: SessionProof): SessionTtl {
   const lease = state.secrets.get(latin1Of(secretHash));
   // An equal epoch is somebody else's, or an earlier sending of this one: nobody could tell their connections apart.
   if (lease === undefined || lease.id !== id || lease.session.epoch >= epoch) return { session: id, ttlMs: null };

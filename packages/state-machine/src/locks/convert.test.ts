@@ -133,8 +133,8 @@ test('a circle through an upgrade and kept holds is found, whoever closes it, al
     member.do(acquire(lock('b')), session(1, 1));
     for (const id of [1, 2]) member.do(share(a), session(id, 2));
     // 2 waits for b and keeps a; 1 has b, and wants a alone.
-    const wanting = (): Applied => member.do(acquire(lock('b'), { keeping: [2] }), session(2, 3));
-    const upgrading = (): Applied => member.do(up(2, { keeping: [1] }), session(1, 3));
+    const wanting = (): Applied => member.do(acquire(lock('b'), { heldLocks: [2] }), session(2, 3));
+    const upgrading = (): Applied => member.do(up(2, { heldLocks: [1] }), session(1, 3));
     const [first, second] = upgradesLast ? [wanting, upgrading] : [upgrading, wanting];
     assert.equal(codeOf(first()), null);
     member.checkpoint();
@@ -154,7 +154,7 @@ test('an upgrade that goes before somebody who keeps his share of the lock while
     { mode: 'shared', name: a },
     { mode: 'exclusive', name: lock('b') },
   ];
-  assert.equal(stateOf(member.do(acquireAll(both, { keeping: [1] }), session(2, 2))), 'queued');
+  assert.equal(stateOf(member.do(acquireAll(both, { heldLocks: [1] }), session(2, 2))), 'queued');
   assert.equal(codeOf(member.do(up(1), session(1, 2))), 'DEADLOCK');
   // Refused, it stands in nobody's way.
   assert.deepEqual(granted(member.do(release(1, 3), session(3, 2))), ['2:2 under 4']);
@@ -169,7 +169,7 @@ test('two that would wait for each other are found among any number who share it
   assert.equal(answerOf(member.do(up(1), session(1, 2)))?.outcome, 'queued');
   assert.equal(codeOf(member.do(up(1), session(2, 2))), 'DEADLOCK');
   assert.equal(
-    answerOf(member.do({ type: 'lockConvert', sequence: 1, mode: 'shared', wait: false, keeping: [] }, session(1, 3)))
+    answerOf(member.do({ type: 'lockConvert', sequence: 1, mode: 'shared', wait: false, heldLocks: [] }, session(1, 3)))
       ?.outcome,
     'held',
   );
@@ -185,7 +185,7 @@ test('a share that is kept is not to be had alone, also where nobody else has on
     { mode: 'exclusive', name: lock('b') },
   ];
   member.do(acquireAll(both), session(2, 1));
-  member.do(acquire(lock('b'), { keeping: [1] }), session(1, 2));
+  member.do(acquire(lock('b'), { heldLocks: [1] }), session(1, 2));
   assert.equal(codeOf(member.do(up(1), session(1, 3))), 'DEADLOCK');
   assert.deepEqual(modes(member), ['shared']);
   assert.deepEqual(granted(member.do(release(1, 2), session(3, 2))), ['2:1 under 3']);
@@ -197,8 +197,8 @@ test('who waits in the queue waits for an upgrade, too: the circle goes through 
   member.do(acquire(lock('b')), session(3, 1));
   member.do(up(1), session(1, 2));
   // 3 stands behind the upgrade of 1, which waits for 2, which wants what 3 keeps.
-  assert.equal(stateOf(member.do(share(a, { keeping: [1] }), session(3, 2))), 'queued');
-  assert.equal(codeOf(member.do(acquire(lock('b'), { keeping: [1] }), session(2, 2))), 'DEADLOCK');
+  assert.equal(stateOf(member.do(share(a, { heldLocks: [1] }), session(3, 2))), 'queued');
+  assert.equal(codeOf(member.do(acquire(lock('b'), { heldLocks: [1] }), session(2, 2))), 'DEADLOCK');
 });
 
 test('what is no hold of one lock has no mode that changes, and who does not want to wait is told so', () => {
@@ -223,11 +223,11 @@ test('what is no hold of one lock has no mode that changes, and who does not wan
 });
 
 function up(sequence: number, more: Partial<LockConvert> = {}): LockConvert {
-  return { type: 'lockConvert', sequence, mode: 'exclusive', wait: true, keeping: [], ...more };
+  return { type: 'lockConvert', sequence, mode: 'exclusive', wait: true, heldLocks: [], ...more };
 }
 
 function down(sequence: number): LockConvert {
-  return { type: 'lockConvert', sequence, mode: 'shared', wait: false, keeping: [] };
+  return { type: 'lockConvert', sequence, mode: 'shared', wait: false, heldLocks: [] };
 }
 
 function withSessions(count: number): Member {

@@ -95,15 +95,15 @@ export function stopUpgrading(state: State, hold: LockRequest): void {
   hold.isUpgrading = false;
   removeWaiter(state, sessionOf(hold));
   keepNothing(hold);
-  hold.keeping = [];
+  hold.heldLocks = [];
   state.ledger.touch(hold);
 }
 
 /** Hands an exclusive hold that has just ended to this one, before its turn. */
-export function grantHeir(state: State, draft: Draft, heir: LockRequest): void {
-  leaveQueues(state, heir);
-  grant(state, draft, heir);
-  notifyGranted(draft, heir);
+export function grantHeir(state: State, draft: Draft, successor: LockRequest): void {
+  leaveQueues(state, successor);
+  grant(state, draft, successor);
+  notifyGranted(draft, successor);
 }
 
 /** What a hold ends with. */
@@ -113,7 +113,7 @@ export interface Ending {
   readonly cause: DeleteCause;
   /** Nobody is granted what it held until the leader's `lockDelayEnd`. */
   readonly delayMs: number;
-  readonly heir: LockRequest | null;
+  readonly successor: LockRequest | null;
 }
 
 /** Ends the hold and grants the next. What the election published is replaced by the successor's value, or deleted: one revision either way. */
@@ -132,7 +132,7 @@ export function endHold(state: State, draft: Draft, request: LockRequest, ending
   } else {
     vacate(request);
     state.ledger.drop(request);
-    if (ending.heir !== null) grantHeir(state, draft, ending.heir);
+    if (ending.successor !== null) grantHeir(state, draft, ending.successor);
     grantWaiting(state, draft, locksOf(request));
   }
   if (lock.name.kind !== 'election' || holds(lock)) return;
@@ -212,7 +212,7 @@ function leaveQueues(state: State, request: LockRequest): void {
 
 function keepNothing(request: LockRequest): void {
   const { requests } = sessionOf(request).session;
-  for (const sequence of request.keeping) requests.get(sequence)?.keptBy.delete(request);
+  for (const sequence of request.heldLocks) requests.get(sequence)?.keptBy.delete(request);
 }
 
 function beginDelay(state: State, draft: Draft, request: LockRequest, { delayMs, end }: Ending): void {

@@ -1,9 +1,9 @@
 import {
+  type ActiveLockState,
   type ClientAddress,
   type LockAcquire,
   type LockAcquireResult,
   type LockClaim,
-  type LockStanding,
   type LockState,
   ProtocolError,
 } from '@conclave/protocol';
@@ -43,19 +43,19 @@ export function lockAcquire(state: State, draft: Draft, operation: LockAcquire):
 }
 
 /** The state of a request that waits or holds: what a resent acquire is told. */
-export function requestState(request: LockRequest): LockStanding {
+export function requestState(request: LockRequest): ActiveLockState {
   if (!request.isWaiting) return { state: 'held', fence: request.fence };
   return { state: 'queued', ahead: Math.max(...request.claims.map(({ lock }) => ahead(lock, request))) };
 }
 
 /** Changes nothing yet: what it names may be refused. */
 function requestFor(state: State, draft: Draft, session: SessionLease, operation: LockAcquire): LockRequest {
-  const { keeping, lockDelayMs, priority, value } = operation;
+  const { heldLocks, lockDelayMs, priority, value } = operation;
   const claims = operation.claims.map((claim) => claimOn(state, session.client, claim));
   const kept = value === null ? null : value.slice();
   const { sequence, index, wallTimeMs } = draft;
   // What is no hold now never counts as kept, also not when a later acquire takes that sequence.
-  const held = keeping.filter((one) => session.session.requests.get(one)?.isWaiting === false);
+  const held = heldLocks.filter((one) => session.session.requests.get(one)?.isWaiting === false);
   return new LockRequest(claims, session.id, session, sequence, priority, index, lockDelayMs, kept, held, wallTimeMs);
 }
 
@@ -74,8 +74,8 @@ function claimOn(state: State, client: ClientAddress, claim: LockClaim): Claim {
 
 /** Throws DEADLOCK, and has changed nothing then. */
 function lineUp({ session }: SessionLease, request: LockRequest): void {
-  const { claims, keeping, priority } = request;
-  const kept = keeping.flatMap((sequence) => session.requests.get(sequence) ?? []);
+  const { claims, heldLocks, priority } = request;
+  const kept = heldLocks.flatMap((sequence) => session.requests.get(sequence) ?? []);
   // Whoever stands behind it waits for it from now on, and may keep what it needs.
   const mayCloseCircle = kept.length > 0 || claims.some(({ lock }) => lock.queue.hasBehind(priority));
   for (const { lock } of claims) lock.queue.add(request);

@@ -33,7 +33,7 @@ function toExclusive(
   session: SessionLease,
   hold: LockRequest,
   claim: Claim,
-  { keeping, wait }: LockConvert,
+  { heldLocks, wait }: LockConvert,
 ): LockConvertResult {
   const { lock, mode } = claim;
   if (mode === 'exclusive') return answer(draft, 'held', hold.fence);
@@ -45,7 +45,7 @@ function toExclusive(
   }
   if (!wait) return answer(draft, 'refused', hold.fence);
   checkWaiterQuota(state, session);
-  beginUpgrading(session, hold, lock, keeping);
+  beginUpgrading(session, hold, lock, heldLocks);
   addWaiter(state, session);
   if (lock.queue.size === 0) notifyContended(draft, lock, hold);
   state.ledger.touch(hold);
@@ -66,8 +66,8 @@ function refuseIfKept(hold: LockRequest, claim: Claim): void {
 }
 
 /** Throws DEADLOCK, also when somebody else waits for the same, and changes nothing then. */
-function beginUpgrading({ session }: SessionLease, hold: LockRequest, lock: Lock, keeping: readonly number[]): void {
-  const kept = keeping.flatMap((sequence) => {
+function beginUpgrading({ session }: SessionLease, hold: LockRequest, lock: Lock, heldLocks: readonly number[]): void {
+  const kept = heldLocks.flatMap((sequence) => {
     const one = session.requests.get(sequence);
     return one === undefined || one.isWaiting || one === hold ? [] : one;
   });
@@ -83,7 +83,7 @@ function beginUpgrading({ session }: SessionLease, hold: LockRequest, lock: Lock
     lock.upgrading = null;
     for (const one of kept) one.keptBy.delete(hold);
   });
-  hold.keeping = kept.map(({ sequence }) => sequence);
+  hold.heldLocks = kept.map(({ sequence }) => sequence);
 }
 
 function onlyClaim({ claims }: LockRequest): Claim {

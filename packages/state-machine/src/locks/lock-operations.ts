@@ -29,9 +29,9 @@ export function lockRelease(state: State, draft: Draft, operation: LockRelease):
   const { session } = sessionOfDraft(draft, 'lockRelease');
   const hold = session.requests.get(operation.sequence);
   if (hold === undefined || hold.isWaiting || hold.fence !== operation.fence) return released(draft, 'ended');
-  const heir = operation.heir === null ? null : heirOf(state, hold, operation.heir);
-  if (operation.heir !== null && heir === null) return released(draft, 'kept');
-  endHold(state, draft, hold, { end: 'released', cause: 'release', delayMs: 0, heir });
+  const successor = operation.successor === null ? null : heirOf(state, hold, operation.successor);
+  if (operation.successor !== null && successor === null) return released(draft, 'kept');
+  endHold(state, draft, hold, { end: 'released', cause: 'release', delayMs: 0, successor });
   notifyReleased(draft, hold);
   return released(draft, 'released');
 }
@@ -48,7 +48,7 @@ export function lockBreak(state: State, draft: Draft, operation: LockBreak): Loc
     longestMs = Math.max(longestMs, delayMs);
     // Its holder is told first: what hands the lock on is behind it for every member.
     notifyBroken(draft, hold, delayMs);
-    endHold(state, draft, hold, { end: 'broken', cause: 'release', delayMs, heir: null });
+    endHold(state, draft, hold, { end: 'broken', cause: 'release', delayMs, successor: null });
   }
   for (const request of delayed) endDelay(state, draft, request);
   const hasBroken = broken.length + delayed.length > 0;
@@ -77,7 +77,7 @@ export function lockCancel(state: State, draft: Draft, operation: LockCancel): L
     return { type: 'lockCancel', revision: draft.reached, was: 'ended' };
   }
   if (!request.isWaiting) {
-    endHold(state, draft, request, { end: 'released', cause: 'release', delayMs: 0, heir: null });
+    endHold(state, draft, request, { end: 'released', cause: 'release', delayMs: 0, successor: null });
     notifyReleased(draft, request);
     return { type: 'lockCancel', revision: draft.reached, was: 'held' };
   }
@@ -158,11 +158,11 @@ export function requestOf(state: State, { sequence, session }: LockRequestId): L
 function heirOf(state: State, hold: LockRequest, id: LockRequestId): LockRequest | null {
   const [claim, ...others] = hold.claims;
   if (claim?.mode !== 'exclusive' || others.length > 0) {
-    throw new ProtocolError('INVALID_ARGUMENT', 'heir: only an exclusive hold of one lock is handed over');
+    throw new ProtocolError('INVALID_ARGUMENT', 'successor: only an exclusive hold of one lock is handed over');
   }
-  const heir = requestOf(state, id);
-  const waits = heir !== undefined && heir.claims.length === 1 && claim.lock.queue.has(heir);
-  return waits ? heir : null;
+  const successor = requestOf(state, id);
+  const waits = successor !== undefined && successor.claims.length === 1 && claim.lock.queue.has(successor);
+  return waits ? successor : null;
 }
 
 function remember(state: State, lease: SessionLease, sequence: number): void {

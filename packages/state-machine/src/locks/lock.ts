@@ -68,7 +68,7 @@ export class LockRequest {
   /** What an election publishes at the grant. */
   readonly value: Uint8Array | null;
   /** Sequences of the holds that its session keeps while this one waits, last for what it waited. */
-  keeping: readonly number[];
+  heldLocks: readonly number[];
   /** Requests that wait while their session keeps this hold. */
   readonly keptBy: Set<LockRequest> = new Set();
   /** 0 while it waits. */
@@ -98,7 +98,7 @@ export class LockRequest {
     order: number,
     lockDelayMs: number,
     value: Uint8Array | null,
-    keeping: readonly number[],
+    heldLocks: readonly number[],
     sinceWallMs: number,
   ) {
     this.claims = claims;
@@ -109,7 +109,7 @@ export class LockRequest {
     this.order = order;
     this.lockDelayMs = lockDelayMs;
     this.value = value;
-    this.keeping = keeping;
+    this.heldLocks = heldLocks;
     this.sinceWallMs = sinceWallMs;
   }
 

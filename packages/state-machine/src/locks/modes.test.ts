@@ -215,8 +215,8 @@ test('a request that would wait for itself is refused, and the cycle is named', 
   const member = withSessions(3);
   member.do(acquire(a), session(1, 1));
   member.do(acquire(b), session(2, 1));
-  assert.equal(stateOf(member.do(acquire(b, { keeping: [1] }), session(1, 2))).state, 'queued');
-  const { response } = member.do(acquire(a, { keeping: [1] }), session(2, 2));
+  assert.equal(stateOf(member.do(acquire(b, { heldLocks: [1] }), session(1, 2))).state, 'queued');
+  const { response } = member.do(acquire(a, { heldLocks: [1] }), session(2, 2));
   assert.ok(response?.type === 'error');
   assert.equal(response.code, 'DEADLOCK');
   assert.equal(response.outcome, 'not-applied');
@@ -229,10 +229,10 @@ test('a request that would wait for itself is refused, and the cycle is named', 
 test('holders of permits that all wait for another one wait for ever, and no sooner', () => {
   const member = withSessions(3);
   for (const id of [1, 2, 3]) member.do(permits(s, 1, 3), session(id, 1));
-  assert.equal(stateOf(member.do(permits(s, 1, 3, { keeping: [1] }), session(1, 2))).state, 'queued');
+  assert.equal(stateOf(member.do(permits(s, 1, 3, { heldLocks: [1] }), session(1, 2))).state, 'queued');
   // 3 may give its own back: then 1 has two, ends, and 2 has what it wants.
-  assert.equal(stateOf(member.do(permits(s, 1, 3, { keeping: [1] }), session(2, 2))).state, 'queued');
-  const { response } = member.do(permits(s, 1, 3, { keeping: [1] }), session(3, 2));
+  assert.equal(stateOf(member.do(permits(s, 1, 3, { heldLocks: [1] }), session(2, 2))).state, 'queued');
+  const { response } = member.do(permits(s, 1, 3, { heldLocks: [1] }), session(3, 2));
   assert.ok(response?.type === 'error');
   assert.equal(response.code, 'DEADLOCK');
   assert.match(String(response.details['cycle']), /^semaphore "s" \(3:2\) → .*semaphore "s" \(3:2\)$/);
@@ -245,9 +245,9 @@ test('permits that are kept count for as many as they are', () => {
   member.do(permits(s, 1, 4), session(2, 1));
   member.do(acquire(a), session(3, 1));
   // 1 keeps two of four, and waits for a; 3 has a, and wants three: one more than there can be.
-  member.do(acquire(a, { keeping: [1] }), session(1, 2));
-  assert.equal(codeOf(member.do(permits(s, 3, 4, { keeping: [1] }), session(3, 2))), 'DEADLOCK');
-  assert.equal(stateOf(member.do(permits(s, 2, 4, { keeping: [1] }), session(3, 3))).state, 'queued');
+  member.do(acquire(a, { heldLocks: [1] }), session(1, 2));
+  assert.equal(codeOf(member.do(permits(s, 3, 4, { heldLocks: [1] }), session(3, 2))), 'DEADLOCK');
+  assert.equal(stateOf(member.do(permits(s, 2, 4, { heldLocks: [1] }), session(3, 3))).state, 'queued');
 });
 
 test('the circle of a request for several names what it waits for, and not what is free', () => {
@@ -258,8 +258,8 @@ test('the circle of a request for several names what it waits for, and not what 
     { mode: 'exclusive', name: lock('free') },
     { mode: 'exclusive', name: b },
   ];
-  member.do(acquireAll(several, { keeping: [1] }), session(1, 2));
-  const { response } = member.do(acquire(a, { keeping: [1] }), session(2, 2));
+  member.do(acquireAll(several, { heldLocks: [1] }), session(1, 2));
+  const { response } = member.do(acquire(a, { heldLocks: [1] }), session(2, 2));
   assert.ok(response?.type === 'error');
   assert.equal(response.details['cycle'], 'lock "a" (2:2) → lock "b" (1:2) → lock "a" (2:2)');
 });
@@ -269,7 +269,7 @@ test('who keeps nothing while it waits is in no cycle: another task of the sessi
   member.do(acquire(a), session(1, 1));
   member.do(acquire(b), session(2, 1));
   assert.equal(stateOf(member.do(acquire(b), session(1, 2))).state, 'queued');
-  assert.equal(stateOf(member.do(acquire(a, { keeping: [1] }), session(2, 2))).state, 'queued');
+  assert.equal(stateOf(member.do(acquire(a, { heldLocks: [1] }), session(2, 2))).state, 'queued');
 });
 
 test('a cycle is found through queues and after a load, and gone with the hold that made it', () => {
@@ -278,12 +278,12 @@ test('a cycle is found through queues and after a load, and gone with the hold t
   member.do(acquire(b), session(2, 1));
   // 3 waits for a behind nobody, 4 for b while it keeps nothing; 1 stands behind 4.
   member.do(acquire(b), session(4, 1));
-  member.do(acquire(b, { keeping: [1] }), session(1, 2));
+  member.do(acquire(b, { heldLocks: [1] }), session(1, 2));
   member.checkpoint();
   member.restart();
-  assert.equal(codeOf(member.do(acquire(a, { keeping: [1] }), session(2, 2))), 'DEADLOCK');
+  assert.equal(codeOf(member.do(acquire(a, { heldLocks: [1] }), session(2, 2))), 'DEADLOCK');
   member.do(release(1, 1), session(1, 3));
-  assert.equal(stateOf(member.do(acquire(a, { keeping: [1] }), session(2, 3))).state, 'held');
+  assert.equal(stateOf(member.do(acquire(a, { heldLocks: [1] }), session(2, 3))).state, 'held');
 });
 
 test('a circle is found through long queues', () => {
@@ -291,8 +291,8 @@ test('a circle is found through long queues', () => {
   member.do(acquire(a), session(1, 1));
   member.do(acquire(b), session(2, 1));
   for (let sequence = 1; sequence <= 1_000; sequence++) member.do(acquire(b), session(3, sequence));
-  assert.equal(stateOf(member.do(acquire(b, { keeping: [1] }), session(1, 2))).state, 'queued');
-  assert.equal(codeOf(member.do(acquire(a, { keeping: [1] }), session(2, 2))), 'DEADLOCK');
+  assert.equal(stateOf(member.do(acquire(b, { heldLocks: [1] }), session(1, 2))).state, 'queued');
+  assert.equal(codeOf(member.do(acquire(a, { heldLocks: [1] }), session(2, 2))), 'DEADLOCK');
 });
 
 test('a chain of waiting that is longer than is looked through is no deadlock', () => {
@@ -313,7 +313,7 @@ test('a chain of waiting that is longer than is looked through is no deadlock', 
   const all = Array.from({ length: limits.maxLockClaims }, (_, at): LockClaim => {
     return { mode: 'exclusive', name: lock(`l${at}`) };
   });
-  assert.equal(stateOf(member.do(acquireAll(all, { keeping: [1] }), session(1, 2))).state, 'queued');
+  assert.equal(stateOf(member.do(acquireAll(all, { heldLocks: [1] }), session(1, 2))).state, 'queued');
 });
 
 test('who held a lock before is remembered, for the locks used last, also after a restart', () => {
@@ -373,8 +373,8 @@ test('what is claimed makes sense, or is refused', () => {
   for (const claims of nonsense) {
     assert.throws(() => member.do(acquireAll(claims), session(1, 1)), { code: 'INVALID_ARGUMENT' });
   }
-  assert.throws(() => member.do(acquire(a, { keeping: [1, 1] }), session(1, 1)), { code: 'INVALID_ARGUMENT' });
-  assert.throws(() => member.do(acquire(a, { keeping: [1], wait: false }), session(1, 1)), {
+  assert.throws(() => member.do(acquire(a, { heldLocks: [1, 1] }), session(1, 1)), { code: 'INVALID_ARGUMENT' });
+  assert.throws(() => member.do(acquire(a, { heldLocks: [1], wait: false }), session(1, 1)), {
     code: 'INVALID_ARGUMENT',
   });
 });

@@ -82,7 +82,7 @@ test('whoever would stand before one that keeps what it needs is refused, althou
   member.do(acquire(a), session(1, 1));
   member.do(acquire(b), session(2, 1));
   // It waits for a, and keeps b meanwhile.
-  member.do(acquire(a, { keeping: [1] }), session(2, 2));
+  member.do(acquire(a, { heldLocks: [1] }), session(2, 2));
   const both = acquireAll([a, b].map((name) => ({ mode: 'exclusive' as const, name })));
   const refused = member.do(withPriority(both, 1), session(3, 1));
   assert.ok(refused.response?.type === 'error' && refused.response.code === 'DEADLOCK');

@@ -82,7 +82,7 @@ test('a client with many sessions leaves places for others of its host, and for 
   // An upgrade waits, too.
   const id = waiters.open(flood);
   for (const holder of [id, waiters.open(flood)]) waiters.ask(holder, share(lock('shared')));
-  const upgrade = { type: 'lockConvert', sequence: 1, mode: 'exclusive', wait: true, keeping: [] } as const;
+  const upgrade = { type: 'lockConvert', sequence: 1, mode: 'exclusive', wait: true, heldLocks: [] } as const;
   assert.equal(codeOf(waiters.ask(id, upgrade)), 'LIMIT_EXCEEDED');
   // The end of a session gives back its places.
   waiters.member.do(expire(first, waiters.member.term));

@@ -58,7 +58,7 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'state-machine/src/locks/lock-operations.ts',
-        find: "    endHold(state, draft, request, { end: 'released', cause: 'release', delayMs: 0, heir: null });\n    notifyReleased(draft, request);\n    return { type: 'lockCancel', revision: draft.reached, was: 'held' };",
+        find: "    endHold(state, draft, request, { end: 'released', cause: 'release', delayMs: 0, successor: null });\n    notifyReleased(draft, request);\n    return { type: 'lockCancel', revision: draft.reached, was: 'held' };",
         replace: "    return { type: 'lockCancel', revision: draft.reached, was: 'held' };",
       },
     ],

@@ -19,9 +19,9 @@ export class Turns implements MemberObserver {
 
   locked({ command, entry, steps, touched }: LockEntry): void {
     const operation = command?.operation;
-    const heir = operation?.type === 'lockRelease' ? operation.heir : null;
+    const successor = operation?.type === 'lockRelease' ? operation.successor : null;
     for (const { request, type } of steps) {
-      const isHeir = heir?.session === request.session && heir.sequence === request.sequence;
+      const isHeir = successor?.session === request.session && successor.sequence === request.sequence;
       if (type === 'granted' && !isHeir) this.#nobodyBefore(request, entry.index);
       if (type === 'granted') this.#nobodyUpgrades(request, entry.index);
       if (type !== 'refused') continue;

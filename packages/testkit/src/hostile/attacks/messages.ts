@@ -62,7 +62,7 @@ export const statsToggles: Attack = {
   name: 'stats-toggles',
   summary: 'subscribes to statistics and unsubscribes on 50 connections to each member and reads nothing',
   run: async (target) => {
-    const frame = frameOf(wireLimits.maxFrameMessages, (id) => ({ type: 'statsFollow', on: id % 2 === 1 }));
+    const frame = frameOf(wireLimits.maxFrameMessages, (id) => ({ type: 'statsSubscribe', on: id % 2 === 1 }));
     await useConnections(target, 50, async (connection) => {
       connection.stopReading();
       await connection.flood(frame, () => target.count('frames'));

@@ -97,7 +97,7 @@ function acquire(name: string): LockAcquire {
     wait: true,
     value: null,
     lockDelayMs: 0,
-    keeping: [],
+    heldLocks: [],
     priority: 0,
   };
 }
