@@ -26,10 +26,10 @@ export interface Host {
   /** What it runs on. */
   readonly runtime: string;
   /** Asked about once a second. */
-  vitals(): Vitals;
+  usage(): ProcessUsage;
 }
 
-export interface Vitals {
+export interface ProcessUsage {
   /** The longest that the event loop was late since this was last asked. */
   readonly loopLagMs: number;
   readonly memoryBytes: number;
@@ -49,15 +49,15 @@ export interface Logger {
  * `control`: heartbeats, votes, acknowledgements. `bulk`: entries, and the requests that lead to them. `snapshot`: whole states. Each keeps its
  * order, and none waits behind another.
  */
-export type Lane = 'control' | 'bulk' | 'snapshot';
-export const lanes: readonly Lane[] = ['control', 'bulk', 'snapshot'];
+export type Channel = 'control' | 'bulk' | 'snapshot';
+export const channels: readonly Channel[] = ['control', 'bulk', 'snapshot'];
 
-/** Frames to the other members. Frames of one lane arrive in order or not at all. */
+/** Frames to the other members. Frames of one channel arrive in order or not at all. */
 export interface PeerTransport {
   /** False when the frame was dropped: the peer is not connected, or too much waits for it already. */
-  send(to: MemberId, lane: Lane, frame: Uint8Array): boolean;
-  /** Bytes that were sent to it in this lane and have not left yet. 0 while it is not connected. */
-  bufferedBytes(to: MemberId, lane: Lane): number;
+  send(to: MemberId, channel: Channel, frame: Uint8Array): boolean;
+  /** Bytes that were sent to it in this channel and have not left yet. 0 while it is not connected. */
+  bufferedBytes(to: MemberId, channel: Channel): number;
   /** With whom to be connected from now on; connections with all others are closed. Called when that, or an address, has changed. */
   reach(peers: readonly PeerRoute[]): void;
 }

@@ -5,7 +5,7 @@ import { limits, type ProtocolError } from '@conclave/protocol';
 import type { Applied } from '@conclave/state-machine';
 import { disabledThrottle } from '../testing/throttle.ts';
 import { WriteWindow } from './admission/write-window.ts';
-import type { Lane, PeerTransport, Timers } from './environment.ts';
+import type { Channel, PeerTransport, Timers } from './environment.ts';
 import type { Renewals } from './lease/renewals.ts';
 import { Mutation, type Settled, Writer } from './mutation.ts';
 import { Mutations } from './mutations.ts';
@@ -51,11 +51,13 @@ class World {
     this.#bytesPerMs = bytesPerSecond / 1_000;
     const timers: Timers = { after: (delayMs, run) => this.#after(delayMs, run), soon: (run) => this.#after(0, run) };
     const transport: PeerTransport = {
-      send: (_to, lane, frame) => this.#send(lane, frame),
+      send: (_to, channel, frame) => this.#send(channel, frame),
       bufferedBytes: () => this.#bufferedBytes,
       reach: () => {},
     };
-    this.#links = new PeerLinks(follower, transport, timers, { next: () => 0.5 }, (_peer, lane) => this.lose(lane));
+    this.#links = new PeerLinks(follower, transport, timers, { next: () => 0.5 }, (_peer, channel) =>
+      this.lose(channel),
+    );
     this.mutations = new Mutations(
       this.#links,
       { nowMs: () => this.nowMs, wallMs: () => this.nowMs },
@@ -114,9 +116,9 @@ class World {
     return this.log.length - new Set(this.log.map(({ identity }) => JSON.stringify(identity))).size;
   }
 
-  /** Messages of this lane were not sent. */
-  lose(lane: Lane): void {
-    this.#leaderLink.lost(lane);
+  /** Messages of this channel were not sent. */
+  lose(channel: Channel): void {
+    this.#leaderLink.lost(channel);
   }
 
   /** The socket has so much of something else to send first. */
@@ -148,8 +150,8 @@ class World {
     });
   }
 
-  #send(lane: Lane, frame: Uint8Array): boolean {
-    assert.equal(lane, 'bulk');
+  #send(channel: Channel, frame: Uint8Array): boolean {
+    assert.equal(channel, 'bulk');
     if (!this.#isConnected || this.#bufferedBytes > maxBufferedBytes) {
       this.refused++;
       return false;
@@ -286,15 +288,15 @@ test('an answer that is lost is asked for again: soon while others are answered,
   assert.equal(world.copies, 1);
 });
 
-test('messages lost in the lane of heartbeats take nothing along that went in the other; those lost in its own do', () => {
-  for (const lane of ['control', 'bulk'] as const) {
+test('messages lost in the channel of heartbeats take nothing along that went in the other; those lost in its own do', () => {
+  for (const channel of ['control', 'bulk'] as const) {
     const world = new World(megabyte);
     world.mutations.leadership(leader, false);
     world.ask('one', new Writer('a'), megabyte);
     world.run(500);
-    world.lose(lane);
+    world.lose(channel);
     world.run(10_000);
-    assert.deepEqual([world.applied, world.copies], [1, lane === 'bulk' ? 1 : 0], lane);
+    assert.deepEqual([world.applied, world.copies], [1, channel === 'bulk' ? 1 : 0], channel);
   }
 });
 

@@ -7,17 +7,17 @@ export { clientIdentity } from './client/client-identity.ts';
 export type { ClientConnection } from './client/connection.ts';
 export {
   type Cancel,
+  type Channel,
   type ClientSocket,
   type Clock,
+  channels,
   type Environment,
   type Host,
-  type Lane,
   type Logger,
-  lanes,
   type PeerTransport,
+  type ProcessUsage,
   type Store,
   type Timers,
-  type Vitals,
 } from './environment.ts';
 export type { Commands } from './level.ts';
 export { Member } from './member.ts';

@@ -30,7 +30,7 @@ import { ClusterClock } from './cluster-clock.ts';
 import { clusterStatus, clusterView, Reports, reportToAll } from './cluster-status.ts';
 import { passAccepted, passFailed } from './core-answers.ts';
 import { guardedTimers } from './defect.ts';
-import type { Cancel, ClientSocket, Environment, Lane, Timers } from './environment.ts';
+import type { Cancel, Channel, ClientSocket, Environment, Timers } from './environment.ts';
 import { Leadership } from './leadership.ts';
 import { LeaseKeeper } from './lease/lease-keeper.ts';
 import { Renewals } from './lease/renewals.ts';
@@ -119,8 +119,8 @@ export class Member {
     this.#environment = environment;
     this.#machine = machine;
     this.#node = new RaftNode(raftOptions(settings), booted.boot, environment.prng, clock.nowMs());
-    this.#links = new PeerLinks(settings.id, transport, timers, environment.prng, (peer, lane) =>
-      this.#messagesDropped(peer, lane),
+    this.#links = new PeerLinks(settings.id, transport, timers, environment.prng, (peer, channel) =>
+      this.#messagesDropped(peer, channel),
     );
     this.#pump = new Pump(this.#node, { ...environment, timers }, this.#links, this.#meters.syncs, {
       turnBegins: () => [this.#barrier, this.#dispatch].forEach((one) => one.turnBegins()),
@@ -386,7 +386,7 @@ export class Member {
   }
 
   /** `by` turned this member away for good. */
-  told(by: MemberId, verdict: Verdict): void {
+  rejectedBy(by: MemberId, verdict: Verdict): void {
     this.#door.told(by, verdict);
   }
 
@@ -396,17 +396,17 @@ export class Member {
     this.#inbox.receive(from, this.#links.decode(from, frame));
   }
 
-  /** The lane of heartbeats says whether a peer lives. Whoever sends snapshots finds out by itself, in a lane that idles for weeks. */
-  peerLost(peer: MemberId, lane: Lane): void {
-    if (lane === 'control') this.#pump.push({ type: 'linkClosed', member: peer });
-    if (lane === 'control') this.#reports.lost(peer);
-    if (lane === 'control') this.stats.terms.disconnected(peer);
-    if (lane !== 'snapshot') this.#messagesDropped(peer, lane);
+  /** The channel of heartbeats says whether a peer lives. Whoever sends snapshots finds out by itself, in a channel that idles for weeks. */
+  peerLost(peer: MemberId, channel: Channel): void {
+    if (channel === 'control') this.#pump.push({ type: 'linkClosed', member: peer });
+    if (channel === 'control') this.#reports.lost(peer);
+    if (channel === 'control') this.stats.terms.disconnected(peer);
+    if (channel !== 'snapshot') this.#messagesDropped(peer, channel);
   }
 
-  #messagesDropped(peer: MemberId, lane: Lane): void {
+  #messagesDropped(peer: MemberId, channel: Channel): void {
     this.#pump.unreachable(peer);
-    if (peer === this.#leadership.leader && !this.#stopped) this.#leaderLink.lost(lane);
+    if (peer === this.#leadership.leader && !this.#stopped) this.#leaderLink.lost(channel);
   }
 
   #failed(failed: Output['failed']): void {

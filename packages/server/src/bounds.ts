@@ -44,7 +44,7 @@ export const bounds = {
   maxUnderWayBytes: 16_777_216,
   /** TCP connections of clients, WebSocket and HTTP. Fewer if the process may not open enough files. */
   maxClientConnections: 12_800,
-  /** TCP connections from other members, which open one for each lane. */
+  /** TCP connections from other members, which open one for each channel. */
   maxPeerConnections: 256,
   /** A member does not start with room for fewer clients, and warns below the second number. */
   minClientConnections: 16,

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
-import type { Host, Vitals } from '@conclave/member';
+import type { Host, ProcessUsage } from '@conclave/member';
 import { bounds } from './bounds.ts';
 
 const nanosecondsPerMs = 1e6;
@@ -17,7 +17,7 @@ export class HostProcess implements Host {
   readonly runtime: string = `Node.js ${process.versions.node}`;
   readonly #directory: string;
   readonly #delay: IntervalHistogram = monitorEventLoopDelay({ resolution: bounds.loopLookMs });
-  #sizes: Pick<Vitals, 'logBytes' | 'stateBytes'> = { logBytes: null, stateBytes: null };
+  #sizes: Pick<ProcessUsage, 'logBytes' | 'stateBytes'> = { logBytes: null, stateBytes: null };
   #measuredMs = Number.NEGATIVE_INFINITY;
 
   constructor(directory: string) {
@@ -25,7 +25,7 @@ export class HostProcess implements Host {
     this.#delay.enable();
   }
 
-  vitals(): Vitals {
+  usage(): ProcessUsage {
     // What Node measures includes the time between two looks.
     const lateMs = this.#delay.count === 0 ? 0 : this.#delay.max / nanosecondsPerMs - bounds.loopLookMs;
     this.#delay.reset();
@@ -48,7 +48,7 @@ export class HostProcess implements Host {
   }
 }
 
-async function diskUsage(directory: string): Promise<Pick<Vitals, 'logBytes' | 'stateBytes'>> {
+async function diskUsage(directory: string): Promise<Pick<ProcessUsage, 'logBytes' | 'stateBytes'>> {
   const sizes = { logBytes: 0, stateBytes: 0 };
   for (const { name } of (await readdir(directory, { withFileTypes: true })).filter((one) => one.isDirectory())) {
     sizes[name === 'log' ? 'logBytes' : 'stateBytes'] += await bytesIn(join(directory, name));

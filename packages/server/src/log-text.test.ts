@@ -6,8 +6,8 @@ test('a line of the log is text for people, and stays one line whatever a peer h
   const time = new Date(2026, 0, 2, 3, 4, 5).getTime();
   const line = (more: object): string => `${JSON.stringify({ level: 40, time, ...more, msg: 'link lost' })}\n`;
   assert.equal(
-    readable(line({ peer: 1, lane: 'bulk' }), 3),
-    '03:04:05 member 3: warning: link lost, peer 1, lane bulk\n',
+    readable(line({ peer: 1, channel: 'bulk' }), 3),
+    '03:04:05 member 3: warning: link lost, peer 1, channel bulk\n',
   );
   assert.equal(
     readable(line({ reason: 'a\nb\u001b[2J', urls: ['x'] }), 3),

@@ -1,6 +1,6 @@
 const levels: Readonly<Record<number, string>> = { 20: 'debug', 30: 'info', 40: 'warning', 50: 'error', 60: 'error' };
 
-/** A line of the log for people: `15:50:44 member 3: warning: link lost, peer 1, lane bulk`. What is no JSON stays as it is. */
+/** A line of the log for people: `15:50:44 member 3: warning: link lost, peer 1, channel bulk`. What is no JSON stays as it is. */
 export function readable(line: string, member: number): string {
   let fields: Record<string, unknown>;
   try {

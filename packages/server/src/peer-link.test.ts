@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { lanes, type Member, type MemberId } from '@conclave/member';
+import { channels, type Member, type MemberId } from '@conclave/member';
 import { pino } from 'pino';
 import { WebSocket, WebSocketServer } from 'ws';
 import { bounds } from './bounds.ts';
@@ -97,7 +97,7 @@ test('a peer that was away is dialled as soon as it is heard again, and not when
   const { port } = server.address() as AddressInfo;
   const hello = await helloOfPeer(port);
   await using running = await startOne(near, port);
-  while (server.clients.size < lanes.length) await once(server, 'connection');
+  while (server.clients.size < channels.length) await once(server, 'connection');
   // Whoever waits for the next attempt waits for ever.
   context.mock.timers.enable({ apis: ['setTimeout'] });
   for (const socket of server.clients) socket.terminate();
@@ -110,13 +110,13 @@ test('a peer that was away is dialled as soon as it is heard again, and not when
     await once(speaking, 'message');
     speaking.terminate();
   };
-  while (dialled.length < lanes.length) await speak();
+  while (dialled.length < channels.length) await speak();
   // It takes no link of ours, and dials again and again: each of its attempts must not bring on one of ours.
   server.on('connection', (socket) => socket.terminate());
   for (const socket of dialled) socket.terminate();
   const beganMs = performance.now();
   for (let attempt = 0; attempt < 30; attempt++) await speak();
-  const most = lanes.length * (1 + Math.ceil((performance.now() - beganMs) / bounds.maxReconnectMs));
+  const most = channels.length * (1 + Math.ceil((performance.now() - beganMs) / bounds.maxReconnectMs));
   assert.ok(dialled.length <= most, `${dialled.length} attempts, ${most} at most`);
   context.mock.timers.reset();
   for (const socket of server.clients) socket.terminate();

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { decodeHello, type Lane, type Member, type MemberId } from '@conclave/member';
+import { type Channel, decodeHello, type Member, type MemberId } from '@conclave/member';
 import type { Logger } from 'pino';
 import { WebSocket } from 'ws';
 import { bounds } from './bounds.ts';
@@ -7,10 +7,10 @@ import { leftCode, peerSubprotocol, verdictCodes } from './peer-listener.ts';
 import type { SilenceWatch } from './silence.ts';
 import { sendWhole } from './whole-frame.ts';
 
-/** One lane to one peer: dialled, greeted, and dialled again when it breaks. Only sends. */
+/** One channel to one peer: dialled, greeted, and dialled again when it breaks. Only sends. */
 export class PeerLink {
   readonly #peer: MemberId;
-  readonly #lane: Lane;
+  readonly #channel: Channel;
   /** Tried in turn, from the likeliest on. */
   #urls: readonly string[] = [];
   readonly #member: () => Member;
@@ -26,12 +26,12 @@ export class PeerLink {
   /** Before this nothing that is heard of the peer brings an attempt forward. */
   #heardAgainMs = 0;
 
-  constructor(peer: MemberId, lane: Lane, member: () => Member, log: Logger, silence: SilenceWatch) {
+  constructor(peer: MemberId, channel: Channel, member: () => Member, log: Logger, silence: SilenceWatch) {
     this.#silence = silence;
     this.#peer = peer;
-    this.#lane = lane;
+    this.#channel = channel;
     this.#member = member;
-    this.#log = log.child({ peer, lane });
+    this.#log = log.child({ peer, channel });
   }
 
   /** Where the peer may be found. A link that stands is left alone: who answers there has said who it is. */
@@ -64,7 +64,7 @@ export class PeerLink {
     this.#retry = null;
     const url = this.#urls[this.#attempts % Math.max(1, this.#urls.length)];
     if (this.#closed || url === undefined) return;
-    const socket = new WebSocket(new URL(`/${this.#lane}`, url).href, peerSubprotocol, {
+    const socket = new WebSocket(new URL(`/${this.#channel}`, url).href, peerSubprotocol, {
       perMessageDeflate: false,
       handshakeTimeout: bounds.peerHelloTimeoutMs,
       maxPayload: bounds.maxPeerFrameBytes,
@@ -81,7 +81,7 @@ export class PeerLink {
     socket.on('error', (error) => this.#log.debug({ error: error.message }, 'link failed'));
     socket.on('close', (code, reason) => {
       for (const verdict of ['removed', 'lost'] as const) {
-        if (code === verdictCodes[verdict]) this.#member().told(this.#peer, verdict);
+        if (code === verdictCodes[verdict]) this.#member().rejectedBy(this.#peer, verdict);
       }
       this.#broken(socket, reason.toString(), code === leftCode);
     });
@@ -148,7 +148,7 @@ export class PeerLink {
     if (wasReady) {
       if (inOrder) this.#log.info({ reason }, 'the peer closed the link');
       else this.#log.warn({ reason }, 'link lost');
-      this.#member().peerLost(this.#peer, this.#lane);
+      this.#member().peerLost(this.#peer, this.#channel);
     } else if (reason !== '') {
       this.#log.warn({ reason }, 'the peer refused the link');
     }

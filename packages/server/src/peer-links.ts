@@ -1,14 +1,14 @@
-import { type Lane, lanes, type Member, type MemberId, type PeerRoute } from '@conclave/member';
+import { type Channel, channels, type Member, type MemberId, type PeerRoute } from '@conclave/member';
 import type { Logger } from 'pino';
 import { PeerLink } from './peer-link.ts';
 import { peerSilence } from './peer-listener.ts';
 import { SilenceWatch } from './silence.ts';
 
-/** The links of this member to the others: one for each lane, as long as the other is in the cluster. */
+/** The links of this member to the others: one for each channel, as long as the other is in the cluster. */
 export class PeerLinks {
   readonly #member: () => Member;
   readonly #log: Logger;
-  readonly #links = new Map<MemberId, Readonly<Record<Lane, PeerLink>>>();
+  readonly #links = new Map<MemberId, Readonly<Record<Channel, PeerLink>>>();
   readonly #silence = new SilenceWatch(peerSilence);
   #isClosed = false;
 
@@ -17,12 +17,12 @@ export class PeerLinks {
     this.#log = log;
   }
 
-  send(to: MemberId, lane: Lane, frame: Uint8Array): boolean {
-    return this.#links.get(to)?.[lane].send(frame) ?? false;
+  send(to: MemberId, channel: Channel, frame: Uint8Array): boolean {
+    return this.#links.get(to)?.[channel].send(frame) ?? false;
   }
 
-  bufferedBytes(to: MemberId, lane: Lane): number {
-    return this.#links.get(to)?.[lane].bufferedBytes ?? 0;
+  bufferedBytes(to: MemberId, channel: Channel): number {
+    return this.#links.get(to)?.[channel].bufferedBytes ?? 0;
   }
 
   /** Whether Raft messages can be sent to the peer. */
@@ -36,7 +36,7 @@ export class PeerLinks {
     for (const [id, own] of this.#links) {
       if (wanted.has(id)) continue;
       this.#links.delete(id);
-      for (const lane of lanes) own[lane].close();
+      for (const channel of channels) own[channel].close();
     }
     for (const { id, urls } of peers) {
       const known = this.#links.get(id);
@@ -46,24 +46,24 @@ export class PeerLinks {
         snapshot: this.#link(id, 'snapshot'),
       };
       this.#links.set(id, own);
-      for (const lane of lanes) own[lane].found(urls);
+      for (const channel of channels) own[channel].found(urls);
     }
   }
 
   /** A peer that was away has begun to speak. */
   heard(from: MemberId): void {
     const own = this.#links.get(from);
-    if (own !== undefined) for (const lane of lanes) own[lane].heard();
+    if (own !== undefined) for (const channel of channels) own[channel].heard();
   }
 
-  #link(peer: MemberId, lane: Lane): PeerLink {
-    return new PeerLink(peer, lane, this.#member, this.#log, this.#silence);
+  #link(peer: MemberId, channel: Channel): PeerLink {
+    return new PeerLink(peer, channel, this.#member, this.#log, this.#silence);
   }
 
   close(): void {
     this.#isClosed = true;
     this.#silence.close();
-    for (const own of this.#links.values()) for (const lane of lanes) own[lane].close();
+    for (const own of this.#links.values()) for (const channel of channels) own[channel].close();
     this.#links.clear();
   }
 }

@@ -30,7 +30,7 @@ export const peerSilence: SilenceBounds = {
   silenceMs: bounds.peerSilenceMs,
 };
 
-/** Where the other members connect, once for each lane. What comes here is only read; what this member sends goes over its own links. */
+/** Where the other members connect, once for each channel. What comes here is only read; what this member sends goes over its own links. */
 export class PeerListener {
   readonly #member: Member;
   readonly #log: Logger;

@@ -113,8 +113,8 @@ async function run(
     prng: { next: Math.random },
     log,
     transport: {
-      send: (to, lane, frame) => links.send(to, lane, frame),
-      bufferedBytes: (to, lane) => links.bufferedBytes(to, lane),
+      send: (to, channel, frame) => links.send(to, channel, frame),
+      bufferedBytes: (to, channel) => links.bufferedBytes(to, channel),
       reach: (members) => {
         links.reach(members);
         peers.reach(members);

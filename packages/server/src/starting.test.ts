@@ -33,7 +33,7 @@ test('a member that ends before it serves has not started: whoever starts it hea
   const open = Member.open.bind(Member);
   context.mock.method(Member, 'open', async (...given: Parameters<typeof open>) => {
     const member = await open(...given);
-    member.told(2 as MemberId, 'lost');
+    member.rejectedBy(2 as MemberId, 'lost');
     return member;
   });
   assert.equal(await start(), 'LostAcknowledgedError');

@@ -79,7 +79,7 @@ test('a process whose disk brought back less than it once acknowledged is refuse
 test('a later hello of the same process is not held against what it has acknowledged since', async () => {
   const door = await admission();
   await door.admit(hello());
-  // Over the other lane, while this hello was on its way.
+  // Over the other channel, while this hello was on its way.
   door.witness(peer, pair(3, 12));
   await door.admit(hello({ acknowledged: pair(3, 11) }));
 });

@@ -154,7 +154,7 @@ export class Admission {
       throw new PeerRefusedError(`member ${memberId} ${what} See \`conclave member replace\``);
     }
     const witnessed = this.#witnessed.get(memberId);
-    // Only the first hello of a process says what its disk brought back: a later one may be overtaken, over the other lane, by what
+    // Only the first hello of a process says what its disk brought back: a later one may be overtaken, over the other channel, by what
     // the same process has acknowledged since.
     const isNews = this.#boots.get(memberId)?.includes(bootId) !== true;
     if (isNews && witnessed !== undefined && isLess(acknowledged, witnessed)) {

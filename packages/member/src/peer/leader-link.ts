@@ -1,4 +1,4 @@
-import type { Cancel, Lane, Timers } from '../environment.ts';
+import type { Cancel, Channel, Timers } from '../environment.ts';
 import type { Renewals } from '../lease/renewals.ts';
 import type { Mutations } from '../mutations.ts';
 
@@ -17,10 +17,10 @@ export class LeaderLink {
     this.#renewals = renewals;
   }
 
-  /** What was sent in one lane is not lost with another. */
-  lost(lane: Lane): void {
-    if (lane === 'control') this.#renewals.linkToLeaderLost();
-    if (lane !== 'bulk') return;
+  /** What was sent in one channel is not lost with another. */
+  lost(channel: Channel): void {
+    if (channel === 'control') this.#renewals.linkToLeaderLost();
+    if (channel !== 'bulk') return;
     this.#mutations.linkToLeaderLost();
     this.#timer ??= this.#timers.after(this.#heartbeatMs, () => {
       this.#timer = null;

@@ -1,5 +1,5 @@
 import type { MemberId, Message, Prng } from '@conclave/core';
-import { type Lane, lanes, type PeerTransport, type Timers } from '../environment.ts';
+import { type Channel, channels, type PeerTransport, type Timers } from '../environment.ts';
 import { bounds } from '../settings.ts';
 import { decodePeerFrame, encodePeerFrames } from './codec.ts';
 import type { PeerMessage, PeerRequestId } from './message.ts';
@@ -7,14 +7,14 @@ import type { PeerMessage, PeerRequestId } from './message.ts';
 /** Where the requests of a life begin is drawn from so many: far apart, and no life makes so many that it leaves the safe integers. */
 const firstRequests = 2 ** 52;
 
-type Outgoing = Record<Lane, PeerMessage[]>;
+type Outgoing = Record<Channel, PeerMessage[]>;
 
-/** What goes to the other members: collected over a turn, one frame for each lane, or a few of bounded size. */
+/** What goes to the other members: collected over a turn, one frame for each channel, or a few of bounded size. */
 export class PeerLinks {
   readonly #id: MemberId;
   readonly #transport: PeerTransport;
   readonly #timers: Timers;
-  readonly #dropped: (peer: MemberId, lane: Lane) => void;
+  readonly #dropped: (peer: MemberId, channel: Channel) => void;
   readonly #outgoing = new Map<MemberId, Outgoing>();
   /** A flush is on its way: scheduled, or in the pump's turn. */
   #flushExpected = false;
@@ -27,7 +27,7 @@ export class PeerLinks {
     transport: PeerTransport,
     timers: Timers,
     prng: Prng,
-    dropped: (peer: MemberId, lane: Lane) => void,
+    dropped: (peer: MemberId, channel: Channel) => void,
   ) {
     this.#nextRequest = 1 + Math.floor(prng.next() * firstRequests);
     this.#id = id;
@@ -40,13 +40,13 @@ export class PeerLinks {
     return decodePeerFrame(frame, from, this.#id);
   }
 
-  /** Appends keep their order in a lane of their own, also empty ones: one that overtook the rest would look like a loss. */
+  /** Appends keep their order in a channel of their own, also empty ones: one that overtook the rest would look like a loss. */
   sendRaft(message: Message): void {
     this.#queue(message.to, message.type === 'append' ? 'bulk' : 'control', { type: 'raft', message });
   }
 
   /**
-   * `proposed` goes ahead of the append that carries its entry, in the same lane: so a member knows that it waits for an entry before
+   * `proposed` goes ahead of the append that carries its entry, in the same channel: so a member knows that it waits for an entry before
    * it sees it.
    */
   send(to: MemberId, message: PeerMessage): void {
@@ -76,11 +76,11 @@ export class PeerLinks {
     if (this.#isEmpty) return;
     this.#isEmpty = true;
     for (const [peer, outgoing] of this.#outgoing) {
-      for (const lane of lanes) {
-        const messages = outgoing[lane];
+      for (const channel of channels) {
+        const messages = outgoing[channel];
         if (messages.length === 0) continue;
-        outgoing[lane] = [];
-        this.#transmit(peer, lane, messages);
+        outgoing[channel] = [];
+        this.#transmit(peer, channel, messages);
       }
     }
   }
@@ -90,29 +90,29 @@ export class PeerLinks {
     this.flush();
   }
 
-  #queue(to: MemberId, lane: Lane, message: PeerMessage): void {
+  #queue(to: MemberId, channel: Channel, message: PeerMessage): void {
     let outgoing = this.#outgoing.get(to);
     if (outgoing === undefined) {
       outgoing = { control: [], bulk: [], snapshot: [] };
       this.#outgoing.set(to, outgoing);
     }
-    outgoing[lane].push(message);
+    outgoing[channel].push(message);
     this.#isEmpty = false;
     if (this.#flushExpected) return;
     this.#flushExpected = true;
     this.#timers.soon(() => this.turnEnds());
   }
 
-  #transmit(peer: MemberId, lane: Lane, messages: readonly PeerMessage[]): void {
+  #transmit(peer: MemberId, channel: Channel, messages: readonly PeerMessage[]): void {
     const frames = encodePeerFrames(messages, bounds.peerFrameBytes);
     // Behind a frame that was dropped nothing of the same turn goes: it would look as if only that had been lost.
-    if (frames.every((frame) => this.#transport.send(peer, lane, frame))) return;
-    // The sender of a snapshot notices by itself, and nothing else waits for what is in that lane.
-    if (lane !== 'snapshot') this.#dropped(peer, lane);
+    if (frames.every((frame) => this.#transport.send(peer, channel, frame))) return;
+    // The sender of a snapshot notices by itself, and nothing else waits for what is in that channel.
+    if (channel !== 'snapshot') this.#dropped(peer, channel);
   }
 }
 
-const otherLanes: Partial<Record<PeerMessage['type'], Lane>> = {
+const otherLanes: Partial<Record<PeerMessage['type'], Channel>> = {
   forward: 'bulk',
   proposed: 'bulk',
   snapshotOffer: 'snapshot',
@@ -120,6 +120,6 @@ const otherLanes: Partial<Record<PeerMessage['type'], Lane>> = {
   snapshotEnd: 'snapshot',
 };
 
-function laneOf({ type }: PeerMessage): Lane {
+function laneOf({ type }: PeerMessage): Channel {
   return otherLanes[type] ?? 'control';
 }

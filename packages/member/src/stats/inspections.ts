@@ -29,7 +29,7 @@ export class Inspections {
   >;
   readonly #id: MemberId;
   readonly #host: Host | undefined;
-  readonly #watchman: Pick<Watchman, 'alarms'>;
+  readonly #alarmMonitor: Pick<Watchman, 'alarms'>;
   readonly #startedMs: number;
   readonly #waiting = new Map<PeerRequestId, Waiting>();
   /** Questions to other members that are not answered yet. All who ask meanwhile get the same answer. */
@@ -37,11 +37,11 @@ export class Inspections {
   /** To collect them takes long when there are ten thousand connections. */
   #details: { readonly untilMs: number; readonly details: MemberDetails } | null = null;
 
-  constructor(parts: Parts, id: MemberId, host: Host | undefined, watchman: Pick<Watchman, 'alarms'>) {
+  constructor(parts: Parts, id: MemberId, host: Host | undefined, alarmMonitor: Pick<Watchman, 'alarms'>) {
     this.#parts = parts;
     this.#id = id;
     this.#host = host;
-    this.#watchman = watchman;
+    this.#alarmMonitor = alarmMonitor;
     this.#startedMs = parts.clock.wallMs();
   }
 
@@ -139,7 +139,7 @@ export class Inspections {
       startedMs: this.#startedMs,
       connections: all.length,
       clients: all.toSorted(byInterest).slice(0, statsLimits.maxClientDetails),
-      alarms: this.#watchman.alarms,
+      alarms: this.#alarmMonitor.alarms,
     };
   }
 }

@@ -19,12 +19,12 @@ import type { Cancel, Host } from '../environment.ts';
 import type { Parts } from '../parts.ts';
 import { PeerRefusedError } from '../peer/hello.ts';
 import type { MemberSettings } from '../settings.ts';
+import { Watchman } from './watchman.ts';
 import { Inspections } from './inspections.ts';
 import type { Meters } from './meters.ts';
 import { RequestLog } from './request-log.ts';
 import { type Gauges, Sampler } from './sampler.ts';
 import { TermHistory } from './terms.ts';
-import { Watchman } from './watchman.ts';
 
 /** What there is on this member now. */
 export type Counts = Pick<Gauges, 'connections' | 'sessions' | 'watches' | 'pending'>;
@@ -44,7 +44,7 @@ const none: ReadonlySamples = { minutes: [], hours: [], day: [] };
  */
 export class Stats {
   readonly terms: TermHistory = new TermHistory();
-  readonly watchman: Watchman;
+  readonly alarmMonitor: Watchman;
   readonly inspections: Inspections;
   readonly requests: RequestLog;
   readonly #parts: Parts;
@@ -62,9 +62,9 @@ export class Stats {
     this.#parts = parts;
     this.#own = own;
     this.#host = host;
-    this.watchman = new Watchman(own.id);
+    this.alarmMonitor = new Watchman(own.id);
     this.requests = new RequestLog(parts.clock, parts.log);
-    this.inspections = new Inspections(parts, own.id, host, this.watchman);
+    this.inspections = new Inspections(parts, own.id, host, this.alarmMonitor);
     const nowMs = parts.clock.nowMs();
     this.#samplers = new Map(spans.map((span) => [span, new Sampler(span, parts.meters, nowMs)]));
   }
@@ -119,10 +119,10 @@ export class Stats {
     const { id } = this.#own;
     const known = membership.directory.present.map((member) => member.id);
     const fresh = this.#sample(host, clock.nowMs(), clock.wallMs());
-    for (const sample of fresh.hours) this.watchman.sampled(sample);
+    for (const sample of fresh.hours) this.alarmMonitor.sampled(sample);
     this.#lookForTrouble(known);
-    this.#note(id, fresh, this.watchman.alarms);
-    const own = { member: id, ...fresh, alarms: this.watchman.alarms };
+    this.#note(id, fresh, this.alarmMonitor.alarms);
+    const own = { member: id, ...fresh, alarms: this.alarmMonitor.alarms };
     const news = encodeStatsUpdate({ members: [own], terms: this.terms.latest });
     for (const peer of known) if (peer !== id) links.send(peer, { type: 'stats', news });
     for (const member of this.#samples.keys()) if (!known.includes(member as MemberId)) this.#forget(member);
@@ -132,7 +132,7 @@ export class Stats {
   #lookForTrouble(members: readonly MemberId[]): void {
     const { clock, keeper, raft, reports, room } = this.#parts;
     const nowMs = clock.nowMs();
-    this.watchman.look({
+    this.alarmMonitor.look({
       nowMs,
       wallMs: clock.wallMs(),
       raft: raft(),
@@ -146,9 +146,9 @@ export class Stats {
 
   #sample(host: Host, nowMs: number, wallMs: number): Samples {
     const { raft, room } = this.#parts;
-    const { loopLagMs, ...vitals } = host.vitals();
+    const { loopLagMs, ...usage } = host.usage();
     const gauges = {
-      ...vitals,
+      ...usage,
       leads: raft().role === 'leader',
       ...this.counts,
       freeBytes: room.freeBytes,
@@ -164,10 +164,10 @@ export class Stats {
     try {
       await admission;
     } catch (error) {
-      if (error instanceof PeerRefusedError && error.verdict === 'lost') this.watchman.admitted(peer, true);
+      if (error instanceof PeerRefusedError && error.verdict === 'lost') this.alarmMonitor.admitted(peer, true);
       throw error;
     }
-    this.watchman.admitted(peer, false);
+    this.alarmMonitor.admitted(peer, false);
     this.terms.connected(peer);
   }
 
@@ -183,7 +183,7 @@ export class Stats {
     this.terms.learn(news.terms);
     const own = news.members.find(({ member }) => member === from);
     if (own === undefined) return;
-    for (const { atMs } of own.minutes) this.watchman.clockOf(from, atMs, this.#parts.clock.wallMs());
+    for (const { atMs } of own.minutes) this.alarmMonitor.clockOf(from, atMs, this.#parts.clock.wallMs());
     this.#note(from, own, own.alarms);
   }
 

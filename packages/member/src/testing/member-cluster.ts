@@ -163,7 +163,7 @@ export class MemberCluster {
       host: {
         version: 'test',
         runtime: 'memory',
-        vitals: () => ({ loopLagMs: 0, memoryBytes: 1, logBytes: null, stateBytes: null }),
+        usage: () => ({ loopLagMs: 0, memoryBytes: 1, logBytes: null, stateBytes: null }),
       },
       hash: fingerprint,
       onFatal: (error) => {
@@ -230,7 +230,7 @@ export class MemberCluster {
     } catch (error) {
       if (!(error instanceof PeerRefusedError)) throw error;
       this.said.push({ by: to, facts: { from }, message: error.message });
-      if (error.verdict !== null) caller.told(to, error.verdict);
+      if (error.verdict !== null) caller.rejectedBy(to, error.verdict);
       return false;
     }
     caller.acceptedBy(to);

@@ -176,7 +176,7 @@ export const metrics: Readonly<Record<string, Definition>> = {
     type: 'gauge',
     help: '1 for each alarm that this member raises; `about` is the member that it concerns.',
     read: ({ stats }) =>
-      stats.watchman.alarms.map(({ kind, member }) => ({ labels: { kind, about: member }, value: 1 })),
+      stats.alarmMonitor.alarms.map(({ kind, member }) => ({ labels: { kind, about: member }, value: 1 })),
   },
 };
 

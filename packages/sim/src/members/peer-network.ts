@@ -1,8 +1,8 @@
 import type { MemberId } from '@conclave/core';
 import {
+  type Channel,
+  channels,
   decodeHello,
-  type Lane,
-  lanes,
   type Member,
   PeerRefusedError,
   type PeerTransport,
@@ -22,7 +22,7 @@ const maxResetMs = 10;
 const maxReconnectMs = 80;
 /** A connection over a cut link hangs, and breaks after about this time: nobody tells that from a slow one at once. */
 const meanHangMs = 1_500;
-/** While one lane is clogged the other flows: heartbeats and renewals pass, entries do not. */
+/** While one channel is clogged the other flows: heartbeats and renewals pass, entries do not. */
 const maxClogMs = 4_000;
 /** More than any run has. */
 const maxMembers = 1_000;
@@ -34,7 +34,7 @@ interface Direction {
   open: boolean;
   /** How often it has opened: word of an earlier connection's end, which a side that stood still may hear twice, ends no later one. */
   opened: number;
-  readonly arrivesAt: Record<Lane, number>;
+  readonly arrivesAt: Record<Channel, number>;
   /** Sent over a cut link: arrives when it is mended, if the connection lives so long. */
   held: (() => void)[];
 }
@@ -55,7 +55,7 @@ export interface PeerWorld {
   readonly fail: (error: unknown) => void;
 }
 
-/** Connections between members, as TCP has them: in order within a lane, all or nothing, until they break and take along what is under way. */
+/** Connections between members, as TCP has them: in order within a channel, all or nothing, until they break and take along what is under way. */
 export class PeerNetwork {
   readonly counts: {
     frames: number;
@@ -102,7 +102,7 @@ export class PeerNetwork {
   transport(from: MemberId): PeerTransport {
     // Everybody is connected with everybody who is in: only admission keeps anybody out.
     return {
-      send: (to, lane, frame) => this.#send(from, to, lane, frame),
+      send: (to, channel, frame) => this.#send(from, to, channel, frame),
       bufferedBytes: () => 0,
       reach: () => {},
     };
@@ -177,7 +177,7 @@ export class PeerNetwork {
     });
   }
 
-  #send(from: MemberId, to: MemberId, lane: Lane, frame: Uint8Array): boolean {
+  #send(from: MemberId, to: MemberId, channel: Channel, frame: Uint8Array): boolean {
     const { random, settings } = this.#world;
     const found = this.#direction(from, to);
     if (found === null || !found.side.open) return false;
@@ -188,25 +188,25 @@ export class PeerNetwork {
     this.counts.frames++;
     const { link, side } = found;
     const { connection } = link;
-    if (!this.#isCut(from, to)) this.#travel(link, side, lane, frame);
+    if (!this.#isCut(from, to)) this.#travel(link, side, channel, frame);
     else
       side.held.push(() => {
-        if (link.connection === connection) this.#travel(link, side, lane, frame);
+        if (link.connection === connection) this.#travel(link, side, channel, frame);
       });
     return true;
   }
 
-  #travel(link: Link, side: Direction, lane: Lane, frame: Uint8Array): void {
+  #travel(link: Link, side: Direction, channel: Channel, frame: Uint8Array): void {
     const { random, scheduler, settings, trace } = this.#world;
     const { connection } = link;
     const { from, to } = side;
     const delay = settings.minDelayMs + random.exponential(settings.meanDelayMs);
-    side.arrivesAt[lane] = Math.max(side.arrivesAt[lane], scheduler.now + delay);
-    scheduler.at(side.arrivesAt[lane], () => {
+    side.arrivesAt[channel] = Math.max(side.arrivesAt[channel], scheduler.now + delay);
+    scheduler.at(side.arrivesAt[channel], () => {
       if (link.connection !== connection) return;
       if (this.#isCut(from.id, to.id)) {
         side.held.push(() => {
-          if (link.connection === connection) this.#travel(link, side, lane, frame);
+          if (link.connection === connection) this.#travel(link, side, channel, frame);
         });
         return;
       }
@@ -214,11 +214,11 @@ export class PeerNetwork {
         if (link.connection !== connection) return;
         trace.record(
           scheduler.now,
-          lanes.indexOf(lane),
+          channels.indexOf(channel),
           from.id,
           to.id,
           frame.length,
-          () => `${from.id} -> ${to.id} ${lane} ${frame.length} bytes`,
+          () => `${from.id} -> ${to.id} ${channel} ${frame.length} bytes`,
         );
         to.member?.receivePeer(from.id, frame);
       });
@@ -249,7 +249,7 @@ export class PeerNetwork {
         from.enter('arrivals', () => {
           if (side.opened !== opened || !side.open) return;
           side.open = false;
-          for (const lane of lanes) from.member?.peerLost(to.id, lane);
+          for (const channel of channels) from.member?.peerLost(to.id, channel);
           this.#reconnectSoon(link);
         });
       });
@@ -326,7 +326,7 @@ export class PeerNetwork {
   #tell(host: MemberHost, by: MemberId, verdict: Verdict): void {
     const { random, scheduler, settings } = this.#world;
     scheduler.after(settings.minDelayMs + random.exponential(settings.meanDelayMs), () =>
-      host.enter('arrivals', () => host.member?.told(by, verdict)),
+      host.enter('arrivals', () => host.member?.rejectedBy(by, verdict)),
     );
   }
 
@@ -337,7 +337,7 @@ export class PeerNetwork {
       side.from.member?.acceptedBy(side.to.id);
       side.open = true;
       side.opened++;
-      for (const lane of lanes) side.arrivesAt[lane] = 0;
+      for (const channel of channels) side.arrivesAt[channel] = 0;
     }
   }
 }
