@@ -1,7 +1,6 @@
-// The other end of a fence: a store outside Conclave that refuses a writer whose fence is smaller than one that it has seen.
+// An external store that checks fences: it rejects a write whose fence is lower than one it has already seen.
 //
-// In a database it is a condition of the write: UPDATE ledger SET …, fence = $fence WHERE fence <= $fence; no row: refused.
-// Here it is one process and its memory, to be seen at work: POST {job, fence, worker} is answered 201 or 409, GET tells everything.
+// POST {job, fence, worker} returns 201 or 409, and GET returns all lines. For real databases, see docs/fencing.md.
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { z } from 'zod';
@@ -10,16 +9,16 @@ const Line = z.object({ job: z.number(), fence: z.number(), worker: z.string() }
 const lines: z.infer<typeof Line>[] = [];
 
 const server = createServer((request, response) => {
-  const answer = (status: number, body = '') => response.writeHead(status).end(body);
-  if (request.method !== 'POST') answer(200, JSON.stringify(lines));
+  const respond = (status: number, body = '') => response.writeHead(status).end(body);
+  if (request.method !== 'POST') respond(200, JSON.stringify(lines));
   else
     json(request).then(
-      (body) => answer(append(body)),
-      () => answer(400),
+      (body) => respond(append(body)),
+      () => respond(400),
     );
 });
 
-/** Nothing is awaited between the look and the write: no other writer comes in between. */
+/** Returns the HTTP status. The function is synchronous, so no other write can come between check and append. */
 function append(body: unknown): number {
   const { data: line } = Line.safeParse(body);
   if (line === undefined) return 400;

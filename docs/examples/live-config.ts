@@ -4,11 +4,10 @@
 //   npx conclave put config/payments/limits '{"perSecond":50}'
 //   npx conclave put config/payments/limits '{"perSecond":"many"}'
 //
-// It shows a document that is read like a variable wherever it is needed, and told about when it changes. What the schema refuses is
-// reported and does not arrive: the last valid value stays.
+// An invalid document is reported, and the last valid value stays in effect.
 //
-// It does not promise that all instances change at the same moment: each follows as fast as it can, and `staleMs` says how long ago a
-// member last told this one that nothing is missing.
+// Instances do not all switch at the same instant. `staleMs` is the time since a member last confirmed that this
+// instance is up to date.
 import { createServer } from 'node:http';
 import { connect } from '@conclave/client';
 import { z } from 'zod';

@@ -2,8 +2,9 @@ import { connect } from '@conclave/client';
 
 await using client = await connect({ endpoints: ['ws://127.0.0.1:7401'] });
 
-await using lock = await client.lock('deploy', { ttlMs: 10_000 }); // waits its turn, first come, first served
-lock.signal.addEventListener('abort', () => console.log('over: write no more'));
+await using lock = await client.lock('deploy', { ttlMs: 10_000 }); // Waits until the lock is free.
+lock.signal.addEventListener('abort', () => console.log('lock no longer held'));
 
-const done = await client.txn({ if: [lock.guard()], then: [{ put: 'release', value: '1.0.7' }] });
-console.log(`release written: ${done.ok}, fence ${lock.fence}`);
+// The guard rejects the write if this process was paused and has lost the lock.
+const { ok } = await client.txn({ if: [lock.guard()], then: [{ put: 'release', value: '1.0.7' }] });
+console.log(`release written: ${ok}, fence ${lock.fence}`);

@@ -1,14 +1,12 @@
-// A fleet of workers of which exactly one works. Start as many as you like, kill the one that works, and the next one takes over.
+// A fleet with one active worker. Start several, kill the active one, and another takes over.
 //
 //   npx tsx docs/examples/fenced-ledger.ts
-//   npx tsx docs/examples/worker-fleet.ts ada       (and bob, and eve, in further shells)
+//   npx tsx docs/examples/worker-fleet.ts ada       (and bob and eve, in other shells)
 //
-// It shows how the fence of a term goes with everything that is written in it:
-// - what is kept in Conclave is written by a transaction under `leadership.guard()`: the cluster turns a late writer away;
-// - what is kept elsewhere gets the fence and compares it itself, as fenced-ledger.ts does.
+// Every write is protected against a paused former leader. Writes to Conclave use `leadership.guard()`. Writes to the
+// ledger carry the fence, which fenced-ledger.ts checks.
 //
-// It does not promise that a job is done once: a worker that is killed between the two writes leaves a job that is done again. Nor
-// that a stopped process (SIGSTOP, a closed lid) has stopped writing: what it had sent may still arrive. The fence refuses it.
+// A job can run twice: if a worker is killed between the two writes, the next leader repeats the job.
 import { setTimeout as pause } from 'node:timers/promises';
 import { ConclaveError, connect, type Leadership } from '@conclave/client';
 
@@ -16,38 +14,38 @@ const name = process.argv[2] ?? `worker-${process.pid}`;
 const ledger = process.env['LEDGER_URL'] ?? 'http://127.0.0.1:8090';
 const endpoints = process.env['CONCLAVE_ENDPOINTS'] ?? 'ws://127.0.0.1:7401,ws://127.0.0.1:7402,ws://127.0.0.1:7403';
 
-const leaving = new AbortController();
-for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => leaving.abort());
+const shutdown = new AbortController();
+for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => shutdown.abort());
 
 await using client = await connect({ endpoints: endpoints.split(','), author: name });
 const election = client.election('fleet');
 
-while (!leaving.signal.aborted) {
+while (!shutdown.signal.aborted) {
   try {
-    // After kill -9 of the leader nobody works for three seconds: so long it could still be alive.
-    await using leadership = await election.campaign(name, { ttlMs: 3_000, signal: leaving.signal });
+    // After a kill -9 of the leader, work stops for the three-second TTL.
+    await using leadership = await election.campaign(name, { ttlMs: 3_000, signal: shutdown.signal });
     console.log(`${name} leads, fence ${leadership.fence}`);
     await work(leadership);
   } catch (error) {
-    // Over or leaving: what failed then failed for that reason. Everything else ends this worker, and the next one leads.
-    if (!ConclaveError.is(error, 'LOCK_LOST') && !leaving.signal.aborted) throw error;
+    // Losing leadership and shutting down are expected. Any other error ends this worker.
+    if (!ConclaveError.is(error, 'LOCK_LOST') && !shutdown.signal.aborted) throw error;
   }
-  console.log(`${name} leads no more`);
+  console.log(`${name} is no longer the leader`);
 }
 
 async function work(leadership: Leadership): Promise<void> {
-  const over = AbortSignal.any([leadership.signal, leaving.signal]);
-  while (!over.aborted) {
+  const stop = AbortSignal.any([leadership.signal, shutdown.signal]);
+  while (!stop.aborted) {
     const job = Number((await client.get('fleet/done'))?.text() ?? 0) + 1;
     if (!(await record(job, leadership.fence))) return;
     const guarded = { if: [leadership.guard()], then: [{ put: 'fleet/done', value: `${job}` }] } as const;
     if (!(await client.txn(guarded)).ok) return;
     console.log(`${name} did job ${job}, fence ${leadership.fence}`);
-    await pause(100, null, { signal: over }).catch(() => {});
+    await pause(100, null, { signal: stop }).catch(() => {});
   }
 }
 
-/** False: a later leader has written already. */
+/** Returns false if a newer leader has already written to the ledger. */
 async function record(job: number, fence: number): Promise<boolean> {
   const { status } = await fetch(ledger, { method: 'POST', body: JSON.stringify({ job, fence, worker: name }) });
   if (status !== 201 && status !== 409) throw new Error(`the ledger answered ${status}`);

@@ -1,13 +1,11 @@
-// A page that mirrors keys and edits them: a browser is as good a client as a server process.
+// A browser page that mirrors and edits keys.
 //
-// It shows a mirror: first what there is, then every change, over every member, without a gap. When its member goes, or the browser has frozen
-// the page for a while, the client finds a member by itself and the mirror goes on behind the last revision that it saw.
+// If its member fails or the browser freezes the page, the client reconnects and the mirror resumes without a gap. The
+// table can be stale while the connection state is not `ready`.
 //
-// It does not promise that what is shown is what is there now: a change needs its way, and while the state above the table is not `ready`,
-// the table shows what was. Of two people who save the same key the later one wins; `ifRevision` would tell her.
+// If two people save the same key, the last write wins. Use `ifRevision` to detect such conflicts.
 import { connect, type Entry } from '@conclave/client';
 
-/** Older changes leave the list. */
 const maxChanges = 100;
 
 const query = new URLSearchParams(location.search);
@@ -19,7 +17,7 @@ const keys = element('keys', HTMLElement);
 const changes = element('changes', HTMLElement);
 const key = element('key', HTMLInputElement);
 const value = element('value', HTMLInputElement);
-const answer = element('answer', HTMLElement);
+const result = element('result', HTMLElement);
 key.value = prefix;
 
 const client = await connect({ endpoints: endpoints.split(','), author: 'a page' });
@@ -34,7 +32,7 @@ mirror.on('change', ({ author, events, revision }) => {
   for (const event of events) {
     const what = event.type === 'put' ? `${event.key} = ${event.entry.text()}` : `${event.key} deleted`;
     const line = document.createElement('li');
-    line.textContent = `${revision}: ${what} (${author ?? 'nobody says who'})`;
+    line.textContent = `${revision}: ${what} (${author ?? 'unknown author'})`;
     changes.prepend(line);
   }
   while (changes.childElementCount > maxChanges) changes.lastElementChild?.remove();
@@ -45,10 +43,10 @@ element('edit', HTMLFormElement).addEventListener('submit', (event) => {
   event.preventDefault();
   client.put(key.value, value.value).then(
     ({ revision }) => {
-      answer.textContent = `saved at revision ${revision}`;
+      result.textContent = `saved at revision ${revision}`;
     },
     (error: unknown) => {
-      answer.textContent = String(error);
+      result.textContent = String(error);
     },
   );
 });
@@ -58,10 +56,10 @@ function showAll(entries: Iterable<Entry>): void {
 }
 
 function row(entry: Entry): HTMLTableRowElement {
-  const made = document.createElement('tr');
-  // Text, never HTML: whoever may write a key must not be able to run a script here.
-  for (const text of [entry.key, entry.text()]) made.insertCell().textContent = text;
-  return made;
+  const tableRow = document.createElement('tr');
+  // Use text, never HTML, so that a stored value cannot inject a script.
+  for (const text of [entry.key, entry.text()]) tableRow.insertCell().textContent = text;
+  return tableRow;
 }
 
 function element<T extends HTMLElement>(id: string, kind: new () => T): T {

@@ -3,8 +3,8 @@
 //   npx tsx docs/examples/page/serve.ts                                   (prints its address)
 //   npm start -- --allow-origin http://127.0.0.1:8081
 //
-// A member answers pages of its own address and of origins that it was told of: without --allow-origin it refuses this page, because
-// anybody's page could otherwise use the network that its visitor is in.
+// Members reject pages from other origins unless --allow-origin lists them. Otherwise any website could reach the
+// cluster through a visitor's browser.
 
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
@@ -18,7 +18,7 @@ const { outputFiles } = await build({
   minify: true,
   platform: 'browser',
   target: 'es2022',
-  // Only in this repository: the packages' sources, so that nothing has to be built before.
+  // Only needed in this repository: resolves the packages to their sources, so no build is required.
   conditions: ['conclave-source'],
   write: false,
 });

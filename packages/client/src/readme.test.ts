@@ -17,7 +17,6 @@ test('the examples of the README run over real sockets, print what it says, and 
 
 for (const name of [
   'sessions',
-  'leases',
   'locks',
   'elections',
   'jobs',
@@ -25,7 +24,7 @@ for (const name of [
   'watches',
   'getting-started',
   'recipes',
-  'moving',
+  'migrating',
 ]) {
   test(`the examples of docs/${name}.md run, and print what it says`, async (context) => {
     const found = examplesOf(readFileSync(join(folder, '../../docs', `${name}.md`), 'utf8'));

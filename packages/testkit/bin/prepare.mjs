@@ -1,7 +1,9 @@
 #!/usr/bin/env node
-// What every npm script of the root does first: `prepare.mjs [build] [check]` installs what is missing and, if asked, builds
-// and checks. Plain JavaScript without a dependency, because it runs before anything is installed. Everything it and its
-// children print goes to stderr: the standard output belongs to the command that follows (`npm start -- --json`).
+// Usage: prepare.mjs [build] [check]
+//
+// The first step of the root npm scripts: installs dependencies if needed, then runs the given steps. It has no
+// dependencies because it runs before the install. All output goes to stderr, which leaves stdout to the command that
+// follows (`npm start -- --json`).
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -19,7 +21,7 @@ if (major < minimumNode[0] || (major === minimumNode[0] && minor < minimumNode[1
 }
 
 const steps = {
-  // turbo wants to find pnpm on the PATH, which it does only inside it.
+  // turbo needs pnpm on the PATH, which `pnpm exec` provides.
   build: () => pnpm('exec', 'turbo', 'run', 'build', '--output-logs=errors-only'),
   check: () => {
     exec('tsc', '-b');
@@ -32,14 +34,14 @@ const steps = {
 const wanted = process.argv.slice(2);
 const unknown = wanted.filter((step) => !Object.hasOwn(steps, step));
 if (unknown.length > 0) {
-  console.error(`prepare: no such step: ${unknown.join(', ')} (there are: ${Object.keys(steps).join(', ')})`);
+  console.error(`prepare: unknown step ${unknown.join(', ')}, expected ${Object.keys(steps).join(' or ')}`);
   process.exit(2);
 }
 
 install();
 for (const step of wanted) steps[step]();
 
-/** Installs when the lockfile or a package's manifest changed since the last install; a second run costs nothing. */
+/** Installs dependencies if the lockfile or a package manifest has changed since the last install. */
 function install() {
   const stamp = join(root, 'node_modules/.conclave-installed');
   const want = createHash('sha256')
@@ -59,12 +61,12 @@ function manifests() {
   return [join(root, 'pnpm-lock.yaml'), join(root, 'pnpm-workspace.yaml'), ...packages.filter(existsSync).toSorted()];
 }
 
-/** pnpm in exactly the version that package.json pins; npx fetches it where only npm exists. */
+/** Runs the pnpm version that package.json pins. npx downloads it if necessary. */
 function pnpm(...args) {
   run('npx', ['--yes', manifest.packageManager, ...args]);
 }
 
-/** A development dependency's command, without a package manager in between. */
+/** Runs a binary of a development dependency. */
 function exec(command, ...args) {
   run(join(root, 'node_modules/.bin', command), args);
 }

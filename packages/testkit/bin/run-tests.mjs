@@ -1,56 +1,65 @@
 #!/usr/bin/env node
-// `run-tests.mjs [--file-seconds N] [PART | FILE]…` runs every test of the workspace, or those whose path contains a PART, or the FILE
-// with that absolute path. Afterwards each failed file is repeated once, alone. If it passes then, its failures are listed as FLAKY and do
-// not fail the run. The last line is `N passed, N failed, N skipped`.
+// Usage: npm run test:only -- [--slow] [--file-seconds N] [PART | FILE]...
 //
-// The run fails if a test fails, a file holds no test, no test ran, a test left a process running, or, with CONCLAVE_REQUIRE=all, a test
-// was skipped. CI sets that variable, so that no test is left out silently.
+// Runs the fast tests, or with --slow the others (see slow-tests.mjs). With arguments, runs every test file whose path
+// contains a PART, and each FILE given by absolute path. A failed file is retried once, alone. If it then passes, it is
+// listed as FLAKY and does not fail the run. The last line is `N passed, N failed, N skipped`.
 //
-// Start it as the npm scripts do: `node --import tsx --conditions=conclave-source packages/testkit/bin/run-tests.mjs`. The test
-// processes inherit those flags, which is how they run TypeScript from the packages' sources.
+// The run fails if a test fails, a file has no tests, or a test leaves a process running. With CONCLAVE_REQUIRE=all,
+// which CI sets, a skipped test also fails the run.
+//
+// Test processes inherit the Node.js flags of this process, which is how they load TypeScript sources.
 import { mkdtempSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { isAbsolute, join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { guard, guardDirectory } from '../src/processes/guardian.ts';
 import { inSharedProcesses } from './shared-processes.mjs';
+import { isSlow } from './slow-tests.mjs';
 import { printFailure, root, runTestProcesses } from './test-processes.mjs';
 
 const requireAll = process.env.CONCLAVE_REQUIRE === 'all';
 
-/** A test that hangs is a failure, not a run that never ends. Single slow tests set a smaller limit of their own. */
+/** Time limit for one test process, so that a hanging test fails the run. */
 const defaultFileSeconds = 5 * 60;
-const filesAtOnce = 2;
-/** If more files fail, the build is broken, and no file is repeated. Allows for two shared processes that failed as a whole. */
+const concurrency = 2;
+/** If more files fail, the build is broken and none is repeated. Equals two full shared processes. */
 const maxRepeatedFiles = 24;
 /** No file is repeated after this time. A repeated file that hangs can exceed it by the time limit of one file. */
 const maxRepeatMs = 10 * 60_000;
 const slowFilesShown = 10;
 
-const { positionals, values } = parseArgs({ allowPositionals: true, options: { 'file-seconds': { type: 'string' } } });
+const { positionals, values } = parseArgs({
+  allowPositionals: true,
+  options: { slow: { type: 'boolean', default: false }, 'file-seconds': { type: 'string' } },
+});
 const timeoutMs = Number(values['file-seconds'] ?? defaultFileSeconds) * 1_000;
 const parts = positionals.filter((argument) => !isAbsolute(argument));
 const named = positionals.filter((argument) => isAbsolute(argument));
 const found = readdirSync(join(root, 'packages'))
-  .flatMap((name) => testFiles(join(root, 'packages', name, 'src')))
-  .filter((file) => positionals.length === 0 || parts.some((part) => relative(root, file).includes(part)));
+  .flatMap((name) => findTestFiles(join(root, 'packages', name, 'src')))
+  .filter((file) => isSelected(relative(root, file)));
 
-/** Contains the test processes and everything that they start. All of them end with this process, however it ends. */
+/** The test processes and all their descendants. They are killed when this process ends, even by kill -9. */
 const { family } = guard();
 const directory = mkdtempSync(join(tmpdir(), 'conclave-tests-'));
 guardDirectory(directory);
 
 const started = performance.now();
 const runs = [...inSharedProcesses(found, root, directory), ...named.map(alone)];
-const firstOutcomes = await runTestProcesses(runs, { family, timeoutMs, atOnce: filesAtOnce });
+const firstOutcomes = await runTestProcesses(runs, { family, timeoutMs, concurrency });
 report(await repeatFailed(firstOutcomes));
 
+function isSelected(path) {
+  return positionals.length === 0 ? isSlow(path) === values.slow : parts.some((part) => path.includes(part));
+}
+
 function alone(file) {
-  return { file, standsFor: [file] };
+  return { file, testFiles: [file] };
 }
 
 /**
- * Repeats each failed file once, alone. The new outcomes of a file replace the first ones, so that no test is counted twice.
+ * Repeats each failed file once, alone. The new outcomes replace the first ones, so no test is counted twice.
  *
  * @param {Outcome[]} outcomes
  * @returns {Promise<{ outcomes: Outcome[], flaky: Outcome[] }>} `flaky` has the failures that did not occur again.
@@ -90,7 +99,7 @@ async function repeatEach(files) {
       break;
     }
     console.log(`Repeating ${relative(root, file)} alone.`);
-    repeated.set(file, await runTestProcesses([alone(file)], { family, timeoutMs, atOnce: 1 }));
+    repeated.set(file, await runTestProcesses([alone(file)], { family, timeoutMs, concurrency: 1 }));
   }
   return repeated;
 }
@@ -122,7 +131,7 @@ function printSlowest(outcomes) {
   for (const [file, ms] of slowest) console.log(`${(ms / 1000).toFixed(1).padStart(7)} s  ${relative(root, file)}`);
 }
 
-function testFiles(folder) {
+function findTestFiles(folder) {
   try {
     return readdirSync(folder, { recursive: true })
       .filter((name) => name.endsWith('.test.ts'))

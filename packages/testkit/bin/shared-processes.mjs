@@ -1,5 +1,5 @@
-// Loading the sources of a package takes a second of processor time, and most tests take almost none. So test files that start no processes
-// share one test process with others of their package.
+// Loading a package's sources takes a second of CPU time, far more than most tests need. Test files that start no
+// processes therefore share a process with others from the same package.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -10,14 +10,14 @@ const sharingPackages = ['bench', 'client', 'core', 'load', 'member', 'protocol'
 const maxFilesTogether = 12;
 
 /**
- * An outcome names the file that defines the test. A file with tests from a conformance suite therefore runs alone, because the runner
- * could not tell which file in a shared process an outcome belongs to.
+ * node:test attributes a result to the file that defines the test. A file that runs a conformance suite needs its own
+ * process, because its results would otherwise be attributed to the suite's file.
  */
 const ownTest = /^test\(/m;
 const conformanceSuite = /^conformance\(/m;
 
 /**
- * Returns the test processes for `files`. A shared process runs one file of imports, which this function writes into `folder`.
+ * Groups `files` into test processes. For each shared process, writes a file of imports into `folder`.
  *
  * @param {readonly string[]} files
  * @param {string} root
@@ -31,17 +31,17 @@ export function inSharedProcesses(files, root, folder) {
     const text = readFileSync(file, 'utf8');
     return ownTest.test(text) && !conformanceSuite.test(text);
   };
-  const runs = files.filter((file) => !shares(file)).map((file) => ({ file, standsFor: [file] }));
+  const runs = files.filter((file) => !shares(file)).map((file) => ({ file, testFiles: [file] }));
   for (const name of sharingPackages) {
     const own = files.filter((file) => packageOf(file) === name && shares(file));
     const processes = Math.ceil(own.length / maxFilesTogether);
     for (let nth = 0; nth < processes; nth++) {
-      // Neighbours are alike, and heavy ones stand together: they are dealt out.
-      const standsFor = own.filter((_, at) => at % processes === nth);
+      // Distribute round-robin, because slow files tend to be neighbors.
+      const testFiles = own.filter((_, at) => at % processes === nth);
       const file = join(folder, `${name}-${nth + 1}.test.mjs`);
-      const imports = standsFor.map((one) => `await import(${JSON.stringify(pathToFileURL(one).href)});`);
+      const imports = testFiles.map((one) => `await import(${JSON.stringify(pathToFileURL(one).href)});`);
       writeFileSync(file, `${imports.join('\n')}\n`);
-      runs.push({ file, standsFor });
+      runs.push({ file, testFiles });
     }
   }
   return runs;

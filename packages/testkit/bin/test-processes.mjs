@@ -9,12 +9,12 @@ import { commandOf, endFamily, familyOfTestFile, killIfThere, livingOf } from '.
 /**
  * @typedef {object} TestRun One test process.
  * @property {string} file The file that the process runs.
- * @property {string[]} standsFor The test files in it: several if they share the process (shared-processes.mjs).
+ * @property {string[]} testFiles The test files in it: several if they share the process (shared-processes.mjs).
  *
  * @typedef {object} Outcome
  * @property {string[]} files The test file. Several if a shared process failed, the most likely cause first.
  * @property {string | null} test The name of the test, or null if the process failed outside of its tests.
- * @property {'passed' | 'failed' | 'skipped' | null} result Null for a suite, or for a test that failed only because a subtest did.
+ * @property {'passed' | 'failed' | 'skipped' | null} result `null` for a suite or the parent of a failed subtest.
  * @property {string} [reason] Why the test was skipped.
  * @property {number} ms Duration of a top-level test. Zero for a subtest, because its parent includes it.
  */
@@ -28,38 +28,38 @@ const maxNamesPrinted = 5;
 process.execArgv.push('--import', new URL('end-of-file.mjs', import.meta.url).href);
 
 /**
- * Runs at most `atOnce` test processes at a time. They belong to `family`, with everything that they start. What a test leaves running
- * is killed and counts as a failure.
+ * Runs at most `concurrency` test processes at a time. They and their descendants belong to `family`. A process that a test
+ * leaves running is killed and counts as a failure.
  *
  * @param {readonly TestRun[]} runs
- * @param {{ family: string, atOnce: number, timeoutMs: number }} options
+ * @param {{ family: string, concurrency: number, timeoutMs: number }} options
  * @returns {Promise<Outcome[]>}
  */
-export async function runTestProcesses(runs, { family, atOnce, timeoutMs }) {
+export async function runTestProcesses(runs, { family, concurrency, timeoutMs }) {
   const waiting = [...runs];
   const outcomes = [];
   const work = async () => {
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift())
       outcomes.push(...(await runTestProcess(next, family, timeoutMs)));
   };
-  await Promise.all(Array.from({ length: atOnce }, work));
+  await Promise.all(Array.from({ length: concurrency }, work));
   return [...outcomes, ...(await endLeftovers(runs, family))];
 }
 
-async function runTestProcess({ file, standsFor }, family, timeoutMs) {
+async function runTestProcess({ file, testFiles }, family, timeoutMs) {
   const outcomes = [];
   /** Top-level tests that have no outcome yet. */
   const unfinished = [];
-  /** What went wrong outside of the tests. */
+  /** Errors that occurred outside any test. */
   const errors = [];
-  const filesOf = (test) => (standsFor.includes(test.file) ? [test.file] : standsFor);
+  const filesOf = (test) => (testFiles.includes(test.file) ? [test.file] : testFiles);
 
   for await (const { type, data } of run({ files: [file], timeout: timeoutMs })) {
     if (type === 'test:stdout') process.stdout.write(data.message);
     else if (type === 'test:stderr') process.stderr.write(data.message);
     else if (type === 'test:diagnostic' && data.message.includes('asynchronous activity')) errors.push(data.message);
     else if (data.name === file) {
-      // The event is about the process. `test:fail` would not come if a test failed as well.
+      // This event describes the process. Use `test:complete`, because `test:fail` is omitted if a test also failed.
       const error = type === 'test:complete' ? data.details.error : undefined;
       if (error === undefined || isExitOfFailedTest(error)) continue;
       errors.push(exitOf(error));
@@ -74,13 +74,13 @@ async function runTestProcess({ file, standsFor }, family, timeoutMs) {
     }
   }
 
-  const untested = standsFor.filter(
+  const untested = testFiles.filter(
     (one) => !outcomes.some(({ files, result }) => result !== null && files.includes(one)),
   );
   if (unfinished.length > 0) errors.push(`no outcome of: ${namesOf(unfinished)}`);
   if (errors.length === 0) return [...outcomes, ...untested.map((one) => fail([one], 'holds no test'))];
   // Any file in the process can be the cause, but most likely one that had not ended.
-  const suspects = new Set([...unfinished.flatMap(filesOf), ...untested, ...standsFor]);
+  const suspects = new Set([...unfinished.flatMap(filesOf), ...untested, ...testFiles]);
   return [...outcomes, fail([...suspects], errors.join('\n'))];
 }
 
@@ -100,7 +100,7 @@ function resultOf(type, { details, skip }) {
   return { result: 'skipped', reason: typeof skip === 'string' ? skip : 'no reason given' };
 }
 
-/** Prints that a process failed and no single test of it, and returns that as an outcome. */
+/** Prints and returns a failure of the process as a whole. */
 function fail(files, detail) {
   const outcome = { files, test: null, result: 'failed', ms: 0 };
   printFailure(outcome, detail);
@@ -127,7 +127,7 @@ function textOf(error) {
   return inspect(error?.cause ?? error, { depth: 6 });
 }
 
-/** Node.js has asked the process to exit, which a busy process does not notice. The guardian of the process ends what it started. */
+/** Kills a timed-out test process, which may be too busy to handle SIGTERM. Its descendants are killed with it. */
 function killTestProcess(file, family) {
   for (const pid of livingOf(family)) if (commandOf(pid).split(' ').includes(file)) killIfThere(pid);
 }
@@ -138,12 +138,12 @@ async function endLeftovers(runs, family) {
   while (livingOf(family).length > 0 && performance.now() < deadline) await delay(20);
   const left = livingOf(family);
   if (left.length === 0) return [];
-  const found = runs.map(({ file, standsFor }) => ({
-    files: standsFor,
+  const found = runs.map(({ file, testFiles }) => ({
+    files: testFiles,
     pids: livingOf(family, familyOfTestFile(file)),
   }));
   const known = new Set(found.flatMap(({ pids }) => pids));
-  found.push({ files: runs.flatMap(({ standsFor }) => standsFor), pids: left.filter((pid) => !known.has(pid)) });
+  found.push({ files: runs.flatMap(({ testFiles }) => testFiles), pids: left.filter((pid) => !known.has(pid)) });
   const outcomes = found
     .filter(({ pids }) => pids.length > 0)
     .map(({ files, pids }) =>

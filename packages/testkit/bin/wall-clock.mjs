@@ -1,5 +1,5 @@
-// `node --import wall-clock.mjs`: the wall clock of this process is ahead by as many milliseconds as the file named by CONCLAVE_TEST_WALL_CLOCK says,
-// read again at every SIGUSR2. The monotonic clock stays, as when somebody sets the time of a machine.
+// Preload with `node --import` to shift the wall clock of a process. The monotonic clock is unaffected.
+// The offset in milliseconds is read from the file named by CONCLAVE_TEST_WALL_CLOCK, at startup and on SIGUSR2.
 import { readFileSync } from 'node:fs';
 
 const file = process.env.CONCLAVE_TEST_WALL_CLOCK ?? '';
@@ -25,6 +25,6 @@ globalThis.Date = class Date extends RealDate {
 read();
 process.on('SIGUSR2', () => {
   read();
-  // So that whoever set it knows.
+  // The test waits for this line.
   process.stderr.write(`wall clock ahead by ${aheadMs}\n`);
 });

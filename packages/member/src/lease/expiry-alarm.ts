@@ -11,7 +11,7 @@ export interface MassExpiry {
 
 /**
  * Says when a good part of all leases ends within a short time: a switch that broke, or a release that forgot to renew, and not so many clients that
- * went by themselves. Nothing is held back for it (docs/leases.md): whoever waits for a dead client's lock is not told to wait for those of others.
+ * went by themselves. Nothing is held back for it (docs/sessions.md): whoever waits for a dead client's lock is not told to wait for those of others.
  */
 export class ExpiryAlarm {
   #last: MassExpiry | null = null;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { TestCluster } from '../processes/test-cluster.ts';
-import { printed, program } from './program.ts';
+import { program, waitForOutput } from './program.ts';
 
 const changeTimeoutMs = 15_000;
 
@@ -9,7 +9,7 @@ test('a service follows its configuration, and keeps the last valid one', async 
   await using cluster = await TestCluster.start();
   await using client = await cluster.connect();
   await using service = program('live-config.ts', ['0'], cluster.environment);
-  const url = await printed(service, /the limit is at (\S+)/);
+  const url = await waitForOutput(service, /the limit is at (\S+)/);
   const limit = async (): Promise<unknown> => {
     const { perSecond } = (await (await fetch(url)).json()) as { readonly perSecond: unknown };
     return perSecond;

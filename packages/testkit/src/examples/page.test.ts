@@ -7,15 +7,15 @@ import { requires } from '../processes/requires.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
 import { TestCluster } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
-import { printed, program } from './program.ts';
+import { program, waitForOutput } from './program.ts';
 
 const timeoutMs = 20_000;
 
-test('a page mirrors keys and edits them, is frozen and resumed, loses its member and finds another, and misses no change', {
+test('a page mirrors and edits keys, and misses no change when it is frozen or loses its member', {
   skip: requires('chromium'),
 }, async () => {
   await using server = program('page/serve.ts', ['0']);
-  const pageUrl = await printed(server, /the page is at (\S+)/);
+  const pageUrl = await waitForOutput(server, /the page is at (\S+)/);
   await using cluster = await TestCluster.start({ allowOrigin: pageUrl });
   await using client = await cluster.connect();
   await client.put('flags/dark', 'off');
@@ -25,20 +25,20 @@ test('a page mirrors keys and edits them, is frozen and resumed, loses its membe
   await using browser = await openFreezableBrowser(profile.path);
   const page = await browser.context.newPage();
   const complaints = await complaintsOf(page);
-  let dialled = '';
+  let socketUrl = '';
   page.on('websocket', (socket) => {
-    dialled = socket.url();
+    socketUrl = socket.url();
   });
-  /** Which the page dialled last. */
-  const member = (): number => cluster.ids.find((id) => dialled.startsWith(cluster.endpoint(id))) ?? 0;
-  // One endpoint: it learns the others from the member.
+  /** Returns the member that the page last connected to. */
+  const member = (): number => cluster.ids.find((id) => socketUrl.startsWith(cluster.endpoint(id))) ?? 0;
+  // Pass a single endpoint, so the page has to discover the others.
   const [first = ''] = cluster.endpoints;
   await page.goto(`${pageUrl}/?${new URLSearchParams({ endpoints: first, prefix: 'flags/' }).toString()}`);
-  await shows(page, 'keys', 'flags/dark off');
-  await shows(page, 'state', 'ready');
-  await shows(page, 'changes', '');
+  await waitForText(page, 'keys', 'flags/dark off');
+  await waitForText(page, 'state', 'ready');
+  await waitForText(page, 'changes', '');
 
-  /** What the list of changes must be, the latest first. */
+  /** Expected list of changes, newest first. */
   const changes: string[] = [];
   const put = async (key: string, value: string): Promise<void> => {
     const { revision } = await client.put(key, value);
@@ -61,16 +61,16 @@ test('a page mirrors keys and edits them, is frozen and resumed, loses its membe
 
   await put('flags/dark', 'on');
   await put('flags/new', '<img src=x onerror=alert(1)>');
-  await shows(page, 'keys', 'flags/dark on flags/new <img src=x onerror=alert(1)>');
+  await waitForText(page, 'keys', 'flags/dark on flags/new <img src=x onerror=alert(1)>');
   assert.equal(await page.locator('#keys img, #changes img').count(), 0, 'a value is text');
   const { revision } = await client.delete('flags/new');
   changes.unshift(`${revision}: flags/new deleted (test)`);
   await edit('1');
-  await shows(page, 'keys', 'flags/dark on flags/page 1');
-  await shows(page, 'changes', changes.join(' '));
+  await waitForText(page, 'keys', 'flags/dark on flags/page 1');
+  await waitForText(page, 'changes', changes.join(' '));
   assert.equal(complaints.join('\n'), '');
 
-  // As when somebody turns to another tab: only what nobody sees is frozen.
+  // Open another tab first, because Chromium freezes only hidden pages.
   await browser.context.newPage();
   const developer = await browser.context.newCDPSession(page);
   await developer.send('Page.setWebLifecycleState', { state: 'frozen' });
@@ -79,27 +79,27 @@ test('a page mirrors keys and edits them, is frozen and resumed, loses its membe
   assert.equal(await textOf(page, 'changes'), before, 'it is not frozen');
   await developer.send('Page.setWebLifecycleState', { state: 'active' });
   await page.bringToFront();
-  await shows(page, 'changes', changes.join(' '));
+  await waitForText(page, 'changes', changes.join(' '));
   await edit('2');
 
   const lost = member();
   await cluster.kill(lost);
   for (let at = 1; at <= 5; at++) await put('flags/dark', `without its member ${at}`);
   await edit('3');
-  await shows(page, 'changes', changes.join(' '));
-  await shows(page, 'keys', 'flags/dark without its member 5 flags/page 3');
-  await shows(page, 'state', 'ready');
+  await waitForText(page, 'changes', changes.join(' '));
+  await waitForText(page, 'keys', 'flags/dark without its member 5 flags/page 3');
+  await waitForText(page, 'state', 'ready');
   assert.notEqual(member(), lost);
-  // The browser closes the connections of a page that it freezes, and the dead member has none; nothing else went wrong.
+  // Freezing the page and killing its member both close a WebSocket. No other error is expected.
   const others = complaints.filter((text) => !/^WebSocket connection to '\S+' failed/.test(text));
   assert.deepEqual(others, []);
 });
 
-test('a page of an origin that is not allowed stays outside, and its browser shows why', {
+test('a page from a foreign origin is rejected, and the close reason says why', {
   skip: requires('chromium'),
 }, async () => {
   await using server = program('page/serve.ts', ['0']);
-  const pageUrl = await printed(server, /the page is at (\S+)/);
+  const pageUrl = await waitForOutput(server, /the page is at (\S+)/);
   await using cluster = await TestCluster.start({ members: 1 });
   using profile = temporaryDirectory();
   const context = await openBrowser(profile.path);
@@ -121,7 +121,7 @@ test('a page of an origin that is not allowed stays outside, and its browser sho
   }
 });
 
-async function shows(page: Page, id: string, expected: string): Promise<void> {
+async function waitForText(page: Page, id: string, expected: string): Promise<void> {
   let text = '';
   await waitFor(
     async () => {
@@ -133,7 +133,7 @@ async function shows(page: Page, id: string, expected: string): Promise<void> {
   );
 }
 
-/** `innerText` of an element, with all white space as one blank. Also of a page that is frozen. */
+/** Returns the text of an element with whitespace collapsed. Also works on a frozen page. */
 async function textOf(page: Page, id: string): Promise<string> {
   const text = await page.evaluate<string>(`document.getElementById('${id}').innerText`);
   return text.replaceAll(/\s+/g, ' ').trim();

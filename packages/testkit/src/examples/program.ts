@@ -7,13 +7,13 @@ const fromSource = ['--import', 'tsx', '--conditions=conclave-source'];
 
 const printTimeoutMs = 30_000;
 
-/** A program of docs/examples as a process. */
+/** Starts a program from docs/examples. */
 export function program(name: string, args: readonly string[], env: Readonly<Record<string, string>> = {}): Child {
   return new Child([...fromSource, join(root, 'docs/examples', name), ...args], { cwd: root, env });
 }
 
-/** The first match of a pattern in what a process prints. */
-export async function printed(child: Child, pattern: RegExp): Promise<string> {
+/** Waits for an output line that matches `pattern` and returns the first capture group. */
+export async function waitForOutput(child: Child, pattern: RegExp): Promise<string> {
   const line = await child.line(pattern, printTimeoutMs);
   return pattern.exec(line)?.[1] ?? line;
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { Child } from '../processes/child.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
@@ -17,10 +17,10 @@ before(async () => {
 });
 after(async () => cluster[Symbol.asyncDispose]());
 
-/** As it stands, but for the address: tests use free ports. Answers what it printed. */
+/** Runs an example against the test cluster and returns its output lines. */
 async function run(name: string): Promise<string[]> {
   const text = readFileSync(join(examples, name), 'utf8');
-  assert.equal(text.split(documentedEndpoint).length, 2, 'the address stands there once');
+  assert.equal(text.split(documentedEndpoint).length, 2, 'the example must contain the endpoint exactly once');
   using directory = temporaryDirectory();
   symlinkSync(join(root, 'node_modules'), join(directory.path, 'node_modules'));
   writeFileSync(join(directory.path, 'package.json'), '{"type":"module"}');
@@ -32,7 +32,7 @@ async function run(name: string): Promise<string[]> {
   return child.lines.map(({ text: line }) => line);
 }
 
-test('the ten lines of the README are those of the file, and they run', async () => {
+test('the README sample matches ten-lines.ts and runs', async () => {
   const readme = readFileSync(join(root, 'README.md'), 'utf8');
   const block = /```ts\n(?<code>[^]*?)```/.exec(readme)?.groups?.['code'];
   const file = readFileSync(join(examples, 'ten-lines.ts'), 'utf8');
@@ -50,31 +50,8 @@ test('thirty lines use a document, a lock, an election and a watch', async () =>
   const lines = await run('thirty-lines.ts');
   assert.match(lines[0] ?? '', /^host-a:8080 leads, fence \d+$/);
   assert.match(lines[1] ?? '', /^orders\/42: paid, fence \d+$/);
-  assert.equal(lines[2], 'the lock is over');
+  assert.equal(lines[2], 'lock no longer held');
   await using client = await cluster.connect();
   assert.equal((await client.get('config/payments/limits'))?.text(), '{"perSecond":11}');
   assert.equal(await client.election('scheduler').leader(), null, 'it resigned when it ended');
 });
-
-for (const page of [
-  'README.md',
-  'CONTRIBUTING.md',
-  'docs/architecture.md',
-  'docs/fencing.md',
-  'docs/guarantees.md',
-  'docs/testing.md',
-  'docs/testing-your-code.md',
-  'docs/getting-started.md',
-  'docs/recipes.md',
-  'docs/moving.md',
-  'packages/client/README.md',
-]) {
-  test(`what ${page} links to is there`, () => {
-    const text = readFileSync(join(root, page), 'utf8');
-    const targets = [...text.matchAll(/\]\((?!https?:)(?<target>[^)#\s]+)(?:#[^)]*)?\)/g)].map(
-      ({ groups }) => groups?.['target'] ?? '',
-    );
-    const missing = targets.filter((target) => !existsSync(join(root, dirname(page), target)));
-    assert.deepEqual(missing, []);
-  });
-}

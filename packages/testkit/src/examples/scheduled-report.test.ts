@@ -7,23 +7,23 @@ import { program } from './program.ts';
 const patienceMs = 30_000;
 const maxAttempts = 10;
 
-/** The second whose report an instance had begun and not filed when it was killed. It works for a fifth of a second, and may have been faster than the kill. */
-async function killedAtWork(cluster: TestCluster): Promise<string> {
+/** Kills an instance in the middle of a report and returns that firing. Retries if the report finished first. */
+async function killDuringReport(cluster: TestCluster): Promise<string> {
   for (let attempt = 0; attempt < maxAttempts; attempt++) {
     await using ada = program('scheduled-report.ts', ['ada'], cluster.environment);
-    const begun = /^ada begins (\S+), attempt 1/.exec(await ada.line(/^ada begins/, patienceMs))?.[1] ?? '';
+    const firing = /^ada begins (\S+), attempt 1/.exec(await ada.line(/^ada begins/, patienceMs))?.[1] ?? '';
     await ada.kill();
-    if (!ada.lines.some(({ text }) => text === `ada filed ${begun}`)) return begun;
+    if (!ada.lines.some(({ text }) => text === `ada filed ${firing}`)) return firing;
   }
-  throw new Error('it was never killed at work');
+  throw new Error('the instance always finished its report before it was killed');
 }
 
-test('every second is reported once, and the one in which an instance was killed by another one', async () => {
+test('every firing is reported once, and another instance repeats an interrupted one', async () => {
   await using cluster = await TestCluster.start();
   await using client = await cluster.connect();
   await using bob = program('scheduled-report.ts', ['bob'], cluster.environment);
   await bob.line(/^bob filed/, patienceMs);
-  const begun = await killedAtWork(cluster);
+  const firing = await killDuringReport(cluster);
   const reports = async (): Promise<ReadonlyMap<string, string>> => {
     const { entries } = await client.list({ prefix: 'reports/' });
     return new Map(entries.map((entry) => [entry.key.slice('reports/'.length), entry.text()]));
@@ -31,7 +31,7 @@ test('every second is reported once, and the one in which an instance was killed
   const filed = await waitFor(
     async () => {
       const found = await reports();
-      return [...found.keys()].filter((at) => at > begun).length >= 3 ? found : undefined;
+      return [...found.keys()].filter((at) => at > firing).length >= 3 ? found : undefined;
     },
     patienceMs,
     () => bob.output(),
@@ -43,10 +43,10 @@ test('every second is reported once, and the one in which an instance was killed
     times.map((_, n) => first + n * 1_000),
     'no second is left out',
   );
-  assert.equal(filed.get(begun), 'bob', 'what was begun and not filed is begun anew');
-  await bob.line(new RegExp(`^bob begins ${begun}, attempt 2`), patienceMs);
+  assert.equal(filed.get(firing), 'bob', 'bob must repeat the interrupted report');
+  await bob.line(new RegExp(`^bob begins ${firing}, attempt 2`), patienceMs);
   bob.signal('SIGTERM');
   assert.equal((await bob.ended(patienceMs)).code, 0, bob.output());
-  const said = bob.lines.map(({ text }) => /^bob filed (\S+)/.exec(text)?.[1]).filter((at) => at !== undefined);
-  assert.equal(new Set(said).size, said.length, 'none is filed twice');
+  const reported = bob.lines.map(({ text }) => /^bob filed (\S+)/.exec(text)?.[1]).filter((at) => at !== undefined);
+  assert.equal(new Set(reported).size, reported.length, 'none is filed twice');
 });

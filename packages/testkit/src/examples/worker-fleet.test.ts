@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Child } from '../processes/child.ts';
 import { TestCluster } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
-import { printed, program } from './program.ts';
+import { program, waitForOutput } from './program.ts';
 
 const takeoverTimeoutMs = 30_000;
 
@@ -18,9 +18,9 @@ interface Line {
   readonly worker: string;
 }
 
-test('exactly one of a fleet works; another takes over with a larger fence when it is killed or stopped', async () => {
+test('one worker is active, and another takes over with a larger fence when it is killed or paused', async () => {
   await using ledger = program('fenced-ledger.ts', ['0']);
-  const ledgerUrl = await printed(ledger, /the ledger is at (\S+)/);
+  const ledgerUrl = await waitForOutput(ledger, /the ledger is at (\S+)/);
   await using cluster = await TestCluster.start();
   const env = { ...cluster.environment, LEDGER_URL: ledgerUrl };
   const start = (name: string): Worker => ({ name, process: program('worker-fleet.ts', [name], env) });
@@ -31,12 +31,12 @@ test('exactly one of a fleet works; another takes over with a larger fence when 
   const nameOf = (child: Child): string => [...workers].find(([, one]) => one === child)?.[0] ?? '';
 
   const lines = async (): Promise<Line[]> => (await (await fetch(ledgerUrl)).json()) as Line[];
-  /** The first that has written under a larger fence. */
+  /** Waits for the first ledger line with a fence above `fence`. */
   const writerAfter = async (fence: number): Promise<Line> =>
     waitFor(
       async () => (await lines()).find((line) => line.fence > fence),
       takeoverTimeoutMs,
-      () => [...workers].map(([name, { lines: said }]) => `${name}: ${said.at(-1)?.text}`).join('; '),
+      () => [...workers].map(([name, { lines: output }]) => `${name}: ${output.at(-1)?.text}`).join('; '),
     );
   const workerOf = ({ worker }: Line): Child => workers.get(worker) as Child;
 
@@ -50,13 +50,13 @@ test('exactly one of a fleet works; another takes over with a larger fence when 
 
   const third = await writerAfter(second.fence);
   assert.deepEqual([first.worker, second.worker, third.worker].toSorted(), ['ada', 'bob', 'eve']);
-  // What the stopped one had sent, had it been on its way.
+  // Simulate a write that the paused worker had in flight.
   const late = await fetch(ledgerUrl, { method: 'POST', body: JSON.stringify({ ...second, job: second.job + 1 }) });
   assert.equal(late.status, 409);
   stopped.resume();
-  await stopped.line(new RegExp(`^${nameOf(stopped)} leads no more`), takeoverTimeoutMs);
+  await stopped.line(new RegExp(`^${nameOf(stopped)} is no longer the leader`), takeoverTimeoutMs);
 
-  // In the order in which the ledger took them: terms one after the other, each of one worker.
+  // Fences never decrease in the ledger, and each fence belongs to one worker.
   const fences = (await lines()).map(({ fence }) => fence);
   assert.deepEqual(
     fences,

@@ -1,4 +1,4 @@
-// All public packages as `pnpm publish` would send them, installed by npm into a project that knows nothing of this workspace.
+// Packs the public packages as `pnpm publish` would, and installs them with npm into a project outside the workspace.
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -15,7 +15,7 @@ export const publicPackages: readonly string[] = workspacePackages()
   .map(({ name }) => name)
   .filter((name) => manifestOf(join(root, 'packages', name)).private !== true);
 
-/** Into `folder`, which becomes the project. Nothing is asked of a registry: what others made comes from what is installed here. */
+/** Creates the project in `folder`. Works offline, by repacking third-party dependencies from this workspace. */
 export function installPacked(folder: string): void {
   const tarballs = join(folder, 'tarballs');
   mkdirSync(tarballs);
@@ -29,11 +29,11 @@ export function installPacked(folder: string): void {
     const { version } = manifestOf(join(root, 'packages', name));
     dependencies[`@conclave/${name}`] = `file:tarballs/conclave-${name}-${version}.tgz`;
   }
-  for (const [name, source] of foreignPackages()) {
+  for (const [name, source] of thirdPartyPackages()) {
     const tarball = `tarballs/${name.replaceAll(/[@/]/g, '_')}.tgz`;
-    const below = ['--exclude=./node_modules', '--transform', String.raw`s,^\.,package,`, '-C', source, '.'];
-    // Of files that are alike pnpm keeps one, and npm leaves links out.
-    run('tar', ['--create', '--hard-dereference', '--file', join(folder, tarball), ...below], root);
+    const contents = ['--exclude=./node_modules', '--transform', String.raw`s,^\.,package,`, '-C', source, '.'];
+    // pnpm hard-links identical files, and npm skips links in a tarball.
+    run('tar', ['--create', '--hard-dereference', '--file', join(folder, tarball), ...contents], root);
     dependencies[name] = `file:${tarball}`;
   }
   writeFileSync(
@@ -43,36 +43,36 @@ export function installPacked(folder: string): void {
   run('npm', ['install', '--offline', '--ignore-scripts', '--no-audit', '--no-fund'], folder);
 }
 
-/** What the public packages need at run time and others made, by name, with the folder in which it lies here. */
-function foreignPackages(): ReadonlyMap<string, string> {
+/** Returns the folder of each third-party runtime dependency of the public packages, by name. */
+function thirdPartyPackages(): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
-  const look = (folder: string): void => {
+  const visit = (folder: string): void => {
     for (const name of Object.keys(manifestOf(folder).dependencies ?? {})) {
       if (name.startsWith('@conclave/') || found.has(name)) continue;
-      const source = resolved(name, folder);
+      const source = resolvePackage(name, folder);
       found.set(name, source);
-      look(source);
+      visit(source);
     }
   };
-  for (const name of publicPackages) look(join(root, 'packages', name));
+  for (const name of publicPackages) visit(join(root, 'packages', name));
   return found;
 }
 
-/** As Node looks for it, from `folder` upwards. */
-function resolved(name: string, folder: string): string {
+/** Finds a package as Node.js does, searching upward from `folder`. */
+function resolvePackage(name: string, folder: string): string {
   const place = join(folder, 'node_modules', name);
   if (existsSync(place)) return realpathSync(place);
   if (folder === dirname(folder)) throw new Error(`${name} is not installed`);
-  return resolved(name, dirname(folder));
+  return resolvePackage(name, dirname(folder));
 }
 
 function manifestOf(folder: string): Manifest {
   return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest;
 }
 
-/** Throws with all that it printed when it fails. */
+/** Runs a command and returns its stdout. On failure, throws an error that contains all its output. */
 export function run(command: string, args: readonly string[], cwd: string): string {
-  // Options of the npm that runs the tests are not meant for this one.
+  // Do not inherit the settings of the npm process that runs the tests.
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name)));
   try {
     return execFileSync(command, args, { cwd, env, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });

@@ -1,6 +1,6 @@
-// What users get: each public package packed, installed by npm, and used in projects as they have them.
+// Tests the public packages as users get them: packed, installed by npm, and used from a separate project.
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
@@ -48,7 +48,7 @@ test('npx conclave dev starts a cluster, and plain JavaScript uses it', async ()
   assert.equal(run(process.execPath, ['plain.js'], project.path), 'true 1.0.7\n');
 });
 
-test('every entry of every package is there', () => {
+test('every entry point of every package can be imported', () => {
   const entries = publicPackages.flatMap(entriesOf);
   assert.ok(entries.includes('@conclave/client/testing'), entries.join());
   const program = `for (const entry of ${JSON.stringify(entries)}) if (Object.keys(await import(entry)).length === 0) throw new Error(entry);`;
@@ -56,8 +56,9 @@ test('every entry of every package is there', () => {
   run(process.execPath, ['entries.js'], project.path);
 });
 
-/** Of all pages for users, as they are printed there. A page that has several files says their names. */
-function examples(): string[] {
+/** Writes the code samples of the docs into the project. A first line such as `// name.ts` sets the file name. */
+function writeSamples(): string[] {
+  symlinkSync(join(root, 'node_modules/zod'), join(project.path, 'node_modules/zod'));
   const pages = readdirSync(join(root, 'docs')).filter((name) => name.endsWith('.md'));
   return ['README.md', 'packages/client/README.md', ...pages.map((name) => `docs/${name}`)].flatMap((page, at) => {
     const blocks = [
@@ -72,7 +73,7 @@ function examples(): string[] {
   });
 }
 
-test('TypeScript finds the types, as Node resolves and as bundlers do, also of every example in the documents', () => {
+test('the packages type-check with node16 and bundler resolution, and so do the samples in the docs', () => {
   const entries = publicPackages.flatMap(entriesOf);
   const uses = `
     import { connect, type StandardSchema } from '@conclave/client';
@@ -96,12 +97,12 @@ test('TypeScript finds the types, as Node resolves and as bundlers do, also of e
     lib: ['es2023', 'esnext.disposable', 'dom'],
   };
   const projects = {
-    // Whoever runs members has the types of Node.
+    // The server packages need the Node.js types.
     node16: {
       module: 'node16',
       types: ['node'],
       typeRoots: [join(root, 'node_modules/@types')],
-      files: ['uses.ts', 'all.ts', ...new Set(examples())],
+      files: ['uses.ts', 'all.ts', ...new Set(writeSamples())],
     },
     bundler: { module: 'esnext', moduleResolution: 'bundler', types: [], files: ['uses.ts'] },
   };
@@ -138,8 +139,10 @@ test('publint finds nothing in any package, and attw nothing in the client', asy
   const tarball = readdirSync(tarballs).find((file) => file.startsWith('conclave-client-')) ?? '';
   const checked = await checkPackage(createPackageFromTarballData(readFileSync(join(tarballs, tarball))));
   assert.ok(checked.types !== false, 'it has types');
-  // Those are of CommonJS and of Node before 12.7: this is an ES module.
-  const ofOldNode = new Set(['node10', 'node16-cjs']);
-  const problems = checked.problems.filter((one) => !('resolutionKind' in one && ofOldNode.has(one.resolutionKind)));
+  // The client is ESM only, so ignore problems with CommonJS and node10 resolution.
+  const legacyResolutions = new Set(['node10', 'node16-cjs']);
+  const problems = checked.problems.filter(
+    (one) => !('resolutionKind' in one && legacyResolutions.has(one.resolutionKind)),
+  );
   assert.deepEqual(problems, []);
 });

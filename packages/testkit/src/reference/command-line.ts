@@ -8,18 +8,18 @@ export const commandLineFile: string = join(folder, 'cli.md');
 
 const head = [
   '# The command line',
-  'Made of what `conclave COMMAND --help` prints by `npm run reference`; a test holds it to that. What `--json` prints stands in the [README of the command](../../packages/cli/README.md).',
-  'What begins with a dash and is no option stands behind `--`.',
+  'Generated from `--help` by `npm run reference`. The [CLI README](../../packages/cli/README.md) describes `--json`.',
+  'To pass an argument that starts with a dash, put it after `--`.',
   '## Exit codes',
 ].join('\n\n');
 
-/** Of every command, as Markdown. */
+/** Renders the help of all commands as Markdown. */
 export async function commandLinePage(): Promise<string> {
   const codes = Object.entries(exitCode).map(([name, code]) => [
     `${code}`,
     exitMeanings[name as keyof typeof exitCode],
   ]);
-  const others = ['others', 'those of the COMMAND that `lock`, `elect` and `once` run'];
+  const others = ['other', 'The exit code of the COMMAND run by `lock`, `elect` or `once`'];
   const sections = (await allCommands()).map(sectionOf);
   return `${[head, table(['Code', 'Meaning'], [...codes, others]), ...sections].join('\n\n')}\n`;
 }

@@ -1,19 +1,20 @@
-// What an entry of a package offers, out of the declarations that tsc writes. TypeScript 7 has no API for programs; its output is so regular that reading lines is enough.
+// Reads the exports of an entry point from the .d.ts files that tsc emits. TypeScript 7 has no JavaScript API, but its
+// output is regular enough to parse line by line.
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { root } from '../workspace/packages.ts';
 
 export interface Declaration {
   readonly name: string;
-  /** There when the program runs, and not only for the compiler. */
+  /** `true` for a function, class or constant, and `false` for a type. */
   readonly isValue: boolean;
-  /** What the comment above it says. */
+  /** Doc comment without its delimiters. */
   readonly comment: string;
-  /** As tsc wrote it, but for what is private. */
+  /** Source text without private members. */
   readonly text: string;
 }
 
-/** In the order in which the entry names them. */
+/** Returns the exported declarations of a .d.ts file, following re-exports. */
 export function exportsOf(entry: string): readonly Declaration[] {
   const text = readFileSync(entry, 'utf8');
   const statements = [...text.matchAll(/^export (?:type )?\{(?<names>[^}]*)\} from '(?<from>[^']+)';/gm)];
@@ -57,7 +58,7 @@ function declarationsOf(text: string): readonly Declaration[] {
       const end = endOf(lines, at, kind);
       const body = lines.slice(at, end + 1).filter((one) => one.trim() !== '#private;');
       const isValue = kind !== 'interface' && kind !== 'type';
-      found.push({ name, isValue, comment: plain(comment), text: body.map(narrow).join('\n') });
+      found.push({ name, isValue, comment: stripDelimiters(comment), text: body.map(reindent).join('\n') });
       at = end;
     }
     comment = [];
@@ -65,7 +66,7 @@ function declarationsOf(text: string): readonly Declaration[] {
   return found;
 }
 
-/** The line on which the declaration that begins at `start` ends. */
+/** Returns the index of the last line of the declaration that begins at `start`. */
 function endOf(lines: readonly string[], start: number, kind: string): number {
   let depth = 0;
   for (let at = start; at < lines.length; at++) {
@@ -76,13 +77,13 @@ function endOf(lines: readonly string[], start: number, kind: string): number {
   throw new Error(`no end of ${lines[start]}`);
 }
 
-/** Two spaces to a level, as everywhere here. */
-function narrow(line: string): string {
+/** Converts tsc's four-space indentation to two spaces. */
+function reindent(line: string): string {
   const indent = /^ */.exec(line)?.[0] ?? '';
   return ' '.repeat(Math.ceil(indent.length / 2)) + line.trimStart();
 }
 
-function plain(comment: readonly string[]): string {
+function stripDelimiters(comment: readonly string[]): string {
   return comment
     .map((line) => line.replace(/^\s*(?:\/\*\*|\*(?!\/))?\s?/, '').replace(/\s*\*\/$/, ''))
     .join('\n')

@@ -10,9 +10,9 @@ import { type EntryName, entries, fileOf, folder, pageOf } from './reference.ts'
 before(() => execFileSync(join(root, 'node_modules/.bin/tsc'), ['-b', 'packages/client'], { cwd: root }));
 
 for (const entry of Object.keys(entries) as EntryName[]) {
-  test(`docs/reference says what the entry ${entry} of the client offers`, () => {
+  test(`docs/reference matches the exports of the client entry point ${entry}`, () => {
     const page = readFileSync(fileOf(entry), 'utf8');
-    assert.equal(page, pageOf(entry), 'the API has changed: if it is meant to, npm run reference');
+    assert.equal(page, pageOf(entry), 'the API has changed. If that is intended, run npm run reference');
   });
 }
 
@@ -29,7 +29,7 @@ test('every public entry of the client has its page, and no page is left over', 
   assert.equal(readdirSync(folder).length, offered.length + 1, 'the command line has a page, too');
 });
 
-test('docs/reference/cli.md says what every command takes, and what it ends with', async () => {
+test('docs/reference/cli.md matches the help of every command', async () => {
   const page = readFileSync(commandLineFile, 'utf8');
-  assert.equal(page, await commandLinePage(), 'the command line has changed: if it is meant to, npm run reference');
+  assert.equal(page, await commandLinePage(), 'the CLI has changed. If that is intended, run npm run reference');
 });

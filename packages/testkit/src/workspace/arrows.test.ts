@@ -1,6 +1,5 @@
-// Who may import whom. The compiler's project references stop a package from importing what it does not reference; this test
-// holds the references themselves, the manifests and what a compiler cannot see (type-only arrows, no Node in portable code)
-// against the table that docs/architecture.md explains.
+// Enforces the package dependencies of docs/architecture.md, including rules that the compiler cannot express:
+// type-only dependencies, and no Node.js modules in portable code.
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +8,7 @@ import { importStatements, root, type SourceFile, type WorkspacePackage, workspa
 
 const everything = '*';
 
-/** What a package's published source may import of ours; a name after `types:` only with `import type`. */
+/** Workspace packages that each package may import. The prefix `types:` allows only `import type`. */
 const mayImport: Readonly<Record<string, readonly string[] | typeof everything>> = {
   core: [],
   protocol: [],
@@ -27,13 +26,13 @@ const mayImport: Readonly<Record<string, readonly string[] | typeof everything>>
   bench: everything,
 };
 
-/** An entry point of its own may reach further than the rest of its package. */
+/** Additional packages that the testing entry points may import. */
 const entryMayImport: Readonly<Record<string, readonly string[]>> = {
   'packages/client/src/testing/': ['member', 'state-machine', 'core', 'protocol'],
   'packages/member/src/testing/': ['storage'],
 };
 
-/** Run in a browser tab as they are. The client reaches its socket through the conditional import `#websocket`; its cache in a file is an entry of its own. */
+/** Packages that run unchanged in a browser. */
 const portable = new Set(['core', 'protocol', 'state-machine', 'member', 'client']);
 const nodeOnlyFiles = new Set(['packages/client/src/websocket.node.ts', 'packages/client/src/file-cache.ts']);
 
@@ -42,14 +41,14 @@ const privateToTests = new Set(['sim', 'testkit', 'bench']);
 const packages = workspacePackages();
 
 for (const pkg of packages) {
-  test(`${pkg.name} imports of ours only what the design allows`, () => {
+  test(`${pkg.name} imports only the workspace packages that the architecture allows`, () => {
     const rule = mayImport[pkg.name];
     assert.ok(rule, `packages/${pkg.name} is not in the table of packages: add it there and to docs/architecture.md`);
     const wrong = pkg.files
       .filter((file) => !file.isTest)
       .flatMap((file) =>
-        ownImports(file)
-          .filter(({ name, typeOnly }) => !allowed(file, name, typeOnly))
+        workspaceImports(file)
+          .filter(({ name, typeOnly }) => !isAllowed(file, name, typeOnly))
           .map(({ name, typeOnly }) => `${file.path} imports ${typeOnly ? 'types of ' : ''}${name}`),
       );
     assert.deepEqual(wrong, []);
@@ -57,7 +56,7 @@ for (const pkg of packages) {
 
   test(`${pkg.name} declares the workspace packages that its source imports`, () => {
     const published = new Set(
-      pkg.files.filter((file) => !file.isTest).flatMap((file) => ownImports(file).map(({ name }) => name)),
+      pkg.files.filter((file) => !file.isTest).flatMap((file) => workspaceImports(file).map(({ name }) => name)),
     );
     const declared = new Set(
       [...Object.keys(pkg.manifest.dependencies ?? {}), ...Object.keys(pkg.manifest.devDependencies ?? {})]
@@ -71,7 +70,7 @@ for (const pkg of packages) {
   });
 }
 
-test('portable packages import nothing of Node', () => {
+test('portable packages import no Node.js modules', () => {
   const wrong = packages
     .filter((pkg) => portable.has(pkg.name))
     .flatMap((pkg) => pkg.files)
@@ -100,7 +99,7 @@ test('nothing imports sim, testkit or bench', () => {
   const wrong = packages
     .filter((pkg) => !privateToTests.has(pkg.name))
     .flatMap((pkg) => pkg.files)
-    .flatMap((file) => ownImports(file).map(({ name }) => [file.path, name] as const))
+    .flatMap((file) => workspaceImports(file).map(({ name }) => [file.path, name] as const))
     .filter(([, name]) => privateToTests.has(name));
   assert.deepEqual(wrong, []);
 });
@@ -114,7 +113,7 @@ test('every package and its tests are projects of the root tsconfig.json', () =>
   assert.deepEqual(missing, []);
 });
 
-test('the reader of imports sees each shape of statement', () => {
+test('importStatements recognizes every form of import', () => {
   const text = [
     "import { a } from '@conclave/core';",
     "import type { B } from './b.ts';",
@@ -137,13 +136,13 @@ test('the reader of imports sees each shape of statement', () => {
   ]);
 });
 
-function ownImports(file: SourceFile): { name: string; typeOnly: boolean }[] {
+function workspaceImports(file: SourceFile): { name: string; typeOnly: boolean }[] {
   return file.imports
     .filter(({ specifier }) => specifier.startsWith('@conclave/'))
     .map(({ specifier, typeOnly }) => ({ name: specifier.split('/')[1] as string, typeOnly }));
 }
 
-function allowed(file: SourceFile, name: string, typeOnly: boolean): boolean {
+function isAllowed(file: SourceFile, name: string, typeOnly: boolean): boolean {
   const own = packageOf(file).name;
   if (name === own) return false;
   const entry = Object.entries(entryMayImport).find(([folder]) => file.path.startsWith(folder));

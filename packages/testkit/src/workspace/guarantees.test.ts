@@ -1,4 +1,4 @@
-// docs/guarantees.md promises nothing that is not checked: what it names as a check is there.
+// Verifies that every test cited in docs/guarantees.md exists.
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import { root } from './packages.ts';
 
 const document = readFileSync(join(root, 'docs/guarantees.md'), 'utf8');
 
-/** Each with its heading, from P1 on. */
+/** Returns the sections that make a promise. */
 function promises(): { readonly title: string; readonly text: string }[] {
   const [, ...sections] = document.split(/^## /m);
   return sections
@@ -27,12 +27,11 @@ function checksOf(text: string): Check[] {
   }));
 }
 
-/** A formatter may put it in either kind of quotes; a title in a template holds what follows a colon. */
-function names({ file, title }: Check): boolean {
+function exists({ file, title }: Check): boolean {
   return existsSync(join(root, file)) && readFileSync(join(root, file), 'utf8').includes(title);
 }
 
-test('every promise says what checks it and what it does not promise', () => {
+test('every promise lists its checks and its limits', () => {
   const titles = promises().map(({ title }) => title);
   for (const number of [1, 2, 3, 4, 5, 6, 7]) {
     const section = promises().find(({ title }) => title.startsWith(`P${number}: `));
@@ -47,10 +46,10 @@ test('every promise says what checks it and what it does not promise', () => {
   );
 });
 
-test('what a promise names as its check is in the file that it names', () => {
+test('every cited check exists in the cited file', () => {
   const checks = promises().flatMap(({ text }) => checksOf(text));
   assert.deepEqual(
-    checks.filter((check) => !names(check)).map(({ file, title }) => `${file}: ${title}`),
+    checks.filter((check) => !exists(check)).map(({ file, title }) => `${file}: ${title}`),
     [],
   );
   const listed = document.split('\n').filter((line) => line.startsWith('- `packages/')).length;

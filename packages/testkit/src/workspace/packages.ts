@@ -19,7 +19,7 @@ export interface SourceFile {
 }
 
 export interface WorkspacePackage {
-  /** Folder name below packages/, which is also the name behind `@conclave/`. */
+  /** Folder name under packages/, which is also the package name without `@conclave/`. */
   readonly name: string;
   readonly manifest: {
     readonly name: string;
@@ -50,7 +50,7 @@ function sourceFiles(folder: string): SourceFile[] {
     });
 }
 
-/** Static imports, re-exports and dynamic imports with a literal. The formatter keeps every statement in one of these shapes. */
+/** Finds static imports, re-exports and literal dynamic imports. Assumes that the source is formatted. */
 export function importStatements(text: string): ImportStatement[] {
   const statements: ImportStatement[] = [];
   for (const match of text.matchAll(/^(?:import|export)\s+(type\s)?[^'";]*?from\s+'([^']+)'/gm)) {

@@ -1,4 +1,4 @@
-// Style kept by a test, so that reviews can be about the code (after TigerBeetle's tidy.zig).
+// Enforces style rules, so that reviews can focus on the code. Inspired by TigerBeetle's tidy.zig.
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,11 +7,11 @@ import { root, workspacePackages } from './packages.ts';
 
 const files = workspacePackages().flatMap((pkg) => pkg.files);
 
-/** One concept a file. A test file may be longer: it is read by the case. */
+/** A longer file usually holds more than one concept. Test files may be longer because their cases are independent. */
 const maxSourceLines = 500;
 const maxTestLines = 900;
 
-test('no file is longer than a concept', () => {
+test('no file exceeds the line limit', () => {
   const long = files
     .map((file) => ({ path: file.path, lines: file.text.split('\n').length, isTest: file.isTest }))
     .filter(({ lines, isTest }) => lines > (isTest ? maxTestLines : maxSourceLines))
@@ -19,7 +19,7 @@ test('no file is longer than a concept', () => {
   assert.deepEqual(long, []);
 });
 
-test('no name says nothing', () => {
+test('no file or folder has a generic name such as utils', () => {
   const empty = /\/(utils?|helpers?|common|misc|managers?|stuff)(\.|\/)/;
   assert.deepEqual(
     files.map((file) => file.path).filter((path) => empty.test(path)),
@@ -27,7 +27,7 @@ test('no name says nothing', () => {
   );
 });
 
-test('no check is silenced and nothing is left for later without a reason', () => {
+test('every lint suppression has a reason, and every TODO has an issue number', () => {
   const silenced =
     /\b(TODO|FIXME|XXX)\b(?! \(#\d+\))|@ts-(ignore|nocheck)|(oxlint|eslint)-disable(?!-next-line \S+ -- )/;
   const wrong = files
@@ -41,7 +41,7 @@ test('no check is silenced and nothing is left for later without a reason', () =
   assert.deepEqual(wrong, []);
 });
 
-test('no barrel but a package index', () => {
+test('only the entry point of a package is named index.ts', () => {
   const barrels = files
     .filter(
       (file) => file.path.endsWith('/index.ts') && !/^packages\/[^/]+\/src(\/testing)?\/index\.ts$/.test(file.path),
@@ -53,7 +53,7 @@ test('no barrel but a package index', () => {
 const texts = ['README.md', 'LICENSE', 'CONTRIBUTING.md', 'SECURITY.md', 'CHANGELOG.md'];
 const design = ['package.json', 'tsconfig.json', 'packages', 'docs', 'deploy', 'turbo.json', 'pnpm-workspace.yaml'];
 
-test('the top of the tree holds what the design names and nothing else', () => {
+test('the repository root contains only the expected files', () => {
   const expected = new Set([...design, ...texts, 'pnpm-lock.yaml', 'node_modules']);
   const extra = readdirSync(root).filter((name) => !name.startsWith('.') && !expected.has(name));
   assert.deepEqual(extra, []);

@@ -1,0 +1,22 @@
+// Splits the tests into two suites. `npm test` must finish in under four minutes from a fresh clone on two cores, so it
+// skips the files listed here. `npm run test:all` runs both suites.
+
+/** Path prefixes under packages/. Most of these tests start real clusters, browsers or database servers. */
+const slowPrefixes = [
+  'storage/src/torture/',
+  'testkit/src/dashboard/',
+  'testkit/src/edges/',
+  'testkit/src/examples/',
+  'testkit/src/faults/',
+  'testkit/src/fencing/',
+  'testkit/src/hostile/',
+  'testkit/src/operations/',
+  'testkit/src/packed/',
+  'testkit/src/pressure/',
+  'testkit/src/processes/',
+];
+
+/** @param {string} path Path of a test file, relative to the repository root. */
+export function isSlow(path) {
+  return slowPrefixes.some((prefix) => path.startsWith(`packages/${prefix}`));
+}

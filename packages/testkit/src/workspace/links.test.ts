@@ -1,0 +1,74 @@
+// Keeps the docs and the code from pointing at files or headings that no longer exist.
+import assert from 'node:assert/strict';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { test } from 'node:test';
+import { root, workspacePackages } from './packages.ts';
+
+const pages = findPages('.').map((path) => ({ path, text: readProse(path) }));
+
+test('every link in the docs leads to an existing file and heading', () => {
+  const broken = pages.flatMap(({ path, text }) =>
+    findAll(text, /\]\((?!https?:)([^)\s]+)\)/g)
+      .filter((link) => !exists(link.startsWith('#') ? path + link : join(dirname(path), link)))
+      .map((link) => `${path}: ${link}`),
+  );
+  assert.deepEqual(broken, []);
+});
+
+test('every package path that the docs mention exists', () => {
+  const broken = pages.flatMap(({ path, text }) =>
+    findAll(text, /`(packages\/[\w./-]+)`/g)
+      .filter((mention) => !exists(mention))
+      .map((mention) => `${path}: ${mention}`),
+  );
+  assert.deepEqual(broken, []);
+});
+
+test('every page that the code mentions exists', () => {
+  const broken = workspacePackages()
+    .flatMap(({ files }) => files)
+    .flatMap(({ path, text }) =>
+      findAll(text, /\b(docs\/[a-z/-]+\.md(?:#[\w-]+)?)/g)
+        .filter((mention) => !exists(mention))
+        .map((mention) => `${path}: ${mention}`),
+    );
+  assert.deepEqual(broken, []);
+});
+
+/** Checks a path relative to the repository root, with an optional `#heading`. */
+function exists(target: string): boolean {
+  const [path = '', anchor] = target.split('#');
+  if (!existsSync(join(root, path))) return false;
+  return (
+    anchor === undefined ||
+    findAll(readProse(path), /^#+ (.+)$/gm)
+      .map(toAnchor)
+      .includes(anchor)
+  );
+}
+
+/** Converts a heading to its anchor, as GitHub does. */
+function toAnchor(heading: string): string {
+  return heading
+    .toLowerCase()
+    .replaceAll(/[^\w -]/g, '')
+    .replaceAll(' ', '-');
+}
+
+function findPages(folder: string): string[] {
+  return readdirSync(join(root, folder), { withFileTypes: true })
+    .filter(({ name }) => !name.startsWith('.') && name !== 'node_modules' && name !== 'dist')
+    .flatMap((entry) => (entry.isDirectory() ? findPages(join(folder, entry.name)) : [join(folder, entry.name)]))
+    .filter((path) => path.endsWith('.md'));
+}
+
+/** Returns a Markdown file without its code blocks. */
+function readProse(path: string): string {
+  return readFileSync(join(root, path), 'utf8').replaceAll(/^```[^]*?^```/gm, '');
+}
+
+/** Returns the first capture group of every match. */
+function findAll(text: string, pattern: RegExp): string[] {
+  return Array.from(text.matchAll(pattern), ([, group = '']) => group);
+}
