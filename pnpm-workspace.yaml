@@ -1,7 +1,7 @@
 packages:
   - packages/*
 
-# One version of everything, stated once. Exact, so that an update is a reviewed change and not an accident of the day.
+# Each dependency has one exact version, so every update is a reviewed change.
 catalog:
   '@arethetypeswrong/core': 0.18.5
   '@biomejs/biome': 2.6.8
@@ -44,13 +44,13 @@ catalog:
   yaml: 2.9.1
   zod: 4.6.7
 
-# Supply chain: a release must have been public for three days before it can enter the lockfile, and nothing that we install
-# may run a script of its own. Both native packages ship prebuilt binaries inside the npm package.
+# Supply chain protection: a release must be three days old to enter the lockfile, and install scripts are disabled.
+# Both native packages ship prebuilt binaries, so they need no script.
 minimumReleaseAge: 4320
 ignoredBuiltDependencies:
   - classic-level
   - esbuild
   - msgpackr-extract
 
-# A package may import what it declares and nothing else.
+# A package can import only the dependencies that it declares.
 hoist: false

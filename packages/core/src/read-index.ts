@@ -48,7 +48,7 @@ function startRound(raft: Raft): void {
 /**
  * Whether a request of `member` confirms by itself that this member leads, as in a cluster of three. When the request left, after its readers had
  * come, its sender had voted in no later term, and neither has this member until now: no later leader can have committed anything before the
- * readers came (docs/decisions/a-request-confirms.md).
+ * readers came (docs/decisions/follower-reads.md).
  */
 function isMajorityWith({ configuration, options }: Raft, member: MemberId): boolean {
   return reachedByQuorum(configuration, (one) => (one === options.id || one === member ? 1 : 0)) > 0;

@@ -55,7 +55,7 @@ export class Exchange implements LinkUser {
   readonly #lanes = new Set<Lane>([this.vital, this.common]);
   /**
    * Of this connection, each at the place that the lower bits of its id say. Also what was given up meanwhile: it takes room in the window until it
-   * is answered. Not a `Map`, which would keep what went (docs/decisions/tables-of-what-is-under-way.md).
+   * is answered. Not a `Map`, which would keep what went (docs/decisions/id-map.md).
    */
   #sent: (Request | undefined)[] = [];
   #sentCount = 0;

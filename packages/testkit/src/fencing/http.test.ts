@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { type Fences, FencesInMemory, fenced, type Next } from '../../../../docs/examples/fencing/http.ts';
-import { printed, program } from '../examples/program.ts';
+import { program, waitForOutput } from '../examples/program.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
 import { patienceMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
@@ -219,12 +219,12 @@ test('with the fences in a database a service that was killed still refuses a la
   const start = () => program('fencing/file-service.ts', [directory.path, '0']);
   {
     await using service = start();
-    const url = await printed(service, /served at (\S+)/);
+    const url = await waitForOutput(service, /served at (\S+)/);
     assert.equal((await put(`${url}/report`, 6, 'in time')).status, 204);
     await service.kill();
   }
   await using again = start();
-  const url = await printed(again, /served at (\S+)/);
+  const url = await waitForOutput(again, /served at (\S+)/);
   assert.equal((await put(`${url}/report`, 5, 'late')).status, 409);
   assert.equal(await (await fetch(`${url}/report`)).text(), 'in time');
   assert.equal((await put(`${url}/report`, 6, 'goes on')).status, 204);
@@ -236,7 +236,7 @@ test('a holder that is stopped in the middle of its request holds up nobody, and
 }, async () => {
   using directory = temporaryDirectory();
   await using service = program('fencing/file-service.ts', [directory.path, '0']);
-  const url = `${await printed(service, /served at (\S+)/)}/report`;
+  const url = `${await waitForOutput(service, /served at (\S+)/)}/report`;
   assert.equal((await put(url, 5, 'first')).status, 204);
   // The service says `continue` when it has the headers.
   const headers = { 'conclave-fence': '5', 'content-length': '4', expect: '100-continue' };
