@@ -91,12 +91,12 @@ test('an acknowledgement says whether somebody waits here for what is committed'
   const said = (): boolean[] => {
     member.hear('append', append1);
     member.persist();
-    return member.said('appendAccepted').map(({ audience }) => audience);
+    return member.said('appendAccepted').map(({ hasWaiters }) => hasWaiters);
   };
   assert.deepEqual(said(), [true], 'until the driver says otherwise');
-  member.step({ type: 'audience', present: false });
+  member.step({ type: 'waiters', present: false });
   assert.deepEqual(said(), [false]);
-  member.step({ type: 'audience', present: true });
+  member.step({ type: 'waiters', present: true });
   assert.deepEqual(said(), [true]);
 });
 

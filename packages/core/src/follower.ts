@@ -61,8 +61,8 @@ function appendMissing(raft: Raft, { entries }: Append): void {
 function accept(raft: Raft, message: Append, match: Index): void {
   // Usually an entry is being written anyway. If not, the pair alone is: an acknowledgement may leave only when it is on record.
   if (acknowledge(raft, match)) raft.durability.stageHardState();
-  const { audience, options, term } = raft;
-  promise(raft, { type: 'appendAccepted', from: options.id, to: message.from, term, match, audience });
+  const { hasWaiters, options, term } = raft;
+  promise(raft, { type: 'appendAccepted', from: options.id, to: message.from, term, match, hasWaiters });
 }
 
 export function handleHeartbeat(raft: Raft, message: Heartbeat): void {

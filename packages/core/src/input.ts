@@ -31,7 +31,7 @@ export type Input =
       readonly change: ConfigurationChange;
       readonly context: Uint8Array;
     }
-  /** Hand leadership to `to`, or to the voter that lacks least. Ends in `handedOver` or in `failed`. */
+  /** Hand leadership to `to`, or to the voter that lacks least. Ends in `transferred` or in `failed`. */
   | { readonly type: 'transferLeader'; readonly id: TransferId; readonly to: MemberId | 'best' }
   | { readonly type: 'readIndex'; readonly id: ReadId }
   /** This persist job and all before it are durable. */
@@ -46,7 +46,7 @@ export type Input =
    * Whether somebody waits at this member for what is committed: a client, a watch. If so, the leader says at once how far that is;
    * otherwise with the next append or heartbeat, which saves a message an entry. Present until the driver says otherwise.
    */
-  | { readonly type: 'audience'; readonly present: boolean }
+  | { readonly type: 'waiters'; readonly present: boolean }
   /**
    * A checkpoint of the state machine at `index` is durable: the log up to there may go. `spareBytes`: what is free on the disk, 0 if that is little
    * or not known; what the log keeps for peers that take a snapshot never exceeds it.

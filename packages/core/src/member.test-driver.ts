@@ -82,7 +82,7 @@ export class Member {
   readonly failed: Failure[] = [];
   readonly accepted: { readonly id: number; readonly index: number; readonly term: number }[] = [];
   readonly loads: LoadRequest[] = [];
-  readonly handedOver: number[] = [];
+  readonly transferred: number[] = [];
   readonly snapshotSends: SnapshotSend[] = [];
   readonly restored: SnapshotMeta[] = [];
   readonly discarded: string[] = [];
@@ -185,7 +185,7 @@ export class Member {
     this.failed.push(...output.failed);
     this.accepted.push(...output.accepted);
     this.loads.push(...output.loads);
-    this.handedOver.push(...output.handedOver);
+    this.transferred.push(...output.transferred);
     this.snapshotSends.push(...output.snapshotSends);
     this.discarded.push(...output.discarded);
     if (output.snapshotToRestore !== null) this.restored.push(output.snapshotToRestore);

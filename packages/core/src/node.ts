@@ -69,7 +69,7 @@ export class RaftNode {
       role: 'follower',
       leader: null,
       acknowledged: boot.acknowledged,
-      audience: true,
+      hasWaiters: true,
       checkpointed: boot.applied,
       electionTimeoutMs: 0,
       electionDeadline: 0,
@@ -182,8 +182,8 @@ export class RaftNode {
         return raft.log.appliedTo(input.index);
       case 'entriesLoaded':
         return entriesLoaded(raft, input.token, input.entries);
-      case 'audience':
-        raft.audience = input.present;
+      case 'waiters':
+        raft.hasWaiters = input.present;
         return;
       case 'checkpointed':
         return checkpointed(raft, input.index, input.spareBytes);

@@ -33,7 +33,7 @@ export interface Output {
   /** Ids of received snapshots that are of no use: what is staged under them may go. */
   readonly discarded: readonly string[];
   /** Leadership has left this member while it was being transferred; to whom, `leadership` tells as soon as it is known. */
-  readonly handedOver: readonly TransferId[];
+  readonly transferred: readonly TransferId[];
   /** Proposals that are in the log now. Whether they stay there the commit index tells. */
   readonly accepted: readonly { readonly id: ProposalId; readonly index: Index; readonly term: Term }[];
   readonly failed: readonly Failure[];
@@ -69,7 +69,7 @@ export class Outbox {
   snapshotToRestore: SnapshotMeta | null = null;
   snapshotSends: SnapshotSend[] = [];
   discarded: string[] = [];
-  handedOver: TransferId[] = [];
+  transferred: TransferId[] = [];
   accepted: { id: ProposalId; index: Index; term: Term }[] = [];
   failed: Failure[] = [];
   leadershipChanged = false;
@@ -84,7 +84,7 @@ export class Outbox {
       loads: this.loads,
       snapshotSends: this.snapshotSends,
       discarded: this.discarded,
-      handedOver: this.handedOver,
+      transferred: this.transferred,
       accepted: this.accepted,
       failed: this.failed,
       leadership: this.leadershipChanged ? leadership : null,
@@ -95,7 +95,7 @@ export class Outbox {
     this.snapshotToRestore = null;
     this.snapshotSends = [];
     this.discarded = [];
-    this.handedOver = [];
+    this.transferred = [];
     this.accepted = [];
     this.failed = [];
     this.leadershipChanged = false;

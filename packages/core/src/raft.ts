@@ -50,7 +50,7 @@ export interface Raft {
   leader: MemberId | null;
   acknowledged: Acknowledged;
   /** Somebody waits at this member for what is committed. */
-  audience: boolean;
+  hasWaiters: boolean;
   /** The state machine's newest durable checkpoint. The log begins at or before it. */
   checkpointed: Index;
 
@@ -134,7 +134,7 @@ export function changeRole(raft: Raft, role: Role, leader: MemberId | null): voi
   raft.progress.clear();
   raft.heartbeatDeadline = Number.POSITIVE_INFINITY;
   raft.reads.abandon(raft.outbox, leader);
-  if (raft.transfer !== null) raft.outbox.handedOver.push(raft.transfer.id);
+  if (raft.transfer !== null) raft.outbox.transferred.push(raft.transfer.id);
   raft.transfer = null;
   raft.outbox.leadershipChanged = true;
   resetElectionTimer(raft);

@@ -10,7 +10,12 @@ const m = (member: number): MemberId => member as MemberId;
 function leaderOf(setup: Setup = {}): Member {
   const member = new Member(setup);
   member.lead();
-  member.hear('appendAccepted', { from: m(2), term: member.term as Term, match: i(member.lastIndex), audience: true });
+  member.hear('appendAccepted', {
+    from: m(2),
+    term: member.term as Term,
+    match: i(member.lastIndex),
+    hasWaiters: true,
+  });
   member.outbox = [];
   return member;
 }
@@ -52,7 +57,7 @@ test('the index is the commit index of when the round began (thesis ยง6.4)', () 
   member.read(1);
   member.propose(9);
   member.persist();
-  member.hear('appendAccepted', { from: m(2), term: 1 as Term, match: i(2), audience: true });
+  member.hear('appendAccepted', { from: m(2), term: 1 as Term, match: i(2), hasWaiters: true });
   member.read(2);
   confirm(member, 2, 1);
   confirm(member, 2, 2);
@@ -68,7 +73,7 @@ test('reads wait until the leader has committed an entry of its own term (Raft ย
   member.read(1);
   for (const from of [2, 3]) confirm(member, from, 5);
   assert.deepEqual(member.reads, []);
-  member.hear('appendAccepted', { from: m(2), term: 2 as Term, match: i(3), audience: true });
+  member.hear('appendAccepted', { from: m(2), term: 2 as Term, match: i(3), hasWaiters: true });
   confirm(member, 2, 1);
   assert.deepEqual(member.reads, [{ id: 1, index: 3 }]);
 });
@@ -115,7 +120,7 @@ test('answers of an earlier term confirm nothing, also when the same member lead
   member.persist();
   member.lead([3]);
   assert.equal(member.term, 3);
-  member.hear('appendAccepted', { from: m(3), term: 3 as Term, match: i(member.lastIndex), audience: true });
+  member.hear('appendAccepted', { from: m(3), term: 3 as Term, match: i(member.lastIndex), hasWaiters: true });
   member.read(2);
   for (const from of [2, 3]) member.hear('heartbeatResponse', { from: m(from), term: 1 as Term, readSequence: 99 });
   assert.deepEqual(member.reads, []);
@@ -189,7 +194,7 @@ test('a leader asked twice before it has answered answers once, and the next rou
   member.lead([2, 3]);
   for (const request of [5, 5, 6]) member.hear('readIndexRequest', { from: m(3), term: 1 as Term, request });
   for (const from of [2, 4])
-    member.hear('appendAccepted', { from: m(from), term: 1 as Term, match: i(1), audience: true });
+    member.hear('appendAccepted', { from: m(from), term: 1 as Term, match: i(1), hasWaiters: true });
   confirm(member, 2, 1);
   assert.deepEqual(member.said('readIndexResponse'), []);
   confirm(member, 4, 1);
@@ -220,7 +225,7 @@ for (const [who, setup] of [
     const member = new Member(setup);
     member.lead(setup.voters.slice(1));
     for (const from of setup.voters.slice(1))
-      member.hear('appendAccepted', { from: m(from), term: 1 as Term, match: i(1), audience: true });
+      member.hear('appendAccepted', { from: m(from), term: 1 as Term, match: i(1), hasWaiters: true });
     member.outbox = [];
     member.hear('readIndexRequest', { from: m(3), term: 1 as Term, request: 5 });
     assert.deepEqual(member.said('readIndexResponse'), []);

@@ -14,7 +14,7 @@ function leaderOf(setup: Setup = {}, granting: readonly number[] = [2]): Member 
 }
 
 function accept(member: Member, from: number, match: number): void {
-  member.hear('appendAccepted', { from: m(from), term: member.term as Term, match: i(match), audience: true });
+  member.hear('appendAccepted', { from: m(from), term: member.term as Term, match: i(match), hasWaiters: true });
 }
 
 function reject(member: Member, from: number, rejected: number, hint: readonly [number, number]): void {
@@ -132,8 +132,8 @@ test('followers hear of a commit at once, also when no append is due, and once',
 
 test('where nobody waits for commits, the next append or heartbeat tells of them', () => {
   const member = leaderOf();
-  const acknowledged = (match: number, audience: boolean): void =>
-    member.hear('appendAccepted', { from: m(2), term: member.term as Term, match: i(match), audience });
+  const acknowledged = (match: number, hasWaiters: boolean): void =>
+    member.hear('appendAccepted', { from: m(2), term: member.term as Term, match: i(match), hasWaiters });
   acknowledged(1, false);
   assert.equal(member.commitIndex, 1);
   assert.deepEqual(member.said('commitNotice'), []);
@@ -306,7 +306,7 @@ test('appends that could not be sent go again at once, from what is known to mat
 
 test('acknowledgements of an earlier term are not counted (scylla #29264)', () => {
   const member = leaderOf();
-  member.hear('appendAccepted', { from: m(2), term: 0 as Term, match: i(1), audience: true });
+  member.hear('appendAccepted', { from: m(2), term: 0 as Term, match: i(1), hasWaiters: true });
   member.hear('heartbeatResponse', { from: m(3), term: 0 as Term, readSequence: 9 });
   assert.equal(member.commitIndex, 0);
   assert.ok(member.node.status().peers.every(({ match }) => match === 0));

@@ -16,7 +16,7 @@ export function replicate(raft: Raft): void {
     if (progress.state === 'snapshot') expireSnapshot(raft, progress);
     else if (needsSnapshot(raft, progress)) sendSnapshot(raft, member, progress);
     else sendEntries(raft, member, progress);
-    if (progress.audience) noticeCommit(raft, member, progress);
+    if (progress.hasWaiters) noticeCommit(raft, member, progress);
   }
 }
 
@@ -83,7 +83,7 @@ export function handleAppendAccepted(raft: Raft, message: AppendAccepted): void 
   if (message.match > raft.log.lastIndex)
     fail(`member ${message.from} acknowledged ${message.match}, beyond ${raft.log.lastIndex}`);
   progress.heard(raft.now);
-  progress.audience = message.audience;
+  progress.hasWaiters = message.hasWaiters;
   progress.accepted(message.match, { base: raft.log.base.index, last: raft.log.lastIndex }, raft.now);
   repeatProbe(raft, progress);
   advanceCommit(raft);

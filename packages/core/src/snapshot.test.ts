@@ -21,7 +21,7 @@ function receive(member: Member, snapshot: SnapshotMeta, term: number): void {
 function leaderWithoutBeginning(options: Setup['options'] = {}): Member {
   const member = new Member({ log: [1, 1, 1, 1, 1, 1, 1, 1, 1], options: { keptLogEntries: 3, ...options } });
   member.lead();
-  member.hear('appendAccepted', { from: m(2), term: t(2), match: i(10), audience: true });
+  member.hear('appendAccepted', { from: m(2), term: t(2), match: i(10), hasWaiters: true });
   member.checkpoint(10);
   member.outbox = [];
   return member;
@@ -43,7 +43,7 @@ test('a follower that needs what the log does not hold any more gets a snapshot;
     [[2, 10]],
   );
   member.persist();
-  member.hear('appendAccepted', { from: m(2), term: t(2), match: i(11), audience: true });
+  member.hear('appendAccepted', { from: m(2), term: t(2), match: i(11), hasWaiters: true });
   assert.equal(member.commitIndex, 11);
 });
 
@@ -121,7 +121,7 @@ test('a snapshot that arrives bit by bit is waited for, however long it takes; o
 test('a peer that has from elsewhere what the log continues needs no snapshot any more (etcd: snapshot_succeed_via_app_resp)', () => {
   const member = leaderWithoutBeginning();
   reject(member, 3, 9, 0);
-  member.hear('appendAccepted', { from: m(3), term: t(2), match: i(8), audience: true });
+  member.hear('appendAccepted', { from: m(3), term: t(2), match: i(8), hasWaiters: true });
   assert.equal(member.node.state.progress.get(m(3))?.state, 'replicate');
   assert.deepEqual(
     member.said('append').map(({ to, prevIndex }) => [to, prevIndex]),
@@ -147,7 +147,7 @@ test('entries that were being read when the log was cut are not sent: nothing be
   const options = { keptLogEntries: 3, keptForPeersBytes: 1, maxLogWindowBytes: 1 };
   const member = new Member({ log: [1, 1, 1, 1, 1, 1, 1, 1, 1], options });
   member.lead();
-  member.hear('appendAccepted', { from: m(2), term: t(2), match: i(10), audience: true });
+  member.hear('appendAccepted', { from: m(2), term: t(2), match: i(10), hasWaiters: true });
   reject(member, 3, 9, 2);
   const [load] = member.loads;
   assert.equal(load?.from, 3);
@@ -172,7 +172,7 @@ test('what a snapshot under way will be continued from is kept, within a bound',
     reject(member, 3, 9, 0);
     member.propose(1, 2, 3, 4, 5);
     member.persist();
-    member.hear('appendAccepted', { from: m(2), term: t(2), match: i(15), audience: true });
+    member.hear('appendAccepted', { from: m(2), term: t(2), match: i(15), hasWaiters: true });
     member.checkpoint(15);
     assert.equal(member.node.state.log.base.index, base);
   }
@@ -183,9 +183,9 @@ function writeMore(member: Member, spareBytes: number, { canLead = true, more = 
   member.propose(1, 2, 3, 4, 5, 6, 7, 8);
   member.persist();
   member.hear('heartbeatResponse', { from: m(3), term: t(2), readSequence: 0, canLead });
-  member.hear('appendAccepted', { from: m(2), term: t(2), match: i(member.lastIndex), audience: true });
+  member.hear('appendAccepted', { from: m(2), term: t(2), match: i(member.lastIndex), hasWaiters: true });
   const match = i((member.node.state.progress.get(m(3))?.match ?? 0) + more);
-  if (more > 0) member.hear('appendAccepted', { from: m(3), term: t(2), match, audience: true });
+  if (more > 0) member.hear('appendAccepted', { from: m(3), term: t(2), match, hasWaiters: true });
   member.checkpoint(member.lastIndex, spareBytes);
 }
 
@@ -199,7 +199,7 @@ test('what was written during a snapshot is kept until its receiver has it, with
     writeMore(member, plenty);
     assert.equal(base(), 10, 'on its way');
     if (word === 'sent') member.step({ type: 'snapshotSent', token: 1, index: i(10) });
-    else member.hear('appendAccepted', { from: m(3), term: t(2), match: i(10), audience: true });
+    else member.hear('appendAccepted', { from: m(3), term: t(2), match: i(10), hasWaiters: true });
     writeMore(member, plenty, { canLead: false, more: word === 'sent' ? 10 : 0 });
     assert.equal(base(), 10, 'it has the snapshot, and loads it');
     writeMore(member, plenty, { canLead: false, more: member.lastIndex + 8 - 10 });
@@ -244,7 +244,7 @@ test('what a peer that is there will be sent next is kept, within the same bound
   const more = (): void => {
     member.propose(1, 2, 3, 4, 5, 6, 7, 8);
     member.persist();
-    member.hear('appendAccepted', { from: m(2), term: t(2), match: i(member.lastIndex), audience: true });
+    member.hear('appendAccepted', { from: m(2), term: t(2), match: i(member.lastIndex), hasWaiters: true });
     member.checkpoint(member.lastIndex);
   };
   more();

@@ -72,6 +72,6 @@ function install(raft: Raft, snapshot: SnapshotMeta): void {
   // The log may end earlier now than what was acknowledged in an earlier term: the pair goes along, as with any truncation.
   acknowledge(raft, index);
   if (raft.leader === null) return;
-  const { audience, leader: to, options, term } = raft;
-  promise(raft, { type: 'appendAccepted', from: options.id, to, term, match: index, audience });
+  const { hasWaiters, leader: to, options, term } = raft;
+  promise(raft, { type: 'appendAccepted', from: options.id, to, term, match: index, hasWaiters });
 }

@@ -19,7 +19,7 @@ function leaderOf(): Member {
 }
 
 function accept(member: Member, from: number, match: number): void {
-  member.hear('appendAccepted', { from: m(from), term: member.term as Term, match: i(match), audience: true });
+  member.hear('appendAccepted', { from: m(from), term: member.term as Term, match: i(match), hasWaiters: true });
 }
 
 function answerHeartbeat(member: Member, from: number, canLead = true): void {
@@ -47,7 +47,7 @@ test('leadership goes to who was named, at once, and everybody follows it (thesi
   cluster.run(heartbeatMs);
   leader.transfer(7, 3);
   cluster.settle();
-  assert.deepEqual(leader.handedOver, [7]);
+  assert.deepEqual(leader.transferred, [7]);
   assert.deepEqual(
     cluster.members.map((member) => member.leader),
     [3, 3, 3],
@@ -257,7 +257,7 @@ test('who is asked follows until a majority agrees: heartbeats of the leader in 
   target.hear('heartbeat', { from: m(1), term: 1 as Term, commit: i(1), readSequence: 9 });
   assert.deepEqual([target.role, target.leader], ['follower', 1]);
   cluster.settle();
-  assert.deepEqual([target.role, leader.handedOver], ['leader', [7]]);
+  assert.deepEqual([target.role, leader.transferred], ['leader', [7]]);
 });
 
 test('a request to stand that comes late or twice unseats nobody: whoever gave the transfer up has appended an entry since', () => {

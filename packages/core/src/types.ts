@@ -153,7 +153,7 @@ export interface Proposal {
 }
 
 /** Why something was turned down. Nothing that is turned down with one of these has been or will be applied. */
-export type Refusal =
+export type FailureReason =
   /** Ask `leaderHint`, if there is one. */
   | 'not-leader'
   /** Reads only: leadership was lost before it could be confirmed. */
@@ -185,7 +185,7 @@ export interface Failure {
   readonly what: 'proposal' | 'read' | 'change' | 'transfer';
   /** The ProposalId, ReadId or TransferId. */
   readonly id: number;
-  readonly reason: Refusal;
+  readonly reason: FailureReason;
   /** For people: what exactly is wrong, where the reason alone does not say it. */
   readonly detail: string | null;
   readonly leaderHint: MemberId | null;

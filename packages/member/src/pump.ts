@@ -37,7 +37,7 @@ export interface PumpListener {
   snapshotWanted(send: SnapshotSend): void;
   snapshotDiscarded(id: string): void;
   /** Leadership has gone where it was to go. */
-  handedOver(transfers: Output['handedOver']): void;
+  handedOver(transfers: Output['transferred']): void;
   leadership(leadership: NonNullable<Output['leadership']>): void;
   /** Everything that the inputs of this turn have led to was handed on. */
   turnEnds(): void;
@@ -106,7 +106,7 @@ export class Pump {
 
   /** Whether somebody waits here for what is committed. */
   audience(present: boolean): void {
-    this.push({ type: 'audience', present });
+    this.push({ type: 'waiters', present });
   }
 
   unreachable(member: MemberId): void {
@@ -154,7 +154,7 @@ export class Pump {
     // Before the change of leadership is heard of: what was refused because of it is asked again because of it.
     if (output.failed.length > 0) listener.failed(output.failed);
     if (output.leadership !== null) listener.leadership(output.leadership);
-    if (output.handedOver.length > 0) listener.handedOver(output.handedOver);
+    if (output.transferred.length > 0) listener.handedOver(output.transferred);
     for (const message of output.messages) this.#links.sendRaft(message);
     // Before the disk: the followers' disks and ours work at the same time (thesis §10.2.1).
     this.#links.flush();

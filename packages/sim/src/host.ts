@@ -34,7 +34,7 @@ export const logStart: LogPosition = { index: 0 as Index, term: 0 as Term };
 const maxPumpDelayMs = 0.2;
 const maxInputsPerPump = 32;
 /** Of the pumps: somebody begins or ceases to wait at this member for what is committed. */
-const audienceChangeRate = 0.02;
+const waitersChangeRate = 0.02;
 const maxLoadMs = 3;
 
 export interface HostCounts {
@@ -202,9 +202,9 @@ export class Host {
     this.#push({ type: 'changeConfiguration', id, change, context: new Uint8Array(id % 3) });
   }
 
-  transfer(to: MemberId | 'best', handedOver: () => void): void {
+  transfer(to: MemberId | 'best', transferred: () => void): void {
     const id = this.#nextId++;
-    this.#transfers.set(id, handedOver);
+    this.#transfers.set(id, transferred);
     this.#push({ type: 'transferLeader', id, to });
   }
 
@@ -250,8 +250,8 @@ export class Host {
       this.#inbox = this.#its.random.shuffle(this.#inbox);
       this.#hasPaused = false;
     }
-    if (this.#its.random.chance(audienceChangeRate)) {
-      node.step({ type: 'audience', present: this.#its.random.chance(0.5) }, now);
+    if (this.#its.random.chance(waitersChangeRate)) {
+      node.step({ type: 'waiters', present: this.#its.random.chance(0.5) }, now);
     }
     for (const input of this.#inbox.splice(0, this.#its.random.integer(1, maxInputsPerPump))) {
       node.step(input, now);
@@ -296,7 +296,7 @@ export class Host {
       this.#accepted.get(index)?.done('unknown');
       this.#accepted.set(index, { term, done });
     }
-    for (const id of output.handedOver) take(this.#transfers, id)();
+    for (const id of output.transferred) take(this.#transfers, id)();
     for (const { what, id } of output.failed) {
       if (what === 'transfer') this.#transfers.delete(id);
       else if (what !== 'read') take(this.#proposals, id)('refused');

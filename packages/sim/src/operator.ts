@@ -8,7 +8,7 @@ export interface OperatorCounts {
   changed: number;
   refused: number;
   transfers: number;
-  handedOver: number;
+  transferred: number;
 }
 
 const maxVoters = 7;
@@ -18,7 +18,7 @@ const maxVoters = 7;
  * A member that was removed may come back with what its disk holds; one that lost its disk may not, and does not here.
  */
 export class Operator {
-  readonly counts: OperatorCounts = { changes: 0, changed: 0, refused: 0, transfers: 0, handedOver: 0 };
+  readonly counts: OperatorCounts = { changes: 0, changed: 0, refused: 0, transfers: 0, transferred: 0 };
   readonly #hosts: readonly Host[];
   readonly #scheduler: Scheduler;
   readonly #random: Random;
@@ -107,7 +107,7 @@ export class Operator {
     this.counts.transfers++;
     leader.transfer(
       this.#random.chance(0.3) ? 'best' : this.#random.pick(this.#hosts).id,
-      () => this.counts.handedOver++,
+      () => this.counts.transferred++,
     );
   }
 }

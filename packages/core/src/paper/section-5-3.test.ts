@@ -10,7 +10,7 @@ const i = (index: number): Index => index as Index;
 const m = (member: number): MemberId => member as MemberId;
 
 function accept(member: Member, from: number, match: number): void {
-  member.hear('appendAccepted', { from: m(from), term: t(member.term), match: i(match), audience: true });
+  member.hear('appendAccepted', { from: m(from), term: t(member.term), match: i(match), hasWaiters: true });
 }
 
 /** Leads, and its first entry is known to be everywhere. */

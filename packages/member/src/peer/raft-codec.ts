@@ -48,7 +48,7 @@ export function writeRaft(writer: FrameWriter, message: Message): void {
       return writeEntries(writer, message.entries);
     case 'appendAccepted':
       writer.number(message.match);
-      return writer.byte(message.audience ? 1 : 0);
+      return writer.byte(message.hasWaiters ? 1 : 0);
     case 'appendRejected':
       writer.number(message.rejected);
       writer.number(message.hintIndex);
@@ -106,7 +106,7 @@ export function readRaft(reader: FrameReader, from: MemberId, to: MemberId): Mes
       return { type: 'append', ...envelope, prevIndex, prevTerm, commit, entries: readEntries(reader, prevIndex) };
     }
     case tags.appendAccepted:
-      return { type: 'appendAccepted', ...envelope, match: index(), audience: reader.byte() === 1 };
+      return { type: 'appendAccepted', ...envelope, match: index(), hasWaiters: reader.byte() === 1 };
     case tags.appendRejected:
       return { type: 'appendRejected', ...envelope, rejected: index(), hintIndex: index(), hintTerm: otherTerm() };
     case tags.heartbeat:

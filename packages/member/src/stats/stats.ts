@@ -19,12 +19,12 @@ import type { Cancel, Host } from '../environment.ts';
 import type { Parts } from '../parts.ts';
 import { PeerRefusedError } from '../peer/hello.ts';
 import type { MemberSettings } from '../settings.ts';
-import { Watchman } from './watchman.ts';
 import { Inspections } from './inspections.ts';
 import type { Meters } from './meters.ts';
 import { RequestLog } from './request-log.ts';
 import { type Gauges, Sampler } from './sampler.ts';
 import { TermHistory } from './terms.ts';
+import { Watchman } from './watchman.ts';
 
 /** What there is on this member now. */
 export type Counts = Pick<Gauges, 'connections' | 'sessions' | 'watches' | 'pending'>;

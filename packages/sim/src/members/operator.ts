@@ -46,9 +46,9 @@ const doubtElections = 3;
 export class MemberOperator implements MemberObserver {
   readonly name = 'operator';
   readonly counts: Record<
-    'added' | 'joined' | 'roles' | 'removed' | 'wiped' | 'leases' | 'transfers' | 'handedOver' | 'declined',
+    'added' | 'joined' | 'roles' | 'removed' | 'wiped' | 'leases' | 'transfers' | 'transferred' | 'declined',
     number
-  > = { added: 0, joined: 0, roles: 0, removed: 0, wiped: 0, leases: 0, transfers: 0, handedOver: 0, declined: 0 };
+  > = { added: 0, joined: 0, roles: 0, removed: 0, wiped: 0, leases: 0, transfers: 0, transferred: 0, declined: 0 };
   readonly #world: World;
   /** By the address under which they were announced. */
   readonly #secrets = new Map<string, Uint8Array>();
@@ -209,7 +209,7 @@ export class MemberOperator implements MemberObserver {
     const to = random.chance(0.3) ? null : random.pick(hosts).id;
     this.counts.transfers++;
     await sdk.transferLeader(to, { timeoutMs });
-    this.counts.handedOver++;
+    this.counts.transferred++;
   }
 }
 

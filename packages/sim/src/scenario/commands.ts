@@ -30,8 +30,8 @@ export const commands: Readonly<Record<string, Command>> = {
     const member = world.member(line.member());
     for (const name of line.words()) member.step({ type: 'readIndex', id: world.name(name) });
   },
-  audience: (world, line) =>
-    world.member(line.member()).step({ type: 'audience', present: line.word('on or off') === 'on' }),
+  waiters: (world, line) =>
+    world.member(line.member()).step({ type: 'waiters', present: line.word('on or off') === 'on' }),
   'link-closed': (world, line) => world.member(line.member()).step({ type: 'linkClosed', member: line.member() }),
   unreachable: (world, line) => world.member(line.member()).step({ type: 'unreachable', member: line.member() }),
 

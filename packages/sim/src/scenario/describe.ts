@@ -67,7 +67,7 @@ function describeBody(message: Message): string {
     case 'append':
       return ` prev=${message.prevTerm}/${message.prevIndex} commit=${message.commit} ${describeEntries(message.entries)}`;
     case 'appendAccepted':
-      return ` match=${message.match}${message.audience ? '' : ' no-audience'}`;
+      return ` match=${message.match}${message.hasWaiters ? '' : ' no-waiters'}`;
     case 'appendRejected':
       return ` rejected=${message.rejected} hint=${message.hintTerm}/${message.hintIndex}`;
     case 'heartbeat':

@@ -148,7 +148,7 @@ export class ScenarioMember {
     for (const { id, index, term } of output.accepted)
       event(`accepted ${nameOf(id)} at ${describePosition({ index, term })}`);
     for (const failure of output.failed) event(describeFailure(failure, nameOf(failure.id)));
-    for (const id of output.handedOver) event(`transfer ${nameOf(id)} handed over`);
+    for (const id of output.transferred) event(`transfer ${nameOf(id)} handed over`);
     for (const message of output.messages) this.#its.send(message);
     if (output.persist !== null) {
       this.writes.push(output.persist);

@@ -9,9 +9,9 @@ export const snapshotBugs: readonly Bug[] = [
     edits: [
       {
         file: 'core/src/snapshot.ts',
-        find: "  promise(raft, { type: 'appendAccepted', from: options.id, to, term, match: index, audience });",
+        find: "  promise(raft, { type: 'appendAccepted', from: options.id, to, term, match: index, hasWaiters });",
         replace:
-          "  raft.outbox.messages.push({ type: 'appendAccepted', from: options.id, to, term, match: index, audience });",
+          "  raft.outbox.messages.push({ type: 'appendAccepted', from: options.id, to, term, match: index, hasWaiters });",
       },
     ],
   },
