@@ -1,9 +1,9 @@
 // What core says of what it was given, each to the part of the member that gave it.
 import type { Output } from '@conclave/core';
-import type { Barrier } from './barrier.ts';
-import { changeId, type MembershipOffice } from './membership/office.ts';
-import type { Mutations } from './mutations.ts';
-import type { Transfers } from './transfers.ts';
+import type { Mutations } from './gateway/writes/write-pipeline.ts';
+import { changeId, type MembershipOffice } from './leader/membership-reconciler.ts';
+import type { Transfers } from './replication/leader-transfers.ts';
+import type { Barrier } from './replication/read-barrier.ts';
 
 export function passAccepted(accepted: Output['accepted'], mutations: Mutations, office: MembershipOffice): void {
   if (accepted.some(({ id }) => id === changeId)) office.accepted();

@@ -1,8 +1,8 @@
 // Everything that a member knows of the world comes in here: so the same code runs as a process, in the simulator and in a browser tab.
 import type { MemberId, Prng } from '@conclave/core';
 import type { Storage } from '@conclave/storage';
-import type { PeerRoute } from './membership/directory.ts';
-import type { TracedRequest } from './request-trace.ts';
+import type { TracedRequest } from './gateway/request-trace.ts';
+import type { PeerRoute } from './peers/directory.ts';
 
 export interface Clock {
   /** Monotonic milliseconds of any origin. Decides. */

@@ -2,9 +2,7 @@ export type { Configuration, MemberId } from '@conclave/core';
 export { DamagedStateError, UnknownCommandError } from '@conclave/state-machine';
 export { contentsOf, type StateContents } from './backup/contents.ts';
 export { type Replayed, replay, writeState } from './backup/replay.ts';
-export { type Restored, restoreState, verifySnapshot } from './backup/restore.ts';
-export { clientIdentity } from './client/client-identity.ts';
-export type { ClientConnection } from './client/connection.ts';
+export type { Commands } from './command-level.ts';
 export {
   type Cancel,
   type Channel,
@@ -19,12 +17,20 @@ export {
   type Store,
   type Timers,
 } from './environment.ts';
-export type { Commands } from './level.ts';
+export { clientIdentity } from './gateway/client-identity.ts';
+export type { ClientConnection } from './gateway/connection.ts';
+export type { TracedRequest } from './gateway/request-trace.ts';
 export { Member } from './member.ts';
-export type { PeerRoute } from './membership/directory.ts';
-export { decodeHello, LostAcknowledgedError, type PeerHello, PeerRefusedError, type Verdict } from './peer/hello.ts';
-export { PeerProtocolError } from './peer/wire.ts';
-export type { TracedRequest } from './request-trace.ts';
+export type { PeerRoute } from './peers/directory.ts';
+export {
+  decodeHello,
+  LostAcknowledgedError,
+  type PeerHello,
+  PeerRefusedError,
+  type Verdict,
+} from './peers/handshake.ts';
+export { PeerProtocolError } from './peers/wire.ts';
+export { type Restored, restoreState, verifySnapshot } from './replication/restore.ts';
 export { type CheckpointPace, defaultCheckpointPace, type MemberAddress, type MemberSettings } from './settings.ts';
 export type { Histogram } from './stats/histogram.ts';
 export type { Stats } from './stats/stats.ts';

@@ -1,6 +1,6 @@
 import type { MemberId } from '@conclave/core';
 import { limits } from '@conclave/protocol';
-import type { Commands } from './level.ts';
+import type { Commands } from './command-level.ts';
 
 /** A member as the others and the clients find it. */
 export interface MemberAddress {

@@ -1,7 +1,7 @@
-import type { RequestScheduler } from './client/request-scheduler.ts';
 import type { Cancel, Clock, Timers } from './environment.ts';
-import type { Mutations } from './mutations.ts';
-import type { Queries } from './queries.ts';
+import type { Queries } from './gateway/reads/read-pipeline.ts';
+import type { RequestScheduler } from './gateway/request-scheduler.ts';
+import type { Mutations } from './gateway/writes/write-pipeline.ts';
 
 /** How often deadlines of requests are looked at. */
 const sweepIntervalMs = 250;

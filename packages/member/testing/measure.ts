@@ -3,7 +3,7 @@
 import { encodeOperation, type Operation } from '@conclave/protocol';
 import { StateMachine } from '@conclave/state-machine';
 import { command } from '../../state-machine/testing/member.ts';
-import { LeaseKeeper } from '../src/lease/lease-keeper.ts';
+import { LeaseKeeper } from '../src/leader/lessor.ts';
 import { TestCluster } from './cluster.ts';
 import { RawClient } from './raw-client.ts';
 

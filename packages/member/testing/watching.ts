@@ -12,11 +12,11 @@ import {
 } from '@conclave/protocol';
 import { Member as Storing } from '../../state-machine/testing/member.ts';
 import type { Throttle } from '../src/admission/throttle.ts';
-import { Dispatch } from '../src/client/dispatch.ts';
-import { Outbox } from '../src/client/outbox.ts';
 import type { ClientSocket, Timers } from '../src/environment.ts';
+import { Outbox } from '../src/gateway/outbox.ts';
+import { Dispatch } from '../src/gateway/outbox-flusher.ts';
+import { Meters } from '../src/meters.ts';
 import { bounds } from '../src/settings.ts';
-import { Meters } from '../src/stats/meters.ts';
 import { WatchClient } from '../src/watch/watch-client.ts';
 import { WatchHub } from '../src/watch/watch-hub.ts';
 import { disabledThrottle } from './throttle.ts';

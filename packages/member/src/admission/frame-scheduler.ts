@@ -1,6 +1,6 @@
 import type { Clock, Timers } from '../environment.ts';
-import { FairQueue } from '../fair-queue.ts';
 import { bounds } from '../settings.ts';
+import { FairQueue } from './fair-queue.ts';
 import type { FrameQueue } from './frame-queue.ts';
 
 /**

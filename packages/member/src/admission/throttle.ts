@@ -1,8 +1,8 @@
 import type { MemberId } from '@conclave/core';
 import type { Cancel, Environment } from '../environment.ts';
-import type { UsageReport } from '../peer/message.ts';
+import type { Meters } from '../meters.ts';
+import type { UsageReport } from '../peers/messages.ts';
 import { bounds } from '../settings.ts';
-import type { Meters } from '../stats/meters.ts';
 import { Usage } from './usage.ts';
 
 /** Reading requests, regular writes, express writes and large answers are paced separately, so none starves another. */

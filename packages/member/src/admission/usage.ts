@@ -1,5 +1,5 @@
 import type { MemberId } from '@conclave/core';
-import type { UsageReport } from '../peer/message.ts';
+import type { UsageReport } from '../peers/messages.ts';
 import { bounds } from '../settings.ts';
 
 /** How the load of one client compares to that of the others. Rates are milliseconds of work per millisecond. */

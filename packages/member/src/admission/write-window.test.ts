@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { disabledThrottle } from '../../testing/throttle.ts';
-import { Mutation, Writer } from '../mutation.ts';
+import { Mutation, Writer } from '../gateway/writes/mutation.ts';
 import { bounds } from '../settings.ts';
 import { WriteWindow } from './write-window.ts';
 

@@ -1,7 +1,7 @@
 import { FairShare } from '@conclave/protocol';
-import { FairQueue } from '../fair-queue.ts';
-import type { Mutation, Writer } from '../mutation.ts';
+import type { Mutation, Writer } from '../gateway/writes/mutation.ts';
 import { bounds } from '../settings.ts';
+import { FairQueue } from './fair-queue.ts';
 import type { Throttle } from './throttle.ts';
 
 type Quotas = Pick<Throttle, 'deduct' | 'isExhausted' | 'record'>;

@@ -1,8 +1,8 @@
 import { type Configuration, decodeConfiguration, EntryKind, type Index, type LogPosition } from '@conclave/core';
 import type { StateMachine } from '@conclave/state-machine';
 import type { StateStore, Storage } from '@conclave/storage';
-import { loadState } from '../boot.ts';
-import { encodeDigest } from '../checkpointer.ts';
+import { loadState } from '../replication/boot.ts';
+import { encodeDigest } from '../replication/checkpointer.ts';
 
 /** Read from the log at once. */
 const readBytes = 8_388_608;

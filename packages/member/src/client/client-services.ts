@@ -2,23 +2,23 @@ import type { ClientAddress, ClientOperation, ClusterStatus, MemberAddress } fro
 import type { FrameScheduler } from '../admission/frame-scheduler.ts';
 import type { RequestTables } from '../admission/request-window.ts';
 import type { Throttle } from '../admission/throttle.ts';
-import type { Backups } from '../backup/backups.ts';
+import type { Commands } from '../command-level.ts';
 import type { Clock, Logger, Timers } from '../environment.ts';
-import type { Renewals } from '../lease/renewals.ts';
-import type { Commands } from '../level.ts';
-import type { Mutations } from '../mutations.ts';
-import type { Queries } from '../queries.ts';
-import type { TracedRequest } from '../request-trace.ts';
-import type { Meters } from '../stats/meters.ts';
+import type { Backups } from '../gateway/backups.ts';
+import type { ClientConnection } from '../gateway/connection.ts';
+import type { Outbox } from '../gateway/outbox.ts';
+import type { Dispatch } from '../gateway/outbox-flusher.ts';
+import type { Queries } from '../gateway/reads/read-pipeline.ts';
+import type { RequestScheduler } from '../gateway/request-scheduler.ts';
+import type { TracedRequest } from '../gateway/request-trace.ts';
+import type { Attachments } from '../gateway/sessions/attachments.ts';
+import type { SessionClaims } from '../gateway/sessions/connection-sessions.ts';
+import type { Keepalives } from '../gateway/sessions/keepalives.ts';
+import type { Renewals } from '../gateway/sessions/renewals.ts';
+import type { Mutations } from '../gateway/writes/write-pipeline.ts';
+import type { Meters } from '../meters.ts';
 import type { Stats } from '../stats/stats.ts';
 import type { WatchClient } from '../watch/watch-client.ts';
-import type { Attachments } from './attachments.ts';
-import type { ClientConnection } from './connection.ts';
-import type { Dispatch } from './dispatch.ts';
-import type { Keepalives } from './keepalives.ts';
-import type { Outbox } from './outbox.ts';
-import type { RequestScheduler } from './request-scheduler.ts';
-import type { SessionClaims } from './session-claims.ts';
 
 /** The cluster as the welcome describes it. */
 export interface ClusterView {

@@ -1,9 +1,9 @@
 import type { MemberId } from '@conclave/core';
 import { asError } from '../defect.ts';
 import type { Parts } from '../parts.ts';
+import type { PeerMessage } from '../peers/messages.ts';
 import { bounds } from '../settings.ts';
 import type { Stats } from '../stats/stats.ts';
-import type { PeerMessage } from './message.ts';
 
 /** What the other members say, each to the part of this one that it is for. */
 export class PeerInbox {

@@ -1,6 +1,6 @@
 import type { Cancel, Channel, Timers } from '../environment.ts';
-import type { Renewals } from '../lease/renewals.ts';
-import type { Mutations } from '../mutations.ts';
+import type { Renewals } from '../gateway/sessions/renewals.ts';
+import type { Mutations } from '../gateway/writes/write-pipeline.ts';
 
 /** What waits for the leader while messages to it are lost: tried again a heartbeat later, since at once they would be lost again. */
 export class LeaderLink {

@@ -1,4 +1,4 @@
-import { PeerProtocolError } from './wire.ts';
+import { PeerProtocolError } from '../peers/wire.ts';
 
 // Both platforms have these; which of them this is, the compiler is not told.
 declare const TextEncoder: new () => { encode(text: string): Uint8Array };

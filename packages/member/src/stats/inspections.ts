@@ -11,9 +11,9 @@ import {
 } from '@conclave/protocol';
 import type { Cancel, Host } from '../environment.ts';
 import type { Parts } from '../parts.ts';
-import type { Inspect, Inspected, InspectSnapshots, PeerRequestId } from '../peer/message.ts';
+import type { Inspect, Inspected, InspectSnapshots, PeerRequestId } from '../peers/messages.ts';
 import { bounds } from '../settings.ts';
-import type { Watchman } from './watchman.ts';
+import type { Watchman } from './alarm-monitor.ts';
 
 interface Waiting {
   readonly resolve: (answer: StatsResult) => void;

@@ -1,6 +1,6 @@
 import { type MemberSample, type StatsSpan, statsSpans } from '@conclave/protocol';
+import type { Meters } from '../meters.ts';
 import { Gain } from './histogram.ts';
-import type { Meters } from './meters.ts';
 
 /** How a member is at one moment. */
 export type Gauges = Omit<

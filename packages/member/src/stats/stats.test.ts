@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Meters } from '../meters.ts';
 import { Gain, Histogram } from './histogram.ts';
-import { Meters } from './meters.ts';
 import { Sampler } from './sampler.ts';
-import { TermHistory } from './terms.ts';
+import { TermHistory } from './term-history.ts';
 
 const within = (value: number | null, of: number, share = 1 / 16): boolean =>
   value !== null && Math.abs(value - of) <= of * share;

@@ -14,17 +14,17 @@ import {
   statsSpans,
 } from '@conclave/protocol';
 import { contentsOf, type StateContents } from '../backup/contents.ts';
-import type { Outbox } from '../client/outbox.ts';
 import type { Cancel, Host } from '../environment.ts';
+import type { Outbox } from '../gateway/outbox.ts';
+import { RequestLog } from '../gateway/request-log.ts';
+import type { Meters } from '../meters.ts';
 import type { Parts } from '../parts.ts';
-import { PeerRefusedError } from '../peer/hello.ts';
+import { PeerRefusedError } from '../peers/handshake.ts';
 import type { MemberSettings } from '../settings.ts';
+import { Watchman } from './alarm-monitor.ts';
 import { Inspections } from './inspections.ts';
-import type { Meters } from './meters.ts';
-import { RequestLog } from './request-log.ts';
 import { type Gauges, Sampler } from './sampler.ts';
-import { TermHistory } from './terms.ts';
-import { Watchman } from './watchman.ts';
+import { TermHistory } from './term-history.ts';
 
 /** What there is on this member now. */
 export type Counts = Pick<Gauges, 'connections' | 'sessions' | 'watches' | 'pending'>;

@@ -1,10 +1,10 @@
 import { type Configuration, configurationOf, emptyConfiguration, type MemberId, type Prng } from '@conclave/core';
 import { initMemoryStorage, MemoryDisk, openMemoryStorage, type PendingWrite } from '@conclave/storage/memory';
+import type { Commands } from '../command-level.ts';
 import type { Clock, Environment, Timers } from '../environment.ts';
-import type { Commands } from '../level.ts';
 import { Member } from '../member.ts';
-import type { PeerRoute } from '../membership/directory.ts';
-import { decodeHello, PeerRefusedError } from '../peer/hello.ts';
+import type { PeerRoute } from '../peers/directory.ts';
+import { decodeHello, PeerRefusedError } from '../peers/handshake.ts';
 import type { MemberSettings } from '../settings.ts';
 import { fingerprint } from './fingerprint.ts';
 

@@ -13,7 +13,7 @@ import {
 } from '@conclave/protocol';
 import { costMs } from '../admission/cost.ts';
 import { SharedBlocks } from '../admission/shared-blocks.ts';
-import type { Outbox } from '../client/outbox.ts';
+import type { Outbox } from '../gateway/outbox.ts';
 import { bounds } from '../settings.ts';
 import type { Watch } from './watch.ts';
 import type { WatchHub } from './watch-hub.ts';

@@ -6,15 +6,15 @@ import {
   type WatchCreate,
 } from '@conclave/protocol';
 import type { StateMachine } from '@conclave/state-machine';
+import { owned } from '../copy-views.ts';
 import type { Clock, Timers } from '../environment.ts';
-import { owned } from '../owned.ts';
-import type { Meters } from '../stats/meters.ts';
-import { Backlog } from './backlog.ts';
-import { Delivery, unread } from './delivery.ts';
-import { Interest, interestName } from './interest.ts';
-import { behindReserved, merged, Selection } from './selection.ts';
+import type { Meters } from '../meters.ts';
+import { Delivery, unread } from './event-fanout.ts';
+import { Backlog } from './unsynced-watches.ts';
 import { Watch } from './watch.ts';
 import type { WatchClient } from './watch-client.ts';
+import { Interest, interestName } from './watch-filter.ts';
+import { behindReserved, merged, Selection } from './watch-index.ts';
 
 /** How often watches that wait for room are looked at again, and quiet ones for their progress. */
 const lookIntervalMs = 50;

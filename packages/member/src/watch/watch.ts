@@ -1,7 +1,7 @@
 import { type KeyRange, type Revision, type WatchCreate, wireLimits } from '@conclave/protocol';
 import { bounds } from '../settings.ts';
-import type { Interest } from './interest.ts';
 import type { WatchClient } from './watch-client.ts';
+import type { Interest } from './watch-filter.ts';
 
 /**
  * `snapshot`: the state at one revision is being sent. `behind`: it catches up from history. `live`: it gets what happens when it happens.

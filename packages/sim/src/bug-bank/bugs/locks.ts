@@ -20,7 +20,7 @@ const planted: readonly Bug[] = [
     seenIn: 'ZooKeeper, session moved (ZOOKEEPER-710)',
     edits: [
       {
-        file: 'member/src/client/connection.ts',
+        file: 'member/src/gateway/connection.ts',
         find: '    if (present === epoch) return;\n',
         replace: '    if (present === epoch || epoch >= 0) return;\n',
       },
@@ -32,7 +32,7 @@ const planted: readonly Bug[] = [
     seenIn: 'ZooKeeper, pings of a client that was moved',
     edits: [
       {
-        file: 'member/src/client/connection.ts',
+        file: 'member/src/gateway/connection.ts',
         find: 'leases.filter((lease) => this.#services.claims.isElsewhere(lease, this))',
         replace: 'leases.filter(() => false)',
       },
@@ -147,12 +147,12 @@ const planted: readonly Bug[] = [
     seenIn: 'etcd #15247, an old leader that revokes everything',
     edits: [
       {
-        file: 'member/src/lease/lease-keeper.ts',
+        file: 'member/src/leader/lessor.ts',
         find: '    this.#leases.clear();\n    this.#deadlines.clear();\n',
         replace: '',
       },
       {
-        file: 'member/src/lease/lease-keeper.ts',
+        file: 'member/src/leader/lessor.ts',
         find: '      this.#watch(lease, { generation, ttlMs }, now + (remainingMs ?? ttlMs));\n',
         replace:
           '      if (!this.#leases.has(lease)) this.#watch(lease, { generation, ttlMs }, now + (remainingMs ?? ttlMs));\n',
@@ -190,9 +190,9 @@ const planted: readonly Bug[] = [
     what: 'a client is answered by whatever entry came to stand where its own was to stand',
     seenIn: 'etcd, applied waiters; Raft §8',
     edits: [
-      { file: 'member/src/mutations.ts', find: '      this.#loseOlderThan(entry);\n', replace: '' },
+      { file: 'member/src/gateway/writes/write-pipeline.ts', find: '      this.#loseOlderThan(entry);\n', replace: '' },
       {
-        file: 'member/src/mutations.ts',
+        file: 'member/src/gateway/writes/write-pipeline.ts',
         find: '      if (term === entry.term) {\n',
         replace: '      if (term <= entry.term && response !== null) {\n',
       },
@@ -206,7 +206,7 @@ const planted: readonly Bug[] = [
     patience: 8,
     edits: [
       {
-        file: 'member/src/lease/lease-keeper.ts',
+        file: 'member/src/leader/lessor.ts',
         find: '    this.#barrier.wait((confirmed) => (confirmed ? settle() : done(null)));\n',
         replace: '    settle();\n',
       },

@@ -84,7 +84,7 @@ const planted: readonly Bug[] = [
     seenIn: 'etcd, leases after a change of leader',
     edits: [
       {
-        file: 'member/src/lease/lease-keeper.ts',
+        file: 'member/src/leader/lessor.ts',
         find: 'this.#watch(lease, { generation, ttlMs }, now + (remainingMs ?? ttlMs));\n',
         replace: 'this.#watch(lease, { generation, ttlMs }, now + ttlMs / 2);\n',
       },
@@ -96,7 +96,7 @@ const planted: readonly Bug[] = [
     seenIn: 'Raft dissertation §6.4, step 4',
     edits: [
       {
-        file: 'member/src/barrier.ts',
+        file: 'member/src/replication/read-barrier.ts',
         find: '      if (index <= this.#applied) this.#confirm(group);\n',
         replace: '      if (index >= 0) this.#confirm(group);\n',
       },

@@ -1,0 +1,86 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type ClientMessage, encodeOperation, limits, type Operation } from '@conclave/protocol';
+import { TestCluster } from '../../testing/cluster.ts';
+import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';
+import { bounds } from '../settings.ts';
+
+const everything: Operation = { ...get(''), range: { key: bytes('large/'), end: bytes('large0') } } as Operation;
+const values = 5;
+const requests = 100;
+
+async function ready(): Promise<{
+  readonly cluster: TestCluster;
+  readonly greedy: RawClient;
+  readonly other: RawClient;
+}> {
+  const cluster = await TestCluster.start(1);
+  const member = cluster.member(1);
+  assert.ok(member !== undefined, 'member 1 runs');
+  const [greedy, other] = [new RawClient(member), new RawClient(member)];
+  for (const client of [greedy, other]) await client.wait('welcome');
+  for (let at = 0; at < values; at++)
+    await other.ask(put(`large/${at}`, 'x'.repeat(limits.maxRangeBytes / (values + 1))));
+  return { cluster, greedy, other };
+}
+
+const idOf = (at: number): number => 1_000 + at;
+
+function queries(operation: Operation): ClientMessage[] {
+  return Array.from({ length: requests }, (_, at) => ({
+    type: 'query',
+    id: idOf(at),
+    consistency: at % 2 === 0 ? 'linearizable' : 'local',
+    minRevision: 0,
+    deadlineMs: null,
+    operation: encodeOperation(operation),
+  }));
+}
+
+/** Commands that change a key and read everything. */
+function commands(): ClientMessage[] {
+  return Array.from({ length: requests }, (_, at) => {
+    const then = [put('changed', `${at}`), everything] as Extract<Operation, { type: 'txn' }>['then'];
+    const operation = encodeOperation({ type: 'txn', compares: [], then, else: [] });
+    return { type: 'mutate', id: idOf(at), identity: { by: 'none' }, reason: null, deadlineMs: null, operation };
+  });
+}
+
+for (const [name, messages] of [
+  ['lists', queries(everything)],
+  ['single keys', queries(get('large/1'))],
+  ['transactions', commands()],
+] as const) {
+  test(`large answers to ${name} are made when the client takes them, and all of them arrive`, async () => {
+    const { cluster, greedy, other } = await ready();
+    greedy.stopReading();
+    greedy.send(...messages);
+    for (let at = 0; at < 20; at++) await other.ask(put('k', `${at}`));
+    await other.ask(everything);
+    const most =
+      bounds.maxUnsentAnswerBytes + bounds.maxLargeCommands * limits.maxRangeBytes + bounds.maxAnswerBytesPerTurn;
+    assert.equal(greedy.unreadBytes <= most, true, `${greedy.unreadBytes} bytes`);
+    greedy.readAgain();
+    for (let at = 0; at < requests; at++) await greedy.answer('result', idOf(at));
+    await cluster.stop();
+  });
+}
+
+test('a client that leaves with large requests waiting leaves nothing behind that others wait for', async () => {
+  const { cluster, other } = await ready();
+  const member = cluster.member(1);
+  assert.ok(member !== undefined, 'member 1 runs');
+  for (const messages of [commands(), queries(everything)]) {
+    for (let at = 0; at < 10; at++) {
+      const leaving = new RawClient(member);
+      await leaving.wait('welcome');
+      leaving.stopReading();
+      leaving.send(...messages);
+      if (at % 2 === 0) await other.ask(put('k', `${at}`));
+      leaving.close();
+    }
+  }
+  other.send(...commands());
+  for (let at = 0; at < requests; at++) await other.answer('result', idOf(at));
+  await cluster.stop();
+});
