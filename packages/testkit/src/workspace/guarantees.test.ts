@@ -12,7 +12,7 @@ function promises(): { readonly title: string; readonly text: string }[] {
   const [, ...sections] = document.split(/^## /m);
   return sections
     .map((text) => ({ title: text.split('\n')[0] ?? '', text }))
-    .filter(({ title }) => title !== 'What everything rests on');
+    .filter(({ title }) => title !== 'Assumptions');
 }
 
 interface Check {
