@@ -4,7 +4,13 @@ import { run } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
-import { commandOf, endFamily, familyOfTestFile, killIfThere, livingOf } from '../src/processes/family.ts';
+import {
+  describeProcess,
+  familyOfTestFile,
+  findProcesses,
+  killFamily,
+  killIfRunning,
+} from '../src/processes/family.ts';
 
 /**
  * @typedef {object} TestRun One test process.
@@ -129,26 +135,26 @@ function textOf(error) {
 
 /** Kills a timed-out test process, which may be too busy to handle SIGTERM. Its descendants are killed with it. */
 function killTestProcess(file, family) {
-  for (const pid of livingOf(family)) if (commandOf(pid).split(' ').includes(file)) killIfThere(pid);
+  for (const pid of findProcesses(family)) if (describeProcess(pid).split(' ').includes(file)) killIfRunning(pid);
 }
 
 /** Kills what tests left running, and returns a failure for each test process that did. */
 async function endLeftovers(runs, family) {
   const deadline = performance.now() + lingerMs;
-  while (livingOf(family).length > 0 && performance.now() < deadline) await delay(20);
-  const left = livingOf(family);
+  while (findProcesses(family).length > 0 && performance.now() < deadline) await delay(20);
+  const left = findProcesses(family);
   if (left.length === 0) return [];
   const found = runs.map(({ file, testFiles }) => ({
     files: testFiles,
-    pids: livingOf(family, familyOfTestFile(file)),
+    pids: findProcesses(family, familyOfTestFile(file)),
   }));
   const known = new Set(found.flatMap(({ pids }) => pids));
   found.push({ files: runs.flatMap(({ testFiles }) => testFiles), pids: left.filter((pid) => !known.has(pid)) });
   const outcomes = found
     .filter(({ pids }) => pids.length > 0)
     .map(({ files, pids }) =>
-      fail(files, `left running by a test, and killed now:\n${pids.map(commandOf).join('\n')}`),
+      fail(files, `left running by a test, and killed now:\n${pids.map(describeProcess).join('\n')}`),
     );
-  await endFamily(family);
+  await killFamily(family);
   return outcomes;
 }

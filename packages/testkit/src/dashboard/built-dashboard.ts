@@ -7,13 +7,13 @@ import { root } from '../workspace/packages.ts';
 
 const folder = join(root, 'packages/dashboard');
 /** Far more than it takes on a loaded machine. */
-const patienceMs = 120_000;
+const waitTimeoutMs = 120_000;
 
 /** Members serve what was built. `npm test` has built it; whoever runs one test alone may have changed a source since. */
 export async function buildDashboard(): Promise<void> {
   await waitFor(
     async () => isBuilt() || (await build()),
-    patienceMs,
+    waitTimeoutMs,
     () => 'another build of the dashboard does not end',
   );
 }

@@ -5,7 +5,7 @@ import { type Client, connect } from '@conclave/client';
 import { grantLease, inspectLock, revokeLease } from '@conclave/client/admin';
 import axe from 'axe-core';
 import type { BrowserContext, Locator, Page } from 'playwright-core';
-import { complaintsOf, openBrowser } from '../processes/browser.ts';
+import { collectPageErrors, openBrowser } from '../processes/browser.ts';
 import { requires } from '../processes/requires.ts';
 import { type TemporaryDirectory, temporaryDirectory } from '../processes/temporary-directory.ts';
 import { TestCluster } from '../processes/test-cluster.ts';
@@ -15,7 +15,7 @@ import { keepPicture } from './pictures.ts';
 
 const skip = requires('chromium');
 const options = { skip, timeout: 180_000 };
-const patienceMs = 60_000;
+const waitTimeoutMs = 60_000;
 
 const wide = { width: 1_280, height: 800 };
 const narrow = { width: 390, height: 844 };
@@ -52,9 +52,9 @@ before(async () => {
   client = await cluster.connect();
   [server = 0] = await cluster.followers();
   page = await browser.newPage();
-  page.setDefaultTimeout(patienceMs);
+  page.setDefaultTimeout(waitTimeoutMs);
   await page.setViewportSize(wide);
-  complaints = await complaintsOf(page);
+  complaints = await collectPageErrors(page);
 });
 
 after(async () => {
@@ -193,7 +193,7 @@ test(
     await confirm('it was enough', 'Restore');
     await waitFor(
       async () => (await client.get(key))?.text() === '{"max":20}',
-      patienceMs,
+      waitTimeoutMs,
       () => 'it is not rolled back',
     );
   },
@@ -291,7 +291,7 @@ test(
         await scrollTo(2_100);
         return inUse.getByText('many/3105').isVisible();
       },
-      patienceMs,
+      waitTimeoutMs,
       () => 'it does not read on',
     );
     await locks[2_105]?.release();
@@ -360,7 +360,7 @@ test('every page can be read by everybody, on a desk and on a phone', options, a
     await page.emulateMedia({ colorScheme: 'dark', reducedMotion: 'reduce' });
     assert.deepEqual(await violations({ runOnly: ['color-contrast'] }), [], `${name}, dark, on a phone`);
     await keepPicture(page, `${name}-phone`);
-    if (name === 'load') await waitFor(hasDarkPlots, patienceMs, () => 'plots stay as they were when it was light');
+    if (name === 'load') await waitFor(hasDarkPlots, waitTimeoutMs, () => 'plots stay as they were when it was light');
     const overflow = await page.evaluate('document.documentElement.scrollWidth - innerWidth');
     assert.equal(overflow, 0, `${name} is wider than a phone`);
   }
@@ -389,7 +389,7 @@ test('a leader that serves the page is killed: the page moves on, and the plot s
   const isNumber = (value: string): boolean => /^[1-9].*\/s$/.test(value);
   await waitFor(
     async () => (await plotted()).filter(isNumber).length >= 3,
-    patienceMs,
+    waitTimeoutMs,
     () => 'its writes are not plotted',
   );
   // On a busy machine leadership may have moved meanwhile, and nobody would say why a leader is gone.
@@ -412,7 +412,7 @@ test('a leader that serves the page is killed: the page moves on, and the plot s
       const found = await plotted();
       return found.slice(0, Math.max(0, found.indexOf('gap'))).includes('0/s') ? found : null;
     },
-    patienceMs,
+    waitTimeoutMs,
     () => 'the member that came back has no numbers behind a gap',
   );
   const gap = values.filter((value) => value === 'gap').length;

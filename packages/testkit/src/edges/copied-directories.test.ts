@@ -5,7 +5,7 @@ import { after, before, test } from 'node:test';
 import type { Child } from '../processes/child.ts';
 import { conclave } from '../processes/conclave-program.ts';
 import { stablePorts } from '../processes/stable-ports.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 
 let cluster: TestCluster;
 
@@ -25,7 +25,7 @@ async function startAgain(id: number, directory: string): Promise<Child> {
 test('a second process in the same directory ends, and the first one goes on', async () => {
   const leader = await cluster.leader();
   await using second = await startAgain(leader, cluster.directoryOf(leader));
-  assert.notEqual((await second.ended(patienceMs)).code, 0);
+  assert.notEqual((await second.waitForExit(waitTimeoutMs)).code, 0);
   assert.equal(await cluster.leader(), leader);
 });
 
@@ -34,7 +34,7 @@ test('a copy of the directory of the leader, made while it runs, is refused by t
   const copy = `${cluster.directoryOf(leader)}-copy`;
   cpSync(cluster.directoryOf(leader), copy, { recursive: true });
   await using second = await startAgain(leader, copy);
-  await second.line(new RegExp(`another process already runs as member ${leader}`), patienceMs);
+  await second.line(new RegExp(`another process already runs as member ${leader}`), waitTimeoutMs);
   assert.equal(await cluster.leader(), leader);
 });
 
@@ -50,6 +50,6 @@ test('an old copy that replaces the directory of a member is noticed, and does n
   await cluster.kill(member);
   rmSync(directory, { recursive: true });
   renameSync(copy, directory);
-  await cluster.run(member).line(/this disk has lost what it acknowledged/, patienceMs);
+  await cluster.run(member).line(/this disk has lost what it acknowledged/, waitTimeoutMs);
   assert.equal((await client.get('k'))?.text(), '9');
 });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { connect } from '@conclave/client';
 import { clusterHealth } from '@conclave/client/admin';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 
 let cluster: TestCluster;
 
@@ -19,7 +19,7 @@ for (const signal of ['SIGTERM', 'SIGINT'] as const) {
     await using lock = await client.lock('kept');
     const process = cluster.member(stopped);
     const running = new AbortController();
-    const end = process.ended(patienceMs).finally(() => running.abort());
+    const end = process.waitForExit(waitTimeoutMs).finally(() => running.abort());
     process.signal(signal);
     while (!running.signal.aborted) await client.txn({ if: [lock.guard()], then: [{ put: 'k', value: signal }] });
     await end;
@@ -43,7 +43,7 @@ test('a rolling restart, in which each member stops as soon as the one before is
   for (const id of cluster.ids) {
     const process = cluster.member(id);
     process.signal('SIGTERM');
-    await process.ended(patienceMs);
+    await process.waitForExit(waitTimeoutMs);
     cluster.run(id);
     await cluster.ready(id);
   }

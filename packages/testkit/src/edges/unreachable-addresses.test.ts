@@ -7,7 +7,7 @@ import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
 import { runConclave } from '../processes/conclave-program.ts';
 import { Proxy } from '../processes/proxy.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
 /** A cluster whose three advertised addresses accept connections and never answer. */
@@ -22,7 +22,7 @@ before(async () => {
     TestCluster.start({ members: 1 }),
     TestCluster.start({ members: 1, name: 'local' }),
   ]);
-  for (const proxy of hidden.doors.values()) proxy.cut();
+  for (const proxy of hidden.clientProxies.values()) proxy.cut();
   const update = ['member', 'update', '1', '--client-url', local.endpoint(1), '--endpoints', remote.endpoint(1)];
   const { code, stderr } = await runConclave(update);
   assert.equal(code, 0, stderr);
@@ -47,7 +47,7 @@ class Attempts implements Disposable {
   async until(condition: (urls: readonly string[]) => boolean): Promise<void> {
     await waitFor(
       () => condition(this.urls),
-      patienceMs,
+      waitTimeoutMs,
       () => `the client tried ${this.urls.join(', ')}`,
     );
   }
@@ -66,14 +66,14 @@ function urlOf({ port }: Proxy): string {
 }
 
 async function connectThrough(...proxies: readonly Proxy[]): Promise<Client> {
-  return connect({ endpoints: proxies.map(urlOf), timeoutMs: patienceMs });
+  return connect({ endpoints: proxies.map(urlOf), timeoutMs: waitTimeoutMs });
 }
 
 test('clients configured with both internal and public addresses retry the public one first after a reset', async () => {
   await using gateway = await proxyTo(hidden);
   // Each client shuffles its endpoints, so a single one could be right by chance.
   for (let round = 0; round < 4; round++) {
-    await using client = await connectThrough(gateway, ...hidden.doors.values());
+    await using client = await connectThrough(gateway, ...hidden.clientProxies.values());
     using attempts = new Attempts();
     gateway.drop();
     await client.put('reset', `${round}`);
@@ -86,7 +86,7 @@ test('a lock holder whose NAT mapping silently expires tries at most one adverti
   await using client = await connectThrough(nat);
   await using lock = await client.lock('nat', { ttlMs: 60_000 });
   using attempts = new Attempts();
-  nat.halve('target');
+  nat.halfOpen('target');
   const { ok } = await client.txn({ if: [lock.guard()], then: [{ put: 'nat', value: 'guarded' }] });
   assert.equal(ok, true);
   assert.equal(attempts.urls.slice(0, 2).includes(urlOf(nat)), true, attempts.urls.join(', '));
@@ -97,7 +97,7 @@ test('a client whose member shuts down behind a load balancer tries at most one 
   await using client = await connectThrough(balancer);
   using attempts = new Attempts();
   hidden.member(1).signal('SIGTERM');
-  await hidden.member(1).ended(patienceMs);
+  await hidden.member(1).waitForExit(waitTimeoutMs);
   hidden.run(1);
   await client.put('balancer', 'restarted');
   assert.equal(attempts.urls.slice(0, 2).includes(urlOf(balancer)), true, attempts.urls.join(', '));

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { connect } from '@conclave/client';
 import { exportData, inspectSnapshot, startMember, verifyData } from '@conclave/server';
-import { fingerprintOf } from '../processes/fingerprint.ts';
+import { hashFiles } from '../processes/fingerprint.ts';
 import { stablePorts } from '../processes/stable-ports.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
 import { readGoldenData, unpackDirectory, unpacked } from './golden-directory.ts';
@@ -19,11 +19,11 @@ for (const format of formats) {
     const { expected, files } = readGoldenData(format);
     const directory = join(place.path, 'member');
     unpackDirectory(files, directory);
-    const before = fingerprintOf(directory);
+    const before = hashFiles(directory);
     assert.deepEqual(await verifyData(directory), expected.data);
     const { head } = await exportData(directory, join(place.path, 'export'));
     assert.equal(Buffer.from(head.digest).toString('hex'), expected.digest);
-    assert.deepEqual(fingerprintOf(directory), before);
+    assert.deepEqual(hashFiles(directory), before);
   });
 
   test(`a backup of format ${format} holds what it held`, async () => {
@@ -64,7 +64,7 @@ test('a directory of a format that is not known yet is refused, and not a byte o
   unpackDirectory(files, directory);
   const path = join(directory, 'member.json');
   writeFileSync(path, readFileSync(path, 'utf8').replace('"format": 1', '"format": 2'));
-  const before = fingerprintOf(directory);
+  const before = hashFiles(directory);
   const refusal = {
     code: 'unknown-format',
     message: /has format 2, and this release knows 1\. Run the release that wrote it, or a newer one/,
@@ -72,7 +72,7 @@ test('a directory of a format that is not known yet is refused, and not a byte o
   await assert.rejects(start(directory), refusal);
   await assert.rejects(verifyData(directory), refusal);
   await assert.rejects(exportData(directory, join(place.path, 'export')), refusal);
-  assert.deepEqual(fingerprintOf(directory), before);
+  assert.deepEqual(hashFiles(directory), before);
 });
 
 async function start(directory: string): ReturnType<typeof startMember> {

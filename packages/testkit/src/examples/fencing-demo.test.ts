@@ -10,7 +10,7 @@ test("a stopped holder's late write is let through without the fence, and refuse
 }, async () => {
   await using cluster = await TestCluster.start();
   await using demo = program('fencing-demo.ts', [ttlMs], cluster.environment);
-  assert.equal((await demo.ended(60_000)).code, 0, demo.output());
+  assert.equal((await demo.waitForExit(60_000)).code, 0, demo.output());
   const lines = demo.lines.map(({ text }) => text.replace(/fence \d+/, 'fence N'));
   const until = (verdict: string): string[] => [
     'ada holds the lock, with fence N',

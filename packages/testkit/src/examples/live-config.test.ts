@@ -29,5 +29,5 @@ test('a service follows its configuration, and keeps the last valid one', async 
   await service.line(/^limit 50 → 60 per second/, changeTimeoutMs);
 
   service.signal('SIGTERM');
-  assert.equal((await service.ended(changeTimeoutMs)).code, 0, service.output());
+  assert.equal((await service.waitForExit(changeTimeoutMs)).code, 0, service.output());
 });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { complaintsOf, openBrowser, openFreezableBrowser } from '../processes/browser.ts';
+import { collectPageErrors, openBrowser, openFreezableBrowser } from '../processes/browser.ts';
 import { requires } from '../processes/requires.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
 import { TestCluster } from '../processes/test-cluster.ts';
@@ -24,7 +24,7 @@ test('a page mirrors and edits keys, and misses no change when it is frozen or l
   using profile = temporaryDirectory();
   await using browser = await openFreezableBrowser(profile.path);
   const page = await browser.context.newPage();
-  const complaints = await complaintsOf(page);
+  const complaints = await collectPageErrors(page);
   let socketUrl = '';
   page.on('websocket', (socket) => {
     socketUrl = socket.url();

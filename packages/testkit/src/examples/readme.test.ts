@@ -27,7 +27,7 @@ async function run(name: string): Promise<string[]> {
   const file = join(directory.path, name);
   writeFileSync(file, text.replace(documentedEndpoint, cluster.endpoints[0] as string));
   await using child = new Child(['--import', 'tsx', '--conditions=conclave-source', file], { cwd: root });
-  const { code } = await child.ended(runTimeoutMs);
+  const { code } = await child.waitForExit(runTimeoutMs);
   assert.equal(code, 0, child.output());
   return child.lines.map(({ text: line }) => line);
 }

@@ -4,14 +4,14 @@ import { TestCluster } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { program } from './program.ts';
 
-const patienceMs = 30_000;
+const waitTimeoutMs = 30_000;
 const maxAttempts = 10;
 
 /** Kills an instance in the middle of a report and returns that firing. Retries if the report finished first. */
 async function killDuringReport(cluster: TestCluster): Promise<string> {
   for (let attempt = 0; attempt < maxAttempts; attempt++) {
     await using ada = program('scheduled-report.ts', ['ada'], cluster.environment);
-    const firing = /^ada begins (\S+), attempt 1/.exec(await ada.line(/^ada begins/, patienceMs))?.[1] ?? '';
+    const firing = /^ada begins (\S+), attempt 1/.exec(await ada.line(/^ada begins/, waitTimeoutMs))?.[1] ?? '';
     await ada.kill();
     if (!ada.lines.some(({ text }) => text === `ada filed ${firing}`)) return firing;
   }
@@ -22,7 +22,7 @@ test('every firing is reported once, and another instance repeats an interrupted
   await using cluster = await TestCluster.start();
   await using client = await cluster.connect();
   await using bob = program('scheduled-report.ts', ['bob'], cluster.environment);
-  await bob.line(/^bob filed/, patienceMs);
+  await bob.line(/^bob filed/, waitTimeoutMs);
   const firing = await killDuringReport(cluster);
   const reports = async (): Promise<ReadonlyMap<string, string>> => {
     const { entries } = await client.list({ prefix: 'reports/' });
@@ -33,7 +33,7 @@ test('every firing is reported once, and another instance repeats an interrupted
       const found = await reports();
       return [...found.keys()].filter((at) => at > firing).length >= 3 ? found : undefined;
     },
-    patienceMs,
+    waitTimeoutMs,
     () => bob.output(),
   );
   const times = [...filed.keys()].map((at) => new Date(at).getTime());
@@ -44,9 +44,9 @@ test('every firing is reported once, and another instance repeats an interrupted
     'no second is left out',
   );
   assert.equal(filed.get(firing), 'bob', 'bob must repeat the interrupted report');
-  await bob.line(new RegExp(`^bob begins ${firing}, attempt 2`), patienceMs);
+  await bob.line(new RegExp(`^bob begins ${firing}, attempt 2`), waitTimeoutMs);
   bob.signal('SIGTERM');
-  assert.equal((await bob.ended(patienceMs)).code, 0, bob.output());
+  assert.equal((await bob.waitForExit(waitTimeoutMs)).code, 0, bob.output());
   const reported = bob.lines.map(({ text }) => /^bob filed (\S+)/.exec(text)?.[1]).filter((at) => at !== undefined);
   assert.equal(new Set(reported).size, reported.length, 'none is filed twice');
 });

@@ -67,6 +67,6 @@ test('one worker is active, and another takes over with a larger fence when it i
 
   for (const child of [stopped, workerOf(third)]) {
     child.signal('SIGTERM');
-    assert.equal((await child.ended(takeoverTimeoutMs)).code, 0, child.output());
+    assert.equal((await child.waitForExit(takeoverTimeoutMs)).code, 0, child.output());
   }
 });

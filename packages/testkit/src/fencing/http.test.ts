@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { type Fences, FencesInMemory, fenced, type Next } from '../../../../docs/examples/fencing/http.ts';
 import { program, waitForOutput } from '../examples/program.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
-import { patienceMs } from '../processes/test-cluster.ts';
+import { waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
 type Listener = (request: IncomingMessage, response: ServerResponse) => void;
@@ -85,7 +85,7 @@ class SlowService {
   async hasStarted(content: string): Promise<void> {
     await waitFor(
       () => this.started.includes(content),
-      patienceMs,
+      waitTimeoutMs,
       () => `started: ${this.started.join()}`,
     );
   }
@@ -120,7 +120,7 @@ test("a later holder's request waits until an earlier one's is done, also when i
   const late = put(service.url, 5, 'late');
   await waitFor(
     () => arrived === 3,
-    patienceMs,
+    waitTimeoutMs,
     () => `${arrived} have arrived`,
   );
   assert.deepEqual(claims, [5], 'the later one has not had its turn');
@@ -164,7 +164,7 @@ test('those who wait for one lock are bounded, and another lock does not wait', 
   const waiting = Array.from({ length: 100 }, async (_, at) => put(`${service.url}/a`, 5, `a${at}`));
   await waitFor(
     () => arrived === 100,
-    patienceMs,
+    waitTimeoutMs,
     () => `${arrived} have arrived`,
   );
   assert.equal((await put(`${service.url}/a`, 6, 'one too many')).status, 503);
@@ -176,7 +176,7 @@ test('those who wait for one lock are bounded, and another lock does not wait', 
   for (let done = 0; done < 100; done++) {
     await waitFor(
       () => turns().length > done,
-      patienceMs,
+      waitTimeoutMs,
       () => `${turns().length} started`,
     );
     slow.finish(turns()[done] ?? '');

@@ -6,7 +6,7 @@ import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { StaleFence } from '../../../../docs/examples/fencing/stale-fence.ts';
 import { Child } from '../processes/child.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { root } from '../workspace/packages.ts';
 import { type Account, type Kind, kinds, openAccount } from './accounts.ts';
@@ -47,7 +47,7 @@ async function stage(kind: Kind, fencing: 'fenced' | 'unfenced', place: 'before'
     await store[Symbol.asyncDispose]();
   };
   try {
-    await late.line(/^stops$/, patienceMs);
+    await late.line(/^stops$/, waitTimeoutMs);
     return { store, account, late, [Symbol.asyncDispose]: dispose };
   } catch (error) {
     await dispose();
@@ -58,7 +58,7 @@ async function stage(kind: Kind, fencing: 'fenced' | 'unfenced', place: 'before'
 /** Wakes the late holder; answers the last that it says. */
 async function wake(late: Child): Promise<string> {
   late.resume();
-  assert.equal((await late.ended(patienceMs)).code, 0, late.output());
+  assert.equal((await late.waitForExit(waitTimeoutMs)).code, 0, late.output());
   return late.lines.at(-1)?.text ?? '';
 }
 
@@ -117,7 +117,7 @@ test('sqlite: a holder that is stopped inside its transaction keeps all others o
   assert.equal(await wake(on.late), 'has written');
   const written = await waitFor(
     async () => on.account.write(lock, 'in time').then(() => true),
-    patienceMs,
+    waitTimeoutMs,
     () => 'locked still',
   );
   assert.equal(written, true);

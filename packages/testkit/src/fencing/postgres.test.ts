@@ -6,7 +6,7 @@ import { claim, createFences, withFence } from '../../../../docs/examples/fencin
 import { StaleFence } from '../../../../docs/examples/fencing/stale-fence.ts';
 import { PostgresServer } from '../processes/postgres-server.ts';
 import { requires } from '../processes/requires.ts';
-import { patienceMs } from '../processes/test-cluster.ts';
+import { waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
 const skip = requires('postgres');
@@ -45,7 +45,7 @@ async function somebodyWaits(): Promise<void> {
   const waiting = `SELECT 1 FROM pg_stat_activity WHERE wait_event_type = 'Lock'`;
   await waitFor(
     async () => (await pool.query(waiting)).rowCount !== 0,
-    patienceMs,
+    waitTimeoutMs,
     () => 'nobody waits for a row',
   );
 }

@@ -3,7 +3,7 @@ import { connect } from '@conclave/client';
 import type { HistoryRecord } from '../history/record.ts';
 import { monotonicNs } from '../history/recorder.ts';
 import { Tally } from '../nemesis/tally.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { Contest, type Worker } from '../workers/contest.ts';
 import { type Blow, blowsOf } from './plan.ts';
@@ -110,7 +110,7 @@ export async function runFleet({ seconds, seed, workers }: FleetOptions): Promis
 async function leading(contest: Contest): Promise<Worker> {
   return waitFor(
     () => contest.workers.find((one) => one.killedNs === null && one.hasUsed),
-    patienceMs,
+    waitTimeoutMs,
     () => contest.workers.map(({ child, name }) => `${name}:\n${child.output()}`).join('\n'),
   );
 }
@@ -132,7 +132,7 @@ async function strike(
   await killed;
   await waitFor(
     () => contest.workers.some((one) => one !== leader && one.held.some((held) => held > fence)),
-    patienceMs,
+    waitTimeoutMs,
     () => `nobody follows ${leader.name} after ${blow.strike}\n${cluster.output()}`,
   );
   const respites = (await observer.respites(cluster)) - before - (blow.withMember ? 1 : 0);
@@ -205,7 +205,7 @@ class Observer implements AsyncDisposable {
   /** Terms, and pauses that leaders told of, since the start: each may have given leases their time again. */
   async respites(cluster: TestCluster): Promise<number> {
     const { term } = await this.#client.status();
-    const pauses = cluster.everyRun.map(({ child }) => child.lines.filter(({ text }) => beginsAnew.test(text)).length);
+    const pauses = cluster.processes.map(({ child }) => child.lines.filter(({ text }) => beginsAnew.test(text)).length);
     return pauses.reduce((sum, count) => sum + count, term);
   }
 
@@ -214,7 +214,7 @@ class Observer implements AsyncDisposable {
     const last = Math.max(...fences);
     await waitFor(
       () => (this.#fences.at(-1) ?? 0) >= last,
-      patienceMs,
+      waitTimeoutMs,
       () => `term ${last} was not observed`,
     );
     return fences.flatMap((fence) => (this.#fences.includes(fence) ? [] : [`term ${fence} was not observed`]));

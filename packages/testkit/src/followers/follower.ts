@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Child } from '../processes/child.ts';
-import { patienceMs } from '../processes/test-cluster.ts';
+import { waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import type { Sighting } from './judge.ts';
 
@@ -30,7 +30,7 @@ export class Follower implements AsyncDisposable {
     const last = (): string | undefined => this.#child.lines.findLast(({ text }) => text.startsWith('at '))?.text;
     await waitFor(
       () => Number(last()?.slice('at '.length)) >= revision,
-      patienceMs,
+      waitTimeoutMs,
       () => `${this.name} has not seen revision ${revision}:\n${this.#child.output()}`,
     );
   }

@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { monotonicNs } from '../history/recorder.ts';
 import { Network, partition } from '../nemesis/network.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { type Delays, delaysOf, type Span } from './delays.ts';
 import { Follower } from './follower.ts';
 import { judge } from './judge.ts';
@@ -102,7 +102,7 @@ export async function runFollowers(options: FollowersOptions): Promise<Followers
 }
 
 function clientsOf(cluster: TestCluster, member: number): number {
-  return cluster.doors.get(member)?.connections ?? 0;
+  return cluster.clientProxies.get(member)?.connections ?? 0;
 }
 
 /** Of two followers the one that more clients would miss. */
@@ -129,7 +129,7 @@ async function strike(
       };
     case 'member restarted':
       cluster.member(member).signal('SIGTERM');
-      await cluster.member(member).ended(patienceMs);
+      await cluster.member(member).waitForExit(waitTimeoutMs);
       cluster.run(member);
       return ready;
     case 'partition': {

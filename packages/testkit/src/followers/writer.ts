@@ -2,14 +2,14 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Client, connect } from '@conclave/client';
 import { monotonicNs } from '../history/recorder.ts';
-import { patienceMs } from '../processes/test-cluster.ts';
+import { waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { documentKey, type Version, versionsOf } from './document.ts';
 import type { Written } from './judge.ts';
 
 const pauseMs = 40;
 /** An outcome that stays unknown would leave the judge without a truth: it is waited for as long as it takes. */
-const timeoutMs = 2 * patienceMs;
+const timeoutMs = 2 * waitTimeoutMs;
 
 export class Writer implements AsyncDisposable {
   readonly #client: Client;

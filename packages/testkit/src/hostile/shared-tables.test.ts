@@ -12,7 +12,7 @@ import { OrdinaryClient } from './ordinary-client.ts';
 import { attackDuring } from './trial.ts';
 
 /** Until the flood is refused, on a busy machine. */
-const patienceMs = 120_000;
+const waitTimeoutMs = 120_000;
 const operatorAddress = '127.0.0.1';
 
 /** What an operator must be able to do at any time. */
@@ -25,7 +25,7 @@ const commands = [
 
 for (const attack of ['idempotency-keys', 'lock-requests']) {
   test(`an operator on the same machine is served while a client ${attackNamed(attack).summary}`, {
-    timeout: 2 * patienceMs,
+    timeout: 2 * waitTimeoutMs,
   }, async () => {
     // One member fills its tables sooner than three do.
     await using cluster = await TestCluster.start({ members: 1 });
@@ -34,7 +34,7 @@ for (const attack of ['idempotency-keys', 'lock-requests']) {
     const { result } = await attackDuring(cluster, attacker, options, async () => {
       await waitFor(
         () => Object.keys(attacker.counts).some((what) => what.includes('refused: ')),
-        patienceMs,
+        waitTimeoutMs,
         () => JSON.stringify(attacker.counts),
       );
       const failed = [];
@@ -56,11 +56,11 @@ async function handOver(cluster: TestCluster): Promise<string[]> {
   await using holder = await cluster.connect();
   await using waiter = await cluster.connect();
   const held = await holder.lock('contended');
-  const next = waiter.lock('contended', { timeoutMs: patienceMs });
+  const next = waiter.lock('contended', { timeoutMs: waitTimeoutMs });
   const name = { kind: 'lock', name: Buffer.from('contended') } as const;
   const isQueued = waitFor(
     async () => (await holder.perform({ type: 'lock', name })).lock.waiting > 0,
-    patienceMs,
+    waitTimeoutMs,
     () => 'the request does not wait',
   );
   await Promise.race([next, isQueued]);

@@ -1,5 +1,5 @@
 // One session that goes from member to member while it writes: exactly one effect per request, which the version of each request's own key counts.
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { MovingClient } from './moving-client.ts';
 
@@ -50,7 +50,7 @@ export async function runMoves({ answersAMove, outstanding, requests }: MovesOpt
       const target = Math.min(requests, answered + answersAMove);
       await waitFor(
         () => answered >= target,
-        patienceMs,
+        waitTimeoutMs,
         () => `${answered} of ${target} requests are answered\n${cluster.output()}`,
       );
       moves++;

@@ -3,7 +3,7 @@ import { HistoryRecorder } from '../history/recorder.ts';
 import { KeyClient, keyPrefix } from '../pressure/recorded-keys.ts';
 import { LockContender } from '../pressure/recorded-locks.ts';
 import { dumpTruth, RecordedWatch } from '../pressure/recorded-watch.ts';
-import { patienceMs, type TestCluster } from '../processes/test-cluster.ts';
+import { type TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { Counter } from './counter.ts';
 
@@ -67,7 +67,7 @@ export class Load implements AsyncDisposable {
     await Promise.race([
       waitFor(
         () => missing().length === 0,
-        patienceMs,
+        waitTimeoutMs,
         () => `all is well again, and yet nothing comes for ${missing().join(', ')}\n${cluster.output()}`,
       ),
       this.#loops.then(() => Promise.reject(new Error('the load has ended by itself'))),

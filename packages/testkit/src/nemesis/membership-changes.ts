@@ -1,7 +1,7 @@
 // Changes of the membership, by the commands that an operator has, while everything else happens, too.
 import { type Client, ConclaveError } from '@conclave/client';
-import { conclave, type Finished, runConclave } from '../processes/conclave-program.ts';
-import { patienceMs, type Site, type TestCluster } from '../processes/test-cluster.ts';
+import { type CommandResult, conclave, runConclave } from '../processes/conclave-program.ts';
+import { type MemberAddress, type TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import type { MembershipKind } from './plan.ts';
 import type { Tally } from './tally.ts';
 
@@ -87,7 +87,7 @@ export class MembershipChanges {
   }
 
   async #add(flags: readonly string[]): Promise<string | null> {
-    const site = await this.#cluster.site();
+    const site = await this.#cluster.allocateAddress();
     const { code, stdout } = await this.#member('add', site.urls, ...flags, '--json');
     if (code !== 0) {
       await closeSite(site);
@@ -105,10 +105,10 @@ export class MembershipChanges {
 
   /** The command prints the token, and waits until the new member votes and the old one is gone. */
   async #replace(id: number): Promise<string | null> {
-    const site = await this.#cluster.site();
+    const site = await this.#cluster.allocateAddress();
     const args = ['member', 'replace', `${id}`, site.urls, '--json', '--timeout-ms', '60000'];
     await using replacing = conclave(args, { env: this.#cluster.environment });
-    const line = await replacing.line(/token/, patienceMs).catch(() => null);
+    const line = await replacing.line(/token/, waitTimeoutMs).catch(() => null);
     if (line === null) {
       this.#log(replacing.output());
       await closeSite(site);
@@ -116,7 +116,7 @@ export class MembershipChanges {
     }
     const issued = JSON.parse(line) as Issued;
     this.#cluster.join(issued.id, issued.token, site);
-    const { code } = await replacing.ended(2 * patienceMs);
+    const { code } = await replacing.waitForExit(2 * waitTimeoutMs);
     if (code !== 0) this.#log(replacing.output());
     return code === 0 ? `${id} by ${issued.id}` : null;
   }
@@ -157,18 +157,18 @@ export class MembershipChanges {
     }
   }
 
-  async #member(...args: readonly string[]): Promise<Finished> {
+  async #member(...args: readonly string[]): Promise<CommandResult> {
     return this.#conclave(['member', ...args, '--timeout-ms', commandTimeoutMs]);
   }
 
-  async #conclave(args: readonly string[]): Promise<Finished> {
+  async #conclave(args: readonly string[]): Promise<CommandResult> {
     const ended = await runConclave(args, { env: this.#cluster.environment });
     if (ended.code !== 0) this.#log(`${args.join(' ')}: exit ${ended.code}: ${ended.stderr}`);
     return ended;
   }
 }
 
-async function closeSite({ door, link }: Site): Promise<void> {
-  await door?.[Symbol.asyncDispose]();
-  await link?.[Symbol.asyncDispose]();
+async function closeSite({ clientProxy, peerProxy }: MemberAddress): Promise<void> {
+  await clientProxy?.[Symbol.asyncDispose]();
+  await peerProxy?.[Symbol.asyncDispose]();
 }

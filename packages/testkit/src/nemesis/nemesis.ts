@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, ConclaveError } from '@conclave/client';
 import type { Child } from '../processes/child.ts';
 import type { SmallDisk } from '../processes/small-disk.ts';
-import { patienceMs, type TestCluster } from '../processes/test-cluster.ts';
+import { type TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { MembershipChanges } from './membership-changes.ts';
 import { Network, partition, type Rule } from './network.ts';
@@ -207,7 +207,7 @@ export class Nemesis {
     const isStarting = !(await this.#cluster.isReady(id));
     child.signal('SIGTERM');
     return async () => {
-      const { code, signal } = await child.ended(patienceMs);
+      const { code, signal } = await child.waitForExit(waitTimeoutMs);
       const isExcused = this.#starved.has(id) || (isStarting && signal === 'SIGTERM');
       if (code !== 0 && !isExcused) throw endedWrongly(id, child);
       this.#start(id);

@@ -1,15 +1,15 @@
 // The network of a cluster whose every link passes a proxy: what is said of the way from one member to another, and of the way of clients.
-import type { Direction, Proxy, Side, Weather } from '../processes/proxy.ts';
+import type { Direction, Impairment, Proxy, Side } from '../processes/proxy.ts';
 
 /** Of everything that a member sends to another, over whichever connection; or of the connections of clients to a member. */
 export type Rule =
-  | { readonly from: number; readonly to: number; readonly weather: Weather }
-  | { readonly clientsOf: number; readonly direction: Direction; readonly weather: Weather };
+  | { readonly from: number; readonly to: number; readonly weather: Impairment }
+  | { readonly clientsOf: number; readonly direction: Direction; readonly weather: Impairment };
 
 /** Where the proxies are: those of members that join come in later. */
 export interface Proxies {
-  readonly links: ReadonlyMap<number, Proxy>;
-  readonly doors: ReadonlyMap<number, Proxy>;
+  readonly peerProxies: ReadonlyMap<number, Proxy>;
+  readonly clientProxies: ReadonlyMap<number, Proxy>;
 }
 
 export class Network {
@@ -32,38 +32,38 @@ export class Network {
 
   /** What `member` has dialled to `peer` breaks, for both or, with `side`, for one of them alone. */
   break(member: number, peer: number, side?: Side): void {
-    const link = this.#proxies.links.get(peer);
-    if (side === undefined) link?.drop({ caller: `${member}` });
-    else link?.halve(side, `${member}`);
+    const peerProxy = this.#proxies.peerProxies.get(peer);
+    if (side === undefined) peerProxy?.drop({ caller: `${member}` });
+    else peerProxy?.halfOpen(side, `${member}`);
   }
 
   breakClients(member: number): void {
-    this.#proxies.doors.get(member)?.drop();
+    this.#proxies.clientProxies.get(member)?.drop();
   }
 
   #enforce(): void {
     const rules = [...this.#rules].flat();
-    const ids = [...this.#proxies.links.keys()];
-    const between = (from: number, to: number): Weather =>
+    const ids = [...this.#proxies.peerProxies.keys()];
+    const between = (from: number, to: number): Impairment =>
       worst(rules.flatMap((rule) => ('from' in rule && rule.from === from && rule.to === to ? [rule.weather] : [])));
-    for (const [id, link] of this.#proxies.links) {
+    for (const [id, peerProxy] of this.#proxies.peerProxies) {
       for (const other of ids) {
         // What `other` has dialled carries its words forward and those of `id` back.
-        if (other !== id) link.setFor(`${other}`, { forward: between(other, id), backward: between(id, other) });
+        if (other !== id) peerProxy.setFor(`${other}`, { forward: between(other, id), backward: between(id, other) });
       }
     }
-    for (const [id, door] of this.#proxies.doors) {
+    for (const [id, clientProxy] of this.#proxies.clientProxies) {
       for (const direction of ['forward', 'backward'] as const) {
         const own = rules.flatMap((rule) =>
           'clientsOf' in rule && rule.clientsOf === id && rule.direction === direction ? [rule.weather] : [],
         );
-        door.set(worst(own), direction);
+        clientProxy.set(worst(own), direction);
       }
     }
   }
 }
 
-function worst(weathers: readonly Weather[]): Weather {
+function worst(weathers: readonly Impairment[]): Impairment {
   const rates = weathers.flatMap(({ bytesPerSecond }) => bytesPerSecond ?? []);
   return {
     cut: weathers.some(({ cut }) => cut === true),

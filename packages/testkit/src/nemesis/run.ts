@@ -6,7 +6,7 @@ import { checkHistory } from '../history/checkers.ts';
 import type { HistoryRecord } from '../history/record.ts';
 import type { Verdict } from '../history/verdict.ts';
 import { mountDisks } from '../processes/small-disk.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { type Compared, compareDigests } from './digests.ts';
 import { longestGapMs } from './gaps.ts';
@@ -118,7 +118,7 @@ async function quiet(cluster: TestCluster): Promise<{ readonly clusterId: string
       const [first, ...others] = members.map(({ applied }) => applied);
       return others.every((applied) => applied === first) ? { clusterId } : null;
     },
-    patienceMs,
+    waitTimeoutMs,
     () => `not everybody has applied everything\n${cluster.output()}`,
   );
 }
@@ -142,7 +142,7 @@ function countOperations(records: readonly HistoryRecord[]): Map<string, Record<
 function keepOutput(cluster: TestCluster, folder: string, failures: readonly string[]): void {
   writeFileSync(join(folder, 'failures.txt'), failures.join('\n\n'));
   mkdirSync(join(folder, 'members'));
-  for (const [at, { id, child }] of cluster.everyRun.entries()) {
+  for (const [at, { id, child }] of cluster.processes.entries()) {
     const lines = child.lines.map(({ text }) => text).join('\n');
     writeFileSync(join(folder, 'members', `member-${id}-run-${at + 1}.log`), lines);
   }

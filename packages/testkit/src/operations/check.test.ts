@@ -51,8 +51,8 @@ test('a member that is cut off from the others does not speak for the cluster, e
   const [alone = 0, other = 0] = await cluster.followers();
   const leader = await cluster.leader();
   const silence = { forward: { cut: true }, backward: { cut: true } };
-  cluster.links.get(alone)?.cut();
-  for (const id of [leader, other]) cluster.links.get(id)?.setFor(`${alone}`, silence);
+  cluster.peerProxies.get(alone)?.cut();
+  for (const id of [leader, other]) cluster.peerProxies.get(id)?.setFor(`${alone}`, silence);
   await using client = await cluster.connect();
   const endpoints = ['--endpoints', cluster.endpoint(alone)];
   const told = await waitFor(

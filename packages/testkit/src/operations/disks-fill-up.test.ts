@@ -10,7 +10,7 @@ import { runConclave } from '../processes/conclave-program.ts';
 import { requires } from '../processes/requires.ts';
 import { mountDisks } from '../processes/small-disk.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
 /** Below the watermark of 256 MiB, and far more than this test writes. */
@@ -30,7 +30,7 @@ test('two of three disks fill up: dashboard, command line and metrics say so, wr
   using profile = temporaryDirectory();
   await using browser = await openBrowser(profile.path);
   const page = await browser.newPage();
-  page.setDefaultTimeout(patienceMs);
+  page.setDefaultTimeout(waitTimeoutMs);
   // The member whose disk has room.
   await page.goto(`${cluster.endpoint(3).replace('ws:', 'http:')}/#/alarms`);
 
@@ -43,7 +43,7 @@ test('two of three disks fill up: dashboard, command line and metrics say so, wr
           seen = await look(cluster, page);
           return seen.join() === kinds.join();
         },
-        patienceMs,
+        waitTimeoutMs,
         () => `${look.name}: ${seen.join() || 'nothing'} instead of ${kinds.join() || 'nothing'}\n${cluster.output()}`,
       );
     }
@@ -68,8 +68,8 @@ test('two of three disks fill up: dashboard, command line and metrics say so, wr
   await page.getByText('All is well').waitFor();
   await keepPicture(page, 'disks-have-room');
   await client.put('k', 'after');
-  for (const { child, id } of cluster.everyRun) assert.equal(child.end, undefined, `member ${id}\n${child.output()}`);
-  assert.equal(cluster.everyRun.length, cluster.ids.length, 'nobody was started again');
+  for (const { child, id } of cluster.processes) assert.equal(child.end, undefined, `member ${id}\n${child.output()}`);
+  assert.equal(cluster.processes.length, cluster.ids.length, 'nobody was started again');
 });
 
 async function seenOnPage(_: TestCluster, page: Page): Promise<AlarmKind[]> {

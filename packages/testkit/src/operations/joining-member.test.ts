@@ -8,7 +8,7 @@ import { openBrowser } from '../processes/browser.ts';
 import { runConclave } from '../processes/conclave-program.ts';
 import { requires } from '../processes/requires.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
 /** Together more than a member keeps of its log for those that lag (core's `keptLogBytes`): who is new gets a snapshot. */
@@ -32,13 +32,13 @@ test('how far a new member is with its snapshot is seen on the dashboard and at 
   using profile = temporaryDirectory();
   await using browser = await openBrowser(profile.path);
   const page = await browser.newPage();
-  page.setDefaultTimeout(patienceMs);
+  page.setDefaultTimeout(waitTimeoutMs);
   await page.goto(`${cluster.endpoint(1).replace('ws:', 'http:')}/#/cluster`);
 
-  const site = await cluster.site();
+  const site = await cluster.allocateAddress();
   const [clientUrl = '', peerUrl = ''] = site.urls.split(',');
   const { id, token } = await addMember(client, { clientUrl, peerUrl });
-  site.link?.set(slow);
+  site.peerProxy?.set(slow);
   cluster.join(id, token, site);
   const progress = page.locator(`[data-member="${id}"]`).getByRole('progressbar', { name: 'Takes a snapshot' });
   await progress.waitFor();
@@ -46,7 +46,7 @@ test('how far a new member is with its snapshot is seen on the dashboard and at 
   const first = await shown();
   await waitFor(
     async () => (await shown()) > first,
-    patienceMs,
+    waitTimeoutMs,
     () => `it stays at ${first} %`,
   );
   await keepPicture(page, 'joining');
@@ -55,7 +55,7 @@ test('how far a new member is with its snapshot is seen on the dashboard and at 
     assert.match(stdout, /\d+ % of a snapshot \(\d+ MiB\)/, command.join(' '));
   }
 
-  site.link?.heal();
+  site.peerProxy?.heal();
   await progress.waitFor({ state: 'detached' });
   await page.locator(`[data-member="${id}"]`).getByText('Healthy').waitFor();
   assert.deepEqual(await snapshotDeliveries(client), []);

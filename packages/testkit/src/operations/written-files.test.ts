@@ -4,8 +4,8 @@ import { lstatSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { Child } from '../processes/child.ts';
-import { conclaveArguments, printed, runConclave } from '../processes/conclave-program.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { conclaveArguments, readOutput, runConclave } from '../processes/conclave-program.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 
 const timeout = 90_000;
 
@@ -29,8 +29,8 @@ function file(name: string): string {
 async function inShell(script: string, ...args: readonly string[]): Promise<{ code: number | null; stderr: string }> {
   const command = [process.execPath, ...conclaveArguments([...args, ...endpoints])];
   await using child = new Child(['-c', script, 'sh', ...command], { program: 'sh' });
-  const { code } = await child.ended(patienceMs);
-  return { code, stderr: printed(child, 'stderr') };
+  const { code } = await child.waitForExit(waitTimeoutMs);
+  return { code, stderr: readOutput(child, 'stderr') };
 }
 
 async function keysIn(path: string): Promise<number> {

@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { connect } from '@conclave/client';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
 /** More than members keep of their log for those that lag (core's `keptLogEntries`). */
@@ -34,7 +34,7 @@ test('a member that was away for longer than the log reaches catches up by a sna
   const generation = (): boolean => readdirSync(cluster.directoryOf(away)).includes('state-1');
   await waitFor(
     () => generation(),
-    patienceMs,
+    waitTimeoutMs,
     () => `no snapshot came\n${cluster.output()}`,
   );
   await cluster.ready(away);

@@ -6,11 +6,11 @@ import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { inspectLock } from '@conclave/client/admin';
 import { Child } from '../processes/child.ts';
-import { conclave, conclaveArguments, printed, runConclave } from '../processes/conclave-program.ts';
+import { conclave, conclaveArguments, readOutput, runConclave } from '../processes/conclave-program.ts';
+import { isRunning } from '../processes/family.ts';
 import { requires } from '../processes/requires.ts';
-import { runs } from '../processes/runs.ts';
 import { type TemporaryDirectory, temporaryDirectory } from '../processes/temporary-directory.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
 const timeout = 60_000;
@@ -51,13 +51,13 @@ const obedient = 'trap "echo TERM; sleep 0.2; echo cleaned; exit 0" TERM; echo p
 const deaf = 'trap "" TERM; echo pid $$; while :; do echo beat; sleep 0.05; done';
 
 async function pidOf(child: Child): Promise<number> {
-  return Number((await child.line(/^pid \d+$/, patienceMs)).slice('pid '.length));
+  return Number((await child.line(/^pid \d+$/, waitTimeoutMs)).slice('pid '.length));
 }
 
 /** `T`, or `D`: a shell that has just forked waits for its child to run the next program, and that one is stopped. */
 async function stopped(pid: number): Promise<void> {
   const state = (): string => readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.[0] ?? '';
-  await waitFor(() => state() === 'T' || state() === 'D', patienceMs, state);
+  await waitFor(() => state() === 'T' || state() === 'D', waitTimeoutMs, state);
 }
 
 test('a command that cannot be started ends it as in a shell: 127 when there is none, 126 when it is no program', {
@@ -73,9 +73,9 @@ test('after a forced release the command has its time to end, and the operator i
   await using holder = lock('taken', ['--ttl-ms', `${longTtlMs}`, '--kill-after-ms', '10000'], obedient);
   await pidOf(holder);
   await release('taken', '--reason', 'ticket 4711');
-  assert.equal((await holder.ended(patienceMs)).code, 6, holder.output());
-  assert.match(printed(holder, 'stdout'), /^TERM\ncleaned$/m);
-  assert.match(printed(holder, 'stderr'), /taken: it is lost: .*ticket 4711; .*TERM, and KILL in (9\d{3}|10000) ms/);
+  assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, holder.output());
+  assert.match(readOutput(holder, 'stdout'), /^TERM\ncleaned$/m);
+  assert.match(readOutput(holder, 'stderr'), /taken: it is lost: .*ticket 4711; .*TERM, and KILL in (9\d{3}|10000) ms/);
 });
 
 test('after the end of its session too, and KILL when it does not use its time', { timeout }, async () => {
@@ -84,17 +84,17 @@ test('after the end of its session too, and KILL when it does not use its time',
   const [hold] = (await inspectLock(client, 'session')).holders;
   const { code } = await runConclave(['session', 'end', `${hold?.session}`, ...endpoints]);
   assert.equal(code, 0);
-  assert.equal((await holder.ended(patienceMs)).code, 6, holder.output());
-  assert.match(printed(holder, 'stderr'), /has ended: revoked; the command gets TERM, and KILL in (2\d\d|300) ms/);
+  assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, holder.output());
+  assert.match(readOutput(holder, 'stderr'), /has ended: revoked; the command gets TERM, and KILL in (2\d\d|300) ms/);
 });
 
 test('a release --now leaves no time, and the command gets KILL', { timeout }, async () => {
   await using holder = lock('now', ['--ttl-ms', `${longTtlMs}`, '--kill-after-ms', '10000'], obedient);
   await pidOf(holder);
   await release('now', '--now');
-  assert.equal((await holder.ended(patienceMs)).code, 6, holder.output());
-  assert.doesNotMatch(printed(holder, 'stdout'), /TERM/);
-  assert.match(printed(holder, 'stderr'), /the next one may hold it already; the command gets KILL$/m);
+  assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, holder.output());
+  assert.doesNotMatch(readOutput(holder, 'stdout'), /TERM/);
+  assert.match(readOutput(holder, 'stderr'), /the next one may hold it already; the command gets KILL$/m);
 });
 
 test('--kill-after-ms above half of the ttl is refused: it would end a command whose hold is well', {
@@ -118,13 +118,13 @@ test('a command of another user cannot be ended: that is said, and it is held as
   await using holder = new Child([...powerless, ...conclaveArguments([...words, ...foreign])], { program: 'setpriv' });
   await pidOf(holder);
   holder.signal('SIGTERM');
-  await holder.line(/belongs to another user, does not get SIGTERM \(EPERM\), and goes on$/, patienceMs);
+  await holder.line(/belongs to another user, does not get SIGTERM \(EPERM\), and goes on$/, waitTimeoutMs);
   assert.equal(await client.tryLock('foreign'), null, 'it is held');
   await release('foreign');
-  await holder.line(/does not get SIGKILL .* only the fence protects what the command writes$/, patienceMs);
+  await holder.line(/does not get SIGKILL .* only the fence protects what the command writes$/, waitTimeoutMs);
   writeFileSync(gate, '');
-  assert.equal((await holder.ended(patienceMs)).code, 6, holder.output());
-  assert.match(printed(holder, 'stdout'), /^over$/m);
+  assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, holder.output());
+  assert.match(readOutput(holder, 'stdout'), /^over$/m);
 });
 
 test('when the process that holds is killed, the command and what it started end', { timeout }, async () => {
@@ -133,8 +133,8 @@ test('when the process that holds is killed, the command and what it started end
   const pid = await pidOf(holder);
   await holder.kill();
   await waitFor(
-    () => !runs(pid),
-    patienceMs,
+    () => !isRunning(pid),
+    waitTimeoutMs,
     () => `${pid} still runs`,
   );
 });
@@ -145,7 +145,7 @@ test('SIGQUIT and SIGHUP are passed on', { timeout }, async () => {
     await using holder = lock(name, [], script);
     await pidOf(holder);
     holder.signal(`SIG${name}`);
-    assert.equal((await holder.ended(patienceMs)).code, 50 + at, holder.output());
+    assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 50 + at, holder.output());
   }
 });
 
@@ -162,7 +162,7 @@ test('Ctrl-Z stops the command with it; continued in time it goes on, and after 
   holder.resume();
   await waitFor(
     () => beats() > earlier + 1,
-    patienceMs,
+    waitTimeoutMs,
     () => holder.output(),
   );
   holder.signal('SIGTSTP');
@@ -170,7 +170,7 @@ test('Ctrl-Z stops the command with it; continued in time it goes on, and after 
   await using next = await client.lock('stopped');
   const late = beats();
   holder.resume();
-  assert.equal((await holder.ended(patienceMs)).code, 6, holder.output());
+  assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, holder.output());
   assert.equal(beats(), late, 'not once after it was lost');
   next.assertHeld();
 });
@@ -183,7 +183,7 @@ test('--foreground: the command keeps the terminal, which it has not in a group 
     const words = ['lock', 'terminal', ...options, ...endpoints, '--', 'sh', '-c', 'echo reached >/dev/tty'];
     const line = [process.execPath, ...conclaveArguments(words)].map((word) => `'${word}'`).join(' ');
     await using typed = new Child(['-qec', line, '/dev/null'], { program: 'script' });
-    await typed.ended(patienceMs);
+    await typed.waitForExit(waitTimeoutMs);
     return typed.output();
   };
   assert.match(await inTerminal('--foreground'), /reached/);

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { Child } from '../processes/child.ts';
-import { conclave, conclaveArguments, printed, runConclave } from '../processes/conclave-program.ts';
-import { runs } from '../processes/runs.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { conclave, conclaveArguments, readOutput, runConclave } from '../processes/conclave-program.ts';
+import { isRunning } from '../processes/family.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
 const timeout = 60_000;
@@ -52,7 +52,7 @@ async function longerThan(ttlMs: number): Promise<void> {
   await client.put(key, '', { lease });
   await waitFor(
     async () => (await client.get(key)) === null,
-    patienceMs,
+    waitTimeoutMs,
     () => 'a lease that nobody keeps alive goes on',
   );
 }
@@ -70,10 +70,10 @@ test('a session without traffic lives on: a lock is held for longer than its tim
   const end = gate('end of long');
   const source = `import { existsSync } from 'node:fs'; console.log('holds'); await ${end.passed};`;
   await using holder = conclave(['lock', 'long', '--ttl-ms', `${ttlMs}`, ...endpoints, '--', ...script(source)]);
-  await holder.line(/holds/, patienceMs);
+  await holder.line(/holds/, waitTimeoutMs);
   await longerThan(ttlMs);
   end.open();
-  assert.deepEqual(await holder.ended(patienceMs), { code: 0, signal: null }, holder.output());
+  assert.deepEqual(await holder.waitForExit(waitTimeoutMs), { code: 0, signal: null }, holder.output());
 });
 
 test('what one process puts, get --json finds through every member, and watch --json shows in one line a revision', {
@@ -90,7 +90,7 @@ test('what one process puts, get --json finds through every member, and watch --
     const entry = { key: 'greeting', value: 'hello', createRevision: revision, modRevision: revision, version: 1 };
     assert.deepEqual(JSON.parse(stdout), entry);
   }
-  const line = await watch.line(/hello/, patienceMs);
+  const line = await watch.line(/hello/, waitTimeoutMs);
   assert.deepEqual(JSON.parse(line), { revision, events: [{ type: 'put', key: 'greeting', value: 'hello' }] });
   await client.put('other', 'not asked for');
   const two = await client.txn({
@@ -99,7 +99,7 @@ test('what one process puts, get --json finds through every member, and watch --
       { put: 'g/2', value: 'b' },
     ],
   });
-  const both = JSON.parse(await watch.line(/g\/1/, patienceMs)) as { readonly events: readonly { key: string }[] };
+  const both = JSON.parse(await watch.line(/g\/1/, waitTimeoutMs)) as { readonly events: readonly { key: string }[] };
   assert.deepEqual(
     [both.events.map(({ key }) => key), Object.keys(both)],
     [
@@ -109,8 +109,8 @@ test('what one process puts, get --json finds through every member, and watch --
   );
   assert.equal((both as unknown as { revision: number }).revision, two.revision);
   watch.signal('SIGINT');
-  assert.deepEqual(await watch.ended(patienceMs), { code: 0, signal: null });
-  assert.equal(printed(watch, 'stdout').split('\n').length, 2, 'nothing but what was asked for');
+  assert.deepEqual(await watch.waitForExit(waitTimeoutMs), { code: 0, signal: null });
+  assert.equal(readOutput(watch, 'stdout').split('\n').length, 2, 'nothing but what was asked for');
 });
 
 test('without --json, get prints the value, and watch one line a change; with it, bytes that are no text are base64', {
@@ -120,9 +120,9 @@ test('without --json, get prints the value, and watch one line a change; with it
   const { code, stdout } = await runConclave(['get', 'plain', ...endpoints]);
   assert.deepEqual([code, stdout], [0, 'two words']);
   await using watch = conclave(['watch', 'plain', '--from', `${revision}`, ...endpoints]);
-  assert.equal(await watch.line(/two/, patienceMs), `${revision}\tput\tplain\ttwo words`);
+  assert.equal(await watch.line(/two/, waitTimeoutMs), `${revision}\tput\tplain\ttwo words`);
   const gone = await client.delete('plain');
-  assert.equal(await watch.line(/delete/, patienceMs), `${gone.revision}\tdelete\tplain`);
+  assert.equal(await watch.line(/delete/, waitTimeoutMs), `${gone.revision}\tdelete\tplain`);
   await client.put('bytes', Uint8Array.from([0xff, 0x00]));
   const bytes = JSON.parse((await runConclave(['get', 'bytes', '--json', ...endpoints])).stdout) as object;
   assert.deepEqual({ ...bytes, value: '/wA=', encoding: 'base64' }, bytes);
@@ -184,7 +184,7 @@ test('status --json has the fields of the design and no others, and says which p
     const status = JSON.parse(stdout) as Status;
     return status.members.every(({ pid }) => pid !== null) ? status : null;
   };
-  const status = await waitFor(told, patienceMs, () => 'not every member has told its pid');
+  const status = await waitFor(told, waitTimeoutMs, () => 'not every member has told its pid');
   const parts = ['clusterId', 'term', 'leader', 'revision', 'members', 'answers', 'unanswered'];
   assert.deepEqual(Object.keys(status), parts);
   const fields = ['id', 'name', 'role', 'clientUrl', 'peerUrl', 'applied', 'commit', 'durable', 'pid'];
@@ -224,12 +224,12 @@ test('two processes that want one lock run one after the other, with growing fen
   await using two = start();
   await waitFor(
     async () => existsSync(log) && (await waitingFor('deploy')) === 1,
-    patienceMs,
+    waitTimeoutMs,
     () => `nobody waits for the lock\n${one.output()}\n${two.output()}`,
   );
   end.open();
   assert.deepEqual(
-    (await Promise.all([one.ended(patienceMs), two.ended(patienceMs)])).map(({ code }) => code),
+    (await Promise.all([one.waitForExit(waitTimeoutMs), two.waitForExit(waitTimeoutMs)])).map(({ code }) => code),
     [0, 0],
   );
   const lines = readFileSync(log, 'utf8')
@@ -247,12 +247,12 @@ test('two processes that want one lock run one after the other, with growing fen
 
 test('lock --json says name and fence, and gives the lock back when it is interrupted', { timeout }, async () => {
   await using holder = conclave(['lock', 'json', '--json', ...endpoints]);
-  const said = JSON.parse(await holder.line(/^\{/, patienceMs)) as { readonly name: string; readonly fence: number };
+  const said = JSON.parse(await holder.line(/^\{/, waitTimeoutMs)) as { readonly name: string; readonly fence: number };
   assert.deepEqual([Object.keys(said), said.name], [['name', 'fence'], 'json']);
   await using waiting = conclave(['lock', 'json', '--wait-ms', '50', ...endpoints]);
-  assert.equal((await waiting.ended(patienceMs)).code, 1, 'it is held');
+  assert.equal((await waiting.waitForExit(waitTimeoutMs)).code, 1, 'it is held');
   holder.signal('SIGINT');
-  assert.equal((await holder.ended(patienceMs)).code, 0);
+  assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 0);
   const exit = await runConclave(['lock', 'json', '--wait-ms', '20000', ...endpoints, '--', 'sh', '-c', 'exit 7']);
   assert.equal(exit.code, 7, "the command's own exit code, at once: the lock was given back");
 });
@@ -263,11 +263,11 @@ test('what a command under a lock leaves running ends with it', { timeout }, asy
     console.log(pid);
     process.exit(0);`;
   await using holder = conclave(['lock', 'left', ...endpoints, '--', ...script(source)]);
-  const left = Number(await holder.line(/^\d+$/, patienceMs));
-  assert.equal((await holder.ended(patienceMs)).code, 0);
+  const left = Number(await holder.line(/^\d+$/, waitTimeoutMs));
+  assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 0);
   await waitFor(
-    () => !runs(left),
-    patienceMs,
+    () => !isRunning(left),
+    waitTimeoutMs,
     () => `${left} runs on without the lock`,
   );
 });
@@ -306,8 +306,8 @@ test('a value over the limit is refused with exit code 5, and the message names 
   const size = 1_048_577;
   const put = [process.execPath, ...conclaveArguments(['put', 'large', '-', ...endpoints])];
   await using child = new Child(['-c', `head -c ${size} /dev/zero | "$@"`, 'sh', ...put], { program: 'sh' });
-  assert.equal((await child.ended(patienceMs)).code, 5, child.output());
-  assert.match(printed(child, 'stderr'), /value must have at most 1048576 bytes, got 1048577/);
+  assert.equal((await child.waitForExit(waitTimeoutMs)).code, 5, child.output());
+  assert.match(readOutput(child, 'stderr'), /value must have at most 1048576 bytes, got 1048577/);
   assert.equal(await client.get('large'), null);
 });
 
@@ -341,7 +341,7 @@ test('when nobody can confirm a hold, its command gets TERM, then KILL, with all
   await using holder = conclave(['lock', 'lost', '--ttl-ms', '3000', ...endpoints, '--', ...script(source)]);
   await waitFor(
     () => existsSync(file('pids')),
-    patienceMs,
+    waitTimeoutMs,
     () => holder.output(),
   );
   const pids = readFileSync(file('pids'), 'utf8').split(' ').map(Number);
@@ -358,11 +358,11 @@ test('when nobody can confirm a hold, its command gets TERM, then KILL, with all
   ]);
   // Unknown if it was proposed before the leader noticed that it is alone, certainly not applied (3) if it came later.
   assert.ok(put.code === 3 || put.code === 4, `${put.code}: ${put.stderr}`);
-  assert.equal((await holder.ended(patienceMs)).code, 6, printed(holder, 'stderr'));
+  assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, readOutput(holder, 'stderr'));
   assert.equal(readFileSync(file('term'), 'utf8'), 'TERM');
   await waitFor(
-    () => pids.every((pid) => !runs(pid)),
-    patienceMs,
+    () => pids.every((pid) => !isRunning(pid)),
+    waitTimeoutMs,
     () => `still there: ${pids.join()}`,
   );
 });

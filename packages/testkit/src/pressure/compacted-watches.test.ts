@@ -4,7 +4,7 @@ import { type Client, connect, type WatchOptions } from '@conclave/client';
 import { ConclaveError } from '@conclave/client/internal';
 import { assertHistory } from '../history/checkers.ts';
 import type { HistoryRecord, WatchRecord } from '../history/record.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
 const keptRevisions = 48;
@@ -98,12 +98,12 @@ test('slow watches through members that are killed and stopped miss nothing but 
     for (let n = 0; n < count; n++) {
       const key = `k/${n % 7}`;
       if (n % 5 === 4) {
-        const { deleted, revision: rev } = await writer.delete(key, { timeoutMs: patienceMs });
+        const { deleted, revision: rev } = await writer.delete(key, { timeoutMs: waitTimeoutMs });
         if (deleted > 0) truth.push({ op: 'event', rev, key, type: 'delete' });
         written = rev;
       } else {
         const value = `${truth.length} ${filler}`;
-        const { revision: rev } = await writer.put(key, value, { timeoutMs: patienceMs });
+        const { revision: rev } = await writer.put(key, value, { timeoutMs: waitTimeoutMs });
         truth.push({ op: 'event', rev, key, type: 'put', value });
         written = rev;
       }
@@ -123,7 +123,7 @@ test('slow watches through members that are killed and stopped miss nothing but 
   const { revision } = await writer.put('end', '');
   await waitFor(
     () => readers.every(({ reached }) => reached >= revision),
-    patienceMs,
+    waitTimeoutMs,
     () => readers.map(({ reached }) => reached).join(),
   );
   await Promise.all(clients.map((client) => client.close()));

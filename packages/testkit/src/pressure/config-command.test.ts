@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
-import { type Finished, runConclave } from '../processes/conclave-program.ts';
+import { type CommandResult, runConclave } from '../processes/conclave-program.ts';
 import { TestCluster } from '../processes/test-cluster.ts';
 
 const timeout = 60_000;
@@ -22,7 +22,7 @@ after(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
 
-async function run(...words: string[]): Promise<Finished> {
+async function run(...words: string[]): Promise<CommandResult> {
   return runConclave(['config', ...words, ...endpoints]);
 }
 

@@ -2,7 +2,7 @@ import { cpSync } from 'node:fs';
 import { test } from 'node:test';
 import { conclave } from '../processes/conclave-program.ts';
 import { stablePorts } from '../processes/stable-ports.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 
 test('a copy of a data directory that is started beside the original is refused, and both sides log why', {
   timeout: 120_000,
@@ -23,6 +23,6 @@ test('a copy of a data directory that is started beside the original is refused,
   const command = cluster.commandOf(original).map((argument) => (argument === directory ? copy : argument));
   await using duplicate = conclave([...command, ...ports]);
   const problem = new RegExp(`another process already runs as member ${original}: was its data directory copied`);
-  await Promise.all([duplicate.line(problem, patienceMs), cluster.member(leader).line(problem, patienceMs)]);
+  await Promise.all([duplicate.line(problem, waitTimeoutMs), cluster.member(leader).line(problem, waitTimeoutMs)]);
   await cluster.ready(original);
 });

@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { test } from 'node:test';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
 /** More than the 511 that Node lets wait if it is told nothing, and less than Linux allows by itself (`net.core.somaxconn`). */
@@ -19,7 +19,7 @@ test(`${count} clients that come while a member is busy wait to be let in, none 
   try {
     await waitFor(
       () => connected === count,
-      patienceMs,
+      waitTimeoutMs,
       () => `${connected} are connected`,
     );
   } finally {

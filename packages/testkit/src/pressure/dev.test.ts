@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { connect } from '@conclave/client';
 import { Child } from '../processes/child.ts';
-import { conclave, conclaveArguments, printed } from '../processes/conclave-program.ts';
+import { conclave, conclaveArguments, readOutput } from '../processes/conclave-program.ts';
 import { requires } from '../processes/requires.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { root } from '../workspace/packages.ts';
 
-const patienceMs = 30_000;
+const waitTimeoutMs = 30_000;
 const timeout = 120_000;
 
 /** `conclave dev --json`, ready, with its members: each of them leads a process group of its own. */
@@ -26,7 +26,7 @@ class Dev implements AsyncDisposable {
   static async start(data: string, launch: (flags: readonly string[]) => Child = launchDev): Promise<Dev> {
     const child = launch(['--json', '--port', '0', '--data', data, '--heartbeat-ms', '50', '--election-ms', '500']);
     try {
-      const { endpoints, event } = JSON.parse(await child.line(/"event"/, patienceMs)) as {
+      const { endpoints, event } = JSON.parse(await child.line(/"event"/, waitTimeoutMs)) as {
         readonly event: string;
         readonly endpoints: string[];
       };
@@ -48,7 +48,7 @@ class Dev implements AsyncDisposable {
         const known = members.flatMap(({ id, pid }) => (pid === null ? [] : [[id, pid] as const]));
         return known.length === 3 ? known : null;
       },
-      patienceMs,
+      waitTimeoutMs,
       () => 'not every member has told its pid',
     );
     return new Map(pids);
@@ -57,9 +57,9 @@ class Dev implements AsyncDisposable {
   /** Nothing runs any more of all that was started. */
   async isGone(): Promise<void> {
     await waitFor(
-      () => this.child.living.length === 0,
-      patienceMs,
-      () => `still there: ${this.child.living.join(', ')}\n${this.child.output()}`,
+      () => this.child.runningPids.length === 0,
+      waitTimeoutMs,
+      () => `still there: ${this.child.runningPids.join(', ')}\n${this.child.output()}`,
     );
   }
 
@@ -96,17 +96,17 @@ test('conclave dev says in one line that it is ready, finds its data at the next
   {
     await using dev = await Dev.start(data);
     await write(dev);
-    assert.ok(dev.child.living.length > 3, 'the members are among those that are looked for');
+    assert.ok(dev.child.runningPids.length > 3, 'the members are among those that are looked for');
     dev.child.signal('SIGTERM');
-    assert.deepEqual(await dev.child.ended(patienceMs), { code: 0, signal: null });
+    assert.deepEqual(await dev.child.waitForExit(waitTimeoutMs), { code: 0, signal: null });
     await dev.isGone();
-    assert.equal(printed(dev.child, 'stdout').split('\n').length, 1);
+    assert.equal(readOutput(dev.child, 'stdout').split('\n').length, 1);
   }
   {
     await using dev = await Dev.start(data);
     await findsWhatWasWritten(dev);
     dev.child.signal('SIGINT');
-    assert.deepEqual(await dev.child.ended(patienceMs), { code: 0, signal: null });
+    assert.deepEqual(await dev.child.waitForExit(waitTimeoutMs), { code: 0, signal: null });
     await dev.isGone();
   }
   await using dev = await Dev.start(data);
@@ -155,7 +155,7 @@ test('the command that conclave dev prints for a dead member brings it back', { 
   const { leader } = await client.status();
   assert.ok(leader !== null);
   process.kill(pids.get(leader) ?? 0, 'SIGKILL');
-  const command = await dev.child.line(/^ {2}npx conclave server /, patienceMs);
+  const command = await dev.child.line(/^ {2}npx conclave server /, waitTimeoutMs);
   const words = command.match(/"[^"]*"|\S+/g)?.map((word) => word.replaceAll('"', '')) ?? [];
   await using again = conclave(words.slice(2));
   await client.put('while', 'it comes back');
@@ -164,7 +164,7 @@ test('the command that conclave dev prints for a dead member brings it back', { 
       const { members } = await client.status();
       return members.find(({ id, pid }) => id === leader && pid === again.pid);
     },
-    patienceMs,
+    waitTimeoutMs,
     () => `member ${leader} did not come back\n${again.output()}`,
   );
   assert.notEqual(commit, null);

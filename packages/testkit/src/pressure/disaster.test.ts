@@ -6,9 +6,9 @@ import { test } from 'node:test';
 import { type Client, ConclaveError, connect, type WatchBatch } from '@conclave/client';
 import type { Child } from '../processes/child.ts';
 import { conclave, runConclave } from '../processes/conclave-program.ts';
-import { fingerprintOf } from '../processes/fingerprint.ts';
+import { hashFiles } from '../processes/fingerprint.ts';
 import { stablePorts } from '../processes/stable-ports.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { root } from '../workspace/packages.ts';
 
@@ -21,7 +21,7 @@ const allEndpoints = 'ws://10.0.0.1:7400,ws://10.0.0.2:7400,ws://10.0.0.3:7400';
 const oldDirectory = '/var/lib/conclave/old';
 
 /** Where the document says `10.0.0.N`, `/var/lib/conclave` and a file. */
-class Site implements AsyncDisposable {
+class MemberAddress implements AsyncDisposable {
   readonly #directory: string;
   readonly #ports: readonly number[];
   readonly #running: Child[] = [];
@@ -31,8 +31,8 @@ class Site implements AsyncDisposable {
     this.#ports = ports;
   }
 
-  static async in(directory: string): Promise<Site> {
-    return new Site(directory, await stablePorts(6));
+  static async in(directory: string): Promise<MemberAddress> {
+    return new MemberAddress(directory, await stablePorts(6));
   }
 
   get endpoints(): string[] {
@@ -112,7 +112,7 @@ test('a backup of a cluster that is being written to has every write that was ac
   timeout,
 }, async () => {
   await using cluster = await TestCluster.start();
-  await using site = await Site.in(cluster.directory.path);
+  await using site = await MemberAddress.in(cluster.directory.path);
   await using client = await cluster.connect();
   const acknowledged: string[] = [];
   const load = { isOver: false };
@@ -125,7 +125,7 @@ test('a backup of a cluster that is being written to has every write that was ac
   const lock = await client.lock('held');
   await waitFor(
     () => acknowledged.length > 100,
-    patienceMs,
+    waitTimeoutMs,
     () => 'no writes',
   );
   // Through a follower alone: what it has is not enough, it must know what the leader has acknowledged.
@@ -139,7 +139,7 @@ test('a backup of a cluster that is being written to has every write that was ac
   const [restored = ''] = await site.do('restore');
   assert.match(restored, /~[0-9a-f]{8}, incarnation 2/);
   site.start();
-  await using survivor = await connect({ endpoints: site.endpoints, timeoutMs: patienceMs });
+  await using survivor = await connect({ endpoints: site.endpoints, timeoutMs: waitTimeoutMs });
   const found = new Set<string>();
   for await (const { key } of survivor.list({ prefix: 'k/' })) found.add(key);
   assert.deepEqual(
@@ -153,7 +153,7 @@ test('a backup of a cluster that is being written to has every write that was ac
   assert.match(is.clusterId, new RegExp(`^${was.clusterId}~[0-9a-f]{8}$`));
   await waitFor(
     async () => (await status(site.endpoints)).members.every(({ role }) => role === 'leader' || role === 'follower'),
-    patienceMs,
+    waitTimeoutMs,
     () => site.output(),
   );
   assert.equal(members.length, 3);
@@ -163,7 +163,7 @@ test('two of three members are lost: what the third has acknowledged goes on in 
   timeout,
 }, async () => {
   await using cluster = await TestCluster.start();
-  await using site = await Site.in(cluster.directory.path);
+  await using site = await MemberAddress.in(cluster.directory.path);
   await using writer = await cluster.connect();
   await using client = await connect({ endpoints: [...cluster.endpoints, ...site.endpoints] });
   await using watch = client.watch({ prefix: 'k/' }, { initial: 'snapshot' });
@@ -185,16 +185,16 @@ test('two of three members are lost: what the third has acknowledged goes on in 
   await cluster.kill(...cluster.ids.filter((id) => id !== gone));
   for (const id of cluster.ids) if (id !== leader) rmSync(cluster.directoryOf(id), { recursive: true });
 
-  const untouched = fingerprintOf(old);
+  const untouched = hashFiles(old);
   const [verified = ''] = await site.do('verify', { [oldDirectory]: old });
   const { whole } = JSON.parse(verified) as { readonly whole: boolean };
   assert.ok(whole, verified);
   await site.do('export', { [oldDirectory]: old });
-  assert.deepEqual(fingerprintOf(old), untouched, 'nothing in the directory is changed');
+  assert.deepEqual(hashFiles(old), untouched, 'nothing in the directory is changed');
   await site.do('restore');
   site.start();
 
-  const found = await client.get(`k/${last}`, { timeoutMs: patienceMs });
+  const found = await client.get(`k/${last}`, { timeoutMs: waitTimeoutMs });
   assert.equal(Buffer.from(found?.value ?? []).toString(), `${last}`, 'the last acknowledged write is there');
   let restored = await nextOf(batches);
   while (restored[0] === 'events') restored = await nextOf(batches);
@@ -208,7 +208,7 @@ test('two of three members are lost: what the third has acknowledged goes on in 
   );
   await waitFor(
     () => session.state !== 'active' && session.state !== 'jeopardy',
-    patienceMs,
+    waitTimeoutMs,
     () => `the session is ${session.state}`,
   );
   await client.put('k/after', 'written by a client of the cluster before');
@@ -218,12 +218,12 @@ test('two of three members are lost: what the third has acknowledged goes on in 
   const elsewhere = ['--listen', '127.0.0.1:0', '--listen-peer', '127.0.0.1:0'];
   const ghost = own.map((word) => (word === site.data(`new-${leader}`) ? old : word));
   await using started = conclave([...ghost, ...elsewhere, ...times]);
-  await started.line(/is of cluster test-[0-9a-f]{12}, this is test-[0-9a-f]{12}~[0-9a-f]{8}/, patienceMs);
+  await started.line(/is of cluster test-[0-9a-f]{12}, this is test-[0-9a-f]{12}~[0-9a-f]{8}/, waitTimeoutMs);
 });
 
 test('what is wrong with a file or a directory is said by name, with the exit code for it', { timeout }, async () => {
   await using cluster = await TestCluster.start({ members: 1 });
-  await using site = await Site.in(cluster.directory.path);
+  await using site = await MemberAddress.in(cluster.directory.path);
   await using client = await cluster.connect();
   await client.put('k', 'v');
   const endpoints = ['--endpoints', cluster.endpoints.join(',')];
@@ -284,7 +284,7 @@ test('`conclave cluster` turns lease reads on and off for all members, and statu
     for (const id of cluster.ids) {
       await waitFor(
         async () => (await status([cluster.endpoint(id)])).leaseReads === value,
-        patienceMs,
+        waitTimeoutMs,
         () => `lease reads are not ${wanted}\n${cluster.output()}`,
       );
     }

@@ -11,7 +11,7 @@ import { temporaryDirectory } from '../processes/temporary-directory.ts';
 import { readTrace, type SystemCall } from './system-calls.ts';
 
 const puts = 25;
-const patienceMs = 30_000;
+const waitTimeoutMs = 30_000;
 
 test('between a put that arrives and its answer that leaves, an fdatasync of the log has finished', {
   skip: requires('strace', 'linux'),
@@ -28,16 +28,16 @@ test('between a put that arrives and its answer that leaves, an fdatasync of the
     await using child = new Child([...traced, process.execPath, ...conclaveArguments(server)], {
       program: programPath('strace') ?? '',
     });
-    await child.line(/member is running/, patienceMs);
+    await child.line(/member is running/, waitTimeoutMs);
     await using client = await connect({
       endpoints: [`ws://127.0.0.1:${clientPort}`],
       identity: 'idempotency-key',
-      timeoutMs: patienceMs,
+      timeoutMs: waitTimeoutMs,
     });
     for (let put = 0; put < puts; put++) await client.put(`k${put}`, 'v');
     await client.close();
     child.signal('SIGTERM');
-    await child.ended(patienceMs);
+    await child.waitForExit(waitTimeoutMs);
   }
   const calls = readTrace(readFileSync(trace, 'utf8'));
   const answers = answersOf(calls, clientPort, join(data, 'log/')).slice(-puts);

@@ -25,7 +25,7 @@ const printEnvironment = ['sh', '-c', 'echo "$CONCLAVE_ELECTION $CONCLAVE_FENCE"
 
 test('elect runs a command while it leads, with the election and the fence in its environment', async () => {
   await using child = conclave('elect', 'job', 'host-a', '--json', '--', ...printEnvironment);
-  assert.equal((await child.ended(timeoutMs)).code, 7, "the child's exit code");
+  assert.equal((await child.waitForExit(timeoutMs)).code, 7, "the child's exit code");
   const said = JSON.parse(on(child, 'stderr')[0] ?? '') as { readonly name: string; readonly fence: number };
   assert.equal(said.name, 'job');
   assert.deepEqual(on(child, 'stdout'), [`job ${said.fence}`]);
@@ -46,12 +46,12 @@ test('elect without a command leads until it is interrupted; the next candidate 
     () => second.output(),
   );
   first.signal('SIGINT');
-  assert.equal((await first.ended(timeoutMs)).code, 0);
+  assert.equal((await first.waitForExit(timeoutMs)).code, 0);
   const line = await second.line(/^scheduler is held, fence \d+$/, timeoutMs);
   assert.ok(Number(/\d+$/.exec(line)?.[0]) > one.fence);
   assert.equal((await election.leader())?.text(), 'host-b');
   second.signal('SIGTERM');
-  assert.equal((await second.ended(timeoutMs)).code, 0);
+  assert.equal((await second.waitForExit(timeoutMs)).code, 0);
   assert.equal(await election.leader(), null);
 });
 
@@ -60,9 +60,9 @@ test('elect that waited for long enough exits with 1, and a wrong command line w
   await using leadership = await client.election('taken').campaign('somebody');
   await using waiting = conclave('elect', 'taken', 'host-a', '--wait-ms', '50');
   await using wrong = conclave('elect', 'taken');
-  assert.equal((await waiting.ended(timeoutMs)).code, 1);
+  assert.equal((await waiting.waitForExit(timeoutMs)).code, 1);
   assert.match(on(waiting, 'stderr').join(), /taken was not obtained/);
-  assert.equal((await wrong.ended(timeoutMs)).code, 2);
+  assert.equal((await wrong.waitForExit(timeoutMs)).code, 2);
   assert.match(on(wrong, 'stderr').join(), /expected NAME VALUE/);
   leadership.assertHeld();
 });

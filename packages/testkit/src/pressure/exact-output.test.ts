@@ -6,7 +6,7 @@ import type { Client } from '@conclave/client';
 import { Child } from '../processes/child.ts';
 import { conclave, conclaveArguments, runConclave } from '../processes/conclave-program.ts';
 import { requires } from '../processes/requires.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 
 const timeout = 120_000;
 
@@ -39,7 +39,7 @@ async function json<T>(...args: readonly string[]): Promise<T> {
 async function inShell(script: string, ...args: readonly string[]): Promise<Child> {
   const command = [process.execPath, ...conclaveArguments([...args, ...endpoints])];
   const child = new Child(['-c', script, 'sh', ...command], { program: 'sh' });
-  await child.ended(patienceMs);
+  await child.waitForExit(waitTimeoutMs);
   return child;
 }
 
@@ -60,7 +60,7 @@ test('a person at a terminal gets a whole line, and nothing in a value controls 
   const command = [process.execPath, ...conclaveArguments(['get', 'shown', ...endpoints])];
   const quoted = command.map((part) => `'${part}'`).join(' ');
   await using child = new Child(['-qec', quoted, '/dev/null'], { program: 'script' });
-  await child.ended(patienceMs);
+  await child.waitForExit(waitTimeoutMs);
   assert.match(child.output(), /red: \\u001b\[31m/);
 });
 
@@ -90,7 +90,7 @@ test('keys that differ in bytes that are not UTF-8 are told apart in every outpu
     [first, 'base64'],
   ]);
   await using watch = conclave(['watch', '--all', '--snapshot', '--json', ...endpoints]);
-  await watch.line(new RegExp(`"key":"${second}","keyEncoding":"base64"`), patienceMs);
+  await watch.line(new RegExp(`"key":"${second}","keyEncoding":"base64"`), waitTimeoutMs);
 
   await using held = await client.lock(keys[0] ?? '');
   await using other = await client.lock(keys[1] ?? '');

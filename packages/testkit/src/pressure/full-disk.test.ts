@@ -5,7 +5,7 @@ import type { Child } from '../processes/child.ts';
 import { requires } from '../processes/requires.ts';
 import { mountDisks } from '../processes/small-disk.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
 /** What `conclave server` exits with when its disk is full. */
@@ -29,7 +29,7 @@ test('a member whose disk is full to the last byte says so and exits with 3, liv
   const first = load.untilEnded(cluster.member(1));
   await waitFor(
     () => load.acknowledged.size > 100,
-    patienceMs,
+    waitTimeoutMs,
     () => cluster.output(),
   );
   fill();
@@ -83,7 +83,7 @@ class Load {
   async untilEnded(member: Child): Promise<number | null> {
     const over = new AbortController();
     const load = [this.#delete(over.signal), ...Array.from({ length: writers }, async () => this.#put(over.signal))];
-    const { code } = await member.ended(patienceMs).finally(() => over.abort());
+    const { code } = await member.waitForExit(waitTimeoutMs).finally(() => over.abort());
     await Promise.all(load);
     return code;
   }

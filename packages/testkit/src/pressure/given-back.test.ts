@@ -4,7 +4,7 @@ import { type Client, ConclaveError, connect, type Lock } from '@conclave/client
 import { assertHistory } from '../history/checkers.ts';
 import { HistoryRecorder } from '../history/recorder.ts';
 import { Proxy } from '../processes/proxy.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { FencedResource } from './recorded-locks.ts';
 
@@ -45,7 +45,7 @@ async function stands(
   let now = await standing(client, name);
   await waitFor(
     async () => is((now = await standing(client, name))),
-    patienceMs,
+    waitTimeoutMs,
     () => `${JSON.stringify(now)}\n${cluster.output()}`,
   );
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { connect } from '@conclave/client';
 import { runConclave } from '../processes/conclave-program.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { Workload } from './workload.ts';
 
 const timeout = 120_000;
@@ -37,7 +37,7 @@ test('SIGTERM of the leader hands leadership over before it ends, without waitin
   await clients[0]?.put('k', 'v');
   const retired = cluster.member(leader);
   retired.signal('SIGTERM');
-  assert.equal((await retired.ended(patienceMs)).code, 0, retired.output());
+  assert.equal((await retired.waitForExit(waitTimeoutMs)).code, 0, retired.output());
   const seen = await Promise.all(clients.map(async (client) => (await client.status()).leader));
   assert.ok(
     others.some((id) => seen.includes(id)),

@@ -3,11 +3,11 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
-import { authorOf } from '../processes/client-caller.ts';
-import { conclave, printed } from '../processes/conclave-program.ts';
-import { runs } from '../processes/runs.ts';
+import { callerTag } from '../processes/callers.ts';
+import { conclave, readOutput } from '../processes/conclave-program.ts';
+import { isRunning } from '../processes/family.ts';
 import { type TemporaryDirectory, temporaryDirectory } from '../processes/temporary-directory.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
 const timeout = 60_000;
@@ -66,17 +66,17 @@ for (const command of ['lock', 'elect'] as const) {
       const doors = cluster.ids.map((id) => cluster.urlsOf(id)[0]);
       const endpoints = ['--endpoints', doors.join(',')];
       await using holder = conclave([...words, ...times, ...endpoints, '--', ...script(behaviour, file)], {
-        env: { USER: authorOf(name) },
+        env: { USER: callerTag(name) },
       });
       await waitFor(
         () => existsSync(file) && readFileSync(file, 'utf8').endsWith('all'),
-        patienceMs,
+        waitTimeoutMs,
         () => holder.output(),
       );
       const pids = readFileSync(file, 'utf8').split(' ').slice(0, -1).map(Number);
       const next = (command === 'lock' ? client.lock(name) : client.election(name).campaign('host-b')).then((held) => ({
         held,
-        running: pids.filter((pid) => runs(pid)),
+        running: pids.filter((pid) => isRunning(pid)),
       }));
       const lockName = {
         kind: command === 'lock' ? 'lock' : 'election',
@@ -84,22 +84,22 @@ for (const command of ['lock', 'elect'] as const) {
       } as const;
       await waitFor(
         async () => (await client.perform({ type: 'lock', name: lockName })).lock.queue.length === 1,
-        patienceMs,
+        waitTimeoutMs,
         () => holder.output(),
       );
       assert.equal(
-        pids.every((pid) => runs(pid)),
+        pids.every((pid) => isRunning(pid)),
         true,
         'it runs as long as it is held',
       );
-      for (const door of cluster.doors.values()) {
+      for (const door of cluster.clientProxies.values()) {
         door.setFor(name, { forward: { cut: true }, backward: { cut: true } });
       }
       const { held, running } = await next;
       assert.deepEqual(running, [], `still running when the next one held\n${holder.output()}`);
       assert.equal(readFileSync(`${file}.term`, 'utf8'), 'TERM');
-      for (const door of cluster.doors.values()) door.heal();
-      assert.equal((await holder.ended(patienceMs)).code, 6, printed(holder, 'stderr'));
+      for (const door of cluster.clientProxies.values()) door.heal();
+      assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, readOutput(holder, 'stderr'));
       await ('resign' in held ? held.resign() : held.release());
     });
   }

@@ -33,7 +33,7 @@ test('kill -9 of a leader that reached nobody any more: what it could not replic
   await load.progress(writesBetweenFaults);
   const leader = await cluster.leader();
   const followers = await cluster.followers();
-  const links = followers.map((id) => cluster.links.get(id));
+  const links = followers.map((id) => cluster.peerProxies.get(id));
   for (const link of links) link?.cut('forward');
   // The first may have begun before the cut; the second was sent to a leader that is alone.
   await load.putsEnded(leader, 2);

@@ -3,8 +3,14 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Client, ConclaveError } from '@conclave/client';
 import { Child } from '../processes/child.ts';
-import { conclave, conclaveArguments, type Finished, printed, runConclave } from '../processes/conclave-program.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import {
+  type CommandResult,
+  conclave,
+  conclaveArguments,
+  readOutput,
+  runConclave,
+} from '../processes/conclave-program.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
 const timeout = 60_000;
@@ -24,7 +30,7 @@ after(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
 
-async function run(...words: string[]): Promise<Finished> {
+async function run(...words: string[]): Promise<CommandResult> {
   return runConclave([...words, ...endpoints]);
 }
 
@@ -40,7 +46,7 @@ async function codesOf(...commands: readonly (readonly string[])[]): Promise<(nu
 }
 
 async function held(holder: Child): Promise<Record<string, unknown>> {
-  return JSON.parse(await holder.line(/fence/, patienceMs)) as Record<string, unknown>;
+  return JSON.parse(await holder.line(/fence/, waitTimeoutMs)) as Record<string, unknown>;
 }
 
 test('session: listed and shown with who they say they are, and ended for their client, which is told', {
@@ -61,7 +67,7 @@ test('session: listed and shown with who they say they are, and ended for their 
   assert.deepEqual(ended, { id: session.id, ended: true });
   await waitFor(
     async () => lock.signal.aborted,
-    patienceMs,
+    waitTimeoutMs,
     () => 'the client was not told',
   );
   assert.equal((lock.signal.reason as ConclaveError).code, 'LOCK_LOST');
@@ -115,20 +121,20 @@ test('lease keepalive: it lives on as long as the command runs, and no longer', 
   const { lease } = await client.perform({ type: 'leaseGrant', ttlMs });
   await client.put('kept', '', { lease });
   await using keeper = conclave(['lease', 'keepalive', `${lease}`, '--json', ...endpoints]);
-  await keeper.line(/"id"/, patienceMs);
+  await keeper.line(/"id"/, waitTimeoutMs);
   // Granted after the other was renewed first: it ends later than that one would without another renewal.
   const { lease: unattended } = await client.perform({ type: 'leaseGrant', ttlMs });
   await client.put('unattended', '', { lease: unattended });
   const gone = async (key: string): Promise<unknown> =>
     waitFor(
       async () => (await client.get(key)) === null,
-      patienceMs,
+      waitTimeoutMs,
       () => `${key} is still there`,
     );
   await gone('unattended');
   assert.notEqual(await client.get('kept'), null);
   keeper.signal('SIGINT');
-  assert.deepEqual(await keeper.ended(patienceMs), { code: 0, signal: null }, keeper.output());
+  assert.deepEqual(await keeper.waitForExit(waitTimeoutMs), { code: 0, signal: null }, keeper.output());
   await gone('kept');
 });
 
@@ -141,7 +147,7 @@ test('lock list, inspect and release --force: who holds and who waits is seen, a
   let info: Record<string, unknown> = {};
   await waitFor(
     async () => (info = await json('lock', 'inspect', 'stuck'))['waiting'] === 1,
-    patienceMs,
+    waitTimeoutMs,
     () => 'nobody waits',
   );
   assert.deepEqual(Object.keys(info), ['kind', 'name', 'permits', 'holding', 'holders', 'waiting', 'queue', 'past']);
@@ -166,11 +172,11 @@ test('lock list, inspect and release --force: who holds and who waits is seen, a
   const released = await json('lock', 'release', 'stuck', '--force', '--now', '--reason', 'it hangs');
   assert.deepEqual(released, { name: 'stuck', fence, broken: true, delayMs: 0 });
   assert.ok(((await held(next))['fence'] as number) > fence);
-  assert.deepEqual(await holder.ended(patienceMs), { code: 6, signal: null }, holder.output());
+  assert.deepEqual(await holder.waitForExit(waitTimeoutMs), { code: 6, signal: null }, holder.output());
   const shown = await json('lock', 'inspect', 'stuck');
   assert.equal((shown['past'] as { end: string }[])[0]?.end, 'broken');
   next.signal('SIGINT');
-  assert.equal((await next.ended(patienceMs)).code, 0);
+  assert.equal((await next.waitForExit(waitTimeoutMs)).code, 0);
 });
 
 test('lock --shared, several at once, and permits: as many hold as may, and no more', { timeout }, async () => {
@@ -263,7 +269,7 @@ test('what others wrote into names and metadata does nothing to the terminal of 
     run('lock', lock.name, '--try'),
   ]);
   await using holder = conclave(['lock', `another ${lock.name}`, ...endpoints]);
-  const line = await holder.line(/is held/, patienceMs);
+  const line = await holder.line(/is held/, waitTimeoutMs);
   for (const text of [line, ...shown.map(({ stderr, stdout }) => `${stdout}\n${stderr}`)]) {
     assert.ok(
       ['\u001b', '\u202e'].every((one) => !text.includes(one)),
@@ -283,7 +289,7 @@ test('nothing behind -- is wrong usage, and a hangup while it is held gives it b
   await using holder = conclave(['lock', 'hup', '--json', ...endpoints]);
   await held(holder);
   holder.signal('SIGHUP');
-  assert.deepEqual(await holder.ended(patienceMs), { code: 0, signal: null }, holder.output());
+  assert.deepEqual(await holder.waitForExit(waitTimeoutMs), { code: 0, signal: null }, holder.output());
   await using lock = await client.tryLock('hup');
   lock?.assertHeld();
   assert.ok(lock !== null);
@@ -295,7 +301,7 @@ test('a reader that goes away ends what it read from, without a word', { timeout
   const words = conclaveArguments(['lease', 'keepalive', `${lease}`, '--json', ...endpoints]);
   const line = [process.execPath, ...words].map((word) => `'${word}'`).join(' ');
   await using piped = new Child(['-c', `{ ${line}; echo "code $?" >&2; } | head -n 1`], { program: 'sh' });
-  assert.equal((await piped.ended(patienceMs)).code, 0);
+  assert.equal((await piped.waitForExit(waitTimeoutMs)).code, 0);
   assert.deepEqual(
     piped.lines.filter(({ stream }) => stream === 'stderr').map(({ text }) => text),
     ['code 141'],
@@ -308,30 +314,30 @@ test('whoever does not read what is said on standard error changes nothing about
   const line = [process.execPath, ...conclaveArguments(['lock', 'a', 'a', ...endpoints])];
   const quoted = line.map((word) => `'${word}'`).join(' ');
   await using unread = new Child(['-c', `{ { ${quoted}; echo "code $?" >&3; } 2>&1 | true; } 3>&1`], { program: 'sh' });
-  assert.equal((await unread.ended(patienceMs)).code, 0);
-  assert.equal(printed(unread, 'stdout'), 'code 2');
+  assert.equal((await unread.waitForExit(waitTimeoutMs)).code, 0);
+  assert.equal(readOutput(unread, 'stdout'), 'code 2');
 });
 
 test('--try says that it was not obtained only when the cluster says so, not when it says nothing any more', {
   timeout,
 }, async () => {
-  await using doors = await TestCluster.start({ proxied: 'everything' });
-  await using watcher = await doors.connect();
+  await using clientProxies = await TestCluster.start({ proxied: 'everything' });
+  await using watcher = await clientProxies.connect();
   // What is answered by the cluster is long on its way, so that there is time between the session and what is asked under it.
-  for (const door of doors.doors.values()) door.set({ delayMs: 1_000 }, 'backward');
-  const urls = doors.ids.map((id) => doors.urlsOf(id)[0]).join(',');
+  for (const door of clientProxies.clientProxies.values()) door.set({ delayMs: 1_000 }, 'backward');
+  const urls = clientProxies.ids.map((id) => clientProxies.urlsOf(id)[0]).join(',');
   await using trying = conclave(['lock', 'x', '--try', '--timeout-ms', '12000', '--endpoints', urls]);
   await waitFor(
     async () => {
       const { leases } = await watcher.perform({ type: 'leases', after: 0, limit: 0 });
       return leases.some(({ metadata }) => metadata['program'] === 'conclave lock');
     },
-    patienceMs,
+    waitTimeoutMs,
     () => trying.output(),
   );
-  using _paused = doors.pause(...(await doors.followers()));
-  const { code } = await trying.ended(patienceMs);
-  assert.deepEqual([code, printed(trying, 'stdout')], [3, ''], trying.output());
+  using _paused = clientProxies.pause(...(await clientProxies.followers()));
+  const { code } = await trying.waitForExit(waitTimeoutMs);
+  assert.deepEqual([code, readOutput(trying, 'stdout')], [3, ''], trying.output());
   assert.doesNotMatch(trying.output(), /not obtained/);
 });
 

@@ -5,7 +5,7 @@ import { runConclave } from '../processes/conclave-program.ts';
 import { requires } from '../processes/requires.ts';
 import { mountDisks } from '../processes/small-disk.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
 const timeout = 120_000;
@@ -50,7 +50,7 @@ test('members on low disks take only what frees space, say so, and take everythi
   for (const disk of byMember.values()) disk.free();
   await waiting;
   assert.equal((await client.get('k'))?.text(), 'after');
-  for (const { child, id } of cluster.everyRun) assert.equal(child.end, undefined, `member ${id}\n${child.output()}`);
+  for (const { child, id } of cluster.processes) assert.equal(child.end, undefined, `member ${id}\n${child.output()}`);
 });
 
 async function firstCertainRefusal(client: Client): Promise<ConclaveError> {
@@ -66,7 +66,7 @@ async function firstCertainRefusal(client: Client): Promise<ConclaveError> {
         return null;
       }
     },
-    patienceMs,
+    waitTimeoutMs,
     () => 'no write was refused for certain',
   );
 }

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
 import { conclave, runConclave } from '../processes/conclave-program.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
 const timeout = 180_000;
@@ -53,7 +53,7 @@ class Load implements AsyncDisposable {
     const target = this.#total + 50;
     const written = waitFor(
       () => this.#total >= target,
-      patienceMs,
+      waitTimeoutMs,
       () => `${this.#total} of ${target} writes\n${cluster.output()}`,
     );
     await Promise.race([written, this.#loops]);
@@ -102,17 +102,17 @@ async function voters(cluster: TestCluster): Promise<number[]> {
 async function settled(cluster: TestCluster, ids: readonly number[]): Promise<void> {
   await waitFor(
     async () => JSON.stringify(await voters(cluster)) === JSON.stringify(ids),
-    patienceMs,
+    waitTimeoutMs,
     () => `not settled\n${cluster.output()}`,
   );
 }
 
 async function grow(cluster: TestCluster, ...flags: readonly string[]): Promise<void> {
-  const site = await cluster.site();
+  const site = await cluster.allocateAddress();
   await using adding = conclave(['member', 'add', site.urls, '--json', ...flags], { env: cluster.environment });
-  const added = JSON.parse(await adding.line(/token/, patienceMs)) as { id: number; token: string };
+  const added = JSON.parse(await adding.line(/token/, waitTimeoutMs)) as { id: number; token: string };
   cluster.join(added.id, added.token, site);
-  assert.deepEqual(await adding.ended(patienceMs), { code: 0, signal: null }, adding.output());
+  assert.deepEqual(await adding.waitForExit(waitTimeoutMs), { code: 0, signal: null }, adding.output());
 }
 
 /** On the line of the check that it fails. */
@@ -141,12 +141,12 @@ test('a cluster grows from one to three to five, a machine is replaced, it shrin
 
   // A machine has died. Another one takes its place; its id is a new one.
   await cluster.kill(2);
-  const site = await cluster.site();
+  const site = await cluster.allocateAddress();
   await using replacing = conclave(['member', 'replace', '2', site.urls, '--json'], { env: cluster.environment });
-  const { id, token } = JSON.parse(await replacing.line(/token/, patienceMs)) as { id: number; token: string };
+  const { id, token } = JSON.parse(await replacing.line(/token/, waitTimeoutMs)) as { id: number; token: string };
   assert.equal(id, 6);
   cluster.join(id, token, site);
-  assert.deepEqual(await replacing.ended(patienceMs), { code: 0, signal: null }, replacing.output());
+  assert.deepEqual(await replacing.waitForExit(waitTimeoutMs), { code: 0, signal: null }, replacing.output());
   await cluster.discard(2);
   await settled(cluster, [1, 3, 4, 5, 6]);
   await load.progress(cluster);
@@ -155,7 +155,7 @@ test('a cluster grows from one to three to five, a machine is replaced, it shrin
   await member(cluster, 'remove', '1', '--wait');
   await waitFor(
     async () => saysRemoved.test(await readiness(cluster, 1)),
-    patienceMs,
+    waitTimeoutMs,
     () => `member 1 does not say that it was removed\n${cluster.output()}`,
   );
   await load.progress(cluster);
@@ -180,7 +180,7 @@ test('a member that was removed while it was down, and one whose disk was wiped,
   await cluster.kill(gone);
   await member(cluster, 'remove', `${gone}`, '--wait');
   cluster.run(gone);
-  await cluster.member(gone).line(/this member was removed from the cluster/, patienceMs);
+  await cluster.member(gone).line(/this member was removed from the cluster/, waitTimeoutMs);
   assert.match(await readiness(cluster, gone), saysRemoved);
   await cluster.discard(gone);
 
@@ -192,7 +192,7 @@ test('a member that was removed while it was down, and one whose disk was wiped,
   await cluster.kill(wiped);
   await rm(cluster.directoryOf(wiped), { recursive: true });
   cluster.run(wiped);
-  await cluster.member(wiped).line(/was its disk wiped/, patienceMs);
+  await cluster.member(wiped).line(/was its disk wiped/, waitTimeoutMs);
 });
 
 test('a cluster whose members all have other addresses than those on record starts, and `member update` puts them on record', {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { connect } from '@conclave/client';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { LockContender } from './recorded-locks.ts';
 import { Workload } from './workload.ts';
@@ -30,7 +30,7 @@ test('kill -9 of the leader while grants are under way: nobody holds twice, fenc
     const wanted = contenders.map(({ holds }) => holds + 1);
     await waitFor(
       () => contenders.every(({ holds }, at) => holds >= (wanted[at] ?? 0)),
-      patienceMs,
+      waitTimeoutMs,
       () => `${contenders.map(({ holds, name }) => `${name}: ${holds}`).join()}\n${cluster.output()}`,
     );
   };

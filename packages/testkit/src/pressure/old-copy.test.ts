@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, renameSync } from 'node:fs';
 import { test } from 'node:test';
 import { runConclave } from '../processes/conclave-program.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 
 const timeout = 120_000;
 
@@ -35,8 +35,8 @@ test('a member on an old copy of its directory is turned away by its peers and e
   const started = cluster.run(setBack);
   await cluster
     .member(leader)
-    .line(/has lost what it acknowledged: its disk says \d+ in term \d+, once it was \d+/, patienceMs);
-  assert.deepEqual(await started.ended(patienceMs), { code: 3, signal: null }, started.output());
+    .line(/has lost what it acknowledged: its disk says \d+ in term \d+, once it was \d+/, waitTimeoutMs);
+  assert.deepEqual(await started.waitForExit(waitTimeoutMs), { code: 3, signal: null }, started.output());
   assert.match(started.output(), /this disk has lost what it acknowledged, says member \d: it must not vote/);
   await cluster.kill(setBack);
 
@@ -44,7 +44,7 @@ test('a member on an old copy of its directory is turned away by its peers and e
   const refusals = (): number => cluster.member(leader).output().split('has lost what it acknowledged').length;
   const refused = refusals();
   const again = cluster.run(setBack);
-  assert.deepEqual(await again.ended(patienceMs), { code: 3, signal: null }, again.output());
+  assert.deepEqual(await again.waitForExit(waitTimeoutMs), { code: 3, signal: null }, again.output());
   assert.match(again.output(), /has lost what it acknowledged, as member \d said at \S+, and must not vote any more/);
   assert.match(again.output(), /`conclave member replace`/);
   assert.equal(refusals(), refused, cluster.output());

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { conclave, type Finished, runConclave } from '../processes/conclave-program.ts';
+import { type CommandResult, conclave, runConclave } from '../processes/conclave-program.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
 const timeout = 60_000;
@@ -22,11 +22,11 @@ after(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
 
-async function once(name: string, script: string, ...options: string[]): Promise<Finished> {
+async function once(name: string, script: string, ...options: string[]): Promise<CommandResult> {
   return runConclave(['once', name, ...options, '--json', ...endpoints, '--', 'sh', '-c', script]);
 }
 
-function outcome({ stderr }: Finished): Record<string, unknown> {
+function outcome({ stderr }: CommandResult): Record<string, unknown> {
   return JSON.parse(stderr) as Record<string, unknown>;
 }
 
@@ -42,7 +42,7 @@ test('of several at once one runs the command, and all tell what became of it', 
       const { locks } = await client.perform({ type: 'locks', kind: 'lock', after: null, limit: 0 });
       return locks.some(({ holding, waiting }) => holding === 1 && waiting === 2);
     },
-    patienceMs,
+    waitTimeoutMs,
     () => 'nobody waits',
   );
   await writeFile(allCame, '');
@@ -76,11 +76,11 @@ test('when the process that runs it is killed, whoever waits begins it anew', { 
   const script = 'echo attempt $CONCLAVE_ATTEMPT; test $CONCLAVE_ATTEMPT = 2 || exec sleep 20 >&- 2>&-';
   const words = ['once', 'job', '--ttl-ms', '2000', ...endpoints, '--', 'sh', '-c', script];
   await using first = conclave(words);
-  await first.line(/attempt 1/, patienceMs);
+  await first.line(/attempt 1/, waitTimeoutMs);
   await using second = conclave(words);
   await first.kill();
-  await second.line(/attempt 2/, patienceMs);
-  assert.deepEqual(await second.ended(patienceMs), { code: 0, signal: null }, second.output());
+  await second.line(/attempt 2/, waitTimeoutMs);
+  assert.deepEqual(await second.waitForExit(waitTimeoutMs), { code: 0, signal: null }, second.output());
 });
 
 test('a command that cannot be started ends it as in a shell, and is neither recorded nor counted as an attempt', {
@@ -96,9 +96,9 @@ test('a command that cannot be started ends it as in a shell, and is neither rec
 
 test('one that is interrupted is not recorded', { timeout }, async () => {
   await using first = conclave(['once', 'shy', ...endpoints, '--', 'sh', '-c', 'echo begun; sleep 600']);
-  await first.line(/begun/, patienceMs);
+  await first.line(/begun/, waitTimeoutMs);
   first.signal('SIGTERM');
-  assert.equal((await first.ended(patienceMs)).code, 143, first.output());
+  assert.equal((await first.waitForExit(waitTimeoutMs)).code, 143, first.output());
   const next = await once('shy', 'echo $CONCLAVE_ATTEMPT');
   assert.deepEqual([next.code, next.stdout], [0, '2']);
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Client, connect, type Lock, type Session } from '@conclave/client';
 import { Proxy } from '../processes/proxy.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
 const timeout = 120_000;
@@ -43,7 +43,7 @@ test(`${count} clients lose their member at once, and it restarts: every session
   const underWay = write();
   await waitFor(
     async () => (await versions()).every((version) => version === 2),
-    patienceMs,
+    waitTimeoutMs,
     () => 'not every write was applied',
   );
   // Before it dies, not after: Node 20 spins at its exit for ever when a socket is reset that was being shut down.
@@ -62,14 +62,14 @@ test(`${count} clients lose their member at once, and it restarts: every session
   const away = (): number => holders.filter(({ client }) => client.state !== 'ready').length;
   await waitFor(
     () => away() === 0,
-    patienceMs,
+    waitTimeoutMs,
     () => `${away()} clients are not connected`,
   );
   await Promise.all(holders.map(async ({ client }) => client.close()));
 });
 
 async function holder(endpoint: string, at: number): Promise<Holder> {
-  const client = await connect({ endpoints: [endpoint], timeoutMs: patienceMs });
-  const session = await client.session({ ttlMs, timeoutMs: patienceMs });
+  const client = await connect({ endpoints: [endpoint], timeoutMs: waitTimeoutMs });
+  const session = await client.session({ ttlMs, timeoutMs: waitTimeoutMs });
   return { client, session, lock: await client.lock(`l/${at}`, { session }) };
 }

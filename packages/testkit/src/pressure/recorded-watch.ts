@@ -1,7 +1,7 @@
 // What a watch delivers, and the final history as each member tells it.
 import { connect, type WatchBatch } from '@conclave/client';
 import type { HistoryRecorder } from '../history/recorder.ts';
-import { patienceMs } from '../processes/test-cluster.ts';
+import { waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
 /** A watch that lives as long as the run, whatever happens to the member behind it. */
@@ -50,7 +50,7 @@ export class RecordedWatch {
   async end(revision: number): Promise<void> {
     await waitFor(
       () => this.#reached >= revision,
-      patienceMs,
+      waitTimeoutMs,
       () => `${this.name} is at ${this.#reached}, not at ${revision}`,
     );
     this.#recorder.append({ op: 'wend', watch: this.name, caught_up_rev: revision });
@@ -87,7 +87,7 @@ export async function dumpTruth(
   prefix: string,
   revision: number,
 ): Promise<void> {
-  await using client = await connect({ endpoints: [endpoint], timeoutMs: patienceMs });
+  await using client = await connect({ endpoints: [endpoint], timeoutMs: waitTimeoutMs });
   // A client that lost its member would go on at another one, and this would be that one's history.
   let moved = false;
   client.on('state', (state) => {

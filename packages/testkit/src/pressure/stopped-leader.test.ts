@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { type Client, connect, type Lock } from '@conclave/client';
 import { assertHistory } from '../history/checkers.ts';
 import { HistoryRecorder } from '../history/recorder.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { isNotApplied } from './recorded-keys.ts';
 
@@ -80,7 +80,7 @@ async function longerThanTtl(client: Client): Promise<void> {
   await client.put('unattended', 'for a while', { lease });
   await waitFor(
     async () => (await client.get('unattended')) === null,
-    patienceMs,
+    waitTimeoutMs,
     () => 'a lease that nobody keeps alive goes on',
   );
 }
@@ -101,6 +101,6 @@ async function leadsAgain(cluster: TestCluster, id: number, lock: Lock): Promise
       left = lock.remainingMs();
       return left > before;
     };
-    await waitFor(confirmed, patienceMs, () => `nobody confirms the lock, ${left} ms are left`);
+    await waitFor(confirmed, waitTimeoutMs, () => `nobody confirms the lock, ${left} ms are left`);
   }
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { connect } from '@conclave/client';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { Contest } from '../workers/contest.ts';
 
@@ -30,7 +30,7 @@ test('when all members restart there are no two leaders, whether the old one com
         const worker = [one, two].find((each) => each.hasUsed && each.held.at(-1) === leader?.fence);
         return worker === undefined ? null : leader?.fence;
       },
-      patienceMs,
+      waitTimeoutMs,
       () => `${one.child.output()}\n${two.child.output()}\n${cluster.output()}`,
     );
   const first = await leads();
@@ -50,7 +50,7 @@ test('when all members restart there are no two leaders, whether the old one com
   const last = await other.using(afterwards);
   await waitFor(
     () => observed.includes(last),
-    patienceMs,
+    waitTimeoutMs,
     () => `term ${last} was not observed, but ${observed.join()}`,
   );
   assert.deepEqual(

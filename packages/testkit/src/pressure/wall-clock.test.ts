@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { type Client, connect } from '@conclave/client';
 import type { Child } from '../processes/child.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
-import { patienceMs, TestCluster } from '../processes/test-cluster.ts';
+import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { Contest } from '../workers/contest.ts';
 import { Workload } from './workload.ts';
@@ -32,7 +32,7 @@ class WallClock {
   async set(aheadMs: number, ...processes: readonly Child[]): Promise<void> {
     writeFileSync(this.#file, `${aheadMs}`);
     for (const one of processes) one.signal('SIGUSR2');
-    for (const one of processes) await one.line(new RegExp(`^wall clock ahead by ${aheadMs}$`), patienceMs);
+    for (const one of processes) await one.line(new RegExp(`^wall clock ahead by ${aheadMs}$`), waitTimeoutMs);
   }
 }
 
@@ -78,7 +78,7 @@ async function longerThanTtl(client: Client): Promise<void> {
   await client.put('unattended', '', { lease });
   await waitFor(
     async () => (await client.get('unattended')) === null,
-    patienceMs,
+    waitTimeoutMs,
     () => 'a lease that nobody keeps alive goes on',
   );
 }

@@ -3,7 +3,7 @@ import { connect } from '@conclave/client';
 import { assertHistory } from '../history/checkers.ts';
 import { HistoryRecorder } from '../history/recorder.ts';
 import { Proxy } from '../processes/proxy.ts';
-import { patienceMs, type TestCluster } from '../processes/test-cluster.ts';
+import { type TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { KeyClient, keyPrefix } from './recorded-keys.ts';
 import { LockContender } from './recorded-locks.ts';
@@ -90,7 +90,7 @@ export class Workload implements AsyncDisposable {
     for (const key of keys) {
       await waitFor(
         async () => (await reader.get(key)) !== null,
-        patienceMs,
+        waitTimeoutMs,
         () => `${key} was not applied`,
       );
     }
@@ -110,7 +110,7 @@ export class Workload implements AsyncDisposable {
     const target = (client?.putsEnded ?? 0) + puts;
     await waitFor(
       () => (client?.putsEnded ?? 0) >= target,
-      patienceMs,
+      waitTimeoutMs,
       () => `${client?.putsEnded} of ${target} puts through member ${id} have ended`,
     );
   }
@@ -143,7 +143,7 @@ export class Workload implements AsyncDisposable {
   /** Or a loop of the load has failed. */
   async #until(condition: () => boolean, shown: () => string): Promise<void> {
     await Promise.race([
-      waitFor(condition, patienceMs, () => `${shown()}\n${this.#cluster.output()}`),
+      waitFor(condition, waitTimeoutMs, () => `${shown()}\n${this.#cluster.output()}`),
       this.#loops.then(() => Promise.reject(new Error('the load has ended by itself'))),
     ]);
   }

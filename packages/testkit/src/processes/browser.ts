@@ -1,9 +1,8 @@
-// Debian's Chromium, as a person would use it.
+// Launches the system's Chromium for browser tests.
 import { type BrowserContext, chromium, type Page } from 'playwright-core';
 import { Child } from './child.ts';
 import { programPath } from './requires.ts';
 
-/** Far more than it takes on a loaded machine. */
 const startTimeoutMs = 60_000;
 
 const flags = [
@@ -17,19 +16,19 @@ const flags = [
   '--disable-sync',
 ];
 
-/** With a profile of its own, in the directory given. */
+/** Opens a browser that keeps its profile in the directory `profile`. */
 export async function openBrowser(profile: string): Promise<BrowserContext> {
   const executablePath = programPath('chromium') as string;
   return chromium.launchPersistentContext(profile, { executablePath, args: flags, timeout: startTimeoutMs });
 }
 
 /**
- * The browser's own window, without what Playwright changes in those that it opens itself: it keeps their pages visible, and the browser freezes
- * no page that somebody sees. `Page.setWebLifecycleState` answers then as if it had.
+ * Opens a browser whose pages can be frozen. Playwright keeps the pages of a browser that it launches visible, and
+ * Chromium silently ignores `Page.setWebLifecycleState` for a visible page. So this attaches over CDP instead.
  */
 export async function openFreezableBrowser(profile: string): Promise<AsyncDisposable & { context: BrowserContext }> {
-  const own = ['--remote-debugging-port=0', `--user-data-dir=${profile}`, '--disable-dev-shm-usage'];
-  const child = new Child([...flags, ...own], { program: programPath('chromium') as string });
+  const extraFlags = ['--remote-debugging-port=0', `--user-data-dir=${profile}`, '--disable-dev-shm-usage'];
+  const child = new Child([...flags, ...extraFlags], { program: programPath('chromium') as string });
   try {
     const line = await child.line(/^DevTools listening on ws:/, startTimeoutMs);
     const endpoint = line.slice(line.indexOf('ws:'));
@@ -49,14 +48,17 @@ export async function openFreezableBrowser(profile: string): Promise<AsyncDispos
   }
 }
 
-/** Errors of the page, and whatever its Content-Security-Policy forbade: of an `eval` that is refused and caught nothing else is seen. */
-export async function complaintsOf(page: Page): Promise<string[]> {
-  const complaints: string[] = [];
-  page.on('pageerror', (error) => complaints.push(error.message));
+/**
+ * Returns a live list of the page's errors. It includes Content-Security-Policy violations, because a blocked `eval`
+ * leaves no other trace if the page catches the error.
+ */
+export async function collectPageErrors(page: Page): Promise<string[]> {
+  const errors: string[] = [];
+  page.on('pageerror', (error) => errors.push(error.message));
   page.on('console', (message) => {
-    if (message.type() === 'error') complaints.push(message.text());
+    if (message.type() === 'error') errors.push(message.text());
   });
-  const tell = '({ blockedURI, violatedDirective }) => console.error(`${violatedDirective} forbids ${blockedURI}`)';
-  await page.addInitScript({ content: `document.addEventListener('securitypolicyviolation', ${tell});` });
-  return complaints;
+  const listener = '({ blockedURI, violatedDirective }) => console.error(`${violatedDirective} forbids ${blockedURI}`)';
+  await page.addInitScript({ content: `document.addEventListener('securitypolicyviolation', ${listener});` });
+  return errors;
 }

@@ -3,79 +3,82 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Child } from './child.ts';
+import { isRunning } from './family.ts';
 import { programPath, requires } from './requires.ts';
-import { runs } from './runs.ts';
 import { temporaryDirectory } from './temporary-directory.ts';
 import { waitFor } from './wait-for.ts';
 
-const patienceMs = 20_000;
-const lives = 'setInterval(() => {}, 1000);';
+const waitTimeoutMs = 20_000;
+const stayAlive = 'setInterval(() => {}, 1000);';
 
 function script(source: string): string[] {
   return ['--input-type=module', '--eval', source];
 }
 
-test('a line on either stream is waited for, also when it came before', async () => {
-  await using child = new Child(script(`console.log('ready on 7401'); console.error('warned'); ${lives}`));
-  assert.equal(await child.line(/ready on \d+/, patienceMs), 'ready on 7401');
-  assert.equal(await child.line(/warned/, patienceMs), 'warned');
-  assert.equal(await child.line(/ready/, patienceMs), 'ready on 7401');
+test('line() matches either stream, including lines printed before the call', async () => {
+  await using child = new Child(script(`console.log('ready on 7401'); console.error('warned'); ${stayAlive}`));
+  assert.equal(await child.line(/ready on \d+/, waitTimeoutMs), 'ready on 7401');
+  assert.equal(await child.line(/warned/, waitTimeoutMs), 'warned');
+  assert.equal(await child.line(/ready/, waitTimeoutMs), 'ready on 7401');
 });
 
-test('a line that does not come fails with the output, at the end of the process or at the deadline', async () => {
-  await using ended = new Child(script(`console.log('so far'); console.error('bad disk'); process.exitCode = 3;`));
-  await assert.rejects(ended.line(/ready/, patienceMs), /ended without \/ready\/ \(exit 3\)\n(.*\n)*.*! bad disk/);
-  assert.deepEqual(await ended.ended(patienceMs), { code: 3, signal: null });
-  await using silent = new Child(script(lives));
-  await assert.rejects(silent.line(/ready/, 50), /printed no \/ready\/ in 50 ms\n {2}\(it printed nothing\)/);
+test('line() rejects with the output if the process exits or the timeout passes', async () => {
+  await using exited = new Child(script(`console.log('so far'); console.error('bad disk'); process.exitCode = 3;`));
+  await assert.rejects(
+    exited.line(/ready/, waitTimeoutMs),
+    /exited without printing \/ready\/ \(exit 3\)\n(.*\n)*.*! bad disk/,
+  );
+  assert.deepEqual(await exited.waitForExit(waitTimeoutMs), { code: 3, signal: null });
+  await using silent = new Child(script(stayAlive));
+  await assert.rejects(silent.line(/ready/, 50), /did not print \/ready\/ within 50 ms\n {2}\(no output\)/);
 });
 
-test('a program that is not there fails with the reason', async () => {
+test('a missing program is reported with ENOENT as the cause', async () => {
   await using child = new Child([], { program: 'conclave-no-such-program' });
-  await assert.rejects(child.line(/ready/, patienceMs), (error: Error) => /ENOENT/.test(String(error.cause)));
+  await assert.rejects(child.line(/ready/, waitTimeoutMs), (error: Error) => /ENOENT/.test(String(error.cause)));
 });
 
-test('kill -9 ends the whole group', async () => {
+test('kill() kills the whole process group', async () => {
   const grandchild = `import { spawn } from 'node:child_process';
-    console.log(spawn(process.execPath, ['--eval', '${lives}']).pid); ${lives}`;
+    console.log(spawn(process.execPath, ['--eval', '${stayAlive}']).pid); ${stayAlive}`;
   await using child = new Child(script(grandchild));
-  const pid = Number(await child.line(/^\d+$/, patienceMs));
-  assert.ok(runs(pid));
+  const pid = Number(await child.line(/^\d+$/, waitTimeoutMs));
+  assert.ok(isRunning(pid));
   assert.deepEqual(await child.kill(), { code: null, signal: 'SIGKILL' });
   await waitFor(
-    () => !runs(pid),
-    patienceMs,
-    () => `${pid} runs`,
+    () => !isRunning(pid),
+    waitTimeoutMs,
+    () => `${pid} is still running`,
   );
 });
 
 test('a paused process does nothing until it is resumed', { skip: requires('linux') }, async () => {
-  await using child = new Child(script(`console.log('ready'); ${lives}`));
-  await child.line(/ready/, patienceMs);
+  await using child = new Child(script(`console.log('ready'); ${stayAlive}`));
+  await child.line(/ready/, waitTimeoutMs);
   const state = (): string => /^State:\s+(\S)/m.exec(readFileSync(`/proc/${child.pid}/status`, 'utf8'))?.[1] ?? '';
   child.pause();
-  await waitFor(() => state() === 'T', patienceMs, state);
+  await waitFor(() => state() === 'T', waitTimeoutMs, state);
   child.resume();
-  await waitFor(() => state() !== 'T', patienceMs, state);
+  await waitFor(() => state() !== 'T', waitTimeoutMs, state);
 });
 
 test('children do not outlive a test process that is killed', async () => {
   const module = JSON.stringify(join(import.meta.dirname, 'child.ts'));
   const source = `const { Child } = await import(${module});
-    console.log(new Child(['--eval', '${lives}']).pid); ${lives}`;
-  await using tester = new Child([...process.execArgv, ...script(source)]);
-  const pid = Number(await tester.line(/^\d+$/, patienceMs));
-  assert.ok(runs(pid));
-  process.kill(tester.pid, 'SIGKILL');
-  await tester.ended(patienceMs);
+    console.log(new Child(['--eval', '${stayAlive}']).pid); ${stayAlive}`;
+  await using parent = new Child([...process.execArgv, ...script(source)]);
+  const pid = Number(await parent.line(/^\d+$/, waitTimeoutMs));
+  assert.ok(isRunning(pid));
+  process.kill(parent.pid, 'SIGKILL');
+  await parent.waitForExit(waitTimeoutMs);
   await waitFor(
-    () => !runs(pid),
-    patienceMs,
-    () => `${pid} runs`,
+    () => !isRunning(pid),
+    waitTimeoutMs,
+    () => `${pid} is still running`,
   );
 });
 
-test('a temporary directory is gone afterwards', () => {
+test('a temporary directory is removed when it is disposed', () => {
   let path: string;
   {
     using directory = temporaryDirectory();
@@ -85,18 +88,18 @@ test('a temporary directory is gone afterwards', () => {
   assert.ok(!existsSync(path));
 });
 
-test('a condition that never holds fails with what there was instead', async () => {
+test('waitFor() describes the current state when it times out', async () => {
   await assert.rejects(
     waitFor(
       () => false,
       20,
       () => 'the leader was null',
     ),
-    /not so after 20 ms: the leader was null/,
+    /condition not met within 20 ms: the leader was null/,
   );
 });
 
-test('what a machine lacks is named, and what it has is found', () => {
+test('requires() names missing programs and finds installed ones', () => {
   const path = process.env['PATH'];
   process.env['PATH'] = '';
   try {

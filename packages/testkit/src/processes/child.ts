@@ -1,15 +1,15 @@
-// A real process under test: what it prints, how it ends, and the signals that a fault is made of. It leads a process group of its
-// own, which signals go to, and a family, which it takes with it when it is disposed of.
+// A process under test. It gets its own process group, which receives signals, and its own family (see family.ts),
+// which is killed on disposal.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { endFamily, environmentOf, livingOf, newFamily } from './family.ts';
+import { familyEnvironment, findProcesses, killFamily, newFamily } from './family.ts';
 import { guard } from './guardian.ts';
 
 export interface ChildOptions {
-  /** Added to that of this process; undefined takes away. */
+  /** Overrides for the inherited environment. `undefined` removes a variable. */
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly cwd?: string;
-  /** A program other than this Node. */
+  /** Executable to run. Defaults to the current Node.js. */
   readonly program?: string;
 }
 
@@ -18,12 +18,12 @@ export interface ChildLine {
   readonly text: string;
 }
 
-export interface ChildEnd {
+export interface ExitStatus {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
 }
 
-/** Of a process that prints without end the last lines are kept. */
+/** Older lines of output are dropped. */
 const maxKeptLines = 2_000;
 const maxShownLines = 40;
 const killTimeoutMs = 5_000;
@@ -39,17 +39,16 @@ export class Child implements AsyncDisposable {
   readonly #family = newFamily();
   readonly #lines: ChildLine[] = [];
   readonly #waiters = new Set<Waiter>();
-  #end: ChildEnd | undefined;
-  #failure: Error | undefined;
+  #end: ExitStatus | undefined;
+  #spawnError: Error | undefined;
 
-  /** `args` as for this Node: flags, a module, and the module's arguments. */
   constructor(args: readonly string[], options: ChildOptions = {}) {
     this.#title = [options.program ?? 'node', ...args].join(' ');
     guard();
     this.#process = spawn(options.program ?? process.execPath, args, {
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe'],
-      env: { ...process.env, ...environmentOf(this.#family), ...options.env },
+      env: { ...process.env, ...familyEnvironment(this.#family), ...options.env },
       ...(options.cwd !== undefined && { cwd: options.cwd }),
     });
     this.#collect('stdout');
@@ -60,7 +59,7 @@ export class Child implements AsyncDisposable {
       for (const waiter of this.#waiters) waiter.settle();
     });
     this.#process.once('error', (error) => {
-      this.#failure = error;
+      this.#spawnError = error;
     });
   }
 
@@ -70,47 +69,49 @@ export class Child implements AsyncDisposable {
     return pid;
   }
 
-  /** Undefined while it runs. */
-  get end(): ChildEnd | undefined {
+  /** Exit status, or `undefined` while the process is running. */
+  get end(): ExitStatus | undefined {
     return this.#end;
   }
 
-  /** Ids of everything that runs because of it, itself included, wherever it went. */
-  get living(): number[] {
-    return livingOf(this.#family);
+  /** Pids of the process and all its descendants that are still running, even if they were reparented. */
+  get runningPids(): number[] {
+    return findProcesses(this.#family);
   }
 
   get lines(): readonly ChildLine[] {
     return this.#lines;
   }
 
-  /** The first line, printed already or to come, that matches; an error with the whole output when none does. */
+  /** Waits for the first matching line, including lines printed earlier. Rejects on timeout or exit. */
   async line(pattern: RegExp, timeoutMs: number): Promise<string> {
-    const found = (): string | undefined => this.#lines.find(({ text }) => pattern.test(text))?.text;
-    await this.#until(
+    const findLine = (): string | undefined => this.#lines.find(({ text }) => pattern.test(text))?.text;
+    await this.#waitUntil(
       (line) => pattern.test(line.text),
-      () => found() !== undefined,
+      () => findLine() !== undefined,
       timeoutMs,
     );
-    const text = found();
+    const text = findLine();
     if (text !== undefined) return text;
     throw this.#error(
-      this.#end === undefined ? `printed no ${pattern} in ${timeoutMs} ms` : `ended without ${pattern}`,
+      this.#end === undefined
+        ? `did not print ${pattern} within ${timeoutMs} ms`
+        : `exited without printing ${pattern}`,
     );
   }
 
-  /** How it ended; an error with the output when it still runs after the deadline. */
-  async ended(timeoutMs: number): Promise<ChildEnd> {
-    await this.#until(
+  /** Rejects with the latest output if the process is still running after the timeout. */
+  async waitForExit(timeoutMs: number): Promise<ExitStatus> {
+    await this.#waitUntil(
       () => false,
       () => false,
       timeoutMs,
     );
-    if (this.#end === undefined) throw this.#error(`still runs after ${timeoutMs} ms`);
+    if (this.#end === undefined) throw this.#error(`is still running after ${timeoutMs} ms`);
     return this.#end;
   }
 
-  /** To the whole group; false when it has ended already. */
+  /** Signals the process group. Returns false if the process has already exited. */
   signal(signal: NodeJS.Signals): boolean {
     if (this.#end !== undefined || this.#process.pid === undefined) return false;
     try {
@@ -120,13 +121,13 @@ export class Child implements AsyncDisposable {
     }
   }
 
-  /** kill -9 of the group, and the kernel has buried it. What left the group lives on, as it would without a test around it. */
-  async kill(): Promise<ChildEnd> {
+  /** Sends SIGKILL to the process group and waits for the exit. Descendants in other groups survive. */
+  async kill(): Promise<ExitStatus> {
     this.signal('SIGKILL');
-    return this.#end ?? this.ended(killTimeoutMs);
+    return this.#end ?? this.waitForExit(killTimeoutMs);
   }
 
-  /** SIGSTOP: nothing of it runs until `resume`, or until what this answers is disposed of. */
+  /** Sends SIGSTOP. Call `resume` or dispose the result to continue the process. */
   pause(): Disposable {
     this.signal('SIGSTOP');
     return { [Symbol.dispose]: () => this.resume() };
@@ -140,24 +141,24 @@ export class Child implements AsyncDisposable {
     const shown = this.#lines
       .slice(-maxShownLines)
       .map(({ stream, text }) => `  ${stream === 'stderr' ? '!' : ' '} ${text}`);
-    return shown.length === 0 ? '  (it printed nothing)' : shown.join('\n');
+    return shown.length === 0 ? '  (no output)' : shown.join('\n');
   }
 
-  /** Whatever state it is in: nothing of it and of what it started is left. */
+  /** Kills the process and all its descendants. */
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#process.pid === undefined) return;
     try {
-      await endFamily(this.#family);
-      await this.ended(killTimeoutMs);
+      await killFamily(this.#family);
+      await this.waitForExit(killTimeoutMs);
     } finally {
-      // Somebody else may hold their other ends; that must not keep this process.
+      // Another process may have inherited the pipes, which would keep the test process alive.
       this.#process.stdout?.destroy();
       this.#process.stderr?.destroy();
     }
   }
 
-  async #until(check: Waiter['check'], isThere: () => boolean, timeoutMs: number): Promise<void> {
-    if (isThere() || this.#end !== undefined) return;
+  async #waitUntil(check: Waiter['check'], isSatisfied: () => boolean, timeoutMs: number): Promise<void> {
+    if (isSatisfied() || this.#end !== undefined) return;
     await new Promise<void>((resolve) => {
       const timer = setTimeout(() => waiter.settle(), timeoutMs);
       const waiter: Waiter = {
@@ -183,8 +184,8 @@ export class Child implements AsyncDisposable {
     });
   }
 
-  #error(what: string): Error {
-    const how = this.#end === undefined ? '' : ` (exit ${this.#end.code ?? this.#end.signal})`;
-    return new Error(`${this.#title} ${what}${how}\n${this.output()}`, { cause: this.#failure });
+  #error(problem: string): Error {
+    const status = this.#end === undefined ? '' : ` (exit ${this.#end.code ?? this.#end.signal})`;
+    return new Error(`${this.#title} ${problem}${status}\n${this.output()}`, { cause: this.#spawnError });
   }
 }

@@ -1,5 +1,5 @@
-// How tests start the `conclave` command: as users do, from dist/, where that is what the sources say; otherwise from the sources, which
-// need no build but four times the time to start.
+// Starts the `conclave` command: from dist/ if that is up to date, otherwise from source, which starts about four times
+// slower.
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Child, type ChildOptions } from './child.ts';
@@ -20,12 +20,11 @@ const runtimePackages = [
 const built = join(packages, 'cli/bin/conclave.js');
 const source = join(packages, 'cli/src/main.ts');
 
-/** Arguments for Node, before those of the command. */
 const programArguments: readonly string[] = isBuilt()
   ? [built]
   : ['--import', import.meta.resolve('tsx'), '--conditions=conclave-source', source];
 
-/** For a Node of one's own, under a tracer for example. */
+/** Returns the Node.js arguments that run the command, for tests that spawn it themselves, such as under strace. */
 export function conclaveArguments(args: readonly string[]): string[] {
   return [...programArguments, ...args];
 }
@@ -34,37 +33,42 @@ export function conclave(args: readonly string[], options: ChildOptions = {}): C
   return new Child(conclaveArguments(args), options);
 }
 
-/** Starts the command with a limit of open files. */
-export function conclaveWithin(maxOpenFiles: number, args: readonly string[], options: ChildOptions = {}): Child {
+export function conclaveWithFileLimit(
+  maxOpenFiles: number,
+  args: readonly string[],
+  options: ChildOptions = {},
+): Child {
   const script = `ulimit -n ${maxOpenFiles} && exec "$@"`;
   const command = [process.execPath, ...conclaveArguments(args)];
   return new Child(['-c', script, 'sh', ...command], { ...options, program: 'sh' });
 }
 
-export interface Finished {
+export interface CommandResult {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** Runs a command to its end. */
-export async function runConclave(args: readonly string[], options: ChildOptions = {}): Promise<Finished> {
+/** Runs the command and waits for it to exit. */
+export async function runConclave(args: readonly string[], options: ChildOptions = {}): Promise<CommandResult> {
   await using child = conclave(args, options);
-  const { code } = await child.ended(commandTimeoutMs);
-  return { code, stdout: printed(child, 'stdout'), stderr: printed(child, 'stderr') };
+  const { code } = await child.waitForExit(commandTimeoutMs);
+  return { code, stdout: readOutput(child, 'stdout'), stderr: readOutput(child, 'stderr') };
 }
 
-/** Far more than any command takes on a loaded machine. */
 const commandTimeoutMs = 30_000;
 
-export function printed(child: Child, stream: 'stdout' | 'stderr'): string {
+export function readOutput(child: Child, stream: 'stdout' | 'stderr'): string {
   return child.lines
     .filter((line) => line.stream === stream)
     .map(({ text }) => text)
     .join('\n');
 }
 
-/** No source is newer than what was built of it. One of which nothing was built is a test's own: what makes use of a new one is newer itself. */
+/**
+ * Returns whether dist/ is up to date. A source file without output is ignored: it is either test support, or new and
+ * imported by a file that changed too.
+ */
 function isBuilt(): boolean {
   return runtimePackages.every((name) => {
     const folder = join(packages, name);

@@ -1,20 +1,20 @@
-// Tests that fail on purpose, in a run of their own: whatever they leave half done is gone afterwards, and the run ends and says so.
+// Runs deliberately failing tests in a nested runner, which must report them and clean up after them.
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Child } from './child.ts';
-import { printed } from './conclave-program.ts';
-import { runs } from './runs.ts';
+import { readOutput } from './conclave-program.ts';
+import { isRunning } from './family.ts';
 import { temporaryDirectory } from './temporary-directory.ts';
 import { waitFor } from './wait-for.ts';
 
 const runner = join(import.meta.dirname, '../../bin/run-tests.mjs');
 const runTimeoutMs = 60_000;
-const tidyTimeoutMs = 10_000;
+const cleanupTimeoutMs = 10_000;
 const timeout = 90_000;
 
-interface Facts {
+interface Resources {
   readonly pids: readonly number[];
   readonly directory: string;
 }
@@ -22,10 +22,10 @@ interface Facts {
 interface Run {
   readonly code: number | null;
   readonly output: string;
-  readonly facts: Facts;
+  readonly resources: Resources;
 }
 
-/** Members, of which some are stopped. */
+/** Starts a cluster and pauses its followers. */
 const cluster = `
   const cluster = await TestCluster.start();
   cluster.pause(...(await cluster.followers()));
@@ -34,7 +34,7 @@ const cluster = `
 const stray = `
   const { pid } = spawn(process.execPath, ['--eval', 'setInterval(() => {}, 1000)'], { detached: true, stdio: 'inherit' });
 `;
-/** As \`conclave lock\` runs its command: in a group of its own, with the streams of the holder. */
+/** Starts a grandchild the way `conclave lock` does: in its own process group, with inherited streams. */
 const holder = `
   const child = new Child(['--eval', \`
     const { spawn } = require('node:child_process');
@@ -44,129 +44,130 @@ const holder = `
   const held = Number(await child.line(/^\\d+$/, 20_000));
 `;
 
-interface Purpose {
+interface NestedRun {
   readonly runner: Child;
-  /** Null until the test has told them. */
-  readonly facts: () => Facts | null;
+  /** Returns null until the nested test has reported its resources. */
+  readonly resources: () => Resources | null;
 }
 
 /**
- * Starts a run of one test with this body, in a file of its own. The runner repeats the file, because it fails. The
- * repeated test fails at once, so that the facts are those of the first attempt.
+ * Starts the runner on one test with this body. When the runner repeats the failed file, the test fails immediately, so
+ * the reported resources are those of the first attempt.
  */
-function startRun(folder: string, body: string, ...flags: readonly string[]): Purpose {
-  const file = join(folder, 'purpose.test.mts');
-  const facts = join(folder, 'facts.json');
-  const at = (name: string): string => JSON.stringify(join(import.meta.dirname, name));
+function startRun(folder: string, body: string, ...flags: readonly string[]): NestedRun {
+  const file = join(folder, 'nested.test.mts');
+  const resources = join(folder, 'facts.json');
+  const specifier = (name: string): string => JSON.stringify(join(import.meta.dirname, name));
   writeFileSync(
     file,
     `import assert from 'node:assert/strict';
     import { spawn } from 'node:child_process';
     import { existsSync, renameSync, writeFileSync } from 'node:fs';
     import { test } from 'node:test';
-    import { Child } from ${at('child.ts')};
-    import { temporaryDirectory } from ${at('temporary-directory.ts')};
-    import { TestCluster } from ${at('test-cluster.ts')};
-    const tell = (pids, directory) => {
-      writeFileSync(${JSON.stringify(`${facts}.new`)}, JSON.stringify({ pids, directory }));
-      renameSync(${JSON.stringify(`${facts}.new`)}, ${JSON.stringify(facts)});
+    import { Child } from ${specifier('child.ts')};
+    import { temporaryDirectory } from ${specifier('temporary-directory.ts')};
+    import { TestCluster } from ${specifier('test-cluster.ts')};
+    const report = (pids, directory) => {
+      writeFileSync(${JSON.stringify(`${resources}.new`)}, JSON.stringify({ pids, directory }));
+      renameSync(${JSON.stringify(`${resources}.new`)}, ${JSON.stringify(resources)});
     };
-    test('a test with a purpose', async () => {
-      if (existsSync(${JSON.stringify(facts)})) assert.fail('repeated');
+    test('nested test', async () => {
+      if (existsSync(${JSON.stringify(resources)})) assert.fail('repeated');
       ${body}
     });`,
   );
-  // A runner inside a test must not take itself for one of the test's files.
+  // node:test does not start a run inside a test process.
   const env = { NODE_TEST_CONTEXT: undefined };
   const nodeFlags = process.execArgv.filter((flag) => !flag.startsWith('--test'));
   return {
     runner: new Child([...nodeFlags, runner, ...flags, file], { env }),
-    facts: () => (existsSync(facts) ? (JSON.parse(readFileSync(facts, 'utf8')) as Facts) : null),
+    resources: () => (existsSync(resources) ? (JSON.parse(readFileSync(resources, 'utf8')) as Resources) : null),
   };
 }
 
 async function runTest(body: string, ...flags: readonly string[]): Promise<Run> {
   using folder = temporaryDirectory();
-  const purpose = startRun(folder.path, body, ...flags);
-  await using child = purpose.runner;
-  const { code } = await child.ended(runTimeoutMs);
-  const output = `${printed(child, 'stdout')}\n${printed(child, 'stderr')}`;
-  const facts = purpose.facts();
-  assert.ok(facts !== null, output);
-  return { code, output, facts };
+  const nested = startRun(folder.path, body, ...flags);
+  await using child = nested.runner;
+  const { code } = await child.waitForExit(runTimeoutMs);
+  const output = `${readOutput(child, 'stdout')}\n${readOutput(child, 'stderr')}`;
+  const resources = nested.resources();
+  assert.ok(resources !== null, output);
+  return { code, output, resources };
 }
 
 /** The guardian may take a moment longer than the run. */
-async function nothingIsLeft({ directory, pids }: Facts): Promise<void> {
+async function waitForCleanup({ directory, pids }: Resources): Promise<void> {
   assert.ok(pids.length > 0 && pids.every((pid) => pid > 0));
   await waitFor(
-    () => pids.every((pid) => !runs(pid)) && !existsSync(directory),
-    tidyTimeoutMs,
-    () => `${pids.filter((pid) => runs(pid)).join()} run; ${directory}: ${existsSync(directory)}`,
+    () => pids.every((pid) => !isRunning(pid)) && !existsSync(directory),
+    cleanupTimeoutMs,
+    () =>
+      `still running: ${pids.filter((pid) => isRunning(pid)).join()}; ${directory} exists: ${existsSync(directory)}`,
   );
 }
 
-test('an assertion that fails while members are stopped and a held command runs leaves nothing, and the run ends with it', {
+test('a failed assertion fails the run and leaves no paused member or detached process behind', {
   timeout,
 }, async () => {
   const run = await runTest(`
     ${cluster.replace('const cluster', 'await using cluster')}
     ${holder.replace('const child', 'await using child')}
-    tell([...members, child.pid, held], cluster.directory.path);
+    report([...members, child.pid, held], cluster.directory.path);
     assert.fail('on purpose');`);
   assert.match(run.output, /on purpose/);
   assert.match(run.output, /^0 passed, 1 failed, 0 skipped$/m);
   assert.equal(run.code, 1);
-  await nothingIsLeft(run.facts);
+  await waitForCleanup(run.resources);
   assert.doesNotMatch(run.output, /left behind/);
 });
 
-test('a test that disposes of nothing is a failure, and nothing of it is left', { timeout }, async () => {
-  const run = await runTest(`${cluster}${holder} tell([...members, child.pid, held], cluster.directory.path);`);
+test('a test that does not dispose its processes fails, and they are killed', { timeout }, async () => {
+  const run = await runTest(`${cluster}${holder} report([...members, child.pid, held], cluster.directory.path);`);
   assert.match(run.output, /left behind by a test:\n( {2}\d+ .*\n)+/);
   assert.equal(run.code, 1);
-  await nothingIsLeft(run.facts);
+  await waitForCleanup(run.resources);
 });
 
-test('a file that is over its time is ended with all that it started, busy as it may be, and the run goes on to its end', {
+test('a file that exceeds its time limit in a busy loop is killed with its children, and the run completes', {
   timeout,
 }, async () => {
   const body = `
     process.on('SIGTERM', () => {});
     const directory = temporaryDirectory();
     ${holder}
-    tell([process.pid, child.pid, held], directory.path);
+    report([process.pid, child.pid, held], directory.path);
     for (;;);`;
   const run = await runTest(body, '--file-seconds', '8');
   assert.match(run.output, /timed out after 8000ms/);
   assert.match(run.output, /^0 passed, 1 failed, 0 skipped$/m);
   assert.equal(run.code, 1);
-  await nothingIsLeft(run.facts);
+  await waitForCleanup(run.resources);
 });
 
-test('what a test started without these helpers and left running is named, is a failure, and is ended', {
+test('a process that a test spawned directly and left running is reported as a failure and killed', {
   timeout,
 }, async () => {
-  const run = await runTest(`${stray.replace("'inherit'", "'ignore'")} tell([pid], '/nowhere');`);
+  const run = await runTest(`${stray.replace("'inherit'", "'ignore'")} report([pid], '/nowhere');`);
   assert.match(
     run.output,
-    /FAIL .*purpose\.test\.mts\n {5}left running by a test, and killed now:\n {5}\d+ .*setInterval/,
+    /FAIL .*nested\.test\.mts\n {5}left running by a test, and killed now:\n {5}\d+ .*setInterval/,
   );
   assert.match(run.output, /^0 passed, 1 failed, 0 skipped$/m);
   assert.equal(run.code, 1);
-  await nothingIsLeft(run.facts);
+  await waitForCleanup(run.resources);
 });
 
-test('a run that is killed leaves nothing of the tests that were under way', { timeout }, async () => {
+test('killing the runner cleans up after the tests in progress', { timeout }, async () => {
   using folder = temporaryDirectory();
   const body = `
     const directory = temporaryDirectory();
     ${holder}
-    tell([process.pid, child.pid, held], directory.path);
+    report([process.pid, child.pid, held], directory.path);
     for (;;);`;
-  const purpose = startRun(folder.path, body);
-  await using child = purpose.runner;
-  const facts = await waitFor(purpose.facts, runTimeoutMs, () => child.output());
+  const nested = startRun(folder.path, body);
+  await using child = nested.runner;
+  const resources = await waitFor(nested.resources, runTimeoutMs, () => child.output());
   process.kill(child.pid, 'SIGKILL');
-  await nothingIsLeft(facts);
+  await waitForCleanup(resources);
 });

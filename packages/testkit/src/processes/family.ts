@@ -1,5 +1,5 @@
-// All processes that somebody has started, with all that those have started: whoever has the family's name in its environment, which
-// is inherited, whatever process group, session or parent it has by now. (Jenkins finds what a build left behind in the same way.)
+// A family is a process and all its descendants. They are marked by an inherited environment variable, so they can be
+// found after they change their process group, session or parent. Jenkins' ProcessTreeKiller works the same way.
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -8,21 +8,20 @@ import { waitFor } from './wait-for.ts';
 const variable = 'CONCLAVE_TEST_FAMILIES';
 const separator = ',';
 
-/** Far more than the kernel takes to bury a process. */
-const endTimeoutMs = 5_000;
+const killTimeoutMs = 5_000;
 
 export function newFamily(): string {
   return randomUUID();
 }
 
-/** For a process that begins the family. It belongs to the families of this one, too. */
-export function environmentOf(family: string): Record<string, string> {
+/** Returns the variable that puts a child process into `family`, in addition to the families of this process. */
+export function familyEnvironment(family: string): Record<string, string> {
   const outer = process.env[variable];
   return { [variable]: outer === undefined ? family : `${outer}${separator}${family}` };
 }
 
-/** For a process that belongs to none and outlives them all. */
-export function environmentOfNone(): NodeJS.ProcessEnv {
+/** Returns the environment for a process that must survive when any family is killed. */
+export function environmentWithoutFamily(): NodeJS.ProcessEnv {
   const { [variable]: _families, ...environment } = process.env;
   return environment;
 }
@@ -34,7 +33,7 @@ export function familyOfTestFile(file: string): string {
 
 /** Adds everything that this process starts from now on to the family. */
 export function startFamily(family: string = newFamily()): string {
-  Object.assign(process.env, environmentOf(family));
+  Object.assign(process.env, familyEnvironment(family));
   return family;
 }
 
@@ -42,32 +41,32 @@ export function startFamily(family: string = newFamily()): string {
  * Returns the ids of the running processes that belong to all of the families, without this process. A zombie has no
  * environment any more, so it is not among them.
  */
-export function livingOf(...families: readonly string[]): number[] {
-  const isOne = (environment: string): boolean => {
+export function findProcesses(...families: readonly string[]): number[] {
+  const isMember = (environment: string): boolean => {
     const value = new RegExp(`(?:^|[\\0 ])${variable}=([^\\0 ]*)`).exec(environment)?.[1];
-    const own = value?.split(separator) ?? [];
-    return families.every((family) => own.includes(family));
+    const memberships = value?.split(separator) ?? [];
+    return families.every((family) => memberships.includes(family));
   };
-  return environments()
-    .filter(([pid, environment]) => pid !== process.pid && isOne(environment))
+  return readEnvironments()
+    .filter(([pid, environment]) => pid !== process.pid && isMember(environment))
     .map(([pid]) => pid);
 }
 
-/** kill -9 of all of them, also of those that are stopped, until none is left: one may have started another in between. */
-export async function endFamily(family: string): Promise<void> {
+/** Sends SIGKILL to the family until it is empty, because a process may fork between the scan and the signal. */
+export async function killFamily(family: string): Promise<void> {
   await waitFor(
     () => {
-      const living = livingOf(family);
-      for (const pid of living) killIfThere(pid);
-      return living.length === 0;
+      const runningPids = findProcesses(family);
+      for (const pid of runningPids) killIfRunning(pid);
+      return runningPids.length === 0;
     },
-    endTimeoutMs,
-    () => `killed, but still there: ${livingOf(family).map(commandOf).join('; ')}`,
+    killTimeoutMs,
+    () => `still running after SIGKILL: ${findProcesses(family).map(describeProcess).join('; ')}`,
   );
 }
 
-/** For a message: the id and the command line. */
-export function commandOf(pid: number): string {
+/** Returns the pid and, on Linux, the command line. */
+export function describeProcess(pid: number): string {
   try {
     return `${pid} ${readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ').trim()}`;
   } catch {
@@ -75,7 +74,7 @@ export function commandOf(pid: number): string {
   }
 }
 
-export function killIfThere(pid: number): void {
+export function killIfRunning(pid: number): void {
   try {
     process.kill(pid, 'SIGKILL');
   } catch (error) {
@@ -83,24 +82,39 @@ export function killIfThere(pid: number): void {
   }
 }
 
-function environments(): (readonly [pid: number, environment: string])[] {
-  if (process.platform !== 'linux') return environmentsFromPs();
+function readEnvironments(): (readonly [pid: number, environment: string])[] {
+  if (process.platform !== 'linux') return readEnvironmentsWithPs();
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
-    .map((name) => [Number(name), environmentFile(name)]);
+    .map((name) => [Number(name), readProcEnvironment(name)]);
 }
 
-function environmentFile(pid: string): string {
+function readProcEnvironment(pid: string): string {
   try {
     return readFileSync(`/proc/${pid}/environ`, 'latin1');
   } catch {
-    // It has ended, or is somebody else's.
+    // The process has exited or belongs to another user.
     return '';
   }
 }
 
-/** BSD and macOS: the environment stands behind the command line. */
-function environmentsFromPs(): (readonly [number, string])[] {
+/** On BSD and macOS, `ps -E` prints the environment after the command line. */
+function readEnvironmentsWithPs(): (readonly [number, string])[] {
   const table = execFileSync('ps', ['axEww', '-o', 'pid=,command='], { encoding: 'utf8', maxBuffer: 64 * 1024 * 1024 });
   return table.split('\n').map((line) => [Number.parseInt(line, 10), line]);
+}
+
+/** Returns whether the process exists and is not a zombie. */
+export function isRunning(pid: number): boolean {
+  try {
+    process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+  try {
+    return !/^State:\s+Z/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
+  } catch {
+    // The process has just exited, or this system has no /proc.
+    return process.platform !== 'linux';
+  }
 }

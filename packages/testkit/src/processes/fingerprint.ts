@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** What is in every file of a directory. */
-export function fingerprintOf(directory: string): Record<string, string> {
+/** Returns the SHA-256 of every file under the directory, by path. */
+export function hashFiles(directory: string): Record<string, string> {
   const files = readdirSync(directory, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   return Object.fromEntries(
     files.map(({ name, parentPath }) => {

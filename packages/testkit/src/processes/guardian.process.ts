@@ -1,8 +1,10 @@
-// `guardian.process.ts FAMILY`: outlives the test process that started it, by a moment. When its standard input closes, which the kernel
-// does however the test process ended (also by kill -9), it ends the family and then removes the directories it was told of.
+// Usage: guardian.process.ts FAMILY
+//
+// Reads `+PATH` and `-PATH` lines that register and unregister directories. The kernel closes stdin when the parent
+// exits, even by SIGKILL. The guardian then kills the family and removes the registered directories.
 import { rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { endFamily } from './family.ts';
+import { killFamily } from './family.ts';
 import { unmountBelow } from './mounts.ts';
 
 const [family = ''] = process.argv.slice(2);
@@ -13,7 +15,7 @@ for await (const line of createInterface({ input: process.stdin })) {
   if (line.startsWith('+')) directories.add(path);
   else directories.delete(path);
 }
-await endFamily(family);
+await killFamily(family);
 for (const path of directories) {
   unmountBelow(path);
   rmSync(path, { recursive: true, force: true, maxRetries: 3 });

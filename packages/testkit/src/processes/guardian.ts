@@ -1,33 +1,33 @@
-// No process and no directory of a test outlives it. An exit hook is not enough, because a test process can itself be killed; and what
-// is still there when a test process ends in an orderly way was forgotten by a test, which is a failure.
+// A guardian process cleans up the processes and directories of a test. An exit hook alone would not run if the test
+// process were killed. A process that is still running at a normal exit was leaked, which fails the test.
 import { spawn } from 'node:child_process';
 import { Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
-import { commandOf, environmentOfNone, livingOf, startFamily } from './family.ts';
+import { describeProcess, environmentWithoutFamily, findProcesses, startFamily } from './family.ts';
 
 interface Guardian {
-  /** Of whatever this process starts from then on. */
+  /** Family of all processes started after the guardian. */
   readonly family: string;
-  readonly line: Writable;
+  readonly stdin: Writable;
 }
 
 let guardian: Guardian | undefined;
 
-/** From now on, whatever this process starts ends with it. */
+/** Ensures that every process started from now on is killed when this process exits. */
 export function guard(): Guardian {
   guardian ??= startGuardian();
   return guardian;
 }
 
-/** From now on the directory goes when this process has ended. */
+/** Schedules the directory for removal when this process exits. */
 export function guardDirectory(path: string): void {
-  guard().line.write(`+${path}\n`);
+  guard().stdin.write(`+${path}\n`);
 }
 
-/** It is gone already. */
+/** Cancels `guardDirectory`. */
 export function releaseDirectory(path: string): void {
-  guardian?.line.write(`-${path}\n`);
+  guardian?.stdin.write(`-${path}\n`);
 }
 
 function startGuardian(): Guardian {
@@ -36,17 +36,17 @@ function startGuardian(): Guardian {
   const child = spawn(process.execPath, ['--import', import.meta.resolve('tsx'), program, family], {
     detached: true,
     stdio: ['pipe', 'ignore', 'inherit'],
-    // Whoever ends this process and all around it must leave it its work.
-    env: environmentOfNone(),
+    // The guardian must survive if this process is killed with its family.
+    env: environmentWithoutFamily(),
   });
   // Neither may keep the test process alive.
   child.unref();
   if (child.stdin instanceof Socket) child.stdin.unref();
   process.on('exit', () => {
-    const left = livingOf(family);
-    if (left.length === 0) return;
-    console.error(`left behind by a test:\n${left.map((pid) => `  ${commandOf(pid)}`).join('\n')}`);
+    const leaked = findProcesses(family);
+    if (leaked.length === 0) return;
+    console.error(`left behind by a test:\n${leaked.map((pid) => `  ${describeProcess(pid)}`).join('\n')}`);
     process.exitCode = 1;
   });
-  return { family, line: child.stdin };
+  return { family, stdin: child.stdin };
 }

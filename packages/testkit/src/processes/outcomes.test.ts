@@ -1,11 +1,11 @@
-// The runner counts every outcome of a file, and lets it clean up, although something in it would keep it going for ever.
+// The runner must collect all results and run all hooks of a file whose event loop never empties.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Child } from './child.ts';
-import { printed } from './conclave-program.ts';
+import { readOutput } from './conclave-program.ts';
 import { requires } from './requires.ts';
 import { temporaryDirectory } from './temporary-directory.ts';
 
@@ -14,27 +14,33 @@ const count = 300;
 const timeout = 60_000;
 const nodeFlags = process.execArgv.filter((flag) => !flag.startsWith('--test'));
 
-/** With so many tests, whose outcomes are three times what a pipe has room for. It would go on for ever. */
-function endless(folder: string, more = ''): string {
+/** Writes a test file that never exits by itself. Its results are three times the size of a pipe buffer. */
+function writeEndlessFile(folder: string, setup = ''): string {
   const file = join(folder, 'endless.test.mts');
   writeFileSync(
     file,
     `import { after, test } from 'node:test';
     import { setTimeout as sleep } from 'node:timers/promises';
     setInterval(() => {}, 1_000);
-    ${more}
+    ${setup}
     for (let nth = 0; nth < ${count}; nth++) test('number ' + nth, () => {});`,
   );
   return file;
 }
 
-test('every outcome of a file is written, although whoever reads them is late', {
+test('all results of a file reach a slow reader', {
   timeout,
   skip: requires('linux'),
 }, () => {
   using folder = temporaryDirectory();
-  const command = [process.execPath, ...nodeFlags, '--import', join(bin, 'end-of-file.mjs'), endless(folder.path)];
-  // The reader begins when the file has long filled the pipe; it stands for a runner that is busy.
+  const command = [
+    process.execPath,
+    ...nodeFlags,
+    '--import',
+    join(bin, 'end-of-file.mjs'),
+    writeEndlessFile(folder.path),
+  ];
+  // The reader simulates a busy runner: it starts after the pipe has filled up.
   const written = execFileSync('sh', ['-c', '"$@" | { sleep 2; cat; }', 'sh', ...command], {
     env: { ...process.env, NODE_TEST_CONTEXT: 'child-v8' },
     encoding: 'latin1',
@@ -43,15 +49,15 @@ test('every outcome of a file is written, although whoever reads them is late', 
   assert.equal(written.match(/test:pass/g)?.length, count);
 });
 
-test('a file ends after its own hooks, however long they take', { timeout }, async () => {
+test('a test process exits only after its hooks have finished', { timeout }, async () => {
   using folder = temporaryDirectory();
-  const file = endless(folder.path, "after(async () => { await sleep(300); console.log('cleaned up'); });");
-  // A runner inside a test must not take itself for one of the test's files.
+  const file = writeEndlessFile(folder.path, "after(async () => { await sleep(300); console.log('cleaned up'); });");
+  // node:test does not start a run inside a test process.
   await using child = new Child([...nodeFlags, join(bin, 'run-tests.mjs'), file], {
     env: { NODE_TEST_CONTEXT: undefined },
   });
-  const { code } = await child.ended(timeout / 2);
+  const { code } = await child.waitForExit(timeout / 2);
   assert.equal(code, 0, child.output());
-  assert.match(printed(child, 'stdout'), /cleaned up/);
-  assert.match(printed(child, 'stdout'), new RegExp(`^${count} passed, 0 failed, 0 skipped$`, 'm'));
+  assert.match(readOutput(child, 'stdout'), /cleaned up/);
+  assert.match(readOutput(child, 'stdout'), new RegExp(`^${count} passed, 0 failed, 0 skipped$`, 'm'));
 });

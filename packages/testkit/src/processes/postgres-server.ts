@@ -1,4 +1,4 @@
-// A PostgreSQL server with a database of its own, from the programs that Debian installs. The machine's own service is not touched.
+// A temporary PostgreSQL server, independent of any system service.
 import { spawnSync } from 'node:child_process';
 import { chmodSync, chownSync, mkdirSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -21,7 +21,7 @@ export class PostgresServer implements AsyncDisposable {
     this.url = `postgres://postgres@127.0.0.1:${port}/postgres`;
   }
 
-  /** Where `requires('postgres')` found nothing missing. */
+  /** Starts the server. Guard the test with `requires('postgres')`. */
   static async start(): Promise<PostgresServer> {
     const directory = temporaryDirectory();
     const data = join(directory.path, 'data');
@@ -33,7 +33,7 @@ export class PostgresServer implements AsyncDisposable {
     }
     const [port = 0] = await stablePorts(1);
     try {
-      await using initdb = as(user, join(binaries(), 'initdb'), [
+      await using initdb = spawnAs(user, join(findBinDirectory(), 'initdb'), [
         `--pgdata=${data}`,
         '--username=postgres',
         '--auth=trust',
@@ -41,12 +41,12 @@ export class PostgresServer implements AsyncDisposable {
         '--locale=C',
         '--no-sync',
       ]);
-      const { code } = await initdb.ended(startTimeoutMs);
-      if (code !== 0) throw new Error(`initdb ended with ${code}\n${initdb.output()}`);
+      const { code } = await initdb.waitForExit(startTimeoutMs);
+      if (code !== 0) throw new Error(`initdb exited with code ${code}\n${initdb.output()}`);
       const settings = { port, listen_addresses: '127.0.0.1', unix_socket_directories: '', fsync: 'off' };
       const options = Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
       const server = new PostgresServer(
-        as(user, join(binaries(), 'postgres'), ['-D', data, ...options]),
+        spawnAs(user, join(findBinDirectory(), 'postgres'), ['-D', data, ...options]),
         directory,
         port,
       );
@@ -63,11 +63,11 @@ export class PostgresServer implements AsyncDisposable {
     }
   }
 
-  /** By a fast shutdown: killed, it would leave a segment of shared memory behind. */
+  /** Requests a fast shutdown, because SIGKILL would leak a shared memory segment. */
   async [Symbol.asyncDispose](): Promise<void> {
     try {
       this.#child.signal('SIGINT');
-      await this.#child.ended(stopTimeoutMs);
+      await this.#child.waitForExit(stopTimeoutMs);
     } finally {
       await this.#child[Symbol.asyncDispose]();
       this.#directory[Symbol.dispose]();
@@ -80,21 +80,21 @@ interface User {
   readonly gid: number;
 }
 
-/** The server refuses to run as root; Debian's package brings a user for it. Null: it runs as who we are. */
+/** Returns the `postgres` user when running as root, which PostgreSQL does not allow. Otherwise returns null. */
 function serverUser(): User | null {
   if (process.getuid?.() !== 0) return null;
   const idOf = (flag: string): number => Number(spawnSync('id', [flag, 'postgres'], { encoding: 'utf8' }).stdout);
   return { uid: idOf('-u'), gid: idOf('-g') };
 }
 
-function as(user: User | null, program: string, args: readonly string[]): Child {
+function spawnAs(user: User | null, program: string, args: readonly string[]): Child {
   if (user === null) return new Child(args, { program, cwd: '/' });
   const { gid, uid } = user;
   const prefix = [`--reuid=${uid}`, `--regid=${gid}`, '--clear-groups', '--', program];
   return new Child([...prefix, ...args], { program: 'setpriv', cwd: '/' });
 }
 
-function binaries(): string {
+function findBinDirectory(): string {
   const initdb = programPath('postgres');
   if (initdb === undefined) throw new Error('this machine has no PostgreSQL');
   return dirname(realpathSync(initdb));

@@ -6,16 +6,16 @@ import { type Direction, Proxy } from './proxy.ts';
 import { stablePorts } from './stable-ports.ts';
 import { waitFor } from './wait-for.ts';
 
-const patienceMs = 5_000;
+const waitTimeoutMs = 5_000;
 
 interface Echo extends AsyncDisposable {
   readonly port: number;
   readonly received: () => number;
-  /** Connections. */
+  /** Returns the number of open connections. */
   readonly open: () => number;
 }
 
-async function echo(): Promise<Echo> {
+async function startEchoServer(): Promise<Echo> {
   const sockets = new Set<Socket>();
   let received = 0;
   const server: Server = createServer((socket) => {
@@ -63,10 +63,10 @@ class Client implements Disposable {
     });
   }
 
-  async reads(text: string): Promise<void> {
+  async waitForText(text: string): Promise<void> {
     await waitFor(
       () => this.text === text,
-      patienceMs,
+      waitTimeoutMs,
       () => `read ${JSON.stringify(this.text.slice(0, 80))}`,
     );
   }
@@ -76,82 +76,82 @@ class Client implements Disposable {
   }
 }
 
-test('in fair weather bytes pass, and an end on one side is an end on the other', async () => {
-  await using server = await echo();
+test('a healthy proxy forwards data and the end of the stream', async () => {
+  await using server = await startEchoServer();
   await using proxy = await Proxy.start({ targetPort: server.port });
   using client = new Client(proxy.port);
   client.socket.write('hello');
-  await client.reads('hello');
+  await client.waitForText('hello');
   assert.equal(proxy.connections, 1);
   client.socket.end();
   await waitFor(
     () => client.closed && proxy.connections === 0,
-    patienceMs,
+    waitTimeoutMs,
     () => `${proxy.connections} connections`,
   );
 });
 
 for (const direction of ['forward', 'backward'] satisfies Direction[]) {
-  test(`a cut ${direction} holds back that direction only, silently, and healing delivers in order`, async () => {
-    await using server = await echo();
+  test(`a ${direction} cut silently holds back that direction only, and healing delivers in order`, async () => {
+    await using server = await startEchoServer();
     await using proxy = await Proxy.start({ targetPort: server.port });
     using client = new Client(proxy.port);
     client.socket.write('1');
-    await client.reads('1');
+    await client.waitForText('1');
     proxy.cut(direction);
     client.socket.write('2');
     client.socket.write('3');
     if (direction === 'backward')
       await waitFor(
         () => server.received() === 3,
-        patienceMs,
+        waitTimeoutMs,
         () => 'not received',
       );
-    // Another connection that is not affected shows that time has passed for this one, too.
-    await using fair = await Proxy.start({ targetPort: server.port });
-    using other = new Client(fair.port);
+    // A round trip through a second proxy gives the held bytes time to arrive if the cut leaks.
+    await using healthy = await Proxy.start({ targetPort: server.port });
+    using other = new Client(healthy.port);
     other.socket.write('x');
-    await other.reads('x');
+    await other.waitForText('x');
     assert.equal(client.text, '1');
     assert.equal(client.closed, false);
     assert.equal(server.received(), direction === 'forward' ? 2 : 4);
     proxy.heal();
-    await client.reads('123');
+    await client.waitForText('123');
   });
 }
 
-test('a delay is at least that long each way', async () => {
-  await using server = await echo();
+test('a delay applies in each direction', async () => {
+  await using server = await startEchoServer();
   await using proxy = await Proxy.start({ targetPort: server.port, random: () => 1 });
   using client = new Client(proxy.port);
   client.socket.write('a');
-  await client.reads('a');
+  await client.waitForText('a');
   proxy.set({ delayMs: 30, jitterMs: 20 });
   const started = performance.now();
   client.socket.write('b');
-  await client.reads('ab');
+  await client.waitForText('ab');
   assert.ok(performance.now() - started >= 99);
 });
 
-test('a throttle passes everything, at its rate', async () => {
-  await using server = await echo();
+test('a bandwidth limit slows the stream without losing data', async () => {
+  await using server = await startEchoServer();
   await using proxy = await Proxy.start({ targetPort: server.port });
   proxy.set({ bytesPerSecond: 400_000 }, 'backward');
   using client = new Client(proxy.port);
   const text = 'x'.repeat(100_000);
   const started = performance.now();
   client.socket.write(text);
-  await client.reads(text);
-  // The last chunk costs nothing any more.
+  await client.waitForText(text);
+  // The proxy waits after each chunk, so the last chunk adds no time.
   assert.ok(performance.now() - started >= 180);
 });
 
-test('a sender into a cut link feels back pressure instead of filling the memory', async () => {
-  await using server = await echo();
+test('a cut link applies backpressure instead of buffering without limit', async () => {
+  await using server = await startEchoServer();
   await using proxy = await Proxy.start({ targetPort: server.port });
   using client = new Client(proxy.port);
   client.socket.write('1');
-  await client.reads('1');
+  await client.waitForText('1');
   proxy.cut('forward');
   // More than the proxy holds and the kernel buffers.
   const size = 64 * 1024 * 1024;
@@ -163,63 +163,63 @@ test('a sender into a cut link feels back pressure instead of filling the memory
       before = client.socket.bytesWritten;
       return stuck;
     },
-    patienceMs,
-    () => 'everything was taken',
+    waitTimeoutMs,
+    () => 'the sender never blocked',
   );
   assert.equal(server.received(), 1);
 });
 
-test('dropped connections are reset, refused ones too, and healing welcomes new ones', async () => {
-  await using server = await echo();
+test('drop() resets existing connections and refuses new ones until heal()', async () => {
+  await using server = await startEchoServer();
   await using proxy = await Proxy.start({ targetPort: server.port });
   using client = new Client(proxy.port);
   client.socket.write('1');
-  await client.reads('1');
+  await client.waitForText('1');
   proxy.drop({ refuse: true });
   await waitFor(
     () => client.error?.code === 'ECONNRESET',
-    patienceMs,
+    waitTimeoutMs,
     () => `${client.error?.code}`,
   );
   using refused = new Client(proxy.port);
   await waitFor(
     () => refused.closed,
-    patienceMs,
+    waitTimeoutMs,
     () => 'still open',
   );
   proxy.heal();
-  using welcome = new Client(proxy.port);
-  welcome.socket.write('2');
-  await welcome.reads('2');
+  using accepted = new Client(proxy.port);
+  accepted.socket.write('2');
+  await accepted.waitForText('2');
 });
 
-test('a target that is not there closes the connection', async () => {
+test('the connection closes if the target is not listening', async () => {
   await using proxy = await Proxy.start({ targetPort: (await stablePorts(1))[0] ?? 0 });
   using client = new Client(proxy.port);
   await waitFor(
     () => client.closed && proxy.connections === 0,
-    patienceMs,
+    waitTimeoutMs,
     () => `${proxy.connections} connections`,
   );
 });
 
 for (const side of ['caller', 'target'] as const) {
-  test(`a connection that is halved is reset on the side of the ${side}, and open and silent on the other`, async () => {
-    await using server = await echo();
+  test(`halfOpen() resets the ${side} side and leaves the other side open and silent`, async () => {
+    await using server = await startEchoServer();
     await using proxy = await Proxy.start({ targetPort: server.port });
     using client = new Client(proxy.port);
     client.socket.write('1');
-    await client.reads('1');
-    proxy.halve(side);
+    await client.waitForText('1');
+    proxy.halfOpen(side);
     await waitFor(
       () => (side === 'caller' ? client.closed : server.open() === 0),
-      patienceMs,
+      waitTimeoutMs,
       () => 'still open',
     );
     using other = new Client(proxy.port);
     client.socket.write('lost');
     other.socket.write('x');
-    await other.reads('x');
+    await other.waitForText('x');
     assert.equal(client.text, '1');
     assert.equal(server.received(), 2);
     assert.equal(client.closed, side === 'caller');
@@ -227,29 +227,29 @@ for (const side of ['caller', 'target'] as const) {
   });
 }
 
-test('what is said of one caller holds for its connections alone, from the bytes on that told who it is', async () => {
-  await using server = await echo();
-  const callerOf = (sent: Buffer): string | null => /^i am (\w+)\n/.exec(sent.toString('utf8'))?.[1] ?? null;
-  await using proxy = await Proxy.start({ targetPort: server.port, callerOf });
+test('setFor() affects only one caller, starting with the bytes that identify it', async () => {
+  await using server = await startEchoServer();
+  const identifyCaller = (sent: Buffer): string | null => /^i am (\w+)\n/.exec(sent.toString('utf8'))?.[1] ?? null;
+  await using proxy = await Proxy.start({ targetPort: server.port, identifyCaller });
   proxy.setFor('ada', { forward: { cut: true }, backward: {} });
   using ada = new Client(proxy.port);
   using bob = new Client(proxy.port);
-  // Not yet told.
+  // These bytes do not identify the caller yet.
   ada.socket.write('i am ');
-  await ada.reads('i am ');
+  await ada.waitForText('i am ');
   ada.socket.write('ada\n');
   bob.socket.write('i am bob\n');
-  await bob.reads('i am bob\n');
+  await bob.waitForText('i am bob\n');
   bob.socket.write('hello\n');
-  await bob.reads('i am bob\nhello\n');
+  await bob.waitForText('i am bob\nhello\n');
   assert.equal(ada.text, 'i am ');
   proxy.drop({ caller: 'bob' });
   await waitFor(
     () => bob.closed,
-    patienceMs,
+    waitTimeoutMs,
     () => 'bob is still connected',
   );
   assert.equal(ada.closed, false);
   proxy.heal();
-  await ada.reads('i am ada\n');
+  await ada.waitForText('i am ada\n');
 });

@@ -1,47 +1,45 @@
-// A TCP proxy between a client and a member, or two members, that can be told to misbehave, in each direction by itself.
-// TCP itself stays TCP: bytes are late, held back or lost with their connection, but never reordered or dropped in the middle.
+// A TCP proxy that injects network faults, separately for each direction. As with real TCP, bytes can be delayed or
+// lost together with their connection, but are never reordered or dropped mid-stream.
 import { connect, createServer, type Server, type Socket } from 'node:net';
 
-/** `forward`: from who connected to the target. */
+/** `forward` is from the caller, which opened the connection, to the target. */
 export type Direction = 'forward' | 'backward';
 
-export interface Weather {
-  /** Each chunk arrives this much later. */
+export interface Impairment {
   readonly delayMs?: number;
-  /** And up to this much more, by chance; the order stays. */
+  /** Upper bound of a random additional delay. */
   readonly jitterMs?: number;
   readonly bytesPerSecond?: number;
-  /** Nothing arrives, and neither side hears that the other closed: a cable that was pulled. What is held back arrives after `heal`. */
+  /** Holds back all data and the end of the stream until the link heals, like an unplugged cable. */
   readonly cut?: boolean;
 }
 
 export interface ProxyOptions {
   readonly targetPort: number;
   readonly targetHost?: string;
-  /** In [0, 1); for jitter. */
+  /** Source of jitter. Returns a number in [0, 1). */
   readonly random?: () => number;
   /**
-   * Who a connection comes from, as far as its first bytes tell: null as long as they do not. From then on what is said of that caller
-   * alone is true of it; the bytes that told are already subject to it.
+   * Identifies the caller from the bytes that it has sent so far, or returns null if it needs more. The caller's
+   * impairments already apply to the chunk that identifies it.
    */
-  readonly callerOf?: (sent: Buffer) => string | null;
+  readonly identifyCaller?: (sent: Buffer) => string | null;
 }
 
-/** Beyond this, a direction stops reading: the sender feels the back pressure that a dead link has. */
+/** A direction stops reading at this limit, so the sender gets backpressure as on a dead link. */
 const maxHeldBytes = 4 * 1024 * 1024;
 const chunkBytes = 16 * 1024;
-/** Who has not said by then who it is never will. */
-const maxIntroductionBytes = 16 * 1024;
+/** A caller that is not identified within this many bytes stays anonymous. */
+const maxSniffedBytes = 16 * 1024;
 
-/** What lets one side believe in a connection that the other has forgotten. */
 export type Side = 'caller' | 'target';
 
 export class Proxy implements AsyncDisposable {
   readonly #server: Server;
   readonly #options: ProxyOptions;
   readonly #links = new Set<Link>();
-  readonly #weather: Record<Direction, Weather> = { forward: {}, backward: {} };
-  readonly #weatherOf = new Map<string, Readonly<Record<Direction, Weather>>>();
+  readonly #impairment: Record<Direction, Impairment> = { forward: {}, backward: {} };
+  readonly #impairmentByCaller = new Map<string, Readonly<Record<Direction, Impairment>>>();
   #refusing = false;
   #accepted = 0;
 
@@ -72,31 +70,31 @@ export class Proxy implements AsyncDisposable {
     return this.#links.size;
   }
 
-  /** Since the start, refused ones included. */
+  /** Total number of incoming connections, including refused ones. */
   get accepted(): number {
     return this.#accepted;
   }
 
-  /** Replaces the weather of one direction or of both, for connections that exist and those to come. */
-  set(weather: Weather, ...directions: readonly Direction[]): void {
+  /** Replaces the impairment of the given directions (default: both) for current and future connections. */
+  set(impairment: Impairment, ...directions: readonly Direction[]): void {
     for (const direction of directions.length > 0 ? directions : (['forward', 'backward'] as const)) {
-      this.#weather[direction] = weather;
+      this.#impairment[direction] = impairment;
     }
-    for (const link of this.#links) link.wake();
+    for (const link of this.#links) link.flush();
   }
 
-  /** For the connections of one caller, those to come included, instead of what is said for all. */
-  setFor(caller: string, weather: Readonly<Record<Direction, Weather>>): void {
-    this.#weatherOf.set(caller, weather);
-    for (const link of this.#links) link.wake();
+  /** Overrides `set` for the current and future connections of one caller. */
+  setFor(caller: string, impairment: Readonly<Record<Direction, Impairment>>): void {
+    this.#impairmentByCaller.set(caller, impairment);
+    for (const link of this.#links) link.flush();
   }
 
-  /** One direction, or both: a partition in which connections stay open and silent. */
+  /** Cuts the given directions (default: both). Connections stay open but silent. */
   cut(...directions: readonly Direction[]): void {
     this.set({ cut: true }, ...directions);
   }
 
-  /** Resets every connection, or those of one caller. New ones are welcome unless `refuse` is set, which a killed process looks like. */
+  /** Resets all connections, or those of one caller. `refuse` also resets new ones, as if the target were down. */
   drop(options: { readonly refuse?: boolean; readonly caller?: string } = {}): void {
     this.#refusing = options.refuse ?? this.#refusing;
     for (const link of this.#links) {
@@ -105,17 +103,17 @@ export class Proxy implements AsyncDisposable {
   }
 
   /**
-   * Resets one end of every connection, or of those of one caller, and leaves the other open and silent: a machine that lost its power
-   * looks so to those who were connected to it.
+   * Resets one side of all connections, or those of one caller. The other side stays open and silent, as if its peer
+   * had lost power.
    */
-  halve(side: Side, caller?: string): void {
-    for (const link of this.#links) if (caller === undefined || link.caller === caller) link.halve(side);
+  halfOpen(side: Side, caller?: string): void {
+    for (const link of this.#links) if (caller === undefined || link.caller === caller) link.halfOpen(side);
   }
 
-  /** Fair weather for all. Connections that were cut go on with what was held back. */
+  /** Removes all impairments and delivers the data that was held back. */
   heal(): void {
     this.#refusing = false;
-    this.#weatherOf.clear();
+    this.#impairmentByCaller.clear();
     this.set({});
   }
 
@@ -132,48 +130,48 @@ export class Proxy implements AsyncDisposable {
       client.resetAndDestroy();
       return;
     }
-    const { callerOf, targetPort, targetHost = '127.0.0.1', random = Math.random } = this.#options;
+    const { identifyCaller, targetPort, targetHost = '127.0.0.1', random = Math.random } = this.#options;
     const target = connect({ port: targetPort, host: targetHost, allowHalfOpen: true, noDelay: true });
     client.setNoDelay(true);
-    const introduction = new Introduction(callerOf ?? null);
-    const weather = (direction: Direction): Weather => this.#weatherFor(introduction.caller)[direction];
+    const sniffer = new CallerSniffer(identifyCaller ?? null);
+    const impairment = (direction: Direction): Impairment => this.#impairmentFor(sniffer.caller)[direction];
     const pipes: [Pipe, Pipe] = [
       new Pipe(
         client,
         target,
-        () => weather('forward'),
+        () => impairment('forward'),
         random,
-        (bytes) => introduction.hear(bytes),
+        (bytes) => sniffer.push(bytes),
       ),
-      new Pipe(target, client, () => weather('backward'), random),
+      new Pipe(target, client, () => impairment('backward'), random),
     ];
-    const link = new Link([client, target], pipes, introduction, () => this.#links.delete(link));
+    const link = new Link([client, target], pipes, sniffer, () => this.#links.delete(link));
     this.#links.add(link);
   }
 
-  #weatherFor(caller: string | null): Readonly<Record<Direction, Weather>> {
-    return (caller === null ? undefined : this.#weatherOf.get(caller)) ?? this.#weather;
+  #impairmentFor(caller: string | null): Readonly<Record<Direction, Impairment>> {
+    return (caller === null ? undefined : this.#impairmentByCaller.get(caller)) ?? this.#impairment;
   }
 }
 
-/** The first bytes of a connection, until they say whose it is. */
-class Introduction {
-  readonly #callerOf: ((sent: Buffer) => string | null) | null;
-  #heard: Buffer = Buffer.alloc(0);
+/** Buffers the first bytes of a connection until they identify the caller. */
+class CallerSniffer {
+  readonly #identifyCaller: ((sent: Buffer) => string | null) | null;
+  #buffered: Buffer = Buffer.alloc(0);
   #caller: string | null = null;
 
-  constructor(callerOf: ((sent: Buffer) => string | null) | null) {
-    this.#callerOf = callerOf;
+  constructor(identifyCaller: ((sent: Buffer) => string | null) | null) {
+    this.#identifyCaller = identifyCaller;
   }
 
   get caller(): string | null {
     return this.#caller;
   }
 
-  hear(bytes: Buffer): void {
-    if (this.#callerOf === null || this.#caller !== null || this.#heard.length > maxIntroductionBytes) return;
-    this.#heard = Buffer.concat([this.#heard, bytes]);
-    this.#caller = this.#callerOf(this.#heard);
+  push(bytes: Buffer): void {
+    if (this.#identifyCaller === null || this.#caller !== null || this.#buffered.length > maxSniffedBytes) return;
+    this.#buffered = Buffer.concat([this.#buffered, bytes]);
+    this.#caller = this.#identifyCaller(this.#buffered);
   }
 }
 
@@ -181,17 +179,17 @@ class Introduction {
 class Link {
   readonly #sockets: readonly [client: Socket, target: Socket];
   readonly #pipes: readonly [forward: Pipe, backward: Pipe];
-  readonly #introduction: Introduction;
+  readonly #sniffer: CallerSniffer;
 
   constructor(
     sockets: readonly [Socket, Socket],
     pipes: readonly [Pipe, Pipe],
-    introduction: Introduction,
+    sniffer: CallerSniffer,
     onClosed: () => void,
   ) {
     this.#sockets = sockets;
     this.#pipes = pipes;
-    this.#introduction = introduction;
+    this.#sniffer = sniffer;
     for (const [index, socket] of sockets.entries()) {
       socket.on('error', () => pipes[index]?.fail());
       socket.once('close', () => {
@@ -201,15 +199,15 @@ class Link {
   }
 
   get caller(): string | null {
-    return this.#introduction.caller;
+    return this.#sniffer.caller;
   }
 
-  wake(): void {
-    for (const pipe of this.#pipes) pipe.wake();
+  flush(): void {
+    for (const pipe of this.#pipes) pipe.flush();
   }
 
-  halve(side: Side): void {
-    for (const pipe of this.#pipes) pipe.forget();
+  halfOpen(side: Side): void {
+    for (const pipe of this.#pipes) pipe.blackhole();
     const [client, target] = this.#sockets;
     (side === 'caller' ? client : target).resetAndDestroy();
   }
@@ -220,53 +218,53 @@ class Link {
   }
 }
 
-interface Held {
+interface HeldChunk {
   readonly bytes: Buffer;
   readonly dueMs: number;
 }
 
-/** One direction of one connection: what has arrived and is not yet due. */
+/** One direction of a connection. It queues chunks until they are due. */
 class Pipe {
   readonly #from: Socket;
   readonly #to: Socket;
-  readonly #weather: () => Weather;
+  readonly #impairment: () => Impairment;
   readonly #random: () => number;
-  readonly #held: Held[] = [];
+  readonly #held: HeldChunk[] = [];
   #heldBytes = 0;
   #ending: 'end' | 'close' | undefined;
   #timer: NodeJS.Timeout | undefined;
-  /** With a rate: when the link is free for the next chunk. */
-  #freeMs = 0;
-  #forgotten = false;
+  /** Earliest time at which the bandwidth limit allows the next chunk. */
+  #nextSendMs = 0;
+  #isBlackholed = false;
 
   constructor(
     from: Socket,
     to: Socket,
-    weather: () => Weather,
+    impairment: () => Impairment,
     random: () => number,
-    listen: (bytes: Buffer) => void = ignore,
+    onData: (bytes: Buffer) => void = ignore,
   ) {
     this.#from = from;
     this.#to = to;
-    this.#weather = weather;
+    this.#impairment = impairment;
     this.#random = random;
     from.on('data', (bytes: Buffer) => {
-      listen(bytes);
-      this.#take(bytes);
+      onData(bytes);
+      this.#enqueue(bytes);
     });
     from.once('end', () => this.#close('end'));
     from.once('close', () => this.#close('close'));
-    to.on('drain', () => this.wake());
+    to.on('drain', () => this.flush());
   }
 
-  /** The source failed; the other side is closed when the weather lets it. */
+  /** Handles an error of the source: the destination closes once the queued data is delivered. */
   fail(): void {
     this.#close('close');
   }
 
-  /** Nothing arrives any more, neither bytes nor an end; what still comes is swallowed. */
-  forget(): void {
-    this.#forgotten = true;
+  /** Discards all further data and hides the end of the stream from the destination. */
+  blackhole(): void {
+    this.#isBlackholed = true;
     this.stop();
     this.#from.resume();
   }
@@ -276,23 +274,23 @@ class Pipe {
     this.#held.length = 0;
   }
 
-  wake(): void {
+  flush(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    const { cut = false, bytesPerSecond } = this.#weather();
-    if (cut || this.#forgotten) return;
+    const { cut = false, bytesPerSecond } = this.#impairment();
+    if (cut || this.#isBlackholed) return;
     while (this.#held.length > 0) {
       const now = performance.now();
-      const { bytes, dueMs } = this.#held[0] as Held;
-      const startMs = bytesPerSecond === undefined ? dueMs : Math.max(dueMs, this.#freeMs);
+      const { bytes, dueMs } = this.#held[0] as HeldChunk;
+      const startMs = bytesPerSecond === undefined ? dueMs : Math.max(dueMs, this.#nextSendMs);
       if (startMs > now) {
-        this.#timer = setTimeout(() => this.wake(), startMs - now);
+        this.#timer = setTimeout(() => this.flush(), startMs - now);
         return;
       }
       if (this.#to.writableNeedDrain) return;
       this.#held.shift();
       this.#heldBytes -= bytes.length;
-      if (bytesPerSecond !== undefined) this.#freeMs = now + (bytes.length / bytesPerSecond) * 1000;
+      if (bytesPerSecond !== undefined) this.#nextSendMs = now + (bytes.length / bytesPerSecond) * 1000;
       if (!this.#to.destroyed) this.#to.write(bytes);
     }
     if (this.#heldBytes < maxHeldBytes) this.#from.resume();
@@ -300,23 +298,23 @@ class Pipe {
     if (this.#ending === 'close' && !this.#to.destroyed) this.#to.destroySoon();
   }
 
-  #take(bytes: Buffer): void {
-    if (this.#forgotten) return;
-    const { delayMs = 0, jitterMs = 0 } = this.#weather();
+  #enqueue(bytes: Buffer): void {
+    if (this.#isBlackholed) return;
+    const { delayMs = 0, jitterMs = 0 } = this.#impairment();
     const dueMs = Math.max(this.#held.at(-1)?.dueMs ?? 0, performance.now() + delayMs + jitterMs * this.#random());
-    for (let at = 0; at < bytes.length; at += chunkBytes) {
-      this.#held.push({ bytes: bytes.subarray(at, at + chunkBytes), dueMs });
+    for (let offset = 0; offset < bytes.length; offset += chunkBytes) {
+      this.#held.push({ bytes: bytes.subarray(offset, offset + chunkBytes), dueMs });
     }
     this.#heldBytes += bytes.length;
     if (this.#heldBytes >= maxHeldBytes) this.#from.pause();
-    if (this.#timer === undefined) this.wake();
+    if (this.#timer === undefined) this.flush();
   }
 
   #close(ending: 'end' | 'close'): void {
-    if (this.#forgotten) this.#from.destroy();
+    if (this.#isBlackholed) this.#from.destroy();
     if (this.#ending === 'close') return;
     this.#ending = ending;
-    if (this.#timer === undefined) this.wake();
+    if (this.#timer === undefined) this.flush();
   }
 }
 

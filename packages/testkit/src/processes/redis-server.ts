@@ -1,4 +1,4 @@
-// A Redis server of its own, from the program that Debian installs. The machine's own service is not touched.
+// A temporary Redis server, independent of any system service.
 import { Child } from './child.ts';
 import { programPath } from './requires.ts';
 import { stablePorts } from './stable-ports.ts';
@@ -21,7 +21,7 @@ export class RedisServer implements AsyncDisposable {
     this.#child = this.#run();
   }
 
-  /** Where `requires('redis')` found nothing missing. `durable`: what it acknowledged is on the disk; otherwise it writes nothing there. */
+  /** Starts the server, without persistence if `durable` is false. Guard the test with `requires('redis')`. */
   static async start({ durable = true }: { readonly durable?: boolean } = {}): Promise<RedisServer> {
     const [port = 0] = await stablePorts(1);
     const settings = durable ? ['--appendonly', 'yes', '--appendfsync', 'always'] : ['--appendonly', 'no'];
@@ -35,7 +35,7 @@ export class RedisServer implements AsyncDisposable {
     }
   }
 
-  /** kill -9, and the same command again. */
+  /** Kills the server with SIGKILL and starts it again on the same data. */
   async restart(): Promise<void> {
     await this.#child[Symbol.asyncDispose]();
     this.#child = this.#run();
@@ -50,9 +50,9 @@ export class RedisServer implements AsyncDisposable {
   #run(): Child {
     const program = programPath('redis');
     if (program === undefined) throw new Error('this machine has no Redis');
-    const place = ['--bind', '127.0.0.1', '--port', `${this.#port}`, '--dir', this.#directory.path, '--save', ''];
-    // A title of its own would be written over the environment, by which what a test leaves behind is found.
-    return new Child([...place, '--set-proc-title', 'no', ...this.#settings], { program });
+    const flags = ['--bind', '127.0.0.1', '--port', `${this.#port}`, '--dir', this.#directory.path, '--save', ''];
+    // Setting the process title would overwrite the environment, which family.ts needs to find the process.
+    return new Child([...flags, '--set-proc-title', 'no', ...this.#settings], { program });
   }
 
   async #ready(): Promise<void> {

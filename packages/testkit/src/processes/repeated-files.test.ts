@@ -4,7 +4,7 @@ import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { Child } from './child.ts';
-import { printed } from './conclave-program.ts';
+import { readOutput } from './conclave-program.ts';
 import { temporaryDirectory } from './temporary-directory.ts';
 
 const testkit = join(import.meta.dirname, '../..');
@@ -65,11 +65,11 @@ ${body}
     () => writeFileSync(failure, ''),
     () => {},
   );
-  const { code } = await runner.ended(runTimeoutMs);
+  const { code } = await runner.waitForExit(runTimeoutMs);
   await printedFailure;
   return {
     code,
-    lines: printed(runner, 'stdout').split('\n'),
+    lines: readOutput(runner, 'stdout').split('\n'),
     loaded: existsSync(log) ? readFileSync(log, 'utf8').trim().split('\n') : [],
   };
 }

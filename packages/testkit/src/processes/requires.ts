@@ -1,4 +1,4 @@
-// What a test may need of the system that is not everywhere. `test(name, { skip: requires('strace') }, …)`.
+// Skips tests that need something this machine lacks: `test(name, { skip: requires('strace') }, …)`.
 import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
@@ -29,32 +29,32 @@ const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   systemd: ['systemd-analyze'],
 };
 
-/** The reason to skip, or false. Under CONCLAVE_REQUIRE=all the runner counts a skip as a failure. */
+/** Returns the reason to skip, or false. With CONCLAVE_REQUIRE=all, the runner counts a skip as a failure. */
 export function requires(...facilities: readonly Facility[]): string | false {
-  const missing = facilities.flatMap((facility) => absence(facility) ?? []);
+  const missing = facilities.flatMap((facility) => describeIfMissing(facility) ?? []);
   return missing.length > 0 ? `this machine has ${missing.join(' and ')}` : false;
 }
 
-/** The path of a program that `requires` found. */
+/** Returns the path of the facility's executable, if it is installed. */
 export function programPath(facility: Facility): string | undefined {
   for (const name of programs[facility] ?? []) {
-    for (const folder of folders()) {
+    for (const folder of searchPath()) {
       if (isExecutable(join(folder, name))) return join(folder, name);
     }
   }
   return undefined;
 }
 
-/** Where Debian puts the programs of a PostgreSQL server, one folder a version, and not into the PATH. */
+/** Debian installs the PostgreSQL server here, one folder per version, outside PATH. */
 const postgresVersions = '/usr/lib/postgresql';
 
-function folders(): string[] {
+function searchPath(): string[] {
   const versions = existsSync(postgresVersions) ? readdirSync(postgresVersions) : [];
   const path = (process.env['PATH'] ?? '').split(delimiter);
   return [...path, ...versions.map((version) => join(postgresVersions, version, 'bin'))];
 }
 
-function absence(facility: Facility): string | undefined {
+function describeIfMissing(facility: Facility): string | undefined {
   if (facility === 'root') return process.getuid?.() === 0 ? undefined : 'no root for this test';
   if (facility === 'linux') return process.platform === 'linux' ? undefined : 'no Linux';
   return programPath(facility) === undefined ? `no ${facility}` : undefined;

@@ -1,31 +1,34 @@
-// A disk of its own for one member, which can be filled to the last byte and emptied again.
+// A dedicated file system for one member, which a test can fill up and free again.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, rmSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { unmountBelow } from './mounts.ts';
 
-/** More than a member wants to have free (256 MiB) and what it sets aside (96 MiB); the image behind it is sparse. */
+/** Exceeds a member's minimum free space (256 MiB) plus its reserve (96 MiB). The image is sparse. */
 const diskMib = 1024;
 
 export class SmallDisk implements Disposable {
-  /** Where the file system is. */
+  /** Mount point. */
   readonly path: string;
-  readonly #place: string;
+  readonly #folder: string;
 
-  private constructor(place: string) {
-    this.#place = place;
-    this.path = join(place, 'disk');
+  private constructor(folder: string) {
+    this.#folder = folder;
+    this.path = join(folder, 'disk');
   }
 
-  /** A loop-mounted ext4 in the new folder `place`, or the reason why there is none. */
-  static mount(place: string): SmallDisk | string {
+  /** Loop-mounts an ext4 image in a new folder. Returns the reason if that is not possible. */
+  static mount(folder: string): SmallDisk | string {
     if (process.platform !== 'linux') return 'a loop-mounted disk needs Linux';
     if (process.getuid?.() !== 0) return 'mounting a disk needs root';
-    const disk = new SmallDisk(place);
+    const disk = new SmallDisk(folder);
     mkdirSync(disk.path, { recursive: true });
-    const failure = run(place, `truncate -s ${diskMib}M image && mkfs.ext4 -q -m 0 image && mount -o loop image disk`);
+    const failure = runScript(
+      folder,
+      `truncate -s ${diskMib}M image && mkfs.ext4 -q -m 0 image && mount -o loop image disk`,
+    );
     if (failure === null) return disk;
-    rmSync(place, { recursive: true });
+    rmSync(folder, { recursive: true });
     return `no loop-mounted file system: ${failure}`;
   }
 
@@ -34,18 +37,18 @@ export class SmallDisk implements Disposable {
     return bavail * bsize;
   }
 
-  /** Nothing more can be written. */
+  /** Fills the disk to the last byte. */
   fill(): void {
     this.#run(`fallocate -l ${this.freeBytes} other || true; cat /dev/zero > rest || true`);
   }
 
-  /** So much is left. */
+  /** Fills the disk until only `bytes` are free. */
   fillExcept(bytes: number): void {
     this.#run(`fallocate -l ${this.freeBytes - bytes} other`);
   }
 
   #run(script: string): void {
-    const failure = run(this.path, script);
+    const failure = runScript(this.path, script);
     if (failure !== null) throw new Error(failure);
   }
 
@@ -55,20 +58,20 @@ export class SmallDisk implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    unmountBelow(this.#place);
-    rmSync(this.#place, { recursive: true, force: true });
+    unmountBelow(this.#folder);
+    rmSync(this.#folder, { recursive: true, force: true });
   }
 }
 
 export interface Disks extends Disposable {
   readonly byMember: ReadonlyMap<number, SmallDisk>;
-  /** Why there are fewer than were asked for. */
+  /** Why a disk could not be mounted, or `null` if all were. */
   readonly reason: string | null;
-  /** Where the member has its data, on its own disk; undefined without one. */
+  /** Returns the member's data directory, or `undefined` if the member has no disk. */
   directoryOf(id: number): string | undefined;
 }
 
-/** One for each member, in the folder `folder`. */
+/** Mounts one disk per member under `folder`. */
 export function mountDisks(folder: string, members: number): Disks {
   const byMember = new Map<number, SmallDisk>();
   let reason: string | null = null;
@@ -90,8 +93,8 @@ export function mountDisks(folder: string, members: number): Disks {
   };
 }
 
-/** Null, or the last thing that it said. */
-function run(place: string, script: string): string | null {
-  const { status, stderr } = spawnSync('sh', ['-c', script], { cwd: place, encoding: 'utf8' });
+/** Runs a shell script. Returns null on success, otherwise the last line of stderr. */
+function runScript(folder: string, script: string): string | null {
+  const { status, stderr } = spawnSync('sh', ['-c', script], { cwd: folder, encoding: 'utf8' });
   return status === 0 ? null : (stderr.trim().split('\n').at(-1) ?? `exit ${status}`);
 }

@@ -7,7 +7,7 @@ export interface TemporaryDirectory extends Disposable {
   readonly path: string;
 }
 
-/** Bound with `using`, or removed when this process ends, however it ends. Set CONCLAVE_KEEP=1 to look at what is in it. */
+/** Creates a directory that is removed on disposal or when this process exits, unless CONCLAVE_KEEP=1 is set. */
 export function temporaryDirectory(): TemporaryDirectory {
   const path = mkdtempSync(join(tmpdir(), 'conclave-test-'));
   if (process.env['CONCLAVE_KEEP'] === '1') return { path, [Symbol.dispose]: () => {} };

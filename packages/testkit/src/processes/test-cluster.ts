@@ -1,10 +1,9 @@
-// Member processes as an operator runs them: each with the one command that is the same at its first start and at every later one.
+// A cluster of real `conclave server` processes in a temporary directory.
 import { join } from 'node:path';
 import { type Client, connect } from '@conclave/client';
+import { identifyClient, identifyPeer } from './callers.ts';
 import type { Child } from './child.ts';
-import { clientCaller } from './client-caller.ts';
-import { conclave, conclaveWithin } from './conclave-program.ts';
-import { peerCaller } from './peer-caller.ts';
+import { conclave, conclaveWithFileLimit } from './conclave-program.ts';
 import { Proxy } from './proxy.ts';
 import { stablePorts } from './stable-ports.ts';
 import { type TemporaryDirectory, temporaryDirectory } from './temporary-directory.ts';
@@ -17,65 +16,64 @@ export interface ClusterOptions {
   readonly heartbeatMs?: number;
   readonly electionMs?: number;
   /**
-   * `peers`: the founders reach one another through a proxy in front of each, which `links` holds. `everything`: so do members that join, and
-   * clients, for whom `doors` holds the proxies; the addresses on record are the proxies'.
+   * Routes traffic through proxies, whose addresses the members advertise. `peers` covers the links between the initial
+   * members. `everything` also covers clients and members that join later.
    */
   readonly proxied?: 'peers' | 'everything';
-  /** Where a founder has its data, instead of in a directory beside the others'. */
+  /** Overrides the data directory of an initial member. */
   readonly directoryOf?: (id: number) => string | undefined;
   readonly logLevel?: 'info' | 'warn';
   /** Limit of open files of each member process (`ulimit -n`). */
   readonly maxOpenFiles?: number;
-  /** Of every member process, beside this one's. */
+  /** Additional environment variables for the members. */
   readonly env?: Readonly<Record<string, string>>;
-  /** Pages that may connect. */
+  /** Browser origin that may connect. */
   readonly allowOrigin?: string;
 }
 
-interface MemberPlan {
+interface MemberSpec {
   readonly id: number;
   readonly clientPort: number;
   readonly peerPort: number;
   readonly directory: string;
-  /** Of a member that joins. Null: a founder. */
+  /** Join token, or `null` for an initial member. */
   readonly token: string | null;
 }
 
-/** Where a member that is to come will be found. */
-export interface Site {
+/** Ports and proxies allocated for a member that is about to join. */
+export interface MemberAddress {
   readonly clientPort: number;
   readonly peerPort: number;
-  /** As `conclave member add` takes it. */
+  /** Client and peer URL, in the format of `conclave member add`. */
   readonly urls: string;
-  readonly link?: Proxy;
-  readonly door?: Proxy;
+  readonly peerProxy?: Proxy;
+  readonly clientProxy?: Proxy;
 }
 
-/** Far more than an election takes on a loaded machine. */
-export const patienceMs = 30_000;
+/** Default timeout for waits in tests. Far longer than an election takes on a loaded machine. */
+export const waitTimeoutMs = 30_000;
 
 export class TestCluster implements AsyncDisposable {
   readonly name: string;
   readonly directory: TemporaryDirectory;
-  /** By the id of the member that peers reach through it. They know which member a connection comes from, by its id. */
-  readonly links: Map<number, Proxy> = new Map();
-  /** By the id of the member that clients reach through it. */
-  readonly doors: Map<number, Proxy> = new Map();
-  readonly #plans: MemberPlan[];
-  /** What all members are started with. */
-  readonly #flags: readonly string[];
-  /** All founders, also those that were removed: from them the cluster has its id. */
-  #founders: readonly string[] = [];
-  /** Where members that joined are told the others are, since all have moved. */
-  #moved: readonly string[] = [];
+  /** Proxy in front of each member's peer port. Callers are identified by their member id. */
+  readonly peerProxies: Map<number, Proxy> = new Map();
+  /** Proxy in front of each member's client port. */
+  readonly clientProxies: Map<number, Proxy> = new Map();
+  readonly #specs: MemberSpec[];
+  readonly #commonFlags: readonly string[];
+  /** `--member` flags of the initial members. Removed ones stay, because the cluster id derives from the list. */
+  #initialMemberFlags: readonly string[] = [];
+  /** `--member` flags that give joined members the new addresses after `move`. */
+  #movedMemberFlags: readonly string[] = [];
   readonly #running = new Map<number, Child>();
   readonly #env: Readonly<Record<string, string>>;
   readonly #maxOpenFiles: number | undefined;
-  readonly #everyRun: { readonly id: number; readonly child: Child }[] = [];
+  readonly #processes: { readonly id: number; readonly child: Child }[] = [];
 
   private constructor(
     directory: TemporaryDirectory,
-    plans: MemberPlan[],
+    specs: MemberSpec[],
     {
       allowOrigin,
       electionMs = 500,
@@ -88,30 +86,30 @@ export class TestCluster implements AsyncDisposable {
   ) {
     this.name = name;
     this.directory = directory;
-    this.#plans = plans;
+    this.#specs = specs;
     this.#env = env;
     this.#maxOpenFiles = maxOpenFiles;
     const times = ['--heartbeat-ms', `${heartbeatMs}`, '--election-ms', `${electionMs}`];
     const origins = allowOrigin === undefined ? [] : ['--allow-origin', allowOrigin];
-    this.#flags = [...times, ...origins, '--log-level', logLevel];
+    this.#commonFlags = [...times, ...origins, '--log-level', logLevel];
   }
 
-  /** Resolves when a leader serves. */
+  /** Starts all members and waits for a leader. */
   static async start(options: ClusterOptions = {}): Promise<TestCluster> {
     const count = options.members ?? 3;
     const directory = temporaryDirectory();
     const ports = await stablePorts(2 * count);
-    const plans = Array.from({ length: count }, (_, at) => ({
-      id: at + 1,
-      clientPort: ports[2 * at] ?? 0,
-      peerPort: ports[2 * at + 1] ?? 0,
-      directory: options.directoryOf?.(at + 1) ?? join(directory.path, `member-${at + 1}`),
+    const specs = Array.from({ length: count }, (_, index) => ({
+      id: index + 1,
+      clientPort: ports[2 * index] ?? 0,
+      peerPort: ports[2 * index + 1] ?? 0,
+      directory: options.directoryOf?.(index + 1) ?? join(directory.path, `member-${index + 1}`),
       token: null,
     }));
-    const cluster = new TestCluster(directory, plans, options);
+    const cluster = new TestCluster(directory, specs, options);
     try {
-      for (const plan of plans) await cluster.#proxy(plan, options);
-      cluster.#founders = cluster.#flagsOf(plans);
+      for (const spec of specs) await cluster.#startProxies(spec, options);
+      cluster.#initialMemberFlags = cluster.#memberFlags(specs);
       for (const id of cluster.ids) cluster.run(id);
       await cluster.leader();
       return cluster;
@@ -122,14 +120,14 @@ export class TestCluster implements AsyncDisposable {
   }
 
   get ids(): number[] {
-    return this.#plans.map(({ id }) => id);
+    return this.#specs.map(({ id }) => id);
   }
 
   get endpoints(): string[] {
     return this.ids.map((id) => this.endpoint(id));
   }
 
-  /** For programs that are to find this cluster. */
+  /** Environment that points the CLI and the examples at this cluster. */
   get environment(): Readonly<Record<string, string>> {
     return { CONCLAVE_ENDPOINTS: this.endpoints.join(',') };
   }
@@ -139,97 +137,111 @@ export class TestCluster implements AsyncDisposable {
   }
 
   endpoint(id: number): string {
-    return `ws://127.0.0.1:${this.#plan(id).clientPort}`;
+    return `ws://127.0.0.1:${this.#spec(id).clientPort}`;
   }
 
   directoryOf(id: number): string {
-    return this.#plan(id).directory;
+    return this.#spec(id).directory;
   }
 
-  /** What follows `conclave` to run this member. */
+  /** Returns the `conclave` arguments that start or restart the member. */
   commandOf(id: number): string[] {
-    const { clientPort, directory, peerPort, token } = this.#plan(id);
+    const { clientPort, directory, peerPort, token } = this.#spec(id);
     const listen = [
-      ...(this.links.has(id) ? ['--listen-peer', `127.0.0.1:${peerPort}`] : []),
-      ...(this.doors.has(id) ? ['--listen', `127.0.0.1:${clientPort}`] : []),
+      ...(this.peerProxies.has(id) ? ['--listen-peer', `127.0.0.1:${peerPort}`] : []),
+      ...(this.clientProxies.has(id) ? ['--listen', `127.0.0.1:${clientPort}`] : []),
     ];
     if (token !== null) {
-      return ['server', '--data', directory, '--join', token, ...this.#moved, ...this.#flags, ...listen];
+      return [
+        'server',
+        '--data',
+        directory,
+        '--join',
+        token,
+        ...this.#movedMemberFlags,
+        ...this.#commonFlags,
+        ...listen,
+      ];
     }
-    const cluster = ['--cluster', this.name, ...this.#founders];
-    return ['server', '--data', directory, '--id', `${id}`, ...cluster, ...this.#flags, ...listen];
+    const cluster = ['--cluster', this.name, ...this.#initialMemberFlags];
+    return ['server', '--data', directory, '--id', `${id}`, ...cluster, ...this.#commonFlags, ...listen];
   }
 
-  #flagsOf(plans: readonly MemberPlan[]): string[] {
-    return plans.flatMap(({ id }) => ['--member', `${id}=${this.urlsOf(id).join(',')}`]);
+  #memberFlags(specs: readonly MemberSpec[]): string[] {
+    return specs.flatMap(({ id }) => ['--member', `${id}=${this.urlsOf(id).join(',')}`]);
   }
 
-  /** For clients, and for peers. */
+  /** Returns the member's advertised client and peer URLs. Unlike `endpoint`, they lead through the proxies. */
   urlsOf(id: number): [string, string] {
-    const plan = this.#plan(id);
-    const clientPort = this.doors.get(id)?.port ?? plan.clientPort;
-    const peerPort = this.links.get(id)?.port ?? plan.peerPort;
+    const spec = this.#spec(id);
+    const clientPort = this.clientProxies.get(id)?.port ?? spec.clientPort;
+    const peerPort = this.peerProxies.get(id)?.port ?? spec.peerPort;
     return [`ws://127.0.0.1:${clientPort}`, `ws://127.0.0.1:${peerPort}`];
   }
 
-  /** For a member that is to be added. */
-  async site(): Promise<Site> {
+  async allocateAddress(): Promise<MemberAddress> {
     const [clientPort = 0, peerPort = 0] = await stablePorts(2);
-    if (this.doors.size === 0) {
+    if (this.clientProxies.size === 0) {
       return { clientPort, peerPort, urls: `ws://127.0.0.1:${clientPort},ws://127.0.0.1:${peerPort}` };
     }
-    const link = await peerProxy(peerPort);
-    const door = await clientProxy(clientPort);
-    return { clientPort, peerPort, urls: `ws://127.0.0.1:${door.port},ws://127.0.0.1:${link.port}`, link, door };
+    const peerProxy = await startPeerProxy(peerPort);
+    const clientProxy = await startClientProxy(clientPort);
+    return {
+      clientPort,
+      peerPort,
+      urls: `ws://127.0.0.1:${clientProxy.port},ws://127.0.0.1:${peerProxy.port}`,
+      peerProxy,
+      clientProxy,
+    };
   }
 
-  /** Runs a member that was added. */
-  join(id: number, token: string, { clientPort, door, link, peerPort }: Site): Child {
-    if (link !== undefined) this.links.set(id, link);
-    if (door !== undefined) this.doors.set(id, door);
-    this.#plans.push({ id, clientPort, peerPort, directory: join(this.directory.path, `member-${id}`), token });
+  /** Starts a member with the token from `conclave member add`. */
+  join(id: number, token: string, { clientPort, clientProxy, peerProxy, peerPort }: MemberAddress): Child {
+    if (peerProxy !== undefined) this.peerProxies.set(id, peerProxy);
+    if (clientProxy !== undefined) this.clientProxies.set(id, clientProxy);
+    this.#specs.push({ id, clientPort, peerPort, directory: join(this.directory.path, `member-${id}`), token });
     return this.run(id);
   }
 
-  /** It was removed, and its process is ended. */
+  /** Kills and forgets a member that was removed from the cluster. */
   async discard(id: number): Promise<void> {
     if (this.#running.has(id)) await this.kill(id);
-    this.#plans.splice(this.#plans.indexOf(this.#plan(id)), 1);
-    for (const proxies of [this.links, this.doors]) {
+    this.#specs.splice(this.#specs.indexOf(this.#spec(id)), 1);
+    for (const proxies of [this.peerProxies, this.clientProxies]) {
       await proxies.get(id)?.[Symbol.asyncDispose]();
       proxies.delete(id);
     }
   }
 
-  /** Gives all members, of which none runs and no founder was removed, other addresses: their command lines tell of them. */
+  /** Assigns new ports to all members. They must be stopped, and no initial member may have been removed. */
   async move(): Promise<void> {
-    const ports = await stablePorts(2 * this.#plans.length);
-    for (const [at, plan] of this.#plans.entries()) {
-      this.#plans[at] = { ...plan, clientPort: ports[2 * at] ?? 0, peerPort: ports[2 * at + 1] ?? 0 };
+    const ports = await stablePorts(2 * this.#specs.length);
+    for (const [index, spec] of this.#specs.entries()) {
+      this.#specs[index] = { ...spec, clientPort: ports[2 * index] ?? 0, peerPort: ports[2 * index + 1] ?? 0 };
     }
-    this.#founders = this.#flagsOf(this.#plans.filter(({ token }) => token === null));
-    this.#moved = this.#flagsOf(this.#plans);
+    this.#initialMemberFlags = this.#memberFlags(this.#specs.filter(({ token }) => token === null));
+    this.#movedMemberFlags = this.#memberFlags(this.#specs);
   }
 
   member(id: number): Child {
     const child = this.#running.get(id);
-    if (child === undefined) throw new Error(`member ${id} does not run`);
+    if (child === undefined) throw new Error(`member ${id} is not running`);
     return child;
   }
 
-  /** Starts the member; `leader` or `ready` wait for it. */
+  /** Starts the member. Use `ready` or `leader` to wait for it. */
   run(id: number): Child {
     const options = { env: this.#env };
     const child =
       this.#maxOpenFiles === undefined
         ? conclave(this.commandOf(id), options)
-        : conclaveWithin(this.#maxOpenFiles, this.commandOf(id), options);
+        : conclaveWithFileLimit(this.#maxOpenFiles, this.commandOf(id), options);
     this.#running.set(id, child);
-    this.#everyRun.push({ id, child });
+    this.#processes.push({ id, child });
     return child;
   }
 
-  /** SIGSTOP until the answer is disposed of. */
+  /** Pauses the members with SIGSTOP until the result is disposed. */
   pause(...ids: readonly number[]): Disposable {
     const paused = ids.map((id) => this.member(id).pause());
     return {
@@ -239,31 +251,31 @@ export class TestCluster implements AsyncDisposable {
     };
   }
 
-  /** kill -9, of all given at the same moment. */
+  /** Kills the members simultaneously with SIGKILL. */
   async kill(...ids: readonly number[]): Promise<void> {
     for (const id of ids) this.member(id).signal('SIGKILL');
     await Promise.all(ids.map(async (id) => this.member(id).kill()));
     for (const id of ids) this.#running.delete(id);
   }
 
-  /** The member that says itself that it leads, and most of the running ones agree. */
+  /** Waits until a majority, including the leader itself, agrees on a leader other than `except`. */
   async leader(except?: number): Promise<number> {
     return waitFor(
       async () => {
         const views = await Promise.all(
           [...this.#running.keys()].map(async (id) => [id, await this.#leaderSeenBy(id)] as const),
         );
-        const own = views.find(([id, seen]) => id === seen && id !== except)?.[0];
-        return own !== undefined && 2 * views.filter(([, seen]) => seen === own).length > this.#plans.length
-          ? own
+        const leader = views.find(([id, seen]) => id === seen && id !== except)?.[0];
+        return leader !== undefined && 2 * views.filter(([, seen]) => seen === leader).length > this.#specs.length
+          ? leader
           : null;
       },
-      patienceMs,
+      waitTimeoutMs,
       () => `no leader\n${this.output()}`,
     );
   }
 
-  /** Of those the first that says of itself that it leads, as of now; there may be two, of different terms. */
+  /** Returns the first of these members that considers itself the leader, without waiting. It may be stale. */
   async leaderAmong(ids: readonly number[]): Promise<number | null> {
     const views = await Promise.all(ids.map(async (id) => [id, await this.#leaderSeenBy(id)] as const));
     return views.find(([id, seen]) => id === seen)?.[0] ?? null;
@@ -274,11 +286,11 @@ export class TestCluster implements AsyncDisposable {
     return this.ids.filter((id) => id !== leader && this.#running.has(id));
   }
 
-  /** The member knows a leader: what is asked of it is answered. */
+  /** Waits until the member knows a leader and serves requests. */
   async ready(id: number): Promise<void> {
     await waitFor(
       async () => this.isReady(id),
-      patienceMs,
+      waitTimeoutMs,
       () => `member ${id} is not ready\n${this.output()}`,
     );
   }
@@ -287,43 +299,43 @@ export class TestCluster implements AsyncDisposable {
     return (await this.#leaderSeenBy(id)) !== null;
   }
 
-  /** All processes that were started, one behind the other, also those that have ended. */
-  get everyRun(): readonly { readonly id: number; readonly child: Child }[] {
-    return this.#everyRun;
+  /** All member processes in start order, including those that have exited. */
+  get processes(): readonly { readonly id: number; readonly child: Child }[] {
+    return this.#processes;
   }
 
   output(): string {
     return [...this.#running].map(([id, child]) => `member ${id}:\n${child.output()}`).join('\n');
   }
 
-  /** Goes on when something of it fails: what is left over would hang the test or spoil the next one. */
+  /** Disposes every part even if one fails, because leftovers would hang this test or disturb the next. */
   async [Symbol.asyncDispose](): Promise<void> {
-    const parts = [...this.#running.values(), ...this.links.values(), ...this.doors.values()];
-    const ends = await Promise.allSettled(parts.map(async (part) => part[Symbol.asyncDispose]()));
+    const parts = [...this.#running.values(), ...this.peerProxies.values(), ...this.clientProxies.values()];
+    const results = await Promise.allSettled(parts.map(async (part) => part[Symbol.asyncDispose]()));
     this.directory[Symbol.dispose]();
-    const failed = ends.find((end) => end.status === 'rejected');
+    const failed = results.find((result) => result.status === 'rejected');
     if (failed !== undefined) throw failed.reason;
   }
 
-  async #proxy({ id, clientPort, peerPort }: MemberPlan, { proxied }: ClusterOptions): Promise<void> {
-    if (proxied !== undefined) this.links.set(id, await peerProxy(peerPort));
-    if (proxied === 'everything') this.doors.set(id, await clientProxy(clientPort));
+  async #startProxies({ id, clientPort, peerPort }: MemberSpec, { proxied }: ClusterOptions): Promise<void> {
+    if (proxied !== undefined) this.peerProxies.set(id, await startPeerProxy(peerPort));
+    if (proxied === 'everything') this.clientProxies.set(id, await startClientProxy(clientPort));
   }
 
-  #plan(id: number): MemberPlan {
-    const plan = this.#plans.find((one) => one.id === id);
-    if (plan === undefined) throw new Error(`there is no member ${id}`);
-    return plan;
+  #spec(id: number): MemberSpec {
+    const spec = this.#specs.find((one) => one.id === id);
+    if (spec === undefined) throw new Error(`there is no member ${id}`);
+    return spec;
   }
 
   async #leaderSeenBy(id: number): Promise<number | null> {
     try {
-      const url = `http://127.0.0.1:${this.#plan(id).clientPort}/readyz`;
+      const url = `http://127.0.0.1:${this.#spec(id).clientPort}/readyz`;
       const response = await fetch(url, { signal: AbortSignal.timeout(probeTimeoutMs) });
       const match = /leader: member (\d+)/.exec(await response.text());
       return match === null || !response.ok ? null : Number(match[1]);
     } catch {
-      // It is down, stopped, or not up yet.
+      // The member is down, paused or still starting.
       return null;
     }
   }
@@ -331,10 +343,10 @@ export class TestCluster implements AsyncDisposable {
 
 const probeTimeoutMs = 1_000;
 
-async function clientProxy(targetPort: number): Promise<Proxy> {
-  return Proxy.start({ targetPort, callerOf: clientCaller });
+async function startClientProxy(targetPort: number): Promise<Proxy> {
+  return Proxy.start({ targetPort, identifyCaller: identifyClient });
 }
 
-async function peerProxy(targetPort: number): Promise<Proxy> {
-  return Proxy.start({ targetPort, callerOf: peerCaller });
+async function startPeerProxy(targetPort: number): Promise<Proxy> {
+  return Proxy.start({ targetPort, identifyCaller: identifyPeer });
 }

@@ -1,9 +1,11 @@
-// Waiting for a condition instead of sleeping.
 import { setTimeout as delay } from 'node:timers/promises';
 
 const pollMs = 10;
 
-/** Resolves with the first value that is not false, null or undefined. `describe` tells a failing test what was there instead. */
+/**
+ * Polls `condition` and returns its first result that is not false, null or undefined. On timeout, the error includes
+ * the result of `describe`.
+ */
 export async function waitFor<T>(
   condition: () => T | Promise<T>,
   timeoutMs: number,
@@ -13,7 +15,7 @@ export async function waitFor<T>(
   for (;;) {
     const value = await condition();
     if (value !== false && value !== null && value !== undefined) return value as Exclude<T, false | null | undefined>;
-    if (performance.now() >= deadline) throw new Error(`not so after ${timeoutMs} ms: ${describe()}`);
+    if (performance.now() >= deadline) throw new Error(`condition not met within ${timeoutMs} ms: ${describe()}`);
     await delay(pollMs);
   }
 }

@@ -8,9 +8,9 @@ import type { HistoryRecord, OperationRecord } from '../history/record.ts';
 import { HistoryRecorder, monotonicNs } from '../history/recorder.ts';
 import { dumpTruth } from '../pressure/recorded-watch.ts';
 import { Child, type ChildOptions } from '../processes/child.ts';
-import type { Direction, Weather } from '../processes/proxy.ts';
+import type { Direction, Impairment } from '../processes/proxy.ts';
 import { type TemporaryDirectory, temporaryDirectory } from '../processes/temporary-directory.ts';
-import { patienceMs, type TestCluster } from '../processes/test-cluster.ts';
+import { type TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { checkGuardedWrites } from './guarded-writes.ts';
 import { guardedKey, type WorkerPlan } from './plan.ts';
@@ -75,12 +75,12 @@ export class Worker implements AsyncDisposable {
 
   /** It was told that what it held under this fence is gone. */
   async losing(fence: number): Promise<void> {
-    await this.child.line(new RegExp(`^lost ${fence}$`), patienceMs);
+    await this.child.line(new RegExp(`^lost ${fence}$`), waitTimeoutMs);
   }
 
   /** What became of the use that it tried after it had lost what it held under this fence. */
   async late(fence: number): Promise<string> {
-    const line = await this.child.line(new RegExp(`^late ${fence} `), patienceMs);
+    const line = await this.child.line(new RegExp(`^late ${fence} `), waitTimeoutMs);
     return line.split(' ')[2] ?? '';
   }
 
@@ -98,7 +98,7 @@ export class Worker implements AsyncDisposable {
   }
 
   async #until<T>(condition: () => T | undefined): Promise<NonNullable<T>> {
-    const found = await waitFor(condition, patienceMs, () => `${this.name}:\n${this.child.output()}`);
+    const found = await waitFor(condition, waitTimeoutMs, () => `${this.name}:\n${this.child.output()}`);
     return found as NonNullable<T>;
   }
 }
@@ -121,7 +121,7 @@ export class Contest implements AsyncDisposable {
   static async start(cluster: TestCluster, options: ContestOptions): Promise<Contest> {
     const contest = new Contest(cluster, options);
     try {
-      const line = await contest.#resource.line(/^listening on \d+$/, patienceMs);
+      const line = await contest.#resource.line(/^listening on \d+$/, waitTimeoutMs);
       contest.#resourceUrl = `http://127.0.0.1:${/\d+$/.exec(line)?.[0]}`;
       return contest;
     } catch (error) {
@@ -153,14 +153,14 @@ export class Contest implements AsyncDisposable {
 
   /** Of the connections of one worker to all members, on a cluster whose clients are proxied; until `heal`. */
   cut({ name }: Worker, ...directions: readonly Direction[]): void {
-    const weather = (direction: Direction): Weather => ({ cut: directions.includes(direction) });
-    for (const door of this.#cluster.doors.values()) {
+    const weather = (direction: Direction): Impairment => ({ cut: directions.includes(direction) });
+    for (const door of this.#cluster.clientProxies.values()) {
       door.setFor(name, { forward: weather('forward'), backward: weather('backward') });
     }
   }
 
   heal(): void {
-    for (const door of this.#cluster.doors.values()) door.heal();
+    for (const door of this.#cluster.clientProxies.values()) door.heal();
   }
 
   /** Who stands behind those that hold or wait already. */
@@ -170,7 +170,7 @@ export class Contest implements AsyncDisposable {
     const name = { kind, name: new TextEncoder().encode(subject) };
     await waitFor(
       async () => (await client.perform({ type: 'lock', name })).lock.queue.length === count,
-      patienceMs,
+      waitTimeoutMs,
       () => this.#workers.map((one) => `${one.name}:\n${one.child.output()}`).join('\n'),
     );
   }

@@ -3,7 +3,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Client, ConclaveError, connect, type Lock, type Session } from '@conclave/client';
 import { HistoryRecorder } from '../history/recorder.ts';
-import { authorOf } from '../processes/client-caller.ts';
+import { callerTag } from '../processes/callers.ts';
 import { guardedKey, type WorkerPlan } from './plan.ts';
 
 const pauseMs = 15;
@@ -16,7 +16,7 @@ let writes = 0;
 
 await using client = await connect({
   endpoints: plan.endpoints,
-  author: authorOf(name),
+  author: callerTag(name),
   metadata: { application: name },
 });
 for (let life = 1; ; life++) {
