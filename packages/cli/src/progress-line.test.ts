@@ -29,17 +29,17 @@ test('long work has a line on the terminal that says how far it is, and is gone 
   let nowMs = 0;
   const work = async (onProgress?: OnProgress): Promise<void> => {
     const steps = [
-      { doing: 'opening', done: 0, total: null, unit: 'bytes' },
-      { doing: 'reading', done: 1_000_000, total: 4_000_000, unit: 'bytes' },
-      { doing: 'reading', done: 5_000_000, total: 4_000_000, unit: 'bytes' },
-      { doing: 'closing', done: 0, total: null, unit: 'bytes' },
-      { doing: 'applying what is in the log', done: 7, total: 7, unit: 'entries' },
+      { phase: 'opening', done: 0, total: null, unit: 'bytes' },
+      { phase: 'reading', done: 1_000_000, total: 4_000_000, unit: 'bytes' },
+      { phase: 'reading', done: 5_000_000, total: 4_000_000, unit: 'bytes' },
+      { phase: 'closing', done: 0, total: null, unit: 'bytes' },
+      { phase: 'applying what is in the log', done: 7, total: 7, unit: 'entries' },
     ] as const;
     for (const step of steps) {
       onProgress?.(step);
       // Too soon for a person.
       onProgress?.({ ...step, done: step.done + 1 });
-      nowMs += step.doing === 'reading' ? 100 : 0;
+      nowMs += step.phase === 'reading' ? 100 : 0;
     }
     throw new Error('the disk is full');
   };

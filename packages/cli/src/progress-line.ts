@@ -32,8 +32,8 @@ export async function withProgress<T>(
   let painted = '';
   const paint: OnProgress = (progress) => {
     // What comes next may take long and say nothing more.
-    if (progress.doing === painted && nowMs() - paintedMs < paintMs) return;
-    painted = progress.doing;
+    if (progress.phase === painted && nowMs() - paintedMs < paintMs) return;
+    painted = progress.phase;
     paintedMs = nowMs();
     // One cell less than there are: some terminals begin a new line behind the last one.
     terminal.write(`${eraseLine}${lineOf(progress).slice(0, (terminal.columns ?? widthWhereUnknown) - 1)}`);
@@ -45,8 +45,8 @@ export async function withProgress<T>(
   }
 }
 
-function lineOf({ doing, done, total, unit }: Progress): string {
-  const what = printable(doing);
+function lineOf({ phase, done, total, unit }: Progress): string {
+  const what = printable(phase);
   // A total that was an estimate, and too low, is none.
   if (total === null || total < done || total === 0)
     return done === 0 ? `${what} …` : `${what}  ${amount(done, unit)} ${named(unit)}`;

@@ -128,7 +128,7 @@ function missing(name: 'data' | 'id' | 'cluster'): string {
   return `${name}: it is missing (--${name}, $CONCLAVE_${name.toUpperCase()}, or ${name} in the file of --config)`;
 }
 
-export function memberOptionsOf(configuration: MemberConfiguration): MemberOptions {
+export function toMemberOptions(configuration: MemberConfiguration): MemberOptions {
   const { cluster, data, id, join, listen, listenPeer, members, ...rest } = configuration;
   const run = {
     ...rest,

@@ -8,13 +8,13 @@ export {
   type VerifiedData,
   verifyData,
 } from './backup/stopped-member.ts';
-export { type Trial, tryRestore } from './backup/trial.ts';
+export { type TestRestoreResult, testRestore } from './backup/trial.ts';
 export {
   type ConfigurationLayer,
   type MemberConfiguration,
-  memberOptionsOf,
   mergeConfiguration,
   readConfigurationFile,
+  toMemberOptions,
 } from './configuration.ts';
 export { OptionError } from './option-error.ts';
 export type { FoundingOptions, JoiningOptions, MemberOptions } from './options.ts';

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Environment, LostAcknowledgedError, Member, type MemberAddress, type MemberId } from '@conclave/member';
 import { originalClusterId } from '@conclave/protocol';
-import { condemnDirectory, initStorage, openStorage, readIdentity, type Storage } from '@conclave/storage';
+import { initStorage, openStorage, quarantineDirectory, readIdentity, type Storage } from '@conclave/storage';
 import { destination, type Logger, type LoggerOptions, pino } from 'pino';
 import { bounds } from './bounds.ts';
 import { ClientListener } from './client-listener.ts';
@@ -179,7 +179,7 @@ async function run(
  */
 async function condemn(directory: string, { by }: LostAcknowledgedError, log: Logger): Promise<void> {
   try {
-    await condemnDirectory(directory, { by, atMs: Date.now() });
+    await quarantineDirectory(directory, { by, atMs: Date.now() });
   } catch (error) {
     const facts = { error: error instanceof Error ? error.message : String(error), directory };
     log.error(facts, 'this could not be written down: do not start this member again, replace it');

@@ -6,8 +6,8 @@ export {
   maxSnapshotExports,
   maxValueBytes,
 } from './bounds.ts';
-export { type Condemnation, condemnDirectory } from './directory/condemned.ts';
-export { type Shadow, shadowOf } from './directory/shadow.ts';
+export { type Quarantine, quarantineDirectory } from './directory/condemned.ts';
+export { createReadOnlyCopy, type ReadOnlyCopy } from './directory/shadow.ts';
 export { type InitOptions, initStorage, type RestoredState } from './init.ts';
 export { type OpenOptions, openStorage, readIdentity } from './open.ts';
 export type { SnapshotHead } from './snapshot/head.ts';

@@ -17,7 +17,7 @@ import { asStorageError } from './leveldb/failure.ts';
 import { createLevel, type Level, type LevelOptions, refuseLocked } from './leveldb/open-level.ts';
 import { metaKey } from './log/keys.ts';
 import { chainBehind, encodeMeta, firstChain } from './log/meta.ts';
-import { noPledge } from './pledge.ts';
+import { initialVotingState } from './pledge.ts';
 import { encodeCheckpoint } from './state/checkpoint-record.ts';
 import { frameSeed } from './state/frame.ts';
 import { checkpointKey } from './state/keys.ts';
@@ -139,8 +139,8 @@ async function createStores(
   const meta = encodeMeta({
     ...member,
     // Nobody has promised anything yet; but the first election here is of a later term than anything in the state.
-    hardState: { term: base.term, vote: noPledge.vote, commit: base.index },
-    acknowledged: noPledge.acknowledged,
+    hardState: { term: base.term, vote: initialVotingState.vote, commit: base.index },
+    acknowledged: initialVotingState.acknowledged,
     base,
     chainAtBase: chain,
     tail: base.index,

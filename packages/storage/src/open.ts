@@ -2,7 +2,7 @@ import { chmod, readdir, rm } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { AnchorFile } from './anchor/anchor-file.ts';
 import { defaultLowSpaceBytes, defaultReserveBytes, stateWriteBufferBytes } from './bounds.ts';
-import { condemnationOf } from './directory/condemned.ts';
+import { readQuarantine } from './directory/condemned.ts';
 import { holdDirectory } from './directory/held.ts';
 import { isStateName, type Layout, layoutOf, stateOf } from './directory/layout.ts';
 import { type Member, readMemberFile } from './directory/member-file.ts';
@@ -17,7 +17,7 @@ import { examineLevel, type Level, openLevel, refuseLocked } from './leveldb/ope
 import { staggered } from './leveldb/staggered.ts';
 import { LevelLog } from './log/level-log.ts';
 import { readMeta, verifyLog } from './log/verify.ts';
-import { reconcile, refuseForeign, refuseRegressed } from './recovery.ts';
+import { checkAgainstAnchor, reconcile, refuseForeign } from './recovery.ts';
 import { LevelSnapshots } from './snapshot/level-snapshots.ts';
 import { type CheckpointRecord, decodeCheckpoint } from './state/checkpoint-record.ts';
 import { frameSeed } from './state/frame.ts';
@@ -92,7 +92,7 @@ async function open(
   opened.push(logLevel);
   const meta = await readMeta(logLevel);
   refuseForeign('log', meta, member);
-  refuseRegressed(meta, anchor.newest.pledge);
+  checkAgainstAnchor(meta, anchor.newest.votingState);
   const { terms, firsts } = await verifyLog(logLevel, meta);
   // A crash may have come between the two, and core repeats what the log holds without another write.
   const { term, vote } = meta.hardState;
@@ -152,7 +152,7 @@ async function identify(
       `${layout.directory} belongs to ${describeIdentity(member)}, and ${describeIdentity(expected)} was asked for`,
     );
   }
-  const condemnation = await condemnationOf(layout);
+  const condemnation = await readQuarantine(layout);
   if (condemnation !== null && expected.condemned !== 'noted')
     throw new StorageError('lost-acknowledged', `${layout.directory}: ${condemnation}`);
   return { member, condemnation };

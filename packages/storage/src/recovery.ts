@@ -4,7 +4,7 @@ import type { Member } from './directory/member-file.ts';
 import { describeIdentity, sameIdentity } from './identity.ts';
 import type { LogMeta } from './log/meta.ts';
 import { termAt } from './log/term-runs.ts';
-import { brokenPledge, type Pledge } from './pledge.ts';
+import { findRegression, type VotingState } from './pledge.ts';
 import type { CheckpointRecord } from './state/checkpoint-record.ts';
 import type { Identity, RecoveredLog } from './storage.ts';
 import { StorageError } from './storage-error.ts';
@@ -31,9 +31,9 @@ function refuseOtherStore(part: string, storeUuid: string, member: Member): void
 }
 
 /** The log against its anchor. */
-export function refuseRegressed(meta: Pick<LogMeta, 'hardState' | 'acknowledged'>, anchor: Pledge): void {
+export function checkAgainstAnchor(meta: Pick<LogMeta, 'hardState' | 'acknowledged'>, anchor: VotingState): void {
   const { term, vote } = meta.hardState;
-  const broken = brokenPledge({ term, vote, acknowledged: meta.acknowledged }, anchor);
+  const broken = findRegression({ term, vote, acknowledged: meta.acknowledged }, anchor);
   if (broken !== null) throw new StorageError('lost-acknowledged', `The log lost something: ${broken}`);
 }
 

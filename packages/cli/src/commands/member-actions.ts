@@ -171,7 +171,7 @@ async function comesTrue(client: Client, parsed: Arguments, member: number, role
 }
 
 function leaving(member: number): Progress {
-  return { doing: `member ${member} leaves`, done: 0, total: null, unit: 'entries' };
+  return { phase: `member ${member} leaves`, done: 0, total: null, unit: 'entries' };
 }
 
 function catchingUp(
@@ -180,8 +180,8 @@ function catchingUp(
   total: number | null,
 ): Progress {
   const isHere = found !== undefined && found.role !== 'unreachable';
-  const doing = isHere ? `member ${member} catches up` : `waiting for member ${member} to be started`;
-  return { doing, done: isHere ? (found.applied ?? 0) : 0, total, unit: 'entries' };
+  const phase = isHere ? `member ${member} catches up` : `waiting for member ${member} to be started`;
+  return { phase, done: isHere ? (found.applied ?? 0) : 0, total, unit: 'entries' };
 }
 
 /** Behind the name of the action. */

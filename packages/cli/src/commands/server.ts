@@ -1,4 +1,4 @@
-import { memberOptionsOf, type RunningMember, startMember } from '@conclave/server';
+import { type RunningMember, startMember, toMemberOptions } from '@conclave/server';
 import type { Arguments, Command } from '../command.ts';
 import { dashboardFolder } from '../dashboard-folder.ts';
 import { exitCode, UsageError } from '../exit.ts';
@@ -29,7 +29,7 @@ async function run(parsed: Arguments): Promise<number> {
   }
   const dashboard = dashboardFolder();
   const running = await startMember({
-    ...memberOptionsOf(configuration),
+    ...toMemberOptions(configuration),
     ...(dashboard === undefined ? {} : { dashboard }),
   });
   stopWithSignalsAndParent(running);

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { openOutputFile } from '@conclave/output-file';
-import { tryRestore } from '@conclave/server';
+import { testRestore } from '@conclave/server';
 import { StorageError, writeSnapshotFile } from '@conclave/storage';
 import { ConclaveError, withClient } from '../client.ts';
 import type { Arguments } from '../command.ts';
@@ -53,7 +53,7 @@ async function attempt(parsed: Arguments, directory: string, keep: number, timeo
   const unverified = join(directory, `.${name}.unverified`);
   try {
     await withClient(parsed, async (client) => writeSnapshotFile(unverified, client.backup({ timeoutMs })));
-    const { saved } = await tryRestore(unverified, parsed.text('scratch') ?? tmpdir());
+    const { saved } = await testRestore(unverified, parsed.text('scratch') ?? tmpdir());
     const file = join(directory, name);
     await rename(unverified, file);
     return { file, keys: saved.keys, revision: saved.revision, removed: await removeOld(directory, keep) };

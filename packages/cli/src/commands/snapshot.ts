@@ -93,7 +93,7 @@ async function save(parsed: Arguments, file: string): Promise<number> {
   const saved = await withProgress(parsed, async (onProgress) => {
     const written = await withClient(parsed, async (client) =>
       writeSnapshotFile(file, client.backup({ timeoutMs }), (done, total) =>
-        onProgress?.({ doing: 'saving', done, total, unit: 'bytes' }),
+        onProgress?.({ phase: 'saving', done, total, unit: 'bytes' }),
       ),
     );
     // Verifies what is on the disk now, and not what came over the network.

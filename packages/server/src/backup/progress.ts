@@ -3,7 +3,7 @@ import type { SnapshotFile, StateRecord } from '@conclave/storage';
 /** How far work is that takes its time. */
 export interface Progress {
   /** What is being done, for people: `verifying`. */
-  readonly doing: string;
+  readonly phase: string;
   readonly done: number;
   /** Null: nobody knows. */
   readonly total: number | null;
@@ -15,13 +15,13 @@ export type OnProgress = (progress: Progress) => void;
 /** The records of a file, and how much of it has been read. `next`: what is done with them when that is all. */
 export async function* readWith(
   file: SnapshotFile,
-  doing: string,
+  phase: string,
   onProgress: OnProgress | undefined,
   next?: string,
 ): AsyncGenerator<readonly StateRecord[], void, void> {
   for await (const records of file.records()) {
-    onProgress?.({ doing, done: file.summary.fileBytes, total: file.size, unit: 'bytes' });
+    onProgress?.({ phase, done: file.summary.fileBytes, total: file.size, unit: 'bytes' });
     yield records;
   }
-  if (next !== undefined) onProgress?.({ doing: next, done: 0, total: null, unit: 'bytes' });
+  if (next !== undefined) onProgress?.({ phase: next, done: 0, total: null, unit: 'bytes' });
 }

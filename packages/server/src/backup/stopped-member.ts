@@ -8,12 +8,12 @@ import {
   writeState,
 } from '@conclave/member';
 import {
+  createReadOnlyCopy,
   type Identity,
   openStorage,
   readIdentity,
   type Storage,
   StorageError,
-  shadowOf,
   type WrittenSnapshot,
   writeSnapshotFile,
 } from '@conclave/storage';
@@ -53,7 +53,7 @@ export async function verifyData(directory: string, onProgress?: OnProgress): Pr
   return withStopped(directory, 'refused', onProgress, async (storage) => {
     const { log, state } = storage;
     const pace = async (done: number): Promise<void> =>
-      onProgress?.({ doing: 'verifying', done, total: null, unit: 'records' });
+      onProgress?.({ phase: 'verifying', done, total: null, unit: 'records' });
     const { records } = await state.scrub({ signal: new AbortController().signal, pace });
     const { configuration, machine } = await replay(storage, log.tail, applying(onProgress));
     return {
@@ -101,7 +101,7 @@ export async function exportData(
     const exported = await snapshots.export();
     try {
       const summary = await writeSnapshotFile(file, exported.chunks(), (done, total) =>
-        onProgress?.({ doing: 'writing', done, total, unit: 'bytes' }),
+        onProgress?.({ phase: 'writing', done, total, unit: 'bytes' }),
       );
       return { ...summary, log: extentOf(storage), contents: contentsOf(machine), notes };
     } finally {
@@ -111,7 +111,7 @@ export async function exportData(
 }
 
 function applying(onProgress: OnProgress | undefined): (done: number, total: number) => void {
-  return (done, total) => onProgress?.({ doing: 'applying the log', done, total, unit: 'entries' });
+  return (done, total) => onProgress?.({ phase: 'applying the log', done, total, unit: 'entries' });
 }
 
 function extentOf({ log }: Storage): LogExtent {
@@ -127,8 +127,8 @@ async function withStopped<T>(
   work: (storage: Storage) => Promise<T>,
 ): Promise<T> {
   const { clusterId, memberId } = await readIdentity(directory);
-  onProgress?.({ doing: 'opening', done: 0, total: null, unit: 'bytes' });
-  await using shadow = await shadowOf(directory);
+  onProgress?.({ phase: 'opening', done: 0, total: null, unit: 'bytes' });
+  await using shadow = await createReadOnlyCopy(directory);
   try {
     const storage = await openStorage({
       clusterId,

@@ -6,7 +6,7 @@ import { type RunningMember, startMember } from '../start-member.ts';
 import { inspectSnapshot } from './inspect.ts';
 import { restoreMember } from './restore.ts';
 
-export interface Trial {
+export interface TestRestoreResult {
   /** Of the file, and of the cluster that came of it. */
   readonly saved: StateContents;
   readonly restored: StateContents;
@@ -20,7 +20,7 @@ const pollMs = 20;
  * Restores a snapshot into a cluster of one on this machine, sees it lead with all keys and a later revision, and removes it again. It listens on
  * 127.0.0.1 on ports of the system's choice. Rejects with StorageError when the file is damaged, and with Error when what came of it is not what was saved.
  */
-export async function tryRestore(file: string, scratch: string): Promise<Trial> {
+export async function testRestore(file: string, scratch: string): Promise<TestRestoreResult> {
   const directory = join(scratch, `conclave-trial-${randomUUID()}`);
   const url = 'ws://127.0.0.1:1';
   const own = { directory, id: 1, cluster: 'trial', members: [{ id: 1, clientUrl: url, peerUrl: url }] };

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { anchorSyncPeriodMs } from '../bounds.ts';
 import { index, member } from '../conformance/entries.ts';
-import type { Pledge } from '../pledge.ts';
+import type { VotingState } from '../pledge.ts';
 import { AnchorFile, createAnchor } from './anchor-file.ts';
 import { decodeSlot, encodeSlot } from './slot.ts';
 
 const owner = { clusterId: 'anchor', memberId: member(7), storeUuid: '01234567-89ab-4cde-8f01-23456789abcd' };
-const pledge = (term: number, at: number, vote: number | null = null): Pledge => ({
+const votingState = (term: number, at: number, vote: number | null = null): VotingState => ({
   term: term as never,
   vote: vote === null ? null : member(vote),
   acknowledged: { term: term as never, index: index(at) },
@@ -39,26 +39,26 @@ async function newAnchor(
 test('what was written last is what is read', async (context) => {
   const { open } = await newAnchor(context);
   const anchor = await open();
-  for (let at = 1; at <= 5; at++) await anchor.write(pledge(1, at, 3));
+  for (let at = 1; at <= 5; at++) await anchor.write(votingState(1, at, 3));
   const { newest } = await open();
-  assert.deepEqual(newest.pledge, pledge(1, 5, 3));
+  assert.deepEqual(newest.votingState, votingState(1, 5, 3));
   assert.deepEqual([newest.clusterId, newest.memberId, newest.storeUuid], Object.values(owner));
 });
 
 test('a change of term or vote is synced at once, other changes once a period', async (context) => {
   const { clock, open } = await newAnchor(context);
   const anchor = await open();
-  await anchor.write(pledge(1, 1));
+  await anchor.write(votingState(1, 1));
   assert.equal(anchor.dirty, false, 'term');
-  await anchor.write(pledge(1, 1, 2));
+  await anchor.write(votingState(1, 1, 2));
   assert.equal(anchor.dirty, false, 'vote');
-  await anchor.write(pledge(1, 2, 2));
+  await anchor.write(votingState(1, 2, 2));
   assert.equal(anchor.dirty, true, 'acknowledged only');
   clock.now += anchorSyncPeriodMs - 1;
-  await anchor.write(pledge(1, 3, 2));
+  await anchor.write(votingState(1, 3, 2));
   assert.equal(anchor.dirty, true, 'too early');
   clock.now += 1;
-  await anchor.write(pledge(1, 4, 2));
+  await anchor.write(votingState(1, 4, 2));
   assert.equal(anchor.dirty, false, 'due');
 });
 
@@ -66,14 +66,14 @@ test('writes without a sync never touch the slot that was synced last', async (c
   const { path, open } = await newAnchor(context);
   const anchor = await open();
   for (let term = 1; term < 6; term++) {
-    await anchor.write(pledge(term, term));
+    await anchor.write(votingState(term, term));
     const synced = slots(await readFile(path));
-    for (let at = 1; at < 4; at++) await anchor.write(pledge(term, term + at));
+    for (let at = 1; at < 4; at++) await anchor.write(votingState(term, term + at));
     const now = slots(await readFile(path));
     const kept = now.filter((slot, which) => slot?.sequence === synced[which]?.sequence);
     assert.deepEqual(
-      kept.map((slot) => slot?.pledge),
-      [pledge(term, term)],
+      kept.map((slot) => slot?.votingState),
+      [votingState(term, term)],
     );
   }
 });
@@ -81,16 +81,16 @@ test('writes without a sync never touch the slot that was synced last', async (c
 test('each flipped byte of the newer slot leaves the older one in force', async (context) => {
   const { path, open } = await newAnchor(context);
   const anchor = await open();
-  await anchor.write(pledge(1, 1));
-  await anchor.write(pledge(2, 2));
+  await anchor.write(votingState(1, 1));
+  await anchor.write(votingState(2, 2));
   const pristine = await readFile(path);
-  const newer = slots(pristine)[0]?.pledge.term === 2 ? 0 : 4096;
+  const newer = slots(pristine)[0]?.votingState.term === 2 ? 0 : 4096;
   for (let at = 0; at < 512; at += 9) {
     const damaged = Buffer.from(pristine);
     damaged[newer + at]! ^= 1;
     await writeFile(path, damaged);
     const again = await open();
-    assert.deepEqual(again.newest.pledge, pledge(1, 1), `byte ${at}`);
+    assert.deepEqual(again.newest.votingState, votingState(1, 1), `byte ${at}`);
   }
 });
 
@@ -99,7 +99,7 @@ test('a slot is 512 bytes and keeps the longest cluster id', () => {
     ...owner,
     clusterId: 'c'.repeat(64),
     sequence: 2 ** 53 - 1,
-    pledge: pledge(2 ** 53 - 1, 2 ** 53 - 1, 2 ** 32 - 1),
+    votingState: votingState(2 ** 53 - 1, 2 ** 53 - 1, 2 ** 32 - 1),
   };
   const bytes = encodeSlot(slot);
   assert.equal(bytes.length, 512);
@@ -107,7 +107,7 @@ test('a slot is 512 bytes and keeps the longest cluster id', () => {
 });
 
 test('a slot of a later format is refused, not ignored', () => {
-  const bytes = encodeSlot({ ...owner, sequence: 1, pledge: pledge(1, 1) });
+  const bytes = encodeSlot({ ...owner, sequence: 1, votingState: votingState(1, 1) });
   assert.deepEqual(decodeSlot(bytes)?.sequence, 1);
   assert.equal(decodeSlot(bytes.subarray(0, 511)), null);
   assert.equal(decodeSlot(Buffer.alloc(512)), null);

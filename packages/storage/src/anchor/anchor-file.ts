@@ -4,7 +4,7 @@ import { writeSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { anchorSyncPeriodMs } from '../bounds.ts';
 import { isErrno } from '../directory/errno.ts';
-import { noPledge, type Pledge } from '../pledge.ts';
+import { initialVotingState, type VotingState } from '../pledge.ts';
 import type { Identity } from '../storage.ts';
 import { StorageError } from '../storage-error.ts';
 import { decodeSlot, encodeSlot, type Slot, slotBytes } from './slot.ts';
@@ -18,7 +18,7 @@ const fileMode = 0o600;
 export async function createAnchor(path: string, owner: Identity & { readonly storeUuid: string }): Promise<void> {
   const bytes = Buffer.alloc(fileBytes);
   for (const [which, offset] of slotOffsets.entries()) {
-    bytes.set(encodeSlot({ ...owner, sequence: which, pledge: noPledge }), offset);
+    bytes.set(encodeSlot({ ...owner, sequence: which, votingState: initialVotingState }), offset);
   }
   const file = await open(path, 'w', fileMode);
   try {
@@ -36,7 +36,7 @@ export class AnchorFile {
   #newest: Slot;
   /** Which slot the next write goes to: never the one that was synced last, so that one good slot survives anything. */
   #target: number;
-  #durable: Pledge;
+  #durable: VotingState;
   #syncedAt: number;
   #dirty = false;
 
@@ -45,7 +45,7 @@ export class AnchorFile {
     this.#now = now;
     this.#newest = newest;
     this.#target = target;
-    this.#durable = newest.pledge;
+    this.#durable = newest.votingState;
     this.#syncedAt = now();
   }
 
@@ -80,14 +80,14 @@ export class AnchorFile {
    * on this thread: half a kilobyte is copied in microseconds, while a way through the thread pool stood in every acknowledgement for
    * a tenth of its time (docs/decisions/anchor-write.md).
    */
-  async write(pledge: Pledge): Promise<void> {
-    const slot = { ...this.#newest, sequence: this.#newest.sequence + 1, pledge };
+  async write(votingState: VotingState): Promise<void> {
+    const slot = { ...this.#newest, sequence: this.#newest.sequence + 1, votingState };
     const bytesWritten = writeSync(this.#file.fd, encodeSlot(slot), 0, slotBytes, slotOffsets[this.#target]);
     if (bytesWritten !== slotBytes)
       throw new Error(`only ${bytesWritten} of ${slotBytes} bytes of the anchor were written`);
     this.#newest = slot;
     this.#dirty = true;
-    const promised = pledge.term !== this.#durable.term || pledge.vote !== this.#durable.vote;
+    const promised = votingState.term !== this.#durable.term || votingState.vote !== this.#durable.vote;
     if (promised || this.#now() - this.#syncedAt >= anchorSyncPeriodMs) await this.sync();
   }
 
@@ -95,7 +95,7 @@ export class AnchorFile {
     if (!this.#dirty) return;
     await this.#file.datasync();
     this.#dirty = false;
-    this.#durable = this.#newest.pledge;
+    this.#durable = this.#newest.votingState;
     this.#syncedAt = this.#now();
     this.#target = 1 - this.#target;
   }

@@ -7,7 +7,7 @@
 import { crc32 } from 'node:zlib';
 import type { Index, MemberId, Term } from '@conclave/core';
 import { FieldReader, FieldWriter } from '../bytes.ts';
-import type { Pledge } from '../pledge.ts';
+import type { VotingState } from '../pledge.ts';
 import type { Identity } from '../storage.ts';
 import { StorageError } from '../storage-error.ts';
 import { uuidBytes, uuidText } from '../uuid.ts';
@@ -22,12 +22,12 @@ export interface Slot extends Identity {
   readonly storeUuid: string;
   /** Which of two slots is newer. */
   readonly sequence: number;
-  readonly pledge: Pledge;
+  readonly votingState: VotingState;
 }
 
 export function encodeSlot(slot: Slot): Buffer {
   const clusterId = Buffer.from(slot.clusterId, 'latin1');
-  const { term, vote, acknowledged } = slot.pledge;
+  const { term, vote, acknowledged } = slot.votingState;
   const writer = new FieldWriter(slotBytes)
     .bytes(magic)
     .u8(format)
@@ -63,5 +63,11 @@ export function decodeSlot(bytes: Buffer): Slot | null {
   const vote = reader.u32() as MemberId | 0;
   const acknowledged = { term: reader.u64() as Term, index: reader.u64() as Index };
   const clusterId = reader.bytes(clusterIdBytes).toString('latin1');
-  return { clusterId, memberId, storeUuid, sequence, pledge: { term, vote: vote === 0 ? null : vote, acknowledged } };
+  return {
+    clusterId,
+    memberId,
+    storeUuid,
+    sequence,
+    votingState: { term, vote: vote === 0 ? null : vote, acknowledged },
+  };
 }

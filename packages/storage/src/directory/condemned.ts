@@ -7,7 +7,7 @@ import { syncDirectory } from './sync-directory.ts';
 const fileMode = 0o600;
 
 /** What a peer said of this disk: it has lost what it acknowledged. */
-export interface Condemnation {
+export interface Quarantine {
   /** The member that knows better. */
   readonly by: number;
   /** Milliseconds since 1970. */
@@ -19,7 +19,7 @@ export interface Condemnation {
  * file alone does that, so a full disk, or a crash behind its creation, costs no more than the words in it. Rejects when the verdict is
  * not known to be on the disk.
  */
-export async function condemnDirectory(directory: string, { by, atMs }: Condemnation): Promise<void> {
+export async function quarantineDirectory(directory: string, { by, atMs }: Quarantine): Promise<void> {
   const layout = layoutOf(resolve(directory));
   const file = await open(layout.condemned, 'w', fileMode);
   try {
@@ -32,7 +32,7 @@ export async function condemnDirectory(directory: string, { by, atMs }: Condemna
 }
 
 /** What was said of a directory, in words that name no path, or null. */
-export async function condemnationOf({ condemned }: Layout): Promise<string | null> {
+export async function readQuarantine({ condemned }: Layout): Promise<string | null> {
   let text: string;
   try {
     text = await readFile(condemned, 'utf8');

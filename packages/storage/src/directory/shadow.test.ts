@@ -7,7 +7,7 @@ import { bytes, entries, founders, index, job, plain, position } from '../confor
 import { refusedAs } from '../conformance/log-claims.ts';
 import { flipByte, identity, newDirectory, newestFile, reopen } from '../torture/directories.ts';
 import { exited, linesOf, start } from '../torture/processes.ts';
-import { shadowOf } from './shadow.ts';
+import { createReadOnlyCopy } from './shadow.ts';
 
 /** Of every file: what is in it, and when that was changed. */
 async function fingerprint(directory: string): Promise<Record<string, string>> {
@@ -49,7 +49,7 @@ test('a shadow opens as the directory would, is written into, and leaves not a b
   await fill(directory);
   const before = await fingerprint(directory);
   {
-    await using shadow = await shadowOf(directory);
+    await using shadow = await createReadOnlyCopy(directory);
     const storage = await reopen(shadow.directory);
     assert.deepEqual(plain(await storage.log.read(index(1), index(40), 1e9)), entries(1, 40, 1, 500));
     await storage.log.persist([job({ term: 2, entries: entries(41, 60, 2) })]);
@@ -64,7 +64,7 @@ test('damage is found in the shadow, under the name of the directory, and is the
   await flipByte(await newestFile(join(directory, 'log'), '.ldb'), 100);
   const before = await fingerprint(directory);
   for (let round = 0; round < 2; round++) {
-    await using shadow = await shadowOf(directory);
+    await using shadow = await createReadOnlyCopy(directory);
     const error = await reopen(shadow.directory).then(
       () => null,
       (found: unknown) => shadow.explain(found),
@@ -77,7 +77,7 @@ test('damage is found in the shadow, under the name of the directory, and is the
 
 test('a directory that another process opens after its shadow was made keeps the shadow from opening', async (context) => {
   const directory = await newDirectory(context);
-  await using shadow = await shadowOf(directory);
+  await using shadow = await createReadOnlyCopy(directory);
   const child = start('./writer.process.ts', [directory, '1000', '0']);
   context.after(() => child.kill('SIGKILL'));
   for await (const _ of linesOf(child)) break;
@@ -94,7 +94,7 @@ test('a directory that another process has open has no shadow, and its process d
   for await (const _ of linesOf(child)) {
     if (++seen % 10 > 0) continue;
     // The writer writes on while we look at its files.
-    await assert.rejects(shadowOf(directory), refusedAs('locked'));
+    await assert.rejects(createReadOnlyCopy(directory), refusedAs('locked'));
     if (seen >= 60) break;
   }
   child.kill('SIGKILL');
@@ -107,6 +107,6 @@ test('a directory that another process has open has no shadow, and its process d
 test('a directory that this process has open has no shadow', async (context) => {
   const directory = await newDirectory(context);
   const storage = await reopen(directory);
-  await assert.rejects(shadowOf(directory), refusedAs('locked'));
+  await assert.rejects(createReadOnlyCopy(directory), refusedAs('locked'));
   await storage.close();
 });

@@ -12,7 +12,7 @@ import { isStateName, layoutOf } from './layout.ts';
 import { directoryMode } from './mode.ts';
 
 /** A directory that opens like the one it stands for, and whatever is written there is written beside it. */
-export interface Shadow extends AsyncDisposable {
+export interface ReadOnlyCopy extends AsyncDisposable {
   readonly directory: string;
   /** The same error, with the directory's own name in it. */
   explain(error: unknown): unknown;
@@ -23,7 +23,7 @@ export interface Shadow extends AsyncDisposable {
  * files. `LOCK` is a link too, so that whoever opens the shadow has the lock of the original, and is refused while a member runs on it.
  * Rejects with `locked` when this process has it open.
  */
-export async function shadowOf(directory: string): Promise<Shadow> {
+export async function createReadOnlyCopy(directory: string): Promise<ReadOnlyCopy> {
   const original = resolve(directory);
   const release = await holdDirectory(original);
   let place: string | null = null;

@@ -8,7 +8,7 @@ import { AnchorFile, createAnchor } from '../anchor/anchor-file.ts';
 import { entries, entry, founders, index, job, member, plain, position } from '../conformance/entries.ts';
 import { refusedAs } from '../conformance/log-claims.ts';
 import { createLevel } from '../leveldb/open-level.ts';
-import { noPledge } from '../pledge.ts';
+import { initialVotingState } from '../pledge.ts';
 import { LevelLog } from './level-log.ts';
 import { firstChain } from './meta.ts';
 
@@ -25,8 +25,8 @@ async function gatedLog(place: string) {
   await createAnchor(join(place, 'anchor'), owner);
   const anchor = await AnchorFile.open(join(place, 'anchor'), () => 0);
   const head = {
-    hardState: { term: noPledge.term, vote: null, commit: index(0) },
-    acknowledged: noPledge.acknowledged,
+    hardState: { term: initialVotingState.term, vote: null, commit: index(0) },
+    acknowledged: initialVotingState.acknowledged,
     base: position(0, 0),
     tail: index(0),
     terms: [],

@@ -12,7 +12,7 @@ import type {
 } from '@conclave/core';
 import { maxEntryBytes, maxPersistBytes } from '../bounds.ts';
 import { compareAcknowledged } from '../storage.ts';
-import { assertUse, refuseUse } from '../storage-error.ts';
+import { assertUse, throwMisuse } from '../storage-error.ts';
 import { runsBefore, runsBehind, runsWith, termAt } from './term-runs.ts';
 
 /** What the store knows of its log without reading it. */
@@ -41,10 +41,10 @@ export function mergeJobs(head: LogHead, checkpointed: LogPosition | null, jobs:
   let sequence = -1;
   let bytes = 0;
   for (const job of jobs) {
-    if (!(job.sequence > sequence)) refuseUse(`job ${job.sequence} behind job ${sequence}`);
+    if (!(job.sequence > sequence)) throwMisuse(`job ${job.sequence} behind job ${sequence}`);
     sequence = job.sequence;
     for (const entry of job.entries) bytes += entry.data.length;
-    if (bytes > maxPersistBytes) refuseUse(`more than ${maxPersistBytes} bytes in one batch`);
+    if (bytes > maxPersistBytes) throwMisuse(`more than ${maxPersistBytes} bytes in one batch`);
     if (job.snapshot !== null) merged = replaced(merged.head, checkpointed, job.snapshot);
     merged = addJob(merged, job);
     assertBehindCheckpoint(merged, checkpointed);
@@ -67,10 +67,10 @@ function replaced(head: LogHead, checkpointed: LogPosition | null, snapshot: Sna
 }
 
 function addJob({ head, from, entries, snapshot }: LogWrite, job: PersistJob): LogWrite {
-  assertPledgeKept(head, job);
+  assertNoRegression(head, job);
   assertBase(head, from, job);
   const first = job.entries[0]?.index ?? ((job.tail + 1) as Index);
-  if (!(first <= head.tail + 1)) refuseUse(`entry ${first} behind a log that ends at ${head.tail}`);
+  if (!(first <= head.tail + 1)) throwMisuse(`entry ${first} behind a log that ends at ${head.tail}`);
   const terms = first <= head.tail ? truncated(head, first) : head.terms;
   assertContiguous(head, terms, first, job);
   const next: LogHead = {
@@ -99,28 +99,29 @@ function truncated(head: LogHead, first: Index): readonly TermRun[] {
 function assertBase(head: LogHead, from: Index | null, { base, hardState }: PersistJob): void {
   const durable = from === null ? head.tail : from - 1;
   if (!(base.index >= head.base.index && base.index <= durable))
-    refuseUse(`a log that begins behind ${base.index}, of one from ${head.base.index} to ${durable} that is durable`);
+    throwMisuse(`a log that begins behind ${base.index}, of one from ${head.base.index} to ${durable} that is durable`);
   const term = termAt(head.terms, head.base, base.index);
-  if (base.term !== term) refuseUse(`entry ${base.index} of term ${base.term} as the base, and it is of term ${term}`);
+  if (base.term !== term)
+    throwMisuse(`entry ${base.index} of term ${base.term} as the base, and it is of term ${term}`);
   if (!(base.index <= hardState.commit))
-    refuseUse(`to truncate up to ${base.index} when ${hardState.commit} is committed`);
+    throwMisuse(`to truncate up to ${base.index} when ${hardState.commit} is committed`);
 }
 
 /** What lies in front of the log is in the state, or nowhere (study/raft.md §5, 32). */
 function assertBehindCheckpoint({ head, snapshot }: LogWrite, checkpointed: LogPosition | null): void {
   const least = snapshot?.position.index ?? checkpointed?.index ?? 0;
   if (!(head.base.index <= least))
-    refuseUse(`to truncate the log up to ${head.base.index} when the state is durable up to ${least}`);
+    throwMisuse(`to truncate the log up to ${head.base.index} when the state is durable up to ${least}`);
 }
 
-function assertPledgeKept(head: LogHead, job: PersistJob): void {
+function assertNoRegression(head: LogHead, job: PersistJob): void {
   const { term, vote } = head.hardState;
   const next = job.hardState;
-  if (!(next.term >= term)) refuseUse(`term ${next.term} after term ${term}`);
+  if (!(next.term >= term)) throwMisuse(`term ${next.term} after term ${term}`);
   if (next.term === term && vote !== null && next.vote !== vote)
-    refuseUse(`in term ${term} a vote for ${next.vote} after one for ${vote}`);
+    throwMisuse(`in term ${term} a vote for ${next.vote} after one for ${vote}`);
   if (!(compareAcknowledged(job.acknowledged, head.acknowledged) >= 0))
-    refuseUse(
+    throwMisuse(
       `to have acknowledged index ${job.acknowledged.index} in term ${job.acknowledged.term} after index ` +
         `${head.acknowledged.index} in term ${head.acknowledged.term}`,
     );
@@ -130,12 +131,12 @@ function assertContiguous(head: LogHead, terms: readonly TermRun[], first: Index
   let term = termAt(terms, head.base, (first - 1) as Index);
   let index: number = first;
   for (const entry of job.entries) {
-    if (entry.index !== index) refuseUse(`entry ${entry.index} where ${index} is due`);
-    if (!(entry.term >= term)) refuseUse(`entry ${index} of term ${entry.term} behind one of term ${term}`);
-    if (entry.data.length > maxEntryBytes) refuseUse(`entry ${index} with ${entry.data.length} bytes of data`);
+    if (entry.index !== index) throwMisuse(`entry ${entry.index} where ${index} is due`);
+    if (!(entry.term >= term)) throwMisuse(`entry ${index} of term ${entry.term} behind one of term ${term}`);
+    if (entry.data.length > maxEntryBytes) throwMisuse(`entry ${index} with ${entry.data.length} bytes of data`);
     term = entry.term;
     index++;
   }
-  if (job.tail !== index - 1) refuseUse(`a tail of ${job.tail} after entry ${index - 1}`);
-  if (!(term <= job.hardState.term)) refuseUse(`an entry of term ${term} in term ${job.hardState.term}`);
+  if (job.tail !== index - 1) throwMisuse(`a tail of ${job.tail} after entry ${index - 1}`);
+  if (!(term <= job.hardState.term)) throwMisuse(`an entry of term ${term} in term ${job.hardState.term}`);
 }

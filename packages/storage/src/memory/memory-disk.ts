@@ -1,7 +1,7 @@
 // A disk for simulators, browsers and tests. It outlives the stores that run on it, decides when a write is durable, and takes the
 // faults that a simulator deals out. No import of Node, here or in anything that this folder imports (a test checks it).
 import type { Acknowledged, Configuration, Entry, HardState, Index, LogPosition, MemberId } from '@conclave/core';
-import type { Pledge } from '../pledge.ts';
+import type { VotingState } from '../pledge.ts';
 import type { Checkpoint, Identity, Space } from '../storage.ts';
 import { StorageError } from '../storage-error.ts';
 
@@ -35,7 +35,7 @@ export interface DiskImage {
   /** Replaced whole when the log switches to a snapshot. */
   state: StateImage;
   /** A second memory of what was promised, as in the LevelDB store. */
-  anchor: Pledge;
+  anchor: VotingState;
 }
 
 /** @internal */

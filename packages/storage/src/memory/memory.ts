@@ -1,8 +1,8 @@
 import type { Configuration, Index, Term, TermRun } from '@conclave/core';
 import { assertIdentity, describeIdentity, isUuid, sameIdentity } from '../identity.ts';
 import { runsWith } from '../log/term-runs.ts';
-import { noPledge } from '../pledge.ts';
-import { reconcile, refuseRegressed } from '../recovery.ts';
+import { initialVotingState } from '../pledge.ts';
+import { checkAgainstAnchor, reconcile } from '../recovery.ts';
 import type { Identity, Space, Storage } from '../storage.ts';
 import { assertUse, StorageError } from '../storage-error.ts';
 import type { MemoryDisk } from './memory-disk.ts';
@@ -27,8 +27,8 @@ export function initMemoryStorage(disk: MemoryDisk, options: MemoryInitOptions):
   disk.initialise({
     owner: { clusterId, memberId, storeUuid },
     log: {
-      hardState: { term: noPledge.term, vote: noPledge.vote, commit: 0 as Index },
-      acknowledged: noPledge.acknowledged,
+      hardState: { term: initialVotingState.term, vote: initialVotingState.vote, commit: 0 as Index },
+      acknowledged: initialVotingState.acknowledged,
       base: { index: 0 as Index, term: 0 as Term },
       configuration,
       stateGeneration: 0,
@@ -37,7 +37,7 @@ export function initMemoryStorage(disk: MemoryDisk, options: MemoryInitOptions):
       peerStores: new Map(),
     },
     state: { generation: 0, checkpoint: null, records: new Map() },
-    anchor: noPledge,
+    anchor: initialVotingState,
   });
 }
 
@@ -51,7 +51,7 @@ export async function openMemoryStorage(disk: MemoryDisk, identity: Identity): P
   }
   const hold = disk.hold();
   try {
-    refuseRegressed(log, anchor);
+    checkAgainstAnchor(log, anchor);
     disk.image.anchor = { term: log.hardState.term, vote: log.hardState.vote, acknowledged: log.acknowledged };
     const none: readonly TermRun[] = [];
     const record = { storeUuid: owner.storeUuid, generation: state.generation, checkpoint: state.checkpoint };

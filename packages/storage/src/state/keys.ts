@@ -1,7 +1,7 @@
 import { maxKeyBytes } from '../bounds.ts';
 import { FieldReader, FieldWriter } from '../bytes.ts';
 import { historyKeyBytes, historyPrefix } from '../storage.ts';
-import { refuseUse } from '../storage-error.ts';
+import { throwMisuse } from '../storage-error.ts';
 
 // The state's LevelDB has four kinds of keys: `c`, the checkpoint record; `d` with a key of the state machine, one record; `p` with the key of
 // its first record, a pack; `m` with a number u64, a list of records that were removed and stand in their packs still.
@@ -101,6 +101,6 @@ function later(a: Buffer, b: Buffer): Buffer {
 }
 
 function prefixed(prefix: number, key: Uint8Array): Buffer {
-  if (key.length > maxKeyBytes) refuseUse(`a key of ${key.length} bytes; the limit is ${maxKeyBytes}`);
+  if (key.length > maxKeyBytes) throwMisuse(`a key of ${key.length} bytes; the limit is ${maxKeyBytes}`);
   return new FieldWriter(1 + key.length).u8(prefix).bytes(key).buffer;
 }

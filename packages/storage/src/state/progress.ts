@@ -1,7 +1,7 @@
 import { maxDigestBytes, maxKeyBytes, maxValueBytes } from '../bounds.ts';
 import { compareBytes } from '../compare-bytes.ts';
 import { type Checkpoint, historyKeyBytes, historyPrefix, type StateChange } from '../storage.ts';
-import { assertUse, refuseUse } from '../storage-error.ts';
+import { assertUse, throwMisuse } from '../storage-error.ts';
 
 /** What holds of every checkpoint, whatever it is stored in. `appended`: the last key of `historyPrefix` so far. Returns the last one with it. */
 export function assertCheckpoint(
@@ -21,16 +21,16 @@ export function assertCheckpoint(
   );
   let lastAppended = appended;
   for (const { key, value } of next.changes) {
-    if (key.length > maxKeyBytes) refuseUse(`a key of ${key.length} bytes; the limit is ${maxKeyBytes}`);
+    if (key.length > maxKeyBytes) throwMisuse(`a key of ${key.length} bytes; the limit is ${maxKeyBytes}`);
     if (value !== null && value.length > maxValueBytes)
-      refuseUse(`a value of ${value.length} bytes; the limit is ${maxValueBytes}`);
+      throwMisuse(`a value of ${value.length} bytes; the limit is ${maxValueBytes}`);
     if (key[0] !== historyPrefix) continue;
-    if (key.length !== historyKeyBytes) refuseUse(`a key of ${key.length} bytes in a history`);
+    if (key.length !== historyKeyBytes) throwMisuse(`a key of ${key.length} bytes in a history`);
     if (value === null) {
-      if (lastAppended !== appended) refuseUse('to remove from a history behind what the same checkpoint adds to it');
+      if (lastAppended !== appended) throwMisuse('to remove from a history behind what the same checkpoint adds to it');
       continue;
     }
-    if (compareBytes(key, lastAppended) <= 0) refuseUse('to add a record of a history in front of others');
+    if (compareBytes(key, lastAppended) <= 0) throwMisuse('to add a record of a history in front of others');
     lastAppended = key;
   }
   return lastAppended;

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { entries, index, job, plain } from '../conformance/entries.ts';
 import { refusedAs } from '../conformance/log-claims.ts';
-import { condemnDirectory } from '../directory/condemned.ts';
-import { shadowOf } from '../directory/shadow.ts';
+import { quarantineDirectory } from '../directory/condemned.ts';
+import { createReadOnlyCopy } from '../directory/shadow.ts';
 import { initStorage } from '../init.ts';
 import { readIdentity } from '../open.ts';
 import { crashes } from './crashes.ts';
@@ -19,7 +19,7 @@ test('a condemned directory is refused, also while it is open, with who said it 
   const directory = await newDirectory(context);
   const storage = await reopen(directory);
   await storage.log.persist([job({ term: 1, entries: entries(1, 5, 1) })]);
-  await condemnDirectory(directory, verdict);
+  await quarantineDirectory(directory, verdict);
   await assert.rejects(reopen(directory), refusedAs('lost-acknowledged'));
   await storage.close();
 
@@ -42,7 +42,7 @@ test('a condemned directory is refused, also while it is open, with who said it 
 
 test('a crash at any step of the verdict leaves a member that can hear it again, or one that is refused', async (context) => {
   const directory = await newDirectory(context);
-  const copies = await crashes(directory, async () => condemnDirectory(directory, verdict));
+  const copies = await crashes(directory, async () => quarantineDirectory(directory, verdict));
   const seen = { without: 0, condemned: 0 };
   for (const copy of [...copies, directory]) {
     if (existsSync(join(copy, 'member.json.lost'))) {
@@ -70,10 +70,10 @@ test('who only reads may read it, in its shadow, and is told', async (context) =
   const before = await reopen(directory);
   await before.log.persist([job({ term: 1, entries: entries(1, 5, 1) })]);
   await before.close();
-  await condemnDirectory(directory, verdict);
+  await quarantineDirectory(directory, verdict);
   assert.equal((await readIdentity(directory)).memberId, identity.memberId);
 
-  await using shadow = await shadowOf(directory);
+  await using shadow = await createReadOnlyCopy(directory);
   await assert.rejects(reopen(shadow.directory), refusedAs('lost-acknowledged'));
   const storage = await reopen(shadow.directory, { condemned: 'noted' });
   assert.match(storage.notes.join(), /has lost what it acknowledged, as member 2 said/);

@@ -162,7 +162,7 @@ test('a crash between the batch and its anchor leaves the log ahead, and the nex
   await cp(join(directory, 'anchor'), `${directory}-anchor`);
   await storage.close();
   const reader = await AnchorFile.open(`${directory}-anchor`, () => 0);
-  assert.deepEqual(reader.newest.pledge, { term: 5, vote: 3, acknowledged: { term: 5, index: 4 } });
+  assert.deepEqual(reader.newest.votingState, { term: 5, vote: 3, acknowledged: { term: 5, index: 4 } });
   await reader.close();
 });
 
