@@ -5,7 +5,8 @@ import { monotonicNs } from '../history/recorder.ts';
 import { Tally } from '../nemesis/tally.ts';
 import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
-import { Contest, type Worker } from '../workers/contest.ts';
+import { Contest } from '../workers/contest.ts';
+import type { Worker } from '../workers/worker.ts';
 import { type Blow, blowsOf } from './plan.ts';
 
 export interface FleetOptions {
@@ -67,8 +68,8 @@ export async function runFleet({ seconds, seed, workers }: FleetOptions): Promis
   await using cluster = await TestCluster.start({ proxied: 'everything', electionMs });
   await using contest = await Contest.start(cluster, { kind: 'election', subject, ttlMs, lockDelayMs });
   await using observer = await Observer.start(cluster);
-  for (let at = 1; at <= workers; at++) contest.start(`w${at}`);
-  await contest.waiting(workers - 1);
+  for (let at = 1; at <= workers; at++) contest.startWorker(`w${at}`);
+  await contest.waitForQueue(workers - 1);
   const blows = blowsOf(seed);
   const tally = new Tally();
   const struck: Struck[] = [];
@@ -78,13 +79,14 @@ export async function runFleet({ seconds, seed, workers }: FleetOptions): Promis
     const blow = blows.next().value;
     tally.occurred(blow.withMember ? `${blow.strike}, with member` : blow.strike);
     struck.push(await strike(cluster, contest, observer, leader, blow));
-    await contest.waiting(workers - 1);
+    await contest.waitForQueue(workers - 1);
   }
   await leading(contest);
   const failures: string[] = [];
   let records: readonly HistoryRecord[] = [];
   try {
-    records = await contest.judge(struck.filter(({ blow }) => blow.strike === 'pause').map(({ fence }) => fence));
+    await contest.verify();
+    ({ records } = await contest.stop());
     const fences = records.flatMap((one) => (one.op === 'acquire' && one.status === 'ok' ? [one.out.token] : []));
     failures.push(...(await observer.missing(fences)), ...observer.disorder);
   } catch (error) {
@@ -109,7 +111,7 @@ export async function runFleet({ seconds, seed, workers }: FleetOptions): Promis
 /** Who leads and has begun to work. */
 async function leading(contest: Contest): Promise<Worker> {
   return waitFor(
-    () => contest.workers.find((one) => one.killedNs === null && one.hasUsed),
+    () => contest.workers.find((one) => one.hasUsed),
     waitTimeoutMs,
     () => contest.workers.map(({ child, name }) => `${name}:\n${child.output()}`).join('\n'),
   );
@@ -123,7 +125,7 @@ async function strike(
   leader: Worker,
   blow: Blow,
 ): Promise<Struck> {
-  const fence = leader.held.at(-1) ?? 0;
+  const fence = leader.fences.at(-1) ?? 0;
   const member = blow.withMember ? await cluster.leader() : null;
   const before = await observer.respites(cluster);
   const atNs = monotonicNs();
@@ -131,7 +133,7 @@ async function strike(
   const undo = await begin(contest, leader, blow);
   await killed;
   await waitFor(
-    () => contest.workers.some((one) => one !== leader && one.held.some((held) => held > fence)),
+    () => contest.workers.some((one) => one !== leader && one.fences.some((held) => held > fence)),
     waitTimeoutMs,
     () => `nobody follows ${leader.name} after ${blow.strike}\n${cluster.output()}`,
   );
@@ -147,11 +149,11 @@ async function strike(
 async function begin(contest: Contest, leader: Worker, { strike: what }: Blow): Promise<() => void> {
   switch (what) {
     case 'pause':
-      leader.child.pause();
+      contest.pause(leader);
       return () => leader.child.resume();
     case 'kill':
       await leader.kill();
-      return () => void contest.start(`${leader.name}'`);
+      return () => void contest.startWorker(`${leader.name}'`);
     case 'cut':
       contest.cut(leader, 'forward', 'backward');
       return () => contest.heal();

@@ -6,7 +6,7 @@ export interface MemberPorts {
   readonly peerPort: number;
 }
 
-/** The cluster that is attacked, and the means of the attacker. */
+/** The cluster under attack and the attacker's state. */
 export interface Target {
   /** All members, the leader first. */
   readonly members: readonly MemberPorts[];
@@ -20,14 +20,14 @@ export interface Target {
    * Counts what the attack did, such as requests sent, so that a test can tell a repelled attack from one that never
    * ran.
    */
-  readonly count: (what: string, by?: number) => void;
+  readonly count: (label: string, by?: number) => void;
 }
 
-/** One way in which a hostile client tries to take service from others. */
+/** One denial-of-service attack. */
 export interface Attack {
   readonly name: string;
-  /** What the client does, as a clause whose subject is the client. */
+  /** Completes the sentence "A client …". */
   readonly summary: string;
-  /** Attacks until `target.signal` aborts. A refused connection or request is counted and is no error. */
+  /** Attacks until `target.signal` aborts. Rejected connections and requests are counted, not thrown. */
   readonly run: (target: Target) => Promise<void>;
 }

@@ -1,12 +1,11 @@
-// `attacker.process.ts`: carries out the attacks that its parent orders, one at a time, in a process of its own, so
-// that the ordinary client of the parent never waits for the event loop of the attacker.
+// Runs attacks for its parent, one at a time. A separate process keeps them off the ordinary client's event loop.
 import { setMaxListeners } from 'node:events';
 import type { Socket } from 'node:net';
 import { setPriority } from 'node:os';
-import type { Order, Report } from './attacker.ts';
-import { attackNamed } from './attacks.ts';
+import type { AttackRequest, Report } from './attacker.ts';
+import { findAttack } from './attacks.ts';
 
-/** An attacker on a machine of its own takes no processor time from the members. */
+/** A low priority approximates a remote attacker, which would not compete with the members for CPU. */
 const niceness = 10;
 const reportIntervalMs = 200;
 
@@ -15,17 +14,17 @@ process.on('disconnect', () => process.exit());
 
 let stopping = new AbortController();
 
-function report(said: Report): void {
-  process.send?.(said);
+function report(progress: Report): void {
+  process.send?.(progress);
 }
 
-async function carryOut({ attack, localAddress, members }: Order): Promise<void> {
+async function runAttack({ attack, localAddress, members }: AttackRequest): Promise<void> {
   const counts: Record<string, number> = {};
-  const count = (what: string, by = 1): void => {
-    counts[what] = (counts[what] ?? 0) + by;
+  const count = (label: string, by = 1): void => {
+    counts[label] = (counts[label] ?? 0) + by;
   };
   const { signal } = stopping;
-  // Each connection of the attack may listen.
+  // Every connection may add an abort listener.
   setMaxListeners(0, signal);
   const sockets = new Set<Socket>();
   const stopped = new Promise<void>((resolve) => {
@@ -36,15 +35,15 @@ async function carryOut({ attack, localAddress, members }: Order): Promise<void>
   });
   const timer = setInterval(() => report({ counts, isOver: false }), reportIntervalMs);
   // Stopping ends the attack, even if one of its connections never reports that it is closed.
-  await Promise.race([attackNamed(attack).run({ members, localAddress, signal, sockets, count }), stopped]);
+  await Promise.race([findAttack(attack).run({ members, localAddress, signal, sockets, count }), stopped]);
   clearInterval(timer);
   report({ counts, isOver: true });
 }
 
-process.on('message', (message: Order | 'stop') => {
+process.on('message', (message: AttackRequest | 'stop') => {
   if (message === 'stop') return stopping.abort();
   stopping = new AbortController();
-  carryOut(message).catch((error: unknown) => {
+  runAttack(message).catch((error: unknown) => {
     console.error(error);
     process.exit(1);
   });

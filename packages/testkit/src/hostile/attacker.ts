@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import type { MemberPorts } from './attack.ts';
 
-/** An attack, as the attacker's process receives it. */
-export interface Order {
+/** Message that starts an attack in the attacker process. */
+export interface AttackRequest {
   readonly attack: string;
   readonly members: readonly MemberPorts[];
   readonly localAddress: string;
@@ -13,7 +13,7 @@ export interface Order {
 /** What an attack did, such as `{ connections: 12, requests: 2400 }`. */
 export type Counts = Readonly<Record<string, number>>;
 
-/** What the attacker's process reports: several times a second, and when the attack is over. */
+/** Progress message from the attacker process, sent several times per second and when the attack is over. */
 export interface Report {
   readonly counts: Counts;
   readonly isOver: boolean;
@@ -37,15 +37,15 @@ export class Attacker implements Disposable {
     return attacker;
   }
 
-  /** What the present or the last attack has done so far. */
+  /** Counts of the current or most recent attack. */
   get counts(): Counts {
     return this.#report?.counts ?? {};
   }
 
   /** Attacks until `work` settles. Then all connections of the attack are closed. */
-  async during<T>(order: Order, work: () => Promise<T>): Promise<T> {
+  async during<T>(request: AttackRequest, work: () => Promise<T>): Promise<T> {
     this.#report = null;
-    this.#process.send(order);
+    this.#process.send(request);
     try {
       return await work();
     } finally {
@@ -58,10 +58,10 @@ export class Attacker implements Disposable {
     this.#process.kill('SIGKILL');
   }
 
-  /** Waits for reports until one makes `isSo` true. Rejects if the process ends before. */
-  async #until(isSo: () => boolean): Promise<void> {
-    while (!isSo()) {
-      if (!this.#process.connected) throw new Error('the process of the attacker has ended');
+  /** Waits until a report satisfies the condition. Rejects if the process exits first. */
+  async #until(condition: () => boolean): Promise<void> {
+    while (!condition()) {
+      if (!this.#process.connected) throw new Error('the attacker process has exited');
       const waiting = new AbortController();
       const { signal } = waiting;
       const events = ['message', 'disconnect'].map(async (event) => once(this.#process, event, { signal }));

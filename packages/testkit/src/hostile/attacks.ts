@@ -10,13 +10,13 @@ import * as webSocket from './attacks/web-socket.ts';
 
 const modules = [http, connections, webSocket, reads, watches, requests, tables, messages];
 
-/** All attacks. */
 export const attacks: readonly Attack[] = modules.flatMap((module) =>
   Object.values(module).filter((value): value is Attack => typeof value === 'object' && 'run' in value),
 );
 
-export function attackNamed(name: string): Attack {
+export function findAttack(name: string): Attack {
   const found = attacks.find((attack) => attack.name === name);
-  if (found === undefined) throw new Error(`no attack is named ${name}: ${attacks.map((one) => one.name).join(', ')}`);
+  if (found === undefined)
+    throw new Error(`unknown attack ${name}, expected one of: ${attacks.map((attack) => attack.name).join(', ')}`);
   return found;
 }

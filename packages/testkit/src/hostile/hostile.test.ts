@@ -6,7 +6,7 @@ import { after, before, test } from 'node:test';
 import { requires } from '../processes/requires.ts';
 import { TestCluster } from '../processes/test-cluster.ts';
 import { Attacker } from './attacker.ts';
-import { attackNamed, attacks } from './attacks.ts';
+import { attacks, findAttack } from './attacks.ts';
 import { OrdinaryClient } from './ordinary-client.ts';
 import { residentMemory } from './resident-memory.ts';
 import { attackDuring, fillStore, hostileAddress } from './trial.ts';
@@ -16,7 +16,7 @@ const maxMemberBytes = 600_000_000;
 /** The 2,500 connections of `parked-frames` each hold about 160 KB of input, which no shared limit covers. */
 const maxParkedBytes = 750_000_000;
 const maxRestingBytes = 230_000_000;
-/** Time for which the ordinary client works during each attack. */
+/** How long the ordinary client runs during each attack. */
 const seconds = 1.5;
 
 const skip = requires('linux');
@@ -24,7 +24,7 @@ let cluster: TestCluster;
 let attacker: Attacker;
 
 async function startCluster(): Promise<void> {
-  // Far longer than a busy machine delays a heartbeat, and far shorter than a successful attack does.
+  // The election timeout is far above the delays of a busy machine, and far below those of a successful attack.
   cluster = await TestCluster.start({ heartbeatMs: 100, electionMs: 3_000 });
   await fillStore(cluster);
 }
@@ -47,12 +47,12 @@ after(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
 
-/** Members cannot throttle these when they come from the address of the ordinary client. Fair queues must do. */
+/** Attacks that are repeated from the ordinary client's address, where only fair queuing protects that client. */
 const fromSameAddress = ['small-writes', 'large-writes', 'keepalives', 'unread-lists', 'watch-churn'];
 
 const trials = [
   ...attacks.map((attack) => ({ ...attack, localAddress: hostileAddress })),
-  ...fromSameAddress.map((name) => ({ ...attackNamed(name), localAddress: '127.0.0.1' })),
+  ...fromSameAddress.map((name) => ({ ...findAttack(name), localAddress: '127.0.0.1' })),
 ];
 
 for (const { localAddress, name, summary } of trials) {

@@ -1,14 +1,14 @@
-// A connection costs a member a file descriptor, and a client next to nothing.
+// Each connection costs a member a file descriptor, but costs the attacker almost nothing.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { requires } from '../processes/requires.ts';
 import { TestCluster } from '../processes/test-cluster.ts';
 import { Attacker } from './attacker.ts';
-import { attackNamed } from './attacks.ts';
+import { findAttack } from './attacks.ts';
 import { OrdinaryClient } from './ordinary-client.ts';
 import { attackDuring } from './trial.ts';
 
-/** The attacks open ten times as many connections. */
+/** Well below the 500 to 1,000 connections that the attacks open to each member. */
 const maxOpenFiles = 256;
 const seconds = 2;
 
@@ -19,7 +19,7 @@ test(`with a limit of ${maxOpenFiles} open files, members serve others while a c
   await using cluster = await TestCluster.start({ heartbeatMs: 100, electionMs: 3_000, maxOpenFiles });
   using attacker = await Attacker.start();
   for (const attack of ['silent-clients', 'silent-peers', 'idle-clients', 'half-sent-headers']) {
-    await t.test(`a client ${attackNamed(attack).summary}`, async () => {
+    await t.test(`a client ${findAttack(attack).summary}`, async () => {
       const { counts, elections, ended, result } = await attackDuring(cluster, attacker, { attack }, async () =>
         OrdinaryClient.visit(cluster.endpoints, seconds),
       );

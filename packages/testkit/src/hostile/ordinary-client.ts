@@ -1,8 +1,7 @@
 import { type Client, ConclaveError, connect } from '@conclave/client';
 
-/** What an ordinary client experienced. */
-export interface Experience {
-  /** Milliseconds of each request that succeeded. */
+export interface ClientResults {
+  /** Latencies of the successful requests. */
   readonly latenciesMs: readonly number[];
   /** Requests that failed, with the error. */
   readonly failures: readonly string[];
@@ -20,37 +19,37 @@ export class OrdinaryClient implements AsyncDisposable {
     return new OrdinaryClient(await connect({ endpoints, author: 'ordinary' }));
   }
 
-  /** Connects, works for `seconds`, and disconnects. A failure to connect is one of the failures. */
-  static async visit(endpoints: readonly string[], seconds: number): Promise<Experience> {
+  /** Connects, works for `seconds`, and disconnects. A connection error is reported as a failure. */
+  static async visit(endpoints: readonly string[], seconds: number): Promise<ClientResults> {
     try {
       await using client = await OrdinaryClient.connect(endpoints);
       return await client.work(seconds);
     } catch (error) {
-      return { latenciesMs: [], failures: [textOf('connect', error)] };
+      return { latenciesMs: [], failures: [formatError('connect', error)] };
     }
   }
 
   /** Writes, reads, and takes and releases a lock, over and over for `seconds`. */
-  async work(seconds: number): Promise<Experience> {
+  async work(seconds: number): Promise<ClientResults> {
     const latenciesMs: number[] = [];
     const failures: string[] = [];
-    const measured = async <T>(what: string, request: () => Promise<T>): Promise<T | null> => {
+    const measure = async <T>(label: string, request: () => Promise<T>): Promise<T | null> => {
       const beganMs = performance.now();
       try {
         const result = await request();
         latenciesMs.push(performance.now() - beganMs);
         return result;
       } catch (error) {
-        failures.push(textOf(what, error));
+        failures.push(formatError(label, error));
         return null;
       }
     };
     const endMs = performance.now() + seconds * 1_000;
     while (performance.now() < endMs) {
-      await measured('put', async () => this.#client.put('ordinary', 'value'));
-      await measured('get', async () => this.#client.get('ordinary'));
-      const lock = await measured('lock', async () => this.#client.lock('ordinary', { timeoutMs: 30_000 }));
-      if (lock !== null) await measured('release', async () => lock.release());
+      await measure('put', async () => this.#client.put('ordinary', 'value'));
+      await measure('get', async () => this.#client.get('ordinary'));
+      const lock = await measure('lock', async () => this.#client.lock('ordinary', { timeoutMs: 30_000 }));
+      if (lock !== null) await measure('release', async () => lock.release());
     }
     return { latenciesMs, failures };
   }
@@ -60,7 +59,7 @@ export class OrdinaryClient implements AsyncDisposable {
   }
 }
 
-function textOf(what: string, error: unknown): string {
+function formatError(label: string, error: unknown): string {
   const code = error instanceof ConclaveError ? `${error.code}: ` : '';
-  return `${what}: ${code}${error instanceof Error ? error.message : String(error)}`;
+  return `${label}: ${code}${error instanceof Error ? error.message : String(error)}`;
 }

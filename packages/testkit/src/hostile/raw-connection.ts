@@ -8,7 +8,7 @@ export const opcodes = { continuation: 0x0, binary: 0x2, ping: 0x9, pong: 0xa } 
 const finalBit = 0x80;
 const maskBit = 0x80;
 
-/** Before an attack tries again to open a connection that was refused. */
+/** Delay before reconnecting after a refused connection. */
 const retryMs = 100;
 
 const hello: ClientMessage = {
@@ -20,7 +20,7 @@ const hello: ClientMessage = {
   sessions: [],
 };
 
-/** A message that the member answers. */
+/** A client message that gets a response. */
 export type Request = Extract<ClientMessage, { readonly id: number }>;
 
 /** Opens a TCP connection. Resolves to `null` if the member refuses or resets it. */
@@ -41,7 +41,7 @@ export async function dial({ count, localAddress, signal, sockets }: Target, por
   return isOpen ? socket : null;
 }
 
-/** Writes, and waits until the socket takes more. Resolves to `false` if the connection is closed. */
+/** Writes and waits for the socket to drain. Resolves to `false` if the connection is closed. */
 export async function write(socket: Socket, bytes: Uint8Array | string): Promise<boolean> {
   if (socket.destroyed) return false;
   if (socket.write(bytes)) return true;
@@ -58,7 +58,7 @@ export async function write(socket: Socket, bytes: Uint8Array | string): Promise
 }
 
 /** Resolves when the connection is closed, by either side or because the attack is over. */
-export async function closed(socket: Socket): Promise<void> {
+export async function waitForClose(socket: Socket): Promise<void> {
   if (!socket.destroyed) await new Promise((resolve) => socket.once('close', resolve));
 }
 
@@ -84,7 +84,7 @@ export function webSocketFrame(payload: Uint8Array, opcode: number = opcodes.bin
 }
 
 /** Encodes messages as the WebSocket frame that carries them. */
-export function framed(...messages: readonly ClientMessage[]): Buffer {
+export function encodeFrame(...messages: readonly ClientMessage[]): Buffer {
   return webSocketFrame(encodeClientFrame(messages));
 }
 
@@ -103,7 +103,7 @@ export async function useConnections(
       if (connection === null) await pause(target, retryMs);
       else {
         await use(connection, member);
-        await closed(connection.socket);
+        await waitForClose(connection.socket);
       }
     }
   };
@@ -112,10 +112,7 @@ export async function useConnections(
   );
 }
 
-/**
- * A connection to a member without the SDK and without a WebSocket library, because neither sends what an attack must
- * send.
- */
+/** A handwritten WebSocket client, because neither the SDK nor a library would send the traffic that attacks need. */
 export class RawConnection {
   readonly socket: Socket;
   #received: Buffer = Buffer.alloc(0);
@@ -133,7 +130,7 @@ export class RawConnection {
       connection.#onMessage = ({ type }) => resolve(type === 'welcome');
       connection.socket.once('close', () => resolve(false));
     });
-    connection.socket.write(framed(hello));
+    connection.socket.write(encodeFrame(hello));
     if (await welcomed) return connection;
     target.count('handshakes refused');
     connection.socket.destroy();
@@ -145,7 +142,7 @@ export class RawConnection {
     const socket = await dial(target, port);
     if (socket === null) return null;
     const connection = new RawConnection(socket);
-    const upgraded = connection.#upgraded();
+    const upgraded = connection.#waitForUpgrade();
     socket.write(upgradeRequest(port, subprotocol));
     if (await upgraded) return connection;
     target.count('upgrades refused');
@@ -153,14 +150,11 @@ export class RawConnection {
     return null;
   }
 
-  /**
-   * Sends requests in one frame and resolves to their answers, in any order. Resolves to those received until then if
-   * the connection closes.
-   */
-  async ask(requests: readonly Request[]): Promise<readonly MemberMessage[]> {
+  /** Sends requests in one frame. Returns the responses in any order, or only some if the connection closes. */
+  async request(requests: readonly Request[]): Promise<readonly MemberMessage[]> {
     const waiting = new Set(requests.map(({ id }) => id));
-    const answers: MemberMessage[] = [];
-    if (this.socket.destroyed) return answers;
+    const responses: MemberMessage[] = [];
+    if (this.socket.destroyed) return responses;
     await new Promise<void>((resolve) => {
       const settle = (): void => {
         this.socket.off('close', settle);
@@ -169,12 +163,12 @@ export class RawConnection {
       this.socket.on('close', settle);
       this.#onMessage = (message) => {
         if (!('id' in message) || !waiting.delete(message.id)) return;
-        answers.push(message);
+        responses.push(message);
         if (waiting.size === 0) settle();
       };
-      this.socket.write(framed(...requests));
+      this.socket.write(encodeFrame(...requests));
     });
-    return answers;
+    return responses;
   }
 
   /** Sends the same bytes as fast as the member takes them, until the connection closes, and calls `sent` each time. */
@@ -194,7 +188,7 @@ export class RawConnection {
     this.socket.pause();
   }
 
-  async #upgraded(): Promise<boolean> {
+  async #waitForUpgrade(): Promise<boolean> {
     return new Promise((resolve) => {
       let isUpgraded = false;
       this.socket.once('close', () => resolve(false));

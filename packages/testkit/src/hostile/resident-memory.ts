@@ -1,8 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 
-/**
- * Returns the resident memory of a process in bytes: now, and the most since it was started or `resetPeak` was called.
- */
+/** Returns the current resident memory of a process, and the peak since its start or the last `resetPeak`. */
 export function residentMemory(pid: number): { readonly bytes: number; readonly peakBytes: number } {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
   const bytes = (name: string): number =>
@@ -10,7 +8,7 @@ export function residentMemory(pid: number): { readonly bytes: number; readonly 
   return { bytes: bytes('VmRSS'), peakBytes: bytes('VmHWM') };
 }
 
-/** Starts to measure the peak anew (proc(5), `clear_refs`). */
+/** Resets the peak to the current value (proc(5), `clear_refs`). */
 export function resetPeak(pid: number): void {
   writeFileSync(`/proc/${pid}/clear_refs`, '5');
 }

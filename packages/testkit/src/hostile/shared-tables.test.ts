@@ -1,21 +1,20 @@
-// The cluster remembers idempotency keys and waiting lock requests in tables that all clients share. One client fills
-// them, from the address of an operator, until the cluster refuses it. Everybody else, and the operator, is served all
-// the same.
+// Idempotency keys and lock waiters live in tables that all clients share. An attacker at the operator's address adds
+// entries until it is rejected. The operator and other clients must still be served.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { runConclave } from '../processes/conclave-program.ts';
 import { TestCluster } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { Attacker } from './attacker.ts';
-import { attackNamed } from './attacks.ts';
+import { findAttack } from './attacks.ts';
 import { OrdinaryClient } from './ordinary-client.ts';
 import { attackDuring } from './trial.ts';
 
-/** Until the flood is refused, on a busy machine. */
+/** Long enough to fill a table on a busy machine. */
 const waitTimeoutMs = 120_000;
 const operatorAddress = '127.0.0.1';
 
-/** What an operator must be able to do at any time. */
+/** Commands that must work at any time. */
 const commands = [
   ['put', 'operator', 'value'],
   ['lock', 'operator', '--', 'true'],
@@ -24,7 +23,7 @@ const commands = [
 ];
 
 for (const attack of ['idempotency-keys', 'lock-requests']) {
-  test(`an operator on the same machine is served while a client ${attackNamed(attack).summary}`, {
+  test(`an operator on the same machine is served while a client ${findAttack(attack).summary}`, {
     timeout: 2 * waitTimeoutMs,
   }, async () => {
     // One member fills its tables sooner than three do.
@@ -33,7 +32,7 @@ for (const attack of ['idempotency-keys', 'lock-requests']) {
     const options = { attack, localAddress: operatorAddress };
     const { result } = await attackDuring(cluster, attacker, options, async () => {
       await waitFor(
-        () => Object.keys(attacker.counts).some((what) => what.includes('refused: ')),
+        () => Object.keys(attacker.counts).some((label) => label.includes('refused: ')),
         waitTimeoutMs,
         () => JSON.stringify(attacker.counts),
       );
@@ -43,16 +42,16 @@ for (const attack of ['idempotency-keys', 'lock-requests']) {
         if (code !== 0) failed.push(`${command.join(' ')}: exit code ${code}: ${stderr}`);
       }
       const { failures } = await OrdinaryClient.visit(cluster.endpoints, 1);
-      const handedOver = await handOver(cluster).catch((error: unknown) => [`lock that is held: ${String(error)}`]);
-      return [...failed, ...failures, ...handedOver];
+      const lockFailures = await passLock(cluster).catch((error: unknown) => [`lock that is held: ${String(error)}`]);
+      return [...failed, ...failures, ...lockFailures];
     });
     console.log(`${attack}: ${JSON.stringify(attacker.counts)}`);
     assert.deepEqual(result, []);
   });
 }
 
-/** One application waits for a lock until another releases it: only a request that waits needs a place in the table. */
-async function handOver(cluster: TestCluster): Promise<string[]> {
+/** Passes a contended lock from one client to another. Only a waiting request needs an entry in the table. */
+async function passLock(cluster: TestCluster): Promise<string[]> {
   await using holder = await cluster.connect();
   await using waiter = await cluster.connect();
   const held = await holder.lock('contended');
@@ -61,7 +60,7 @@ async function handOver(cluster: TestCluster): Promise<string[]> {
   const isQueued = waitFor(
     async () => (await holder.perform({ type: 'lock', name })).lock.waiting > 0,
     waitTimeoutMs,
-    () => 'the request does not wait',
+    () => 'the request is not queued',
   );
   await Promise.race([next, isQueued]);
   await held.release();

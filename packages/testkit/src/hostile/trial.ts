@@ -1,4 +1,4 @@
-// One attack on a running cluster, and what became of the cluster meanwhile.
+// Runs one attack and measures its effect on the cluster.
 import { ConclaveError, connect } from '@conclave/client';
 import type { TestCluster } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
@@ -6,7 +6,7 @@ import type { MemberPorts } from './attack.ts';
 import type { Attacker, Counts } from './attacker.ts';
 import { resetPeak, residentMemory } from './resident-memory.ts';
 
-/** Another loopback address than the ordinary client's. */
+/** A loopback address that differs from the ordinary client's. */
 export const hostileAddress = '127.0.0.66';
 
 export interface TrialOptions {
@@ -16,33 +16,33 @@ export interface TrialOptions {
 }
 
 export interface Trial<T> {
-  /** What `work` returned. */
+  /** Return value of `work`. */
   readonly result: T;
-  /** What the attack did. */
   readonly counts: Counts;
-  /** Most resident memory of any one member before the attack, and until its end. */
+  /** Highest resident memory of any member before the attack. */
   readonly restingBytes: number;
+  /** Highest resident memory of any member during the attack. */
   readonly peakBytes: number;
-  /** Elections during the attack. `null` if no member answered when it was over. */
+  /** Elections during the attack, or `null` if the term could not be read. */
   readonly elections: number | null;
-  /** Members whose process ended, and how. */
+  /** Members that exited, each with its exit status. */
   readonly ended: readonly string[];
 }
 
-/** A member is killed above this, so that an attack that succeeds does not take the machine with it. */
+/** A member that exceeds this is killed, so that a successful attack cannot exhaust the machine's memory. */
 const killAboveBytes = 2_000_000_000;
 const watchIntervalMs = 50;
-/** For the first connection of the attack. */
+/** Time limit for the attack's first connection. */
 const beginTimeoutMs = 30_000;
 
-/** One list returns all of it. */
+/** Few enough keys to fit into one list response. */
 const storedKeys = 500;
 const storedValue = 'x'.repeat(2_000);
 
-/** Writes what attacks read: 1 MB, in small values. */
+/** Writes 1 MB of small values for the attacks to read. */
 export async function fillStore({ endpoints }: TestCluster): Promise<void> {
   await using client = await connect({ endpoints });
-  const keys = Array.from({ length: storedKeys }, (_, at) => `stored/${at}`);
+  const keys = Array.from({ length: storedKeys }, (_, index) => `stored/${index}`);
   await Promise.all(keys.map(async (key) => client.put(key, storedValue)));
 }
 
@@ -58,7 +58,7 @@ export async function attackDuring<T>(
   const members = ids.toSorted((a, b) => Number(b === leader) - Number(a === leader)).map((id) => portsOf(cluster, id));
   const children = ids.map((id) => cluster.member(id));
   const restingBytes = Math.max(...children.map(({ pid }) => residentMemory(pid).bytes));
-  const termBefore = await termOf(cluster);
+  const termBefore = await readTerm(cluster);
   for (const { pid } of children) resetPeak(pid);
   let peakBytes = 0;
   const observe = (): void => {
@@ -80,10 +80,10 @@ export async function attackDuring<T>(
       return work();
     });
     observe();
-    const termAfter = await termOf(cluster);
+    const termAfter = await readTerm(cluster);
     const elections = termBefore === null || termAfter === null ? null : termAfter - termBefore;
-    const ended = children.flatMap(({ end }, at) =>
-      end === undefined ? [] : [`member ${ids[at]}: ${end.signal ?? `exit code ${end.code}`}`],
+    const ended = children.flatMap(({ end }, index) =>
+      end === undefined ? [] : [`member ${ids[index]}: ${end.signal ?? `exit code ${end.code}`}`],
     );
     return { result, counts: attacker.counts, restingBytes, peakBytes, elections, ended };
   } finally {
@@ -96,7 +96,7 @@ function portsOf(cluster: TestCluster, id: number): MemberPorts {
   return { clientPort, peerPort };
 }
 
-async function termOf({ endpoints }: TestCluster): Promise<number | null> {
+async function readTerm({ endpoints }: TestCluster): Promise<number | null> {
   try {
     await using client = await connect({ endpoints, timeoutMs: 30_000 });
     return (await client.status()).term;

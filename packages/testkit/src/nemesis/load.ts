@@ -79,7 +79,7 @@ export class Load implements AsyncDisposable {
     this.#stopping.abort();
     await this.#loops;
     const [first] = this.#keys;
-    const revision = (await first?.mark(`${keyPrefix}end`, longTimeoutMs)) ?? 0;
+    const revision = (await first?.put(`${keyPrefix}end`, longTimeoutMs)) ?? 0;
     for (const watch of this.#watches.splice(0)) await watch.end(revision);
     for (const counter of this.counters) await counter.count();
     for (const id of cluster.ids) {

@@ -10,7 +10,7 @@ import { root } from '../workspace/packages.ts';
 const folder = join(root, 'deploy/prometheus');
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
-test('the alert rules say what they should for the histories in their own tests', {
+test('promtool accepts the Prometheus configuration, and the alert rules pass their tests', {
   skip: requires('promtool'),
 }, () => {
   const tested = spawnSync(programPath('promtool') ?? '', ['test', 'rules', 'conclave.rules.test.yml'], {
@@ -25,7 +25,7 @@ test('the alert rules say what they should for the histories in their own tests'
   assert.equal(checked.status, 0, `${checked.stdout}${checked.stderr}`);
 });
 
-test('no alert is without a test', () => {
+test('every alert has a test', () => {
   const tests = read('deploy/prometheus/conclave.rules.test.yml');
   for (const [, name] of read('deploy/prometheus/conclave.rules.yml').matchAll(/- alert: (\w+)/g)) {
     assert.match(tests, new RegExp(`alertname: ${name}\n +exp_alerts:\n`), name);
@@ -49,13 +49,13 @@ test('every alarm and every alert has a runbook that names it, and every runbook
   }
 });
 
-test('rules and dashboard ask for metrics that members have', () => {
+test('the alert rules and the Grafana dashboard use only documented metrics', () => {
   const known = new Set([...read('docs/metrics.md').matchAll(/^\| .*`(conclave_\w+)` \|/gm)].map(([, name]) => name));
-  const asked = ['deploy/prometheus/conclave.rules.yml', 'deploy/grafana/conclave.json'].flatMap((path) =>
+  const used = ['deploy/prometheus/conclave.rules.yml', 'deploy/grafana/conclave.json'].flatMap((path) =>
     [...read(path).matchAll(/\bconclave_\w+/g)].map(([name]) => name.replace(/_(?:bucket|count|sum)$/, '')),
   );
   assert.deepEqual(
-    [...new Set(asked)].filter((name) => !known.has(name)),
+    [...new Set(used)].filter((name) => !known.has(name)),
     [],
   );
 });

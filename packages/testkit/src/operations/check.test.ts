@@ -11,7 +11,7 @@ interface Report {
   readonly findings: readonly { readonly severity: string; readonly what: string; readonly runbook?: string }[];
 }
 
-test('a whole cluster has nothing wrong; of one that lacks a member it is said which, and what to do', {
+test('check passes on a healthy cluster, and names the member and the runbook when one is down', {
   timeout: 60_000,
 }, async () => {
   await using cluster = await TestCluster.start();
@@ -19,8 +19,8 @@ test('a whole cluster has nothing wrong; of one that lacks a member it is said w
     const { code, stdout } = await runConclave(['check', '--json'], { env: cluster.environment });
     return { ...(JSON.parse(stdout) as Report), code };
   };
-  // Members take a second to hear of each other.
-  const whole = await waitFor(
+  // Members need about a second to exchange their status.
+  const healthy = await waitFor(
     async () => {
       const report = await check();
       return report.ok ? report : null;
@@ -28,10 +28,10 @@ test('a whole cluster has nothing wrong; of one that lacks a member it is said w
     20_000,
     () => cluster.output(),
   );
-  assert.deepEqual(whole, { code: 0, ok: true, findings: [] });
+  assert.deepEqual(healthy, { code: 0, ok: true, findings: [] });
   const [lost = 0] = await cluster.followers();
   await cluster.kill(lost);
-  const wanting = await waitFor(
+  const degraded = await waitFor(
     async () => {
       const report = await check();
       return report.ok ? null : report;
@@ -39,39 +39,39 @@ test('a whole cluster has nothing wrong; of one that lacks a member it is said w
     20_000,
     () => cluster.output(),
   );
-  assert.equal(wanting.code, 1);
-  assert.deepEqual([wanting.findings.length, wanting.findings[0]?.runbook], [1, 'member-down']);
-  assert.match(wanting.findings[0]?.what ?? '', new RegExp(`[Mm]ember ${lost}\\b`));
+  assert.equal(degraded.code, 1);
+  assert.deepEqual([degraded.findings.length, degraded.findings[0]?.runbook], [1, 'member-down']);
+  assert.match(degraded.findings[0]?.what ?? '', new RegExp(`[Mm]ember ${lost}\\b`));
 });
 
-test('a member that is cut off from the others does not speak for the cluster, even if it is the only endpoint', {
+test('status and check report the real leader even if their only endpoint is partitioned', {
   timeout: 90_000,
 }, async () => {
   await using cluster = await TestCluster.start({ proxied: 'peers' });
-  const [alone = 0, other = 0] = await cluster.followers();
+  const [isolated = 0, other = 0] = await cluster.followers();
   const leader = await cluster.leader();
-  const silence = { forward: { cut: true }, backward: { cut: true } };
-  cluster.peerProxies.get(alone)?.cut();
-  for (const id of [leader, other]) cluster.peerProxies.get(id)?.setFor(`${alone}`, silence);
+  const cut = { forward: { cut: true }, backward: { cut: true } };
+  cluster.peerProxies.get(isolated)?.cut();
+  for (const id of [leader, other]) cluster.peerProxies.get(id)?.setFor(`${isolated}`, cut);
   await using client = await cluster.connect();
-  const endpoints = ['--endpoints', cluster.endpoint(alone)];
-  const told = await waitFor(
+  const endpoints = ['--endpoints', cluster.endpoint(isolated)];
+  const reported = await waitFor(
     async () => {
       const { stdout } = await runConclave(['status', '--json', ...endpoints]);
       const status = JSON.parse(stdout) as Status;
-      return status.answers.find(({ member }) => member === alone)?.leader === null ? status : null;
+      return status.answers.find(({ member }) => member === isolated)?.leader === null ? status : null;
     },
     20_000,
     () => cluster.output(),
   );
-  assert.equal(told.leader, leader);
+  assert.equal(reported.leader, leader);
   assert.deepEqual(
-    told.answers.map((answer) => [answer.member, answer.leader]),
-    cluster.ids.map((id) => [id, id === alone ? null : leader]),
+    reported.answers.map((answer) => [answer.member, answer.leader]),
+    cluster.ids.map((id) => [id, id === isolated ? null : leader]),
   );
   const plain = await runConclave(['status', ...endpoints]);
   assert.match(plain.stdout, new RegExp(`leader ${leader}$`, 'm'));
-  assert.match(plain.stdout, new RegExp(`^member ${alone} .* knows no leader: it is cut off`, 'm'));
+  assert.match(plain.stdout, new RegExp(`^member ${isolated} .* knows no leader: it is cut off`, 'm'));
   const { code, stdout } = await runConclave(['check', '--json', ...endpoints]);
   const { findings } = JSON.parse(stdout) as Report;
   assert.equal(code, 1);
@@ -79,8 +79,7 @@ test('a member that is cut off from the others does not speak for the cluster, e
     findings.filter(({ runbook }) => runbook === 'no-leader'),
     [],
   );
-  assert.match(findings.map(({ what }) => what).join('\n'), new RegExp(`Member ${alone} .* knows no leader`));
-  // The cluster works all the while.
+  assert.match(findings.map(({ what }) => what).join('\n'), new RegExp(`Member ${isolated} .* knows no leader`));
   assert.equal((await client.put('k', 'v')).ok, true);
 });
 
@@ -89,18 +88,18 @@ interface Status {
   readonly answers: readonly { readonly member: number; readonly leader: number | null }[];
 }
 
-test('leaders that handed over as they were asked to are nothing wrong: a rolling restart goes on', {
+test('check does not report requested leadership transfers, so it cannot block a rolling restart', {
   timeout: 60_000,
 }, async () => {
   await using cluster = await TestCluster.start();
   await using client = await cluster.connect();
-  // A cluster of five is restarted with so many, at worst.
-  for (let time = 0; time < 5; time++) {
+  // A rolling restart of five members takes up to five transfers.
+  for (let transfer = 0; transfer < 5; transfer++) {
     await waitFor(
       async () =>
         client.transferLeader().then(
           () => true,
-          // It hands over to nobody of whom it has not heard since it leads.
+          // A new leader only transfers to a follower that has responded in its term.
           (error: unknown) => (ConclaveError.is(error, 'UNAVAILABLE') ? null : Promise.reject(error)),
         ),
       20_000,
@@ -111,7 +110,7 @@ test('leaders that handed over as they were asked to are nothing wrong: a rollin
     async () => {
       const { stdout } = await runConclave(['check', '--json'], { env: cluster.environment });
       const { findings } = JSON.parse(stdout) as Report;
-      // Members take a second to hear of each other.
+      // Members need about a second to exchange their status.
       return findings.some(({ runbook }) => runbook === 'member-down') ? null : findings;
     },
     20_000,
@@ -123,7 +122,7 @@ test('leaders that handed over as they were asked to are nothing wrong: a rollin
   );
 });
 
-test('bash completes commands, their actions and their options, and nothing of what stands behind --', async () => {
+test('bash completes commands, subcommands and options, but nothing after --', async () => {
   const { stdout: completion } = await runConclave(['completion', 'bash']);
   const complete = (...words: string[]): string[] => {
     const script = `${completion}\nCOMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _conclave; echo "\${COMPREPLY[@]}"`;

@@ -1,4 +1,4 @@
-// No container engine runs here: these files are held to their schemas, and what they tell a member to what a member understands.
+// Checks the files in deploy/ without a container engine: against their schemas and the server's option parser.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -25,39 +25,38 @@ interface Manifest {
   readonly data?: Readonly<Record<string, string>>;
 }
 
-const manifests = parseAllDocuments(read('kubernetes/conclave.yaml')).map((one) => one.toJS() as Manifest);
+const manifests = parseAllDocuments(read('kubernetes/conclave.yaml')).map((document) => document.toJS() as Manifest);
 
-/** What a member would be started with. */
-async function configurationOf(args: readonly string[], env: Readonly<Record<string, string>>): Promise<unknown> {
+async function resolveConfig(args: readonly string[], env: Readonly<Record<string, string>>): Promise<unknown> {
   const { code, stderr, stdout } = await runConclave(['server', '--print-config', ...args], { env });
   assert.equal(code, 0, stderr);
   return JSON.parse(stdout);
 }
 
-test('the manifests for Kubernetes are what their schemas say', () => {
+test('the Kubernetes manifests match their schemas', () => {
   assert.equal(manifests.length, 6);
   for (const manifest of manifests) new kinds[manifest.kind](manifest).validate();
   const wrong = { ...manifests.find(({ kind }) => kind === 'StatefulSet'), spec: { replicas: 'three' } };
   assert.throws(() => new StatefulSet(wrong as never).validate());
 });
 
-test('a member understands what the manifests and the compose file tell it', async () => {
+test('the server accepts the configuration in the manifests and the Compose file', async () => {
   using directory = temporaryDirectory();
   const file = join(directory.path, 'conclave.json');
   writeFileSync(file, manifests.find(({ kind }) => kind === 'ConfigMap')?.data?.['conclave.json'] ?? '');
-  const kubernetes = (await configurationOf(['--config', file, '--id', '2'], {})) as { members: unknown[] };
+  const kubernetes = (await resolveConfig(['--config', file, '--id', '2'], {})) as { members: unknown[] };
   assert.equal(kubernetes.members.length, 3);
   const { services } = parse(read('docker/compose.yaml'), { merge: true }) as {
     services: Readonly<Record<string, { environment: Readonly<Record<string, string>> }>>;
   };
   const members = await Promise.all(
     Object.values(services).map(async ({ environment }) =>
-      configurationOf([], { ...environment, CONCLAVE_DATA: '/data/member' }),
+      resolveConfig([], { ...environment, CONCLAVE_DATA: '/data/member' }),
     ),
   );
-  const shown = members as readonly { id: number; members: unknown[]; listen: string; insecure: boolean }[];
+  const configs = members as readonly { id: number; members: unknown[]; listen: string; insecure: boolean }[];
   assert.deepEqual(
-    shown.map(({ id, insecure, listen, members: all }) => [id, listen, all.length, insecure]),
+    configs.map(({ id, insecure, listen, members: all }) => [id, listen, all.length, insecure]),
     [
       [1, '0.0.0.0:7401', 3, true],
       [2, '0.0.0.0:7402', 3, true],
@@ -66,15 +65,15 @@ test('a member understands what the manifests and the compose file tell it', asy
   );
 });
 
-test('a linter finds nothing wrong with the Dockerfile', () => {
+test('the Dockerfile passes the linter', () => {
   assert.deepEqual(validate(read('docker/Dockerfile')), []);
   assert.equal(validate('FORM node').length > 0, true);
 });
 
-test('systemd understands the unit, and what it forbids leaves little', { skip: requires('systemd') }, () => {
+test('the systemd unit is valid and hardened', { skip: requires('systemd') }, () => {
   using directory = temporaryDirectory();
   const unit = join(directory.path, 'conclave.service');
-  // It wants the program to be there.
+  // systemd-analyze requires the executable to exist.
   writeFileSync(unit, read('systemd/conclave.service').replace('/usr/local/bin/conclave', process.execPath));
   const analyze = (...args: string[]): string => {
     const run = spawnSync(programPath('systemd') ?? '', [...args, unit], { encoding: 'utf8' });
@@ -82,6 +81,6 @@ test('systemd understands the unit, and what it forbids leaves little', { skip: 
     return `${run.stdout}${run.stderr}`;
   };
   assert.equal(analyze('verify'), '');
-  // From 0, the best, to 10.
+  // The threshold is an exposure of 2.0, on a scale from 0 (best) to 10.
   analyze('security', '--offline=yes', '--threshold=20');
 });

@@ -14,10 +14,10 @@ import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
 /** Below the watermark of 256 MiB, and far more than this test writes. */
-const leftBytes = 100 * 1024 * 1024;
+const remainingBytes = 100 * 1024 * 1024;
 const watched: readonly AlarmKind[] = ['diskLow', 'writesRefused'];
 
-test('two of three disks fill up: dashboard, command line and metrics say so, writes are refused, and with room all of it ends without a restart', {
+test('two low disks of three block writes and raise alarms everywhere, and freeing space clears both', {
   timeout: 180_000,
   skip: requires('linux', 'root', 'chromium'),
 }, async (context) => {
@@ -31,65 +31,66 @@ test('two of three disks fill up: dashboard, command line and metrics say so, wr
   await using browser = await openBrowser(profile.path);
   const page = await browser.newPage();
   page.setDefaultTimeout(waitTimeoutMs);
-  // The member whose disk has room.
+  // Member 3 is the one whose disk stays healthy.
   await page.goto(`${cluster.endpoint(3).replace('ws:', 'http:')}/#/alarms`);
 
-  /** On the page, in `conclave check`, in `conclave status` and at /metrics alike. */
-  const raised = async (...kinds: readonly AlarmKind[]): Promise<void> => {
-    for (const look of [seenOnPage, seenByCheck, seenByStatus, seenInMetrics]) {
+  /** Waits until the dashboard, `check`, `status` and /metrics all show exactly these alarms. */
+  const waitForAlarms = async (...kinds: readonly AlarmKind[]): Promise<void> => {
+    for (const readAlarms of [readDashboardAlarms, readCheckAlarms, readStatusAlarms, readMetricAlarms]) {
       let seen: readonly AlarmKind[] = [];
       await waitFor(
         async () => {
-          seen = await look(cluster, page);
+          seen = await readAlarms(cluster, page);
           return seen.join() === kinds.join();
         },
         waitTimeoutMs,
-        () => `${look.name}: ${seen.join() || 'nothing'} instead of ${kinds.join() || 'nothing'}\n${cluster.output()}`,
+        () =>
+          `${readAlarms.name}: ${seen.join() || 'nothing'} instead of ${kinds.join() || 'nothing'}\n${cluster.output()}`,
       );
     }
   };
   await page.getByText('All is well').waitFor();
 
-  disks.byMember.get(1)?.fillExcept(leftBytes);
+  disks.byMember.get(1)?.fillExcept(remainingBytes);
   await page.getByRole('region', { name: alarmMeanings.diskLow.means }).waitFor();
-  await client.put('k', 'one low disk keeps nobody from writing');
+  await client.put('k', 'one low disk does not block writes');
 
-  disks.byMember.get(2)?.fillExcept(leftBytes);
-  await raised('diskLow', 'writesRefused');
+  disks.byMember.get(2)?.fillExcept(remainingBytes);
+  await waitForAlarms('diskLow', 'writesRefused');
   await keepPicture(page, 'disks-low');
   await page.setViewportSize({ width: 390, height: 844 });
   await keepPicture(page, 'disks-low-phone');
-  const refusal = await client.put('k', 'v', { timeoutMs: 1_000 }).catch((error: unknown) => error);
-  assert.equal(ConclaveError.is(refusal, 'NO_SPACE') && refusal.outcome, 'not-applied', String(refusal));
-  assert.match(String(refusal), /disk space is low/);
+  const rejection = await client.put('k', 'v', { timeoutMs: 1_000 }).catch((error: unknown) => error);
+  assert.equal(ConclaveError.is(rejection, 'NO_SPACE') && rejection.outcome, 'not-applied', String(rejection));
+  assert.match(String(rejection), /disk space is low/);
 
   for (const disk of disks.byMember.values()) disk.free();
-  await raised();
+  await waitForAlarms();
   await page.getByText('All is well').waitFor();
   await keepPicture(page, 'disks-have-room');
   await client.put('k', 'after');
   for (const { child, id } of cluster.processes) assert.equal(child.end, undefined, `member ${id}\n${child.output()}`);
-  assert.equal(cluster.processes.length, cluster.ids.length, 'nobody was started again');
+  assert.equal(cluster.processes.length, cluster.ids.length, 'a member was restarted');
 });
 
-async function seenOnPage(_: TestCluster, page: Page): Promise<AlarmKind[]> {
+async function readDashboardAlarms(_: TestCluster, page: Page): Promise<AlarmKind[]> {
   const shown = await Promise.all(
     watched.map(async (kind) => page.getByRole('region', { name: alarmMeanings[kind].means }).isVisible()),
   );
-  return watched.filter((_kind, at) => shown[at]);
+  return watched.filter((_kind, index) => shown[index]);
 }
 
-async function seenByCheck(cluster: TestCluster): Promise<AlarmKind[]> {
+async function readCheckAlarms(cluster: TestCluster): Promise<AlarmKind[]> {
   const { stdout } = await runConclave(['check'], { env: cluster.environment });
   return watched.filter((kind) => stdout.includes(alarmMeanings[kind].means));
 }
 
-async function seenByStatus(cluster: TestCluster): Promise<AlarmKind[]> {
+async function readStatusAlarms(cluster: TestCluster): Promise<AlarmKind[]> {
   const { stdout } = await runConclave(['status'], { env: cluster.environment });
   return watched.filter((kind) => stdout.includes(`${kind} of member`));
 }
 
-async function seenInMetrics(cluster: TestCluster): Promise<AlarmKind[]> {
+async function readMetricAlarms(cluster: TestCluster): Promise<AlarmKind[]> {
   const pages = cluster.endpoints.map(async (endpoint) => {
     const response = await fetch(`${endpoint.replace('ws:', 'http:')}/metrics`);
     return response.text();

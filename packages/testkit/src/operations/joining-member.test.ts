@@ -11,14 +11,14 @@ import { temporaryDirectory } from '../processes/temporary-directory.ts';
 import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
-/** Together more than a member keeps of its log for those that lag (core's `keptLogBytes`): who is new gets a snapshot. */
+/** The total size exceeds core's `keptLogBytes`, so a new member needs a snapshot. */
 const values = 72;
 const valueBytes = 1_000_000;
 const writers = 8;
-/** It takes long enough to be looked at. */
+/** Makes the transfer slow enough to observe. */
 const slow = { bytesPerSecond: 8_000_000 };
 
-test('how far a new member is with its snapshot is seen on the dashboard and at the command line, until it votes', {
+test('the dashboard and the CLI show the snapshot progress of a joining member', {
   timeout: 180_000,
   skip: requires('chromium'),
 }, async () => {
@@ -26,7 +26,8 @@ test('how far a new member is with its snapshot is seen on the dashboard and at 
   await using cluster = await TestCluster.start({ members: 1, proxied: 'everything' });
   await using client = await cluster.connect();
   const write = async (writer: number): Promise<void> => {
-    for (let at = writer; at < values; at += writers) await client.put(`large/${at}`, randomBytes(valueBytes));
+    for (let index = writer; index < values; index += writers)
+      await client.put(`large/${index}`, randomBytes(valueBytes));
   };
   await Promise.all(Array.from({ length: writers }, async (_, writer) => write(writer)));
   using profile = temporaryDirectory();
@@ -35,19 +36,19 @@ test('how far a new member is with its snapshot is seen on the dashboard and at 
   page.setDefaultTimeout(waitTimeoutMs);
   await page.goto(`${cluster.endpoint(1).replace('ws:', 'http:')}/#/cluster`);
 
-  const site = await cluster.allocateAddress();
-  const [clientUrl = '', peerUrl = ''] = site.urls.split(',');
+  const address = await cluster.allocateAddress();
+  const [clientUrl = '', peerUrl = ''] = address.urls.split(',');
   const { id, token } = await addMember(client, { clientUrl, peerUrl });
-  site.peerProxy?.set(slow);
-  cluster.join(id, token, site);
+  address.peerProxy?.set(slow);
+  cluster.join(id, token, address);
   const progress = page.locator(`[data-member="${id}"]`).getByRole('progressbar', { name: 'Takes a snapshot' });
   await progress.waitFor();
-  const shown = async (): Promise<number> => Number(await progress.getAttribute('value'));
-  const first = await shown();
+  const readPercent = async (): Promise<number> => Number(await progress.getAttribute('value'));
+  const first = await readPercent();
   await waitFor(
-    async () => (await shown()) > first,
+    async () => (await readPercent()) > first,
     waitTimeoutMs,
-    () => `it stays at ${first} %`,
+    () => `progress is stuck at ${first}%`,
   );
   await keepPicture(page, 'joining');
   for (const command of [['status'], ['member', 'list']]) {
@@ -55,7 +56,7 @@ test('how far a new member is with its snapshot is seen on the dashboard and at 
     assert.match(stdout, /\d+ % of a snapshot \(\d+ MiB\)/, command.join(' '));
   }
 
-  site.peerProxy?.heal();
+  address.peerProxy?.heal();
   await progress.waitFor({ state: 'detached' });
   await page.locator(`[data-member="${id}"]`).getByText('Healthy').waitFor();
   assert.deepEqual(await snapshotDeliveries(client), []);

@@ -7,7 +7,7 @@ import { startMember } from '@conclave/server';
 import { runConclave } from '../processes/conclave-program.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
 
-test('a backup counts when it was restored on trial, the newest stay, and one that fails leaves them alone', {
+test('scheduled backups are verified by a restore and rotated, and a failed backup deletes none', {
   timeout: 90_000,
 }, async () => {
   using directory = temporaryDirectory();
@@ -23,7 +23,7 @@ test('a backup counts when it was restored on trial, the newest stay, and one th
   });
   const endpoint = `ws://127.0.0.1:${member.clientPort}`;
   const backups = join(directory.path, 'backups');
-  const take = async (): Promise<{ code: number | null; stdout: string }> =>
+  const runBackup = async (): Promise<{ code: number | null; stdout: string }> =>
     runConclave(
       [
         'snapshot',
@@ -42,16 +42,16 @@ test('a backup counts when it was restored on trial, the newest stay, and one th
         env: { CONCLAVE_ENDPOINTS: endpoint },
       },
     );
-  const kept = (): string[] => readdirSync(backups).filter((name) => name.endsWith('.snapshot'));
+  const listBackups = (): string[] => readdirSync(backups).filter((name) => name.endsWith('.snapshot'));
   {
     await using client = await connect({ endpoints: [endpoint], identity: 'idempotency-key' });
     for (let i = 0; i < 20; i++) await client.put(`k${i}`, 'v');
   }
-  const taken = [];
+  const results = [];
   for (let i = 0; i < 3; i++)
-    taken.push(JSON.parse((await take()).stdout) as { file: string; keys: number; removed: string[] });
+    results.push(JSON.parse((await runBackup()).stdout) as { file: string; keys: number; removed: string[] });
   assert.deepEqual(
-    taken.map(({ keys, removed }) => [keys, removed.length]),
+    results.map(({ keys, removed }) => [keys, removed.length]),
     [
       [20, 0],
       [20, 0],
@@ -59,14 +59,14 @@ test('a backup counts when it was restored on trial, the newest stay, and one th
     ],
   );
   assert.deepEqual(
-    kept()
+    listBackups()
       .toSorted()
       .map((name) => join(backups, name)),
-    taken.slice(1).map(({ file }) => file),
+    results.slice(1).map(({ file }) => file),
   );
   await member.stop();
-  assert.equal((await take()).code, 3);
-  assert.equal(kept().length, 2);
+  assert.equal((await runBackup()).code, 3);
+  assert.equal(listBackups().length, 2);
   assert.deepEqual(
     readdirSync(backups).filter((name) => name.startsWith('.')),
     [],

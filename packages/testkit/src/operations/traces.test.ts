@@ -18,7 +18,7 @@ import { waitFor } from '../processes/wait-for.ts';
 const exporter = new InMemorySpanExporter();
 trace.setGlobalTracerProvider(new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }));
 
-async function spanNamed(name: string): Promise<ReadableSpan> {
+async function waitForSpan(name: string): Promise<ReadableSpan> {
   return waitFor(
     async () => exporter.getFinishedSpans().find((span) => span.name === name) ?? null,
     5_000,
@@ -26,20 +26,19 @@ async function spanNamed(name: string): Promise<ReadableSpan> {
   );
 }
 
-/** In the order in which they began. */
-function phasesOf(parent: ReadableSpan): string[] {
-  const own = exporter
+function listChildSpans(parent: ReadableSpan): string[] {
+  const children = exporter
     .getFinishedSpans()
     .filter((span) => span.parentSpanContext?.spanId === parent.spanContext().spanId);
-  return own.map((span) => span.name);
+  return children.map((span) => span.name);
 }
 
 test('a traced call is one trace from the SDK through a follower and the leader to the commit', async (context) => {
   const directory = temporaryDirectory();
   context.after(() => directory[Symbol.dispose]());
   const ports = await stablePorts(4);
-  const members = [1, 2].map((id, at) => {
-    const [client, peer] = ports.slice(at * 2);
+  const members = [1, 2].map((id, index) => {
+    const [client, peer] = ports.slice(index * 2);
     return { id, clientUrl: `ws://127.0.0.1:${client}`, peerUrl: `ws://127.0.0.1:${peer}` };
   });
   const running = await Promise.all(
@@ -51,10 +50,10 @@ test('a traced call is one trace from the SDK through a follower and the leader 
   const leader = await waitFor(
     async () => running[0]?.member.status.leader ?? null,
     10_000,
-    () => 'nobody leads',
+    () => 'no leader',
   );
   const follower = members.find(({ id }) => id !== leader);
-  assert.ok(follower !== undefined, 'both lead');
+  assert.ok(follower !== undefined, 'no follower');
   const unsampled = new BasicTracerProvider({ sampler: new AlwaysOffSampler() }).getTracer('test');
   await using quiet = await connect({ endpoints: [follower.clientUrl], tracer: unsampled });
   await quiet.put('orders/41', '1');
@@ -62,13 +61,13 @@ test('a traced call is one trace from the SDK through a follower and the leader 
   await using client = await connect({ endpoints: [follower.clientUrl], tracer });
   await client.put('orders/42', '1');
   await client.get('orders/42');
-  const [put, served] = [await spanNamed('conclave put'), await spanNamed('conclave member put')];
+  const [put, served] = [await waitForSpan('conclave put'), await waitForSpan('conclave member put')];
   assert.equal(served.spanContext().traceId, put.spanContext().traceId);
   assert.equal(served.parentSpanContext?.spanId, put.spanContext().spanId);
   assert.equal(served.attributes['conclave.member'], follower.id);
-  assert.deepEqual(phasesOf(served), ['queue', 'forward', 'commit', 'apply']);
+  assert.deepEqual(listChildSpans(served), ['queue', 'forward', 'commit', 'apply']);
   const all = exporter.getFinishedSpans().filter(({ name }) => name === served.name);
-  assert.equal(all.length, 1, 'a member made a span of what nobody records');
-  const [get, read] = [await spanNamed('conclave get'), await spanNamed('conclave member range')];
+  assert.equal(all.length, 1, 'a member created a span for an unsampled request');
+  const [get, read] = [await waitForSpan('conclave get'), await waitForSpan('conclave member range')];
   assert.equal(read.parentSpanContext?.spanId, get.spanContext().spanId);
 });

@@ -16,7 +16,7 @@ before(async () => {
   cluster = await TestCluster.start({ members: 1 });
   endpoints = ['--endpoints', cluster.endpoints.join(',')];
   await using client = await cluster.connect();
-  for (let at = 0; at < 10; at++) await client.put(`k${at}`, 'v'.repeat(1_000));
+  for (let index = 0; index < 10; index++) await client.put(`k${index}`, 'v'.repeat(1_000));
 });
 
 after(async () => cluster?.[Symbol.asyncDispose]());
@@ -26,36 +26,39 @@ function file(name: string): string {
 }
 
 /** Runs the command as "$@" in a shell script, for pipes and redirections. */
-async function inShell(script: string, ...args: readonly string[]): Promise<{ code: number | null; stderr: string }> {
+async function runInShell(
+  script: string,
+  ...args: readonly string[]
+): Promise<{ code: number | null; stderr: string }> {
   const command = [process.execPath, ...conclaveArguments([...args, ...endpoints])];
   await using child = new Child(['-c', script, 'sh', ...command], { program: 'sh' });
   const { code } = await child.waitForExit(waitTimeoutMs);
   return { code, stderr: readOutput(child, 'stderr') };
 }
 
-async function keysIn(path: string): Promise<number> {
+async function countKeys(path: string): Promise<number> {
   const { code, stderr, stdout } = await runConclave(['snapshot', 'inspect', path, '--json']);
   assert.equal(code, 0, stderr);
   return (JSON.parse(stdout) as { readonly keys: number }).keys;
 }
 
-test('a backup goes to the file behind a symbolic link, and the link stays', { timeout }, async () => {
+test('snapshot save follows a symbolic link without replacing it', { timeout }, async () => {
   writeFileSync(file('target'), 'old');
   symlinkSync('target', file('link'));
   const { code, stderr } = await runConclave(['snapshot', 'save', file('link'), ...endpoints]);
   assert.equal(code, 0, stderr);
   assert.equal(lstatSync(file('link')).isSymbolicLink(), true);
-  assert.equal(await keysIn(file('target')), 10);
+  assert.equal(await countKeys(file('target')), 10);
 });
 
-test('a backup goes through a pipe whole, whether it is standard output or has a name, and the report does not', {
+test('snapshot save can write to stdout or a named pipe, and then reports on stderr', {
   timeout,
 }, async () => {
-  const piped = await inShell(`"$@" | cat >'${file('piped')}'`, 'snapshot', 'save', '/dev/stdout', '--json');
+  const piped = await runInShell(`"$@" | cat >'${file('piped')}'`, 'snapshot', 'save', '/dev/stdout', '--json');
   assert.equal((JSON.parse(piped.stderr) as { readonly file: string }).file, '/dev/stdout');
-  assert.equal(await keysIn(file('piped')), 10);
-  // Standard output that is a file, with something in it already.
-  await inShell(
+  assert.equal(await countKeys(file('piped')), 10);
+  // Redirect stdout to a file that already has content.
+  await runInShell(
     `printf before >'${file('appended')}'; "$@" >>'${file('appended')}'`,
     'snapshot',
     'save',
@@ -64,9 +67,9 @@ test('a backup goes through a pipe whole, whether it is standard output or has a
   const appended = readFileSync(file('appended'));
   assert.equal(appended.subarray(0, 6).toString(), 'before');
   writeFileSync(file('rest'), appended.subarray(6));
-  assert.equal(await keysIn(file('rest')), 10);
+  assert.equal(await countKeys(file('rest')), 10);
   execFileSync('mkfifo', [file('pipe')]);
-  const named = await inShell(
+  const named = await runInShell(
     `cat '${file('pipe')}' >'${file('read')}' & "$@"; wait`,
     'snapshot',
     'save',
@@ -74,11 +77,11 @@ test('a backup goes through a pipe whole, whether it is standard output or has a
   );
   assert.match(named.stderr, /chunks/);
   assert.equal(lstatSync(file('pipe')).isFIFO(), true);
-  assert.equal(await keysIn(file('read')), 10);
-  assert.equal((await inShell(`cat '${file('read')}' | "$@"`, 'snapshot', 'inspect', '/dev/stdin')).code, 0);
+  assert.equal(await countKeys(file('read')), 10);
+  assert.equal((await runInShell(`cat '${file('read')}' | "$@"`, 'snapshot', 'inspect', '/dev/stdin')).code, 0);
 });
 
-test('a backup that the cluster refuses is explained by the cluster, and not by the permissions of a folder', {
+test('a backup rejected by the cluster is not reported as a permission error', {
   timeout,
 }, async () => {
   await using client = await cluster.connect();

@@ -6,19 +6,19 @@ import { connect } from '@conclave/client';
 import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
-/** More than members keep of their log for those that lag (core's `keptLogEntries`). */
+/** Exceeds core's `keptLogEntries`, so the stopped member needs a snapshot. */
 const writes = 70_000;
 const outstanding = 512;
 const keys = 500;
 
-test('a member that was away for longer than the log reaches catches up by a snapshot, beside ongoing writes, and keeps it', {
+test('a member behind the compacted log catches up from a snapshot under load and persists it', {
   timeout: 240_000,
 }, async () => {
   await using cluster = await TestCluster.start();
   await using client = await cluster.connect();
-  const [away = 0] = await cluster.followers();
+  const [lagging = 0] = await cluster.followers();
   await client.put('k/0', '0');
-  await cluster.kill(away);
+  await cluster.kill(lagging);
   let next = 0;
   const write = async (until: () => boolean): Promise<void> => {
     while (!until()) {
@@ -30,19 +30,19 @@ test('a member that was away for longer than the log reaches catches up by a sna
 
   const load = { isOver: false };
   const writing = write(() => load.isOver);
-  cluster.run(away);
-  const generation = (): boolean => readdirSync(cluster.directoryOf(away)).includes('state-1');
+  cluster.run(lagging);
+  const hasSnapshot = (): boolean => readdirSync(cluster.directoryOf(lagging)).includes('state-1');
   await waitFor(
-    () => generation(),
+    () => hasSnapshot(),
     waitTimeoutMs,
-    () => `no snapshot came\n${cluster.output()}`,
+    () => `no snapshot arrived\n${cluster.output()}`,
   );
-  await cluster.ready(away);
+  await cluster.ready(lagging);
   load.isOver = true;
   await writing;
 
   const read = async (): Promise<string[]> => {
-    await using reader = await connect({ endpoints: [cluster.endpoint(away)] });
+    await using reader = await connect({ endpoints: [cluster.endpoint(lagging)] });
     const { entries } = await reader.list({ prefix: 'k/' });
     return entries.map(({ key, version }) => `${key} ${version} ${entries.length}`);
   };
@@ -50,10 +50,10 @@ test('a member that was away for longer than the log reaches catches up by a sna
   const expected = entries.map(({ key, version }) => `${key} ${version} ${entries.length}`);
   assert.equal(entries.length, keys);
   assert.deepEqual(await read(), expected);
-  // What it was given is its own now.
-  await cluster.kill(away);
-  cluster.run(away);
-  await cluster.ready(away);
+  // The installed snapshot must survive a restart.
+  await cluster.kill(lagging);
+  cluster.run(lagging);
+  await cluster.ready(lagging);
   assert.deepEqual(await read(), expected);
-  assert.equal(readdirSync(join(cluster.directoryOf(away))).includes('state'), false, 'the old state is gone');
+  assert.equal(readdirSync(join(cluster.directoryOf(lagging))).includes('state'), false, 'the old state is gone');
 });

@@ -8,6 +8,7 @@ import { conclave, conclaveArguments, readOutput, runConclave } from '../process
 import { isRunning } from '../processes/family.ts';
 import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
+import { outlastTtl } from './outlast-ttl.ts';
 
 const timeout = 60_000;
 
@@ -34,7 +35,7 @@ function script(source: string): string[] {
   return [process.execPath, '--input-type=module', '--eval', source];
 }
 
-/** For the source of a script: goes on when the test has opened the gate. */
+/** Returns a gate for a script. `passed` is the source of a promise that resolves after the test calls `open`. */
 function gate(name: string): { readonly passed: string; open(): void } {
   const path = JSON.stringify(file(name));
   return {
@@ -45,19 +46,7 @@ function gate(name: string): { readonly passed: string; open(): void } {
   };
 }
 
-/** Until a lease of this time to live, granted now and kept alive by nobody, has ended. */
-async function longerThan(ttlMs: number): Promise<void> {
-  const { lease } = await client.perform({ type: 'leaseGrant', ttlMs });
-  const key = `unattended/${lease}`;
-  await client.put(key, '', { lease });
-  await waitFor(
-    async () => (await client.get(key)) === null,
-    waitTimeoutMs,
-    () => 'a lease that nobody keeps alive goes on',
-  );
-}
-
-async function waitingFor(name: string): Promise<number> {
+async function countWaiters(name: string): Promise<number> {
   const { lock } = await client.perform({
     type: 'lock',
     name: { kind: 'lock', name: new TextEncoder().encode(name) },
@@ -65,18 +54,18 @@ async function waitingFor(name: string): Promise<number> {
   return lock.queue.length;
 }
 
-test('a session without traffic lives on: a lock is held for longer than its time to live', { timeout }, async () => {
+test('an idle holder keeps its lock beyond the TTL', { timeout }, async () => {
   const ttlMs = 1_500;
   const end = gate('end of long');
   const source = `import { existsSync } from 'node:fs'; console.log('holds'); await ${end.passed};`;
   await using holder = conclave(['lock', 'long', '--ttl-ms', `${ttlMs}`, ...endpoints, '--', ...script(source)]);
   await holder.line(/holds/, waitTimeoutMs);
-  await longerThan(ttlMs);
+  await outlastTtl(client, ttlMs);
   end.open();
   assert.deepEqual(await holder.waitForExit(waitTimeoutMs), { code: 0, signal: null }, holder.output());
 });
 
-test('what one process puts, get --json finds through every member, and watch --json shows in one line a revision', {
+test('get --json reads a put through every member, and watch --json prints one line per revision', {
   timeout,
 }, async () => {
   await using watch = conclave(['watch', '--prefix', 'g', '--from', '1', '--json', ...endpoints]);
@@ -92,7 +81,7 @@ test('what one process puts, get --json finds through every member, and watch --
   }
   const line = await watch.line(/hello/, waitTimeoutMs);
   assert.deepEqual(JSON.parse(line), { revision, events: [{ type: 'put', key: 'greeting', value: 'hello' }] });
-  await client.put('other', 'not asked for');
+  await client.put('other', 'outside the prefix');
   const two = await client.txn({
     then: [
       { put: 'g/1', value: 'a' },
@@ -110,10 +99,10 @@ test('what one process puts, get --json finds through every member, and watch --
   assert.equal((both as unknown as { revision: number }).revision, two.revision);
   watch.signal('SIGINT');
   assert.deepEqual(await watch.waitForExit(waitTimeoutMs), { code: 0, signal: null });
-  assert.equal(readOutput(watch, 'stdout').split('\n').length, 2, 'nothing but what was asked for');
+  assert.equal(readOutput(watch, 'stdout').split('\n').length, 2, 'the watch printed a key outside its prefix');
 });
 
-test('without --json, get prints the value, and watch one line a change; with it, bytes that are no text are base64', {
+test('get prints the raw value, watch prints one line per event, and --json encodes binary as base64', {
   timeout,
 }, async () => {
   const { revision } = await client.put('plain', 'two words');
@@ -121,21 +110,21 @@ test('without --json, get prints the value, and watch one line a change; with it
   assert.deepEqual([code, stdout], [0, 'two words']);
   await using watch = conclave(['watch', 'plain', '--from', `${revision}`, ...endpoints]);
   assert.equal(await watch.line(/two/, waitTimeoutMs), `${revision}\tput\tplain\ttwo words`);
-  const gone = await client.delete('plain');
-  assert.equal(await watch.line(/delete/, waitTimeoutMs), `${gone.revision}\tdelete\tplain`);
+  const deletion = await client.delete('plain');
+  assert.equal(await watch.line(/delete/, waitTimeoutMs), `${deletion.revision}\tdelete\tplain`);
   await client.put('bytes', Uint8Array.from([0xff, 0x00]));
   const bytes = JSON.parse((await runConclave(['get', 'bytes', '--json', ...endpoints])).stdout) as object;
   assert.deepEqual({ ...bytes, value: '/wA=', encoding: 'base64' }, bytes);
 });
 
-test('list --json has entries in order and says whether there are more; delete --prefix takes them all', {
+test('list --json returns sorted entries and a more flag, and delete --prefix deletes them all', {
   timeout,
 }, async () => {
   for (const [key, value] of [
     ['l/b', 'two'],
     ['l/a', 'one'],
     ['l/c', 'three'],
-    ['m', 'not asked for'],
+    ['m', 'outside the prefix'],
   ] as const) {
     await client.put(key, value);
   }
@@ -161,12 +150,12 @@ test('list --json has entries in order and says whether there are more; delete -
   const removed = await runConclave(['delete', '--prefix', 'l/', '--json', ...endpoints]);
   assert.equal((JSON.parse(removed.stdout) as { readonly deleted: number }).deleted, 3);
   assert.deepEqual((await client.list({ prefix: 'l/' })).entries, []);
-  assert.equal((await client.get('m'))?.text(), 'not asked for');
+  assert.equal((await client.get('m'))?.text(), 'outside the prefix');
   const none = await runConclave(['delete', '--prefix', 'l/', ...endpoints]);
-  assert.equal(none.code, 1, 'there was none');
+  assert.equal(none.code, 1, 'deleting nothing must exit with 1');
 });
 
-test('put --if-revision writes only what it was meant to replace', { timeout }, async () => {
+test('put --if-revision writes only if the revision matches', { timeout }, async () => {
   const { revision } = await client.put('guarded', 'one');
   const lost = await runConclave(['put', 'guarded', 'two', '--if-revision', `${revision - 1}`, ...endpoints]);
   assert.deepEqual([lost.code, (await client.get('guarded'))?.text()], [1, 'one']);
@@ -175,16 +164,16 @@ test('put --if-revision writes only what it was meant to replace', { timeout }, 
   assert.deepEqual([won.code, (await client.get('guarded'))?.text()], [0, 'two']);
 });
 
-test('status --json has the fields of the design and no others, and says which process leads', {
+test('status --json has exactly the expected fields and identifies the leader', {
   timeout,
 }, async () => {
-  const told = async (): Promise<Status | null> => {
+  const readStatus = async (): Promise<Status | null> => {
     const { code, stdout } = await runConclave(['status', '--json', ...endpoints]);
     assert.equal(code, 0);
     const status = JSON.parse(stdout) as Status;
     return status.members.every(({ pid }) => pid !== null) ? status : null;
   };
-  const status = await waitFor(told, waitTimeoutMs, () => 'not every member has told its pid');
+  const status = await waitFor(readStatus, waitTimeoutMs, () => 'not every member has reported its pid');
   const parts = ['clusterId', 'term', 'leader', 'revision', 'members', 'answers', 'unanswered'];
   assert.deepEqual(Object.keys(status), parts);
   const fields = ['id', 'name', 'role', 'clientUrl', 'peerUrl', 'applied', 'commit', 'durable', 'pid'];
@@ -213,19 +202,19 @@ interface Status {
   }[];
 }
 
-test('two processes that want one lock run one after the other, with growing fences', { timeout }, async () => {
+test('two commands under one lock run in sequence with increasing fences', { timeout }, async () => {
   const log = file('deploy');
   const end = gate('end of deploy');
   const source = `import { appendFileSync, existsSync } from 'node:fs';
-    const say = (what) => appendFileSync(${JSON.stringify(log)}, what + ' ' + process.env.CONCLAVE_LOCK + ' ' + process.env.CONCLAVE_FENCE + '\\n');
-    say('begin'); await ${end.passed}; say('end');`;
+    const record = (what) => appendFileSync(${JSON.stringify(log)}, what + ' ' + process.env.CONCLAVE_LOCK + ' ' + process.env.CONCLAVE_FENCE + '\\n');
+    record('begin'); await ${end.passed}; record('end');`;
   const start = (): Child => conclave(['lock', 'deploy', ...endpoints, '--', ...script(source)]);
   await using one = start();
   await using two = start();
   await waitFor(
-    async () => existsSync(log) && (await waitingFor('deploy')) === 1,
+    async () => existsSync(log) && (await countWaiters('deploy')) === 1,
     waitTimeoutMs,
-    () => `nobody waits for the lock\n${one.output()}\n${two.output()}`,
+    () => `the lock has no waiter\n${one.output()}\n${two.output()}`,
   );
   end.open();
   assert.deepEqual(
@@ -245,34 +234,37 @@ test('two processes that want one lock run one after the other, with growing fen
   assert.ok((fences[0] ?? 0) === fences[1] && (fences[1] ?? 0) < (fences[2] ?? 0), fences.join());
 });
 
-test('lock --json says name and fence, and gives the lock back when it is interrupted', { timeout }, async () => {
+test('lock --json prints the name and fence, and releases the lock on SIGINT', { timeout }, async () => {
   await using holder = conclave(['lock', 'json', '--json', ...endpoints]);
-  const said = JSON.parse(await holder.line(/^\{/, waitTimeoutMs)) as { readonly name: string; readonly fence: number };
-  assert.deepEqual([Object.keys(said), said.name], [['name', 'fence'], 'json']);
+  const grant = JSON.parse(await holder.line(/^\{/, waitTimeoutMs)) as {
+    readonly name: string;
+    readonly fence: number;
+  };
+  assert.deepEqual([Object.keys(grant), grant.name], [['name', 'fence'], 'json']);
   await using waiting = conclave(['lock', 'json', '--wait-ms', '50', ...endpoints]);
-  assert.equal((await waiting.waitForExit(waitTimeoutMs)).code, 1, 'it is held');
+  assert.equal((await waiting.waitForExit(waitTimeoutMs)).code, 1, 'the lock must still be held');
   holder.signal('SIGINT');
   assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 0);
   const exit = await runConclave(['lock', 'json', '--wait-ms', '20000', ...endpoints, '--', 'sh', '-c', 'exit 7']);
-  assert.equal(exit.code, 7, "the command's own exit code, at once: the lock was given back");
+  assert.equal(exit.code, 7, "expected the command's exit code");
 });
 
-test('what a command under a lock leaves running ends with it', { timeout }, async () => {
+test('processes that a command leaves behind are killed when it exits', { timeout }, async () => {
   const source = `import { spawn } from 'node:child_process';
     const { pid } = spawn(process.execPath, ['--eval', 'setInterval(() => {}, 1000)'], { stdio: 'ignore' });
     console.log(pid);
     process.exit(0);`;
   await using holder = conclave(['lock', 'left', ...endpoints, '--', ...script(source)]);
-  const left = Number(await holder.line(/^\d+$/, waitTimeoutMs));
+  const orphan = Number(await holder.line(/^\d+$/, waitTimeoutMs));
   assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 0);
   await waitFor(
-    () => !isRunning(left),
+    () => !isRunning(orphan),
     waitTimeoutMs,
-    () => `${left} runs on without the lock`,
+    () => `${orphan} is still running without the lock`,
   );
 });
 
-test('exit codes: a negative answer 1, usage 2, unavailable 3, refused by a limit 5; each message names what and why', {
+test('failures print a reason and exit with 1 (negative result), 2 (usage), 3 (unavailable) or 5 (limit)', {
   timeout,
 }, async () => {
   const member = cluster.commandOf(1);
@@ -300,7 +292,7 @@ test('exit codes: a negative answer 1, usage 2, unavailable 3, refused by a limi
   }
 });
 
-test('a value over the limit is refused with exit code 5, and the message names the size and the limit', {
+test('an oversized value exits with 5, and the message states the size and the limit', {
   timeout,
 }, async () => {
   const size = 1_048_577;
@@ -311,7 +303,7 @@ test('a value over the limit is refused with exit code 5, and the message names 
   assert.equal(await client.get('large'), null);
 });
 
-test("a member does not start on another member's directory, and says whose it is", { timeout }, async () => {
+test("a member rejects another member's directory and names the owner", { timeout }, async () => {
   const [follower = 0, other = 0] = await cluster.followers();
   await cluster.kill(follower);
   const wrong = cluster
@@ -324,12 +316,12 @@ test("a member does not start on another member's directory, and says whose it i
   await cluster.ready(follower);
 });
 
-test('a refused directory is explained once, not twice', { timeout }, async () => {
+test('an error about the data directory is printed only once', { timeout }, async () => {
   const { stderr } = await runConclave(cluster.commandOf(1));
   assert.equal(stderr.split('Another process has it open').length, 2, stderr);
 });
 
-test('when nobody can confirm a hold, its command gets TERM, then KILL, with all that it started; a write is not answered as done', {
+test("without a quorum, writes fail and a lock holder's process tree gets SIGTERM, then SIGKILL", {
   timeout,
 }, async () => {
   const source = `import { spawn } from 'node:child_process';
@@ -356,13 +348,13 @@ test('when nobody can confirm a hold, its command gets TERM, then KILL, with all
     '--timeout-ms',
     '1000',
   ]);
-  // Unknown if it was proposed before the leader noticed that it is alone, certainly not applied (3) if it came later.
+  // 4 (outcome unknown) if the leader proposed the write before it stepped down, otherwise 3 (not applied).
   assert.ok(put.code === 3 || put.code === 4, `${put.code}: ${put.stderr}`);
   assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, readOutput(holder, 'stderr'));
   assert.equal(readFileSync(file('term'), 'utf8'), 'TERM');
   await waitFor(
     () => pids.every((pid) => !isRunning(pid)),
     waitTimeoutMs,
-    () => `still there: ${pids.join()}`,
+    () => `still running: ${pids.join()}`,
   );
 });

@@ -9,12 +9,12 @@ import { waitFor } from '../processes/wait-for.ts';
 
 const keptRevisions = 48;
 const writesBetweenFaults = 120;
-/** The least that a client may ask for: a few events, each of which takes its reader some time. */
+/** The smallest buffer that the client allows. It holds only a few events. */
 const maxBufferedBytes = 4_096;
 const filler = 'x'.repeat(300);
 const pollMs = 5;
 
-/** Reads one change after the other, each when it is due, and goes on where history begins when it was too slow. */
+/** A watcher that is paced by `isDue`. After a COMPACTED error, it resumes at the oldest retained revision. */
 class SlowReader {
   readonly records: HistoryRecord[];
   readonly #name: string;
@@ -70,16 +70,16 @@ class SlowReader {
   }
 }
 
-test('slow watches through members that are killed and stopped miss nothing but what they are told is compacted', {
+test('slow watches miss only revisions reported as compacted, while members are killed and paused', {
   timeout: 120_000,
 }, async () => {
   await using cluster = await TestCluster.start();
   await using writer = await connect({ endpoints: cluster.endpoints });
-  const same = { longerPrefixes: null, longerAgeMs: null, longerChanges: null };
-  await writer.perform({ type: 'retentionSet', ageMs: 0, revisions: keptRevisions, ...same });
+  const unchanged = { longerPrefixes: null, longerAgeMs: null, longerChanges: null };
+  await writer.perform({ type: 'retentionSet', ageMs: 0, revisions: keptRevisions, ...unchanged });
   let isOver = false;
   let written = 0;
-  // They are always further behind than history reaches.
+  // Keeps the readers further behind than the retained history.
   const isDue = (reached: number): boolean => isOver || written - reached > 2 * keptRevisions;
   const readers = [
     new SlowReader('all', { prefix: 'k/' }),
@@ -92,7 +92,7 @@ test('slow watches through members that are killed and stopped miss nothing but 
     readers[0]!.run(clients[0]!, 'k/', {}, isDue),
     readers[1]!.run(clients[1]!, 'k/', { events: 'delete' }, isDue),
   ]);
-  // One writer, whose every write is acknowledged in the end: what it wrote is the truth.
+  // There is one writer and all its writes are acknowledged, so they are the expected history.
   const truth: HistoryRecord[] = [];
   const write = async (count: number): Promise<void> => {
     for (let n = 0; n < count; n++) {

@@ -1,4 +1,3 @@
-// The history of documents by the command, against real processes.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
@@ -22,17 +21,17 @@ after(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
 
-async function run(...words: string[]): Promise<CommandResult> {
-  return runConclave(['config', ...words, ...endpoints]);
+async function run(...args: string[]): Promise<CommandResult> {
+  return runConclave(['config', ...args, ...endpoints]);
 }
 
-async function json(...words: string[]): Promise<Record<string, unknown>> {
-  const { code, stderr, stdout } = await run(...words, '--json');
-  assert.equal(code, 0, `${words.join(' ')}: ${stderr}`);
+async function json(...args: string[]): Promise<Record<string, unknown>> {
+  const { code, stderr, stdout } = await run(...args, '--json');
+  assert.equal(code, 0, `${args.join(' ')}: ${stderr}`);
   return JSON.parse(stdout) as Record<string, unknown>;
 }
 
-test('config: who changed a document and why, what changed, and back again; also by a member that was killed and came back', {
+test('config history, diff and rollback work across a member restart', {
   timeout,
 }, async () => {
   const { revision: first } = await client.put('config/limits', '{"perSecond":5}', { reason: 'begin' });
@@ -63,10 +62,16 @@ test('config: who changed a document and why, what changed, and back again; also
   });
 
   const { compacted, next, revisions } = await json('history', 'limits');
-  const told = (revisions as { author: string; reason: string; revision: number; time: string; value: string }[]).map(
-    (one) => [one.revision, one.value, one.reason, /^.* \(conclave\)$/.test(one.author), Date.parse(one.time) > 0],
+  const rows = (revisions as { author: string; reason: string; revision: number; time: string; value: string }[]).map(
+    (entry) => [
+      entry.revision,
+      entry.value,
+      entry.reason,
+      /^.* \(conclave\)$/.test(entry.author),
+      Date.parse(entry.time) > 0,
+    ],
   );
-  assert.deepEqual(told, [
+  assert.deepEqual(rows, [
     [revision, '{"perSecond":5}', 'as before', true, true],
     [second, '{"perSecond":"many","x":1}', 'a mistake', false, true],
     [first, '{"perSecond":5}', 'begin', false, true],
@@ -82,10 +87,12 @@ test('config: a difference in the last digit of a long number is shown exactly',
   assert.equal((await run('diff', 'long')).stdout, '~ /account  9007199254740992 → 9007199254740993');
 });
 
-test('config: what cannot be told or done has the exit codes of the other commands', { timeout }, async () => {
+test('config uses the standard exit codes for missing documents, usage errors and compacted revisions', {
+  timeout,
+}, async () => {
   const { revision } = await client.put('config/codes', '1');
   await client.put('config/codes', '2');
-  const code = async (...words: string[]): Promise<number | null> => (await run(...words)).code;
+  const code = async (...args: string[]): Promise<number | null> => (await run(...args)).code;
   assert.deepEqual(
     await Promise.all([
       code('history', 'none'),

@@ -4,7 +4,7 @@ import { conclave } from '../processes/conclave-program.ts';
 import { stablePorts } from '../processes/stable-ports.ts';
 import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 
-test('a copy of a data directory that is started beside the original is refused, and both sides log why', {
+test("a member started on a copy of a running member's directory is rejected, and both sides log why", {
   timeout: 120_000,
 }, async () => {
   await using cluster = await TestCluster.start();

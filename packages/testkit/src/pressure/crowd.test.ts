@@ -3,11 +3,11 @@ import { test } from 'node:test';
 import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
-/** More than the 511 that Node lets wait if it is told nothing, and less than Linux allows by itself (`net.core.somaxconn`). */
+/** Above Node's default listen backlog of 511, and below the default `net.core.somaxconn` on Linux. */
 const count = 2_000;
 
-// Who is turned away tries again after 1, 3 and 7 s: thousands of sessions ended by that when the member of their clients had died.
-test(`${count} clients that come while a member is busy wait to be let in, none is turned away`, {
+// A dropped SYN is retried after 1, 3 and 7 s. That is long enough to expire sessions when many clients fail over.
+test(`the listen backlog holds ${count} connections while a member is busy`, {
   timeout: 60_000,
 }, async () => {
   await using cluster = await TestCluster.start({ members: 1 });

@@ -14,25 +14,25 @@ after(async () => cluster[Symbol.asyncDispose]());
 
 for (const [what, directions] of [
   ['requests do not arrive', ['forward']],
-  ['answers do not arrive', ['backward']],
+  ['responses do not arrive', ['backward']],
   ['connections are silent', ['forward', 'backward']],
 ] satisfies [string, Direction[]][]) {
-  test(`a holder whose ${what} is told that it has lost before the next one holds, and nothing of it takes effect after that (consul#18271)`, {
+  test(`a holder whose ${what} is notified before the next grant and then fenced off (consul#18271)`, {
     timeout,
   }, async () => {
     await using contest = await Contest.start(cluster, { kind: 'lock', subject: what, ttlMs: 1_500 });
-    const first = contest.start('first');
-    const old = await first.using();
-    const second = contest.start('second');
-    await contest.waiting(1);
+    const first = contest.startWorker('first');
+    const old = await first.waitForUse();
+    const second = contest.startWorker('second');
+    await contest.waitForQueue(1);
     contest.cut(first, ...directions);
-    assert.ok((await second.using()) > old);
-    await first.losing(old);
+    assert.ok((await second.waitForUse()) > old);
+    await first.waitForLoss(old);
     contest.heal();
-    // What was held back arrives now; and it stands again, behind the one that holds.
-    await contest.waiting(1);
-    assert.equal(second.holds, true);
-    // Nobody was stopped: so whoever lost must have been told in time.
-    await contest.judge();
+    // The delayed traffic arrives now, and the first worker queues again.
+    await contest.waitForQueue(1);
+    assert.equal(second.isHolder, true);
+    // No worker was paused, so the checker requires a timely notification.
+    await contest.verify();
   });
 }

@@ -13,7 +13,7 @@ import { root } from '../workspace/packages.ts';
 const waitTimeoutMs = 30_000;
 const timeout = 120_000;
 
-/** `conclave dev --json`, ready, with its members: each of them leads a process group of its own. */
+/** A running `conclave dev --json`. Each of its members has its own process group. */
 class Dev implements AsyncDisposable {
   readonly child: Child;
   readonly endpoints: readonly string[];
@@ -39,7 +39,7 @@ class Dev implements AsyncDisposable {
     }
   }
 
-  /** By member. The others may not have heard of one another yet. */
+  /** Returns the pids by member ID, once all members have reported them. */
   async pids(): Promise<ReadonlyMap<number, number>> {
     await using client = await connect({ endpoints: this.endpoints });
     const pids = await waitFor(
@@ -49,17 +49,16 @@ class Dev implements AsyncDisposable {
         return known.length === 3 ? known : null;
       },
       waitTimeoutMs,
-      () => 'not every member has told its pid',
+      () => 'not every member has reported its pid',
     );
     return new Map(pids);
   }
 
-  /** Nothing runs any more of all that was started. */
-  async isGone(): Promise<void> {
+  async waitForAllToExit(): Promise<void> {
     await waitFor(
       () => this.child.runningPids.length === 0,
       waitTimeoutMs,
-      () => `still there: ${this.child.runningPids.join(', ')}\n${this.child.output()}`,
+      () => `still running: ${this.child.runningPids.join(', ')}\n${this.child.output()}`,
     );
   }
 
@@ -72,7 +71,7 @@ function launchDev(flags: readonly string[]): Child {
   return conclave(['dev', ...flags]);
 }
 
-/** The `start` script of the root as npm runs it, but for the build before it; in a folder of its own, so that only the script is tested. */
+/** Returns a launcher for the root `start` script without its build step, run by npm in a separate folder. */
 function launchNpm(folder: string): (flags: readonly string[]) => Child {
   const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
     readonly scripts: { readonly start: string };
@@ -88,7 +87,7 @@ function launchNpm(folder: string): (flags: readonly string[]) => Child {
   return (flags) => new Child(['start', '--', ...flags], { program: 'npm', cwd: folder, env: quiet });
 }
 
-test('conclave dev says in one line that it is ready, finds its data at the next start, and leaves nothing running after TERM, INT and kill -9', {
+test('conclave dev prints one ready line, keeps its data, and leaves no process after TERM, INT or KILL', {
   timeout,
 }, async () => {
   using parent = temporaryDirectory();
@@ -96,44 +95,44 @@ test('conclave dev says in one line that it is ready, finds its data at the next
   {
     await using dev = await Dev.start(data);
     await write(dev);
-    assert.ok(dev.child.runningPids.length > 3, 'the members are among those that are looked for');
+    assert.ok(dev.child.runningPids.length > 3, 'the members must be among the tracked processes');
     dev.child.signal('SIGTERM');
     assert.deepEqual(await dev.child.waitForExit(waitTimeoutMs), { code: 0, signal: null });
-    await dev.isGone();
+    await dev.waitForAllToExit();
     assert.equal(readOutput(dev.child, 'stdout').split('\n').length, 1);
   }
   {
     await using dev = await Dev.start(data);
-    await findsWhatWasWritten(dev);
+    await assertDataKept(dev);
     dev.child.signal('SIGINT');
     assert.deepEqual(await dev.child.waitForExit(waitTimeoutMs), { code: 0, signal: null });
-    await dev.isGone();
+    await dev.waitForAllToExit();
   }
   await using dev = await Dev.start(data);
-  await findsWhatWasWritten(dev);
+  await assertDataKept(dev);
   assert.deepEqual(readdirSync(data).toSorted(), ['member-1', 'member-2', 'member-3']);
   process.kill(dev.child.pid, 'SIGKILL');
-  await dev.isGone();
+  await dev.waitForAllToExit();
 });
 
-test('npm start finds its data at the next start, and leaves nothing running after TERM and kill -9 of npm alone and Ctrl-C', {
+test('npm start keeps its data, and leaves no process after Ctrl-C or after TERM or KILL of npm', {
   timeout,
   skip: requires('npm'),
 }, async () => {
   using parent = temporaryDirectory();
   const launch = launchNpm(join(parent.path, 'workspace'));
   const data = join(parent.path, 'data');
-  const endings: readonly ((dev: Dev) => void)[] = [
+  const shutdowns: readonly ((dev: Dev) => void)[] = [
     (dev) => process.kill(dev.child.pid, 'SIGTERM'),
-    // A terminal tells the whole group.
+    // Ctrl-C signals the whole process group.
     (dev) => dev.child.signal('SIGINT'),
     (dev) => process.kill(dev.child.pid, 'SIGKILL'),
   ];
-  for (const [at, end] of endings.entries()) {
+  for (const [index, shutDown] of shutdowns.entries()) {
     await using dev = await Dev.start(data, launch);
-    await (at === 0 ? write(dev) : findsWhatWasWritten(dev));
-    end(dev);
-    await dev.isGone();
+    await (index === 0 ? write(dev) : assertDataKept(dev));
+    shutDown(dev);
+    await dev.waitForAllToExit();
   }
 });
 
@@ -142,12 +141,12 @@ async function write(dev: Dev): Promise<void> {
   await client.put('greeting', 'hello');
 }
 
-async function findsWhatWasWritten(dev: Dev): Promise<void> {
+async function assertDataKept(dev: Dev): Promise<void> {
   await using client = await connect({ endpoints: dev.endpoints });
   assert.equal((await client.get('greeting'))?.text(), 'hello');
 }
 
-test('the command that conclave dev prints for a dead member brings it back', { timeout }, async () => {
+test('conclave dev prints a command that restarts a dead member', { timeout }, async () => {
   using parent = temporaryDirectory();
   await using dev = await Dev.start(join(parent.path, 'with a space'));
   const pids = await dev.pids();
@@ -156,16 +155,16 @@ test('the command that conclave dev prints for a dead member brings it back', { 
   assert.ok(leader !== null);
   process.kill(pids.get(leader) ?? 0, 'SIGKILL');
   const command = await dev.child.line(/^ {2}npx conclave server /, waitTimeoutMs);
-  const words = command.match(/"[^"]*"|\S+/g)?.map((word) => word.replaceAll('"', '')) ?? [];
-  await using again = conclave(words.slice(2));
+  const args = command.match(/"[^"]*"|\S+/g)?.map((word) => word.replaceAll('"', '')) ?? [];
+  await using restarted = conclave(args.slice(2));
   await client.put('while', 'it comes back');
   const { commit } = await waitFor(
     async () => {
       const { members } = await client.status();
-      return members.find(({ id, pid }) => id === leader && pid === again.pid);
+      return members.find(({ id, pid }) => id === leader && pid === restarted.pid);
     },
     waitTimeoutMs,
-    () => `member ${leader} did not come back\n${again.output()}`,
+    () => `member ${leader} did not come back\n${restarted.output()}`,
   );
   assert.notEqual(commit, null);
   await using pinned = await connect({ endpoints: [dev.endpoints[leader - 1] ?? ''] });

@@ -1,4 +1,4 @@
-// The commands of docs/disaster.md, run as they stand there: only addresses, directories and the name of the cluster are others.
+// Runs the commands in docs/disaster.md, substituting only addresses, paths and the cluster name.
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,15 +13,15 @@ import { waitFor } from '../processes/wait-for.ts';
 import { root } from '../workspace/packages.ts';
 
 const timeout = 120_000;
-const times = ['--heartbeat-ms', '50', '--election-ms', '500', '--log-level', 'warn'];
+const timingFlags = ['--heartbeat-ms', '50', '--election-ms', '500', '--log-level', 'warn'];
 const document = readFileSync(join(root, 'docs/disaster.md'), 'utf8');
 
-/** As the document names them. */
+// Placeholders used in the document.
 const allEndpoints = 'ws://10.0.0.1:7400,ws://10.0.0.2:7400,ws://10.0.0.3:7400';
 const oldDirectory = '/var/lib/conclave/old';
 
-/** Where the document says `10.0.0.N`, `/var/lib/conclave` and a file. */
-class MemberAddress implements AsyncDisposable {
+/** Runs the document's command blocks with local ports and paths. */
+class Runbook implements AsyncDisposable {
   readonly #directory: string;
   readonly #ports: readonly number[];
   readonly #running: Child[] = [];
@@ -31,8 +31,8 @@ class MemberAddress implements AsyncDisposable {
     this.#ports = ports;
   }
 
-  static async in(directory: string): Promise<MemberAddress> {
-    return new MemberAddress(directory, await stablePorts(6));
+  static async create(directory: string): Promise<Runbook> {
+    return new Runbook(directory, await stablePorts(6));
   }
 
   get endpoints(): string[] {
@@ -47,7 +47,7 @@ class MemberAddress implements AsyncDisposable {
     return join(this.#directory, name);
   }
 
-  /** The commands of one block, as arguments of `conclave`. */
+  /** Returns the `conclave` arguments of each command in a block. */
   commands(block: string, replaced: Readonly<Record<string, string>> = {}): string[][] {
     const match = new RegExp(`\`\`\`sh\\n([^\`]*)\`\`\`\\n\\n<!-- executed: ${block} -->`).exec(document);
     assert.ok(match?.[1], `docs/disaster.md has no block ${block}`);
@@ -55,13 +55,13 @@ class MemberAddress implements AsyncDisposable {
       .trim()
       .split('\n')
       .map((line) => {
-        const words = line.split(' ');
-        assert.deepEqual(words.slice(0, 2), ['npx', 'conclave']);
-        return words.slice(2).map((word) => replaced[word] ?? this.#here(word));
+        const args = line.split(' ');
+        assert.deepEqual(args.slice(0, 2), ['npx', 'conclave']);
+        return args.slice(2).map((word) => replaced[word] ?? this.#localize(word));
       });
   }
 
-  #here(word: string): string {
+  #localize(word: string): string {
     return word
       .replaceAll(/10\.0\.0\.(\d):7400/g, (_, id: string) => `127.0.0.1:${this.#ports[Number(id) - 1]}`)
       .replaceAll(/10\.0\.0\.(\d):7500/g, (_, id: string) => `127.0.0.1:${this.#ports[Number(id) + 2]}`)
@@ -70,8 +70,8 @@ class MemberAddress implements AsyncDisposable {
       .replace(/^orders$/, 'test');
   }
 
-  /** Each to its end; returns what they printed. */
-  async do(block: string, replaced?: Readonly<Record<string, string>>): Promise<string[]> {
+  /** Runs the commands of a block in sequence and returns the stdout of each. */
+  async run(block: string, replaced?: Readonly<Record<string, string>>): Promise<string[]> {
     const printed: string[] = [];
     for (const command of this.commands(block, replaced)) {
       const { code, stderr, stdout } = await runConclave(command);
@@ -82,7 +82,7 @@ class MemberAddress implements AsyncDisposable {
   }
 
   start(): void {
-    for (const command of this.commands('run')) this.#running.push(conclave([...command, ...times]));
+    for (const command of this.commands('run')) this.#running.push(conclave([...command, ...timingFlags]));
   }
 
   output(): string {
@@ -99,7 +99,7 @@ async function status(endpoints: readonly string[]): Promise<Awaited<ReturnType<
   return await client.status();
 }
 
-async function nextOf(batches: AsyncIterator<WatchBatch>): Promise<string[]> {
+async function describeNextBatch(batches: AsyncIterator<WatchBatch>): Promise<string[]> {
   for (;;) {
     const { done, value } = await batches.next();
     if (done === true) return ['ended'];
@@ -108,18 +108,18 @@ async function nextOf(batches: AsyncIterator<WatchBatch>): Promise<string[]> {
   }
 }
 
-test('a backup of a cluster that is being written to has every write that was acknowledged before, and becomes a cluster with new identities and later fences', {
+test('a backup taken under load restores all earlier writes into a cluster with a new ID and higher fences', {
   timeout,
 }, async () => {
   await using cluster = await TestCluster.start();
-  await using site = await MemberAddress.in(cluster.directory.path);
+  await using runbook = await Runbook.create(cluster.directory.path);
   await using client = await cluster.connect();
   const acknowledged: string[] = [];
   const load = { isOver: false };
   const writing = (async () => {
-    for (let at = 0; !load.isOver; at++) {
-      await client.put(`k/${at}`, 'x'.repeat(2_000));
-      acknowledged.push(`k/${at}`);
+    for (let index = 0; !load.isOver; index++) {
+      await client.put(`k/${index}`, 'x'.repeat(2_000));
+      acknowledged.push(`k/${index}`);
     }
   })();
   const lock = await client.lock('held');
@@ -128,18 +128,18 @@ test('a backup of a cluster that is being written to has every write that was ac
     waitTimeoutMs,
     () => 'no writes',
   );
-  // Through a follower alone: what it has is not enough, it must know what the leader has acknowledged.
+  // Back up through a follower, which must first catch up with everything that the leader has acknowledged.
   const [follower = 0] = await cluster.followers();
   const before = [...acknowledged];
-  await site.do('backup', { [allEndpoints]: cluster.endpoint(follower) });
+  await runbook.run('backup', { [allEndpoints]: cluster.endpoint(follower) });
   load.isOver = true;
   await writing;
   const { fence } = lock;
 
-  const [restored = ''] = await site.do('restore');
+  const [restored = ''] = await runbook.run('restore');
   assert.match(restored, /~[0-9a-f]{8}, incarnation 2/);
-  site.start();
-  await using survivor = await connect({ endpoints: site.endpoints, timeoutMs: waitTimeoutMs });
+  runbook.start();
+  await using survivor = await connect({ endpoints: runbook.endpoints, timeoutMs: waitTimeoutMs });
   const found = new Set<string>();
   for await (const { key } of survivor.list({ prefix: 'k/' })) found.add(key);
   assert.deepEqual(
@@ -148,56 +148,56 @@ test('a backup of a cluster that is being written to has every write that was ac
   );
   const after = await survivor.lock('held');
   assert.ok(after.fence >= fence + 2 ** 40, `${after.fence} after ${fence}`);
-  const [{ members, ...is }, was] = await Promise.all([status(site.endpoints), status(cluster.endpoints)]);
-  assert.equal(is.incarnation, was.incarnation + 1);
-  assert.match(is.clusterId, new RegExp(`^${was.clusterId}~[0-9a-f]{8}$`));
+  const [{ members, ...current }, previous] = await Promise.all([status(runbook.endpoints), status(cluster.endpoints)]);
+  assert.equal(current.incarnation, previous.incarnation + 1);
+  assert.match(current.clusterId, new RegExp(`^${previous.clusterId}~[0-9a-f]{8}$`));
   await waitFor(
-    async () => (await status(site.endpoints)).members.every(({ role }) => role === 'leader' || role === 'follower'),
+    async () => (await status(runbook.endpoints)).members.every(({ role }) => role === 'leader' || role === 'follower'),
     waitTimeoutMs,
-    () => site.output(),
+    () => runbook.output(),
   );
   assert.equal(members.length, 3);
 });
 
-test('two of three members are lost: what the third has acknowledged goes on in a new cluster, and its clients go on with it', {
+test('after two of three members are lost, data and clients move from the survivor to a new cluster', {
   timeout,
 }, async () => {
   await using cluster = await TestCluster.start();
-  await using site = await MemberAddress.in(cluster.directory.path);
+  await using runbook = await Runbook.create(cluster.directory.path);
   await using writer = await cluster.connect();
-  await using client = await connect({ endpoints: [...cluster.endpoints, ...site.endpoints] });
+  await using client = await connect({ endpoints: [...cluster.endpoints, ...runbook.endpoints] });
   await using watch = client.watch({ prefix: 'k/' }, { initial: 'snapshot' });
   const batches = watch[Symbol.asyncIterator]();
-  assert.deepEqual(await nextOf(batches), ['initial']);
+  assert.deepEqual(await describeNextBatch(batches), ['initial']);
   await using strict = client.watch({ prefix: 'k/' }, { onCompacted: 'throw' });
   const session = await client.session({ ttlMs: 10_000 });
   const leader = await cluster.leader();
   const old = cluster.directoryOf(leader);
-  const running = await runConclave(['data', 'export', old, site.file]);
+  const running = await runConclave(['data', 'export', old, runbook.file]);
   assert.equal(running.code, 3);
   assert.match(running.stderr, /in use/);
-  assert.ok(!existsSync(site.file));
-  // Of three, two could acknowledge what the third has not on its disk yet: with one of them gone the third has a part in everything.
-  const gone = cluster.ids.find((id) => id !== leader) ?? leader;
-  await cluster.kill(gone);
+  assert.ok(!existsSync(runbook.file));
+  // With one follower down, every quorum includes the leader, so each acknowledged write is on the leader's disk.
+  const killed = cluster.ids.find((id) => id !== leader) ?? leader;
+  await cluster.kill(killed);
   const last = 20;
-  for (let at = 1; at <= last; at++) await writer.put(`k/${at}`, `${at}`);
-  await cluster.kill(...cluster.ids.filter((id) => id !== gone));
+  for (let index = 1; index <= last; index++) await writer.put(`k/${index}`, `${index}`);
+  await cluster.kill(...cluster.ids.filter((id) => id !== killed));
   for (const id of cluster.ids) if (id !== leader) rmSync(cluster.directoryOf(id), { recursive: true });
 
   const untouched = hashFiles(old);
-  const [verified = ''] = await site.do('verify', { [oldDirectory]: old });
+  const [verified = ''] = await runbook.run('verify', { [oldDirectory]: old });
   const { whole } = JSON.parse(verified) as { readonly whole: boolean };
   assert.ok(whole, verified);
-  await site.do('export', { [oldDirectory]: old });
-  assert.deepEqual(hashFiles(old), untouched, 'nothing in the directory is changed');
-  await site.do('restore');
-  site.start();
+  await runbook.run('export', { [oldDirectory]: old });
+  assert.deepEqual(hashFiles(old), untouched, 'verify and export must not modify the directory');
+  await runbook.run('restore');
+  runbook.start();
 
   const found = await client.get(`k/${last}`, { timeoutMs: waitTimeoutMs });
-  assert.equal(Buffer.from(found?.value ?? []).toString(), `${last}`, 'the last acknowledged write is there');
-  let restored = await nextOf(batches);
-  while (restored[0] === 'events') restored = await nextOf(batches);
+  assert.equal(Buffer.from(found?.value ?? []).toString(), `${last}`, 'the last acknowledged write is missing');
+  let restored = await describeNextBatch(batches);
+  while (restored[0] === 'events') restored = await describeNextBatch(batches);
   assert.equal(restored[0], 'restored');
   assert.equal(restored.length, 1 + last);
   await assert.rejects(
@@ -211,54 +211,65 @@ test('two of three members are lost: what the third has acknowledged goes on in 
     waitTimeoutMs,
     () => `the session is ${session.state}`,
   );
-  await client.put('k/after', 'written by a client of the cluster before');
+  await client.put('k/after', 'written by a client of the old cluster');
 
-  // Somebody starts the member of the old cluster where the new one is: it is told apart, whatever else is the same.
-  const own = site.commands('run')[leader - 1] ?? [];
+  // A member of the old cluster is rejected by its cluster ID, even with the configuration of the new cluster.
+  const command = runbook.commands('run')[leader - 1] ?? [];
   const elsewhere = ['--listen', '127.0.0.1:0', '--listen-peer', '127.0.0.1:0'];
-  const ghost = own.map((word) => (word === site.data(`new-${leader}`) ? old : word));
-  await using started = conclave([...ghost, ...elsewhere, ...times]);
+  const staleCommand = command.map((word) => (word === runbook.data(`new-${leader}`) ? old : word));
+  await using started = conclave([...staleCommand, ...elsewhere, ...timingFlags]);
   await started.line(/is of cluster test-[0-9a-f]{12}, this is test-[0-9a-f]{12}~[0-9a-f]{8}/, waitTimeoutMs);
 });
 
-test('what is wrong with a file or a directory is said by name, with the exit code for it', { timeout }, async () => {
+test('snapshot and data commands explain a bad file or directory and use the right exit code', {
+  timeout,
+}, async () => {
   await using cluster = await TestCluster.start({ members: 1 });
-  await using site = await MemberAddress.in(cluster.directory.path);
+  await using runbook = await Runbook.create(cluster.directory.path);
   await using client = await cluster.connect();
   await client.put('k', 'v');
   const endpoints = ['--endpoints', cluster.endpoints.join(',')];
   const run = async (code: number, message: RegExp, ...args: readonly string[]): Promise<string> => {
-    const ended = await runConclave(args);
-    assert.equal(ended.code, code, `${args.join(' ')}: ${ended.stderr}`);
-    assert.match(ended.stderr, message);
-    return ended.stdout;
+    const result = await runConclave(args);
+    assert.equal(result.code, code, `${args.join(' ')}: ${result.stderr}`);
+    assert.match(result.stderr, message);
+    return result.stdout;
   };
-  const saved = JSON.parse(await run(0, /^$/, 'snapshot', 'save', site.file, '--json', ...endpoints)) as object;
-  assert.deepEqual(JSON.parse(await run(0, /^$/, 'snapshot', 'inspect', site.file, '--json')), saved);
-  const where = ['--id', '1', '--cluster', 'test', '--member', '1=ws://127.0.0.1:7401,ws://127.0.0.1:7501'];
+  const saved = JSON.parse(await run(0, /^$/, 'snapshot', 'save', runbook.file, '--json', ...endpoints)) as object;
+  assert.deepEqual(JSON.parse(await run(0, /^$/, 'snapshot', 'inspect', runbook.file, '--json')), saved);
+  const memberFlags = ['--id', '1', '--cluster', 'test', '--member', '1=ws://127.0.0.1:7401,ws://127.0.0.1:7501'];
   const data = cluster.directoryOf(1);
-  await run(3, /belongs to a member already/, 'snapshot', 'restore', site.file, '--data', data, ...where);
+  await run(3, /belongs to a member already/, 'snapshot', 'restore', runbook.file, '--data', data, ...memberFlags);
   await run(
     2,
     /more than 1, which is that of the snapshot/,
     'snapshot',
     'restore',
-    site.file,
+    runbook.file,
     '--data',
-    site.data('x'),
-    ...where,
+    runbook.data('x'),
+    ...memberFlags,
     '--incarnation',
     '1',
   );
-  await run(2, /--data is missing/, 'snapshot', 'restore', site.file, ...where);
-  await run(2, /one of save, inspect, restore/, 'snapshot', 'take', site.file);
+  await run(2, /--data is missing/, 'snapshot', 'restore', runbook.file, ...memberFlags);
+  await run(2, /one of save, inspect, restore/, 'snapshot', 'take', runbook.file);
   await run(2, /verify DIR, or export DIR FILE/, 'data', 'verify');
-  await run(3, /There is no directory/, 'data', 'verify', site.data('none'));
-  truncateSync(site.file, readFileSync(site.file).length - 1);
-  const cut = await run(1, /is no whole snapshot/, 'snapshot', 'inspect', site.file, '--json');
+  await run(3, /There is no directory/, 'data', 'verify', runbook.data('none'));
+  truncateSync(runbook.file, readFileSync(runbook.file).length - 1);
+  const cut = await run(1, /is no whole snapshot/, 'snapshot', 'inspect', runbook.file, '--json');
   assert.equal((JSON.parse(cut) as { whole: boolean }).whole, false);
-  await run(3, /is no whole snapshot/, 'snapshot', 'restore', site.file, '--data', site.data('y'), ...where);
-  assert.ok(!existsSync(site.data('y')), 'a file is verified before anything is made');
+  await run(
+    3,
+    /is no whole snapshot/,
+    'snapshot',
+    'restore',
+    runbook.file,
+    '--data',
+    runbook.data('y'),
+    ...memberFlags,
+  );
+  assert.ok(!existsSync(runbook.data('y')), 'restore must verify the file before it creates the directory');
   await cluster.kill(1);
   await run(0, /^$/, 'data', 'verify', data);
   truncateSync(join(data, 'anchor'), 100);
@@ -266,7 +277,7 @@ test('what is wrong with a file or a directory is said by name, with the exit co
   assert.equal((JSON.parse(damaged) as { whole: boolean }).whole, false);
 });
 
-test('`conclave cluster` turns lease reads on and off for all members, and status shows what is in force', {
+test('cluster set changes lease reads and retention, and status and cluster show the settings', {
   timeout,
 }, async () => {
   await using cluster = await TestCluster.start();
@@ -295,7 +306,7 @@ test('`conclave cluster` turns lease reads on and off for all members, and statu
       readonly level: number;
     };
     assert.match(clusterId, /^test-/);
-    // It rises by itself when all members have been heard.
+    // The leader raises the level once all members have reported their versions.
     assert.ok(level >= 1, `${level}`);
     assert.deepEqual(shown, { incarnation: 1, leaseReads: value });
     assert.deepEqual([history.oldest, history.ms], [0, 86_400_000]);

@@ -8,12 +8,12 @@ import { conclaveArguments } from '../processes/conclave-program.ts';
 import { programPath, requires } from '../processes/requires.ts';
 import { stablePorts } from '../processes/stable-ports.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
-import { readTrace, type SystemCall } from './system-calls.ts';
+import { parseTrace, type SystemCall } from './system-calls.ts';
 
 const puts = 25;
 const waitTimeoutMs = 30_000;
 
-test('between a put that arrives and its answer that leaves, an fdatasync of the log has finished', {
+test('an fdatasync of the log completes between reading a put and writing its response', {
   skip: requires('strace', 'linux'),
   timeout: 60_000,
 }, async () => {
@@ -39,43 +39,43 @@ test('between a put that arrives and its answer that leaves, an fdatasync of the
     child.signal('SIGTERM');
     await child.waitForExit(waitTimeoutMs);
   }
-  const calls = readTrace(readFileSync(trace, 'utf8'));
-  const answers = answersOf(calls, clientPort, join(data, 'log/')).slice(-puts);
-  assert.equal(answers.length, puts, 'requests with an answer in the trace');
+  const calls = parseTrace(readFileSync(trace, 'utf8'));
+  const responses = findResponses(calls, clientPort, join(data, 'log/')).slice(-puts);
+  assert.equal(responses.length, puts, 'the trace must have a response for every put');
   assert.deepEqual(
-    answers.filter(({ synced }) => !synced).map(({ line }) => line),
+    responses.filter(({ synced }) => !synced).map(({ line }) => line),
     [],
   );
 });
 
-/** A masked close frame with a status code: the client's last word, which is no request. */
+/** Size of a masked close frame with a status code. Every request is larger. */
 const closeFrameBytes = 8;
-/** A masked pong: a member pings its clients now and then, and what comes back is no request and ends no answer. */
+/** Size of a masked pong. Pongs can arrive at any time and are ignored. */
 const pongFrameBytes = 14;
 
 /**
- * The answer to everything that was read from the client; `synced`: after that read an fdatasync of the log has begun and finished.
- * The client has one request outstanding, so its answer is the last write before the next read. A write before that one
- * is a push (the members' addresses have changed), which promises nothing. The last `puts` of them are the puts;
- * the first put may have come in one read with the hello.
+ * Finds the response to each request. `synced` is true if an fdatasync of the log started and finished in between.
+ *
+ * The client has one request in flight, so the response is the last write before the next read. Earlier writes are
+ * pushed updates, such as new member addresses. The result also includes the handshake, which precedes the puts.
  */
-function answersOf(
+function findResponses(
   calls: readonly SystemCall[],
   clientPort: number,
   log: string,
 ): { readonly line: string; readonly synced: boolean }[] {
-  const isClients = ({ target }: SystemCall): boolean => target.includes(`127.0.0.1:${clientPort}->`);
+  const isClientSocket = ({ target }: SystemCall): boolean => target.includes(`127.0.0.1:${clientPort}->`);
   const reads = calls.filter(
-    (call) => call.name === 'read' && call.result > 0 && isClients(call) && call.result !== pongFrameBytes,
+    (call) => call.name === 'read' && call.result > 0 && isClientSocket(call) && call.result !== pongFrameBytes,
   );
   const requests = reads.filter(({ result }) => result > closeFrameBytes);
   const syncs = calls.filter((call) => call.name === 'fdatasync' && call.result === 0 && call.target.startsWith(log));
-  const writes = calls.filter((call) => /^(?:write|send)/.test(call.name) && isClients(call));
+  const writes = calls.filter((call) => /^(?:write|send)/.test(call.name) && isClientSocket(call));
   return requests.flatMap((request) => {
     const next = reads.find(({ began }) => began > request.finished)?.began ?? Number.POSITIVE_INFINITY;
-    const answer = writes.findLast(({ began }) => began > request.finished && began < next);
-    if (answer === undefined) return [];
-    const synced = syncs.some(({ began, finished }) => began > request.finished && finished < answer.began);
-    return [{ line: answer.line, synced }];
+    const response = writes.findLast(({ began }) => began > request.finished && began < next);
+    if (response === undefined) return [];
+    const synced = syncs.some(({ began, finished }) => began > request.finished && finished < response.began);
+    return [{ line: response.line, synced }];
   });
 }

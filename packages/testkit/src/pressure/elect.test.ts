@@ -17,7 +17,7 @@ function conclave(...args: readonly string[]): Child {
   return start(args, { env: cluster.environment });
 }
 
-function on(child: Child, stream: 'stdout' | 'stderr'): string[] {
+function readLines(child: Child, stream: 'stdout' | 'stderr'): string[] {
   return child.lines.filter((line) => line.stream === stream).map(({ text }) => text);
 }
 
@@ -26,18 +26,21 @@ const printEnvironment = ['sh', '-c', 'echo "$CONCLAVE_ELECTION $CONCLAVE_FENCE"
 test('elect runs a command while it leads, with the election and the fence in its environment', async () => {
   await using child = conclave('elect', 'job', 'host-a', '--json', '--', ...printEnvironment);
   assert.equal((await child.waitForExit(timeoutMs)).code, 7, "the child's exit code");
-  const said = JSON.parse(on(child, 'stderr')[0] ?? '') as { readonly name: string; readonly fence: number };
-  assert.equal(said.name, 'job');
-  assert.deepEqual(on(child, 'stdout'), [`job ${said.fence}`]);
+  const grant = JSON.parse(readLines(child, 'stderr')[0] ?? '') as { readonly name: string; readonly fence: number };
+  assert.equal(grant.name, 'job');
+  assert.deepEqual(readLines(child, 'stdout'), [`job ${grant.fence}`]);
 });
 
 test('elect without a command leads until it is interrupted; the next candidate has a larger fence', async () => {
   await using first = conclave('elect', 'scheduler', 'host-a', '--json');
-  const one = JSON.parse(await first.line(/^\{/, timeoutMs)) as { readonly name: string; readonly fence: number };
-  assert.deepEqual(Object.keys(one), ['name', 'fence']);
+  const firstGrant = JSON.parse(await first.line(/^\{/, timeoutMs)) as {
+    readonly name: string;
+    readonly fence: number;
+  };
+  assert.deepEqual(Object.keys(firstGrant), ['name', 'fence']);
   await using client = await cluster.connect();
   const election = client.election('scheduler');
-  assert.deepEqual([(await election.leader())?.text(), (await election.leader())?.fence], ['host-a', one.fence]);
+  assert.deepEqual([(await election.leader())?.text(), (await election.leader())?.fence], ['host-a', firstGrant.fence]);
 
   await using second = conclave('elect', 'scheduler', 'host-b');
   await waitFor(
@@ -48,22 +51,22 @@ test('elect without a command leads until it is interrupted; the next candidate 
   first.signal('SIGINT');
   assert.equal((await first.waitForExit(timeoutMs)).code, 0);
   const line = await second.line(/^scheduler is held, fence \d+$/, timeoutMs);
-  assert.ok(Number(/\d+$/.exec(line)?.[0]) > one.fence);
+  assert.ok(Number(/\d+$/.exec(line)?.[0]) > firstGrant.fence);
   assert.equal((await election.leader())?.text(), 'host-b');
   second.signal('SIGTERM');
   assert.equal((await second.waitForExit(timeoutMs)).code, 0);
   assert.equal(await election.leader(), null);
 });
 
-test('elect that waited for long enough exits with 1, and a wrong command line with 2', async () => {
+test('elect exits with 1 when --wait-ms expires and with 2 on a usage error', async () => {
   await using client = await cluster.connect();
-  await using leadership = await client.election('taken').campaign('somebody');
+  await using leadership = await client.election('taken').campaign('host-b');
   await using waiting = conclave('elect', 'taken', 'host-a', '--wait-ms', '50');
   await using wrong = conclave('elect', 'taken');
   assert.equal((await waiting.waitForExit(timeoutMs)).code, 1);
-  assert.match(on(waiting, 'stderr').join(), /taken was not obtained/);
+  assert.match(readLines(waiting, 'stderr').join(), /taken was not obtained/);
   assert.equal((await wrong.waitForExit(timeoutMs)).code, 2);
-  assert.match(on(wrong, 'stderr').join(), /expected NAME VALUE/);
+  assert.match(readLines(wrong, 'stderr').join(), /expected NAME VALUE/);
   leadership.assertHeld();
 });
 

@@ -36,23 +36,23 @@ async function json<T>(...args: readonly string[]): Promise<T> {
 }
 
 /** Runs the command as "$@" in a shell script. */
-async function inShell(script: string, ...args: readonly string[]): Promise<Child> {
+async function runInShell(script: string, ...args: readonly string[]): Promise<Child> {
   const command = [process.execPath, ...conclaveArguments([...args, ...endpoints])];
   const child = new Child(['-c', script, 'sh', ...command], { program: 'sh' });
   await child.waitForExit(waitTimeoutMs);
   return child;
 }
 
-test('a value comes back exactly as it was stored, whatever its last byte is', { timeout }, async () => {
+test('get returns exactly the bytes that put stored', { timeout }, async () => {
   for (const value of [Uint8Array.of(1, 2, 255), Buffer.from('text'), Buffer.from('line\n'), new Uint8Array(0)]) {
     writeFileSync(file('in'), value);
-    await using stored = await inShell(`"$@" <'${file('in')}'`, 'put', 'exact', '-');
-    await using read = await inShell(`"$@" >'${file('out')}'`, 'get', 'exact');
+    await using stored = await runInShell(`"$@" <'${file('in')}'`, 'put', 'exact', '-');
+    await using read = await runInShell(`"$@" >'${file('out')}'`, 'get', 'exact');
     assert.deepEqual(readFileSync(file('out')), Buffer.from(value), `${stored.output()}${read.output()}`);
   }
 });
 
-test('a person at a terminal gets a whole line, and nothing in a value controls the terminal', {
+test('get escapes control characters when it prints to a terminal', {
   timeout,
   skip: requires('script'),
 }, async () => {
@@ -64,7 +64,7 @@ test('a person at a terminal gets a whole line, and nothing in a value controls 
   assert.match(child.output(), /red: \\u001b\[31m/);
 });
 
-test('keys that differ in bytes that are not UTF-8 are told apart in every output, and each can be given to a command', {
+test('non-UTF-8 keys and lock names are printed as base64, which every command accepts', {
   timeout,
 }, async () => {
   const keys = [Uint8Array.of(0x62, 0xff), Uint8Array.of(0x62, 0xfe)];
@@ -76,17 +76,17 @@ test('keys that differ in bytes that are not UTF-8 are told apart in every outpu
   assert.equal((await runConclave(['get', second, '--base64', ...endpoints])).stdout, 'two');
 
   type Keys = readonly { readonly key: string; readonly keyEncoding?: string }[];
-  const named = (found: Keys): unknown => found.map(({ key, keyEncoding }) => [key, keyEncoding]);
+  const toPairs = (found: Keys): unknown => found.map(({ key, keyEncoding }) => [key, keyEncoding]);
   const both = [
     [second, 'base64'],
     [first, 'base64'],
   ];
   const prefix = ['--prefix', 'b'] as const;
-  assert.deepEqual(named((await json<{ entries: Keys }>('list', ...prefix)).entries), both);
-  assert.deepEqual(named((await json<{ entries: Keys }>('list', ...prefix, '--keys-only')).entries), both);
+  assert.deepEqual(toPairs((await json<{ entries: Keys }>('list', ...prefix)).entries), both);
+  assert.deepEqual(toPairs((await json<{ entries: Keys }>('list', ...prefix, '--keys-only')).entries), both);
   const text = (await runConclave(['list', ...prefix, ...endpoints])).stdout;
   assert.equal(text, `base64:${second}\ttwo\nbase64:${first}\tone`);
-  assert.deepEqual(named((await json<{ attached: Keys }>('lease', 'show', `${lease}`, '--keys')).attached), [
+  assert.deepEqual(toPairs((await json<{ attached: Keys }>('lease', 'show', `${lease}`, '--keys')).attached), [
     [first, 'base64'],
   ]);
   await using watch = conclave(['watch', '--all', '--snapshot', '--json', ...endpoints]);
@@ -105,13 +105,13 @@ test('keys that differ in bytes that are not UTF-8 are told apart in every outpu
   assert.equal((await runConclave(['lock', second, '--base64', '--try', ...endpoints, '--', 'true'])).code, 1);
 
   await json('delete', first, '--base64');
-  assert.deepEqual(named((await json<{ entries: Keys }>('list', ...prefix)).entries), [[second, 'base64']]);
+  assert.deepEqual(toPairs((await json<{ entries: Keys }>('list', ...prefix)).entries), [[second, 'base64']]);
 });
 
-test('a deletion of every key says --all', { timeout }, async () => {
+test('deleting every key requires --all', { timeout }, async () => {
   await client.put('kept/1', '');
   const { count } = await client.list({ all: true }, { countOnly: true });
-  const refused = await runConclave(['delete', '--prefix', '', ...endpoints]);
-  assert.deepEqual([refused.code, (await client.list({ all: true }, { countOnly: true })).count], [2, count]);
+  const rejected = await runConclave(['delete', '--prefix', '', ...endpoints]);
+  assert.deepEqual([rejected.code, (await client.list({ all: true }, { countOnly: true })).count], [2, count]);
   assert.equal((await json<{ deleted: number }>('delete', '--all')).deleted, count);
 });

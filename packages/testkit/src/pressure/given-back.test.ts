@@ -17,19 +17,19 @@ before(async () => {
 });
 after(async () => cluster[Symbol.asyncDispose]());
 
-/** A client whose member is behind a door of its own; what it learns from there leads it past the door. */
-async function behindDoor(): Promise<{ readonly client: Client; readonly door: Proxy } & AsyncDisposable> {
-  const door = await Proxy.start({ targetPort: Number(new URL(cluster.endpoint(1)).port) });
-  const client = await connect({ endpoints: [`ws://127.0.0.1:${door.port}`] });
+/** Connects through a private proxy. On failover, the client uses the members' advertised, direct addresses. */
+async function connectThroughProxy(): Promise<{ readonly client: Client; readonly proxy: Proxy } & AsyncDisposable> {
+  const proxy = await Proxy.start({ targetPort: Number(new URL(cluster.endpoint(1)).port) });
+  const client = await connect({ endpoints: [`ws://127.0.0.1:${proxy.port}`] });
   const end = async (): Promise<void> => {
-    door.heal();
+    proxy.heal();
     await client.close();
-    await door[Symbol.asyncDispose]();
+    await proxy[Symbol.asyncDispose]();
   };
-  return { client, door, [Symbol.asyncDispose]: end };
+  return { client, proxy, [Symbol.asyncDispose]: end };
 }
 
-async function standing(
+async function readLockState(
   client: Client,
   name: string,
 ): Promise<{ readonly fence: number | null; readonly waiting: number }> {
@@ -37,21 +37,21 @@ async function standing(
   return { fence: lock.holders[0]?.fence ?? null, waiting: lock.queue.length };
 }
 
-async function stands(
+async function waitForLockState(
   client: Client,
   name: string,
-  is: (now: Awaited<ReturnType<typeof standing>>) => boolean,
+  predicate: (state: Awaited<ReturnType<typeof readLockState>>) => boolean,
 ): Promise<void> {
-  let now = await standing(client, name);
+  let state = await readLockState(client, name);
   await waitFor(
-    async () => is((now = await standing(client, name))),
+    async () => predicate((state = await readLockState(client, name))),
     waitTimeoutMs,
-    () => `${JSON.stringify(now)}\n${cluster.output()}`,
+    () => `${JSON.stringify(state)}\n${cluster.output()}`,
   );
 }
 
-/** One contender as the history names it: its acquires, its uses of the resource under the fence, its releases. */
-class Recorded {
+/** A lock contender whose operations are recorded in the history. */
+class Contender {
   readonly #recorder: HistoryRecorder;
   readonly #resource: FencedResource;
   readonly #client: Client;
@@ -82,7 +82,7 @@ class Recorded {
     }
   }
 
-  /** Under the fence at the resource, and under the guard at the cluster. */
+  /** Uses the external resource with the fence, and writes a key with the guard. */
   async use(lock: Lock): Promise<void> {
     const hold = { owner: this.#owner, token: lock.fence };
     this.#recorder.begin(this.#owner, 'use', `${this.#name}'s resource`, hold).ok(this.#resource.use(lock.fence));
@@ -90,7 +90,7 @@ class Recorded {
       if: [lock.guard()],
       then: [{ put: `of/${this.#name}`, value: this.#owner }],
     });
-    assert.equal(ok, true, `${this.#owner} holds, and its guard was refused`);
+    assert.equal(ok, true, `${this.#owner} holds the lock, but its guard failed`);
   }
 
   async release(lock: Lock): Promise<void> {
@@ -100,76 +100,76 @@ class Recorded {
   }
 }
 
-test('a release whose answer was lost is asked again over another member, and frees no newer hold', {
+test("a release that is retried after a lost response does not release the next holder's lock", {
   timeout,
 }, async () => {
   const name = 'released twice';
   const [recorder, resource] = [new HistoryRecorder(), new FencedResource()];
-  await using a = await behindDoor();
+  await using a = await connectThroughProxy();
   await using b = await connect({ endpoints: cluster.endpoints });
   await using c = await connect({ endpoints: cluster.endpoints });
-  const first = new Recorded(recorder, resource, a.client, name, 'a');
-  const second = new Recorded(recorder, resource, b, name, 'b');
-  const third = new Recorded(recorder, resource, c, name, 'c');
+  const first = new Contender(recorder, resource, a.client, name, 'a');
+  const second = new Contender(recorder, resource, b, name, 'b');
+  const third = new Contender(recorder, resource, c, name, 'c');
   const old = await first.lock();
   await first.use(old);
   const waiting = second.lock();
-  await stands(b, name, (now) => now.waiting === 1);
-  const behind = third.lock();
-  await stands(b, name, (now) => now.waiting === 2);
+  await waitForLockState(b, name, (state) => state.waiting === 1);
+  const thirdWaiting = third.lock();
+  await waitForLockState(b, name, (state) => state.waiting === 2);
 
-  a.door.cut('backward');
+  a.proxy.cut('backward');
   const released = first.release(old);
   const newer = await waiting;
   await second.use(newer);
-  // Its member is gone: what it has no answer to is asked again, elsewhere.
-  a.door.drop({ refuse: true });
+  // Force the client to reconnect and retry the release.
+  a.proxy.drop({ refuse: true });
   await released;
-  assert.deepEqual(await standing(b, name), { fence: newer.fence, waiting: 1 });
+  assert.deepEqual(await readLockState(b, name), { fence: newer.fence, waiting: 1 });
   await second.use(newer);
   await second.release(newer);
-  const last = await behind;
+  const last = await thirdWaiting;
   await third.use(last);
   await third.release(last);
   assert.ok(old.fence < newer.fence && newer.fence < last.fence);
-  assert.deepEqual(await standing(b, name), { fence: null, waiting: 0 });
+  assert.deepEqual(await readLockState(b, name), { fence: null, waiting: 0 });
   recorder.close();
   assertHistory(recorder.records);
 });
 
-test('a wait that is cancelled when it was granted already, unheard, gives the grant back to the next in turn', {
+test('canceling a wait whose grant is still in flight passes the lock to the next waiter', {
   timeout,
 }, async () => {
   const name = 'cancelled';
   const [recorder, resource] = [new HistoryRecorder(), new FencedResource()];
   await using a = await connect({ endpoints: cluster.endpoints });
-  await using b = await behindDoor();
+  await using b = await connectThroughProxy();
   await using c = await connect({ endpoints: cluster.endpoints });
-  const first = new Recorded(recorder, resource, a, name, 'a');
-  const second = new Recorded(recorder, resource, b.client, name, 'b');
-  const third = new Recorded(recorder, resource, c, name, 'c');
+  const first = new Contender(recorder, resource, a, name, 'a');
+  const second = new Contender(recorder, resource, b.client, name, 'b');
+  const third = new Contender(recorder, resource, c, name, 'c');
   const held = await first.lock();
   await first.use(held);
-  const giveUp = new AbortController();
-  const waiting = second.lock(giveUp.signal);
-  await stands(a, name, (now) => now.waiting === 1);
-  const behind = third.lock();
-  await stands(a, name, (now) => now.waiting === 2);
+  const cancel = new AbortController();
+  const waiting = second.lock(cancel.signal);
+  await waitForLockState(a, name, (state) => state.waiting === 1);
+  const thirdWaiting = third.lock();
+  await waitForLockState(a, name, (state) => state.waiting === 2);
 
-  b.door.cut('backward');
+  b.proxy.cut('backward');
   await first.release(held);
-  await stands(a, name, (now) => now.fence !== null && now.waiting === 1);
-  giveUp.abort();
+  await waitForLockState(a, name, (state) => state.fence !== null && state.waiting === 1);
+  cancel.abort();
   await assert.rejects(waiting, { code: 'CANCELLED', outcome: 'not-applied' });
-  const next = await behind;
+  const next = await thirdWaiting;
   await third.use(next);
   await third.release(next);
-  assert.deepEqual(await standing(a, name), { fence: null, waiting: 0 });
+  assert.deepEqual(await readLockState(a, name), { fence: null, waiting: 0 });
   recorder.close();
   assertHistory(recorder.records);
 });
 
-test('waits that are cancelled at the moment of the grant leave nothing behind, whichever was first', {
+test('a cancellation that races with the grant leaves no holder or waiter behind', {
   timeout,
 }, async () => {
   const name = 'raced';
@@ -180,22 +180,22 @@ test('waits that are cancelled at the moment of the grant leave nothing behind, 
   for (let round = 0; round < rounds; round++) {
     const held = await a.lock(name, { ttlMs });
     assert.ok(held.fence > largest);
-    const giveUp = new AbortController();
-    const waiting = b.lock(name, { ttlMs, signal: giveUp.signal }).catch((error: unknown) => {
+    const cancel = new AbortController();
+    const waiting = b.lock(name, { ttlMs, signal: cancel.signal }).catch((error: unknown) => {
       if (!ConclaveError.is(error, 'CANCELLED')) throw error;
       return null;
     });
-    await stands(a, name, (now) => now.waiting === 1);
+    await waitForLockState(a, name, (state) => state.waiting === 1);
     const released = held.release();
-    // Between at once and after the grant has come.
+    // Each round cancels a little later.
     for (let turn = 0; turn < round; turn++) await new Promise((resolve) => setImmediate(resolve));
-    giveUp.abort();
+    cancel.abort();
     await released;
     const lock = await waiting;
     largest = lock?.fence ?? held.fence;
     if (lock !== null) granted++;
     await lock?.release();
-    await stands(a, name, (now) => now.fence === null && now.waiting === 0);
+    await waitForLockState(a, name, (state) => state.fence === null && state.waiting === 0);
   }
-  assert.ok(granted < rounds, 'no cancel was in time');
+  assert.ok(granted < rounds, 'no cancellation won the race');
 });

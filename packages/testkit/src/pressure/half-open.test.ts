@@ -1,7 +1,7 @@
 import { test } from 'node:test';
 import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 
-test('a leader whose connections to a follower are open and lead nowhere finds out and dials again', {
+test('a leader detects half-open connections to a follower and redials', {
   timeout: 120_000,
 }, async () => {
   await using cluster = await TestCluster.start({ proxied: 'peers' });
@@ -9,9 +9,9 @@ test('a leader whose connections to a follower are open and lead nowhere finds o
   const [follower = 0] = await cluster.followers();
   const link = cluster.peerProxies.get(follower);
   await cluster.ready(follower);
-  // The follower's side is gone; the leader's stays open, and whatever is sent there is taken.
+  // The follower's side is reset. The leader's side stays open and swallows all data.
   link?.halfOpen('target', `${leader}`);
   await cluster.member(leader).line(/link lost/, waitTimeoutMs);
-  // It has heard of no leader since, until it is dialled again.
+  // The follower has no leader until the link is redialed.
   await cluster.ready(follower);
 });

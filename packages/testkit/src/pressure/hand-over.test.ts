@@ -3,64 +3,71 @@ import { test } from 'node:test';
 import { connect } from '@conclave/client';
 import { runConclave } from '../processes/conclave-program.ts';
 import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
-import { Workload } from './workload.ts';
+import { RecordedLoad } from './workload.ts';
 
 const timeout = 120_000;
 const writesBetweenMoves = 150;
 
-test('`conclave leader transfer` under load: leadership moves to whom it was to, through any member, and nothing is lost, repeated or reordered', {
+test('leader transfer under load elects the target and loses, repeats or reorders nothing', {
   timeout,
 }, async () => {
   await using cluster = await TestCluster.start();
-  await using load = await Workload.start(cluster);
-  await load.progress(writesBetweenMoves);
-  for (let time = 0; time < 3; time++) {
+  await using load = await RecordedLoad.start(cluster);
+  await load.waitForProgress(writesBetweenMoves);
+  for (let round = 0; round < 3; round++) {
     const [to = 0, other = 0] = await cluster.followers();
-    // Asked of a member that does not lead.
-    const asked = await runConclave(['leader', 'transfer', `${to}`, '--endpoints', cluster.endpoint(other), '--json']);
-    assert.equal(asked.code, 0, asked.stderr);
-    assert.deepEqual(JSON.parse(asked.stdout), { leader: to });
+    // Send the request through the other follower.
+    const transfer = await runConclave([
+      'leader',
+      'transfer',
+      `${to}`,
+      '--endpoints',
+      cluster.endpoint(other),
+      '--json',
+    ]);
+    assert.equal(transfer.code, 0, transfer.stderr);
+    assert.deepEqual(JSON.parse(transfer.stdout), { leader: to });
     assert.equal(await cluster.leader(), to);
-    await load.progress(writesBetweenMoves);
+    await load.waitForProgress(writesBetweenMoves);
   }
-  await load.judge();
+  await load.verify();
 });
 
-test('SIGTERM of the leader hands leadership over before it ends, without waiting for anybody to miss it', {
+test('a leader transfers leadership before it exits on SIGTERM', {
   timeout,
 }, async () => {
-  // So long that whoever had to find out by himself would still be at it.
+  // The election timeout is long enough that only a transfer can produce a new leader in time.
   await using cluster = await TestCluster.start({ heartbeatMs: 2_000, electionMs: 6_000 });
   const leader = await cluster.leader();
   const others = await cluster.followers();
   const clients = await Promise.all(others.map(async (id) => connect({ endpoints: [cluster.endpoint(id)] })));
   await clients[0]?.put('k', 'v');
-  const retired = cluster.member(leader);
-  retired.signal('SIGTERM');
-  assert.equal((await retired.waitForExit(waitTimeoutMs)).code, 0, retired.output());
+  const oldLeader = cluster.member(leader);
+  oldLeader.signal('SIGTERM');
+  assert.equal((await oldLeader.waitForExit(waitTimeoutMs)).code, 0, oldLeader.output());
   const seen = await Promise.all(clients.map(async (client) => (await client.status()).leader));
   assert.ok(
     others.some((id) => seen.includes(id)),
-    `leaders seen when it had ended: ${seen.join()}`,
+    `leaders reported after the exit: ${seen.join()}`,
   );
   await clients[1]?.put('k', 'w');
   assert.equal((await clients[0]?.get('k'))?.text(), 'w');
   await Promise.all(clients.map(async (client) => client.close()));
 });
 
-test('a transfer to nobody is refused by name', { timeout }, async () => {
+test('leader transfer explains an invalid target', { timeout }, async () => {
   await using cluster = await TestCluster.start();
   const run = async (...args: readonly string[]): Promise<{ code: number | null; stderr: string }> =>
     runConclave(['leader', ...args, '--endpoints', cluster.endpoints.join(',')]);
-  const stranger = await run('transfer', '9');
-  assert.equal(stranger.code, 2, stranger.stderr);
-  assert.match(stranger.stderr, /there is no member 9, only 1, 2, 3; member \d leads on/);
-  const own = await run('transfer', `${await cluster.leader()}`);
-  assert.equal(own.code, 0, own.stderr);
-  const word = await run('transfer', 'x');
-  assert.equal(word.code, 2, word.stderr);
-  assert.match(word.stderr, /ID must be an integer of at least 1, got "x"/);
-  const nothing = await run();
-  assert.equal(nothing.code, 2, nothing.stderr);
-  assert.match(nothing.stderr, /leader transfer \[ID\]/);
+  const unknown = await run('transfer', '9');
+  assert.equal(unknown.code, 2, unknown.stderr);
+  assert.match(unknown.stderr, /there is no member 9, only 1, 2, 3; member \d leads on/);
+  const toLeader = await run('transfer', `${await cluster.leader()}`);
+  assert.equal(toLeader.code, 0, toLeader.stderr);
+  const notNumeric = await run('transfer', 'x');
+  assert.equal(notNumeric.code, 2, notNumeric.stderr);
+  assert.match(notNumeric.stderr, /ID must be an integer of at least 1, got "x"/);
+  const noArguments = await run();
+  assert.equal(noArguments.code, 2, noArguments.stderr);
+  assert.match(noArguments.stderr, /leader transfer \[ID\]/);
 });

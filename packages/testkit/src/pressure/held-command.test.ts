@@ -28,44 +28,44 @@ after(async () => {
   directory?.[Symbol.dispose]();
 });
 
-interface Behaviour {
-  readonly what: string;
-  /** On TERM, of the command and of what it started. */
+interface Behavior {
+  readonly description: string;
+  /** Source of the command's SIGTERM handler. */
   readonly onTerm: string;
   readonly grandchild: boolean;
 }
 
-const behaviours: readonly Behaviour[] = [
-  { what: 'that obeys TERM', onTerm: 'process.exit(0)', grandchild: false },
-  { what: 'that ignores TERM', onTerm: '', grandchild: false },
-  { what: 'whose children ignore TERM', onTerm: 'process.exit(0)', grandchild: true },
+const behaviors: readonly Behavior[] = [
+  { description: 'that obeys TERM', onTerm: 'process.exit(0)', grandchild: false },
+  { description: 'that ignores TERM', onTerm: '', grandchild: false },
+  { description: 'whose children ignore TERM', onTerm: 'process.exit(0)', grandchild: true },
 ];
 
-/** Writes down its pids, those of what it started, and that it was told to end. */
-function script({ grandchild, onTerm }: Behaviour, file: string): string[] {
-  const deaf = 'process.on("SIGTERM", () => {}); setInterval(() => {}, 1000);';
+/** Returns a command that writes its pid and its child's pid to `file`, and records SIGTERM in `file`.term. */
+function script({ grandchild, onTerm }: Behavior, file: string): string[] {
+  const ignoresTerm = 'process.on("SIGTERM", () => {}); setInterval(() => {}, 1000);';
   const source = `import { spawn } from 'node:child_process';
     import { appendFileSync } from 'node:fs';
     process.on('SIGTERM', () => { appendFileSync(${JSON.stringify(`${file}.term`)}, 'TERM'); ${onTerm} });
     const pids = [process.pid];
-    if (${grandchild}) pids.push(spawn(process.execPath, ['--eval', ${JSON.stringify(deaf)}]).pid);
+    if (${grandchild}) pids.push(spawn(process.execPath, ['--eval', ${JSON.stringify(ignoresTerm)}]).pid);
     appendFileSync(${JSON.stringify(file)}, pids.join(' ') + ' all');
     setInterval(() => {}, 1000);`;
   return [process.execPath, '--input-type=module', '--eval', source];
 }
 
 for (const command of ['lock', 'elect'] as const) {
-  for (const [at, behaviour] of behaviours.entries()) {
-    test(`${command}: a command ${behaviour.what} gets TERM, then KILL with all that it started, before the next one holds, when its connection is cut`, {
+  for (const [index, behavior] of behaviors.entries()) {
+    test(`${command}: after a partition, a command ${behavior.description} is dead before the next grant`, {
       timeout,
     }, async () => {
-      const name = `${command}-${at}`;
+      const name = `${command}-${index}`;
       const file = join(directory.path, name);
-      const words = command === 'lock' ? ['lock', name] : ['elect', name, 'host-a'];
-      const times = ['--ttl-ms', `${ttlMs}`, '--kill-after-ms', `${killAfterMs}`];
-      const doors = cluster.ids.map((id) => cluster.urlsOf(id)[0]);
-      const endpoints = ['--endpoints', doors.join(',')];
-      await using holder = conclave([...words, ...times, ...endpoints, '--', ...script(behaviour, file)], {
+      const args = command === 'lock' ? ['lock', name] : ['elect', name, 'host-a'];
+      const timingFlags = ['--ttl-ms', `${ttlMs}`, '--kill-after-ms', `${killAfterMs}`];
+      const urls = cluster.advertisedEndpoints;
+      const endpoints = ['--endpoints', urls.join(',')];
+      await using holder = conclave([...args, ...timingFlags, ...endpoints, '--', ...script(behavior, file)], {
         env: { USER: callerTag(name) },
       });
       await waitFor(
@@ -90,15 +90,15 @@ for (const command of ['lock', 'elect'] as const) {
       assert.equal(
         pids.every((pid) => isRunning(pid)),
         true,
-        'it runs as long as it is held',
+        'the command must run while the lock is held',
       );
-      for (const door of cluster.clientProxies.values()) {
-        door.setFor(name, { forward: { cut: true }, backward: { cut: true } });
+      for (const proxy of cluster.clientProxies.values()) {
+        proxy.setFor(name, { forward: { cut: true }, backward: { cut: true } });
       }
       const { held, running } = await next;
-      assert.deepEqual(running, [], `still running when the next one held\n${holder.output()}`);
+      assert.deepEqual(running, [], `still running at the next grant\n${holder.output()}`);
       assert.equal(readFileSync(`${file}.term`, 'utf8'), 'TERM');
-      for (const door of cluster.clientProxies.values()) door.heal();
+      for (const proxy of cluster.clientProxies.values()) proxy.heal();
       assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, readOutput(holder, 'stderr'));
       await ('resign' in held ? held.resign() : held.release());
     });

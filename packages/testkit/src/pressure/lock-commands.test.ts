@@ -1,4 +1,4 @@
-// Sessions, leases and locks by their commands, against real processes.
+// The `session`, `lease` and `lock` commands against a real cluster.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Client, ConclaveError } from '@conclave/client';
@@ -30,26 +30,26 @@ after(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
 
-async function run(...words: string[]): Promise<CommandResult> {
-  return runConclave([...words, ...endpoints]);
+async function run(...args: string[]): Promise<CommandResult> {
+  return runConclave([...args, ...endpoints]);
 }
 
-/** What a command that ends well says under `--json`. */
-async function json(...words: string[]): Promise<Record<string, unknown>> {
-  const { code, stderr, stdout } = await run(...words, '--json');
-  assert.equal(code, 0, `${words.join(' ')}: ${stderr}`);
+/** Runs a command that must succeed and returns its `--json` output. */
+async function json(...args: string[]): Promise<Record<string, unknown>> {
+  const { code, stderr, stdout } = await run(...args, '--json');
+  assert.equal(code, 0, `${args.join(' ')}: ${stderr}`);
   return JSON.parse(stdout) as Record<string, unknown>;
 }
 
-async function codesOf(...commands: readonly (readonly string[])[]): Promise<(number | null)[]> {
-  return Promise.all(commands.map(async (words) => (await run(...words)).code));
+async function runForExitCodes(...commands: readonly (readonly string[])[]): Promise<(number | null)[]> {
+  return Promise.all(commands.map(async (args) => (await run(...args)).code));
 }
 
-async function held(holder: Child): Promise<Record<string, unknown>> {
+async function waitForGrant(holder: Child): Promise<Record<string, unknown>> {
   return JSON.parse(await holder.line(/fence/, waitTimeoutMs)) as Record<string, unknown>;
 }
 
-test('session: listed and shown with who they say they are, and ended for their client, which is told', {
+test('session list and show print the metadata, and session end notifies the client', {
   timeout,
 }, async () => {
   const session = await client.session({ ttlMs: 60_000, metadata: { app: 'billing' } });
@@ -68,13 +68,13 @@ test('session: listed and shown with who they say they are, and ended for their 
   await waitFor(
     async () => lock.signal.aborted,
     waitTimeoutMs,
-    () => 'the client was not told',
+    () => 'the client was not notified',
   );
   assert.equal((lock.signal.reason as ConclaveError).code, 'LOCK_LOST');
   assert.equal(session.state, 'expired');
   const lease = await client.perform({ type: 'leaseGrant', ttlMs: 60_000 });
   const [id, other] = [`${session.id}`, `${lease.lease}`];
-  const codes = await codesOf(
+  const codes = await runForExitCodes(
     ['session', 'end', id],
     ['session', 'show', id],
     ['session', 'show', other],
@@ -85,7 +85,7 @@ test('session: listed and shown with who they say they are, and ended for their 
   assert.deepEqual(codes, [1, 1, 1, 1, 2, 2]);
 });
 
-test('lease: granted, shown, renewed, revoked with its keys', { timeout }, async () => {
+test('lease commands grant, show, renew and revoke a lease with its keys', { timeout }, async () => {
   const { id, ttlMs } = (await json('lease', 'grant', '--ttl-ms', '60000')) as { id: number; ttlMs: number };
   assert.equal(ttlMs, 60_000);
   await client.put('of/lease', '', { lease: id });
@@ -96,59 +96,59 @@ test('lease: granted, shown, renewed, revoked with its keys', { timeout }, async
   const { leases } = await json('lease', 'list');
   const listed = (leases as { id: number; remainingMs: number }[]).find((one) => one.id === id);
   assert.deepEqual(listed, { id, ttlMs, remainingMs: listed?.remainingMs, keys: 1 });
-  assert.ok((listed?.remainingMs ?? 0) > 0, 'and less than before, which is no renewal');
+  assert.ok((listed?.remainingMs ?? 0) > 0, 'the listed lease must have time remaining');
   assert.deepEqual(await json('lease', 'keepalive', `${id}`, '--once'), { id, ttlMs });
   assert.deepEqual(await json('lease', 'revoke', `${id}`), { id, revoked: true });
   assert.equal(await client.get('of/lease'), null);
   const session = await client.session({ ttlMs: 60_000 });
-  const gone = `${id}`;
-  const codes = await codesOf(
-    ['lease', 'revoke', gone],
-    ['lease', 'show', gone],
-    ['lease', 'keepalive', gone],
+  const revoked = `${id}`;
+  const codes = await runForExitCodes(
+    ['lease', 'revoke', revoked],
+    ['lease', 'show', revoked],
+    ['lease', 'keepalive', revoked],
     ['lease', 'keepalive', `${session.id}`],
     ['lease', 'revoke', `${session.id}`],
     ['lease', 'grant'],
     ['lease', 'grant', '--ttl-ms', '10'],
   );
   assert.deepEqual(codes, [1, 1, 1, 1, 1, 2, 2]);
-  assert.equal(session.state, 'active', 'what is a session is left alone');
+  assert.equal(session.state, 'active', 'lease commands must not affect a session');
 });
 
-test('lease keepalive: it lives on as long as the command runs, and no longer', { timeout }, async () => {
+test('lease keepalive renews the lease until it is interrupted', { timeout }, async () => {
   // A command may take seconds to start on a busy machine.
   const ttlMs = 6_000;
   const { lease } = await client.perform({ type: 'leaseGrant', ttlMs });
   await client.put('kept', '', { lease });
   await using keeper = conclave(['lease', 'keepalive', `${lease}`, '--json', ...endpoints]);
   await keeper.line(/"id"/, waitTimeoutMs);
-  // Granted after the other was renewed first: it ends later than that one would without another renewal.
+  // This lease starts after the first renewal. The other one can only outlive it by being renewed again.
   const { lease: unattended } = await client.perform({ type: 'leaseGrant', ttlMs });
   await client.put('unattended', '', { lease: unattended });
-  const gone = async (key: string): Promise<unknown> =>
+  const waitForDeletion = async (key: string): Promise<unknown> =>
     waitFor(
       async () => (await client.get(key)) === null,
       waitTimeoutMs,
-      () => `${key} is still there`,
+      () => `${key} still exists`,
     );
-  await gone('unattended');
+  await waitForDeletion('unattended');
   assert.notEqual(await client.get('kept'), null);
   keeper.signal('SIGINT');
   assert.deepEqual(await keeper.waitForExit(waitTimeoutMs), { code: 0, signal: null }, keeper.output());
-  await gone('kept');
+  await waitForDeletion('kept');
 });
 
-test('lock list, inspect and release --force: who holds and who waits is seen, and a stuck hold is ended', {
+test('lock list and inspect show holders and waiters, and release --force revokes a lock', {
   timeout,
 }, async () => {
   await using holder = conclave(['lock', 'stuck', '--json', ...endpoints]);
-  const { fence } = (await held(holder)) as { fence: number };
+  const { fence } = (await waitForGrant(holder)) as { fence: number };
   await using next = conclave(['lock', 'stuck', '--json', ...endpoints]);
   let info: Record<string, unknown> = {};
   await waitFor(
     async () => (info = await json('lock', 'inspect', 'stuck'))['waiting'] === 1,
     waitTimeoutMs,
-    () => 'nobody waits',
+    () => 'the lock has no waiter',
   );
   assert.deepEqual(Object.keys(info), ['kind', 'name', 'permits', 'holding', 'holders', 'waiting', 'queue', 'past']);
   const [first] = info['holders'] as { fence: number; mode: string; who: Record<string, string> }[];
@@ -163,15 +163,15 @@ test('lock list, inspect and release --force: who holds and who waits is seen, a
     [listed?.holder?.fence, Object.keys(listed ?? {})],
     [fence, ['name', 'holder', 'holding', 'waiting', 'delayed']],
   );
-  const refused = await codesOf(
+  const refused = await runForExitCodes(
     ['lock', 'release', 'stuck'],
     ['lock', 'release', 'stuck', '--force', '--fence', `${fence - 1}`],
-    ['lock', 'release', 'nobody holds it', '--force'],
+    ['lock', 'release', 'unheld', '--force'],
   );
   assert.deepEqual(refused, [2, 1, 1]);
   const released = await json('lock', 'release', 'stuck', '--force', '--now', '--reason', 'it hangs');
   assert.deepEqual(released, { name: 'stuck', fence, broken: true, delayMs: 0 });
-  assert.ok(((await held(next))['fence'] as number) > fence);
+  assert.ok(((await waitForGrant(next))['fence'] as number) > fence);
   assert.deepEqual(await holder.waitForExit(waitTimeoutMs), { code: 6, signal: null }, holder.output());
   const shown = await json('lock', 'inspect', 'stuck');
   assert.equal((shown['past'] as { end: string }[])[0]?.end, 'broken');
@@ -179,22 +179,25 @@ test('lock list, inspect and release --force: who holds and who waits is seen, a
   assert.equal((await next.waitForExit(waitTimeoutMs)).code, 0);
 });
 
-test('lock --shared, several at once, and permits: as many hold as may, and no more', { timeout }, async () => {
-  const hold = (...words: string[]): Child => conclave(['lock', ...words, '--json', ...endpoints]);
+test('shared locks, multiple locks and semaphores admit exactly the allowed holders', { timeout }, async () => {
+  const hold = (...args: string[]): Child => conclave(['lock', ...args, '--json', ...endpoints]);
   await using reader = hold('--shared', 'table');
   await using other = hold('--shared', 'table');
-  await Promise.all([held(reader), held(other)]);
-  assert.deepEqual(await codesOf(['lock', '--try', 'table'], ['lock', 'table', 'free', '--wait-ms', '50']), [1, 1]);
+  await Promise.all([waitForGrant(reader), waitForGrant(other)]);
+  assert.deepEqual(
+    await runForExitCodes(['lock', '--try', 'table'], ['lock', 'table', 'free', '--wait-ms', '50']),
+    [1, 1],
+  );
   await using both = hold('a', 'b');
-  const { names } = await held(both);
+  const { names } = await waitForGrant(both);
   assert.deepEqual(names, ['a', 'b']);
-  assert.deepEqual(await codesOf(['lock', '--try', 'a'], ['lock', '--try', 'b']), [1, 1]);
+  assert.deepEqual(await runForExitCodes(['lock', '--try', 'a'], ['lock', '--try', 'b']), [1, 1]);
   await using two = hold('--permits', '3', '--count', '2', 'pool');
-  await held(two);
+  await waitForGrant(two);
   const program = [process.execPath, '--eval', 'process.stdout.write(process.env.CONCLAVE_LOCK)'];
   const one = await runConclave(['lock', '--try', '--permits', '3', 'pool', ...endpoints, '--', ...program]);
   assert.deepEqual([one.code, one.stdout], [0, 'pool']);
-  const codes = await codesOf(
+  const codes = await runForExitCodes(
     ['lock', '--try', '--permits', '3', '--count', '2', 'pool'],
     ['lock', '--permits', '3', '--count', '4', 'pool'],
     ['lock', '--permits', '3', '--shared', 'pool'],
@@ -216,13 +219,13 @@ test('lock --shared, several at once, and permits: as many hold as may, and no m
   assert.deepEqual([several.code, several.stdout], [0, 'c\nd']);
 });
 
-test('release --force --all ends every hold of a lock that is shared, and inspect says who of them is still there', {
+test('release --force --all revokes all shared holders, and inspect still shows their metadata', {
   timeout,
 }, async () => {
   const session = await client.session({ ttlMs: 60_000, metadata: { app: 'reports' } });
   const holds = await Promise.all([1, 2].map(async () => client.lock('readers', { session, mode: 'shared' })));
   assert.deepEqual(
-    await codesOf(
+    await runForExitCodes(
       ['lock', 'release', 'readers', '--force'],
       ['lock', 'release', 'readers', '--force', '--all', '--fence', '1'],
     ),
@@ -239,13 +242,13 @@ test('release --force --all ends every hold of a lock that is shared, and inspec
     past.map(({ who }) => who),
     [{ app: 'reports' }, { app: 'reports' }],
   );
-  assert.deepEqual(await codesOf(['lock', 'release', 'readers', '--force', '--all']), [1]);
+  assert.deepEqual(await runForExitCodes(['lock', 'release', 'readers', '--force', '--all']), [1]);
   await session.close();
 });
 
-test('a name that is none is wrong usage, and one that is too long refused by a limit', { timeout }, async () => {
+test('an empty or duplicate name exits with 2, and an overlong name with 5', { timeout }, async () => {
   const long = 'x'.repeat(1_025);
-  const codes = await codesOf(
+  const codes = await runForExitCodes(
     ['lock', ''],
     ['lock', 'a', 'a'],
     ['elect', '', 'v'],
@@ -255,7 +258,7 @@ test('a name that is none is wrong usage, and one that is too long refused by a 
   assert.deepEqual(codes, [2, 2, 2, 5, 5]);
 });
 
-test('what others wrote into names and metadata does nothing to the terminal of an operator', { timeout }, async () => {
+test('control characters in names and metadata are escaped in the output', { timeout }, async () => {
   const session = await client.session({ metadata: { app: 'x\n9 forged \u001b[2J\u202e\u2028forged\u2029forged' } });
   const lock = await client.lock('evil\u001b[31m\nforged', { session });
   await client.put('evil\u001b[31m', 'a\nb', { lease: session.id });
@@ -275,7 +278,7 @@ test('what others wrote into names and metadata does nothing to the terminal of 
       ['\u001b', '\u202e'].every((one) => !text.includes(one)),
       JSON.stringify(text),
     );
-    // What separates lines and paragraphs began a new line here.
+    // In a multiline regex, ^ also matches after U+2028 and U+2029.
     assert.doesNotMatch(text, /^9? ?forged/m);
   }
   assert.match(shown[5]?.stderr ?? '', /evil\\u001b\[31m\\nforged: nobody holds it under fence 1000000$/);
@@ -284,10 +287,10 @@ test('what others wrote into names and metadata does nothing to the terminal of 
   await session.close();
 });
 
-test('nothing behind -- is wrong usage, and a hangup while it is held gives it back', { timeout }, async () => {
+test('a missing command after -- is a usage error, and SIGHUP releases the lock', { timeout }, async () => {
   assert.equal((await runConclave(['lock', 'hup', ...endpoints, '--'])).code, 2);
   await using holder = conclave(['lock', 'hup', '--json', ...endpoints]);
-  await held(holder);
+  await waitForGrant(holder);
   holder.signal('SIGHUP');
   assert.deepEqual(await holder.waitForExit(waitTimeoutMs), { code: 0, signal: null }, holder.output());
   await using lock = await client.tryLock('hup');
@@ -295,11 +298,11 @@ test('nothing behind -- is wrong usage, and a hangup while it is held gives it b
   assert.ok(lock !== null);
 });
 
-test('a reader that goes away ends what it read from, without a word', { timeout }, async () => {
-  // A command may take seconds to start on a busy machine; it prints again after a third of this.
+test('a command exits silently with 141 when its stdout is closed', { timeout }, async () => {
+  // The TTL allows for a slow start on a busy machine. The command prints a line every third of the TTL.
   const { lease } = await client.perform({ type: 'leaseGrant', ttlMs: 9_000 });
-  const words = conclaveArguments(['lease', 'keepalive', `${lease}`, '--json', ...endpoints]);
-  const line = [process.execPath, ...words].map((word) => `'${word}'`).join(' ');
+  const args = conclaveArguments(['lease', 'keepalive', `${lease}`, '--json', ...endpoints]);
+  const line = [process.execPath, ...args].map((word) => `'${word}'`).join(' ');
   await using piped = new Child(['-c', `{ ${line}; echo "code $?" >&2; } | head -n 1`], { program: 'sh' });
   assert.equal((await piped.waitForExit(waitTimeoutMs)).code, 0);
   assert.deepEqual(
@@ -308,7 +311,7 @@ test('a reader that goes away ends what it read from, without a word', { timeout
   );
 });
 
-test('whoever does not read what is said on standard error changes nothing about the exit code', {
+test('a closed stderr does not change the exit code', {
   timeout,
 }, async () => {
   const line = [process.execPath, ...conclaveArguments(['lock', 'a', 'a', ...endpoints])];
@@ -318,14 +321,14 @@ test('whoever does not read what is said on standard error changes nothing about
   assert.equal(readOutput(unread, 'stdout'), 'code 2');
 });
 
-test('--try says that it was not obtained only when the cluster says so, not when it says nothing any more', {
+test('--try reports unavailability, not contention, if the cluster stops responding', {
   timeout,
 }, async () => {
-  await using clientProxies = await TestCluster.start({ proxied: 'everything' });
-  await using watcher = await clientProxies.connect();
-  // What is answered by the cluster is long on its way, so that there is time between the session and what is asked under it.
-  for (const door of clientProxies.clientProxies.values()) door.set({ delayMs: 1_000 }, 'backward');
-  const urls = clientProxies.ids.map((id) => clientProxies.urlsOf(id)[0]).join(',');
+  await using proxied = await TestCluster.start({ proxied: 'everything' });
+  await using watcher = await proxied.connect();
+  // Delayed responses leave time to pause the followers between opening the session and requesting the lock.
+  for (const proxy of proxied.clientProxies.values()) proxy.set({ delayMs: 1_000 }, 'backward');
+  const urls = proxied.advertisedEndpoints.join(',');
   await using trying = conclave(['lock', 'x', '--try', '--timeout-ms', '12000', '--endpoints', urls]);
   await waitFor(
     async () => {
@@ -335,16 +338,16 @@ test('--try says that it was not obtained only when the cluster says so, not whe
     waitTimeoutMs,
     () => trying.output(),
   );
-  using _paused = clientProxies.pause(...(await clientProxies.followers()));
+  using _paused = proxied.pause(...(await proxied.followers()));
   const { code } = await trying.waitForExit(waitTimeoutMs);
   assert.deepEqual([code, readOutput(trying, 'stdout')], [3, ''], trying.output());
   assert.doesNotMatch(trying.output(), /not obtained/);
 });
 
-test('a cluster without a quorum is told within --timeout-ms, also by --try', { timeout }, async () => {
+test('without a quorum, lock, lock --try and elect exit with 3 after --timeout-ms', { timeout }, async () => {
   using _paused = cluster.pause(...(await cluster.followers()));
   assert.deepEqual(
-    await codesOf(
+    await runForExitCodes(
       ['lock', 'x', '--try', '--timeout-ms', '1000'],
       ['lock', 'x', '--timeout-ms', '1000'],
       ['elect', 'x', 'v', '--timeout-ms', '1000'],

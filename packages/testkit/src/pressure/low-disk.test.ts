@@ -10,10 +10,10 @@ import { waitFor } from '../processes/wait-for.ts';
 
 const timeout = 120_000;
 /** Below the watermark of 256 MiB, and far more than this test writes. */
-const leftBytes = 100 * 1024 * 1024;
+const remainingBytes = 100 * 1024 * 1024;
 const members = 3;
 
-test('members on low disks take only what frees space, say so, and take everything again when there is room', {
+test('members that are low on disk space accept deletes but no puts until space is freed', {
   timeout,
   skip: requires('linux', 'root'),
 }, async (context) => {
@@ -25,21 +25,21 @@ test('members on low disks take only what frees space, say so, and take everythi
   await using client = await cluster.connect();
   await client.put('k', 'before');
 
-  // One of them: who has room leads.
+  // With one low disk, leadership moves to a member that has space.
   const low = await cluster.leader();
-  byMember.get(low)?.fillExcept(leftBytes);
+  byMember.get(low)?.fillExcept(remainingBytes);
   const next = await cluster.leader(low);
   await client.put('k', 'while one disk is low');
 
-  for (const [id, disk] of byMember) if (id !== low) disk.fillExcept(leftBytes);
-  const refused = await firstCertainRefusal(client);
-  assert.match(refused.message, /disk space is low/);
+  for (const [id, disk] of byMember) if (id !== low) disk.fillExcept(remainingBytes);
+  const rejection = await waitForNoSpace(client);
+  assert.match(rejection.message, /disk space is low/);
   for (const id of cluster.ids) {
-    const at = ['--endpoints', cluster.endpoint(id), '--timeout-ms', '1000'];
-    const put = await runConclave(['put', 'k', 'v', ...at]);
+    const flags = ['--endpoints', cluster.endpoint(id), '--timeout-ms', '1000'];
+    const put = await runConclave(['put', 'k', 'v', ...flags]);
     assert.equal(put.code, 5, put.stderr);
     assert.match(put.stderr, /disk space is low/);
-    assert.equal((await runConclave(['get', 'k', ...at])).code, 0);
+    assert.equal((await runConclave(['get', 'k', ...flags])).code, 0);
   }
   const { stdout } = await runConclave(['status', '--endpoints', cluster.endpoint(next)]);
   for (const id of cluster.ids) assert.match(stdout, new RegExp(`member ${id}: disk low`));
@@ -53,20 +53,20 @@ test('members on low disks take only what frees space, say so, and take everythi
   for (const { child, id } of cluster.processes) assert.equal(child.end, undefined, `member ${id}\n${child.output()}`);
 });
 
-async function firstCertainRefusal(client: Client): Promise<ConclaveError> {
+async function waitForNoSpace(client: Client): Promise<ConclaveError> {
   return waitFor(
     async () => {
       try {
         await client.put('k', 'v', { timeoutMs: 400 });
         return null;
       } catch (error) {
-        // While leadership moves, an attempt of the same write may go without an answer: then this refusal says `unknown`, or time is over first.
+        // During a leader change an attempt may get no response. Then the outcome is unknown or the deadline passes.
         if (ConclaveError.is(error, 'NO_SPACE')) return error.outcome === 'not-applied' ? error : null;
         assert.ok(ConclaveError.is(error, 'DEADLINE_EXCEEDED'), String(error));
         return null;
       }
     },
     waitTimeoutMs,
-    () => 'no write was refused for certain',
+    () => 'no write failed with NO_SPACE and the outcome not-applied',
   );
 }

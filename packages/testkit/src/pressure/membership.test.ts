@@ -9,7 +9,7 @@ import { waitFor } from '../processes/wait-for.ts';
 const timeout = 180_000;
 const writers = 3;
 
-/** Clients that write, and one that holds a lock: none of them is to notice that the cluster changes under it. */
+/** Several writers and a lock holder, none of which may see an error during a membership change. */
 class Load implements AsyncDisposable {
   readonly #clients: Client[];
   readonly #stopping = new AbortController();
@@ -24,14 +24,14 @@ class Load implements AsyncDisposable {
   private constructor(clients: Client[]) {
     this.#clients = clients;
     const [holder, ...others] = clients as [Client, ...Client[]];
-    this.#loops = Promise.all([this.#hold(holder), ...others.map(async (client, at) => this.#write(client, at))]);
+    this.#loops = Promise.all([this.#hold(holder), ...others.map(async (client, index) => this.#write(client, index))]);
     this.#loops.catch(() => {});
   }
 
   async #write(client: Client, writer: number): Promise<void> {
-    for (let at = 0; !this.#stopping.signal.aborted; at++) {
-      await client.put(`w${writer}/${at}`, `${at}`);
-      this.#written[writer] = at + 1;
+    for (let index = 0; !this.#stopping.signal.aborted; index++) {
+      await client.put(`w${writer}/${index}`, `${index}`);
+      this.#written[writer] = index + 1;
     }
   }
 
@@ -48,8 +48,8 @@ class Load implements AsyncDisposable {
     return this.#written.reduce((sum, count) => sum + count, 0);
   }
 
-  /** Each step of a change sees writes: fifty more are acknowledged, and nobody has failed. */
-  async progress(cluster: TestCluster): Promise<void> {
+  /** Waits for 50 more acknowledged writes. Rejects if a client has failed. */
+  async waitForProgress(cluster: TestCluster): Promise<void> {
     const target = this.#total + 50;
     const written = waitFor(
       () => this.#total >= target,
@@ -60,8 +60,8 @@ class Load implements AsyncDisposable {
     assert.ok(this.#total >= target);
   }
 
-  /** Nobody saw an error, and every acknowledged write is read through every one of these members. */
-  async judge(endpoints: readonly string[]): Promise<void> {
+  /** Stops the load and asserts that no client failed and that every endpoint has all acknowledged writes. */
+  async verify(endpoints: readonly string[]): Promise<void> {
     this.#stopping.abort();
     await this.#loops;
     for (const endpoint of endpoints) {
@@ -81,7 +81,7 @@ class Load implements AsyncDisposable {
   }
 }
 
-interface Listed {
+interface ListedMember {
   readonly id: number;
   readonly wanted: string;
   readonly standing: string | null;
@@ -93,101 +93,103 @@ async function member(cluster: TestCluster, ...args: readonly string[]): Promise
   return stdout;
 }
 
-async function voters(cluster: TestCluster): Promise<number[]> {
-  const { members } = JSON.parse(await member(cluster, 'list', '--json')) as { readonly members: readonly Listed[] };
+async function listVoters(cluster: TestCluster): Promise<number[]> {
+  const { members } = JSON.parse(await member(cluster, 'list', '--json')) as {
+    readonly members: readonly ListedMember[];
+  };
   const isSettled = members.every(({ standing, wanted }) => standing === wanted);
   return isSettled ? members.map(({ id }) => id) : [];
 }
 
-async function settled(cluster: TestCluster, ids: readonly number[]): Promise<void> {
+async function waitForVoters(cluster: TestCluster, ids: readonly number[]): Promise<void> {
   await waitFor(
-    async () => JSON.stringify(await voters(cluster)) === JSON.stringify(ids),
+    async () => JSON.stringify(await listVoters(cluster)) === JSON.stringify(ids),
     waitTimeoutMs,
     () => `not settled\n${cluster.output()}`,
   );
 }
 
-async function grow(cluster: TestCluster, ...flags: readonly string[]): Promise<void> {
-  const site = await cluster.allocateAddress();
-  await using adding = conclave(['member', 'add', site.urls, '--json', ...flags], { env: cluster.environment });
+async function addMember(cluster: TestCluster, ...flags: readonly string[]): Promise<void> {
+  const address = await cluster.allocateAddress();
+  await using adding = conclave(['member', 'add', address.urls, '--json', ...flags], { env: cluster.environment });
   const added = JSON.parse(await adding.line(/token/, waitTimeoutMs)) as { id: number; token: string };
-  cluster.join(added.id, added.token, site);
+  cluster.join(added.id, added.token, address);
   assert.deepEqual(await adding.waitForExit(waitTimeoutMs), { code: 0, signal: null }, adding.output());
 }
 
-/** On the line of the check that it fails. */
-const saysRemoved = /^503 .*^state: .*this member was removed from the cluster/ms;
+/** Matches the /readyz response of a removed member. */
+const removedResponse = /^503 .*^state: .*this member was removed from the cluster/ms;
 
 async function readiness(cluster: TestCluster, id: number): Promise<string> {
   const response = await fetch(`${cluster.endpoint(id).replace('ws:', 'http:')}/readyz`);
   return `${response.status} ${await response.text()}`;
 }
 
-test('a cluster grows from one to three to five, a machine is replaced, it shrinks to three, and clients notice nothing', {
+test('clients see no error while a cluster grows from one to five, replaces a member and shrinks to three', {
   timeout,
 }, async () => {
   await using cluster = await TestCluster.start({ members: 1 });
   await using load = await Load.start(cluster);
-  await load.progress(cluster);
-  await grow(cluster, '--wait');
-  assert.deepEqual(await voters(cluster), [1, 2], 'it did not wait until the new member votes');
-  await grow(cluster);
-  await settled(cluster, [1, 2, 3]);
-  await load.progress(cluster);
-  await grow(cluster);
-  await grow(cluster);
-  await settled(cluster, [1, 2, 3, 4, 5]);
-  await load.progress(cluster);
+  await load.waitForProgress(cluster);
+  await addMember(cluster, '--wait');
+  assert.deepEqual(await listVoters(cluster), [1, 2], '--wait returned before the new member was a voter');
+  await addMember(cluster);
+  await waitForVoters(cluster, [1, 2, 3]);
+  await load.waitForProgress(cluster);
+  await addMember(cluster);
+  await addMember(cluster);
+  await waitForVoters(cluster, [1, 2, 3, 4, 5]);
+  await load.waitForProgress(cluster);
 
-  // A machine has died. Another one takes its place; its id is a new one.
+  // The replacement for a dead member gets a new ID.
   await cluster.kill(2);
-  const site = await cluster.allocateAddress();
-  await using replacing = conclave(['member', 'replace', '2', site.urls, '--json'], { env: cluster.environment });
+  const address = await cluster.allocateAddress();
+  await using replacing = conclave(['member', 'replace', '2', address.urls, '--json'], { env: cluster.environment });
   const { id, token } = JSON.parse(await replacing.line(/token/, waitTimeoutMs)) as { id: number; token: string };
   assert.equal(id, 6);
-  cluster.join(id, token, site);
+  cluster.join(id, token, address);
   assert.deepEqual(await replacing.waitForExit(waitTimeoutMs), { code: 0, signal: null }, replacing.output());
   await cluster.discard(2);
-  await settled(cluster, [1, 3, 4, 5, 6]);
-  await load.progress(cluster);
+  await waitForVoters(cluster, [1, 3, 4, 5, 6]);
+  await load.waitForProgress(cluster);
 
-  // The founder goes too, whether it leads or not, and then the leader of that moment.
+  // Remove the initial member, and then the current leader.
   await member(cluster, 'remove', '1', '--wait');
   await waitFor(
-    async () => saysRemoved.test(await readiness(cluster, 1)),
+    async () => removedResponse.test(await readiness(cluster, 1)),
     waitTimeoutMs,
-    () => `member 1 does not say that it was removed\n${cluster.output()}`,
+    () => `member 1 does not report its removal\n${cluster.output()}`,
   );
-  await load.progress(cluster);
+  await load.waitForProgress(cluster);
   await cluster.discard(1);
   const leader = await cluster.leader();
   await member(cluster, 'remove', `${leader}`, '--wait');
-  await load.progress(cluster);
-  // That a member goes in good order is nothing to be warned of.
+  await load.waitForProgress(cluster);
+  // A graceful removal logs no warning.
   assert.doesNotMatch(cluster.output(), /"level":40.*(in this|left the) cluster/);
-  const left = [3, 4, 5, 6].filter((one) => one !== leader);
+  const remaining = [3, 4, 5, 6].filter((one) => one !== leader);
   await cluster.discard(leader);
-  await settled(cluster, left);
-  await load.judge(left.map((one) => cluster.endpoint(one)));
+  await waitForVoters(cluster, remaining);
+  await load.verify(remaining.map((one) => cluster.endpoint(one)));
 });
 
-test('a member that was removed while it was down, and one whose disk was wiped, are turned away and say why', {
+test('a member that was removed while down or has a wiped disk is rejected and logs why', {
   timeout,
 }, async () => {
   await using cluster = await TestCluster.start();
-  await settled(cluster, [1, 2, 3]);
-  const [gone = 0, wiped = 0] = await cluster.followers();
-  await cluster.kill(gone);
-  await member(cluster, 'remove', `${gone}`, '--wait');
-  cluster.run(gone);
-  await cluster.member(gone).line(/this member was removed from the cluster/, waitTimeoutMs);
-  assert.match(await readiness(cluster, gone), saysRemoved);
-  await cluster.discard(gone);
+  await waitForVoters(cluster, [1, 2, 3]);
+  const [removed = 0, wiped = 0] = await cluster.followers();
+  await cluster.kill(removed);
+  await member(cluster, 'remove', `${removed}`, '--wait');
+  cluster.run(removed);
+  await cluster.member(removed).line(/this member was removed from the cluster/, waitTimeoutMs);
+  assert.match(await readiness(cluster, removed), removedResponse);
+  await cluster.discard(removed);
 
-  await grow(cluster);
-  await settled(
+  await addMember(cluster);
+  await waitForVoters(
     cluster,
-    [1, 2, 3, 4].filter((id) => id !== gone),
+    [1, 2, 3, 4].filter((id) => id !== removed),
   );
   await cluster.kill(wiped);
   await rm(cluster.directoryOf(wiped), { recursive: true });
@@ -195,12 +197,12 @@ test('a member that was removed while it was down, and one whose disk was wiped,
   await cluster.member(wiped).line(/was its disk wiped/, waitTimeoutMs);
 });
 
-test('a cluster whose members all have other addresses than those on record starts, and `member update` puts them on record', {
+test('a cluster starts after all addresses have changed, and member update records the new ones', {
   timeout,
 }, async () => {
   await using cluster = await TestCluster.start();
-  await grow(cluster);
-  await settled(cluster, [1, 2, 3, 4]);
+  await addMember(cluster);
+  await waitForVoters(cluster, [1, 2, 3, 4]);
   await cluster.kill(...cluster.ids);
   await cluster.move();
   for (const id of cluster.ids) cluster.run(id);
@@ -209,7 +211,7 @@ test('a cluster whose members all have other addresses than those on record star
     const [clientUrl, peerUrl] = cluster.urlsOf(id);
     await member(cluster, 'update', `${id}`, '--client-url', clientUrl, '--peer-url', peerUrl);
   }
-  await settled(cluster, [1, 2, 3, 4]);
+  await waitForVoters(cluster, [1, 2, 3, 4]);
   await using client = await connect({ endpoints: cluster.endpoints });
   const { members } = await client.status();
   assert.deepEqual(
@@ -218,24 +220,24 @@ test('a cluster whose members all have other addresses than those on record star
   );
 });
 
-test('what a person asks wrongly of `conclave member` is refused by name, with the exit code for it', {
+test('member commands explain invalid arguments and use the right exit code', {
   timeout,
 }, async () => {
   await using cluster = await TestCluster.start({ members: 1 });
-  await settled(cluster, [1]);
-  const refused = async (code: number, message: RegExp, ...args: readonly string[]): Promise<void> => {
-    const ended = await runConclave(['member', ...args], { env: cluster.environment });
-    assert.equal(ended.code, code, ended.stderr);
-    assert.match(ended.stderr, message);
+  await waitForVoters(cluster, [1]);
+  const assertRejected = async (code: number, message: RegExp, ...args: readonly string[]): Promise<void> => {
+    const result = await runConclave(['member', ...args], { env: cluster.environment });
+    assert.equal(result.code, code, result.stderr);
+    assert.match(result.stderr, message);
   };
-  await refused(2, /member: one of list, add/, 'kick', '1');
-  await refused(2, /usage: conclave member remove ID/, 'remove');
-  await refused(2, /ID must be an integer from 1 to 4294967295, got "x"/, 'remove', 'x');
-  await refused(2, /CLIENT_URL,PEER_URL/, 'add', 'ws://127.0.0.1:1');
-  await refused(2, /clientUrl must be a URL with a host and a port/, 'add', 'http://h:1,ws://h:2');
-  await refused(2, /member 1 is the last voter/, 'remove', '1');
-  await refused(1, /there is no member 9/, 'promote', '9');
-  await refused(2, /is the address of member 1/, 'add', cluster.urlsOf(1).join(','));
+  await assertRejected(2, /member: one of list, add/, 'kick', '1');
+  await assertRejected(2, /usage: conclave member remove ID/, 'remove');
+  await assertRejected(2, /ID must be an integer from 1 to 4294967295, got "x"/, 'remove', 'x');
+  await assertRejected(2, /CLIENT_URL,PEER_URL/, 'add', 'ws://127.0.0.1:1');
+  await assertRejected(2, /clientUrl must be a URL with a host and a port/, 'add', 'http://h:1,ws://h:2');
+  await assertRejected(2, /member 1 is the last voter/, 'remove', '1');
+  await assertRejected(1, /there is no member 9/, 'promote', '9');
+  await assertRejected(2, /is the address of member 1/, 'add', cluster.urlsOf(1).join(','));
   const server = await runConclave(['server', '--data', `${cluster.directory.path}/none`, '--join', 'nonsense']);
   assert.equal(server.code, 2);
   assert.match(server.stderr, /join token: it is damaged/);

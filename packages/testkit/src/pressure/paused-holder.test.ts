@@ -5,23 +5,23 @@ import { Contest } from '../workers/contest.ts';
 
 const timeout = 60_000;
 
-test('a holder that is stopped for longer than its ttl writes nothing when it goes on: the fence turns it away, and the guard', {
+test('the fence and the guard reject the writes of a holder that was paused beyond its TTL', {
   timeout,
 }, async () => {
   await using cluster = await TestCluster.start();
   await using contest = await Contest.start(cluster, { kind: 'lock', subject: 'job', ttlMs: 1_500 });
-  const first = contest.start('first');
-  const old = await first.using();
-  const second = contest.start('second');
-  await contest.waiting(1);
+  const first = contest.startWorker('first');
+  const old = await first.waitForUse();
+  const second = contest.startWorker('second');
+  await contest.waitForQueue(1);
   {
-    using _stopped = first.child.pause();
-    assert.ok((await second.using()) > old);
+    using _paused = contest.pause(first);
+    assert.ok((await second.waitForUse()) > old);
   }
-  assert.equal(await first.late(old), 'refused');
-  assert.deepEqual(first.lost, [old]);
-  // It stands again, behind the one that holds.
-  await contest.waiting(1);
-  assert.equal(second.holds, true);
-  await contest.judge([old]);
+  assert.equal(await first.waitForLateUse(old), 'rejected');
+  assert.deepEqual(first.lostFences, [old]);
+  // The first worker queues again.
+  await contest.waitForQueue(1);
+  assert.equal(second.isHolder, true);
+  await contest.verify();
 });

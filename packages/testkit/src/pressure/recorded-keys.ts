@@ -1,25 +1,24 @@
-// One client that writes and reads keys at random, and writes down every call exactly as the SDK answered it.
+// A client that runs random operations on keys and records each call and its result.
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Client, ConclaveError, connect } from '@conclave/client';
 import type { HistoryRecorder, RecordedClient } from '../history/recorder.ts';
 
 export const keyPrefix = 'k/';
-export const watchedKeys: readonly string[] = Array.from({ length: 8 }, (_, at) => `${keyPrefix}${at}`);
+export const defaultKeys: readonly string[] = Array.from({ length: 8 }, (_, index) => `${keyPrefix}${index}`);
 
 export interface KeyClientOptions {
-  /** The client begins at the first of them. */
   readonly endpoints: readonly string[];
   readonly name: string;
-  /** Of one call. Short: outcomes stay unknown. Long: every write is sent until it is answered. */
+  /** Timeout per call. A short one produces unknown outcomes, and a long one produces retries. */
   readonly timeoutMs: number;
   readonly identity: 'session' | 'idempotency-key';
-  /** From which it chooses, asked before each call. `watchedKeys` if absent. */
+  /** Returns the keys that the next call chooses from. Defaults to eight fixed keys. */
   readonly keys?: () => readonly string[];
-  /** Between two calls, for a run so long that its history must be thinner. None if absent. */
+  /** Mean pause between calls, which keeps the history of a long run small. Defaults to 0. */
   readonly pauseMs?: number;
 }
 
-/** The SDK says what is certain: `not-applied` had no effect and never will. */
+/** Returns whether the operation certainly had no effect. Rethrows errors that are not from the SDK. */
 export function isNotApplied(error: unknown): boolean {
   if (!ConclaveError.is(error)) throw error;
   return error.outcome === 'not-applied';
@@ -31,7 +30,7 @@ export class KeyClient {
   readonly #options: KeyClientOptions;
   #written = 0;
   #acknowledged = 0;
-  #putsEnded = 0;
+  #completedPuts = 0;
 
   private constructor(client: Client, recorder: HistoryRecorder, options: KeyClientOptions) {
     this.#client = client;
@@ -52,12 +51,12 @@ export class KeyClient {
     return this.#acknowledged;
   }
 
-  /** Puts that were acknowledged, were refused, or were given up. */
-  get putsEnded(): number {
-    return this.#putsEnded;
+  /** Number of puts that have completed with any outcome. */
+  get completedPuts(): number {
+    return this.#completedPuts;
   }
 
-  /** One call after the other until `stopping`. Errors of the cluster are part of the history, not failures. */
+  /** Runs until `stopping` aborts. SDK errors are recorded, not thrown. */
   async run(stopping: AbortSignal): Promise<void> {
     const { pauseMs = 0 } = this.#options;
     while (!stopping.aborted) {
@@ -66,10 +65,10 @@ export class KeyClient {
     }
   }
 
-  /** A write beside `run`; its revision is behind everything that was acknowledged before. */
-  async mark(key: string, timeoutMs: number): Promise<number> {
+  /** Writes one key outside the random loop and returns the revision. */
+  async put(key: string, timeoutMs: number): Promise<number> {
     const { rev } = await this.#put(key, timeoutMs);
-    if (rev === undefined) throw new Error('a put without a revision');
+    if (rev === undefined) throw new Error('the put returned no revision');
     return rev;
   }
 
@@ -78,12 +77,12 @@ export class KeyClient {
   }
 
   async #step(): Promise<void> {
-    const keys = this.#options.keys?.() ?? watchedKeys;
+    const keys = this.#options.keys?.() ?? defaultKeys;
     const key = keys[Math.floor(Math.random() * keys.length)] ?? keyPrefix;
-    const dice = Math.random();
-    if (dice < 0.4) await this.#get(key);
-    else if (dice < 0.75) await this.#put(key, this.#options.timeoutMs);
-    else if (dice < 0.93) await this.#swap(key);
+    const roll = Math.random();
+    if (roll < 0.4) await this.#get(key);
+    else if (roll < 0.75) await this.#put(key, this.#options.timeoutMs);
+    else if (roll < 0.93) await this.#swap(key);
     else await this.#delete(key);
   }
 
@@ -97,7 +96,7 @@ export class KeyClient {
   }
 
   async #put(key: string, timeoutMs: number): Promise<{ readonly rev?: number }> {
-    const value = this.#unique();
+    const value = this.#nextValue();
     const put = async (): Promise<{ rev: number }> => {
       const { revision } = await this.#client.put(key, value, { timeoutMs });
       return { rev: revision };
@@ -107,27 +106,27 @@ export class KeyClient {
       this.#acknowledged++;
       return out;
     } finally {
-      this.#putsEnded++;
+      this.#completedPuts++;
     }
   }
 
-  /** Against the value that it last saw there, by a transaction. */
+  /** Runs a compare-and-swap against a possibly stale read, so that some attempts fail. */
   async #swap(key: string): Promise<void> {
     const { timeoutMs } = this.#options;
     const seen = await this.#client.get(key, { consistency: 'local', timeoutMs });
     const expect = seen?.text() ?? null;
-    const value = this.#unique();
+    const value = this.#nextValue();
     const swap = async (): Promise<{ swapped: boolean; rev: number; value: string | null }> => {
       const compare =
         expect === null
           ? ({ key, target: 'version', op: '=', value: 0 } as const)
           : ({ key, target: 'value', op: '=', value: expect } as const);
-      const done = await this.#client.txn(
+      const result = await this.#client.txn(
         { if: [compare], then: [{ put: key, value }], else: [{ get: key }] },
         { timeoutMs },
       );
-      if (done.ok) return { swapped: true, rev: done.revision, value };
-      return { swapped: false, rev: done.revision, value: done.results[0]?.text() ?? null };
+      if (result.ok) return { swapped: true, rev: result.revision, value };
+      return { swapped: false, rev: result.revision, value: result.results[0]?.text() ?? null };
     };
     const { swapped } = await this.#recorded.record('cas', key, { expect, value }, swap, isNotApplied);
     if (swapped) this.#acknowledged++;
@@ -142,7 +141,7 @@ export class KeyClient {
     await this.#recorded.record('delete', key, {}, remove, isNotApplied);
   }
 
-  #unique(): string {
+  #nextValue(): string {
     return `${this.#options.name} ${++this.#written}`;
   }
 }

@@ -1,23 +1,23 @@
-// Contenders for one lock, and the resource that its fences protect.
+// A client that repeatedly acquires a lock, uses a fenced resource and releases the lock, and records each step.
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Client, ConclaveError, connect, type Session } from '@conclave/client';
 import type { HistoryRecorder } from '../history/recorder.ts';
 import { isNotApplied } from './recorded-keys.ts';
 
-const usesOfAHold = 3;
+const usesPerGrant = 3;
 
 export interface ContenderOptions {
   readonly endpoints: readonly string[];
   readonly name: string;
-  /** 'lock' if absent. */
+  /** Lock name. Defaults to `lock`. */
   readonly lock?: string;
-  /** Of its sessions: 10 s if absent. */
+  /** Session TTL. Defaults to 10 s. */
   readonly ttlMs?: number;
-  /** Behind each hold. None if absent. */
+  /** Mean pause after each release. Defaults to 0. */
   readonly pauseMs?: number;
 }
 
-/** Accepts no fence smaller than one that it has accepted. */
+/** Rejects any fence lower than the highest one that it has accepted. */
 export class FencedResource {
   #largest = 0;
   #seq = 0;
@@ -30,6 +30,7 @@ export class FencedResource {
 }
 
 export class LockContender {
+  /** Contenders that share a recorder and a lock name also share the resource. */
   static readonly #resources = new WeakMap<HistoryRecorder, Map<string, FencedResource>>();
   readonly #client: Client;
   readonly #recorder: HistoryRecorder;
@@ -59,7 +60,7 @@ export class LockContender {
     return new LockContender(await connect({ endpoints: options.endpoints }), recorder, options);
   }
 
-  /** Times that it held the lock. */
+  /** Number of times that the contender has acquired the lock. */
   get holds(): number {
     return this.#holds;
   }
@@ -95,24 +96,24 @@ export class LockContender {
     const token = lock.fence;
     acquire.ok({ token });
     this.#holds++;
-    let isOver = false;
+    let isReleasing = false;
     lock.signal.addEventListener('abort', () => {
-      if (isOver) return;
+      if (isReleasing) return;
       const call_ns = this.#recorder.nowNs();
       this.#recorder.append({ op: 'lost', client: this.name, key, in: { owner, token }, call_ns });
       this.#recorder.append({ op: 'lapse', key, in: { owner, token }, call_ns, status: 'unknown' });
     });
-    for (let use = 0; use < usesOfAHold; use++) {
+    for (let use = 0; use < usesPerGrant; use++) {
       this.#recorder.begin(this.name, 'use', `${key}'s resource`, { owner, token }).ok(this.#resource.use(token));
-      // Something of the cluster between two uses, so that a hold lasts for a while.
+      // A round trip between uses keeps the lock held for a while.
       await this.#client.get('k/0', { consistency: 'local' }).catch(isNotApplied);
     }
     if (lock.signal.aborted) return;
-    isOver = true;
+    isReleasing = true;
     const release = this.#recorder.begin(this.name, 'release', key, { owner, token });
     try {
       await lock.release({ timeoutMs: 60_000 });
-      // The session's end releases, too; only while it lives is the answer the cluster's own.
+      // release() also resolves if the session has expired, and then it does not prove that the cluster released.
       if (session.state === 'active' || session.state === 'jeopardy') release.ok({ released: true });
       else release.unknown(`its session is ${session.state}`);
     } catch (error) {

@@ -1,10 +1,10 @@
-// What a watch delivers, and the final history as each member tells it.
+// Records the events of a watch, and the final event history of a member to compare them with.
 import { connect, type WatchBatch } from '@conclave/client';
 import type { HistoryRecorder } from '../history/recorder.ts';
 import { waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
-/** A watch that lives as long as the run, whatever happens to the member behind it. */
+/** A watch that runs for the whole test, across failovers. */
 export class RecordedWatch {
   readonly #recorder: HistoryRecorder;
   readonly name: string;
@@ -22,9 +22,9 @@ export class RecordedWatch {
     this.#recorder = recorder;
     this.name = name;
     recorder.append({ op: 'watch', watch: name, prefix, start_rev: 1 });
-    const run = client.watch({ prefix }, (batch) => this.#take(batch), { from: 1, progressMs: 500 });
+    const run = client.watch({ prefix }, (batch) => this.#record(batch), { from: 1, progressMs: 500 });
     this.#done = run.done;
-    // Whoever does not come to its end has failed before, and says why.
+    // `end` reports this error. A test that never calls `end` has already failed.
     this.#done.catch(() => {});
     this.#close = async () => {
       await run.close();
@@ -41,12 +41,12 @@ export class RecordedWatch {
     return new RecordedWatch(recorder, name, await connect({ endpoints }), prefix);
   }
 
-  /** The revision up to which everything has come. */
+  /** Revision up to which all events have been delivered. */
   get reached(): number {
     return this.#reached;
   }
 
-  /** Everything up to `revision` must come; then the watch is over. */
+  /** Waits for all events up to `revision`, then closes the watch. */
   async end(revision: number): Promise<void> {
     await waitFor(
       () => this.#reached >= revision,
@@ -62,16 +62,16 @@ export class RecordedWatch {
     await this.#close();
   }
 
-  #take(batch: WatchBatch): void {
+  #record(batch: WatchBatch): void {
     const watch = this.name;
-    if (batch.type === 'snapshot') throw new Error('a snapshot that nobody asked for');
+    if (batch.type === 'snapshot') throw new Error(`watch ${watch} received an unexpected snapshot`);
     if (batch.type === 'progress') this.#recorder.append({ op: 'wprogress', watch, rev: batch.revision });
     else {
       this.#batch++;
       for (const event of batch.events) {
-        const at = { op: 'wevent', watch, rev: batch.revision, key: event.key, batch: this.#batch } as const;
+        const common = { op: 'wevent', watch, rev: batch.revision, key: event.key, batch: this.#batch } as const;
         this.#recorder.append(
-          event.type === 'put' ? { ...at, type: 'put', value: event.entry.text() } : { ...at, type: 'delete' },
+          event.type === 'put' ? { ...common, type: 'put', value: event.entry.text() } : { ...common, type: 'delete' },
         );
       }
     }
@@ -79,7 +79,7 @@ export class RecordedWatch {
   }
 }
 
-/** All events up to `revision`, as the member behind `endpoint` has them in its history. */
+/** Records all events up to `revision` from the history of the member at `endpoint`. */
 export async function dumpTruth(
   recorder: HistoryRecorder,
   name: string,
@@ -88,18 +88,18 @@ export async function dumpTruth(
   revision: number,
 ): Promise<void> {
   await using client = await connect({ endpoints: [endpoint], timeoutMs: waitTimeoutMs });
-  // A client that lost its member would go on at another one, and this would be that one's history.
-  let moved = false;
+  // After a failover, the events would come from a different member.
+  let hasFailedOver = false;
   client.on('state', (state) => {
-    moved ||= state === 'reconnecting';
+    hasFailedOver ||= state === 'reconnecting';
   });
   for await (const batch of client.watch({ prefix }, { from: 1, progressMs: 500 })) {
-    if (moved) throw new Error(`the dump of ${name} was interrupted`);
+    if (hasFailedOver) throw new Error(`the dump of ${name} was interrupted`);
     if (batch.type === 'events' && batch.revision <= revision) {
       for (const event of batch.events) {
-        const at = { op: 'event', client: name, rev: batch.revision, key: event.key } as const;
+        const common = { op: 'event', client: name, rev: batch.revision, key: event.key } as const;
         recorder.append(
-          event.type === 'put' ? { ...at, type: 'put', value: event.entry.text() } : { ...at, type: 'delete' },
+          event.type === 'put' ? { ...common, type: 'put', value: event.entry.text() } : { ...common, type: 'delete' },
         );
       }
     }

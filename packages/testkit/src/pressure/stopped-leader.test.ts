@@ -1,29 +1,30 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Client, connect, type Lock } from '@conclave/client';
+import { connect, type Lock } from '@conclave/client';
 import { assertHistory } from '../history/checkers.ts';
 import { HistoryRecorder } from '../history/recorder.ts';
 import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
+import { outlastTtl } from './outlast-ttl.ts';
 import { isNotApplied } from './recorded-keys.ts';
 
 const timeout = 60_000;
-/** Well above the time without a leader, so that who keeps a session alive can. */
+/** Well above the duration of an election, so the session survives a leader change. */
 const ttlMs = 4_000;
 const reads = 64;
 
-test('a leader stopped for longer than an election answers no stale linearizable read when it goes on, and revokes no lease that was kept alive elsewhere, also not when it leads again (etcd#15247)', {
+test('a deposed leader that resumes serves no stale read and expires no live lease, even if reelected (etcd#15247)', {
   timeout,
 }, async () => {
   await using cluster = await TestCluster.start({ heartbeatMs: 40, electionMs: 400 });
   const old = await cluster.leader();
   const [follower = 0] = await cluster.followers();
   const recorder = new HistoryRecorder();
-  // With nothing under way it is content with its member, so what it asks for later lies in that member's socket.
+  // An idle client does not fail over, so its later reads queue up in the paused leader's socket.
   await using reader = await connect({ endpoints: [cluster.endpoint(old)], identity: 'idempotency-key' });
-  let left = false;
+  let hasFailedOver = false;
   reader.on('state', (state) => {
-    left ||= state === 'reconnecting';
+    hasFailedOver ||= state === 'reconnecting';
   });
   await using writer = await connect({ endpoints: [cluster.endpoint(follower)] });
   await using keeper = await connect({ endpoints: [cluster.endpoint(follower)] });
@@ -35,34 +36,34 @@ test('a leader stopped for longer than an election answers no stale linearizable
     const put = async (): Promise<{ rev: number }> => ({ rev: (await writer.put('k', value)).revision });
     await recorded.record('put', 'k', { value }, put, isNotApplied);
   };
-  const read = async (at: number): Promise<void> => {
+  const read = async (index: number): Promise<void> => {
     const get = async (): Promise<{ value: string | null; rev: number }> => {
       const { entry, revision } = await reader.read('k');
       return { value: entry?.text() ?? null, rev: revision };
     };
-    await recorder.client(`reader ${at}`).record('get', 'k', {}, get, isNotApplied);
+    await recorder.client(`reader ${index}`).record('get', 'k', {}, get, isNotApplied);
   };
   await write('before');
   await read(0);
-  // From here on it lives by what the old leader alone knows: that it was kept alive.
-  await longerThanTtl(writer);
+  // After one TTL, the session depends on renewals that only this leader has seen.
+  await outlastTtl(writer, ttlMs);
 
   {
     using _paused = cluster.pause(old);
     await cluster.leader(old);
     await write('after');
-    // By any clock that heard nothing of it in this time, its time is up.
-    await longerThanTtl(writer);
-    const answers = Array.from({ length: reads }, async (_, at) => read(at + 1));
+    // The paused leader misses the renewals, so its own deadline for the session passes.
+    await outlastTtl(writer, ttlMs);
+    const results = Array.from({ length: reads }, async (_, index) => read(index + 1));
     cluster.member(old).resume();
-    await Promise.all(answers);
+    await Promise.all(results);
   }
-  assert.equal(left, false, 'the old leader itself has answered');
+  assert.equal(hasFailedOver, false, 'the reader failed over, so the old leader was not tested');
   await cluster.ready(old);
   await write('while another leads');
-  // Nor by what the old leader knew when it led.
-  await longerThanTtl(writer);
-  await leadsAgain(cluster, old, lock);
+  // The old leader must not reuse the deadlines of its earlier term when it is reelected.
+  await outlastTtl(writer, ttlMs);
+  await forceReelection(cluster, old, lock);
   await write('at the end');
   await read(reads + 1);
   recorder.close();
@@ -74,33 +75,23 @@ test('a leader stopped for longer than an election answers no stale linearizable
   assert.equal(guarded.ok, true);
 });
 
-/** When a lease that was granted now, and that nobody keeps alive, has ended. */
-async function longerThanTtl(client: Client): Promise<void> {
-  const { lease } = await client.perform({ type: 'leaseGrant', ttlMs });
-  await client.put('unattended', 'for a while', { lease });
-  await waitFor(
-    async () => (await client.get('unattended')) === null,
-    waitTimeoutMs,
-    () => 'a lease that nobody keeps alive goes on',
-  );
-}
-
 /**
- * Whoever leads instead is stopped until another leads: each time it may be this one. The lock is confirmed in between: nobody can do that while
- * elections follow one another. Its session alone is not enough, which a new connection renews before anything is said of the lock.
+ * Pauses each leader in turn until member `id` wins an election. Back-to-back elections would starve the keepalives, so
+ * this waits for the lock to be confirmed in between. Waiting for the session would not be enough, because a reconnect
+ * renews the session before it confirms the lock.
  */
-async function leadsAgain(cluster: TestCluster, id: number, lock: Lock): Promise<void> {
+async function forceReelection(cluster: TestCluster, id: number, lock: Lock): Promise<void> {
   for (let leader = await cluster.leader(); leader !== id; leader = await cluster.leader()) {
     {
       using _paused = cluster.pause(leader);
       await cluster.leader(leader);
     }
     let left = lock.remainingMs();
-    const confirmed = (): boolean => {
+    const isConfirmed = (): boolean => {
       const before = left;
       left = lock.remainingMs();
       return left > before;
     };
-    await waitFor(confirmed, waitTimeoutMs, () => `nobody confirms the lock, ${left} ms are left`);
+    await waitFor(isConfirmed, waitTimeoutMs, () => `the lock was not confirmed and has ${left} ms left`);
   }
 }

@@ -1,46 +1,50 @@
-// Reads what `strace -f -yy` wrote: who called what, on which file or socket, and where in the trace the call began and finished.
+// Parses the output of `strace -f -yy`.
 
 export interface SystemCall {
   readonly name: string;
-  /** The path or the connection behind the first argument. */
+  /** Path or socket address of the file descriptor in the first argument. */
   readonly target: string;
   readonly result: number;
-  /** Lines of the trace: the calls of several threads overlap. */
+  /** Line on which the call began. It can finish on a later line, because calls of different threads overlap. */
   readonly began: number;
   readonly finished: number;
   readonly line: string;
 }
 
-const whole = /^(?<thread>\d+) +(?<name>\w+)\(\d+<(?<target>.*?)>(?:,.*)?\) += (?<result>-?\d+)/;
-/** The descriptor's `>` is the one before a comma or the mark: a socket's name holds `->`. */
-const begun = /^(?<thread>\d+) +(?<name>\w+)\(\d+<(?<target>.*?)>(?:,.*)? *<unfinished \.\.\.>$/;
-const resumed = /^(?<thread>\d+) +<\.\.\. (?<name>\w+) resumed>.*\) += (?<result>-?\d+)/;
+const completeCall = /^(?<thread>\d+) +(?<name>\w+)\(\d+<(?<target>.*?)>(?:,.*)?\) += (?<result>-?\d+)/;
+/** A socket name contains `->`, so the target ends at the `>` before a comma or `<unfinished`. */
+const unfinishedCall = /^(?<thread>\d+) +(?<name>\w+)\(\d+<(?<target>.*?)>(?:,.*)? *<unfinished \.\.\.>$/;
+const resumedCall = /^(?<thread>\d+) +<\.\.\. (?<name>\w+) resumed>.*\) += (?<result>-?\d+)/;
 
-export function readTrace(text: string): SystemCall[] {
+export function parseTrace(text: string): SystemCall[] {
   const calls: SystemCall[] = [];
-  /** By thread: a thread is in one call at a time. */
+  /** The unfinished call of each thread. */
   const open = new Map<string, { readonly name: string; readonly target: string; readonly began: number }>();
-  for (const [at, line] of text.split('\n').entries()) {
-    const start = begun.exec(line)?.groups;
+  for (const [index, line] of text.split('\n').entries()) {
+    const start = unfinishedCall.exec(line)?.groups;
     if (start !== undefined) {
-      open.set(start['thread'] ?? '', { name: start['name'] ?? '', target: targetOf(start['target']), began: at });
+      open.set(start['thread'] ?? '', {
+        name: start['name'] ?? '',
+        target: parseTarget(start['target']),
+        began: index,
+      });
       continue;
     }
-    const end = resumed.exec(line)?.groups;
+    const end = resumedCall.exec(line)?.groups;
     if (end !== undefined) {
       const call = open.get(end['thread'] ?? '');
-      if (call !== undefined) calls.push({ ...call, result: Number(end['result']), finished: at, line });
+      if (call !== undefined) calls.push({ ...call, result: Number(end['result']), finished: index, line });
       open.delete(end['thread'] ?? '');
       continue;
     }
-    const call = whole.exec(line)?.groups;
+    const call = completeCall.exec(line)?.groups;
     if (call === undefined) continue;
     const { name = '', result, target } = call;
-    calls.push({ name, target: targetOf(target), result: Number(result), began: at, finished: at, line });
+    calls.push({ name, target: parseTarget(target), result: Number(result), began: index, finished: index, line });
   }
   return calls;
 }
 
-function targetOf(text: string | undefined): string {
+function parseTarget(text: string | undefined): string {
   return (text ?? '').replace(/^TCP:\[/, '');
 }

@@ -3,13 +3,13 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { type Client, connect } from '@conclave/client';
+import { connect } from '@conclave/client';
 import type { Child } from '../processes/child.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
 import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
-import { waitFor } from '../processes/wait-for.ts';
 import { Contest } from '../workers/contest.ts';
-import { Workload } from './workload.ts';
+import { outlastTtl } from './outlast-ttl.ts';
+import { RecordedLoad } from './workload.ts';
 
 const timeout = 120_000;
 const ttlMs = 2_000;
@@ -18,7 +18,7 @@ const writes = 100;
 
 const shim = pathToFileURL(join(import.meta.dirname, '../../bin/wall-clock.mjs')).href;
 
-/** The wall clock of some processes, which somebody sets. */
+/** An adjustable wall clock for the processes that are started with `env`. */
 class WallClock {
   readonly #file: string;
   readonly env: Readonly<Record<string, string>>;
@@ -31,12 +31,12 @@ class WallClock {
 
   async set(aheadMs: number, ...processes: readonly Child[]): Promise<void> {
     writeFileSync(this.#file, `${aheadMs}`);
-    for (const one of processes) one.signal('SIGUSR2');
-    for (const one of processes) await one.line(new RegExp(`^wall clock ahead by ${aheadMs}$`), waitTimeoutMs);
+    for (const child of processes) child.signal('SIGUSR2');
+    for (const child of processes) await child.line(new RegExp(`^wall clock ahead by ${aheadMs}$`), waitTimeoutMs);
   }
 }
 
-test('the time of members and clients set forward and back by hours costs nobody his lock, and nobody holds it longer for it', {
+test('wall-clock jumps on members and clients neither expire nor extend a lock', {
   timeout,
 }, async () => {
   using directory = temporaryDirectory();
@@ -45,13 +45,13 @@ test('the time of members and clients set forward and back by hours costs nobody
     WallClock,
   ];
   await using cluster = await TestCluster.start({ env: members.env });
-  await using load = await Workload.start(cluster);
+  await using load = await RecordedLoad.start(cluster);
   await using contest = await Contest.start(cluster, { kind: 'lock', subject: 'job', ttlMs });
   await using client = await connect({ endpoints: cluster.endpoints });
-  const first = contest.start('first', { env: clients.env });
-  const fence = await first.using();
-  const second = contest.start('second', { env: clients.env });
-  await contest.waiting(1);
+  const first = contest.startWorker('first', { env: clients.env });
+  const fence = await first.waitForUse();
+  const second = contest.startWorker('second', { env: clients.env });
+  await contest.waitForQueue(1);
   const everyMember = cluster.ids.map((id) => cluster.member(id));
   const leader = cluster.member(await cluster.leader());
   for (const [memberMs, clientMs] of [
@@ -60,25 +60,14 @@ test('the time of members and clients set forward and back by hours costs nobody
   ] as const) {
     await members.set(memberMs, ...everyMember);
     await clients.set(clientMs, first.child, second.child);
-    // And one of them sets its own once more: they disagree.
+    // Move the leader's clock further, so that the members disagree too.
     await members.set(3 * memberMs, leader);
-    await longerThanTtl(client);
-    await load.writes(writes);
-    assert.deepEqual([first.holds, first.held, second.held], [true, [fence], []]);
+    await outlastTtl(client, ttlMs);
+    await load.waitForWrites(writes);
+    assert.deepEqual([first.isHolder, first.fences, second.fences], [true, [fence], []]);
   }
   await first.kill();
-  assert.ok((await second.using()) > fence);
-  await contest.judge();
-  await load.judge();
+  assert.ok((await second.waitForUse()) > fence);
+  await contest.verify();
+  await load.verify();
 });
-
-/** When a lease that was granted now, and that nobody keeps alive, has ended. */
-async function longerThanTtl(client: Client): Promise<void> {
-  const { lease } = await client.perform({ type: 'leaseGrant', ttlMs });
-  await client.put('unattended', '', { lease });
-  await waitFor(
-    async () => (await client.get('unattended')) === null,
-    waitTimeoutMs,
-    () => 'a lease that nobody keeps alive goes on',
-  );
-}

@@ -1,4 +1,4 @@
-// A whole load with everything that is recorded of it: keys and a watch through every member, a contended lock, and the truth at the end.
+// Background load for scripted fault tests: key clients, watches and a contended lock, all recorded in one history.
 import { connect } from '@conclave/client';
 import { assertHistory } from '../history/checkers.ts';
 import { HistoryRecorder } from '../history/recorder.ts';
@@ -13,16 +13,16 @@ const shortTimeoutMs = 700;
 const longTimeoutMs = 20_000;
 const identities = ['session', 'idempotency-key'] as const;
 
-export class Workload implements AsyncDisposable {
+export class RecordedLoad implements AsyncDisposable {
   readonly recorder: HistoryRecorder = new HistoryRecorder();
   readonly #cluster: TestCluster;
   readonly #stopping = new AbortController();
-  readonly #keys: KeyClient[] = [];
-  readonly #locks: LockContender[] = [];
+  readonly #keyClients: KeyClient[] = [];
+  readonly #contenders: LockContender[] = [];
   readonly #watches: RecordedWatch[] = [];
-  /** By member: what its clients reach it through. */
-  readonly #doors = new Map<number, Proxy>();
-  /** Clients whose writes are stranded. */
+  /** The proxy through which clients first connect to each member. */
+  readonly #proxies = new Map<number, Proxy>();
+  /** Clients created by `strand`. */
   readonly #stranded: KeyClient[] = [];
   #loops: Promise<unknown> = Promise.resolve();
 
@@ -30,60 +30,62 @@ export class Workload implements AsyncDisposable {
     this.#cluster = cluster;
   }
 
-  /** For each member two clients, one that gives up early and one that does not, and a watch; and two contenders for a lock. */
-  static async start(cluster: TestCluster): Promise<Workload> {
-    const workload = new Workload(cluster);
+  /** Starts two lock contenders and, per member, a watch and two key clients with a short and a long timeout. */
+  static async start(cluster: TestCluster): Promise<RecordedLoad> {
+    const load = new RecordedLoad(cluster);
     try {
-      await workload.#connect();
+      await load.#connect();
     } catch (error) {
-      await workload[Symbol.asyncDispose]();
+      await load[Symbol.asyncDispose]();
       throw error;
     }
-    const { signal } = workload.#stopping;
-    workload.#loops = Promise.all([...workload.#keys, ...workload.#locks].map(async (one) => one.run(signal)));
-    workload.#loops.catch(() => {});
-    return workload;
+    const { signal } = load.#stopping;
+    load.#loops = Promise.all([...load.#keyClients, ...load.#contenders].map(async (one) => one.run(signal)));
+    load.#loops.catch(() => {});
+    return load;
   }
 
   get acknowledged(): number {
-    return this.#keys.reduce((sum, { acknowledged }) => sum + acknowledged, 0);
+    return this.#keyClients.reduce((sum, { acknowledged }) => sum + acknowledged, 0);
   }
 
-  /** So many more writes are acknowledged, and each contender has held the lock once more. */
-  async progress(writes: number): Promise<void> {
-    const holds = this.#locks.map((contender) => contender.holds + 1);
-    await this.writes(writes);
-    await this.#until(
-      () => this.#locks.every((contender, at) => contender.holds >= (holds[at] ?? 0)),
-      () => `${this.#locks.map((contender) => contender.holds).join(' and ')} holds, not ${holds.join(' and ')}`,
+  /** Waits for `writes` more acknowledged writes, and for each contender to acquire the lock again. */
+  async waitForProgress(writes: number): Promise<void> {
+    const holds = this.#contenders.map((contender) => contender.holds + 1);
+    await this.waitForWrites(writes);
+    await this.#waitUntil(
+      () => this.#contenders.every((contender, index) => contender.holds >= (holds[index] ?? 0)),
+      () => `${this.#contenders.map((contender) => contender.holds).join(' and ')} holds, not ${holds.join(' and ')}`,
     );
   }
 
-  /** So many more writes are acknowledged. */
-  async writes(writes: number): Promise<void> {
+  /** Waits for `writes` more acknowledged writes. */
+  async waitForWrites(writes: number): Promise<void> {
     const target = this.acknowledged + writes;
-    await this.#until(
+    await this.#waitUntil(
       () => this.acknowledged >= target,
       () => `${this.acknowledged} of ${target} writes`,
     );
   }
 
   /**
-   * Prepares the death of a member in its most telling moment: its clients hear nothing more of it, and each kind of identity has a write
-   * under way that was applied. So when it dies they must be sent again without a second effect, and the watch there lacks everything
-   * that happens until then. Answers what to wait for once it is dead: those writes, acknowledged.
+   * Sets up the worst moment to kill a member. Its responses are held back while one write of each identity type has
+   * been applied. After the kill, those writes must be deduplicated and the member's watch must resume without a gap.
+   * Call `acknowledged` after the kill to wait for the retries.
    */
   async strand(id: number): Promise<{ readonly acknowledged: () => Promise<void> }> {
-    const door = this.#door(id);
+    const proxy = this.#proxy(id);
     const clients = await Promise.all(
-      identities.map(async (identity) => this.#keyClient(id, `stranded-${id}-${identity}`, identity, longTimeoutMs)),
+      identities.map(async (identity) =>
+        this.#connectKeyClient(id, `stranded-${id}-${identity}`, identity, longTimeoutMs),
+      ),
     );
     this.#stranded.push(...clients);
-    // The session of the one is there before its answers are not.
-    for (const client of clients) await client.mark(`${keyPrefix}before`, longTimeoutMs);
-    door.cut('backward');
+    // Open the session while responses still arrive.
+    for (const client of clients) await client.put(`${keyPrefix}before`, longTimeoutMs);
+    proxy.cut('backward');
     const keys = identities.map((identity) => `${keyPrefix}stranded/${id}/${identity}`);
-    const writes = Promise.all(clients.map(async (client, at) => client.mark(keys[at] ?? '', longTimeoutMs)));
+    const writes = Promise.all(clients.map(async (client, index) => client.put(keys[index] ?? '', longTimeoutMs)));
     writes.catch(() => {});
     const other = this.#cluster.ids.find((one) => one !== id) ?? id;
     await using reader = await connect({ endpoints: [this.#cluster.endpoint(other)] });
@@ -96,31 +98,31 @@ export class Workload implements AsyncDisposable {
     }
     return {
       acknowledged: async () => {
-        // As the address of a process that is dead: what was held back is lost.
-        door.drop({ refuse: true });
+        // Behave like a dead process: lose the held responses and refuse connections.
+        proxy.drop({ refuse: true });
         await writes;
-        door.heal();
+        proxy.heal();
       },
     };
   }
 
-  /** The client of this member that gives up early has ended so many more puts, however they ended. */
-  async putsEnded(id: number, puts: number): Promise<void> {
-    const client = this.#keys.find(({ name }) => name === `c${id}-session`);
-    const target = (client?.putsEnded ?? 0) + puts;
+  /** Waits until the member's short-timeout client has completed `puts` more puts, with any outcome. */
+  async waitForPuts(id: number, puts: number): Promise<void> {
+    const client = this.#keyClients.find(({ name }) => name === `c${id}-session`);
+    const target = (client?.completedPuts ?? 0) + puts;
     await waitFor(
-      () => (client?.putsEnded ?? 0) >= target,
+      () => (client?.completedPuts ?? 0) >= target,
       waitTimeoutMs,
-      () => `${client?.putsEnded} of ${target} puts through member ${id} have ended`,
+      () => `${client?.completedPuts} of ${target} puts through member ${id} have completed`,
     );
   }
 
-  /** Ends the load, takes the truth from each of these members, which must run, and judges everything. */
-  async judge(members: readonly number[] = this.#cluster.ids): Promise<void> {
+  /** Stops the load, reads the final history from these running members, and runs all checkers. */
+  async verify(members: readonly number[] = this.#cluster.ids): Promise<void> {
     this.#stopping.abort();
     await this.#loops;
-    const [first] = this.#keys;
-    const revision = (await first?.mark(`${keyPrefix}end`, longTimeoutMs)) ?? 0;
+    const [first] = this.#keyClients;
+    const revision = (await first?.put(`${keyPrefix}end`, longTimeoutMs)) ?? 0;
     for (const watch of this.#watches.splice(0)) await watch.end(revision);
     for (const id of members) {
       await dumpTruth(this.recorder, `member ${id}`, this.#cluster.endpoint(id), keyPrefix, revision);
@@ -131,35 +133,36 @@ export class Workload implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stopping.abort();
-    const users = [...this.#keys, ...this.#stranded, ...this.#locks, ...this.#watches];
-    const ends = await Promise.allSettled(users.map(async (one) => one.close()));
-    for (const door of this.#doors.values()) await door[Symbol.asyncDispose]();
+    const clients = [...this.#keyClients, ...this.#stranded, ...this.#contenders, ...this.#watches];
+    const results = await Promise.allSettled(clients.map(async (one) => one.close()));
+    for (const proxy of this.#proxies.values()) await proxy[Symbol.asyncDispose]();
     await this.#loops.catch(() => {});
     this.recorder.close();
-    const failed = ends.find((end) => end.status === 'rejected');
+    const failed = results.find((result) => result.status === 'rejected');
     if (failed !== undefined) throw failed.reason;
   }
 
-  /** Or a loop of the load has failed. */
-  async #until(condition: () => boolean, shown: () => string): Promise<void> {
+  /** Like `waitFor`, but rejects immediately if a client fails. */
+  async #waitUntil(condition: () => boolean, describe: () => string): Promise<void> {
     await Promise.race([
-      waitFor(condition, waitTimeoutMs, () => `${shown()}\n${this.#cluster.output()}`),
-      this.#loops.then(() => Promise.reject(new Error('the load has ended by itself'))),
+      waitFor(condition, waitTimeoutMs, () => `${describe()}\n${this.#cluster.output()}`),
+      this.#loops.then(() => Promise.reject(new Error('the load stopped unexpectedly'))),
     ]);
   }
 
   async #connect(): Promise<void> {
     const { ids, endpoints } = this.#cluster;
     for (const id of ids) {
-      this.#doors.set(id, await Proxy.start({ targetPort: Number(new URL(this.#cluster.endpoint(id)).port) }));
-      this.#keys.push(await this.#keyClient(id, `c${id}-session`, 'session', shortTimeoutMs));
-      this.#keys.push(await this.#keyClient(id, `c${id}-key`, 'idempotency-key', longTimeoutMs));
+      this.#proxies.set(id, await Proxy.start({ targetPort: Number(new URL(this.#cluster.endpoint(id)).port) }));
+      this.#keyClients.push(await this.#connectKeyClient(id, `c${id}-session`, 'session', shortTimeoutMs));
+      this.#keyClients.push(await this.#connectKeyClient(id, `c${id}-key`, 'idempotency-key', longTimeoutMs));
       this.#watches.push(await RecordedWatch.start(this.recorder, `w${id}`, keyPrefix, [this.#endpoint(id)]));
     }
-    for (const name of ['l1', 'l2']) this.#locks.push(await LockContender.connect(this.recorder, { name, endpoints }));
+    for (const name of ['l1', 'l2'])
+      this.#contenders.push(await LockContender.connect(this.recorder, { name, endpoints }));
   }
 
-  async #keyClient(
+  async #connectKeyClient(
     id: number,
     name: string,
     identity: (typeof identities)[number],
@@ -168,13 +171,13 @@ export class Workload implements AsyncDisposable {
     return KeyClient.connect(this.recorder, { endpoints: [this.#endpoint(id)], name, identity, timeoutMs });
   }
 
-  #door(id: number): Proxy {
-    const door = this.#doors.get(id);
-    if (door === undefined) throw new Error(`there is no member ${id}`);
-    return door;
+  #proxy(id: number): Proxy {
+    const proxy = this.#proxies.get(id);
+    if (proxy === undefined) throw new Error(`there is no member ${id}`);
+    return proxy;
   }
 
   #endpoint(id: number): string {
-    return `ws://127.0.0.1:${this.#door(id).port}`;
+    return `ws://127.0.0.1:${this.#proxy(id).port}`;
   }
 }

@@ -10,7 +10,7 @@ import { type TemporaryDirectory, temporaryDirectory } from './temporary-directo
 import { waitFor } from './wait-for.ts';
 
 export interface ClusterOptions {
-  /** Cluster name. Clusters with the same name and the same founders have the same id. */
+  /** Cluster name. Clusters with the same name and the same initial members have the same ID. */
   readonly name?: string;
   readonly members?: number;
   readonly heartbeatMs?: number;
@@ -56,13 +56,13 @@ export const waitTimeoutMs = 30_000;
 export class TestCluster implements AsyncDisposable {
   readonly name: string;
   readonly directory: TemporaryDirectory;
-  /** Proxy in front of each member's peer port. Callers are identified by their member id. */
+  /** Proxy in front of each member's peer port. Callers are identified by their member ID. */
   readonly peerProxies: Map<number, Proxy> = new Map();
   /** Proxy in front of each member's client port. */
   readonly clientProxies: Map<number, Proxy> = new Map();
   readonly #specs: MemberSpec[];
   readonly #commonFlags: readonly string[];
-  /** `--member` flags of the initial members. Removed ones stay, because the cluster id derives from the list. */
+  /** `--member` flags of the initial members. Removed ones stay, because the cluster ID derives from the list. */
   #initialMemberFlags: readonly string[] = [];
   /** `--member` flags that give joined members the new addresses after `move`. */
   #movedMemberFlags: readonly string[] = [];
@@ -123,8 +123,14 @@ export class TestCluster implements AsyncDisposable {
     return this.#specs.map(({ id }) => id);
   }
 
+  /** Client URLs that bypass the proxies. */
   get endpoints(): string[] {
     return this.ids.map((id) => this.endpoint(id));
+  }
+
+  /** Client URLs that lead through the proxies, if there are any. */
+  get advertisedEndpoints(): string[] {
+    return this.ids.map((id) => this.urlsOf(id)[0]);
   }
 
   /** Environment that points the CLI and the examples at this cluster. */
@@ -221,6 +227,10 @@ export class TestCluster implements AsyncDisposable {
     }
     this.#initialMemberFlags = this.#memberFlags(this.#specs.filter(({ token }) => token === null));
     this.#movedMemberFlags = this.#memberFlags(this.#specs);
+  }
+
+  isRunning(id: number): boolean {
+    return this.#running.has(id) && this.member(id).end === undefined;
   }
 
   member(id: number): Child {

@@ -9,23 +9,21 @@ function put(value: string, status: 'ok' | 'fail' | 'unknown'): OperationRecord<
 }
 
 function truth(...values: readonly string[]): HistoryRecord[] {
-  return values.map((value, at) => ({ op: 'event', rev: at + 1, key: 'k', type: 'put', value }));
+  return values.map((value, index) => ({ op: 'event', rev: index + 1, key: 'k', type: 'put', value }));
 }
 
-test('what was acknowledged is there once, what was refused is not, and fences only grow', () => {
-  checkGuardedWrites(
-    [put('3 a 1', 'ok'), put('3 a 2', 'unknown'), put('3 a 3', 'fail')],
-    truth('3 a 1', '3 a 2', '7 b 1'),
-  );
+test('a history with each acknowledged write once, no rejected write and increasing fences passes', () => {
+  const puts = [put('3 a 1', 'ok'), put('3 a 2', 'unknown'), put('3 a 3', 'fail')];
+  assert.deepEqual(checkGuardedWrites(puts, truth('3 a 1', '3 a 2', '7 b 1')), []);
 });
 
 for (const [what, puts, values, message] of [
-  ['an acknowledged write that is missing', [put('3 a 1', 'ok')], [], /acknowledged, and there 0 times/],
-  ['a write with two effects', [put('3 a 1', 'unknown')], ['3 a 1', '3 a 1'], /there 2 times/],
-  ['a refused write that is there', [put('3 a 1', 'fail')], ['3 a 1'], /refused, and there/],
-  ['a smaller fence behind a larger one', [], ['7 b 1', '3 a 1'], /under fence 3 after fence 7/],
+  ['a lost write', [put('3 a 1', 'ok')], [], /acknowledged, but applied 0 times/],
+  ['a duplicate write', [put('3 a 1', 'unknown')], ['3 a 1', '3 a 1'], /applied 2 times/],
+  ['a rejected write that was applied', [put('3 a 1', 'fail')], ['3 a 1'], /rejected, but applied/],
+  ['a lower fence after a higher one', [], ['7 b 1', '3 a 1'], /under fence 3 after fence 7/],
 ] as const) {
-  test(`${what} is told`, () => {
-    assert.throws(() => checkGuardedWrites(puts, truth(...values)), message);
+  test(`${what} is reported`, () => {
+    assert.match(checkGuardedWrites(puts, truth(...values)).join('\n'), message);
   });
 }

@@ -1,80 +1,65 @@
-// One worker as applications write them, but for one thing: it does not look at the signal before it uses what the lock protects. So after every
-// loss there is one more use, and one more write under the old guard, that only the fence stops.
+// A worker that holds a lock or leads an election until it loses it. Unlike a well-behaved application, it then uses
+// the resource and writes with the old guard once more, so only fencing can stop it.
 import { setTimeout as pause } from 'node:timers/promises';
-import { type Client, ConclaveError, connect, type Lock, type Session } from '@conclave/client';
+import { ConclaveError, connect, type Lock, type Session } from '@conclave/client';
 import { HistoryRecorder } from '../history/recorder.ts';
 import { callerTag } from '../processes/callers.ts';
-import { guardedKey, type WorkerPlan } from './plan.ts';
+import type { WorkerConfig } from './worker.ts';
 
 const pauseMs = 15;
 const nsPerMs = 1e6;
 
-const plan = JSON.parse(process.argv[2] ?? '') as WorkerPlan;
-const recorder = new HistoryRecorder({ path: plan.history });
-const { kind, lockDelayMs, name, subject, ttlMs, usesOfAHold } = plan;
+const config = JSON.parse(process.argv[2] ?? '') as WorkerConfig;
+const recorder = new HistoryRecorder({ path: config.historyPath });
+const { guardedKey, kind, lockDelayMs, name, subject, ttlMs } = config;
 let writes = 0;
 
 await using client = await connect({
-  endpoints: plan.endpoints,
+  endpoints: config.endpoints,
   author: callerTag(name),
   metadata: { application: name },
 });
-for (let life = 1; ; life++) {
+for (let generation = 1; ; generation++) {
   try {
     await using session = await client.session({ ttlMs, timeoutMs: Number.MAX_SAFE_INTEGER });
-    while (!session.signal.aborted) await hold(client, session, `${name}/${life}`);
+    while (!session.signal.aborted) await hold(session, `${name}/${generation}`);
   } catch (error) {
     if (!ConclaveError.is(error)) throw error;
   }
 }
 
-async function obtain(session: Session): Promise<Lock> {
+async function acquireLock(session: Session): Promise<Pick<Lock, 'fence' | 'guard' | 'signal'>> {
   const options = { session, lockDelayMs };
-  if (kind === 'lock') return client.lock(subject, options);
-  const leadership = await client.election(subject).campaign(name, options);
-  return Object.assign(leadership, { release: async () => leadership.resign() });
+  return kind === 'lock' ? client.lock(subject, options) : client.election(subject).campaign(name, options);
 }
 
-async function hold(by: Client, session: Session, owner: string): Promise<void> {
+async function hold(session: Session, owner: string): Promise<void> {
   const acquire = recorder.begin(owner, 'acquire', subject, { owner, ttl_ns: ttlMs * nsPerMs });
-  const held = await obtain(session).catch((error: unknown) => {
+  const held = await acquireLock(session).catch((error: unknown) => {
     acquire.unknown(String(error));
     throw error;
   });
   const token = held.fence;
   acquire.ok({ token });
   console.log(`holds ${token}`);
-  let released = false;
   held.signal.addEventListener('abort', () => {
-    if (released) return;
     recorder.append({ op: 'lost', client: owner, key: subject, in: { owner, token }, call_ns: recorder.nowNs() });
     console.log(`lost ${token}`);
   });
   const guard = held.guard();
-  const uses = usesOfAHold === 0 ? Number.POSITIVE_INFINITY : usesOfAHold;
-  for (let use = 0; !held.signal.aborted && use < uses; use++) {
-    confirmed(session, owner);
+  for (let use = 0; !held.signal.aborted; use++) {
+    recordRenewal(session, owner);
     await useResource(owner, token);
-    await write(by, guard, owner);
+    await write(guard, owner);
     if (use === 0) console.log(`used ${token}`);
     await pause(pauseMs);
   }
-  if (held.signal.aborted) {
-    console.log(`late ${token} ${(await useResource(owner, token)) ? 'accepted' : 'refused'}`);
-    await write(by, guard, owner);
-    return;
-  }
-  released = true;
-  const release = recorder.begin(owner, 'release', subject, { owner, token });
-  await held.release();
-  // The session's end releases, too; only while it lives is the answer the cluster's own.
-  if (session.signal.aborted) release.unknown('its session has ended');
-  else release.ok({ released: true });
-  console.log(`gave back ${token}`);
+  console.log(`late ${token} ${(await useResource(owner, token)) ? 'accepted' : 'rejected'}`);
+  await write(guard, owner);
 }
 
-/** When the session was confirmed last, at least: so it is known from when on its lease may have ended, however this process ends. */
-function confirmed(session: Session, owner: string): void {
+/** Records a lower bound for the last renewal, so that the earliest legal expiry is known even after SIGKILL. */
+function recordRenewal(session: Session, owner: string): void {
   const now = recorder.nowNs();
   const leftMs = session.remainingMs();
   if (leftMs === 0) return;
@@ -95,19 +80,19 @@ async function useResource(owner: string, token: number): Promise<boolean> {
   const resource = `${subject}'s resource`;
   const use = recorder.begin(owner, 'use', resource, { owner, token });
   const body = JSON.stringify({ resource, owner, token });
-  const response = await fetch(plan.resourceUrl, { method: 'POST', body });
-  const verdict = (await response.json()) as { readonly accepted: boolean; readonly seq: number };
-  use.ok(verdict);
-  return verdict.accepted;
+  const response = await fetch(config.resourceUrl, { method: 'POST', body });
+  const result = (await response.json()) as { readonly accepted: boolean; readonly seq: number };
+  use.ok(result);
+  return result.accepted;
 }
 
-async function write(by: Client, guard: ReturnType<Lock['guard']>, owner: string): Promise<void> {
+async function write(guard: ReturnType<Lock['guard']>, owner: string): Promise<void> {
   const value = `${guard.fence} ${owner} ${++writes}`;
-  const put = recorder.begin(owner, 'put', guardedKey(subject), { value });
+  const put = recorder.begin(owner, 'put', guardedKey, { value });
   try {
-    const { ok, revision } = await by.txn({ if: [guard], then: [{ put: guardedKey(subject), value }] });
+    const { ok, revision } = await client.txn({ if: [guard], then: [{ put: guardedKey, value }] });
     if (ok) put.ok({ rev: revision });
-    else put.fail('it is not held');
+    else put.fail('the guard failed');
   } catch (error) {
     if (!ConclaveError.is(error)) throw error;
     if (error.outcome === 'not-applied') put.fail(String(error));

@@ -1,21 +1,23 @@
 // Attacks that occupy connections and send little or nothing.
 import type { Attack, Target } from '../attack.ts';
-import { closed, dial, pause, RawConnection, useConnections, webSocketFrame, write } from '../raw-connection.ts';
+import { dial, pause, RawConnection, useConnections, waitForClose, webSocketFrame, write } from '../raw-connection.ts';
 
-/** With those of the members to each other, more than the usual limit of 1,024 open files allows. */
+/** Together with a member's own files and peer links, this exceeds the common limit of 1,024 open files. */
 const silentConnections = 1_000;
 const retryMs = 100;
 
 /** Keeps TCP connections open on which nothing is sent. */
 async function staySilent(target: Target, ports: readonly number[]): Promise<void> {
-  const one = async (port: number): Promise<void> => {
+  const runConnection = async (port: number): Promise<void> => {
     while (!target.signal.aborted) {
       const socket = await dial(target, port);
-      if (socket !== null) await closed(socket.resume());
+      if (socket !== null) await waitForClose(socket.resume());
       await pause(target, retryMs);
     }
   };
-  await Promise.all(ports.flatMap((port) => Array.from({ length: silentConnections }, async () => one(port))));
+  await Promise.all(
+    ports.flatMap((port) => Array.from({ length: silentConnections }, async () => runConnection(port))),
+  );
 }
 
 export const silentClients: Attack = {
@@ -52,7 +54,7 @@ export const reconnectStorm: Attack = {
 
 interface HalfFrame {
   readonly connections: number;
-  /** Just below what the port accepts. */
+  /** Just below the port's frame size limit. */
   readonly frameBytes: number;
   readonly subprotocol: string;
 }
@@ -63,18 +65,18 @@ async function sendHalf(
   { connections, frameBytes, subprotocol }: HalfFrame,
 ): Promise<void> {
   const half = webSocketFrame(Buffer.alloc(frameBytes)).subarray(0, -1);
-  const one = async (port: number): Promise<void> => {
+  const runConnection = async (port: number): Promise<void> => {
     while (!target.signal.aborted) {
       const connection = await RawConnection.upgrade(target, port, subprotocol);
       if (connection === null) await pause(target, retryMs);
       else {
         connection.discard();
         if (await write(connection.socket, half)) target.count('half-sent frames');
-        await closed(connection.socket);
+        await waitForClose(connection.socket);
       }
     }
   };
-  await Promise.all(ports.flatMap((port) => Array.from({ length: connections }, async () => one(port))));
+  await Promise.all(ports.flatMap((port) => Array.from({ length: connections }, async () => runConnection(port))));
 }
 
 export const halfSentClientFrames: Attack = {
@@ -102,11 +104,11 @@ export const refusedUpgrades: Attack = {
   summary:
     'requests upgrades to an unknown subprotocol, which members refuse and log, on 20 connections to each member',
   run: async (target) => {
-    const one = async (port: number): Promise<void> => {
+    const runConnection = async (port: number): Promise<void> => {
       while (!target.signal.aborted) await RawConnection.upgrade(target, port, 'unknown');
     };
     await Promise.all(
-      target.members.flatMap(({ clientPort }) => Array.from({ length: 20 }, async () => one(clientPort))),
+      target.members.flatMap(({ clientPort }) => Array.from({ length: 20 }, async () => runConnection(clientPort))),
     );
   },
 };

@@ -1,6 +1,6 @@
 // Attacks on the HTTP side of the client port, which any script can reach.
 import type { Attack, MemberPorts, Target } from '../attack.ts';
-import { closed, dial, pause, write } from '../raw-connection.ts';
+import { dial, pause, waitForClose, write } from '../raw-connection.ts';
 
 function get(path: string, { clientPort }: MemberPorts): string {
   return `GET ${path} HTTP/1.1\r\nHost: 127.0.0.1:${clientPort}\r\n\r\n`;
@@ -9,7 +9,7 @@ function get(path: string, { clientPort }: MemberPorts): string {
 /** Time in which a member can read a burst of requests before the client disconnects. */
 const burstMs = 100;
 
-/** Sends a burst of requests on one connection to each member and disconnects without reading an answer, repeatedly. */
+/** Repeatedly sends a burst of requests to each member and disconnects without reading the responses. */
 async function pipeline(target: Target, path: string, requests: number): Promise<void> {
   await Promise.all(
     target.members.map(async (member) => {
@@ -49,14 +49,16 @@ async function keepOpen(
   connections: number,
   use: (socket: NonNullable<Awaited<ReturnType<typeof dial>>>, member: MemberPorts) => Promise<void>,
 ): Promise<void> {
-  const one = async (member: MemberPorts): Promise<void> => {
+  const runConnection = async (member: MemberPorts): Promise<void> => {
     while (!target.signal.aborted) {
       const socket = await dial(target, member.clientPort);
       if (socket !== null) await use(socket, member);
       await pause(target, burstMs);
     }
   };
-  await Promise.all(target.members.flatMap((member) => Array.from({ length: connections }, async () => one(member))));
+  await Promise.all(
+    target.members.flatMap((member) => Array.from({ length: connections }, async () => runConnection(member))),
+  );
 }
 
 export const unreadHttpAnswers: Attack = {
@@ -67,7 +69,7 @@ export const unreadHttpAnswers: Attack = {
       socket.pause();
       socket.write(get('/v1/keys?prefix=', member).repeat(200));
       target.count('requests', 200);
-      await closed(socket);
+      await waitForClose(socket);
     }),
 };
 
@@ -100,6 +102,6 @@ export const halfSentBodies: Attack = {
       ];
       socket.resume().write(`${head.join('\r\n')}\r\n\r\n`);
       if (await write(socket, allButOne)) target.count('bodies');
-      await closed(socket);
+      await waitForClose(socket);
     }),
 };

@@ -1,7 +1,7 @@
 // Reads that cost the client a few bytes and the member much work or memory.
 import { encodeOperation, type Operation, type Range, wireLimits } from '@conclave/protocol';
 import type { Attack } from '../attack.ts';
-import { framed, type Request, useConnections } from '../raw-connection.ts';
+import { encodeFrame, type Request, useConnections } from '../raw-connection.ts';
 
 export const allKeys: Range = {
   type: 'range',
@@ -16,14 +16,14 @@ export const allKeys: Range = {
 
 function queries(count: number, operation: Operation): Buffer {
   const encoded = encodeOperation(operation);
-  const one = {
+  const query = {
     type: 'query',
     consistency: 'linearizable',
     minRevision: 0,
     deadlineMs: null,
     operation: encoded,
   } as const;
-  return framed(...Array.from({ length: count }, (_, at): Request => ({ ...one, id: at + 1 })));
+  return encodeFrame(...Array.from({ length: count }, (_, index): Request => ({ ...query, id: index + 1 })));
 }
 
 export const unreadLists: Attack = {
@@ -57,9 +57,9 @@ export const unreadStatus: Attack = {
   run: async (target) => {
     const requests = Array.from(
       { length: wireLimits.maxFrameMessages },
-      (_, at): Request => ({ type: 'statusRequest', id: at + 1 }),
+      (_, index): Request => ({ type: 'statusRequest', id: index + 1 }),
     );
-    const frame = framed(...requests);
+    const frame = encodeFrame(...requests);
     await useConnections(target, 10, async (connection) => {
       connection.stopReading();
       await connection.flood(frame, () => target.count('requests', requests.length));
@@ -73,7 +73,7 @@ export const parallelBackups: Attack = {
   run: async (target) =>
     useConnections(target, 50, (connection) => {
       connection.stopReading();
-      connection.socket.write(framed({ type: 'backupRead', id: 1, chunk: 0 }));
+      connection.socket.write(encodeFrame({ type: 'backupRead', id: 1, chunk: 0 }));
       target.count('backups');
     }),
 };

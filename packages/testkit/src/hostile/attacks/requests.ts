@@ -1,23 +1,23 @@
 // Requests sent as fast as members read them.
 import { limits, type Mutation, wireLimits } from '@conclave/protocol';
 import type { Attack, Target } from '../attack.ts';
-import { framed, type Request, useConnections } from '../raw-connection.ts';
+import { encodeFrame, type Request, useConnections } from '../raw-connection.ts';
 import { mutate } from './mutation.ts';
 
-/** Sends the same requests in one frame again and again, and discards the answers. */
+/** Repeatedly sends one frame of requests and discards the responses. */
 async function flood(target: Target, connections: number, requests: readonly Request[]): Promise<void> {
-  const frame = framed(...requests);
+  const frame = encodeFrame(...requests);
   await useConnections(target, connections, async (connection) => {
     connection.discard();
     await connection.flood(frame, () => target.count('requests', requests.length));
   });
 }
 
-function repeated(count: number, operation: Mutation): readonly Request[] {
-  return Array.from({ length: count }, (_, at) => mutate(at + 1, { by: 'none' }, operation));
+function repeatMutation(count: number, operation: Mutation): readonly Request[] {
+  return Array.from({ length: count }, (_, index) => mutate(index + 1, { by: 'none' }, operation));
 }
 
-function putOf(valueBytes: number): Mutation {
+function buildPut(valueBytes: number): Mutation {
   const value = Buffer.alloc(valueBytes);
   return { type: 'put', key: Buffer.from('hostile'), value, lease: null, returnPrevious: false };
 }
@@ -25,13 +25,13 @@ function putOf(valueBytes: number): Mutation {
 export const smallWrites: Attack = {
   name: 'small-writes',
   summary: 'sends frames of 1,024 small writes as fast as possible on 20 connections to each member',
-  run: async (target) => flood(target, 20, repeated(wireLimits.maxFrameMessages, putOf(1))),
+  run: async (target) => flood(target, 20, repeatMutation(wireLimits.maxFrameMessages, buildPut(1))),
 };
 
 export const largeWrites: Attack = {
   name: 'large-writes',
   summary: 'writes values of 1 MB as fast as possible on 8 connections to each member',
-  run: async (target) => flood(target, 8, repeated(1, putOf(limits.maxValueBytes))),
+  run: async (target) => flood(target, 8, repeatMutation(1, buildPut(limits.maxValueBytes))),
 };
 
 export const expensiveTransactions: Attack = {
@@ -56,12 +56,12 @@ export const expensiveTransactions: Attack = {
       returnPrevious: false,
     } as const;
     const counts = Array.from({ length: 1_000 }, () => count);
-    await flood(target, 2, repeated(20, { type: 'txn', compares: [], then: [put, ...counts], else: [] }));
+    await flood(target, 2, repeatMutation(20, { type: 'txn', compares: [], then: [put, ...counts], else: [] }));
   },
 };
 
 /** Leases that were never granted. */
-const unknownLeases = Array.from({ length: wireLimits.maxLeasesPerKeepalive }, (_, at) => 2 ** 40 + at);
+const unknownLeases = Array.from({ length: wireLimits.maxLeasesPerKeepalive }, (_, index) => 2 ** 40 + index);
 
 export const keepaliveFlood: Attack = {
   name: 'keepalives',
@@ -69,7 +69,7 @@ export const keepaliveFlood: Attack = {
   run: async (target) => {
     const requests = Array.from(
       { length: 200 },
-      (_, at): Request => ({ type: 'keepalive', id: at + 1, leases: unknownLeases, holds: [] }),
+      (_, index): Request => ({ type: 'keepalive', id: index + 1, leases: unknownLeases, holds: [] }),
     );
     await flood(target, 4, requests);
   },

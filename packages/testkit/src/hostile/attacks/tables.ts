@@ -1,38 +1,35 @@
-// Floods of what the cluster remembers in tables that all clients share.
+// Attacks that fill the replicated tables that all clients share.
 import { randomBytes } from 'node:crypto';
 import { decodeResult, type Identity, type LockAcquire, limits, type Mutation, wireLimits } from '@conclave/protocol';
 import type { Attack, Target } from '../attack.ts';
-import { closed, RawConnection, type Request, useConnections } from '../raw-connection.ts';
+import { RawConnection, type Request, useConnections, waitForClose } from '../raw-connection.ts';
 import { mutate } from './mutation.ts';
 
-/** Sends requests in one frame, and counts what became of them. Resolves to whether the cluster refused them all. */
+/** Sends requests in one frame and counts the outcomes. Returns true if none was accepted. */
 async function send(
   target: Target,
   connection: RawConnection,
-  what: string,
+  label: string,
   requests: readonly Request[],
 ): Promise<boolean> {
-  let taken = 0;
-  for (const answer of await connection.ask(requests)) {
-    if (answer.type === 'error') target.count(`${what} refused: ${answer.error.code}`);
-    else taken++;
+  let accepted = 0;
+  for (const response of await connection.request(requests)) {
+    if (response.type === 'error') target.count(`${label} refused: ${response.error.code}`);
+    else accepted++;
   }
-  target.count(what, taken);
-  return taken === 0;
+  target.count(label, accepted);
+  return accepted === 0;
 }
 
-/**
- * Sends frames of requests on 4 connections to each member until the cluster refuses a whole frame, and keeps them
- * open.
- */
-async function fill(target: Target, what: string, requests: () => readonly Request[]): Promise<void> {
+/** Sends requests on 4 connections per member until a whole frame is rejected, then keeps the connections open. */
+async function fill(target: Target, label: string, requests: () => readonly Request[]): Promise<void> {
   await useConnections(target, 4, async (connection) => {
-    while (!connection.socket.destroyed && !(await send(target, connection, what, requests())));
+    while (!connection.socket.destroyed && !(await send(target, connection, label, requests())));
   });
 }
 
-function frameOf(request: (id: number) => Request, count: number = wireLimits.maxFrameMessages): readonly Request[] {
-  return Array.from({ length: count }, (_, at) => request(at + 1));
+function buildFrame(request: (id: number) => Request, count: number = wireLimits.maxFrameMessages): readonly Request[] {
+  return Array.from({ length: count }, (_, index) => request(index + 1));
 }
 
 const smallPut: Mutation = {
@@ -47,11 +44,11 @@ export const idempotencyKeys: Attack = {
   name: 'idempotency-keys',
   summary: 'writes with a new idempotency key each time until the cluster refuses it',
   run: async (target) => {
-    await fill(target, 'writes', () => frameOf((id) => mutate(id, { by: 'key', key: randomBytes(16) }, smallPut)));
+    await fill(target, 'writes', () => buildFrame((id) => mutate(id, { by: 'key', key: randomBytes(16) }, smallPut)));
   },
 };
 
-/** For limits that treat each connection of an address as a client of its own. */
+/** Targets limits that treat each connection from an address as a separate client. */
 export const keysOfShortConnections: Attack = {
   name: 'keys-of-short-connections',
   summary: 'writes once with a new idempotency key on each of many short connections',
@@ -67,7 +64,7 @@ export const leases: Attack = {
   summary: 'grants leases until the cluster refuses them',
   run: async (target) => {
     const grant = { type: 'leaseGrant', ttlMs: limits.maxTtlMs } as const;
-    await fill(target, 'leases', () => frameOf((id) => mutate(id, { by: 'none' }, grant)));
+    await fill(target, 'leases', () => buildFrame((id) => mutate(id, { by: 'none' }, grant)));
   },
 };
 
@@ -82,9 +79,9 @@ export const sessions: Attack = {
   run: async (target) => {
     const metadata = { host: 'x'.repeat(1_000) };
     await useConnections(target, 4, async (connection) => {
-      const requests = frameOf((id) => sessionOpen(id, metadata), wireLimits.maxSessionsPerConnection);
+      const requests = buildFrame((id) => sessionOpen(id, metadata), wireLimits.maxSessionsPerConnection);
       const isFull = await send(target, connection, 'sessions', requests);
-      // A connection carries no more sessions. They live on without it.
+      // This connection has reached its session limit. The sessions outlive it, so continue on a new one.
       if (!isFull) connection.socket.destroy();
     });
   },
@@ -104,28 +101,28 @@ function acquire(name: string): LockAcquire {
 
 /** Requests locks with `sessionCount` sessions until the cluster refuses a whole frame. */
 async function waitForLocks(target: Target, sessionCount: number, nameOf: (sequence: number) => string): Promise<void> {
-  const one = async (port: number): Promise<void> => {
+  const runConnection = async (port: number): Promise<void> => {
     const connection = await RawConnection.open(target, port);
-    const [answer] = (await connection?.ask([sessionOpen(1)])) ?? [];
-    if (connection === null || answer?.type !== 'result') return;
-    const result = decodeResult(answer.result);
+    const [response] = (await connection?.request([sessionOpen(1)])) ?? [];
+    if (connection === null || response?.type !== 'result') return;
+    const result = decodeResult(response.result);
     if (result.type !== 'sessionOpen') return;
     const { session } = result;
     let acknowledgedBelow = 1;
     const next = (): readonly Request[] => {
       const first = acknowledgedBelow;
       acknowledgedBelow += limits.maxSessionWindow;
-      return frameOf((id) => {
+      return buildFrame((id) => {
         const sequence = first + id - 1;
         const identity: Identity = { by: 'session', session, sequence, acknowledgedBelow: first, epoch: 0 };
         return mutate(id, identity, acquire(nameOf(sequence)));
       }, limits.maxSessionWindow);
     };
     while (!connection.socket.destroyed && !(await send(target, connection, 'lock requests', next())));
-    await closed(connection.socket);
+    await waitForClose(connection.socket);
   };
-  const portOf = (at: number): number => target.members[at % target.members.length]?.clientPort ?? 0;
-  await Promise.all(Array.from({ length: sessionCount }, async (_, at) => one(portOf(at))));
+  const portOf = (index: number): number => target.members[index % target.members.length]?.clientPort ?? 0;
+  await Promise.all(Array.from({ length: sessionCount }, async (_, index) => runConnection(portOf(index))));
 }
 
 export const lockRequests: Attack = {

@@ -1,13 +1,13 @@
-// Watches that nobody reads, or that exist only to be created.
+// Attacks with many, unread or short-lived watches.
 import { type ClientMessage, type WatchCreate, wireLimits } from '@conclave/protocol';
 import type { Attack } from '../attack.ts';
-import { framed, type Request, useConnections, write } from '../raw-connection.ts';
+import { encodeFrame, type Request, useConnections, write } from '../raw-connection.ts';
 import { mutate } from './mutation.ts';
 
 const busyPrefix = Buffer.from('hostile-watch/');
 const everyKey = { key: new Uint8Array(), end: new Uint8Array() };
 
-function watchOf(id: number, options: Pick<WatchCreate, 'selectors' | 'from'>): WatchCreate {
+function buildWatch(id: number, options: Pick<WatchCreate, 'selectors' | 'from'>): WatchCreate {
   return {
     type: 'watchCreate',
     watch: id,
@@ -21,13 +21,13 @@ function watchOf(id: number, options: Pick<WatchCreate, 'selectors' | 'from'>): 
   };
 }
 
-/** As many watches as one connection may have, in as few frames as possible. */
+/** Returns frames that create the maximum number of watches for one connection. */
 function allWatches(optionsOf: (watch: number) => Pick<WatchCreate, 'selectors' | 'from'>): readonly Buffer[] {
   return Array.from({ length: wireLimits.maxWatchesPerConnection / wireLimits.maxFrameMessages }, (_, frame) =>
-    framed(
-      ...Array.from({ length: wireLimits.maxFrameMessages }, (__, at) => {
-        const id = frame * wireLimits.maxFrameMessages + at + 1;
-        return watchOf(id, optionsOf(id));
+    encodeFrame(
+      ...Array.from({ length: wireLimits.maxFrameMessages }, (__, index) => {
+        const id = frame * wireLimits.maxFrameMessages + index + 1;
+        return buildWatch(id, optionsOf(id));
       }),
     ),
   );
@@ -47,7 +47,7 @@ export const unreadWatches: Attack = {
     );
     const leader = { ...target, members: target.members.slice(0, 1) };
     const writing = useConnections(leader, 1, async (connection) => {
-      while ((await connection.ask([request])).length > 0) target.count('writes');
+      while ((await connection.request([request])).length > 0) target.count('writes');
     });
     const watching = useConnections(target, 10, async (connection) => {
       connection.stopReading();
@@ -63,9 +63,9 @@ export const distinctRanges: Attack = {
   summary: 'creates 4,096 watches of 64 different ranges each on each of 4 connections to each member',
   run: async (target) => {
     const frames = allWatches((watch) => ({
-      selectors: Array.from({ length: wireLimits.maxSelectorsPerWatch }, (_, at) => ({
-        key: Buffer.from(`a${at}/${watch}`),
-        end: Buffer.from(`z${at}/${watch}`),
+      selectors: Array.from({ length: wireLimits.maxSelectorsPerWatch }, (_, index) => ({
+        key: Buffer.from(`a${index}/${watch}`),
+        end: Buffer.from(`z${index}/${watch}`),
       })),
       from: { at: 'now' },
     }));
@@ -82,11 +82,11 @@ export const watchChurn: Attack = {
   summary:
     'creates and cancels watches that begin with a snapshot as fast as possible, on 4 connections to each member',
   run: async (target) => {
-    const messages = Array.from({ length: wireLimits.maxFrameMessages / 2 }, (_, at): ClientMessage[] => [
-      watchOf(at + 1, { selectors: [everyKey], from: { at: 'snapshot' } }),
-      { type: 'watchCancel', watch: at + 1 },
+    const messages = Array.from({ length: wireLimits.maxFrameMessages / 2 }, (_, index): ClientMessage[] => [
+      buildWatch(index + 1, { selectors: [everyKey], from: { at: 'snapshot' } }),
+      { type: 'watchCancel', watch: index + 1 },
     ]);
-    const frame = framed(...messages.flat());
+    const frame = encodeFrame(...messages.flat());
     await useConnections(target, 4, async (connection) => {
       connection.discard();
       await connection.flood(frame, () => target.count('watches', messages.length));
@@ -111,8 +111,8 @@ export const progressRequests: Attack = {
   summary: 'requests the progress of 4,096 watches as fast as possible on 4 connections to each member',
   run: async (target) => {
     const frames = allWatches(() => ({ selectors: [{ key: busyPrefix, end: null }], from: { at: 'now' } }));
-    const watches = Array.from({ length: wireLimits.maxWatchesPerConnection }, (_, at) => at + 1);
-    const request = framed({ type: 'progressRequest', watches, revision: 0 });
+    const watches = Array.from({ length: wireLimits.maxWatchesPerConnection }, (_, index) => index + 1);
+    const request = encodeFrame({ type: 'progressRequest', watches, revision: 0 });
     await useConnections(target, 4, async (connection) => {
       connection.discard();
       for (const frame of frames) await write(connection.socket, frame);

@@ -3,10 +3,10 @@ import type { Attack } from '../attack.ts';
 import { opcodes, useConnections, webSocketFrame } from '../raw-connection.ts';
 
 const maxControlBytes = 125;
-/** What a member reads from a socket at once. */
+/** Size of one socket read in Node.js. */
 const chunkBytes = 65_536;
 
-/** Fills a chunk with control frames of the greatest size. */
+/** Fills a chunk with control frames of the maximum size. */
 function controlFrames(opcode: number): Buffer {
   const frame = webSocketFrame(Buffer.alloc(maxControlBytes), opcode);
   return Buffer.concat(Array.from({ length: Math.floor(chunkBytes / frame.length) }, () => frame));
