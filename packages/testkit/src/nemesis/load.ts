@@ -1,10 +1,10 @@
 // What clients do while the nemesis is at work, with everything that they see written down; and the judgement in the end.
 import { HistoryRecorder } from '../history/recorder.ts';
-import { KeyClient, keyPrefix } from '../pressure/recorded-keys.ts';
-import { LockContender } from '../pressure/recorded-locks.ts';
-import { dumpTruth, RecordedWatch } from '../pressure/recorded-watch.ts';
 import { type TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
+import { KeyClient, keyPrefix } from '../workers/key-client.ts';
+import { LockContender } from '../workers/lock-contender.ts';
+import { dumpTruth, RecordedWatch } from '../workers/recorded-watch.ts';
 import { Counter } from './counter.ts';
 
 const shortTimeoutMs = 700;

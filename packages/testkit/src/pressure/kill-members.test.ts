@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { TestCluster } from '../processes/test-cluster.ts';
-import { RecordedLoad } from './workload.ts';
+import { RecordedLoad } from './recorded-load.ts';
 
 const timeout = 120_000;
 const writesBetweenFaults = 150;

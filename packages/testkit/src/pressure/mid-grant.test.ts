@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { connect } from '@conclave/client';
 import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
-import { LockContender } from './recorded-locks.ts';
-import { RecordedLoad } from './workload.ts';
+import { LockContender } from '../workers/lock-contender.ts';
+import { RecordedLoad } from './recorded-load.ts';
 
 const timeout = 120_000;
 const locks = 5;

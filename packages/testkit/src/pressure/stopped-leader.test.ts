@@ -5,8 +5,8 @@ import { assertHistory } from '../history/checkers.ts';
 import { HistoryRecorder } from '../history/recorder.ts';
 import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
+import { isNotApplied } from '../workers/key-client.ts';
 import { outlastTtl } from './outlast-ttl.ts';
-import { isNotApplied } from './recorded-keys.ts';
 
 const timeout = 60_000;
 /** Well above the duration of an election, so the session survives a leader change. */

@@ -9,7 +9,7 @@ import { temporaryDirectory } from '../processes/temporary-directory.ts';
 import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { Contest } from '../workers/contest.ts';
 import { outlastTtl } from './outlast-ttl.ts';
-import { RecordedLoad } from './workload.ts';
+import { RecordedLoad } from './recorded-load.ts';
 
 const timeout = 120_000;
 const ttlMs = 2_000;

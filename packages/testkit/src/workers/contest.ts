@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { assertHistory, type CheckOptions } from '../history/checkers.ts';
 import type { HistoryRecord, OperationRecord } from '../history/record.ts';
 import { HistoryRecorder } from '../history/recorder.ts';
-import { dumpTruth } from '../pressure/recorded-watch.ts';
 import { Child, type ChildOptions } from '../processes/child.ts';
 import type { Direction } from '../processes/proxy.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
 import { type TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { checkGuardedWrites } from './guarded-writes.ts';
+import { dumpTruth } from './recorded-watch.ts';
 import { Worker, type WorkerConfig } from './worker.ts';
 
 export interface ContestOptions extends Pick<WorkerConfig, 'kind' | 'subject' | 'ttlMs'> {

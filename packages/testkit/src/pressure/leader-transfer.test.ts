@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { connect } from '@conclave/client';
 import { runConclave } from '../processes/conclave-program.ts';
 import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
-import { RecordedLoad } from './workload.ts';
+import { RecordedLoad } from './recorded-load.ts';
 
 const timeout = 120_000;
 const writesBetweenMoves = 150;

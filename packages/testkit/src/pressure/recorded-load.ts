@@ -5,9 +5,9 @@ import { HistoryRecorder } from '../history/recorder.ts';
 import { Proxy } from '../processes/proxy.ts';
 import { type TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
-import { KeyClient, keyPrefix } from './recorded-keys.ts';
-import { LockContender } from './recorded-locks.ts';
-import { dumpTruth, RecordedWatch } from './recorded-watch.ts';
+import { KeyClient, keyPrefix } from '../workers/key-client.ts';
+import { LockContender } from '../workers/lock-contender.ts';
+import { dumpTruth, RecordedWatch } from '../workers/recorded-watch.ts';
 
 const shortTimeoutMs = 700;
 const longTimeoutMs = 20_000;

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Client, ConclaveError, connect, type Session } from '@conclave/client';
 import type { HistoryRecorder } from '../history/recorder.ts';
-import { isNotApplied } from './recorded-keys.ts';
+import { isNotApplied } from './key-client.ts';
 
 const usesPerGrant = 3;
 

@@ -6,7 +6,7 @@ import { HistoryRecorder } from '../history/recorder.ts';
 import { Proxy } from '../processes/proxy.ts';
 import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
-import { FencedResource } from './recorded-locks.ts';
+import { FencedResource } from '../workers/lock-contender.ts';
 
 const timeout = 60_000;
 const ttlMs = 30_000;
