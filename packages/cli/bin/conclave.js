@@ -1,7 +1,8 @@
 #!/usr/bin/env node
-// A committed file, because a bin that points into dist/ is not linked by a fresh install.
-// LevelDB's synced writes hold a thread of libuv's pool each; with the default of four, everything else that needs one would wait for
-// them. Read once, at the pool's first use: so it is set before anything else is loaded.
+// This file is committed because a fresh install does not link a bin that points into dist/.
+
+// Each synchronous LevelDB write occupies a libuv thread, which can exhaust the default pool of four. libuv reads this
+// variable on first use, so set it before loading anything else.
 process.env.UV_THREADPOOL_SIZE ??= '16';
 process.umask(0o077);
 await import('../dist/main.js');

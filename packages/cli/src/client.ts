@@ -2,83 +2,78 @@ import { type Client, ConclaveError, type ConclaveErrorCode, connect } from '@co
 import type { Arguments, Option } from './command.ts';
 import { exitCode, UsageError } from './exit.ts';
 
-/** Of a command that goes on for as long as it is told to. */
+/** Flags for commands that connect to a cluster but have no timeout. */
 export const endpointOptions: Readonly<Record<string, Option>> = {
   endpoints: {
     type: 'string',
     value: 'A,B',
-    help: 'client URLs',
-    default: '$CONCLAVE_ENDPOINTS, else ws://127.0.0.1:7401 to 7403',
+    help: 'comma-separated client URLs',
+    default: '$CONCLAVE_ENDPOINTS or ws://127.0.0.1:7401 to 7403',
   },
-  json: { type: 'boolean', help: 'standard output holds data only, as JSON' },
+  json: { type: 'boolean', help: 'print JSON' },
 };
 
-/** What every other command that talks to a cluster takes. */
+/** Flags for commands that connect to a cluster. */
 export const clientOptions: Readonly<Record<string, Option>> = {
   ...endpointOptions,
-  'timeout-ms': { type: 'string', value: 'MS', help: 'how long the whole command may take', default: '10000' },
+  'timeout-ms': { type: 'string', value: 'MS', help: 'command timeout', default: '10000' },
 };
 
 export const consistencyOption: Readonly<Record<string, Option>> = {
   consistency: {
     type: 'string',
-    value: 'C',
-    help: 'linearizable, or local: what the member has, and how old',
+    value: 'LEVEL',
+    help: 'linearizable, or local (may be stale)',
     default: 'linearizable',
   },
 };
 
 export const reasonOption: Readonly<Record<string, Option>> = {
-  reason: { type: 'string', value: 'TEXT', help: 'why, kept with the revision' },
+  reason: { type: 'string', value: 'TEXT', help: 'reason to record with the change' },
 };
 
 const defaultEndpoints = ['ws://127.0.0.1:7401', 'ws://127.0.0.1:7402', 'ws://127.0.0.1:7403'];
 const defaultTimeoutMs = 10_000;
 const maxTimeoutMs = 3_600_000;
 
-export function endpointsOf(parsed: Arguments): string[] {
-  const given = parsed.text('endpoints') ?? process.env['CONCLAVE_ENDPOINTS'];
-  if (given === undefined) return defaultEndpoints;
-  const endpoints = given.split(',').map((one) => one.trim());
-  const wrong = endpoints.find((one) => !/^wss?:\/\/./.test(one));
-  if (wrong !== undefined) {
+export function parseEndpoints(parsed: Arguments): string[] {
+  const list = parsed.text('endpoints') ?? process.env['CONCLAVE_ENDPOINTS'];
+  if (list === undefined) return defaultEndpoints;
+  const endpoints = list.split(',').map((url) => url.trim());
+  const invalid = endpoints.find((url) => !/^wss?:\/\/./.test(url));
+  if (invalid !== undefined) {
     const source = parsed.has('endpoints') ? '--endpoints' : '$CONCLAVE_ENDPOINTS';
-    throw new UsageError(`${source} must be URLs such as ws://127.0.0.1:7401, got ${JSON.stringify(wrong)}`);
+    throw new UsageError(`${source} must be URLs such as ws://127.0.0.1:7401, got ${JSON.stringify(invalid)}`);
   }
   return endpoints;
 }
 
-/** Whether the user has named endpoints, so that each of them is expected to answer. */
-export function areEndpointsGiven(parsed: Arguments): boolean {
+export function hasExplicitEndpoints(parsed: Arguments): boolean {
   return parsed.has('endpoints') || process.env['CONCLAVE_ENDPOINTS'] !== undefined;
 }
 
-export function timeoutOf(parsed: Arguments): number {
+export function parseTimeout(parsed: Arguments): number {
   return parsed.number('timeout-ms', 1, maxTimeoutMs, defaultTimeoutMs);
 }
 
-export function consistencyOf(parsed: Arguments): 'linearizable' | 'local' {
-  const text = parsed.text('consistency') ?? 'linearizable';
-  if (text !== 'linearizable' && text !== 'local') {
-    throw new UsageError(`--consistency ${JSON.stringify(text)}: linearizable or local`);
-  }
-  return text;
+export function parseConsistency(parsed: Arguments): 'linearizable' | 'local' {
+  return parsed.choice('consistency', ['linearizable', 'local']) ?? 'linearizable';
 }
 
-export function reasonOf(parsed: Arguments): { readonly reason?: string } {
+export function parseReason(parsed: Arguments): { readonly reason?: string } {
   const reason = parsed.text('reason');
   return reason === undefined ? {} : { reason };
 }
 
-/** A key each instead of a session: a command does one thing and goes. */
+/** Connects, runs `work` and disconnects. Uses idempotency keys by default, which saves opening a session. */
 export async function withClient<T>(
   parsed: Arguments,
   work: (client: Client) => Promise<T>,
   identity: 'session' | 'idempotency-key' = 'idempotency-key',
 ): Promise<T> {
-  const author = `${process.env['USER'] ?? 'somebody'} (conclave)`;
-  const timeoutMs = Math.min(timeoutOf(parsed), defaultTimeoutMs);
-  await using client = await connect({ endpoints: endpointsOf(parsed), author, identity, timeoutMs });
+  const author = `${process.env['USER'] ?? 'unknown'} (conclave)`;
+  const timeoutMs = Math.min(parseTimeout(parsed), defaultTimeoutMs);
+  await using client = await connect({ endpoints: parseEndpoints(parsed), author, identity, timeoutMs });
   return await work(client);
 }
 
@@ -87,17 +82,16 @@ const codes: Readonly<Partial<Record<ConclaveErrorCode, number>>> = {
   NOT_FOUND: exitCode.negative,
   COMPACTED: exitCode.negative,
   FUTURE_REVISION: exitCode.negative,
-  TOO_LARGE: exitCode.refusedByLimit,
-  LIMIT_EXCEEDED: exitCode.refusedByLimit,
-  OVERLOADED: exitCode.refusedByLimit,
-  NO_SPACE: exitCode.refusedByLimit,
+  TOO_LARGE: exitCode.limitExceeded,
+  LIMIT_EXCEEDED: exitCode.limitExceeded,
+  OVERLOADED: exitCode.limitExceeded,
+  NO_SPACE: exitCode.limitExceeded,
   LOCK_LOST: exitCode.holdLost,
   SESSION_EXPIRED: exitCode.holdLost,
   FENCED: exitCode.holdLost,
 };
 
-/** What the process ends with; everything that is not told apart is "could not be done now". */
-export function exitCodeOf(error: ConclaveError): number {
+export function toExitCode(error: ConclaveError): number {
   if (error.outcome === 'unknown') return exitCode.outcomeUnknown;
   return codes[error.code] ?? exitCode.unavailable;
 }

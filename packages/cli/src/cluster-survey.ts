@@ -3,17 +3,17 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, type ClusterStatus, ConclaveError, connect } from '@conclave/client';
 import { connectedMember } from '@conclave/client/admin';
 
-/** How long other members may take after the first one has answered. A frozen member never answers. */
+/** How long to wait for the other members after the first response. A frozen member never responds. */
 const graceMs = 2_000;
 
-/** What one member says about the cluster. */
-export interface Answer {
+/** The cluster status as reported by one member. */
+export interface MemberView {
   readonly url: string;
   readonly member: number;
   readonly status: ClusterStatus;
 }
 
-export interface Unanswered {
+export interface UnreachableEndpoint {
   readonly url: string;
   readonly reason: string;
 }
@@ -21,38 +21,38 @@ export interface Unanswered {
 export interface Survey extends AsyncDisposable {
   /** The view that most members share. */
   readonly status: ClusterStatus;
-  /** A client of the member whose view that is. */
+  /** A client connected to the member that reported `status`. */
   readonly client: Client;
-  /** One for each member that answered. */
-  readonly answers: readonly Answer[];
-  readonly unanswered: readonly Unanswered[];
+  /** One view per member that responded. */
+  readonly views: readonly MemberView[];
+  readonly unreachable: readonly UnreachableEndpoint[];
 }
 
 /**
- * Asks every endpoint, and every member that one of them names. A single member can be cut off or just starting, and
- * then knows less than the others. Rejects if no member answers within `timeoutMs`.
+ * Queries every endpoint and every member they advertise, because a single member may be partitioned or still starting.
+ * Rejects if no member responds within `timeoutMs`.
  */
 export async function surveyCluster(endpoints: readonly string[], timeoutMs: number): Promise<Survey> {
-  const asked = new Set<string>();
-  const clients = new Map<Answer, Client>();
-  const unanswered: Unanswered[] = [];
+  const queried = new Set<string>();
+  const clients = new Map<MemberView, Client>();
+  const unreachable: UnreachableEndpoint[] = [];
   const errors: ConclaveError[] = [];
-  let noteAnswer = (): void => {};
-  const hasAnswer = new Promise<void>((resolve) => (noteAnswer = resolve));
+  let onResponse = (): void => {};
+  const firstResponse = new Promise<void>((resolve) => (onResponse = resolve));
 
-  const askEach = async (urls: readonly string[]): Promise<void> => {
-    const fresh = [...new Set(urls)].filter((url) => !asked.has(url));
-    for (const url of fresh) asked.add(url);
-    await Promise.all(fresh.map(ask));
+  const queryAll = async (urls: readonly string[]): Promise<void> => {
+    const fresh = [...new Set(urls)].filter((url) => !queried.has(url));
+    for (const url of fresh) queried.add(url);
+    await Promise.all(fresh.map(query));
   };
-  const ask = async (url: string): Promise<void> => {
-    const patience = new AbortController();
-    // The cluster may still be starting if no member has answered. connect() tries again in that case.
-    void hasAnswer.then(async () => {
-      const reason = await Promise.race([refusal(url), delay(graceMs, 'no answer', { ref: false })]);
-      patience.abort(reason);
+  const query = async (url: string): Promise<void> => {
+    const controller = new AbortController();
+    // Until the first response, the cluster may still be starting, so let connect() keep retrying.
+    void firstResponse.then(async () => {
+      const reason = await Promise.race([waitForConnectError(url), delay(graceMs, 'no response', { ref: false })]);
+      controller.abort(reason);
     });
-    const { signal } = patience;
+    const { signal } = controller;
     try {
       const client = await connect({ endpoints: [url], identity: 'idempotency-key', timeoutMs, signal });
       const status = await client.status({ timeoutMs, signal }).catch(async (error: unknown) => {
@@ -60,34 +60,34 @@ export async function surveyCluster(endpoints: readonly string[], timeoutMs: num
         throw error;
       });
       clients.set({ url, status, member: connectedMember(client) ?? 0 }, client);
-      noteAnswer();
-      await askEach(status.members.map(({ clientUrl }) => clientUrl).filter((known) => known !== ''));
+      onResponse();
+      await queryAll(status.members.map(({ clientUrl }) => clientUrl).filter((known) => known !== ''));
     } catch (error) {
       if (!ConclaveError.is(error)) throw error;
       errors.push(error);
-      unanswered.push({ url, reason: signal.aborted ? String(signal.reason) : error.message });
+      unreachable.push({ url, reason: signal.aborted ? String(signal.reason) : error.message });
     }
   };
-  await askEach(endpoints);
+  await queryAll(endpoints);
 
   const close = async (): Promise<void> => {
     await Promise.all([...clients.values()].map(async (client) => client.close()));
   };
-  const answers = onePerMember([...clients.keys()]);
+  const views = deduplicate([...clients.keys()]);
   // Behind a tunnel, advertised addresses can lead to another cluster. Its members must not outvote the endpoints.
   const direct = [...clients.keys()].filter(({ url }) => endpoints.includes(url));
   const clusterIds = new Set(direct.map(({ status }) => status.clusterId));
-  const best = mostShared(answers.filter(({ status }) => clusterIds.has(status.clusterId)));
+  const best = pickMajorityView(views.filter(({ status }) => clusterIds.has(status.clusterId)));
   const client = best === null ? undefined : clients.get(best);
   if (best === null || client === undefined) {
     await close();
-    throw errors[0] ?? new ConclaveError('UNAVAILABLE', 'no member answered');
+    throw errors[0] ?? new ConclaveError('UNAVAILABLE', 'no member responded');
   }
-  return { status: best.status, client, answers, unanswered, [Symbol.asyncDispose]: close };
+  return { status: best.status, client, views, unreachable, [Symbol.asyncDispose]: close };
 }
 
-/** Resolves with the reason if nothing listens at the address. Otherwise it never resolves. */
-async function refusal(url: string): Promise<string> {
+/** Resolves with the error message if a TCP connection to `url` fails. Otherwise it never resolves. */
+async function waitForConnectError(url: string): Promise<string> {
   const { hostname, port, protocol } = new URL(url);
   const host = hostname.replaceAll(/^\[|\]$/g, '');
   return new Promise((resolve) => {
@@ -98,12 +98,12 @@ async function refusal(url: string): Promise<string> {
   });
 }
 
-/** A member may have answered at the address of a tunnel, and at its own. */
-function onePerMember(answers: readonly Answer[]): Answer[] {
-  const found = new Map<string, Answer>();
-  for (const answer of answers) {
-    const id = `${answer.member} ${answer.status.clusterId}`;
-    if (!found.has(id)) found.set(id, answer);
+/** A member can respond twice: through a tunnel and at its advertised address. */
+function deduplicate(views: readonly MemberView[]): MemberView[] {
+  const found = new Map<string, MemberView>();
+  for (const view of views) {
+    const id = `${view.member} ${view.status.clusterId}`;
+    if (!found.has(id)) found.set(id, view);
   }
   return [...found.values()].toSorted((a, b) => a.member - b.member);
 }
@@ -114,30 +114,29 @@ export function agree(a: ClusterStatus, b: ClusterStatus): boolean {
 }
 
 /**
- * Returns the answer that most members share. If as many say otherwise, those that know a leader are right: it must
- * have heard from a majority. Among equal answers, the leader's own is the best informed.
+ * Returns the most common view. A tie goes to the view with a leader, since that leader was elected by a majority.
+ * Among matching views, the leader's own is the most current.
  */
-export function mostShared(answers: readonly Answer[]): Answer | null {
-  const rank = ({ member, status }: Answer): readonly number[] => [
-    answers.filter((other) => agree(other.status, status)).length,
+export function pickMajorityView(views: readonly MemberView[]): MemberView | null {
+  const rank = ({ member, status }: MemberView): readonly number[] => [
+    views.filter((other) => agree(other.status, status)).length,
     status.leader === null ? 0 : 1,
     status.term,
     status.leader === member ? 1 : 0,
     status.revision,
     -member,
   ];
-  const byRank = (a: Answer, b: Answer): number => {
+  const byRank = (a: MemberView, b: MemberView): number => {
     const [ranks, others] = [rank(a), rank(b)];
     const at = ranks.findIndex((value, index) => value !== others[index]);
     return at === -1 ? 0 : (others[at] ?? 0) - (ranks[at] ?? 0);
   };
-  return answers.toSorted(byRank)[0] ?? null;
+  return views.toSorted(byRank)[0] ?? null;
 }
 
-/** Describes how a member's view differs from the one that most share. */
-export function differenceOf({ member, status, url }: Answer, shared: ClusterStatus): string {
-  const who = `member ${member} (${url})`;
-  if (status.clusterId !== shared.clusterId) return `${who} belongs to another cluster, ${status.clusterId}`;
-  if (status.leader === null) return `${who} knows no leader: it is cut off from the others, or has just started`;
-  return `${who} follows member ${status.leader} in term ${status.term}`;
+export function describeDisagreement({ member, status, url }: MemberView, shared: ClusterStatus): string {
+  const label = `member ${member} (${url})`;
+  if (status.clusterId !== shared.clusterId) return `${label} belongs to another cluster, ${status.clusterId}`;
+  if (status.leader === null) return `${label} has no leader: it is partitioned or still starting`;
+  return `${label} follows member ${status.leader} in term ${status.term}`;
 }

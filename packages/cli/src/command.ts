@@ -5,40 +5,43 @@ export interface Option {
   readonly type: 'string' | 'boolean';
   readonly short?: string;
   readonly multiple?: boolean;
-  /** What stands for the value in the help. */
+  /** Placeholder shown in the help, such as `DIR`. */
   readonly value?: string;
   readonly help: string;
-  /** What holds without it, for people. */
+  /** Default shown in the help. The command applies the actual default. */
   readonly default?: string;
 }
 
 export interface Command {
   readonly name: string;
-  /** Positional arguments, as the help shows them. */
+  /** Synopsis of the arguments. Shell completion extracts the subcommands from it. */
   readonly usage: string;
+  /** Help text. The first line also appears in the command list, so keep it short. */
   readonly summary: string;
   readonly options: Readonly<Record<string, Option>>;
-  /** A command to run follows `--`. Without this, further arguments do, which may begin with a dash. */
+  /** Treats everything after `--` as a child command instead of as positional arguments. */
   readonly takesCommand?: true;
-  /**
-   * Position of the argument that may be empty. All others, and all options, must not be: most empty ones are unset
-   * shell variables.
-   */
-  readonly valueAt?: number;
+  /** Index of the only positional argument that may be empty. Other empty arguments are usually unset variables. */
+  readonly allowEmptyAt?: number;
+  /** Runs the command and returns its exit code. */
   readonly run: (parsed: Arguments) => Promise<number>;
 }
 
-/** A command line that was understood. */
+/** A parsed command line. Accessors throw `UsageError` for invalid values. */
 export class Arguments {
   readonly positionals: readonly string[];
-  /** The command behind `--`. */
-  readonly rest: readonly string[];
+  /** The child command after `--`. */
+  readonly childCommand: readonly string[];
   readonly #values: Readonly<Record<string, unknown>>;
 
-  constructor(values: Readonly<Record<string, unknown>>, positionals: readonly string[], rest: readonly string[]) {
+  constructor(
+    values: Readonly<Record<string, unknown>>,
+    positionals: readonly string[],
+    childCommand: readonly string[],
+  ) {
     this.#values = values;
     this.positionals = positionals;
-    this.rest = rest;
+    this.childCommand = childCommand;
   }
 
   has(name: string): boolean {
@@ -56,94 +59,102 @@ export class Arguments {
 
   texts(name: string): readonly string[] {
     const value = this.#values[name];
-    return Array.isArray(value) ? value.filter((one): one is string => typeof one === 'string') : [];
+    return Array.isArray(value) ? value.filter((item): item is string => typeof item === 'string') : [];
   }
 
   required(name: string): string {
     const value = this.text(name);
-    if (value === undefined) throw new UsageError(`--${name} is missing`);
+    if (value === undefined) throw new UsageError(`--${name} is required`);
     return value;
   }
 
-  /** An integer within bounds. */
-  number(name: string, low: number, high: number, otherwise: number): number;
-  number(name: string, low: number, high: number): number | undefined;
-  number(name: string, low: number, high: number, otherwise?: number): number | undefined {
+  choice<const T extends string>(name: string, choices: readonly T[]): T | undefined {
     const text = this.text(name);
-    if (text === undefined) return otherwise;
-    return integerOf(`--${name}`, text, low, high);
+    const choice = choices.find((candidate) => candidate === text);
+    if (choice === text) return choice;
+    throw new UsageError(`--${name} must be one of ${choices.join(', ')}, got ${JSON.stringify(text)}`);
+  }
+
+  /** Returns an integer from `min` to `max`, inclusive. */
+  number(name: string, min: number, max: number, fallback: number): number;
+  number(name: string, min: number, max: number): number | undefined;
+  number(name: string, min: number, max: number, fallback?: number): number | undefined {
+    const text = this.text(name);
+    if (text === undefined) return fallback;
+    return parseInteger(`--${name}`, text, min, max);
   }
 }
 
-/** Returns the integer that `text` is in decimal digits. `what` begins the message of the UsageError. */
-export function integerOf(what: string, text: string, low: number, high: number = Number.MAX_SAFE_INTEGER): number {
+/** Parses a decimal integer. `label` identifies the argument in the error message. */
+export function parseInteger(label: string, text: string, min: number, max: number = Number.MAX_SAFE_INTEGER): number {
   const value = /^\d+$/.test(text) ? Number(text) : Number.NaN;
-  if (value >= low && value <= high) return value;
-  const range = high === Number.MAX_SAFE_INTEGER ? `of at least ${low}` : `from ${low} to ${high}`;
-  throw new UsageError(`${what} must be an integer ${range}, got ${JSON.stringify(text)}`);
+  if (value >= min && value <= max) return value;
+  const range = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`;
+  throw new UsageError(`${label} must be an integer ${range}, got ${JSON.stringify(text)}`);
 }
 
 export function parse(command: Command, argv: readonly string[]): Arguments {
-  // Node.js has replaced the bytes, so this would be another key, value, or file than the user named.
-  const wrong = argv.findIndex((text) => text.includes('\u{FFFD}'));
-  if (wrong !== -1)
-    throw new UsageError(`${JSON.stringify(argv[wrong])} is not valid UTF-8: keys can be given as --base64`);
+  // Node.js replaces invalid UTF-8 with U+FFFD, which would silently select a different key or file.
+  const invalid = argv.findIndex((text) => text.includes('\u{FFFD}'));
+  if (invalid !== -1)
+    throw new UsageError(`${JSON.stringify(argv[invalid])} is not valid UTF-8: use --base64 for binary keys`);
   const dashes = argv.indexOf('--');
-  const own = dashes === -1 ? argv : argv.slice(0, dashes);
-  const behind = dashes === -1 ? [] : argv.slice(dashes + 1);
+  const leading = dashes === -1 ? argv : argv.slice(0, dashes);
+  const trailing = dashes === -1 ? [] : argv.slice(dashes + 1);
   const takesCommand = command.takesCommand === true;
-  if (takesCommand && dashes !== -1 && (behind[0] ?? '') === '') throw new UsageError('missing command after --');
+  if (takesCommand && dashes !== -1 && (trailing[0] ?? '') === '') throw new UsageError('missing command after --');
   const options: NonNullable<ParseArgsConfig['options']> = {};
   for (const [name, { multiple, short, type }] of Object.entries(command.options)) {
     options[name] = { type, multiple: multiple === true, ...(short === undefined ? {} : { short }) };
   }
-  const { positionals, values } = understood(command, () => {
-    return parseArgs({ args: [...own], options, allowPositionals: true, strict: true });
+  const { positionals, values } = withUsageErrors(command, () => {
+    return parseArgs({ args: [...leading], options, allowPositionals: true, strict: true });
   });
-  const found = takesCommand ? positionals : [...positionals, ...behind];
-  refuseEmpty(command, values, found);
-  return new Arguments(values, found, takesCommand ? behind : []);
+  const found = takesCommand ? positionals : [...positionals, ...trailing];
+  rejectEmpty(command, values, found);
+  return new Arguments(values, found, takesCommand ? trailing : []);
 }
 
-function refuseEmpty({ name, usage, valueAt }: Command, values: object, positionals: readonly string[]): void {
+function rejectEmpty({ name, usage, allowEmptyAt }: Command, values: object, positionals: readonly string[]): void {
   const hint = 'is a shell variable unset?';
   for (const [option, value] of Object.entries(values)) {
     if ([value].flat().includes('')) throw new UsageError(`--${option} must not be empty: ${hint}`);
   }
-  const empty = positionals.findIndex((text, at) => text === '' && at !== valueAt);
+  const empty = positionals.findIndex((text, at) => text === '' && at !== allowEmptyAt);
   if (empty === -1) return;
   throw new UsageError(`argument ${empty + 1} of \`conclave ${`${name} ${usage}`.trim()}\` must not be empty: ${hint}`);
 }
 
-function understood<T>(command: Command, read: () => T): T {
+function withUsageErrors<T>(command: Command, read: () => T): T {
   try {
     return read();
   } catch (error) {
-    throw new UsageError(misunderstood(error, command));
+    throw new UsageError(describeParseError(error, command));
   }
 }
 
-function misunderstood(error: unknown, { name, takesCommand }: Command): string {
+function describeParseError(error: unknown, { name, takesCommand }: Command): string {
   if (!(error instanceof Error)) return String(error);
   const unknown = /^Unknown option '([^']*)'/.exec(error.message)?.[1];
   if (unknown === undefined) return error.message.replaceAll('\n', ' ');
-  const otherwise = takesCommand === true ? '' : '; write arguments that begin with a dash after --';
-  return `unknown option ${unknown}: \`conclave ${name} --help\` lists them${otherwise}`;
+  const hint = takesCommand === true ? '' : '; put arguments that start with a dash after --';
+  return `unknown flag ${unknown} (see \`conclave ${name} --help\`)${hint}`;
 }
 
-/** `-w, --watch`, `--data DIR`. */
-export function flagOf(long: string, { short, value }: Option): string {
+/** Formats a flag for the help, such as `-w, --watch` or `--data DIR`. */
+export function formatFlag(long: string, { short, value }: Option): string {
   return `${short === undefined ? '' : `-${short}, `}--${long}${value === undefined ? '' : ` ${value}`}`;
 }
 
-export function meaningOf({ help, multiple }: Option): string {
-  return multiple === true ? `${help}; may be repeated` : help;
+export function describeFlag({ help, multiple }: Option): string {
+  return multiple === true ? `${help} (repeatable)` : help;
 }
 
-export function helpOf({ name, options, summary, usage }: Command): string {
+export function formatHelp({ name, options, summary, usage }: Command): string {
   const lines = Object.entries(options).map(([long, option]) => {
-    const flag = `${option.short === undefined ? '    ' : ''}${flagOf(long, option)}`;
-    return `  ${flag.padEnd(32)} ${meaningOf(option)}${option.default === undefined ? '' : ` (${option.default})`}`;
+    const flag = `${option.short === undefined ? '    ' : ''}${formatFlag(long, option)}`;
+    return `  ${flag.padEnd(28)} ${describeFlag(option)}${option.default === undefined ? '' : ` (default: ${option.default})`}`;
   });
-  return [`conclave ${name} ${usage}`.trim(), '', summary, '', ...lines].join('\n');
+  const flags = lines.length === 0 ? [] : ['', 'Flags:', ...lines];
+  return [`Usage: conclave ${name} ${usage}`.trim(), '', summary, ...flags].join('\n');
 }

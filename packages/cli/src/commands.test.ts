@@ -1,18 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parse } from './command.ts';
-import { allCommands, commandNamed } from './commands.ts';
+import { allCommands, loadCommand } from './commands.ts';
 import { UsageError } from './exit.ts';
 
-/** Checks that a command line is refused before anything is connected to or changed. */
-async function refused(...[name = '', ...argv]: readonly string[]): Promise<void> {
-  const command = await commandNamed(name);
+async function assertUsageError(...[name = '', ...argv]: readonly string[]): Promise<void> {
+  const command = await loadCommand(name);
   assert.notEqual(command, null, name);
   if (command === null) return;
   await assert.rejects(async () => command.run(parse(command, argv)), UsageError, [name, ...argv].join(' '));
 }
 
-test('an unset shell variable is an error, and never means everything, the default, or 0', async () => {
+test('an unset shell variable is a usage error, not a wildcard or a default', async () => {
   for (const line of [
     ['delete'],
     ['delete', ''],
@@ -42,13 +41,13 @@ test('an unset shell variable is an error, and never means everything, the defau
     ['snapshot', 'save', ''],
     ['dev', '--data', ''],
   ]) {
-    await refused(...line);
+    await assertUsageError(...line);
   }
 });
 
-test('no option of any command may be empty', async () => {
+test('every flag of every command rejects an empty value', async () => {
   for (const { name, options } of await allCommands()) {
     for (const [option, { type }] of Object.entries(options))
-      if (type === 'string') await refused(name, `--${option}=`);
+      if (type === 'string') await assertUsageError(name, `--${option}=`);
   }
 });

@@ -1,7 +1,7 @@
 import type { Command } from './command.ts';
 
 /**
- * Every command, in the order in which the help lists them. Each is loaded when it is asked for: what a member needs takes longer to load than most
+ * The command registry, in help order. Commands load lazily because importing the server takes longer than most
  * commands take to run.
  */
 const loaders: Readonly<Record<string, () => Promise<Command>>> = {
@@ -30,8 +30,7 @@ const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   completion: async () => (await import('./commands/completion.ts')).completion(allCommands),
 };
 
-/** Null: there is none of this name. */
-export async function commandNamed(name: string): Promise<Command | null> {
+export async function loadCommand(name: string): Promise<Command | null> {
   return Object.hasOwn(loaders, name) ? ((await loaders[name]?.()) ?? null) : null;
 }
 

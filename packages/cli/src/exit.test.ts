@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { CommandNotStarted, exitCode } from './exit.ts';
 
-test('a script whose interpreter is missing is not called a missing command', (context) => {
+test('a missing interpreter is distinguished from a missing command', (context) => {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-exit-'));
   context.after(() => rmSync(folder, { recursive: true }));
   const script = join(folder, 'script');
@@ -13,6 +13,6 @@ test('a script whose interpreter is missing is not called a missing command', (c
   const missing = Object.assign(new Error('spawn ENOENT'), { code: 'ENOENT' });
   assert.match(new CommandNotStarted(script, missing).message, /interpreter/);
   const none = new CommandNotStarted(join(folder, 'none'), missing);
-  assert.match(none.message, /there is no such command$/);
+  assert.match(none.message, /command not found$/);
   assert.equal(none.exitCode, exitCode.notFound);
 });

@@ -1,54 +1,53 @@
 import { existsSync } from 'node:fs';
 
-/** What the process tells a script. The same for every command. */
+/** Exit codes shared by all commands. */
 export const exitCode = {
   ok: 0,
   negative: 1,
   usage: 2,
   unavailable: 3,
   outcomeUnknown: 4,
-  refusedByLimit: 5,
+  limitExceeded: 5,
   holdLost: 6,
-  /** As shells say it of what they are to run. */
+  /** 126 and 127 follow the shell convention. */
   notExecutable: 126,
   notFound: 127,
-  /** As a shell says it of a program that SIGPIPE ended. */
-  notRead: 141,
+  /** 128 + SIGPIPE. */
+  brokenPipe: 141,
 } as const;
 
-/** For people. */
-export const exitMeanings: Readonly<Record<keyof typeof exitCode, string>> = {
-  ok: 'it is done',
-  negative: 'a negative answer: absent, lost compare, not obtained, damaged',
-  usage: 'the command line is wrong',
-  unavailable: 'it could not be done now: nobody was reached, nobody leads, or time was over',
-  outcomeUnknown: 'it may have been done, and nobody knows',
-  refusedByLimit: 'a limit refuses it',
-  holdLost: 'the lock, the leadership or the session was lost',
-  notExecutable: 'COMMAND cannot be executed',
-  notFound: 'there is no such COMMAND',
-  notRead: 'whoever read standard output has gone',
+export const exitDescriptions: Readonly<Record<keyof typeof exitCode, string>> = {
+  ok: 'Success',
+  negative: 'Negative result: not found, condition failed, lock not acquired or data corrupt',
+  usage: 'Invalid usage',
+  unavailable: 'Unavailable: no connection, no leader or timed out',
+  outcomeUnknown: 'Outcome unknown: the write may have been applied',
+  limitExceeded: 'Limit exceeded',
+  holdLost: 'Lock, leadership or session lost',
+  notExecutable: 'COMMAND is not executable',
+  notFound: 'COMMAND not found',
+  brokenPipe: 'Broken pipe',
 };
 
-/** The command behind `--` did not start. */
+/** The child command after `--` failed to start. */
 export class CommandNotStarted extends Error {
   override readonly name = 'CommandNotStarted';
   readonly exitCode: number;
 
   constructor(command: string, { code, message }: NodeJS.ErrnoException) {
-    super(`${command}: ${reasonFor(command, code, message)}`);
+    super(`${command}: ${describeSpawnError(command, code, message)}`);
     this.exitCode = code === 'ENOENT' ? exitCode.notFound : exitCode.notExecutable;
   }
 }
 
-function reasonFor(command: string, code: string | undefined, message: string): string {
-  if (code !== 'ENOENT') return `it could not be started: ${message}`;
+function describeSpawnError(command: string, code: string | undefined, message: string): string {
+  if (code !== 'ENOENT') return `failed to start: ${message}`;
   return command.includes('/') && existsSync(command)
-    ? 'the interpreter that its first line names does not exist'
-    : 'there is no such command';
+    ? 'interpreter not found (check the #! line)'
+    : 'command not found';
 }
 
-/** The command line is wrong: the message names what, and what would be right. */
+/** An invalid command line. The process prints the message and exits with code 2. */
 export class UsageError extends Error {
   override readonly name = 'UsageError';
 }

@@ -2,129 +2,135 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ConclaveError } from './client.ts';
-import { endSignals } from './end-signals.ts';
+import { terminationSignals } from './end-signals.ts';
 import { CommandNotStarted, exitCode } from './exit.ts';
-import { complain } from './output.ts';
+import { printError } from './output.ts';
 import { ProcessTarget } from './process-target.ts';
 import { Watchdog } from './watchdog.ts';
 
-export interface HeldCommand {
+export interface SupervisorOptions {
   readonly command: readonly string[];
-  /** What the hold is called and its fence, for the child to pass on to what it writes. */
+  /** Additional environment variables, such as the lock name and fence. */
   readonly environment: Readonly<Record<string, string>>;
-  /** What messages about it begin with. */
+  /** Prefix for messages on stderr. */
   readonly title: string;
-  /** Ends when the hold does, for whatever reason. */
+  /** Aborts when the lock is lost or released. */
   readonly signal: AbortSignal;
-  /** Until the hold's own deadline, if nothing more is confirmed. */
+  /** Returns the time until the lock expires unless it is renewed. */
   readonly remainingMs: () => number;
-  /** Between TERM and KILL, at most. */
+  /** Grace period between SIGTERM and SIGKILL. */
   readonly killAfterMs: number;
-  /** It stays in this process's group, and has its terminal; only it itself is signalled, and not what it starts. */
+  /** Keeps the child in this process group so it can use the terminal. Its descendants then get no signals from us. */
   readonly foreground: boolean;
 }
 
-export interface HeldEnd {
+export interface ChildResult {
   readonly code: number;
-  /** It was told to end because the hold was lost, or nearly: `code` says so, and not what the command made of it. */
-  readonly isCutShort: boolean;
+  /** The child was terminated because the lock was lost or about to expire. `code` is then `exitCode.holdLost`. */
+  readonly wasTerminated: boolean;
 }
 
-/** How often the time that is left is looked at; at the moments of TERM and KILL exactly, since what follows KILL is the next one's grant. */
+/** Longest interval between deadline checks. The timer is shortened so that SIGTERM and SIGKILL are sent on time. */
 const checkIntervalMs = 50;
 
 /**
- * Runs a command while something is held, in a process group of its own, so that what it starts ends with it. It gets TERM when the hold ends, or
- * `killAfterMs` before the hold's deadline when its renewals are not confirmed any more; and KILL when `killAfterMs` have passed or the deadline has come,
- * whichever is first: before anybody else can be granted. Resolves when the command has ended. Rejects with CommandNotStarted.
+ * Runs a child process under a lock and stops its process group before another client can acquire the lock.
+ *
+ * The child gets SIGTERM when the lock is lost, or `killAfterMs` before it expires. SIGKILL follows after `killAfterMs`
+ * or at expiry, whichever comes first.
+ *
+ * @throws CommandNotStarted if the child cannot be spawned.
  */
-export async function runHeld(plan: HeldCommand): Promise<HeldEnd> {
-  return new HeldChild(plan).run();
+export async function supervise(options: SupervisorOptions): Promise<ChildResult> {
+  return new Supervisor(options).run();
 }
 
-class HeldChild {
-  readonly #plan: HeldCommand;
-  /** Nobody else is granted before, by what was confirmed while it was held. */
+class Supervisor {
+  readonly #options: SupervisorOptions;
+  /** Monotonic time before which no other client can acquire the lock, based on confirmed renewals. */
   #safeUntilMs = 0;
-  /** Null: it was not told to end, yet. */
+  /** When SIGKILL is due, or `null` if termination has not started. */
   #killAtMs: number | null = null;
   #timer: NodeJS.Timeout | undefined;
   #target: ProcessTarget | null = null;
-  readonly #refused = new Set<NodeJS.Signals>();
+  readonly #deniedSignals = new Set<NodeJS.Signals>();
 
-  constructor(plan: HeldCommand) {
-    this.#plan = plan;
+  constructor(options: SupervisorOptions) {
+    this.#options = options;
   }
 
-  async run(): Promise<HeldEnd> {
-    const { command, environment, foreground, signal } = this.#plan;
+  async run(): Promise<ChildResult> {
+    const { command, environment, foreground, signal } = this.#options;
     const watchdog = new Watchdog(() => {
-      this.#tell('its watchdog has ended: if this process is killed now, the command goes on');
+      this.#warn('watchdog exited: the command will keep running if this process is killed');
     });
-    const look = (): void => this.#look();
-    const stopListening = this.#listen();
-    signal.addEventListener('abort', look, { once: true });
+    const checkDeadline = (): void => this.#checkDeadline();
+    const stopListening = this.#forwardSignals();
+    signal.addEventListener('abort', checkDeadline, { once: true });
     try {
       const child = start(command, environment, !foreground);
-      const ending = ended(child, command);
+      const exited = waitForExit(child, command);
       if (child.pid !== undefined) {
         this.#target = new ProcessTarget(foreground ? child.pid : -child.pid);
         watchdog.watch(this.#target);
-        look();
+        checkDeadline();
       }
-      const code = await ending;
-      if (!foreground) await this.#endTheRest();
-      const isCutShort = this.#killAtMs !== null;
-      return { code: isCutShort ? exitCode.holdLost : code, isCutShort };
+      const code = await exited;
+      if (!foreground) await this.#killDescendants();
+      const wasTerminated = this.#killAtMs !== null;
+      return { code: wasTerminated ? exitCode.holdLost : code, wasTerminated };
     } finally {
       clearTimeout(this.#timer);
-      signal.removeEventListener('abort', look);
+      signal.removeEventListener('abort', checkDeadline);
       stopListening();
       watchdog.dismiss();
     }
   }
 
-  #listen(): () => void {
-    const { foreground } = this.#plan;
-    const pass = (name: NodeJS.Signals): void => void this.#send(name);
-    // A terminal sends these to all of its foreground group.
-    const isPassed = (name: NodeJS.Signals): boolean => !(foreground && (name === 'SIGINT' || name === 'SIGQUIT'));
+  #forwardSignals(): () => void {
+    const { foreground } = this.#options;
+    const forward = (name: NodeJS.Signals): void => void this.#send(name);
+    // The terminal already sends these two signals to the whole foreground process group.
+    const shouldForward = (name: NodeJS.Signals): boolean => !(foreground && (name === 'SIGINT' || name === 'SIGQUIT'));
     const ignore = (): void => {};
-    const stop = (): void => this.#stop();
-    const goOn = (): void => this.#goOn();
-    for (const name of endSignals) process.on(name, isPassed(name) ? pass : ignore);
-    process.on('SIGTSTP', stop);
-    process.on('SIGCONT', goOn);
+    const suspend = (): void => this.#suspend();
+    const resume = (): void => this.#resume();
+    for (const name of terminationSignals) process.on(name, shouldForward(name) ? forward : ignore);
+    process.on('SIGTSTP', suspend);
+    process.on('SIGCONT', resume);
     return () => {
-      for (const name of endSignals) process.off(name, pass).off(name, ignore);
-      process.off('SIGTSTP', stop).off('SIGCONT', goOn);
+      for (const name of terminationSignals) process.off(name, forward).off(name, ignore);
+      process.off('SIGTSTP', suspend).off('SIGCONT', resume);
     };
   }
 
-  /** Who does not run renews nothing: the command stands still with it. A group without a terminal ignores SIGTSTP. */
-  #stop(): void {
-    if (this.#send('SIGSTOP') !== 'refused') process.kill(process.pid, 'SIGSTOP');
+  /**
+   * Suspends the child along with this process, which cannot renew the lock while stopped. Uses SIGSTOP because a
+   * process group without a terminal ignores SIGTSTP.
+   */
+  #suspend(): void {
+    if (this.#send('SIGSTOP') !== 'denied') process.kill(process.pid, 'SIGSTOP');
   }
 
-  /** Perhaps long after: what is not held any more does not go on. */
-  #goOn(): void {
-    this.#look();
+  /** Checks the deadline first, because the lock may have expired during the suspension. */
+  #resume(): void {
+    this.#checkDeadline();
     this.#send('SIGCONT');
   }
 
-  #look(): void {
-    const { killAfterMs, remainingMs, signal } = this.#plan;
+  #checkDeadline(): void {
+    const { killAfterMs, remainingMs, signal } = this.#options;
     const nowMs = performance.now();
     const leftMs = signal.aborted ? 0 : remainingMs();
-    // Asking may have ended it.
+    // remainingMs() can itself abort the signal.
     if (!signal.aborted) {
       this.#safeUntilMs = Math.max(this.#safeUntilMs, nowMs + leftMs);
-      if (leftMs <= killAfterMs) this.#end('it could not be renewed', this.#safeUntilMs);
-      // It was renewed after all, too late for this command, which has a little more time to end.
+      if (leftMs <= killAfterMs) this.#terminate('renewal failed', this.#safeUntilMs);
+      // A late renewal cannot undo SIGTERM, but it postpones SIGKILL.
       else if (this.#killAtMs !== null) this.#killAtMs = this.#safeUntilMs;
     } else {
-      const untilMs = isGrantedLater(signal.reason) ? this.#safeUntilMs : nowMs;
-      this.#end(`it is lost: ${messageOf(signal.reason)}`, Math.min(untilMs, nowMs + killAfterMs));
+      const untilMs = isNextGrantDelayed(signal.reason) ? this.#safeUntilMs : nowMs;
+      this.#terminate(`lost: ${errorMessage(signal.reason)}`, Math.min(untilMs, nowMs + killAfterMs));
     }
     this.#schedule(leftMs - killAfterMs);
   }
@@ -133,69 +139,68 @@ class HeldChild {
     clearTimeout(this.#timer);
     const dueMs = this.#killAtMs === null ? untilTermMs : this.#killAtMs - performance.now();
     const nextMs = dueMs > 0 ? Math.min(checkIntervalMs, Math.ceil(dueMs)) : checkIntervalMs;
-    this.#timer = setTimeout(() => this.#look(), nextMs);
+    this.#timer = setTimeout(() => this.#checkDeadline(), nextMs);
   }
 
-  /** TERM, once; KILL when its time has come, until it has ended. */
-  #end(why: string, killAtMs: number): void {
+  /** Sends SIGTERM on the first call, and SIGKILL on every call once it is due. */
+  #terminate(reason: string, killAtMs: number): void {
     const leftMs = killAtMs - performance.now();
     if (this.#killAtMs === null) {
-      const how = leftMs > 0 ? `TERM, and KILL in ${Math.ceil(leftMs)} ms` : 'KILL';
-      this.#tell(`${why}; the command gets ${how}`);
+      const signals = leftMs > 0 ? `SIGTERM, then SIGKILL in ${Math.ceil(leftMs)} ms` : 'SIGKILL';
+      this.#warn(`${reason}; sending ${signals}`);
       if (leftMs > 0) this.#send('SIGTERM');
     }
-    // What is told to end by two reasons ends by the earlier one.
     this.#killAtMs = Math.min(this.#killAtMs ?? killAtMs, killAtMs);
     if (this.#killAtMs <= performance.now()) this.#send('SIGKILL');
   }
 
   #send(name: NodeJS.Signals): ReturnType<ProcessTarget['signal']> {
-    const delivery = this.#target?.signal(name) ?? 'gone';
-    if (delivery === 'refused' && !this.#refused.has(name)) {
-      this.#refused.add(name);
+    const result = this.#target?.signal(name) ?? 'gone';
+    if (result === 'denied' && !this.#deniedSignals.has(name)) {
+      this.#deniedSignals.add(name);
       const lost = name === 'SIGKILL' && this.#killAtMs !== null;
-      const meaning = lost
-        ? '; somebody else may hold it now, and only the fence protects what the command writes'
+      const consequence = lost
+        ? '; another client may now hold the lock, so only the fence protects against late writes'
         : '';
-      this.#tell(`the command belongs to another user, does not get ${name} (EPERM), and goes on${meaning}`);
+      this.#warn(`cannot send ${name} to a command owned by another user (EPERM)${consequence}`);
     }
-    return delivery;
+    return result;
   }
 
-  /** Whatever it started and left behind must not outlive the hold either. What cannot be ended is waited for. */
-  async #endTheRest(): Promise<void> {
-    if (this.#send('SIGKILL') !== 'refused') return;
-    this.#tell('it is kept until that has ended');
-    while (this.#target?.isThere === true && this.#killAtMs === null) await sleep(checkIntervalMs);
+  /** Kills any descendants that outlived the child. If that is not permitted, waits for them while the lock is held. */
+  async #killDescendants(): Promise<void> {
+    if (this.#send('SIGKILL') !== 'denied') return;
+    this.#warn('waiting for the remaining processes to exit before releasing');
+    while (this.#target?.exists === true && this.#killAtMs === null) await sleep(checkIntervalMs);
   }
 
-  #tell(text: string): void {
-    complain(`${this.#plan.title}: ${text}`);
+  #warn(text: string): void {
+    printError(`${this.#options.title}: ${text}`);
   }
 }
 
 function start(
   [file = '', ...args]: readonly string[],
-  environment: HeldCommand['environment'],
+  environment: SupervisorOptions['environment'],
   detached: boolean,
 ): ChildProcess {
   try {
     return spawn(file, args, { stdio: 'inherit', detached, env: { ...process.env, ...environment } });
   } catch (error) {
-    // Some reasons are thrown, and others told by an event.
+    // spawn() throws some errors synchronously and emits the others.
     throw new CommandNotStarted(file, error as NodeJS.ErrnoException);
   }
 }
 
-async function ended(child: ChildProcess, [file = '']: readonly string[]): Promise<number> {
+async function waitForExit(child: ChildProcess, [file = '']: readonly string[]): Promise<number> {
   return new Promise((resolve, reject) => {
     child.once('error', (error) => reject(new CommandNotStarted(file, error)));
     child.once('exit', (code, signal) => resolve(code ?? 128 + (signal === null ? 0 : constants.signals[signal])));
   });
 }
 
-/** An operator ended the hold or its session, and what was held rests for as long as the holder's deadline may be away. */
-function isGrantedLater(reason: unknown): boolean {
+/** Whether the lock or session was revoked with a delay, so that the next grant waits for this holder's deadline. */
+function isNextGrantDelayed(reason: unknown): boolean {
   if (!ConclaveError.is(reason, 'LOCK_LOST')) return false;
   const { delayMs } = reason.details;
   if (typeof delayMs === 'number') return delayMs > 0;
@@ -204,6 +209,6 @@ function isGrantedLater(reason: unknown): boolean {
   return cause === 'revoked';
 }
 
-function messageOf(reason: unknown): string {
+function errorMessage(reason: unknown): string {
   return reason instanceof Error ? reason.message : String(reason);
 }

@@ -2,11 +2,11 @@ import type { Arguments, Option } from './command.ts';
 import { UsageError } from './exit.ts';
 
 export const base64Option: Readonly<Record<string, Option>> = {
-  base64: { type: 'boolean', help: 'keys and names on this command line are base64, for those that are not UTF-8' },
+  base64: { type: 'boolean', help: 'decode key and name arguments from base64' },
 };
 
-/** Returns the key, name or prefix that an argument means. */
-export function keyOf(parsed: Arguments, text: string): string | Uint8Array {
+/** Decodes a key, name or prefix argument according to `--base64`. */
+export function parseKey(parsed: Arguments, text: string): string | Uint8Array {
   if (!parsed.flag('base64')) return text;
   const bytes = Buffer.from(text, 'base64');
   // Node.js ignores characters that are not base64.
@@ -14,7 +14,7 @@ export function keyOf(parsed: Arguments, text: string): string | Uint8Array {
   throw new UsageError(`--base64: ${JSON.stringify(text)} must be base64 with padding`);
 }
 
-/** Returns the fields with which JSON names what an argument means, in the form in which the user gave it. */
+/** Returns the JSON fields that echo a name argument in its original encoding. */
 export function jsonArgument(
   parsed: Arguments,
   name: string,

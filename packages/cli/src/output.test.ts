@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { jsonKey, shownKey } from './output.ts';
+import { formatKey, jsonKey } from './output.ts';
 
 const keys = [
   [0xff],
   [0xfe],
   [0x61, 0xff],
-  // The replacement character, which both of the above become when they are decoded carelessly.
+  // U+FFFD, which a lossy decoder produces for the invalid bytes above.
   [0xef, 0xbf, 0xbd],
   [0x61, 0x0a, 0x62],
   ...[
@@ -30,17 +30,17 @@ const keys = [
   ].map((text) => [...Buffer.from(text)]),
 ].map((bytes) => Uint8Array.from(bytes));
 
-test('different keys are different text for people, and different JSON for programs', () => {
-  for (const shown of [shownKey, (key: Uint8Array) => JSON.stringify(jsonKey(key))]) {
+test('distinct keys have distinct text and JSON output', () => {
+  for (const shown of [formatKey, (key: Uint8Array) => JSON.stringify(jsonKey(key))]) {
     const texts = keys.map(shown);
     assert.equal(new Set(texts).size, keys.length, texts.join('\n'));
     for (const text of texts) assert.doesNotMatch(text, /\p{Cc}/u);
   }
 });
 
-test('a key that is text is shown as it is, and another one as base64', () => {
+test('UTF-8 keys are printed as text and other keys as base64', () => {
   assert.deepEqual(jsonKey(Buffer.from('config/a b')), { key: 'config/a b' });
-  assert.equal(shownKey(Buffer.from('config/a b')), 'config/a b');
+  assert.equal(formatKey(Buffer.from('config/a b')), 'config/a b');
   assert.deepEqual(jsonKey(Uint8Array.of(0xff, 0)), { key: '/wA=', keyEncoding: 'base64' });
-  assert.equal(shownKey(Uint8Array.of(0xff, 0)), 'base64:/wA=');
+  assert.equal(formatKey(Uint8Array.of(0xff, 0)), 'base64:/wA=');
 });

@@ -1,13 +1,12 @@
 import { styleText } from 'node:util';
 import type { Entry } from '@conclave/client';
 
-// Keys, names and values are bytes. Different bytes are shown as different text: UTF-8 as it is, and everything else as
-// base64.
+// Keys, names and values are bytes. They are printed as text if they are valid UTF-8, and as base64 otherwise.
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** Returns `null` if the bytes are not UTF-8. */
-function textOf(bytes: Uint8Array): string | null {
+function decodeUtf8(bytes: Uint8Array): string | null {
   try {
     return utf8.decode(bytes);
   } catch {
@@ -21,33 +20,33 @@ export function jsonBytes(
   bytes: Uint8Array,
   encoding: string = `${field}Encoding`,
 ): Readonly<Record<string, string>> {
-  const text = textOf(bytes);
-  return text === null ? { [field]: base64Of(bytes), [encoding]: 'base64' } : { [field]: text };
+  const text = decodeUtf8(bytes);
+  return text === null ? { [field]: toBase64(bytes), [encoding]: 'base64' } : { [field]: text };
 }
 
-function base64Of(bytes: Uint8Array): string {
+function toBase64(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString('base64');
 }
 
-/** A backslash that would be taken for the beginning of an escape. */
+/** Matches a backslash that could be mistaken for the start of an escape sequence. */
 const ambiguousBackslash = /\\(?=[\\ntu\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}])/gu;
 
-/** Returns a key or a name for people: text with control characters escaped, or `base64:…`. */
-export function shownKey(bytes: Uint8Array): string {
-  const text = textOf(bytes);
-  if (text === null) return `base64:${base64Of(bytes)}`;
-  return printable(text.replace(ambiguousBackslash, String.raw`\\`)).replace(/^base64:/, String.raw`base64\u003a`);
+/** Formats a key or name unambiguously: as text with control characters escaped, or as `base64:…`. */
+export function formatKey(bytes: Uint8Array): string {
+  const text = decodeUtf8(bytes);
+  if (text === null) return `base64:${toBase64(bytes)}`;
+  return escapeControls(text.replace(ambiguousBackslash, String.raw`\\`)).replace(/^base64:/, String.raw`base64\u003a`);
 }
 
-/** Returns a value for people, on one line. */
-export function shownValue(bytes: Uint8Array): string {
-  return textOf(bytes) ?? `base64:${base64Of(bytes)}`;
+export function formatCount(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-/**
- * Returns `{key,keyEncoding?,value,encoding?,createRevision,modRevision,version}`. The encodings are there if key or
- * value is not UTF-8.
- */
+/** Formats a value as text or `base64:…`. Does not escape control characters. */
+export function formatValue(bytes: Uint8Array): string {
+  return decodeUtf8(bytes) ?? `base64:${toBase64(bytes)}`;
+}
+
 export function jsonEntry({ createRevision, keyBytes, modRevision, value, version }: Entry): JsonFields {
   return { ...jsonKey(keyBytes), ...jsonValue(value), createRevision, modRevision, version };
 }
@@ -62,74 +61,70 @@ export function jsonValue(value: Uint8Array): JsonFields {
   return jsonBytes('value', value, 'encoding');
 }
 
-/** What others wrote, for a terminal: control characters, and those that turn the direction of writing, are shown and do nothing. */
-export function printable(text: string): string {
-  return text.replace(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu, (one) => {
-    if (one === '\n') return '\\n';
-    if (one === '\t') return '\\t';
-    return `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`;
+/** Escapes control and bidirectional characters, so that untrusted text cannot manipulate the terminal. */
+export function escapeControls(text: string): string {
+  return text.replace(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu, (character) => {
+    if (character === '\n') return '\\n';
+    if (character === '\t') return '\\t';
+    return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
   });
 }
 
-/** A line for people, on standard output. */
-export function say(text: string): void {
-  console.log(printable(text));
+/** Prints an escaped line to stdout. */
+export function printLine(text: string): void {
+  console.log(escapeControls(text));
 }
 
-/** A line for people, on standard error. */
-export function complain(text: string): void {
-  console.error(printable(text));
+/** Prints an escaped line to stderr. */
+export function printError(text: string): void {
+  console.error(escapeControls(text));
 }
 
 export function printJson(value: unknown): void {
   console.log(JSON.stringify(value));
 }
 
-/** A line for people and for `cut`: a tab between one and the next. */
-export function sayCells(cells: readonly string[]): void {
-  console.log(cells.map(printable).join('\t'));
+/** Prints escaped, tab-separated cells. */
+export function printCells(cells: readonly string[]): void {
+  console.log(cells.map(escapeControls).join('\t'));
 }
 
 type Style = 'bold' | 'dim' | 'green' | 'red' | 'yellow';
 
-/** Colour is for people at a terminal: not for files and pipes, and not for those who say NO_COLOR (no-color.org). */
-export function styled(style: Style, text: string): string {
-  const wanted = process.stdout.isTTY && (process.env['NO_COLOR'] ?? '') === '';
-  return wanted ? styleText(style, text) : text;
+/** Applies a style only if stdout is a terminal and NO_COLOR is unset (no-color.org). */
+export function colorize(style: Style, text: string): string {
+  const enabled = process.stdout.isTTY && (process.env['NO_COLOR'] ?? '') === '';
+  return enabled ? styleText(style, text) : text;
 }
 
 export interface TableStyle {
-  /** The first row is no data. */
-  readonly hasHead?: boolean;
-  /** By the text of a cell. */
-  readonly colours?: Readonly<Record<string, Style>>;
+  readonly hasHeader?: boolean;
+  /** Styles keyed by cell text. */
+  readonly colors?: Readonly<Record<string, Style>>;
 }
 
-/** Columns as wide as they need to be. */
-export function printTable(rows: readonly (readonly string[])[], { colours = {}, hasHead }: TableStyle = {}): void {
-  const shown = rows.map((row) => row.map(printable));
+export function printTable(rows: readonly (readonly string[])[], { colors = {}, hasHeader }: TableStyle = {}): void {
+  const escaped = rows.map((row) => row.map(escapeControls));
   const widths: number[] = [];
-  for (const row of shown) for (const [at, cell] of row.entries()) widths[at] = Math.max(widths[at] ?? 0, cell.length);
-  for (const [at, row] of shown.entries()) {
+  for (const row of escaped)
+    for (const [at, cell] of row.entries()) widths[at] = Math.max(widths[at] ?? 0, cell.length);
+  for (const [at, row] of escaped.entries()) {
     const line = row.map((cell, column) => {
       const padded = column === row.length - 1 ? cell : cell.padEnd(widths[column] ?? 0);
-      const colour = Object.hasOwn(colours, cell) ? colours[cell] : undefined;
-      return colour === undefined ? padded : styled(colour, padded);
+      const color = Object.hasOwn(colors, cell) ? colors[cell] : undefined;
+      return color === undefined ? padded : colorize(color, padded);
     });
     const text = line.join('  ').trimEnd();
-    console.log(hasHead === true && at === 0 ? styled('dim', text) : text);
+    console.log(hasHeader === true && at === 0 ? colorize('dim', text) : text);
   }
 }
 
-/**
- * Prints a value. Programs get exactly its bytes. A person at a terminal gets whole lines, without characters that
- * would control the terminal, and bytes that are not text as base64.
- */
+/** Writes the exact bytes to a pipe or file, and escaped text or base64 to a terminal. */
 export function printValue(value: Uint8Array): void {
   if (!process.stdout.isTTY) {
     process.stdout.write(value);
     return;
   }
-  const lines = shownValue(value).replace(/\n$/, '').split('\n');
-  for (const line of lines) console.log(line.split('\t').map(printable).join('\t'));
+  const lines = formatValue(value).replace(/\n$/, '').split('\n');
+  for (const line of lines) console.log(line.split('\t').map(escapeControls).join('\t'));
 }

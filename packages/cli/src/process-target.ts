@@ -1,33 +1,32 @@
-/** What became of a signal. `refused`: who should get it belongs to another user. */
-export type Delivery = 'sent' | 'gone' | 'refused';
+/** The result of kill(2): success, ESRCH or EPERM. */
+export type SignalResult = 'sent' | 'gone' | 'denied';
 
-/** What signals go to, as kill(2) has it: a process, or the group of one. */
+/** A process or process group that can be signaled. */
 export class ProcessTarget {
-  /** Negative: a group. */
+  /** A process ID, or a negated process group ID. */
   readonly id: number;
 
   constructor(id: number) {
     this.id = id;
   }
 
-  /** Whether there is somebody, by the null signal. */
-  get isThere(): boolean {
+  get exists(): boolean {
     return this.#kill(0) !== 'gone';
   }
 
-  signal(name: NodeJS.Signals): Delivery {
+  signal(name: NodeJS.Signals): SignalResult {
     return this.#kill(name);
   }
 
-  /** `sent` when one of a group got it; what belongs to another user may go on. */
-  #kill(signal: NodeJS.Signals | 0): Delivery {
+  /** For a group, `sent` means that at least one process got the signal. Those of other users may survive. */
+  #kill(signal: NodeJS.Signals | 0): SignalResult {
     try {
       process.kill(this.id, signal);
       return 'sent';
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (code === 'ESRCH') return 'gone';
-      if (code === 'EPERM') return 'refused';
+      if (code === 'EPERM') return 'denied';
       throw error;
     }
   }

@@ -24,7 +24,7 @@ class Screen implements Terminal {
 
 const plain = new Arguments({}, [], []);
 
-test('long work has a line on the terminal that says how far it is, and is gone afterwards, also when the work fails', async () => {
+test('the progress line is drawn on a terminal and erased even if the work fails', async () => {
   const screen = new Screen(true);
   let nowMs = 0;
   const work = async (onProgress?: OnProgress): Promise<void> => {
@@ -37,7 +37,7 @@ test('long work has a line on the terminal that says how far it is, and is gone 
     ] as const;
     for (const step of steps) {
       onProgress?.(step);
-      // Too soon for a person.
+      // This update is throttled.
       onProgress?.({ ...step, done: step.done + 1 });
       nowMs += step.phase === 'reading' ? 100 : 0;
     }
@@ -50,7 +50,7 @@ test('long work has a line on the terminal that says how far it is, and is gone 
   assert.deepEqual(screen.lines, [
     '',
     'opening …',
-    'reading  [######------------------]  25 %  1.0 of 4.0 MB',
+    'reading  [######------------------]  25%  1.0 of 4.0 MB',
     'reading  5.0 MB',
     'closing …',
     'applying what is in the log  [########################] 100',
@@ -58,7 +58,7 @@ test('long work has a line on the terminal that says how far it is, and is gone 
   ]);
 });
 
-test('into a file or a pipe, and with --json, no progress is shown', async () => {
+test('no progress is shown in a file, in a pipe or with --json', async () => {
   const work = async (onProgress?: OnProgress): Promise<void> => assert.equal(onProgress, undefined);
   const [file, terminal] = [new Screen(false), new Screen(true)];
   await withProgress(plain, work, file);

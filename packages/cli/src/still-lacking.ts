@@ -1,35 +1,34 @@
 import { type Client, ConclaveError } from '@conclave/client';
 import { type SnapshotDelivery, snapshotDeliveries } from '@conclave/client/admin';
 
-type Status = Awaited<ReturnType<Client['status']>>;
-
-/** Some entries are always under way: less is not worth a word. */
-const noteworthyEntries = 1_000;
+/** A smaller lag is normal under load and is not reported. */
+const minReportedLag = 1_000;
 const mebibyte = 1_048_576;
 
-/** What the members that are not up to date still lack, in words, by their ids. */
-export async function stillLacking(
+/** Describes the progress of each lagging member, keyed by member ID. */
+export async function describeCatchUp(
   client: Client,
-  { members }: Pick<Status, 'members'>,
+  { members }: ClusterStatus,
   timeoutMs: number,
 ): Promise<ReadonlyMap<number, string>> {
   const committed = Math.max(...members.map(({ commit }) => commit ?? 0));
-  const lacking = new Map<number, string>();
+  const catchUp = new Map<number, string>();
   for (const { applied, id, role } of members) {
-    const left = committed - (applied ?? committed);
-    if (role !== 'unreachable' && left >= noteworthyEntries) lacking.set(id, `${left} entries left`);
+    const lag = committed - (applied ?? committed);
+    if (role !== 'unreachable' && lag >= minReportedLag) catchUp.set(id, `${lag} entries behind`);
   }
-  for (const delivery of await deliveries(client, timeoutMs)) lacking.set(delivery.member, shown(delivery));
-  return lacking;
+  for (const delivery of await fetchDeliveries(client, timeoutMs))
+    catchUp.set(delivery.member, formatDelivery(delivery));
+  return catchUp;
 }
 
-function shown({ bytes, percent }: SnapshotDelivery): string {
-  if (bytes === 0) return 'waits for a snapshot';
-  const taken = `${Math.floor(bytes / mebibyte)} MiB`;
-  return percent === null ? `${taken} of a snapshot` : `${percent} % of a snapshot (${taken})`;
+function formatDelivery({ bytes, percent }: SnapshotDelivery): string {
+  if (bytes === 0) return 'waiting for a snapshot';
+  const received = `${Math.floor(bytes / mebibyte)} MiB`;
+  return percent === null ? `${received} of a snapshot` : `${percent}% of a snapshot (${received})`;
 }
 
-async function deliveries(client: Client, timeoutMs: number): Promise<readonly SnapshotDelivery[]> {
+async function fetchDeliveries(client: Client, timeoutMs: number): Promise<readonly SnapshotDelivery[]> {
   try {
     return await snapshotDeliveries(client, { timeoutMs });
   } catch (error) {

@@ -1,34 +1,34 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { ProcessTarget } from './process-target.ts';
 
-/** Reads whom to watch, then that it is over. The end of its input instead means that whoever would have said so is gone. */
-const script = 'read -r target && ! read -r over && kill -s KILL -- "$target"';
+/** Reads the target's ID, then waits for a second line. EOF instead of that line means that the CLI has died. */
+const watchdogScript = 'read -r target && ! read -r over && kill -s KILL -- "$target"';
 
 /**
- * Ends a command whose guardian is killed: a process of its own on the other end of a pipe, which the kernel closes with the guardian, however that
- * ends. Nobody is left then who knows how much time the hold has, so it is KILL at once.
+ * A helper process that kills the child if the CLI dies. It reads from a pipe, which the kernel closes even after
+ * SIGKILL. It does not know the lock's deadline, so it allows no grace period.
  */
 export class Watchdog {
   readonly #process: ChildProcess;
   #isDismissed = false;
 
-  /** `gone`: it does not watch any more, or never did. */
-  constructor(gone: () => void) {
-    const watching = spawn('/bin/sh', ['-c', script, 'conclave-watchdog'], {
+  /** @param onFailure Called if the watchdog fails to start or exits early. */
+  constructor(onFailure: () => void) {
+    const child = spawn('/bin/sh', ['-c', watchdogScript, 'conclave-watchdog'], {
       stdio: ['pipe', 'ignore', 'ignore'],
-      // What is meant for the guardian's group must not end it.
+      // Signals sent to the CLI's process group must not reach the watchdog.
       detached: true,
     });
     const end = (): void => {
-      if (!this.#isDismissed) gone();
+      if (!this.#isDismissed) onFailure();
       this.#isDismissed = true;
     };
-    watching.once('error', end);
-    watching.once('exit', end);
-    // Who has ended reads nothing; `exit` tells it.
-    watching.stdin?.on('error', () => {});
-    watching.unref();
-    this.#process = watching;
+    child.once('error', end);
+    child.once('exit', end);
+    // Ignore EPIPE. The exit handler reports a dead watchdog.
+    child.stdin?.on('error', () => {});
+    child.unref();
+    this.#process = child;
   }
 
   watch({ id }: ProcessTarget): void {

@@ -1,31 +1,34 @@
-import { type Arguments, integerOf } from '../command.ts';
+import { type Arguments, parseInteger } from '../command.ts';
 import { UsageError } from '../exit.ts';
 
-export type Action = (parsed: Arguments) => Promise<number>;
+export type Subcommand = (parsed: Arguments) => Promise<number>;
 
-/** The action that the first word names. */
-export function actionOf(command: string, actions: Readonly<Record<string, Action>>, parsed: Arguments): Action {
+/** Runs the subcommand named by the first positional argument. */
+export async function runSubcommand(
+  subcommands: Readonly<Record<string, Subcommand>>,
+  parsed: Arguments,
+): Promise<number> {
   const [name = ''] = parsed.positionals;
-  const action = Object.hasOwn(actions, name) ? actions[name] : undefined;
-  if (action === undefined) throw new UsageError(`${command}: one of ${Object.keys(actions).join(', ')}`);
-  return action;
+  const subcommand = Object.hasOwn(subcommands, name) ? subcommands[name] : undefined;
+  if (subcommand === undefined) throw new UsageError(`expected a subcommand: ${Object.keys(subcommands).join(', ')}`);
+  return subcommand(parsed);
 }
 
-/** Nothing behind the name of the action. */
-export function takeNothing(command: string, { positionals, rest }: Arguments): void {
-  if (positionals.length !== 1 || rest.length > 0) throw new UsageError(`usage: conclave ${command} ${positionals[0]}`);
+export function expectNoArguments(command: string, { positionals, childCommand }: Arguments): void {
+  if (positionals.length !== 1 || childCommand.length > 0)
+    throw new UsageError(`usage: conclave ${command} ${positionals[0]}`);
 }
 
-/** The one word behind the name of the action. */
-export function takeOne(command: string, what: string, { positionals, rest }: Arguments): string {
-  const [action, word, ...more] = positionals;
-  if (word === undefined || more.length > 0 || rest.length > 0) {
-    throw new UsageError(`usage: conclave ${command} ${action} ${what}`);
+/** Returns the single argument of a subcommand. */
+export function expectArgument(command: string, placeholder: string, { positionals, childCommand }: Arguments): string {
+  const [subcommand, argument, ...more] = positionals;
+  if (argument === undefined || more.length > 0 || childCommand.length > 0) {
+    throw new UsageError(`usage: conclave ${command} ${subcommand} ${placeholder}`);
   }
-  return word;
+  return argument;
 }
 
-/** Of a lease or session. */
-export function takeId(command: string, parsed: Arguments): number {
-  return integerOf('ID', takeOne(command, 'ID', parsed), 1);
+/** Returns the single argument of a subcommand as a lease or session ID. */
+export function expectId(command: string, parsed: Arguments): number {
+  return parseInteger('ID', expectArgument(command, 'ID', parsed), 1);
 }

@@ -1,5 +1,5 @@
 import { type LoadReport, runLoad, type Work, works } from '@conclave/load';
-import { endpointOptions, endpointsOf } from '../client.ts';
+import { endpointOptions, parseEndpoints } from '../client.ts';
 import type { Arguments, Command } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
 import { printJson, printTable } from '../output.ts';
@@ -7,28 +7,31 @@ import { printJson, printTable } from '../output.ts';
 export const bench: Command = {
   name: 'bench',
   usage: works.join('|'),
-  summary:
-    'Puts a load on the cluster and says how it did. With --verify it looks afterwards for every acknowledged write.\nIt writes keys of its own, and deletes them at the end; their history stays until it is compacted.',
+  summary: [
+    'Measure throughput and latency under load.',
+    '',
+    'The benchmark deletes its keys at the end. Their history remains until it is compacted.',
+  ].join('\n'),
   options: {
     connections: {
       type: 'string',
       value: 'N',
-      help: 'clients, each with a connection',
+      help: 'number of client connections',
       default: 'grows with --outstanding',
     },
     outstanding: {
       type: 'string',
       value: 'N',
-      help: 'operations under way at a time, over all connections',
+      help: 'concurrent operations across all connections',
       default: '1',
     },
-    'value-bytes': { type: 'string', value: 'N', help: 'size of a value', default: '256' },
-    keys: { type: 'string', value: 'N', help: 'different keys', default: '10000' },
-    seconds: { type: 'string', value: 'N', help: 'how long', default: '10' },
-    rate: { type: 'string', value: 'N', help: 'so many operations a second, instead of as many as it takes' },
+    'value-bytes': { type: 'string', value: 'N', help: 'value size', default: '256' },
+    keys: { type: 'string', value: 'N', help: 'number of distinct keys', default: '10000' },
+    seconds: { type: 'string', value: 'N', help: 'duration', default: '10' },
+    rate: { type: 'string', value: 'N', help: 'operations per second', default: 'unlimited' },
     verify: {
       type: 'boolean',
-      help: 'every acknowledged write must be there afterwards; exits with 1 if one is missing',
+      help: 'check every acknowledged write afterward, and exit with 1 if any is missing',
     },
     ...endpointOptions,
   },
@@ -44,30 +47,30 @@ export const bench: Command = {
 
 async function load(parsed: Arguments, signal: AbortSignal): Promise<LoadReport> {
   const options = {
-    work: workOf(parsed),
-    endpoints: endpointsOf(parsed),
+    work: parseWorkload(parsed),
+    endpoints: parseEndpoints(parsed),
     verify: parsed.flag('verify'),
     signal,
-    ...only('connections', number(parsed, 'connections')),
-    ...only('outstanding', number(parsed, 'outstanding')),
-    ...only('valueBytes', number(parsed, 'value-bytes')),
-    ...only('keys', number(parsed, 'keys')),
-    ...only('seconds', number(parsed, 'seconds')),
-    ...only('rate', number(parsed, 'rate')),
+    ...optional('connections', number(parsed, 'connections')),
+    ...optional('outstanding', number(parsed, 'outstanding')),
+    ...optional('valueBytes', number(parsed, 'value-bytes')),
+    ...optional('keys', number(parsed, 'keys')),
+    ...optional('seconds', number(parsed, 'seconds')),
+    ...optional('rate', number(parsed, 'rate')),
   };
   try {
     return await runLoad(options);
   } catch (error) {
-    // The load names the option and its limits.
+    // runLoad() reports an invalid option as a RangeError.
     if (error instanceof RangeError) throw new UsageError(error.message);
     throw error;
   }
 }
 
-function workOf({ positionals }: Arguments): Work {
+function parseWorkload({ positionals }: Arguments): Work {
   const [text, ...more] = positionals;
-  const work = works.find((one) => one === text);
-  if (work === undefined || more.length > 0) throw new UsageError(`one WORK of ${works.join(', ')}`);
+  const work = works.find((name) => name === text);
+  if (work === undefined || more.length > 0) throw new UsageError(`expected a workload: ${works.join(', ')}`);
   return work;
 }
 
@@ -75,7 +78,7 @@ function number(parsed: Arguments, name: string): number | undefined {
   return parsed.number(name, 0, Number.MAX_SAFE_INTEGER);
 }
 
-function only<Name extends string>(name: Name, value: number | undefined): { readonly [N in Name]?: number } {
+function optional<Name extends string>(name: Name, value: number | undefined): { readonly [N in Name]?: number } {
   return value === undefined ? {} : ({ [name]: value } as { readonly [N in Name]?: number });
 }
 

@@ -6,71 +6,71 @@ import {
   type MemberDetails,
   type TermRecord,
 } from '@conclave/client/admin';
-import { areEndpointsGiven, clientOptions, endpointsOf, timeoutOf } from '../client.ts';
-import { type Answer, agree, differenceOf, type Survey, surveyCluster } from '../cluster-survey.ts';
+import { clientOptions, hasExplicitEndpoints, parseEndpoints, parseTimeout } from '../client.ts';
+import { agree, describeDisagreement, type MemberView, type Survey, surveyCluster } from '../cluster-survey.ts';
 import type { Command } from '../command.ts';
 import { exitCode } from '../exit.ts';
-import { printable, printJson, say, styled } from '../output.ts';
+import { colorize, escapeControls, formatCount, printJson, printLine } from '../output.ts';
 
 interface Finding {
-  /** `problem`: something does not work, or soon will not. `note`: worth knowing. */
+  /** A `problem` makes the check fail. A `note` is informational. */
   readonly severity: 'problem' | 'note';
   readonly what: string;
   readonly todo: string;
-  /** A page of docs/runbooks. */
+  /** File name in docs/runbooks, without the extension. */
   readonly runbook?: string;
 }
 
-/** So many elections within so long that nobody planned are a sign of something. */
-const recentMs = 900_000;
-const manyElections = 4;
-/** Of a watch that is behind. */
-const manyRevisions = 1_000;
+/** Leadership counts as unstable after `unstableElectionCount` unplanned elections within this window. */
+const electionWindowMs = 900_000;
+const unstableElectionCount = 4;
+const slowWatchLagRevisions = 1_000;
 
 export const check: Command = {
   name: 'check',
   usage: '',
-  summary: 'Examines the cluster, says what is wrong and what to do about it. Exits with 1 when there is a problem.',
+  summary:
+    'Diagnose cluster problems and suggest fixes.\n\nExits with 1 if it finds a problem.\nJSON: {ok,findings:[{severity:"problem"|"note",what,todo,runbook?}]}',
   options: { ...clientOptions },
   run: async (parsed) => {
-    const timeoutMs = timeoutOf(parsed);
-    const endpoints = endpointsOf(parsed);
-    const findings = await findingsOf(endpoints, timeoutMs, areEndpointsGiven(parsed));
-    const isWrong = findings.some(({ severity }) => severity === 'problem');
-    if (parsed.flag('json')) printJson({ ok: !isWrong, findings });
+    const timeoutMs = parseTimeout(parsed);
+    const endpoints = parseEndpoints(parsed);
+    const findings = await diagnose(endpoints, timeoutMs, hasExplicitEndpoints(parsed));
+    const hasProblem = findings.some(({ severity }) => severity === 'problem');
+    if (parsed.flag('json')) printJson({ ok: !hasProblem, findings });
     else print(findings);
-    return isWrong ? exitCode.negative : exitCode.ok;
+    return hasProblem ? exitCode.negative : exitCode.ok;
   },
 };
 
-async function findingsOf(endpoints: readonly string[], timeoutMs: number, areGiven: boolean): Promise<Finding[]> {
+async function diagnose(endpoints: readonly string[], timeoutMs: number, areExplicit: boolean): Promise<Finding[]> {
   const survey = await surveyCluster(endpoints, timeoutMs).catch((error: unknown) => {
     if (ConclaveError.is(error)) return error;
     throw error;
   });
-  if (ConclaveError.is(survey)) return [silence(endpoints, survey)];
+  if (ConclaveError.is(survey)) return [describeOutage(endpoints, survey)];
   await using _closed = survey;
-  return await examine(survey, timeoutMs, areGiven ? endpoints : []);
+  return await examine(survey, timeoutMs, areExplicit ? endpoints : []);
 }
 
 function print(findings: readonly Finding[]): void {
-  if (findings.length === 0) console.log(styled('green', 'Nothing is wrong.'));
+  if (findings.length === 0) console.log(colorize('green', 'No problems found.'));
   for (const { runbook, severity, todo, what } of findings) {
-    console.log(`${styled(severity === 'problem' ? 'red' : 'yellow', severity)}  ${printable(what)}`);
-    say(`         ${todo}${runbook === undefined ? '' : ` (docs/runbooks/${runbook}.md)`}`);
+    console.log(`${colorize(severity === 'problem' ? 'red' : 'yellow', severity)}  ${escapeControls(what)}`);
+    printLine(`         ${todo}${runbook === undefined ? '' : ` (docs/runbooks/${runbook}.md)`}`);
   }
 }
 
-function silence(endpoints: readonly string[], { message }: ConclaveError): Finding {
+function describeOutage(endpoints: readonly string[], { message }: ConclaveError): Finding {
   return {
     severity: 'problem',
-    what: `No member answers at ${endpoints.join(', ')}: ${message}`,
-    todo: 'Is that where they are (--endpoints)? Do they run? The end of their logs says why one has stopped.',
+    what: `No member is reachable at ${endpoints.join(', ')}: ${message}`,
+    todo: 'Check --endpoints and that the members are running. A member that stopped logs the reason.',
     runbook: 'member-down',
   };
 }
 
-/** `given`: endpoints that the user has named, which are expected to answer. */
+/** @param given Endpoints specified by the user. Unlike the defaults, each one is expected to respond. */
 async function examine(survey: Survey, timeoutMs: number, given: readonly string[]): Promise<Finding[]> {
   const { client, status } = survey;
   const { leader, members } = status;
@@ -84,77 +84,76 @@ async function examine(survey: Survey, timeoutMs: number, given: readonly string
   if (leader === null && !alarms.some(({ kind }) => kind === 'noLeader')) {
     findings.push({
       severity: 'problem',
-      what: `There is no leader, according to ${membersIn(survey.answers)}.`,
+      what: `There is no leader, according to ${formatMembers(survey.views)}.`,
       todo: alarmMeanings.noLeader.todo,
       runbook: 'no-leader',
     });
   }
-  findings.push(...disagreements(survey), ...unanswered(survey, given));
+  findings.push(...checkAgreement(survey), ...checkEndpoints(survey, given));
   for (const { clientUrl, id, role } of members) {
     if (role !== 'unreachable' || known.has(`memberDown ${id}`)) continue;
-    const what = `Member ${id} (${clientUrl}) is not heard of.`;
+    const what = `Member ${id} (${clientUrl}) is unreachable.`;
     findings.push({ severity: 'problem', what, todo: alarmMeanings.memberDown.todo, runbook: 'member-down' });
   }
   const voters = members.filter(({ standing }) => standing === 'voter').length;
   if (voters < 3 || voters % 2 === 0) {
-    const spare = Math.floor((voters - 1) / 2);
+    const tolerated = Math.floor((voters - 1) / 2);
     findings.push({
       severity: 'note',
-      what: `${voters === 1 ? 'One member votes' : `${voters} members vote`}: ${spare === 0 ? 'none' : spare} may fail.`,
-      todo: 'Three may lose one, five may lose two. An even number bears no more than one less.',
+      what: `The cluster has ${formatCount(voters, 'voter')} and tolerates ${formatCount(tolerated, 'failure')}.`,
+      todo: 'Use three voters to tolerate one failure, or five to tolerate two.',
     });
   }
   const present = members.filter(({ role }) => role !== 'unreachable');
-  const details = await Promise.all(present.map(async ({ id }) => detailsOf(client, id, timeoutMs)));
+  const details = await Promise.all(present.map(async ({ id }) => fetchDetails(client, id, timeoutMs)));
   return [
     ...findings,
-    ...elections(terms),
-    ...details.flatMap((one) => (one === null ? [] : clientsBehind(one))),
-    ...releases(details),
+    ...checkElections(terms),
+    ...details.flatMap((member) => (member === null ? [] : checkWatchLag(member))),
+    ...checkVersions(details),
   ];
 }
 
-function membersIn(answers: readonly Answer[]): string {
-  const ids = answers.map(({ member }) => member);
+function formatMembers(views: readonly MemberView[]): string {
+  const ids = views.map(({ member }) => member);
   return ids.length === 1 ? `member ${ids[0]}` : `members ${ids.join(', ')}`;
 }
 
-/** One member's view is not the cluster's: the cluster works, and this member does not take part. */
-function disagreements({ answers, status }: Survey): Finding[] {
-  return answers
-    .filter((answer) => !agree(answer.status, status))
-    .map((answer) => ({
+function checkAgreement({ views, status }: Survey): Finding[] {
+  return views
+    .filter((view) => !agree(view.status, status))
+    .map((view) => ({
       severity: 'problem',
-      what: `${capitalized(differenceOf(answer, status))}. Most members say: ${leaderOf(status)}.`,
-      todo: 'If it has just started, repeat this in a moment. Otherwise check its connections to the peer URLs of the others.',
+      what: `${capitalize(describeDisagreement(view, status))}. Most members report that ${describeLeader(status)}.`,
+      todo: 'If it just started, check again shortly. Otherwise verify that it can reach its peers.',
       runbook: 'member-down',
     }));
 }
 
-function capitalized(text: string): string {
+function capitalize(text: string): string {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
 }
 
-function leaderOf({ leader }: Survey['status']): string {
-  return leader === null ? 'there is no leader' : `member ${leader} leads`;
+function describeLeader({ leader }: Survey['status']): string {
+  return leader === null ? 'there is no leader' : `member ${leader} is the leader`;
 }
 
-/** Members that the cluster itself cannot reach have a finding of their own. */
-function unanswered({ status, unanswered: silent }: Survey, given: readonly string[]): Finding[] {
-  return silent.flatMap(({ reason, url }): Finding[] => {
+/** Reports addresses that this machine cannot reach. Skips members that are already reported as down. */
+function checkEndpoints({ status, unreachable }: Survey, given: readonly string[]): Finding[] {
+  return unreachable.flatMap(({ reason, url }): Finding[] => {
     const member = status.members.find(({ clientUrl }) => clientUrl === url);
     if (member === undefined ? !given.includes(url) : member.role === 'unreachable') return [];
-    const who = member === undefined ? 'No member answers' : `Member ${member.id} does not answer`;
+    const subject = member === undefined ? 'No member is reachable' : `Member ${member.id} is unreachable`;
     const todo =
       member === undefined
         ? 'Correct --endpoints.'
-        : 'The other members reach it. If clients must use this address, correct it with `conclave member update`.';
-    return [{ severity: 'note', what: `${who} at ${url} from here: ${reason}.`, todo }];
+        : 'Its peers can reach it. If clients must use this address, correct it with `conclave member update`.';
+    return [{ severity: 'note', what: `${subject} at ${url} from here: ${reason}.`, todo }];
   });
 }
 
-/** Null: it does not answer, which the alarms say. */
-async function detailsOf(client: Client, member: number, timeoutMs: number): Promise<MemberDetails | null> {
+/** Returns `null` if the member does not respond. The alarms already cover that case. */
+async function fetchDetails(client: Client, member: number, timeoutMs: number): Promise<MemberDetails | null> {
   try {
     return await inspectMember(client, { member, timeoutMs: timeoutMs / 2 });
   } catch (error) {
@@ -163,39 +162,41 @@ async function detailsOf(client: Client, member: number, timeoutMs: number): Pro
   }
 }
 
-/** Whoever was asked to lead did as planned, as in each step of a rolling restart; a leader that hands over because of its disk has an alarm. */
-const harmless: ReadonlySet<TermRecord['cause']> = new Set(['started', 'transferred']);
+/** Transfers are routine during a rolling restart. A transfer caused by a slow disk raises its own alarm. */
+const plannedCauses: ReadonlySet<TermRecord['cause']> = new Set(['started', 'transferred']);
 
-function elections(terms: readonly TermRecord[]): Finding[] {
-  const recent = terms.filter(({ cause, sinceMs }) => !harmless.has(cause) && Date.now() - sinceMs < recentMs);
-  if (recent.length < manyElections) return [];
+function checkElections(terms: readonly TermRecord[]): Finding[] {
+  const recent = terms.filter(
+    ({ cause, sinceMs }) => !plannedCauses.has(cause) && Date.now() - sinceMs < electionWindowMs,
+  );
+  if (recent.length < unstableElectionCount) return [];
   const shown = recent.map(({ cause, leader, sinceMs, term }) => {
     return `${new Date(sinceMs).toISOString()} member ${leader}, term ${term}: ${cause}`;
   });
   return [
     {
       severity: 'problem',
-      what: `${recent.length} elections within a quarter of an hour: ${shown.join('; ')}.`,
-      todo: 'Disconnected: its process ended or its network broke. Silent: it was too slow. Look at its disk and processor.',
+      what: `${recent.length} elections in the last 15 minutes: ${shown.join('; ')}.`,
+      todo: 'For "disconnected", look for a crash or network failure. For "silent", check the disk and CPU.',
       runbook: 'leader-changes',
     },
   ];
 }
 
-function clientsBehind({ clients, member }: MemberDetails): Finding[] {
+function checkWatchLag({ clients, member }: MemberDetails): Finding[] {
   return clients
-    .filter(({ revisionsBehind }) => revisionsBehind >= manyRevisions)
+    .filter(({ revisionsBehind }) => revisionsBehind >= slowWatchLagRevisions)
     .map(({ address, author, revisionsBehind }) => ({
       severity: 'note',
-      what: `A client of member ${member} (${author ?? 'unnamed'}, ${address ?? 'unknown'}) is ${revisionsBehind} revisions behind what it watches.`,
-      todo: 'It delays nobody. Give it more time to work on events, or fewer keys to watch.',
+      what: `A client of member ${member} (${author ?? 'unnamed'}, ${address ?? 'unknown'}) is ${revisionsBehind} revisions behind on a watch.`,
+      todo: 'Other clients are not affected. Speed up its event handling, or watch fewer keys.',
       runbook: 'slow-requests',
     }));
 }
 
-function releases(details: readonly (MemberDetails | null)[]): Finding[] {
-  const versions = new Set(details.flatMap((one) => one?.version ?? []));
+function checkVersions(details: readonly (MemberDetails | null)[]): Finding[] {
+  const versions = new Set(details.flatMap((member) => member?.version ?? []));
   if (versions.size < 2) return [];
-  const what = `Members run different releases: ${[...versions].toSorted().join(', ')}.`;
-  return [{ severity: 'note', what, todo: 'Fine during an upgrade. Finish it: docs/upgrading.md.' }];
+  const what = `Members run different versions: ${[...versions].toSorted().join(', ')}.`;
+  return [{ severity: 'note', what, todo: 'This is expected during an upgrade. See docs/upgrading.md.' }];
 }

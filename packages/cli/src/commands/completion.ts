@@ -3,13 +3,14 @@ import { exitCode, UsageError } from '../exit.ts';
 
 const shells = { bash, zsh, fish } as const;
 
-/** `commands`: all there are, this one included. */
+/** Takes the registry as a parameter to avoid a circular import. */
 export function completion(commands: () => Promise<readonly Command[]>): Command {
   return {
     name: 'completion',
     usage: 'bash | zsh | fish',
     summary: [
-      'Prints what makes the shell complete commands and options.',
+      'Generate a shell completion script.',
+      '',
       '  bash   conclave completion bash >/etc/bash_completion.d/conclave',
       '  zsh    conclave completion zsh >"${fpath[1]}/_conclave"',
       '  fish   conclave completion fish >~/.config/fish/completions/conclave.fish',
@@ -17,7 +18,7 @@ export function completion(commands: () => Promise<readonly Command[]>): Command
     options: {},
     run: async ({ positionals: [shell = '', ...more] }) => {
       if (more.length > 0 || !Object.hasOwn(shells, shell)) {
-        throw new UsageError(`completion: one of ${Object.keys(shells).join(', ')}`);
+        throw new UsageError(`expected a shell: ${Object.keys(shells).join(', ')}`);
       }
       console.log(shells[shell as keyof typeof shells](await commands()));
       return exitCode.ok;
@@ -25,16 +26,17 @@ export function completion(commands: () => Promise<readonly Command[]>): Command
   };
 }
 
-/** The first words of a usage that are words of their own: `save FILE | inspect FILE`. */
-function actionsOf({ usage }: Command): string[] {
-  return [...usage.matchAll(/(?:^|\| )([a-z]+)\b/g)].map(([, action]) => action ?? '');
+/** Extracts `save` and `inspect` from a usage such as `save FILE | inspect FILE`. */
+function listSubcommands({ usage }: Command): string[] {
+  return [...usage.matchAll(/(?:^|\| )([a-z]+)\b/g)].map(([, subcommand]) => subcommand ?? '');
 }
 
-const flagsOf = ({ options }: Command): string[] => Object.keys(options).map((name) => `--${name}`);
+const listFlags = ({ options }: Command): string[] => Object.keys(options).map((name) => `--${name}`);
 
 function bash(commands: readonly Command[]): string {
   const cases = commands.map(
-    (one) => `    ${one.name}) words="${[...actionsOf(one), ...flagsOf(one), '--help'].join(' ')}" ;;`,
+    (command) =>
+      `    ${command.name}) words="${[...listSubcommands(command), ...listFlags(command), '--help'].join(' ')}" ;;`,
   );
   return [
     '# conclave completion bash',
@@ -53,43 +55,46 @@ function bash(commands: readonly Command[]): string {
 }
 
 function zsh(commands: readonly Command[]): string {
-  const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''").replaceAll(':', '\\:')}'`;
-  const names = commands.map(({ name, summary }) => `    ${quoted(name)}:${quoted(summary.split('\n')[0] ?? '')}`);
-  const cases = commands.map((one) => {
-    const flags = Object.entries(one.options).map(([name, { help }]) => `      ${quoted(`--${name}`)}:${quoted(help)}`);
-    const actions = actionsOf(one).map((action) => `      ${quoted(action)}`);
-    return [`    ${one.name}) words=(`, ...actions, ...flags, '    ) ;;'].join('\n');
+  const quote = (text: string): string => `'${text.replaceAll("'", "'\\''").replaceAll(':', '\\:')}'`;
+  const names = commands.map(({ name, summary }) => `    ${quote(name)}:${quote(summary.split('\n')[0] ?? '')}`);
+  const cases = commands.map((command) => {
+    const flags = Object.entries(command.options).map(
+      ([name, { help }]) => `      ${quote(`--${name}`)}:${quote(help)}`,
+    );
+    const subcommands = listSubcommands(command).map((subcommand) => `      ${quote(subcommand)}`);
+    return [`    ${command.name}) candidates=(`, ...subcommands, ...flags, '    ) ;;'].join('\n');
   });
   return [
     '#compdef conclave',
     '# conclave completion zsh',
     '_conclave() {',
-    '  local -a words_of words',
+    '  local -a candidates',
     '  if ((CURRENT == 2)); then',
-    '    words_of=(',
+    '    candidates=(',
     ...names,
     '    )',
-    '    _describe command words_of',
+    '    _describe command candidates',
     '    return',
     '  fi',
     '  case $words[2] in',
     ...cases,
     '  esac',
+    '  _describe argument candidates || _files',
     '}',
     'compdef _conclave conclave',
   ].join('\n');
 }
 
 function fish(commands: readonly Command[]): string {
-  const quoted = (text: string): string => `'${text.replaceAll(/[\\']/g, '\\$&')}'`;
-  const lines = commands.flatMap((one) => {
-    const seen = `-n '__fish_seen_subcommand_from ${one.name}'`;
+  const quote = (text: string): string => `'${text.replaceAll(/[\\']/g, '\\$&')}'`;
+  const lines = commands.flatMap((command) => {
+    const seen = `-n '__fish_seen_subcommand_from ${command.name}'`;
     return [
-      `complete -c conclave -n __fish_use_subcommand -a ${one.name} -d ${quoted(one.summary.split('\n')[0] ?? '')}`,
-      ...actionsOf(one).map((action) => `complete -c conclave ${seen} -a ${action}`),
-      ...Object.entries(one.options).map(([name, { help, type }]) => {
+      `complete -c conclave -n __fish_use_subcommand -a ${command.name} -d ${quote(command.summary.split('\n')[0] ?? '')}`,
+      ...listSubcommands(command).map((subcommand) => `complete -c conclave ${seen} -a ${subcommand}`),
+      ...Object.entries(command.options).map(([name, { help, type }]) => {
         const value = type === 'string' ? ' -r' : '';
-        return `complete -c conclave ${seen} -l ${name}${value} -d ${quoted(help)}`;
+        return `complete -c conclave ${seen} -l ${name}${value} -d ${quote(help)}`;
       }),
     ];
   });

@@ -6,83 +6,88 @@ import {
   type KeyRevision,
   rollbackConfig,
 } from '@conclave/client/history';
-import { clientOptions, reasonOf, reasonOption, timeoutOf, withClient } from '../client.ts';
+import { clientOptions, parseReason, parseTimeout, reasonOption, withClient } from '../client.ts';
 import type { Arguments, Command } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
-import { jsonValue, printJson, printTable, say, shownValue } from '../output.ts';
-import { actionOf, takeOne } from './actions.ts';
+import { formatValue, jsonValue, printJson, printLine, printTable } from '../output.ts';
+import { expectArgument, runSubcommand } from './actions.ts';
 
 const maxRevision = Number.MAX_SAFE_INTEGER;
 const maxLimit = 1_000;
 const defaultLimit = 20;
-/** Of a value in a table. */
-const maxShownCharacters = 60;
+const maxValueWidth = 60;
 
 export const config: Command = {
   name: 'config',
   usage: 'history NAME | diff NAME | rollback NAME --to N',
   summary: [
-    'What became of a document, the key config/NAME: who changed it and why, what changed, and how to have it again.',
-    '  history    the newest first, as far back as the cluster keeps history',
-    '             --json: {name,revisions:[{revision,type,value?,encoding?,version?,author,reason,time}],next,compacted}',
-    '  diff       what it is now against what it was before, or between two revisions',
-    '             --json: {name,from,to,differences:[{op,path,previous?,previousText?,value?,valueText?}]}',
-    '             The texts are exact where numbers are too long for JavaScript. Exits with 1 if there is no document',
-    '  rollback   writes what it was at a revision as a new revision',
-    '             --json: {name,revision,restored,changed}; exits with 1 when somebody else wrote meanwhile',
+    'Inspect or roll back a configuration document.',
+    '',
+    '  history   List the revisions of the key config/NAME, newest first',
+    '  diff      Compare two revisions, by default the latest two',
+    '  rollback  Write an earlier value as a new revision',
+    '',
+    'Exits with 1 if the document is not found or a rollback conflicts with another write.',
+    '',
+    'JSON:',
+    '  history   {name,revisions:[{revision,type,value?,encoding?,version?,author,reason,time}],next,compacted}',
+    '  diff      {name,from,to,differences:[{op,path,previous?,previousText?,value?,valueText?}]}',
+    '  rollback  {name,revision,restored,changed}',
+    'Pass next to --before for the next page. The Text fields hold the stored JSON, with no rounding of numbers.',
   ].join('\n'),
   options: {
-    limit: { type: 'string', value: 'N', help: 'history: at most so many', default: `${defaultLimit}` },
-    before: { type: 'string', value: 'N', help: 'history: only what was written before this revision' },
-    from: { type: 'string', value: 'N', help: 'diff: as it was at this revision' },
-    to: { type: 'string', value: 'N', help: 'diff, rollback: as it was at this revision' },
+    limit: { type: 'string', value: 'N', help: 'history: maximum number of revisions', default: `${defaultLimit}` },
+    before: { type: 'string', value: 'N', help: 'history: list only revisions before N' },
+    from: { type: 'string', value: 'N', help: 'diff: base revision' },
+    to: { type: 'string', value: 'N', help: 'diff, rollback: target revision' },
     ...reasonOption,
     ...clientOptions,
   },
-  run: async (parsed) => actionOf('config', { history, diff, rollback }, parsed)(parsed),
+  run: async (parsed) => runSubcommand({ history, diff, rollback }, parsed),
 };
 
 async function history(parsed: Arguments): Promise<number> {
-  const name = takeOne('config', 'NAME', parsed);
+  const name = expectArgument('config', 'NAME', parsed);
   const limit = parsed.number('limit', 1, maxLimit, defaultLimit);
   const before = parsed.number('before', 1, maxRevision, maxRevision);
-  const options = { limit, before, timeoutMs: timeoutOf(parsed) };
+  const options = { limit, before, timeoutMs: parseTimeout(parsed) };
   const { compacted, next, revisions } = await withClient(parsed, (client) => configHistory(client, name, options));
   if (parsed.flag('json')) printJson({ name, revisions: revisions.map(jsonRevision), next, compacted });
   else {
-    printTable([['REVISION', 'TIME', 'AUTHOR', 'REASON', 'VALUE'], ...revisions.map(row)]);
-    if (next !== null) console.error(`there may be more: --before ${next}`);
-    if (compacted !== null) console.error(`what was before revision ${compacted} is compacted`);
+    printTable([['REVISION', 'TIME', 'AUTHOR', 'REASON', 'VALUE'], ...revisions.map(formatRow)]);
+    if (next !== null) console.error(`for older revisions, use --before ${next}`);
+    if (compacted !== null) console.error(`history before revision ${compacted} has been compacted`);
   }
   return revisions.length === 0 ? exitCode.negative : exitCode.ok;
 }
 
 function jsonRevision({ author, entry, reason, revision, wallTimeMs }: KeyRevision): Readonly<Record<string, unknown>> {
-  const what = entry === null ? { type: 'delete' } : { type: 'put', ...jsonValue(entry.value), version: entry.version };
-  return { revision, ...what, author, reason, time: timeOf(wallTimeMs) };
+  const change =
+    entry === null ? { type: 'delete' } : { type: 'put', ...jsonValue(entry.value), version: entry.version };
+  return { revision, ...change, author, reason, time: formatTime(wallTimeMs) };
 }
 
-function row({ author, entry, reason, revision, wallTimeMs }: KeyRevision): string[] {
-  const value = entry === null ? '(deleted)' : shortened(shownValue(entry.value));
-  return [`${revision}`, timeOf(wallTimeMs) ?? '-', author ?? '-', reason ?? '-', value];
+function formatRow({ author, entry, reason, revision, wallTimeMs }: KeyRevision): string[] {
+  const value = entry === null ? '(deleted)' : truncate(formatValue(entry.value));
+  return [`${revision}`, formatTime(wallTimeMs) ?? '-', author ?? '-', reason ?? '-', value];
 }
 
-function timeOf(wallTimeMs: number | null): string | null {
+function formatTime(wallTimeMs: number | null): string | null {
   return wallTimeMs === null ? null : new Date(wallTimeMs).toISOString();
 }
 
-/** Programs get the whole value. */
-function shortened(text: string): string {
+/** Truncates a value for a terminal. Piped output is left intact. */
+function truncate(text: string): string {
   if (!process.stdout.isTTY) return text;
   const line = text.replaceAll(/\s+/g, ' ');
-  return line.length <= maxShownCharacters ? line : `${line.slice(0, maxShownCharacters - 1)}…`;
+  return line.length <= maxValueWidth ? line : `${line.slice(0, maxValueWidth - 1)}…`;
 }
 
 async function diff(parsed: Arguments): Promise<number> {
-  const name = takeOne('config', 'NAME', parsed);
+  const name = expectArgument('config', 'NAME', parsed);
   const [from, to] = [parsed.number('from', 1, maxRevision), parsed.number('to', 1, maxRevision)];
   const options: ConfigDiffOptions = {
-    timeoutMs: timeoutOf(parsed),
+    timeoutMs: parseTimeout(parsed),
     ...(from === undefined ? {} : { from }),
     ...(to === undefined ? {} : { to }),
   };
@@ -91,34 +96,34 @@ async function diff(parsed: Arguments): Promise<number> {
     printJson({ name, ...found });
     return exitCode.ok;
   }
-  console.error(`config ${name}: from ${found.from ?? 'nothing'} to ${found.to ?? 'nothing'}`);
-  for (const one of found.differences) say(lineOf(one));
+  console.error(`config ${name}: from ${found.from ?? '(none)'} to ${found.to ?? '(none)'}`);
+  for (const difference of found.differences) printLine(formatDifference(difference));
   return exitCode.ok;
 }
 
-function lineOf(difference: Difference): string {
+function formatDifference(difference: Difference): string {
   const path = difference.path === '' ? '(all)' : difference.path;
-  // The stored text, because JavaScript rounds long numbers.
+  // Print the stored text, because JavaScript rounds long numbers.
   if (difference.op === 'add') return `+ ${path}  ${difference.valueText}`;
   if (difference.op === 'remove') return `- ${path}  ${difference.previousText}`;
   return `~ ${path}  ${difference.previousText} → ${difference.valueText}`;
 }
 
 async function rollback(parsed: Arguments): Promise<number> {
-  const name = takeOne('config', 'NAME', parsed);
+  const name = expectArgument('config', 'NAME', parsed);
   const to = parsed.number('to', 1, maxRevision);
-  if (to === undefined) throw new UsageError('config rollback: --to is missing');
-  const options = { to, timeoutMs: timeoutOf(parsed), ...reasonOf(parsed) };
-  const done = await withClient(parsed, (client) => rollbackConfig(client, name, options));
-  if (!done.ok) {
+  if (to === undefined) throw new UsageError('rollback requires --to N');
+  const options = { to, timeoutMs: parseTimeout(parsed), ...parseReason(parsed) };
+  const result = await withClient(parsed, (client) => rollbackConfig(client, name, options));
+  if (!result.ok) {
     console.error(
-      `conclave config: ${name} was not rolled back: it was written at ${done.current?.modRevision ?? 'no revision'} meanwhile`,
+      `conclave config: ${name} was not rolled back: it was ${result.current === null ? 'deleted' : `modified at revision ${result.current.modRevision}`} by another client`,
     );
     return exitCode.negative;
   }
-  const { changed, restored, revision } = done;
+  const { changed, restored, revision } = result;
   if (parsed.flag('json')) printJson({ name, revision, restored, changed });
-  else if (changed) console.log(`${name} is again what it was at ${restored}, at revision ${revision}`);
-  else console.log(`${name} is what it was at ${restored}, nothing was written`);
+  else if (changed) console.log(`${name} rolled back to revision ${restored} (new revision ${revision})`);
+  else console.log(`${name} already matches revision ${restored}`);
   return exitCode.ok;
 }

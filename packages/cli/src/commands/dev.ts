@@ -3,25 +3,25 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import type { Arguments, Command } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
-import { allowOptions, logLevel, logLevelOption, timeOptions, times } from './member-flags.ts';
+import { allowOptions, logLevelOption, parseLogLevel, parseTiming, timeOptions } from './member-flags.ts';
 
 export const dev: Command = {
   name: 'dev',
   usage: '',
-  summary: 'Runs a cluster on this machine, one process a member. Its data is kept between starts.',
+  summary: 'Run a local development cluster.\n\nEach member runs in its own process. Data persists across restarts.',
   options: {
-    members: { type: 'string', value: 'N', help: 'how many members', default: '3' },
-    data: { type: 'string', value: 'DIR', help: 'where they keep their data', default: '.conclave' },
+    members: { type: 'string', value: 'N', help: 'number of members', default: '3' },
+    data: { type: 'string', value: 'DIR', help: 'data directory', default: '.conclave' },
     port: {
       type: 'string',
       value: 'PORT',
-      help: 'member i serves PORT+i, peers PORT+100+i, and with 0 on free ones',
+      help: 'member i uses PORT+i and PORT+100+i, or free ports if 0',
       default: '7400',
     },
     ...allowOptions,
     ...timeOptions,
     ...logLevelOption('warn'),
-    json: { type: 'boolean', help: 'print one line of JSON when the cluster is ready, and nothing else' },
+    json: { type: 'boolean', help: 'print one line of JSON when the cluster is ready' },
   },
   run,
 };
@@ -29,13 +29,13 @@ export const dev: Command = {
 const maxMembers = 9;
 
 /**
- * What is under way lives for some tens of milliseconds. With a thousand puts outstanding much of it grows old in V8's young generation of 16 MB, and finding out later that it
- * is garbage takes longer. What runs a member elsewhere says the same (deploy/).
+ * With V8's default 16 MB young generation, in-flight requests under heavy load are promoted to the old generation,
+ * where they cost more to collect. The manifests in deploy/ set the same flag.
  */
 const nodeOptions = ['--max-semi-space-size=32'];
 const host = '127.0.0.1';
 
-interface Plan {
+interface MemberPlan {
   readonly id: number;
   readonly clientUrl: string;
   readonly peerUrl: string;
@@ -50,11 +50,11 @@ async function run(parsed: Arguments): Promise<number> {
   return cluster.run();
 }
 
-async function planMembers(parsed: Arguments): Promise<Plan[]> {
+async function planMembers(parsed: Arguments): Promise<MemberPlan[]> {
   const count = parsed.number('members', 1, maxMembers, 3);
   const port = parsed.number('port', 0, 65_535 - 100 - maxMembers, 7_400);
   const data = parsed.text('data') ?? '.conclave';
-  const { electionMs, heartbeatMs } = times(parsed);
+  const { electionMs, heartbeatMs } = parseTiming(parsed);
   const ports = port === 0 ? await freePorts(2 * count) : null;
   const members = Array.from({ length: count }, (_, at) => ({
     id: at + 1,
@@ -62,9 +62,11 @@ async function planMembers(parsed: Arguments): Promise<Plan[]> {
     peerUrl: `ws://${host}:${ports?.[count + at] ?? port + 100 + at + 1}`,
   }));
   const flags = members.flatMap(({ clientUrl, id, peerUrl }) => ['--member', `${id}=${clientUrl},${peerUrl}`]);
-  const allowed = Object.keys(allowOptions).flatMap((flag) => parsed.texts(flag).flatMap((one) => [`--${flag}`, one]));
+  const allowed = Object.keys(allowOptions).flatMap((flag) =>
+    parsed.texts(flag).flatMap((value) => [`--${flag}`, value]),
+  );
   const timing = ['--heartbeat-ms', `${heartbeatMs}`, '--election-ms', `${electionMs}`];
-  const logging = ['--log-level', logLevel(parsed, 'warn'), '--log-format', parsed.flag('json') ? 'json' : 'text'];
+  const logging = ['--log-level', parseLogLevel(parsed, 'warn'), '--log-format', parsed.flag('json') ? 'json' : 'text'];
   const shared = ['--cluster', 'dev', ...flags, ...timing, ...logging, ...allowed];
   return members.map((member) => ({
     ...member,
@@ -72,7 +74,7 @@ async function planMembers(parsed: Arguments): Promise<Plan[]> {
   }));
 }
 
-/** Held all at once, so that none is given twice. */
+/** Binds all ports before releasing any, so that they are distinct. */
 async function freePorts(count: number): Promise<number[]> {
   const servers = await Promise.all(
     Array.from({ length: count }, async () => {
@@ -89,16 +91,15 @@ async function freePorts(count: number): Promise<number[]> {
   return ports;
 }
 
-type Told = { readonly event: 'listening' } | { readonly event: 'leader'; readonly leader: number | null };
+type MemberMessage = { readonly event: 'listening' } | { readonly event: 'leader'; readonly leader: number | null };
 
 /** How long a member may take to stop before it is killed. */
-const stopPatienceMs = 5_000;
+const shutdownTimeoutMs = 5_000;
 
-/** How often the parent is looked for. */
 const parentCheckMs = 250;
 
 class DevCluster {
-  readonly #plans: readonly Plan[];
+  readonly #plans: readonly MemberPlan[];
   readonly #json: boolean;
   readonly #children = new Map<number, ChildProcess>();
   readonly #leaders = new Map<number, number | null>();
@@ -106,7 +107,7 @@ class DevCluster {
   #stopping = false;
   #failed = false;
 
-  constructor(plans: readonly Plan[], json: boolean) {
+  constructor(plans: readonly MemberPlan[], json: boolean) {
     this.#plans = plans;
     this.#json = json;
   }
@@ -114,38 +115,38 @@ class DevCluster {
   async run(): Promise<number> {
     const ended = this.#plans.map((plan) => this.#start(plan));
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => this.#stop());
-    this.#followNpm();
+    this.#stopWithNpm();
     await Promise.all(ended);
     return this.#failed ? 1 : exitCode.ok;
   }
 
-  /** Resolves when the member has ended, for whatever reason. */
-  async #start(plan: Plan): Promise<void> {
-    // A group of its own: Ctrl-C reaches this process alone, which then stops its members in an orderly way, once.
+  /** Resolves when the member's process exits. */
+  async #start(plan: MemberPlan): Promise<void> {
+    // A separate process group keeps Ctrl-C from reaching the members, so that this process controls the shutdown.
     const child = fork(process.argv[1] ?? '', plan.arguments, {
       execArgv: [...nodeOptions, ...process.execArgv],
       stdio: ['ignore', 2, 2, 'ipc'],
       detached: true,
     });
     this.#children.set(plan.id, child);
-    child.on('message', (told: Told) => this.#told(plan, told));
+    child.on('message', (message: MemberMessage) => this.#handleMessage(plan, message));
     await new Promise<void>((resolve) => {
       child.once('exit', (code, signal) => {
         this.#children.delete(plan.id);
         this.#leaders.delete(plan.id);
-        if (!this.#stopping) this.#mourn(plan, signal ?? `exit code ${code}`);
+        if (!this.#stopping) this.#handleUnexpectedExit(plan, signal ?? `exit code ${code}`);
         resolve();
       });
     });
   }
 
-  #told(plan: Plan, told: Told): void {
-    if (told.event === 'leader') this.#leaders.set(plan.id, told.leader);
+  #handleMessage(plan: MemberPlan, message: MemberMessage): void {
+    if (message.event === 'leader') this.#leaders.set(plan.id, message.leader);
     const leader = this.#leaders.get(plan.id);
-    // The leader itself knows that it leads: from then on it serves.
+    // Only the leader's own report shows that it is ready to serve.
     if (leader !== plan.id) return;
     if (this.#announced) {
-      if (!this.#json) console.log(`Member ${leader} leads now.`);
+      if (!this.#json) console.log(`Member ${leader} is now the leader.`);
     } else if (this.#children.size === this.#plans.length) {
       this.#announced = true;
       this.#announce(leader);
@@ -162,11 +163,11 @@ class DevCluster {
     const flag = first === 'ws://127.0.0.1:7401' ? '' : ` --endpoints ${endpoints.join(',')}`;
     console.log(
       [
-        `A cluster of ${endpoints.length} is ready; member ${leader} leads.`,
+        `The ${endpoints.length}-member cluster is ready. Member ${leader} is the leader.`,
         ...this.#plans.map(({ clientUrl, id }) => `  member ${id}   ${clientUrl}`),
-        `Its dashboard, served by every member: ${first.replace('ws:', 'http:')}/`,
+        `Dashboard: ${first.replace('ws:', 'http:')}/`,
         '',
-        'Try, in another shell:',
+        'Try these in another terminal:',
         `  npx conclave put greeting hello${flag}`,
         `  npx conclave get greeting --json${flag}`,
         `  npx conclave watch --prefix g${flag}`,
@@ -176,22 +177,21 @@ class DevCluster {
     );
   }
 
-  #mourn(plan: Plan, how: string): void {
-    // None came up: there is no cluster to keep.
+  #handleUnexpectedExit(plan: MemberPlan, cause: string): void {
     if (!this.#announced) {
       this.#failed = true;
-      console.error(`member ${plan.id} ended before the cluster was ready: ${how}`);
+      console.error(`member ${plan.id} exited before the cluster was ready: ${cause}`);
       this.#stop();
       return;
     }
     const command = ['npx', 'conclave', ...plan.arguments].map((part) =>
       /[^\w./:=,-]/.test(part) ? JSON.stringify(part) : part,
     );
-    console.error(`member ${plan.id} has ended: ${how}. To start it again:\n  ${command.join(' ')}`);
+    console.error(`member ${plan.id} exited (${cause}). To restart it:\n  ${command.join(' ')}`);
   }
 
-  /** Under `npm start`, whoever kills npm means the cluster: it ends too, also when npm could not say so. */
-  #followNpm(): void {
+  /** Stops the cluster if `npm start` is killed before it can forward a signal. */
+  #stopWithNpm(): void {
     if (process.env['npm_lifecycle_event'] === undefined) return;
     const npm = process.ppid;
     const timer = setInterval(() => {
@@ -206,7 +206,7 @@ class DevCluster {
     for (const child of this.#children.values()) if (child.connected) child.disconnect();
     const timer = setTimeout(() => {
       for (const child of this.#children.values()) child.kill('SIGKILL');
-    }, stopPatienceMs);
+    }, shutdownTimeoutMs);
     timer.unref();
   }
 }

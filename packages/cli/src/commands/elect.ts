@@ -1,13 +1,20 @@
 import type { Command } from '../command.ts';
 import { UsageError } from '../exit.ts';
-import { holdOptions, holdWhile, priorityOption } from '../hold.ts';
-import { base64Option, keyOf } from '../key-argument.ts';
+import { acquireAndHold, holdOptions, priorityOption } from '../hold.ts';
+import { base64Option, parseKey } from '../key-argument.ts';
 
 export const elect: Command = {
   name: 'elect',
   usage: 'NAME VALUE [-- COMMAND …]',
-  summary:
-    'Stands for an election, first come first served among those of one --priority, publishes VALUE when it leads, and leads while COMMAND runs, or until it is interrupted. COMMAND gets TERM, then KILL, before somebody else can lead.',
+  summary: [
+    'Campaign in an election and run a command while leader.',
+    '',
+    'Candidates win in order of priority, then arrival. The winner publishes VALUE and leads until COMMAND exits or',
+    'this process is interrupted. COMMAND gets SIGTERM, then SIGKILL, before another candidate can win.',
+    '',
+    'Environment of COMMAND: CONCLAVE_ELECTION, CONCLAVE_FENCE',
+    'JSON: {name,fence}, on stderr if there is a COMMAND',
+  ].join('\n'),
   options: { ...priorityOption, ...base64Option, ...holdOptions },
   takesCommand: true,
   run: async (parsed) => {
@@ -15,12 +22,12 @@ export const elect: Command = {
     if (name === undefined || value === undefined || more.length > 0) {
       throw new UsageError('expected NAME VALUE [-- COMMAND …]');
     }
-    return holdWhile(parsed, {
+    return acquireAndHold(parsed, {
       command: 'elect',
       canTry: false,
       environment: { CONCLAVE_ELECTION: name },
       name,
-      obtain: async (client, options) => client.election(keyOf(parsed, name)).campaign(value, options),
+      acquire: async (client, options) => client.election(parseKey(parsed, name)).campaign(value, options),
       release: async (leadership, options) => leadership.resign(options),
     });
   },

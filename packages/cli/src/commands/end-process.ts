@@ -1,19 +1,18 @@
 import { exitCode } from '../exit.ts';
 
-/** A stop that has not ended by then hangs on a disk that answers nothing. Whatever was acknowledged is on disk already. */
-const stopPatienceMs = 10_000;
+/** Bounds a shutdown that is stuck on the disk. Exiting is safe because acknowledged writes are already durable. */
+const shutdownTimeoutMs = 10_000;
 
-/** Ends the process if the stop fails, or does not come to its end. */
-export function endProcess(
+/** Forces the process to exit if shutdown fails or times out. */
+export function guardShutdown(
   stopping: Promise<void>,
   exit: (code: number) => void = (code) => process.exit(code),
-  patienceMs: number = stopPatienceMs,
+  timeoutMs: number = shutdownTimeoutMs,
 ): void {
-  // It keeps nothing alive: a process without other work has ended.
   const timer = setTimeout(() => {
-    console.error(`conclave server: it has not stopped within ${patienceMs} ms, and ends all the same`);
+    console.error(`conclave server: shutdown timed out after ${timeoutMs} ms, exiting`);
     exit(exitCode.unavailable);
-  }, patienceMs).unref();
+  }, timeoutMs).unref();
   stopping.then(
     () => clearTimeout(timer),
     (error: unknown) => {

@@ -2,54 +2,66 @@ import { readFileSync } from 'node:fs';
 import type { Entry, Selector } from '@conclave/client';
 import {
   clientOptions,
-  consistencyOf,
   consistencyOption,
-  reasonOf,
+  parseConsistency,
+  parseReason,
+  parseTimeout,
   reasonOption,
-  timeoutOf,
   withClient,
 } from '../client.ts';
 import type { Arguments, Command, Option } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
-import { base64Option, keyOf } from '../key-argument.ts';
-import { complain, jsonEntry, jsonKey, printJson, printValue, sayCells, shownKey, shownValue } from '../output.ts';
+import { base64Option, parseKey } from '../key-argument.ts';
+import {
+  formatKey,
+  formatValue,
+  jsonEntry,
+  jsonKey,
+  printCells,
+  printError,
+  printJson,
+  printValue,
+} from '../output.ts';
 
 const maxRevision = Number.MAX_SAFE_INTEGER;
 
 export const selectorOptions: Readonly<Record<string, Option>> = {
-  prefix: { type: 'string', value: 'P', help: 'all keys that begin with P' },
-  all: { type: 'boolean', help: 'every key' },
+  prefix: { type: 'string', value: 'P', help: 'select keys that start with P' },
+  all: { type: 'boolean', help: 'select every key' },
 };
 
 export const put: Command = {
   name: 'put',
   usage: 'KEY VALUE',
-  summary: 'Writes a key. A VALUE of - is read from standard input.',
-  valueAt: 1,
+  summary: 'Set the value of a key.\n\nIf VALUE is -, it is read from stdin.',
+  allowEmptyAt: 1,
   options: {
     'if-revision': {
       type: 'string',
       value: 'N',
-      help: 'only if the key was last written at N; 0: only if it is not there',
+      help: 'write only if the key was last modified at revision N (0: only if absent)',
     },
     ...reasonOption,
     ...base64Option,
     ...clientOptions,
   },
   run: async (parsed) => {
-    const [key, value] = take(parsed, 2, 'KEY VALUE');
+    const [key, value] = expectArguments(parsed, 2, 'KEY VALUE');
     const ifRevision = parsed.number('if-revision', 0, maxRevision);
     const bytes = value === '-' ? new Uint8Array(readFileSync(0)) : value;
-    const options = { ...reasonOf(parsed), timeoutMs: timeoutOf(parsed) };
-    const done = await withClient(parsed, (client) =>
-      client.put(keyOf(parsed, key), bytes, ifRevision === undefined ? options : { ...options, ifRevision }),
+    const options = { ...parseReason(parsed), timeoutMs: parseTimeout(parsed) };
+    const result = await withClient(parsed, (client) =>
+      client.put(parseKey(parsed, key), bytes, ifRevision === undefined ? options : { ...options, ifRevision }),
     );
-    if (!done.ok) {
-      const present = done.current === null ? 'it is not there' : `it was last written at ${done.current.modRevision}`;
-      complain(`conclave put: ${key} was not written: ${present}`);
+    if (!result.ok) {
+      const reason =
+        result.current === null
+          ? 'it does not exist'
+          : `it was last modified at revision ${result.current.modRevision}`;
+      printError(`conclave put: ${key} was not written: ${reason}`);
       return exitCode.negative;
     }
-    if (parsed.flag('json')) printJson({ revision: done.revision });
+    if (parsed.flag('json')) printJson({ revision: result.revision });
     return exitCode.ok;
   },
 };
@@ -58,49 +70,51 @@ export const get: Command = {
   name: 'get',
   usage: 'KEY',
   summary: [
-    'Prints the value of a key. Exits with 1 when there is none.',
-    'Programs get the value exactly as it is stored. At a terminal, control characters are shown as \\uXXXX, and what is not UTF-8 as base64:….',
-    '--json: {key,keyEncoding?,value,encoding?,createRevision,modRevision,version}. An encoding is "base64", and is there if key or value is not UTF-8.',
+    'Print the value of a key.',
+    '',
+    'Exits with 1 if the key is not found. Piped output is the exact stored value. On a terminal, control characters',
+    'are escaped and binary values are shown as base64.',
+    'JSON: {key,keyEncoding?,value,encoding?,createRevision,modRevision,version}',
   ].join('\n'),
   options: {
-    revision: { type: 'string', value: 'N', help: 'as it was at this revision' },
+    revision: { type: 'string', value: 'N', help: 'read at revision N' },
     'if-modified-since': {
       type: 'string',
       value: 'N',
-      help: 'only if it was written after this revision; else it exits with 1, and prints {"unchanged":true} with --json',
+      help: 'exit with 1 unless modified after revision N (JSON: {"unchanged":true})',
     },
     ...consistencyOption,
     ...base64Option,
     ...clientOptions,
   },
   run: async (parsed) => {
-    const [key] = take(parsed, 1, 'KEY');
+    const [key] = expectArguments(parsed, 1, 'KEY');
     const ifModifiedSince = parsed.number('if-modified-since', 0, maxRevision);
-    if (ifModifiedSince !== undefined) return getSince(parsed, key, ifModifiedSince);
+    if (ifModifiedSince !== undefined) return getIfModified(parsed, key, ifModifiedSince);
     const revision = parsed.number('revision', 1, maxRevision);
-    const options = { consistency: consistencyOf(parsed), timeoutMs: timeoutOf(parsed) };
+    const options = { consistency: parseConsistency(parsed), timeoutMs: parseTimeout(parsed) };
     const entry = await withClient(parsed, (client) =>
-      client.get(keyOf(parsed, key), revision === undefined ? options : { ...options, revision }),
+      client.get(parseKey(parsed, key), revision === undefined ? options : { ...options, revision }),
     );
     return printEntry(parsed, key, entry);
   },
 };
 
-async function getSince(parsed: Arguments, key: string, ifModifiedSince: number): Promise<number> {
+async function getIfModified(parsed: Arguments, key: string, ifModifiedSince: number): Promise<number> {
   if (parsed.has('revision') || parsed.has('consistency')) {
-    throw new UsageError('--if-modified-since asks for what is now: it goes with neither --revision nor --consistency');
+    throw new UsageError('--if-modified-since cannot be combined with --revision or --consistency');
   }
-  const options = { timeoutMs: timeoutOf(parsed), ifModifiedSince };
-  const entry = await withClient(parsed, async (client) => client.get(keyOf(parsed, key), options));
+  const options = { timeoutMs: parseTimeout(parsed), ifModifiedSince };
+  const entry = await withClient(parsed, async (client) => client.get(parseKey(parsed, key), options));
   if (entry !== 'unchanged') return printEntry(parsed, key, entry);
   if (parsed.flag('json')) printJson({ unchanged: true });
-  else complain(`conclave get: ${key} was not written since revision ${ifModifiedSince}`);
+  else printError(`conclave get: ${key} has not changed since revision ${ifModifiedSince}`);
   return exitCode.negative;
 }
 
 function printEntry(parsed: Arguments, key: string, entry: Entry | null): number {
   if (entry === null) {
-    complain(`conclave get: there is no key ${key}`);
+    printError(`conclave get: key ${key} not found`);
     return exitCode.negative;
   }
   if (parsed.flag('json')) printJson(jsonEntry(entry));
@@ -111,29 +125,29 @@ function printEntry(parsed: Arguments, key: string, entry: Entry | null): number
 export const list: Command = {
   name: 'list',
   usage: '[PREFIX]',
-  summary: 'Lists keys and values, in the order of the keys.',
+  summary: 'List keys and values in key order.',
   options: {
-    prefix: { type: 'string', value: 'P', help: 'only keys that begin with P' },
-    limit: { type: 'string', value: 'N', help: 'at most so many' },
-    reverse: { type: 'boolean', help: 'from the last key to the first' },
-    'keys-only': { type: 'boolean', help: 'without values' },
-    count: { type: 'boolean', help: 'only how many there are' },
+    prefix: { type: 'string', value: 'P', help: 'list only keys that start with P' },
+    limit: { type: 'string', value: 'N', help: 'maximum number of keys' },
+    reverse: { type: 'boolean', help: 'list in descending order' },
+    'keys-only': { type: 'boolean', help: 'omit values' },
+    count: { type: 'boolean', help: 'print only the number of keys' },
     ...consistencyOption,
     ...base64Option,
     ...clientOptions,
   },
   run: async (parsed) => {
     if (parsed.positionals.length + (parsed.has('prefix') ? 1 : 0) > 1) {
-      throw new UsageError('list takes one PREFIX at most');
+      throw new UsageError('expected at most one PREFIX');
     }
     const prefix = parsed.text('prefix') ?? parsed.positionals[0];
-    const selector = prefix === undefined ? ({ all: true } as const) : { prefix: keyOf(parsed, prefix) };
+    const selector = prefix === undefined ? ({ all: true } as const) : { prefix: parseKey(parsed, prefix) };
     const limit = parsed.number('limit', 1, maxRevision);
     const json = parsed.flag('json');
     const keysOnly = parsed.flag('keys-only');
     const common = {
-      consistency: consistencyOf(parsed),
-      timeoutMs: timeoutOf(parsed),
+      consistency: parseConsistency(parsed),
+      timeoutMs: parseTimeout(parsed),
       reverse: parsed.flag('reverse'),
     };
     const options = limit === undefined ? common : { ...common, limit };
@@ -153,9 +167,9 @@ export const list: Command = {
         });
       } else {
         for (const { keyBytes, value } of entries) {
-          sayCells(keysOnly ? [shownKey(keyBytes)] : [shownKey(keyBytes), shownValue(value)]);
+          printCells(keysOnly ? [formatKey(keyBytes)] : [formatKey(keyBytes), formatValue(value)]);
         }
-        if (more) console.error('there are more');
+        if (more) console.error('output truncated: more keys match');
       }
       return exitCode.ok;
     });
@@ -165,7 +179,7 @@ export const list: Command = {
 export const remove: Command = {
   name: 'delete',
   usage: 'KEY | --prefix P | --all',
-  summary: 'Deletes a key, all that begin with P, or every key. Exits with 1 when there was none.',
+  summary: 'Delete one or more keys.\n\nExits with 1 if no key matches.',
   options: {
     ...selectorOptions,
     ...reasonOption,
@@ -173,8 +187,8 @@ export const remove: Command = {
     ...clientOptions,
   },
   run: async (parsed) => {
-    const selector = chosen(parsed);
-    const options = { ...reasonOf(parsed), timeoutMs: timeoutOf(parsed) };
+    const selector = parseSelector(parsed);
+    const options = { ...parseReason(parsed), timeoutMs: parseTimeout(parsed) };
     const { deleted, revision } = await withClient(parsed, (client) => client.delete(selector, options));
     if (parsed.flag('json')) printJson({ revision, deleted });
     else console.log(`${deleted} deleted`);
@@ -182,23 +196,23 @@ export const remove: Command = {
   },
 };
 
-/** Returns what a KEY, `--prefix` or `--all` selects. Exactly one of them must be given. */
-export function chosen(parsed: Arguments): Selector {
+export function parseSelector(parsed: Arguments): Selector {
   const prefix = parsed.text('prefix');
   const [key, ...more] = parsed.positionals;
   if (more.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(more[0])}`);
   const choices: Selector[] = [];
-  if (key !== undefined) choices.push({ key: keyOf(parsed, key) });
-  if (prefix !== undefined) choices.push({ prefix: keyOf(parsed, prefix) });
+  if (key !== undefined) choices.push({ key: parseKey(parsed, key) });
+  if (prefix !== undefined) choices.push({ prefix: parseKey(parsed, prefix) });
   if (parsed.flag('all')) choices.push({ all: true });
   const [choice] = choices;
-  if (choice === undefined || choices.length > 1) throw new UsageError('give either a KEY, --prefix P or --all');
+  if (choice === undefined || choices.length > 1)
+    throw new UsageError('expected exactly one of KEY, --prefix P or --all');
   return choice;
 }
 
-function take(parsed: Arguments, count: 1, usage: string): readonly [string];
-function take(parsed: Arguments, count: 2, usage: string): readonly [string, string];
-function take({ positionals }: Arguments, count: number, usage: string): readonly string[] {
+function expectArguments(parsed: Arguments, count: 1, usage: string): readonly [string];
+function expectArguments(parsed: Arguments, count: 2, usage: string): readonly [string, string];
+function expectArguments({ positionals }: Arguments, count: number, usage: string): readonly string[] {
   if (positionals.length !== count) {
     throw new UsageError(`expected ${usage}, got ${positionals.length} arguments`);
   }

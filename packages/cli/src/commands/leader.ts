@@ -1,46 +1,48 @@
 import type { Client } from '@conclave/client';
-import { ConclaveError, clientOptions, timeoutOf, withClient } from '../client.ts';
-import { type Command, integerOf } from '../command.ts';
+import { ConclaveError, clientOptions, parseTimeout, withClient } from '../client.ts';
+import { type Command, parseInteger } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
 import { printJson } from '../output.ts';
 
 export const leader: Command = {
   name: 'leader',
   usage: 'transfer [ID]',
-  summary: 'Hands leadership to member ID, or to the voter that lacks least. Writes wait meanwhile; none is refused.',
+  summary:
+    'Transfer Raft leadership to another member.\n\nID defaults to the most up-to-date voter. Writes are queued during the transfer.',
   options: { ...clientOptions },
   run: async (parsed) => {
-    const [action, id, ...more] = parsed.positionals;
-    if (action !== 'transfer' || more.length > 0) throw new UsageError('leader transfer [ID]');
-    const to = id === undefined ? null : integerOf('ID', id, 1);
-    const timeoutMs = timeoutOf(parsed);
-    const { already, leader: leads } = await withClient(parsed, (client) => transfer(client, to, timeoutMs));
-    if (parsed.flag('json')) printJson({ leader: leads });
-    else console.log(`member ${leads} leads${already ? ' already' : ''}`);
+    const [subcommand, id, ...more] = parsed.positionals;
+    if (subcommand !== 'transfer' || more.length > 0) throw new UsageError('usage: conclave leader transfer [ID]');
+    const to = id === undefined ? null : parseInteger('ID', id, 1);
+    const timeoutMs = parseTimeout(parsed);
+    const { wasLeader, leader: leaderId } = await withClient(parsed, (client) => transfer(client, to, timeoutMs));
+    if (parsed.flag('json')) printJson({ leader: leaderId });
+    else console.log(`member ${leaderId} is ${wasLeader ? 'already' : 'now'} the leader`);
     return exitCode.ok;
   },
 };
 
-interface Transferred {
+interface TransferResult {
   readonly leader: number;
-  /** There was nothing to do. */
-  readonly already: boolean;
+  readonly wasLeader: boolean;
 }
 
-async function transfer(client: Client, to: number | null, timeoutMs: number): Promise<Transferred> {
+async function transfer(client: Client, to: number | null, timeoutMs: number): Promise<TransferResult> {
   try {
-    return { ...(await client.transferLeader(to, { timeoutMs })), already: false };
+    return { ...(await client.transferLeader(to, { timeoutMs })), wasLeader: false };
   } catch (error) {
     if (to === null || !ConclaveError.is(error, 'INVALID_ARGUMENT')) throw error;
-    const { leader: leads, members } = await client.status({ timeoutMs });
-    if (leads === to) return { leader: to, already: true };
-    const meant = members.find((member) => member.id === to);
-    if (meant === undefined) {
+    const { leader: leaderId, members } = await client.status({ timeoutMs });
+    if (leaderId === to) return { leader: to, wasLeader: true };
+    const target = members.find((member) => member.id === to);
+    if (target === undefined) {
       const ids = members.map((member) => member.id).join(', ');
-      throw new UsageError(`there is no member ${to}, only ${ids}; member ${leads} leads on`, { cause: error });
+      throw new UsageError(`member ${to} not found (members: ${ids}); member ${leaderId} is still the leader`, {
+        cause: error,
+      });
     }
-    if (meant.role === 'learner') {
-      throw new UsageError(`member ${to} is a learner, and only voters lead; member ${leads} leads on`, {
+    if (target.role === 'learner') {
+      throw new UsageError(`member ${to} is a learner and cannot lead; member ${leaderId} is still the leader`, {
         cause: error,
       });
     }

@@ -10,71 +10,77 @@ import {
   renewLease,
   revokeLease,
 } from '@conclave/client/admin';
-import { clientOptions, reasonOf, reasonOption, timeoutOf, withClient } from '../client.ts';
+import { clientOptions, parseReason, parseTimeout, reasonOption, withClient } from '../client.ts';
 import type { Arguments, Command } from '../command.ts';
-import { onEndSignal } from '../end-signals.ts';
+import { onTerminationSignal } from '../end-signals.ts';
 import { exitCode, UsageError } from '../exit.ts';
-import { complain, jsonKey, printJson, printTable, say, shownKey } from '../output.ts';
-import { actionOf, takeId, takeNothing } from './actions.ts';
+import { formatKey, jsonKey, printError, printJson, printLine, printTable } from '../output.ts';
+import { expectId, expectNoArguments, runSubcommand } from './actions.ts';
 
 const minTtlMs = 1_000;
 const maxTtlMs = 300_000;
-/** Renewals to one time to live: one may be lost, and the next one comes in time. */
+/** Three renewals per TTL let the lease survive one lost renewal. */
 const renewalsPerTtl = 3;
 
 export const lease: Command = {
   name: 'lease',
   usage: 'grant --ttl-ms MS | keepalive ID | revoke ID | list | show ID',
   summary: [
-    'Leases that no session is behind: keys put under one are deleted when it ends.',
-    '  grant      a new one                  --json: {id,ttlMs}',
-    '  keepalive  renews it until it is interrupted, or once with --once',
-    '                                        --json: a line {id,ttlMs} for each renewal; exits with 1 when it has ended',
-    '  revoke     ends it now                --json: {id,revoked}; exits with 1 when there is none',
-    '  list       all of them                --json: {leases:[LEASE]}',
-    '  show       one of them                --json: LEASE, with attached:[{key,keyEncoding?}] if --keys; exits with 1 when there is none',
-    'LEASE: {id,ttlMs,remainingMs,keys}: how much time it has left without another renewal, how many keys end with it.',
+    'Manage standalone leases.',
+    '',
+    '  grant      Create a lease                    JSON: {id,ttlMs}',
+    '  keepalive  Renew a lease until interrupted   JSON: {id,ttlMs} per renewal',
+    '  revoke     Revoke a lease                    JSON: {id,revoked}',
+    '  list       List leases                       JSON: {leases:[{id,ttlMs,remainingMs,keys}]}',
+    '  show       Show a lease                      JSON: {id,ttlMs,remainingMs,keys,attached?:[{key,keyEncoding?}]}',
+    '',
+    'Attached keys are deleted when a lease expires or is revoked. Exits with 1 if the lease is not found.',
   ].join('\n'),
   options: {
-    'ttl-ms': { type: 'string', value: 'MS', help: 'grant: without a renewal for so long it ends, never sooner' },
-    keys: { type: 'boolean', help: 'show: the keys, too' },
-    once: { type: 'boolean', help: 'keepalive: one renewal' },
+    'ttl-ms': { type: 'string', value: 'MS', help: 'grant: time to live' },
+    keys: { type: 'boolean', help: 'show: list the attached keys' },
+    once: { type: 'boolean', help: 'keepalive: renew once and exit' },
     ...reasonOption,
     ...clientOptions,
   },
-  run: async (parsed) => actionOf('lease', { grant, keepalive, revoke, list, show }, parsed)(parsed),
+  run: async (parsed) => runSubcommand({ grant, keepalive, revoke, list, show }, parsed),
 };
 
 async function grant(parsed: Arguments): Promise<number> {
-  takeNothing('lease', parsed);
+  expectNoArguments('lease', parsed);
   const ttlMs = parsed.number('ttl-ms', minTtlMs, maxTtlMs);
-  if (ttlMs === undefined) throw new UsageError('lease grant: --ttl-ms is missing');
-  const options = { ttlMs, timeoutMs: timeoutOf(parsed), ...reasonOf(parsed) };
+  if (ttlMs === undefined) throw new UsageError('grant requires --ttl-ms MS');
+  const options = { ttlMs, timeoutMs: parseTimeout(parsed), ...parseReason(parsed) };
   const id = await withClient(parsed, async (client) => grantLease(client, options));
   if (parsed.flag('json')) printJson({ id, ttlMs });
-  else say(`${id}`);
+  else printLine(`${id}`);
   return exitCode.ok;
 }
 
 async function keepalive(parsed: Arguments): Promise<number> {
-  const id = takeId('lease', parsed);
+  const id = expectId('lease', parsed);
   return withClient(parsed, async (client) => {
-    const known = await inspectLease(client, id, { timeoutMs: timeoutOf(parsed) });
-    if (known === null || known.isSession) return absent(id, known);
-    return renewWhileWanted(parsed, client, id, known.ttlMs);
+    const known = await inspectLease(client, id, { timeoutMs: parseTimeout(parsed) });
+    if (known === null || known.isSession) return reportNotFound(id, known);
+    return renewUntilInterrupted(parsed, client, id, known.ttlMs);
   });
 }
 
-async function renewWhileWanted(parsed: Arguments, client: Client, id: number, wholeMs: number): Promise<number> {
+async function renewUntilInterrupted(
+  parsed: Arguments,
+  client: Client,
+  id: number,
+  fullTtlMs: number,
+): Promise<number> {
   const interrupted = new AbortController();
   const interrupt = (): void => interrupted.abort();
-  onEndSignal(interrupt);
+  onTerminationSignal(interrupt);
   for (;;) {
-    // A cluster without a leader for a moment is waited for, as long as the lease may live.
-    const ttlMs = await renewLease(client, id, { timeoutMs: parsed.flag('once') ? timeoutOf(parsed) : wholeMs });
-    if (ttlMs === null) return absent(id, null);
+    // Wait up to a full TTL, to ride out an election.
+    const ttlMs = await renewLease(client, id, { timeoutMs: parsed.flag('once') ? parseTimeout(parsed) : fullTtlMs });
+    if (ttlMs === null) return reportNotFound(id, null);
     if (parsed.flag('json')) printJson({ id, ttlMs });
-    else say(`lease ${id} lives for another ${ttlMs} ms`);
+    else printLine(`lease ${id} renewed for ${ttlMs} ms`);
     if (parsed.flag('once')) return exitCode.ok;
     await sleep(ttlMs / renewalsPerTtl, undefined, { signal: interrupted.signal }).catch(() => {});
     if (interrupted.signal.aborted) return exitCode.ok;
@@ -82,48 +88,48 @@ async function renewWhileWanted(parsed: Arguments, client: Client, id: number, w
 }
 
 async function revoke(parsed: Arguments): Promise<number> {
-  const id = takeId('lease', parsed);
-  const timeoutMs = timeoutOf(parsed);
+  const id = expectId('lease', parsed);
+  const timeoutMs = parseTimeout(parsed);
   return withClient(parsed, async (client) => {
     const known = await inspectLease(client, id, { timeoutMs });
-    if (known !== null && known.isSession) return absent(id, known);
-    const revoked = await revokeLease(client, id, { timeoutMs, ...reasonOf(parsed) });
+    if (known !== null && known.isSession) return reportNotFound(id, known);
+    const revoked = await revokeLease(client, id, { timeoutMs, ...parseReason(parsed) });
     if (parsed.flag('json')) printJson({ id, revoked });
-    else if (revoked) say(`lease ${id} is revoked`);
-    return revoked ? exitCode.ok : absent(id, null);
+    else if (revoked) printLine(`lease ${id} revoked`);
+    return revoked ? exitCode.ok : reportNotFound(id, null);
   });
 }
 
 async function list(parsed: Arguments): Promise<number> {
-  takeNothing('lease', parsed);
-  const timeoutMs = timeoutOf(parsed);
+  expectNoArguments('lease', parsed);
+  const timeoutMs = parseTimeout(parsed);
   const leases = await withClient(parsed, async (client) => {
     const found: LeaseInfo[] = [];
-    for await (const one of listLeases(client, { timeoutMs })) if (!one.isSession) found.push(one);
+    for await (const info of listLeases(client, { timeoutMs })) if (!info.isSession) found.push(info);
     const ids = found.map(({ id }) => id);
     const left = await leaseTimesLeft(client, ids, { timeoutMs });
-    // What has ended meanwhile is not there any more.
-    return found.flatMap((one, at): Living[] => {
+    // Skip leases that expired between the two requests.
+    return found.flatMap((info, at): LiveLease[] => {
       const remainingMs = left[at] ?? null;
-      return remainingMs === null ? [] : [{ ...one, remainingMs }];
+      return remainingMs === null ? [] : [{ ...info, remainingMs }];
     });
   });
   if (parsed.flag('json')) printJson({ leases: leases.map(jsonLease) });
   else {
     const rows = leases.map(({ id, keys, remainingMs, ttlMs }) => [id, ttlMs, remainingMs, keys].map(String));
-    printTable([['ID', 'TTL MS', 'LEFT MS', 'KEYS'], ...rows]);
+    printTable([['ID', 'TTL MS', 'REMAINING MS', 'KEYS'], ...rows]);
   }
   return exitCode.ok;
 }
 
 async function show(parsed: Arguments): Promise<number> {
-  const id = takeId('lease', parsed);
-  const timeoutMs = timeoutOf(parsed);
+  const id = expectId('lease', parsed);
+  const timeoutMs = parseTimeout(parsed);
   return withClient(parsed, async (client) => {
     const found = await inspectLease(client, id, { timeoutMs });
-    if (found === null || found.isSession) return absent(id, found);
+    if (found === null || found.isSession) return reportNotFound(id, found);
     const [remainingMs = null] = await leaseTimesLeft(client, [id], { timeoutMs });
-    if (remainingMs === null) return absent(id, null);
+    if (remainingMs === null) return reportNotFound(id, null);
     const attached: Uint8Array[] = [];
     if (parsed.flag('keys')) {
       for await (const key of listLeaseKeys(client, id, { timeoutMs })) attached.push(key);
@@ -134,23 +140,23 @@ async function show(parsed: Arguments): Promise<number> {
       printTable([
         ['lease', `${id}`],
         ['ttl', `${found.ttlMs} ms`],
-        ['left', `${remainingMs} ms`],
+        ['remaining', `${remainingMs} ms`],
         ['keys', `${found.keys}`],
-        ...attached.map((key) => ['', shownKey(key)]),
+        ...attached.map((key) => ['', formatKey(key)]),
       ]);
     }
     return exitCode.ok;
   });
 }
 
-type Living = LeaseInfo & { readonly remainingMs: number };
+type LiveLease = LeaseInfo & { readonly remainingMs: number };
 
-function jsonLease({ id, keys, remainingMs, ttlMs }: Living): Readonly<Record<string, unknown>> {
+function jsonLease({ id, keys, remainingMs, ttlMs }: LiveLease): Readonly<Record<string, unknown>> {
   return { id, ttlMs, remainingMs, keys };
 }
 
-function absent(id: number, found: LeaseInfo | null): number {
-  const why = found === null ? 'there is no such lease' : 'it is a session: `conclave session` knows it';
-  complain(`conclave lease: ${id}: ${why}`);
+function reportNotFound(id: number, found: LeaseInfo | null): number {
+  const message = found === null ? `lease ${id} not found` : `${id} is a session, use \`conclave session\``;
+  printError(`conclave lease: ${message}`);
   return exitCode.negative;
 }

@@ -1,34 +1,33 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client, ClusterStatus } from '@conclave/client';
-import { addMember as putOnRecord, listMembers as recordedMembers, setMemberRole } from '@conclave/client/admin';
+import { addMember, listMembers, setMemberRole } from '@conclave/client/admin';
 import type { Progress } from '@conclave/server';
-import { endpointsOf, reasonOf, timeoutOf, withClient } from '../client.ts';
+import { parseEndpoints, parseReason, parseTimeout, withClient } from '../client.ts';
 import { surveyCluster } from '../cluster-survey.ts';
-import { type Arguments, integerOf } from '../command.ts';
+import { type Arguments, parseInteger } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
-import { complain, printJson, printTable } from '../output.ts';
+import { printError, printJson, printTable } from '../output.ts';
 import { withProgress } from '../progress-line.ts';
-import { stillLacking } from '../still-lacking.ts';
+import { describeCatchUp } from '../still-lacking.ts';
 
-/** How often the cluster is asked whether what is waited for has come. */
 const pollMs = 200;
-/** A new member is to be started, to receive all there is, and to catch up. */
+/** Long enough for an operator to start the new member and for it to catch up. */
 const waitTimeoutMs = 600_000;
 const maxTimeoutMs = 3_600_000;
 const maxMemberId = 2 ** 32 - 1;
 
 type Role = 'voter' | 'learner' | 'removed';
 
-export async function listMembers(parsed: Arguments): Promise<number> {
-  take(parsed, 0, 'list');
-  const timeoutMs = timeoutOf(parsed);
-  await using survey = await surveyCluster(endpointsOf(parsed), timeoutMs);
+export async function list(parsed: Arguments): Promise<number> {
+  expectArguments(parsed, 0, 'list');
+  const timeoutMs = parseTimeout(parsed);
+  await using survey = await surveyCluster(parseEndpoints(parsed), timeoutMs);
   const { client, status } = survey;
-  const recorded = await recordedMembers(client, { timeoutMs });
-  const lacking = await stillLacking(client, status, timeoutMs);
+  const recorded = await listMembers(client, { timeoutMs });
+  const catchUp = await describeCatchUp(client, status, timeoutMs);
   const members = recorded.members
-    .map((one) => ({ ...one, found: status.members.find(({ id }) => id === one.id) }))
-    // Who is removed and not gone yet is shown.
+    .map((record) => ({ ...record, found: status.members.find(({ id }) => id === record.id) }))
+    // Keep showing a removed member until it has left the Raft configuration.
     .filter(({ found, role }) => role !== 'removed' || found !== undefined)
     .map(({ clientUrl, found, id, name, peerUrl, role: wanted }) => {
       return { id, name, wanted, standing: found?.standing ?? null, role: found?.role ?? null, clientUrl, peerUrl };
@@ -38,7 +37,7 @@ export async function listMembers(parsed: Arguments): Promise<number> {
     return exitCode.ok;
   }
   printTable([
-    ['ID', 'NAME', 'WANTED', 'IS', 'ROLE', 'CLIENTS', 'PEERS', 'CATCHES UP'],
+    ['ID', 'NAME', 'DESIRED', 'CURRENT', 'ROLE', 'CLIENT URL', 'PEER URL', 'CATCH-UP'],
     ...members.map(({ clientUrl, id, name, peerUrl, role, standing, wanted }) => [
       `${id}`,
       name,
@@ -47,145 +46,149 @@ export async function listMembers(parsed: Arguments): Promise<number> {
       role ?? '-',
       clientUrl,
       peerUrl,
-      lacking.get(id) ?? '-',
+      catchUp.get(id) ?? '-',
     ]),
   ]);
   return exitCode.ok;
 }
 
-export async function addMember(parsed: Arguments): Promise<number> {
-  const [urls] = take(parsed, 1, 'add CLIENT_URL,PEER_URL');
+export async function add(parsed: Arguments): Promise<number> {
+  const [urls] = expectArguments(parsed, 1, 'add CLIENT_URL,PEER_URL');
   const role = parsed.flag('learner') ? 'learner' : 'voter';
   return withClient(parsed, async (client) => {
-    const member = await add(client, parsed, urls, role);
+    const memberId = await register(client, parsed, urls, role);
     if (!parsed.flag('wait')) return exitCode.ok;
-    if (!(await comesTrue(client, parsed, member, role))) return exitCode.unavailable;
-    if (!parsed.flag('json')) complain(`Member ${member} ${doneBy[role]}.`);
+    if (!(await waitForRole(client, parsed, memberId, role))) return exitCode.unavailable;
+    if (!parsed.flag('json')) printError(`Member ${memberId} ${roleMessages[role]}.`);
     return exitCode.ok;
   });
 }
 
-/** Prints the token as soon as it is there: whoever waits behind us can start the member with it. Answers the new id. */
-async function add(client: Client, parsed: Arguments, urls: string, role: 'voter' | 'learner'): Promise<number> {
+/** Returns the new member's ID. Prints the join token right away, so the member can be started during `--wait`. */
+async function register(client: Client, parsed: Arguments, urls: string, role: 'voter' | 'learner'): Promise<number> {
   const [clientUrl, peerUrl] = parseUrls(urls);
   const name = parsed.text('name');
-  const { id: member, token } = await putOnRecord(client, {
+  const { id: memberId, token } = await addMember(client, {
     clientUrl,
     peerUrl,
     role,
     ...(name === undefined ? {} : { name }),
-    timeoutMs: timeoutOf(parsed),
-    ...reasonOf(parsed),
+    timeoutMs: parseTimeout(parsed),
+    ...parseReason(parsed),
   });
   if (parsed.flag('json')) {
-    printJson({ id: member, token });
+    printJson({ id: memberId, token });
   } else {
     console.log(token);
     console.error(
-      `Member ${member} is on record. To run it: conclave server --data DIR --join TOKEN\nWho has the token can take its place: keep it as you keep the data.`,
+      `Member ${memberId} added. Start it with: conclave server --data DIR --join TOKEN\nKeep the token secret: anyone who has it can join as this member.`,
     );
   }
-  return member;
+  return memberId;
 }
 
-export async function updateMember(parsed: Arguments): Promise<number> {
-  const [id] = take(parsed, 1, 'update ID');
-  const member = parseId(id);
+export async function update(parsed: Arguments): Promise<number> {
+  const [id] = expectArguments(parsed, 1, 'update ID');
+  const memberId = parseId(id);
   const name = parsed.text('name') ?? null;
   const [clientUrl, peerUrl] = [parsed.text('client-url') ?? null, parsed.text('peer-url') ?? null];
   if (name === null && clientUrl === null && peerUrl === null) {
-    throw new UsageError('member update: at least one of --name, --client-url and --peer-url');
+    throw new UsageError('update requires --name, --client-url or --peer-url');
   }
-  const operation = { type: 'memberUpdate', member, name, clientUrl, peerUrl } as const;
-  const options = { timeoutMs: timeoutOf(parsed), ...reasonOf(parsed) };
+  const operation = { type: 'memberUpdate', member: memberId, name, clientUrl, peerUrl } as const;
+  const options = { timeoutMs: parseTimeout(parsed), ...parseReason(parsed) };
   const { changed } = await withClient(parsed, async (client) => client.perform(operation, options));
-  if (parsed.flag('json')) printJson({ id: member, changed });
-  else console.log(changed ? `member ${member} is updated` : `member ${member} was so already`);
+  if (parsed.flag('json')) printJson({ id: memberId, changed });
+  else console.log(changed ? `member ${memberId} updated` : `member ${memberId} unchanged`);
   return exitCode.ok;
 }
 
-const doneBy: Readonly<Record<Role, string>> = { voter: 'votes', learner: 'is a learner', removed: 'is removed' };
+const roleMessages: Readonly<Record<Role, string>> = {
+  voter: 'is a voter',
+  learner: 'is a learner',
+  removed: 'has been removed',
+};
 
 export async function setRole(parsed: Arguments, role: Role): Promise<number> {
-  const [id] = take(parsed, 1, `${parsed.positionals[0]} ID`);
-  const member = parseId(id);
+  const [id] = expectArguments(parsed, 1, `${parsed.positionals[0]} ID`);
+  const memberId = parseId(id);
   return withClient(parsed, async (client) => {
-    const changed = await assign(client, parsed, member, role);
-    if (parsed.flag('wait') && !(await comesTrue(client, parsed, member, role))) return exitCode.unavailable;
-    if (parsed.flag('json')) printJson({ id: member, changed });
-    else if (parsed.flag('wait')) console.log(`member ${member} ${doneBy[role]}`);
-    else console.log(`member ${member} is to be ${role}${changed ? '' : ', as it was already'}`);
+    const changed = await assign(client, parsed, memberId, role);
+    if (parsed.flag('wait') && !(await waitForRole(client, parsed, memberId, role))) return exitCode.unavailable;
+    if (parsed.flag('json')) printJson({ id: memberId, changed });
+    else if (parsed.flag('wait')) console.log(`member ${memberId} ${roleMessages[role]}`);
+    else console.log(`member ${memberId}: desired role ${changed ? 'set to' : 'is already'} ${role}`);
     return exitCode.ok;
   });
 }
 
-export async function replaceMember(parsed: Arguments): Promise<number> {
-  const [id, urls] = take(parsed, 2, 'replace ID CLIENT_URL,PEER_URL');
+export async function replace(parsed: Arguments): Promise<number> {
+  const [id, urls] = expectArguments(parsed, 2, 'replace ID CLIENT_URL,PEER_URL');
   const old = parseId(id);
   return withClient(parsed, async (client) => {
-    const { members } = await recordedMembers(client, { timeoutMs: timeoutOf(parsed) });
-    const known = members.find((one) => one.id === old && one.role !== 'removed');
+    const { members } = await listMembers(client, { timeoutMs: parseTimeout(parsed) });
+    const known = members.find((record) => record.id === old && record.role !== 'removed');
     if (known === undefined) {
-      console.error(`conclave member: there is no member ${old}`);
+      console.error(`conclave member: member ${old} not found`);
       return exitCode.negative;
     }
     const role = known.role === 'learner' ? 'learner' : 'voter';
-    const next = await add(client, parsed, urls, role);
-    if (!(await comesTrue(client, parsed, next, role))) {
-      console.error(`then \`conclave member remove ${old}\` completes the replacement`);
+    const next = await register(client, parsed, urls, role);
+    if (!(await waitForRole(client, parsed, next, role))) {
+      console.error(`Once member ${next} has caught up, finish with \`conclave member remove ${old}\`.`);
       return exitCode.unavailable;
     }
     await assign(client, parsed, old, 'removed');
-    if (!(await comesTrue(client, parsed, old, 'removed'))) return exitCode.unavailable;
+    if (!(await waitForRole(client, parsed, old, 'removed'))) return exitCode.unavailable;
     if (parsed.flag('json')) printJson({ id: next, replaced: old });
     else console.log(`member ${next} has replaced member ${old}`);
     return exitCode.ok;
   });
 }
 
-async function assign(client: Client, parsed: Arguments, member: number, role: Role): Promise<boolean> {
-  const options = { timeoutMs: timeoutOf(parsed), ...reasonOf(parsed) };
-  return setMemberRole(client, member, role, options);
+async function assign(client: Client, parsed: Arguments, memberId: number, role: Role): Promise<boolean> {
+  const options = { timeoutMs: parseTimeout(parsed), ...parseReason(parsed) };
+  return setMemberRole(client, memberId, role, options);
 }
 
-/** False: not in time, and says so. */
-async function comesTrue(client: Client, parsed: Arguments, member: number, role: Role): Promise<boolean> {
+/** Polls until the member has the role. On timeout, prints an error and returns false. */
+async function waitForRole(client: Client, parsed: Arguments, memberId: number, role: Role): Promise<boolean> {
   const timeoutMs = parsed.number('timeout-ms', 1, maxTimeoutMs, waitTimeoutMs);
-  const isSo = await withProgress(parsed, async (onProgress) => {
+  const hasRole = await withProgress(parsed, async (onProgress) => {
     const deadlineMs = performance.now() + timeoutMs;
     for (;;) {
       const leftMs = deadlineMs - performance.now();
       if (leftMs <= 0) return false;
       const { leader, members } = await client.status({ timeoutMs: leftMs });
-      const found = members.find(({ id }) => id === member);
+      const found = members.find(({ id }) => id === memberId);
       if (role === 'removed' ? found === undefined : found?.standing === role) return true;
       const total = members.find(({ id }) => id === leader)?.commit ?? null;
-      onProgress?.(role === 'removed' ? leaving(member) : catchingUp(member, found, total));
+      onProgress?.(role === 'removed' ? removalProgress(memberId) : catchUpProgress(memberId, found, total));
       await sleep(Math.min(pollMs, leftMs));
     }
   });
-  if (isSo) return true;
-  const why = 'it is on record, and the leader goes on with it: `conclave member list` shows how far it is';
-  console.error(`conclave member: within ${timeoutMs} ms member ${member} was not yet so; ${why}`);
+  if (hasRole) return true;
+  console.error(`conclave member: timed out after ${timeoutMs} ms waiting for member ${memberId}`);
+  console.error('The change continues in the background. Follow it with `conclave member list`.');
   return false;
 }
 
-function leaving(member: number): Progress {
-  return { phase: `member ${member} leaves`, done: 0, total: null, unit: 'entries' };
+function removalProgress(memberId: number): Progress {
+  return { phase: `removing member ${memberId}`, done: 0, total: null, unit: 'entries' };
 }
 
-function catchingUp(
-  member: number,
+function catchUpProgress(
+  memberId: number,
   found: ClusterStatus['members'][number] | undefined,
   total: number | null,
 ): Progress {
-  const isHere = found !== undefined && found.role !== 'unreachable';
-  const phase = isHere ? `member ${member} catches up` : `waiting for member ${member} to be started`;
-  return { phase, done: isHere ? (found.applied ?? 0) : 0, total, unit: 'entries' };
+  const isReachable = found !== undefined && found.role !== 'unreachable';
+  const phase = isReachable ? `member ${memberId} is catching up` : `waiting for member ${memberId} to start`;
+  return { phase, done: isReachable ? (found.applied ?? 0) : 0, total, unit: 'entries' };
 }
 
-/** Behind the name of the action. */
-function take<N extends 0 | 1 | 2>(
+/** Returns exactly `count` arguments following the subcommand. */
+function expectArguments<N extends 0 | 1 | 2>(
   { positionals }: Arguments,
   count: N,
   usage: string,
@@ -196,11 +199,13 @@ function take<N extends 0 | 1 | 2>(
 }
 
 function parseId(text: string): number {
-  return integerOf('ID', text, 1, maxMemberId);
+  return parseInteger('ID', text, 1, maxMemberId);
 }
 
 function parseUrls(text: string): [string, string] {
   const [clientUrl, peerUrl, ...more] = text.split(',');
   if (clientUrl !== undefined && peerUrl !== undefined && more.length === 0) return [clientUrl, peerUrl];
-  throw new UsageError(`${JSON.stringify(text)}: CLIENT_URL,PEER_URL, like ws://10.0.0.4:7400,ws://10.0.0.4:7500`);
+  throw new UsageError(
+    `expected CLIENT_URL,PEER_URL such as ws://10.0.0.4:7400,ws://10.0.0.4:7500, got ${JSON.stringify(text)}`,
+  );
 }

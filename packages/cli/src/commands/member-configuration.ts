@@ -8,93 +8,92 @@ import { Arguments, type Option } from '../command.ts';
 import { UsageError } from '../exit.ts';
 import {
   allowOptions,
-  logFormat,
   logFormatOption,
-  logLevel,
   logLevelOption,
+  parseLogFormat,
+  parseLogLevel,
   parseMember,
   timeOptions,
 } from './member-flags.ts';
 
-/** Each of them can also stand in the environment, and in a file. */
+/** Server flags that can also be set in the environment or the configuration file. */
 export const memberOptions: Readonly<Record<string, Option>> = {
-  data: { type: 'string', value: 'DIR', help: 'its directory' },
-  id: { type: 'string', value: 'N', help: 'which of the members it is' },
-  cluster: { type: 'string', value: 'NAME', help: 'name of the cluster, the same for all members' },
+  data: { type: 'string', value: 'DIR', help: 'data directory' },
+  id: { type: 'string', value: 'N', help: 'ID of this founding member' },
+  cluster: { type: 'string', value: 'NAME', help: 'cluster name, the same on all members' },
   member: {
     type: 'string',
     multiple: true,
     value: 'ID=C,P',
-    help: 'each founding member: URL for clients, URL for peers',
+    help: 'ID, client URL and peer URL of a founding member',
   },
-  join: { type: 'string', value: 'TOKEN', help: 'instead of them: what `conclave member add` printed' },
-  listen: { type: 'string', value: 'H:P', help: 'address for clients', default: 'that of its URL' },
-  'listen-peer': { type: 'string', value: 'H:P', help: 'address for peers', default: 'that of its URL' },
+  join: { type: 'string', value: 'TOKEN', help: 'join an existing cluster with a token from `conclave member add`' },
+  listen: { type: 'string', value: 'HOST:PORT', help: 'address for clients', default: 'from the client URL' },
+  'listen-peer': { type: 'string', value: 'HOST:PORT', help: 'address for peers', default: 'from the peer URL' },
   ...allowOptions,
   ...timeOptions,
   ...logLevelOption('info'),
   ...logFormatOption,
-  'no-throttle': { type: 'boolean', help: 'never slow down a client address that causes most of the load' },
-  insecure: { type: 'boolean', help: 'listen beyond this machine without encryption and authentication' },
+  'no-throttle': { type: 'boolean', help: 'do not throttle client addresses that cause most of the load' },
+  insecure: { type: 'boolean', help: 'allow non-loopback addresses without TLS or authentication' },
 };
 
-/** Where an option stands in a file. */
-export function fileNameOf(flag: string): string {
+export function toFileKey(flag: string): string {
   const name = flag.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
   return memberOptions[flag]?.multiple === true ? `${name}s` : name;
 }
 
-export function variableOf(flag: string): string {
+export function toVariableName(flag: string): string {
   const plural = memberOptions[flag]?.multiple === true ? 's' : '';
   return `CONCLAVE_${`${flag}${plural}`.replaceAll('-', '_').toUpperCase()}`;
 }
 
-/** The command line goes before the environment, and that before the file. Throws UsageError or OptionError. */
-export function configurationOf(
+/** Merges flags, environment and file, in that order of precedence. Throws `UsageError` or `OptionError`. */
+export function loadConfiguration(
   parsed: Arguments,
   environment: Readonly<Record<string, string | undefined>>,
 ): MemberConfiguration {
   const file = parsed.text('config') ?? environment['CONCLAVE_CONFIG'] ?? '';
   return mergeConfiguration([
-    layerOf(parsed),
-    layerOfEnvironment(environment),
-    // As every variable of a member, an empty one counts as unset.
+    readFlags(parsed),
+    readEnvironment(environment),
+    // An empty variable counts as unset.
     file === '' ? {} : readConfigurationFile(file),
   ]);
 }
 
-function layerOfEnvironment(environment: Readonly<Record<string, string | undefined>>): ConfigurationLayer {
+function readEnvironment(environment: Readonly<Record<string, string | undefined>>): ConfigurationLayer {
   const values: Record<string, unknown> = {};
   for (const [flag, { multiple, type }] of Object.entries(memberOptions)) {
-    const text = environment[variableOf(flag)];
+    const text = environment[toVariableName(flag)];
     if (text === undefined || text === '') continue;
-    if (multiple === true) values[flag] = text.split(/\s+/).filter((one) => one !== '');
-    else values[flag] = type === 'boolean' ? booleanOf(flag, text) : text;
+    if (multiple === true) values[flag] = text.split(/\s+/).filter((item) => item !== '');
+    else values[flag] = type === 'boolean' ? parseBoolean(flag, text) : text;
   }
   try {
-    return layerOf(new Arguments(values, [], []));
+    return readFlags(new Arguments(values, [], []));
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    throw new UsageError(error.message.replace(/^--([\w-]+)/, (_, flag: string) => `$${variableOf(flag)}`));
+    throw new UsageError(error.message.replace(/^--([\w-]+)/, (_, flag: string) => `$${toVariableName(flag)}`));
   }
 }
 
-function booleanOf(flag: string, text: string): boolean {
+function parseBoolean(flag: string, text: string): boolean {
   if (text === 'true' || text === '1') return true;
   if (text === 'false' || text === '0') return false;
-  throw new UsageError(`$${variableOf(flag)} ${JSON.stringify(text)}: true or false`);
+  throw new UsageError(`$${toVariableName(flag)} must be true or false, got ${JSON.stringify(text)}`);
 }
 
-function layerOf(parsed: Arguments): ConfigurationLayer {
+function readFlags(parsed: Arguments): ConfigurationLayer {
   const layer: Record<string, unknown> = {};
-  for (const name of ['data', 'cluster', 'join', 'listen', 'listen-peer']) layer[fileNameOf(name)] = parsed.text(name);
+  for (const name of ['data', 'cluster', 'join', 'listen', 'listen-peer']) layer[toFileKey(name)] = parsed.text(name);
   layer['id'] = parsed.number('id', 1, 2 ** 32 - 1);
   layer['heartbeatMs'] = parsed.number('heartbeat-ms', 5, 60_000);
   layer['electionMs'] = parsed.number('election-ms', 10, 60_000);
   if (parsed.has('member')) layer['members'] = parsed.texts('member').map(parseMember);
-  for (const flag of Object.keys(allowOptions)) if (parsed.has(flag)) layer[fileNameOf(flag)] = parsed.texts(flag);
-  if (parsed.has('log-level')) layer['logLevel'] = logLevel(parsed, 'info');
-  if (parsed.has('log-format')) layer['logFormat'] = logFormat(parsed);
-  for (const flag of ['no-throttle', 'insecure']) if (parsed.has(flag)) layer[fileNameOf(flag)] = parsed.flag(flag);
+  for (const flag of Object.keys(allowOptions)) if (parsed.has(flag)) layer[toFileKey(flag)] = parsed.texts(flag);
+  if (parsed.has('log-level')) layer['logLevel'] = parseLogLevel(parsed, 'info');
+  if (parsed.has('log-format')) layer['logFormat'] = parseLogFormat(parsed);
+  for (const flag of ['no-throttle', 'insecure']) if (parsed.has(flag)) layer[toFileKey(flag)] = parsed.flag(flag);
   return layer;
 }

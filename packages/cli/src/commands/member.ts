@@ -1,45 +1,48 @@
 import { clientOptions, reasonOption } from '../client.ts';
 import type { Command } from '../command.ts';
-import { type Action, actionOf } from './actions.ts';
+import { runSubcommand, type Subcommand } from './actions.ts';
 import { addMember, listMembers, replaceMember, setRole, updateMember } from './member-actions.ts';
 
-const actions: Readonly<Record<string, Action>> = {
-  list: listMembers,
-  add: addMember,
-  update: updateMember,
+const subcommands: Readonly<Record<string, Subcommand>> = {
+  list,
+  add,
+  update,
   promote: async (parsed) => setRole(parsed, 'voter'),
   demote: async (parsed) => setRole(parsed, 'learner'),
   remove: async (parsed) => setRole(parsed, 'removed'),
-  replace: replaceMember,
+  replace,
 };
 
 export const member: Command = {
   name: 'member',
-  usage: 'list | add C,P | update ID | promote ID | demote ID | remove ID | replace ID C,P',
+  usage: 'list | add URLS | update ID | promote ID | demote ID | remove ID | replace ID URLS',
   summary: [
-    'Who is in the cluster. C,P: URL for clients, URL for peers.',
-    '  add      puts a new member on record and prints a join token: `conclave server --data DIR --join TOKEN` runs it',
-    '  update   gives a member other addresses, or another name',
-    '  promote  to be a voter, as soon as it has caught up; demote: to be a learner, which only receives the log',
-    '  remove   for ever: its id is never given again',
-    '  replace  adds a member, waits until it votes, and removes the other one',
+    'Manage cluster membership.',
+    '',
+    '  list     List members with their desired and current roles',
+    '  add      Add a member and print a token for `conclave server --data DIR --join TOKEN`',
+    "  update   Change a member's name or URLs",
+    '  promote  Make a learner a voter once it has caught up',
+    '  demote   Make a voter a learner, which replicates the log but does not vote',
+    '  remove   Remove a member permanently. Its ID is never reused',
+    '  replace  Add a member, wait for it to take over the role, then remove member ID',
+    '',
+    'URLS is CLIENT_URL,PEER_URL.',
   ].join('\n'),
   options: {
-    name: { type: 'string', value: 'TEXT', help: 'of the member, for people' },
-    learner: { type: 'boolean', help: 'add: it never votes, until it is promoted' },
-    'client-url': { type: 'string', value: 'URL', help: 'update: where clients connect' },
-    'peer-url': { type: 'string', value: 'URL', help: 'update: where the other members connect' },
-    wait: { type: 'boolean', help: 'add, promote, demote, remove: until it is so, and not only on record' },
+    name: { type: 'string', value: 'TEXT', help: 'display name of the member' },
+    learner: { type: 'boolean', help: 'add: join as a non-voting learner' },
+    'client-url': { type: 'string', value: 'URL', help: 'update: new client URL' },
+    'peer-url': { type: 'string', value: 'URL', help: 'update: new peer URL' },
+    wait: { type: 'boolean', help: 'add, promote, demote, remove: wait for the change to take effect' },
     ...reasonOption,
     ...clientOptions,
     'timeout-ms': {
       type: 'string',
       value: 'MS',
-      help: 'how long the whole command may take',
-      default: '10000; 600000 while it waits',
+      help: 'command timeout',
+      default: '10000, or 600000 when waiting',
     },
   },
-  run: async (parsed) => {
-    return actionOf('member', actions, parsed)(parsed);
-  },
+  run: async (parsed) => runSubcommand(subcommands, parsed),
 };

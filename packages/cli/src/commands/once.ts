@@ -1,73 +1,81 @@
 import { hostname } from 'node:os';
 import type { Client } from '@conclave/client';
 import { forgetOnce, JobNotBegun, type OnceContext, type OnceOutcome, once as runOnce } from '@conclave/client/jobs';
-import { ConclaveError, timeoutOf, withClient } from '../client.ts';
+import { ConclaveError, parseTimeout, withClient } from '../client.ts';
 import type { Arguments, Command } from '../command.ts';
-import { onEndSignal } from '../end-signals.ts';
+import { onTerminationSignal } from '../end-signals.ts';
 import { CommandNotStarted, exitCode, UsageError } from '../exit.ts';
-import { runHeld } from '../held-child.ts';
-import { holdOptions, timesOf } from '../hold.ts';
-import { complain, printJson, say } from '../output.ts';
+import { supervise } from '../held-child.ts';
+import { holdOptions, parseHoldSettings } from '../hold.ts';
+import { printError, printJson, printLine } from '../output.ts';
 
 export const once: Command = {
   name: 'once',
   usage: 'NAME -- COMMAND … | NAME --forget',
   summary: [
-    'Runs COMMAND unless it was run under this NAME before, here or elsewhere, and tells what became of it. Whoever comes while it runs waits for that.',
-    'Its exit code is recorded: 0 is done, every other one has failed. Where COMMAND runs, `once` ends with its exit code; elsewhere with 0 or, if it failed, 1. One that cannot be started ends it with 127 (there is none) or 126, and nothing is recorded.',
-    'At least once: when the cluster cannot be reached COMMAND gets TERM, then KILL, and somebody else begins it anew, as when this process is killed. CONCLAVE_ONCE, CONCLAVE_FENCE and CONCLAVE_ATTEMPT are in its environment.',
-    '--forget removes what is recorded, so that COMMAND may be run under this NAME again; exits with 1 when nothing is. --json: {name,forgotten}.',
-    '--json, on standard error: {name,ran,state:"done"|"failed",by,fence,attempt,startedAt,endedAt,error?}',
+    'Run a command once across all machines.',
+    '',
+    'The first caller runs COMMAND, records the outcome under NAME and exits with its exit code. Other callers wait',
+    'for the outcome, then exit with 0 if COMMAND succeeded and 1 if it failed.',
+    '',
+    'Execution is at least once: if this process dies or loses its session, COMMAND is killed and another caller',
+    'starts over. Nothing is recorded if COMMAND cannot be started.',
+    '',
+    'Environment of COMMAND: CONCLAVE_ONCE, CONCLAVE_FENCE, CONCLAVE_ATTEMPT',
+    'JSON, on stderr: {name,ran,state:"done"|"failed",by,fence,attempt,startedAt,endedAt,error?}',
+    'JSON with --forget: {name,forgotten}',
   ].join('\n'),
-  options: { forget: { type: 'boolean', help: 'it may be run again, whatever became of it' }, ...holdOptions },
+  options: {
+    forget: { type: 'boolean', help: 'delete the outcome so NAME can run again, or exit with 1 if there is none' },
+    ...holdOptions,
+  },
   takesCommand: true,
   run: async (parsed) => {
     const [name, ...more] = parsed.positionals;
     if (name !== undefined && more.length === 0 && parsed.flag('forget')) return forget(parsed, name);
-    if (name === undefined || more.length > 0 || parsed.rest.length === 0) {
-      throw new UsageError('once takes a NAME, and the command behind --');
+    if (name === undefined || more.length > 0 || parsed.childCommand.length === 0) {
+      throw new UsageError('expected NAME -- COMMAND …');
     }
-    return withClient(parsed, async (client) => runNamed(parsed, client, name), 'session');
+    return withClient(parsed, async (client) => runJob(parsed, client, name), 'session');
   },
 };
 
-/** What runs at this moment runs on, and its outcome is recorded. */
+/** A run in progress is not affected and still records its outcome. */
 async function forget(parsed: Arguments, name: string): Promise<number> {
-  if (parsed.rest.length > 0) throw new UsageError('--forget runs nothing: the command behind -- is for another call');
-  const options = { timeoutMs: timeoutOf(parsed) };
+  if (parsed.childCommand.length > 0) throw new UsageError('--forget cannot be combined with a command');
+  const options = { timeoutMs: parseTimeout(parsed) };
   const forgotten = await withClient(parsed, async (client) => forgetOnce(client, name, options));
   if (parsed.flag('json')) printJson({ name, forgotten });
-  else if (forgotten) say(`${name} is forgotten, and may be run again`);
-  else complain(`conclave once: ${name}: nothing is recorded`);
+  else if (forgotten) printLine(`deleted the outcome of ${name}, so it can run again`);
+  else printError(`conclave once: ${name}: no outcome recorded`);
   return forgotten ? exitCode.ok : exitCode.negative;
 }
 
-async function runNamed(parsed: Arguments, client: Client, name: string): Promise<number> {
-  const times = timesOf(parsed, 1);
-  const { timeoutMs, ttlMs, waitMs } = times;
+async function runJob(parsed: Arguments, client: Client, name: string): Promise<number> {
+  const settings = parseHoldSettings(parsed, 1);
+  const { timeoutMs, ttlMs, waitMs } = settings;
   const metadata = { pid: `${process.pid}`, program: 'conclave once' };
   const session = await client.session({ ttlMs, metadata, timeoutMs });
   const interrupted = new AbortController();
   let running = false;
-  let isUnwanted = false;
+  let wasSignaled = false;
   const interrupt = (): void => {
-    isUnwanted = true;
-    // While the command runs it gets the signal itself, and may end in good order.
+    wasSignaled = true;
+    // A running child receives the signal itself and gets a chance to exit cleanly.
     if (!running) interrupted.abort();
   };
-  onEndSignal(interrupt);
-  // What the command ended with, here.
+  onTerminationSignal(interrupt);
   let code: number = exitCode.ok;
   const run = async (context: OnceContext): Promise<{ exitCode: number }> => {
     running = true;
-    const end = await runChild(parsed.rest, name, context, times).catch((error: unknown) => {
+    const end = await runChild(parsed.childCommand, name, context, settings).catch((error: unknown) => {
       throw error instanceof CommandNotStarted ? new JobNotBegun(error.message, { cause: error }) : error;
     });
     code = end.code;
-    // That is no outcome.
-    if (isUnwanted || end.isCutShort) interrupted.abort();
+    // An interrupted run must not be recorded as an outcome.
+    if (wasSignaled || end.wasTerminated) interrupted.abort();
     interrupted.signal.throwIfAborted();
-    if (code !== exitCode.ok) throw new Error(`the command ended with exit code ${code}`);
+    if (code !== exitCode.ok) throw new Error(`command exited with code ${code}`);
     return { exitCode: code };
   };
   try {
@@ -77,7 +85,7 @@ async function runNamed(parsed: Arguments, client: Client, name: string): Promis
       by: `${hostname()} ${process.pid}`,
       ...(waitMs !== undefined && { timeoutMs: waitMs }),
     });
-    tell(parsed, name, outcome);
+    printOutcome(parsed, name, outcome);
     if (outcome.ran) return code;
     return outcome.state === 'done' ? exitCode.ok : exitCode.negative;
   } catch (error) {
@@ -86,8 +94,8 @@ async function runNamed(parsed: Arguments, client: Client, name: string): Promis
     const gaveUp =
       interrupted.signal.aborted || (error.code === 'DEADLINE_EXCEEDED' && waitMs !== undefined && !running);
     if (!gaveUp) throw error;
-    const why = code === exitCode.holdLost ? 'its hold was lost' : 'it was given up';
-    complain(`conclave once: ${name}: ${why}; nothing is recorded`);
+    const reason = code === exitCode.holdLost ? 'lock lost' : 'interrupted or timed out';
+    printError(`conclave once: ${name}: ${reason}, no outcome recorded`);
     return code === exitCode.ok ? exitCode.negative : code;
   }
 }
@@ -96,21 +104,21 @@ async function runChild(
   command: readonly string[],
   name: string,
   { attempt, fence, remainingMs, signal }: OnceContext,
-  { foreground, killAfterMs }: ReturnType<typeof timesOf>,
-): ReturnType<typeof runHeld> {
+  { foreground, killAfterMs }: ReturnType<typeof parseHoldSettings>,
+): ReturnType<typeof supervise> {
   const environment = { CONCLAVE_ONCE: name, CONCLAVE_FENCE: `${fence}`, CONCLAVE_ATTEMPT: `${attempt}` };
   const title = `conclave once: ${name}`;
-  return runHeld({ command, environment, title, signal, remainingMs, killAfterMs, foreground });
+  return supervise({ command, environment, title, signal, remainingMs, killAfterMs, foreground });
 }
 
-/** Standard output is the command's. */
-function tell(parsed: Arguments, name: string, outcome: OnceOutcome): void {
+/** Prints to stderr, because stdout belongs to the child. */
+function printOutcome(parsed: Arguments, name: string, outcome: OnceOutcome): void {
   const { attempt, by, endedAt, fence, ran, startedAt, state } = outcome;
   if (parsed.flag('json')) {
     const error = state === 'failed' ? { error: outcome.error } : {};
     console.error(JSON.stringify({ name, ran, state, by, fence, attempt, startedAt, endedAt, ...error }));
   } else if (!ran) {
-    const how = state === 'done' ? 'it is done' : `it failed: ${outcome.error}`;
-    complain(`${name}: ${how}, ${endedAt.toISOString()}, by ${by}`);
+    const result = state === 'done' ? 'succeeded' : `failed: ${outcome.error}`;
+    printError(`${name} already ran (${by}, ${endedAt.toISOString()}) and ${result}`);
   }
 }

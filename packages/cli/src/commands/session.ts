@@ -1,46 +1,51 @@
 import { inspectLease, type LeaseInfo, listLeases, revokeLease } from '@conclave/client/admin';
-import { clientOptions, reasonOf, reasonOption, timeoutOf, withClient } from '../client.ts';
+import { clientOptions, parseReason, parseTimeout, reasonOption, withClient } from '../client.ts';
 import type { Arguments, Command } from '../command.ts';
 import { exitCode } from '../exit.ts';
-import { complain, printJson, printTable, say } from '../output.ts';
-import { actionOf, takeId, takeNothing } from './actions.ts';
+import { printError, printJson, printLine, printTable } from '../output.ts';
+import { expectId, expectNoArguments, runSubcommand } from './actions.ts';
 
 export const session: Command = {
   name: 'session',
   usage: 'list | show ID | end ID',
   summary: [
-    'Sessions of clients: what locks, leaderships and keys hang on.',
-    '  list  all of them           --json: {sessions:[SESSION]}',
-    '  show  one of them           --json: SESSION; exits with 1 when there is none',
-    '  end   ends it for its client, which is told. What it held is granted on after its ttl, by when its signals have aborted.',
-    '                              --json: {id,ended}; exits with 1 when there is none',
-    'SESSION: {id,ttlMs,keys,holds,metadata}; keys that are deleted with it, locks and leaderships that it holds, who it says it is.',
+    'Manage client sessions.',
+    '',
+    '  list  List sessions      JSON: {sessions:[{id,ttlMs,keys,holds,metadata}]}',
+    '  show  Show a session     JSON: {id,ttlMs,keys,holds,metadata}',
+    '  end   Revoke a session   JSON: {id,ended}',
+    '',
+    'Revoking a session notifies its client and deletes its keys. Its locks become available after one TTL, so the',
+    'client has time to stop. Exits with 1 if the session is not found.',
   ].join('\n'),
   options: { ...reasonOption, ...clientOptions },
-  run: async (parsed) => actionOf('session', { list, show, end }, parsed)(parsed),
+  run: async (parsed) => runSubcommand({ list, show, end }, parsed),
 };
 
 async function list(parsed: Arguments): Promise<number> {
-  takeNothing('session', parsed);
+  expectNoArguments('session', parsed);
   const sessions = await withClient(parsed, async (client) => {
     const found: LeaseInfo[] = [];
-    for await (const one of listLeases(client, { timeoutMs: timeoutOf(parsed) })) if (one.isSession) found.push(one);
+    for await (const info of listLeases(client, { timeoutMs: parseTimeout(parsed) }))
+      if (info.isSession) found.push(info);
     return found;
   });
   if (parsed.flag('json')) printJson({ sessions: sessions.map(jsonSession) });
   else {
     const rows = sessions.map(({ holds, id, keys, metadata, ttlMs }) => {
-      return [`${id}`, `${ttlMs}`, `${keys}`, `${holds}`, who(metadata)];
+      return [`${id}`, `${ttlMs}`, `${keys}`, `${holds}`, formatMetadata(metadata)];
     });
-    printTable([['ID', 'TTL MS', 'KEYS', 'HOLDS', 'WHO'], ...rows]);
+    printTable([['ID', 'TTL MS', 'KEYS', 'HOLDS', 'CLIENT'], ...rows]);
   }
   return exitCode.ok;
 }
 
 async function show(parsed: Arguments): Promise<number> {
-  const id = takeId('session', parsed);
-  const found = await withClient(parsed, async (client) => inspectLease(client, id, { timeoutMs: timeoutOf(parsed) }));
-  if (found === null || !found.isSession) return absent(id, found);
+  const id = expectId('session', parsed);
+  const found = await withClient(parsed, async (client) =>
+    inspectLease(client, id, { timeoutMs: parseTimeout(parsed) }),
+  );
+  if (found === null || !found.isSession) return reportNotFound(id, found);
   if (parsed.flag('json')) printJson(jsonSession(found));
   else {
     const { holds, keys, metadata, ttlMs } = found;
@@ -56,15 +61,15 @@ async function show(parsed: Arguments): Promise<number> {
 }
 
 async function end(parsed: Arguments): Promise<number> {
-  const id = takeId('session', parsed);
-  const timeoutMs = timeoutOf(parsed);
+  const id = expectId('session', parsed);
+  const timeoutMs = parseTimeout(parsed);
   return withClient(parsed, async (client) => {
     const found = await inspectLease(client, id, { timeoutMs });
-    if (found !== null && !found.isSession) return absent(id, found);
-    const ended = await revokeLease(client, id, { timeoutMs, ...reasonOf(parsed) });
+    if (found !== null && !found.isSession) return reportNotFound(id, found);
+    const ended = await revokeLease(client, id, { timeoutMs, ...parseReason(parsed) });
     if (parsed.flag('json')) printJson({ id, ended });
-    else if (ended) say(`session ${id} is ended`);
-    if (!ended) return absent(id, null);
+    else if (ended) printLine(`session ${id} ended`);
+    if (!ended) return reportNotFound(id, null);
     return exitCode.ok;
   });
 }
@@ -73,15 +78,14 @@ function jsonSession({ holds, id, keys, metadata, ttlMs }: LeaseInfo): Readonly<
   return { id, ttlMs, keys, holds, metadata };
 }
 
-/** In the words of the session itself. */
-export function who(metadata: Readonly<Record<string, string>>): string {
+export function formatMetadata(metadata: Readonly<Record<string, string>>): string {
   return Object.entries(metadata)
     .map(([name, text]) => `${name}=${text}`)
     .join(' ');
 }
 
-function absent(id: number, found: LeaseInfo | null): number {
-  const why = found === null ? 'there is no such session' : 'it is a lease: `conclave lease` knows it';
-  complain(`conclave session: ${id}: ${why}`);
+function reportNotFound(id: number, found: LeaseInfo | null): number {
+  const message = found === null ? `session ${id} not found` : `${id} is a lease, use \`conclave lease\``;
+  printError(`conclave session: ${message}`);
   return exitCode.negative;
 }

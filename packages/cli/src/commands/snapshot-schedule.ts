@@ -4,20 +4,20 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { openOutputFile } from '@conclave/output-file';
 import { testRestore } from '@conclave/server';
-import { StorageError, writeSnapshotFile } from '@conclave/storage';
-import { ConclaveError, withClient } from '../client.ts';
+import { writeSnapshotFile } from '@conclave/storage';
+import { withClient } from '../client.ts';
 import type { Arguments } from '../command.ts';
 import { exitCode } from '../exit.ts';
-import { complain, printJson, say } from '../output.ts';
+import { printError, printJson, printLine } from '../output.ts';
 
 const minEveryMs = 1_000;
-/** Timers hold no more than 24 days. */
+/** Node.js timers overflow at about 24.8 days. */
 const maxEveryMs = 2_000_000_000;
 const defaultEveryMs = 3_600_000;
 const defaultKeep = 24;
 const maxKeep = 10_000;
 
-/** What this command wrote, and nothing else: only these are ever removed. */
+/** Only files that match this pattern are ever pruned. */
 const backupName = /^backup-\d{8}T\d{9}Z\.snapshot$/;
 const metricsName = 'conclave_backup.prom';
 
@@ -28,27 +28,32 @@ interface Result {
   readonly removed: readonly string[];
 }
 
-/** Backups into `directory`, one after the other, each restored on trial before it counts; or one, with --once. */
+/** Saves backups into `directory` periodically, and verifies each one with a test restore. */
 export async function schedule(parsed: Arguments, directory: string, timeoutMs: number): Promise<number> {
   const everyMs = parsed.number('every-ms', minEveryMs, maxEveryMs, defaultEveryMs);
   const keep = parsed.number('keep', 1, maxKeep, defaultKeep);
   await mkdir(directory, { recursive: true, mode: 0o700 });
   let verifiedAtMs: number | null = null;
   for (;;) {
-    const beganMs = performance.now();
-    const result = await attempt(parsed, directory, keep, timeoutMs);
+    const startMs = performance.now();
+    const result = await tryBackup(parsed, directory, keep, timeoutMs);
     if (!(result instanceof Error)) verifiedAtMs = Date.now();
     await writeMetrics(directory, verifiedAtMs, result);
-    if (result instanceof Error) complain(`conclave snapshot: no backup: ${result.message}`);
+    if (result instanceof Error) printError(`conclave snapshot: backup failed: ${result.message}`);
     else if (parsed.flag('json')) printJson(result);
-    else say(`${result.file}: ${result.keys} keys at revision ${result.revision}, restored on trial`);
+    else printLine(`${result.file}: ${result.keys} keys at revision ${result.revision}, verified by a test restore`);
     if (parsed.flag('once')) return result instanceof Error ? exitCode.unavailable : exitCode.ok;
-    await delay(Math.max(0, everyMs - (performance.now() - beganMs)));
+    await delay(Math.max(0, everyMs - (performance.now() - startMs)));
   }
 }
 
-/** What goes wrong once may go well the next time: the cluster had no leader, the disk no room. */
-async function attempt(parsed: Arguments, directory: string, keep: number, timeoutMs: number): Promise<Result | Error> {
+/** Returns errors instead of throwing them, so that the schedule survives a transient failure. */
+async function tryBackup(
+  parsed: Arguments,
+  directory: string,
+  keep: number,
+  timeoutMs: number,
+): Promise<Result | Error> {
   const name = `backup-${new Date().toISOString().replaceAll(/[-:.]/g, '')}.snapshot`;
   const unverified = join(directory, `.${name}.unverified`);
   try {
@@ -59,13 +64,13 @@ async function attempt(parsed: Arguments, directory: string, keep: number, timeo
     return { file, keys: saved.keys, revision: saved.revision, removed: await removeOld(directory, keep) };
   } catch (error) {
     await rm(unverified, { force: true });
-    if (error instanceof StorageError || ConclaveError.is(error) || error instanceof Error) return error;
+    if (error instanceof Error) return error;
     throw error;
   }
 }
 
 async function removeOld(directory: string, keep: number): Promise<string[]> {
-  // Their names begin with the time, so their order is that of their age.
+  // The names contain a timestamp, so they sort oldest first.
   const old = (await readdir(directory))
     .filter((name) => backupName.test(name))
     .toSorted()
@@ -74,16 +79,16 @@ async function removeOld(directory: string, keep: number): Promise<string[]> {
   return old;
 }
 
-/** For the textfile collector of Prometheus' node exporter: this process has no port of its own. */
+/** Writes metrics for the textfile collector of the Prometheus node exporter. */
 async function writeMetrics(directory: string, verifiedAtMs: number | null, result: Result | Error): Promise<void> {
   const lines = [
-    '# HELP conclave_backup_failed 1 when the last backup was not saved, or could not be restored on trial.',
+    '# HELP conclave_backup_failed Whether the last backup or its test restore failed.',
     '# TYPE conclave_backup_failed gauge',
     `conclave_backup_failed ${result instanceof Error ? 1 : 0}`,
   ];
   if (verifiedAtMs !== null) {
     lines.push(
-      '# HELP conclave_backup_verified_timestamp_seconds When the last backup was restored on trial.',
+      '# HELP conclave_backup_verified_timestamp_seconds Unix time of the last verified backup.',
       '# TYPE conclave_backup_verified_timestamp_seconds gauge',
       `conclave_backup_verified_timestamp_seconds ${verifiedAtMs / 1_000}`,
     );

@@ -3,109 +3,113 @@ import { type SnapshotSummary, StorageError, writeSnapshotFile } from '@conclave
 import { clientOptions, withClient } from '../client.ts';
 import type { Arguments, Command } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
-import { giveWay } from '../give-way.ts';
-import { complain, printJson, printTable } from '../output.ts';
+import { lowerCpuPriority } from '../give-way.ts';
+import { printError, printJson, printTable } from '../output.ts';
 import { withProgress } from '../progress-line.ts';
 import { parseMember } from './member-flags.ts';
 import { schedule } from './snapshot-schedule.ts';
 
-/** For each chunk: the first one waits for a leader, and for a checkpoint. */
+/** Generous, because the first chunk waits for a leader and a checkpoint. */
 const chunkTimeoutMs = 30_000;
 const maxTimeoutMs = 3_600_000;
 const maxIncarnation = 4_096;
 
-const actions: Readonly<Record<string, (parsed: Arguments, file: string) => Promise<number>>> = {
+const subcommands: Readonly<Record<string, (parsed: Arguments, file: string) => Promise<number>>> = {
   save,
   inspect,
   restore,
-  schedule: async (parsed, directory) => schedule(parsed, directory, chunkTimeoutOf(parsed)),
+  schedule: async (parsed, directory) => schedule(parsed, directory, parseChunkTimeout(parsed)),
 };
 
 export const snapshot: Command = {
   name: 'snapshot',
-  usage: 'save FILE | inspect FILE | restore FILE --data DIR --id N --cluster NAME --member ID=C,P … | schedule DIR',
+  usage: 'save FILE | inspect FILE | restore FILE FLAGS | schedule DIR',
   summary: [
-    'Backups, and new clusters out of them.',
-    '  save     a backup of everything that was acknowledged by now, through any member, while the cluster works. FILE may be a pipe or',
-    '           /dev/stdout: then the report goes to standard error',
-    '  inspect  reads a file to its end and verifies all of it; exits with 1 when it is damaged',
-    '  restore  makes the directory of one founding member of a new cluster; to be done for each of them, with the same file and members. Then',
-    '           `conclave server` with the same --data, --id, --cluster and --member runs it. docs/disaster.md',
-    '  schedule a backup into DIR every hour; each is restored on trial before it counts, and the oldest are removed',
+    'Back up or restore a cluster.',
+    '',
+    '  save      Back up all acknowledged writes of a running cluster. FILE can be a pipe or /dev/stdout',
+    '  inspect   Verify a backup, and exit with 1 if it is corrupt',
+    '  restore   Create the data directory of one founding member of a new cluster',
+    '  schedule  Save backups periodically, verify each with a test restore, and delete the oldest',
+    '',
+    'Restore the same file for every member, using --data, --id, --cluster and --member. Then start `conclave server`',
+    'with the same flags. See docs/disaster.md.',
+    'JSON for schedule: {file,keys,revision,removed} per backup',
   ].join('\n'),
   options: {
-    data: { type: 'string', value: 'DIR', help: "restore: the member's directory: absent, or empty" },
-    id: { type: 'string', value: 'N', help: 'restore: which of the members it is' },
+    data: { type: 'string', value: 'DIR', help: 'restore: data directory, which must be empty or absent' },
+    id: { type: 'string', value: 'N', help: 'restore: ID of this member' },
     cluster: {
       type: 'string',
       value: 'NAME',
-      help: 'restore: name of the cluster; clients that know the old one go on if it is the same',
+      help: 'restore: cluster name; keep the old name to let existing clients reconnect',
     },
     member: {
       type: 'string',
       multiple: true,
       value: 'ID=C,P',
-      help: 'restore: each founding member: URL for clients, URL for peers',
+      help: 'restore: ID, client URL and peer URL of a founding member',
     },
     incarnation: {
       type: 'string',
       value: 'N',
-      help: 'restore: of the new cluster; more, when a file is restored again',
-      default: 'that of the file and 1',
+      help: 'restore: new incarnation; raise it if you reuse a backup',
+      default: "the backup's + 1",
     },
-    'every-ms': { type: 'string', value: 'MS', help: 'schedule: between two backups', default: '3600000' },
-    keep: { type: 'string', value: 'N', help: 'schedule: how many stay', default: '24' },
-    once: { type: 'boolean', help: 'schedule: one backup, for cron' },
+    'every-ms': { type: 'string', value: 'MS', help: 'schedule: interval between backups', default: '3600000' },
+    keep: { type: 'string', value: 'N', help: 'schedule: number of backups to keep', default: '24' },
+    once: { type: 'boolean', help: 'schedule: save one backup and exit, for cron' },
     scratch: {
       type: 'string',
       value: 'DIR',
-      help: 'schedule: where it is restored on trial, with room for the state',
-      default: "the system's directory for temporary files",
+      help: 'schedule: directory for test restores',
+      default: 'system temporary directory',
     },
     ...clientOptions,
     'timeout-ms': {
       type: 'string',
       value: 'MS',
-      help: 'save: how long each of its parts may take',
+      help: 'save, schedule: timeout per chunk',
       default: `${chunkTimeoutMs}`,
     },
   },
   run: async (parsed) => {
     const [name = '', file, ...more] = parsed.positionals;
-    const action = Object.hasOwn(actions, name) ? actions[name] : undefined;
-    if (action === undefined || file === undefined || more.length > 0) {
-      throw new UsageError(
-        `snapshot: one of ${Object.keys(actions).join(', ')}, and a file, or a directory for schedule`,
-      );
+    const subcommand = Object.hasOwn(subcommands, name) ? subcommands[name] : undefined;
+    if (subcommand === undefined || file === undefined || more.length > 0) {
+      throw new UsageError('expected save FILE, inspect FILE, restore FILE or schedule DIR');
     }
-    // Beside a cluster that works; nobody waits for these two as for a restore.
-    if (name === 'save' || name === 'schedule') giveWay();
-    return action(parsed, file);
+    if (name === 'save' || name === 'schedule') lowerCpuPriority();
+    return subcommand(parsed, file);
   },
 };
 
-function chunkTimeoutOf(parsed: Arguments): number {
+function parseChunkTimeout(parsed: Arguments): number {
   return parsed.number('timeout-ms', 1, maxTimeoutMs, chunkTimeoutMs);
 }
 
 async function save(parsed: Arguments, file: string): Promise<number> {
-  const timeoutMs = chunkTimeoutOf(parsed);
+  const timeoutMs = parseChunkTimeout(parsed);
   const saved = await withProgress(parsed, async (onProgress) => {
     const written = await withClient(parsed, async (client) =>
       writeSnapshotFile(file, client.backup({ timeoutMs }), (done, total) =>
         onProgress?.({ phase: 'saving', done, total, unit: 'bytes' }),
       ),
     );
-    // Verifies what is on the disk now, and not what came over the network.
+    // Read the file back to verify the bytes that reached the disk.
     return written.isPlainFile ? inspectSnapshot(file, onProgress) : written;
   });
-  return 'contents' in saved ? report(parsed, file, saved) : reportSent(parsed, file, saved);
+  return 'contents' in saved ? report(parsed, file, saved) : reportStreamed(parsed, file, saved);
 }
 
 /** A pipe or a device cannot be read back. The report goes to standard error, because FILE may be standard output. */
-function reportSent(parsed: Arguments, file: string, { chunks, fileBytes, head, records }: SnapshotSummary): number {
+function reportStreamed(
+  parsed: Arguments,
+  file: string,
+  { chunks, fileBytes, head, records }: SnapshotSummary,
+): number {
   const { clusterId } = head;
-  complain(
+  printError(
     parsed.flag('json')
       ? JSON.stringify({ file, fileBytes, chunks, clusterId, records })
       : `conclave snapshot: ${file}: ${fileBytes} bytes, ${chunks} chunks, ${records} records of cluster ${clusterId}`,
@@ -145,9 +149,9 @@ function report(
     ['cluster', `${clusterId}, incarnation ${incarnation}`],
     ['saved', `${savedAt}, snapshot ${id}`],
     ['log', `up to entry ${position.index} of term ${position.term}`],
-    ['revision', `${revision}; readable from ${compacted} on`],
+    ['revision', `${revision}, history starts at ${compacted}`],
     [
-      'holds',
+      'contents',
       `${keys} keys, ${leases} leases, ${sessions} sessions, ${holds} locks and elections, in ${records} records`,
     ],
     ['digest', `${digestHex}, verified`],
@@ -158,14 +162,14 @@ function report(
 async function restore(parsed: Arguments, file: string): Promise<number> {
   const directory = parsed.required('data');
   parsed.required('id');
-  const wanted = parsed.number('incarnation', 1, maxIncarnation);
+  const requested = parsed.number('incarnation', 1, maxIncarnation);
   const options = {
     file,
     directory,
     id: parsed.number('id', 1, 2 ** 32 - 1, 0),
     cluster: parsed.required('cluster'),
     members: parsed.texts('member').map(parseMember),
-    ...(wanted === undefined ? {} : { incarnation: wanted }),
+    ...(requested === undefined ? {} : { incarnation: requested }),
   };
   const { clusterId, id, incarnation, keys, revision } = await withProgress(parsed, async (onProgress) =>
     restoreMember({ ...options, onProgress }),
@@ -173,10 +177,10 @@ async function restore(parsed: Arguments, file: string): Promise<number> {
   if (parsed.flag('json')) printJson({ clusterId, id, data: directory, incarnation, revision, keys });
   else {
     console.log(
-      `${directory} is member ${id} of ${clusterId}, incarnation ${incarnation}: ${keys} keys at revision ${revision}`,
+      `restored ${directory} as member ${id} of ${clusterId}, incarnation ${incarnation}: ${keys} keys at revision ${revision}`,
     );
     console.error(
-      'Restore the same file for each of the other members, then run `conclave server` with the same options.',
+      'Restore the same file for each of the other members, then run `conclave server` with the same flags.',
     );
   }
   return exitCode.ok;

@@ -1,11 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { clusterHealth } from '@conclave/client/admin';
-import { clientOptions, endpointsOf, timeoutOf } from '../client.ts';
-import { agree, differenceOf, type Survey, surveyCluster } from '../cluster-survey.ts';
+import { clientOptions, parseEndpoints, parseTimeout } from '../client.ts';
+import { agree, describeDisagreement, type Survey, surveyCluster } from '../cluster-survey.ts';
 import type { Command } from '../command.ts';
 import { exitCode } from '../exit.ts';
-import { printable, printJson, printTable, say, styled } from '../output.ts';
-import { stillLacking } from '../still-lacking.ts';
+import { colorize, escapeControls, printJson, printLine, printTable } from '../output.ts';
+import { describeCatchUp } from '../still-lacking.ts';
 
 /** Members report to each other once a second. */
 const watchIntervalMs = 1_000;
@@ -14,16 +14,17 @@ export const status: Command = {
   name: 'status',
   usage: '[--watch]',
   summary: [
-    'Who is in the cluster, who leads, and how far each member is. Works without a quorum.',
-    'Asks every endpoint and every member that they name, shows what most of them say, and names those that say something else.',
-    '--json: {clusterId,term,leader,revision,members:[…],answers:[{member,url,leader,term}],unanswered:[{url,reason}]}',
+    'Show the members, the leader and replication progress.',
+    '',
+    'Queries every member, prints the majority view and flags members that disagree. Works without a quorum.',
+    'JSON: {clusterId,term,leader,revision,members:[…],answers:[{member,url,leader,term}],unanswered:[{url,reason}]}',
   ].join('\n'),
   options: {
     ...clientOptions,
-    watch: { type: 'boolean', short: 'w', help: 'repeat once a second' },
+    watch: { type: 'boolean', short: 'w', help: 'refresh every second' },
   },
   run: async (parsed) => {
-    const [endpoints, timeoutMs] = [endpointsOf(parsed), timeoutOf(parsed)];
+    const [endpoints, timeoutMs] = [parseEndpoints(parsed), parseTimeout(parsed)];
     for (;;) {
       await using survey = await surveyCluster(endpoints, timeoutMs);
       if (parsed.flag('json')) printStatusJson(survey);
@@ -34,41 +35,37 @@ export const status: Command = {
   },
 };
 
-function printStatusJson({ answers, status: found, unanswered }: Survey): void {
+function printStatusJson({ views, status: found, unreachable }: Survey): void {
   const { clusterId, leader, members, revision, term } = found;
-  // `conclave member list` shows what the configuration makes of the members, and `conclave cluster` what holds for
-  // all.
   const shown = members.map(({ applied, clientUrl, commit, durable, id, name, peerUrl, pid, role }) => {
     return { id, name, role, clientUrl, peerUrl, applied, commit, durable, pid };
   });
-  const said = answers.map(({ member, status: own, url }) => ({ member, url, leader: own.leader, term: own.term }));
-  printJson({ clusterId, term, leader, revision, members: shown, answers: said, unanswered });
+  const perMember = views.map(({ member, status: own, url }) => ({ member, url, leader: own.leader, term: own.term }));
+  printJson({ clusterId, term, leader, revision, members: shown, answers: perMember, unanswered: unreachable });
 }
 
-async function printStatus(
-  { answers, client, status: found }: Survey,
-  timeoutMs: number,
-  clear: boolean,
-): Promise<void> {
+async function printStatus({ views, client, status: found }: Survey, timeoutMs: number, clear: boolean): Promise<void> {
   const { alarms } = await clusterHealth(client, { timeoutMs });
-  const lacking = await stillLacking(client, found, timeoutMs);
+  const catchUp = await describeCatchUp(client, found, timeoutMs);
   if (clear) process.stdout.write('\u001b[H\u001b[J');
   const { clusterId, incarnation, leader, leaseReads, level, members, revision, term } = found;
   console.log(`cluster ${clusterId}   term ${term}   revision ${revision}   leader ${leader ?? 'none'}`);
   console.log(`incarnation ${incarnation}   level ${level}   lease reads ${leaseReads ? 'on' : 'off'}`);
-  for (const answer of answers) {
-    if (!agree(answer.status, found)) console.log(styled('yellow', printable(differenceOf(answer, found))));
+  for (const view of views) {
+    if (!agree(view.status, found)) console.log(colorize('yellow', escapeControls(describeDisagreement(view, found))));
   }
   for (const { diskLow, id } of members) {
-    if (diskLow === true) console.log(styled('red', `member ${id}: disk low: it has to be given room`));
+    if (diskLow === true) console.log(colorize('red', `member ${id}: disk low, free up space`));
   }
-  for (const [id, what] of lacking) console.log(`member ${id} catches up: ${what}`);
+  for (const [id, progress] of catchUp) console.log(`member ${id} is catching up: ${progress}`);
   if (alarms.length > 0)
-    say(`alarms: ${alarms.map(({ kind, member }) => `${kind} of member ${member}`).join(', ')}; see conclave check`);
+    printLine(
+      `alarms: ${alarms.map(({ kind, member }) => `${kind} on member ${member}`).join(', ')}; see conclave check`,
+    );
   const shown = (value: number | null): string => (value === null ? '-' : `${value}`);
   printTable(
     [
-      ['ID', 'ROLE', 'CLIENTS', 'PEERS', 'APPLIED', 'COMMIT', 'DURABLE', 'PID'],
+      ['ID', 'ROLE', 'CLIENT URL', 'PEER URL', 'APPLIED', 'COMMIT', 'DURABLE', 'PID'],
       ...members.map(({ applied, clientUrl, commit, durable, id, peerUrl, pid, role }) => [
         `${id}`,
         role,
@@ -80,6 +77,6 @@ async function printStatus(
         shown(pid),
       ]),
     ],
-    { hasHead: true, colours: { leader: 'green', candidate: 'yellow', unreachable: 'red' } },
+    { hasHeader: true, colors: { leader: 'green', candidate: 'yellow', unreachable: 'red' } },
   );
 }

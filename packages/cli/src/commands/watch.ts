@@ -3,25 +3,26 @@ import { ConclaveError, clientOptions, withClient } from '../client.ts';
 import type { Command } from '../command.ts';
 import { exitCode } from '../exit.ts';
 import { base64Option } from '../key-argument.ts';
-import { jsonEntry, jsonKey, jsonValue, printJson, sayCells, shownKey, shownValue } from '../output.ts';
-import { chosen, selectorOptions } from './keys.ts';
+import { formatKey, formatValue, jsonEntry, jsonKey, jsonValue, printCells, printJson } from '../output.ts';
+import { parseSelector, selectorOptions } from './keys.ts';
 
 export const watch: Command = {
   name: 'watch',
   usage: 'KEY | --prefix P | --all',
-  summary: 'Prints every change, one line a change (with --json one a revision), until it is interrupted.',
+  summary:
+    'Stream changes to keys.\n\nPrints one line per change, or one line per revision with --json, until interrupted.',
   options: {
     ...selectorOptions,
-    from: { type: 'string', value: 'N', help: 'from this revision on, instead of from now on' },
-    snapshot: { type: 'boolean', help: 'first what there is' },
+    from: { type: 'string', value: 'N', help: 'start at revision N instead of now' },
+    snapshot: { type: 'boolean', help: 'print the current values first' },
     ...base64Option,
     ...clientOptions,
-    'timeout-ms': { type: 'string', value: 'MS', help: 'how long it may take to reach the cluster', default: '10000' },
+    'timeout-ms': { type: 'string', value: 'MS', help: 'connection timeout', default: '10000' },
   },
   run: async (parsed) => {
     const interrupted = new AbortController();
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => interrupted.abort());
-    const selector = chosen(parsed);
+    const selector = parseSelector(parsed);
     const from = parsed.number('from', 1, Number.MAX_SAFE_INTEGER);
     const start = from === undefined ? ({ initial: parsed.flag('snapshot') ? 'snapshot' : 'none' } as const) : { from };
     const print = parsed.flag('json') ? printJsonBatch : printBatch;
@@ -54,15 +55,15 @@ function printBatch(batch: WatchBatch): void {
   if (batch.type === 'progress') return;
   if (batch.type === 'snapshot') {
     for (const entry of batch.entries) {
-      sayCells([`${entry.modRevision}`, 'have', shownKey(entry.keyBytes), shownValue(entry.value)]);
+      printCells([`${entry.modRevision}`, 'have', formatKey(entry.keyBytes), formatValue(entry.value)]);
     }
     return;
   }
   for (const event of batch.events) {
     const cells =
       event.type === 'put'
-        ? ['put', shownKey(event.entry.keyBytes), shownValue(event.entry.value)]
-        : ['delete', shownKey(event.keyBytes)];
-    sayCells([`${batch.revision}`, ...cells]);
+        ? ['put', formatKey(event.entry.keyBytes), formatValue(event.entry.value)]
+        : ['delete', formatKey(event.keyBytes)];
+    printCells([`${batch.revision}`, ...cells]);
   }
 }

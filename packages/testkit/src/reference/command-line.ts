@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { type Command, flagOf, meaningOf } from '../../../cli/src/command.ts';
+import { type Command, formatFlag, describeFlag } from '../../../cli/src/command.ts';
 import { allCommands } from '../../../cli/src/commands.ts';
-import { exitCode, exitMeanings } from '../../../cli/src/exit.ts';
+import { exitCode, exitDescriptions } from '../../../cli/src/exit.ts';
 import { folder } from './reference.ts';
 
 export const commandLineFile: string = join(folder, 'cli.md');
@@ -17,7 +17,7 @@ const head = [
 export async function commandLinePage(): Promise<string> {
   const codes = Object.entries(exitCode).map(([name, code]) => [
     `${code}`,
-    exitMeanings[name as keyof typeof exitCode],
+    exitDescriptions[name as keyof typeof exitCode],
   ]);
   const others = ['other', 'The exit code of the COMMAND run by `lock`, `elect` or `once`'];
   const sections = (await allCommands()).map(sectionOf);
@@ -27,7 +27,7 @@ export async function commandLinePage(): Promise<string> {
 function sectionOf({ name, options, summary, usage }: Command): string {
   const text = `\`\`\`text\n${`conclave ${name} ${usage}`.trim()}\n\n${summary}\n\`\`\``;
   const flags = Object.entries(options).map(([long, option]) => {
-    return [`\`${flagOf(long, option)}\``, option.default ?? '', meaningOf(option)];
+    return [`\`${formatFlag(long, option)}\``, option.default ?? '', describeFlag(option)];
   });
   const all = flags.length === 0 ? [] : [table(['Flag', 'Default', 'Meaning'], flags)];
   return [`## conclave ${name}`, text, ...all].join('\n\n');
