@@ -1,12 +1,10 @@
 // The flow shared by `lock` and `elect`: acquire, hold until the child exits or a signal arrives, release.
 import type { Client, Held, LockOptions, Session } from '@conclave/client';
-import { ConclaveError, clientOptions, parseTimeout, withClient } from './client.ts';
+import { ConclaveError, clientOptions, jsonArgument, parseTimeout, withClient } from './client.ts';
 import type { Arguments, Option } from './command.ts';
-import { onTerminationSignal } from './end-signals.ts';
-import { exitCode, UsageError } from './exit.ts';
-import { supervise } from './held-child.ts';
-import { jsonArgument } from './key-argument.ts';
+import { exitCode, onTerminationSignal, UsageError } from './exit.ts';
 import { escapeControls, printError, printJson } from './output.ts';
+import { supervise } from './supervisor.ts';
 
 export const holdOptions: Readonly<Record<string, Option>> = {
   ...clientOptions,

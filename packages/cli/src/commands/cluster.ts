@@ -1,9 +1,17 @@
 import type { Retention } from '@conclave/client/admin';
-import { clientOptions, parseEndpoints, parseReason, parseTimeout, reasonOption, withClient } from '../client.ts';
+import {
+  base64Option,
+  clientOptions,
+  parseEndpoints,
+  parseKey,
+  parseReason,
+  parseTimeout,
+  reasonOption,
+  withClient,
+} from '../client.ts';
 import { surveyCluster } from '../cluster-survey.ts';
 import type { Arguments, Command, Option } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
-import { base64Option, parseKey } from '../key-argument.ts';
 import { formatKey, jsonBytes, printJson, printTable } from '../output.ts';
 
 const historyOptions: Readonly<Record<string, Option>> = {

@@ -7,10 +7,9 @@ import {
   rollbackConfig,
 } from '@conclave/client/history';
 import { clientOptions, parseReason, parseTimeout, reasonOption, withClient } from '../client.ts';
-import type { Arguments, Command } from '../command.ts';
+import { type Arguments, type Command, expectArgument, runSubcommand } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
 import { formatValue, jsonValue, printJson, printLine, printTable } from '../output.ts';
-import { expectArgument, runSubcommand } from './actions.ts';
 
 const maxRevision = Number.MAX_SAFE_INTEGER;
 const maxLimit = 1_000;

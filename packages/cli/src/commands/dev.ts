@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import type { Arguments, Command } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
-import { allowOptions, logLevelOption, parseLogLevel, parseTiming, timeOptions } from './member-flags.ts';
+import { allowOptions, logLevelOption, parseLogLevel, parseTiming, timeOptions } from './server-flags.ts';
 
 export const dev: Command = {
   name: 'dev',

@@ -1,7 +1,7 @@
+import { base64Option, parseKey } from '../client.ts';
 import type { Command } from '../command.ts';
 import { UsageError } from '../exit.ts';
 import { acquireAndHold, holdOptions, priorityOption } from '../hold.ts';
-import { base64Option, parseKey } from '../key-argument.ts';
 
 export const elect: Command = {
   name: 'elect',

@@ -1,9 +1,11 @@
 import { readFileSync } from 'node:fs';
 import type { Entry, Selector } from '@conclave/client';
 import {
+  base64Option,
   clientOptions,
   consistencyOption,
   parseConsistency,
+  parseKey,
   parseReason,
   parseTimeout,
   reasonOption,
@@ -11,7 +13,6 @@ import {
 } from '../client.ts';
 import type { Arguments, Command, Option } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
-import { base64Option, parseKey } from '../key-argument.ts';
 import {
   formatKey,
   formatValue,

@@ -11,11 +11,9 @@ import {
   revokeLease,
 } from '@conclave/client/admin';
 import { clientOptions, parseReason, parseTimeout, reasonOption, withClient } from '../client.ts';
-import type { Arguments, Command } from '../command.ts';
-import { onTerminationSignal } from '../end-signals.ts';
-import { exitCode, UsageError } from '../exit.ts';
+import { type Arguments, type Command, expectId, expectNoArguments, runSubcommand } from '../command.ts';
+import { exitCode, onTerminationSignal, UsageError } from '../exit.ts';
 import { formatKey, jsonKey, printError, printJson, printLine, printTable } from '../output.ts';
-import { expectId, expectNoArguments, runSubcommand } from './actions.ts';
 
 const minTtlMs = 1_000;
 const maxTtlMs = 300_000;

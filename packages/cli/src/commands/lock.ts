@@ -1,10 +1,9 @@
 import type { Client, LockMode } from '@conclave/client';
-import { reasonOption } from '../client.ts';
+import { base64Option, parseKey, reasonOption } from '../client.ts';
 import type { Arguments, Command } from '../command.ts';
 import { UsageError } from '../exit.ts';
 import { acquireAndHold, type HoldTarget, holdOptions, priorityOption } from '../hold.ts';
-import { base64Option, parseKey } from '../key-argument.ts';
-import { forceRelease, inspect, listAll } from './lock-actions.ts';
+import { forceRelease, inspect, listAll } from './lock-admin.ts';
 
 const maxPermits = 1_000_000;
 
@@ -27,7 +26,7 @@ const acquireFlags = [
   'foreground',
 ] as const;
 
-type Acquire = HoldTarget<Awaited<ReturnType<Client['lockAll']>>>['obtain'];
+type Acquire = HoldTarget<Awaited<ReturnType<Client['lockAll']>>>['acquire'];
 
 export const lock: Command = {
   name: 'lock',

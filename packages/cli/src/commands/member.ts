@@ -1,7 +1,13 @@
-import { clientOptions, reasonOption } from '../client.ts';
-import type { Command } from '../command.ts';
-import { runSubcommand, type Subcommand } from './actions.ts';
-import { addMember, listMembers, replaceMember, setRole, updateMember } from './member-actions.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Client, ClusterStatus } from '@conclave/client';
+import { addMember, listMembers, setMemberRole } from '@conclave/client/admin';
+import type { Progress } from '@conclave/server';
+import { clientOptions, parseEndpoints, parseReason, parseTimeout, reasonOption, withClient } from '../client.ts';
+import { describeCatchUp, surveyCluster } from '../cluster-survey.ts';
+import { type Arguments, type Command, parseInteger, runSubcommand, type Subcommand } from '../command.ts';
+import { exitCode, UsageError } from '../exit.ts';
+import { printError, printJson, printTable } from '../output.ts';
+import { withProgress } from '../progress-line.ts';
 
 const subcommands: Readonly<Record<string, Subcommand>> = {
   list,
@@ -46,3 +52,203 @@ export const member: Command = {
   },
   run: async (parsed) => runSubcommand(subcommands, parsed),
 };
+
+const pollMs = 200;
+/** Long enough for an operator to start the new member and for it to catch up. */
+const waitTimeoutMs = 600_000;
+const maxTimeoutMs = 3_600_000;
+const maxMemberId = 2 ** 32 - 1;
+
+type Role = 'voter' | 'learner' | 'removed';
+
+export async function list(parsed: Arguments): Promise<number> {
+  expectArguments(parsed, 0, 'list');
+  const timeoutMs = parseTimeout(parsed);
+  await using survey = await surveyCluster(parseEndpoints(parsed), timeoutMs);
+  const { client, status } = survey;
+  const recorded = await listMembers(client, { timeoutMs });
+  const catchUp = await describeCatchUp(client, status, timeoutMs);
+  const members = recorded.members
+    .map((record) => ({ ...record, found: status.members.find(({ id }) => id === record.id) }))
+    // Keep showing a removed member until it has left the Raft configuration.
+    .filter(({ found, role }) => role !== 'removed' || found !== undefined)
+    .map(({ clientUrl, found, id, name, peerUrl, role: wanted }) => {
+      return { id, name, wanted, standing: found?.standing ?? null, role: found?.role ?? null, clientUrl, peerUrl };
+    });
+  if (parsed.flag('json')) {
+    printJson({ leaseReads: recorded.leaseReads, members });
+    return exitCode.ok;
+  }
+  printTable([
+    ['ID', 'NAME', 'DESIRED', 'CURRENT', 'ROLE', 'CLIENT URL', 'PEER URL', 'CATCH-UP'],
+    ...members.map(({ clientUrl, id, name, peerUrl, role, standing, wanted }) => [
+      `${id}`,
+      name,
+      wanted,
+      standing ?? '-',
+      role ?? '-',
+      clientUrl,
+      peerUrl,
+      catchUp.get(id) ?? '-',
+    ]),
+  ]);
+  return exitCode.ok;
+}
+
+async function add(parsed: Arguments): Promise<number> {
+  const [urls] = expectArguments(parsed, 1, 'add CLIENT_URL,PEER_URL');
+  const role = parsed.flag('learner') ? 'learner' : 'voter';
+  return withClient(parsed, async (client) => {
+    const memberId = await register(client, parsed, urls, role);
+    if (!parsed.flag('wait')) return exitCode.ok;
+    if (!(await waitForRole(client, parsed, memberId, role))) return exitCode.unavailable;
+    if (!parsed.flag('json')) printError(`Member ${memberId} ${roleMessages[role]}.`);
+    return exitCode.ok;
+  });
+}
+
+/** Returns the new member's ID. Prints the join token right away, so the member can be started during `--wait`. */
+async function register(client: Client, parsed: Arguments, urls: string, role: 'voter' | 'learner'): Promise<number> {
+  const [clientUrl, peerUrl] = parseUrls(urls);
+  const name = parsed.text('name');
+  const { id: memberId, token } = await addMember(client, {
+    clientUrl,
+    peerUrl,
+    role,
+    ...(name === undefined ? {} : { name }),
+    timeoutMs: parseTimeout(parsed),
+    ...parseReason(parsed),
+  });
+  if (parsed.flag('json')) {
+    printJson({ id: memberId, token });
+  } else {
+    console.log(token);
+    console.error(
+      `Member ${memberId} added. Start it with: conclave server --data DIR --join TOKEN\nKeep the token secret: anyone who has it can join as this member.`,
+    );
+  }
+  return memberId;
+}
+
+async function update(parsed: Arguments): Promise<number> {
+  const [id] = expectArguments(parsed, 1, 'update ID');
+  const memberId = parseId(id);
+  const name = parsed.text('name') ?? null;
+  const [clientUrl, peerUrl] = [parsed.text('client-url') ?? null, parsed.text('peer-url') ?? null];
+  if (name === null && clientUrl === null && peerUrl === null) {
+    throw new UsageError('update requires --name, --client-url or --peer-url');
+  }
+  const operation = { type: 'memberUpdate', member: memberId, name, clientUrl, peerUrl } as const;
+  const options = { timeoutMs: parseTimeout(parsed), ...parseReason(parsed) };
+  const { changed } = await withClient(parsed, async (client) => client.perform(operation, options));
+  if (parsed.flag('json')) printJson({ id: memberId, changed });
+  else console.log(changed ? `member ${memberId} updated` : `member ${memberId} unchanged`);
+  return exitCode.ok;
+}
+
+const roleMessages: Readonly<Record<Role, string>> = {
+  voter: 'is a voter',
+  learner: 'is a learner',
+  removed: 'has been removed',
+};
+
+async function setRole(parsed: Arguments, role: Role): Promise<number> {
+  const [id] = expectArguments(parsed, 1, `${parsed.positionals[0]} ID`);
+  const memberId = parseId(id);
+  return withClient(parsed, async (client) => {
+    const changed = await assign(client, parsed, memberId, role);
+    if (parsed.flag('wait') && !(await waitForRole(client, parsed, memberId, role))) return exitCode.unavailable;
+    if (parsed.flag('json')) printJson({ id: memberId, changed });
+    else if (parsed.flag('wait')) console.log(`member ${memberId} ${roleMessages[role]}`);
+    else console.log(`member ${memberId}: desired role ${changed ? 'set to' : 'is already'} ${role}`);
+    return exitCode.ok;
+  });
+}
+
+async function replace(parsed: Arguments): Promise<number> {
+  const [id, urls] = expectArguments(parsed, 2, 'replace ID CLIENT_URL,PEER_URL');
+  const old = parseId(id);
+  return withClient(parsed, async (client) => {
+    const { members } = await listMembers(client, { timeoutMs: parseTimeout(parsed) });
+    const known = members.find((record) => record.id === old && record.role !== 'removed');
+    if (known === undefined) {
+      console.error(`conclave member: member ${old} not found`);
+      return exitCode.negative;
+    }
+    const role = known.role === 'learner' ? 'learner' : 'voter';
+    const next = await register(client, parsed, urls, role);
+    if (!(await waitForRole(client, parsed, next, role))) {
+      console.error(`Once member ${next} has caught up, finish with \`conclave member remove ${old}\`.`);
+      return exitCode.unavailable;
+    }
+    await assign(client, parsed, old, 'removed');
+    if (!(await waitForRole(client, parsed, old, 'removed'))) return exitCode.unavailable;
+    if (parsed.flag('json')) printJson({ id: next, replaced: old });
+    else console.log(`member ${next} has replaced member ${old}`);
+    return exitCode.ok;
+  });
+}
+
+async function assign(client: Client, parsed: Arguments, memberId: number, role: Role): Promise<boolean> {
+  const options = { timeoutMs: parseTimeout(parsed), ...parseReason(parsed) };
+  return setMemberRole(client, memberId, role, options);
+}
+
+/** Polls until the member has the role. On timeout, prints an error and returns false. */
+async function waitForRole(client: Client, parsed: Arguments, memberId: number, role: Role): Promise<boolean> {
+  const timeoutMs = parsed.number('timeout-ms', 1, maxTimeoutMs, waitTimeoutMs);
+  const hasRole = await withProgress(parsed, async (onProgress) => {
+    const deadlineMs = performance.now() + timeoutMs;
+    for (;;) {
+      const leftMs = deadlineMs - performance.now();
+      if (leftMs <= 0) return false;
+      const { leader, members } = await client.status({ timeoutMs: leftMs });
+      const found = members.find(({ id }) => id === memberId);
+      if (role === 'removed' ? found === undefined : found?.standing === role) return true;
+      const total = members.find(({ id }) => id === leader)?.commit ?? null;
+      onProgress?.(role === 'removed' ? removalProgress(memberId) : catchUpProgress(memberId, found, total));
+      await sleep(Math.min(pollMs, leftMs));
+    }
+  });
+  if (hasRole) return true;
+  console.error(`conclave member: timed out after ${timeoutMs} ms waiting for member ${memberId}`);
+  console.error('The change continues in the background. Follow it with `conclave member list`.');
+  return false;
+}
+
+function removalProgress(memberId: number): Progress {
+  return { phase: `removing member ${memberId}`, done: 0, total: null, unit: 'entries' };
+}
+
+function catchUpProgress(
+  memberId: number,
+  found: ClusterStatus['members'][number] | undefined,
+  total: number | null,
+): Progress {
+  const isReachable = found !== undefined && found.role !== 'unreachable';
+  const phase = isReachable ? `member ${memberId} is catching up` : `waiting for member ${memberId} to start`;
+  return { phase, done: isReachable ? (found.applied ?? 0) : 0, total, unit: 'entries' };
+}
+
+/** Returns exactly `count` arguments following the subcommand. */
+function expectArguments<N extends 0 | 1 | 2>(
+  { positionals }: Arguments,
+  count: N,
+  usage: string,
+): N extends 1 ? [string] : N extends 2 ? [string, string] : [] {
+  const found = positionals.slice(1);
+  if (found.length !== count) throw new UsageError(`usage: conclave member ${usage}`);
+  return found as N extends 1 ? [string] : N extends 2 ? [string, string] : [];
+}
+
+function parseId(text: string): number {
+  return parseInteger('ID', text, 1, maxMemberId);
+}
+
+function parseUrls(text: string): [string, string] {
+  const [clientUrl, peerUrl, ...more] = text.split(',');
+  if (clientUrl !== undefined && peerUrl !== undefined && more.length === 0) return [clientUrl, peerUrl];
+  throw new UsageError(
+    `expected CLIENT_URL,PEER_URL such as ws://10.0.0.4:7400,ws://10.0.0.4:7500, got ${JSON.stringify(text)}`,
+  );
+}

@@ -3,11 +3,10 @@ import type { Client } from '@conclave/client';
 import { forgetOnce, JobNotBegun, type OnceContext, type OnceOutcome, once as runOnce } from '@conclave/client/jobs';
 import { ConclaveError, parseTimeout, withClient } from '../client.ts';
 import type { Arguments, Command } from '../command.ts';
-import { onTerminationSignal } from '../end-signals.ts';
-import { CommandNotStarted, exitCode, UsageError } from '../exit.ts';
-import { supervise } from '../held-child.ts';
+import { CommandNotStarted, exitCode, onTerminationSignal, UsageError } from '../exit.ts';
 import { holdOptions, parseHoldSettings } from '../hold.ts';
 import { printError, printJson, printLine } from '../output.ts';
+import { supervise } from '../supervisor.ts';
 
 export const once: Command = {
   name: 'once',

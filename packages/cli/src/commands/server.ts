@@ -1,9 +1,10 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { type RunningMember, startMember, toMemberOptions } from '@conclave/server';
 import type { Arguments, Command } from '../command.ts';
-import { findDashboard } from '../dashboard-folder.ts';
 import { exitCode, UsageError } from '../exit.ts';
-import { guardShutdown } from './end-process.ts';
-import { loadConfiguration, memberOptions } from './member-configuration.ts';
+import { loadConfiguration, memberOptions } from './server-configuration.ts';
 
 export const server: Command = {
   name: 'server',
@@ -69,4 +70,32 @@ function notifyParent({ clientPort, member, stopped }: RunningMember): void {
     process.send?.({ event: 'leader', leader });
   }, leaderPollMs);
   void stopped.finally(() => clearInterval(timer)).catch(() => {});
+}
+
+/** Bounds a shutdown that is stuck on the disk. Exiting is safe because acknowledged writes are already durable. */
+const shutdownTimeoutMs = 10_000;
+
+/** Forces the process to exit if shutdown fails or times out. */
+export function guardShutdown(
+  stopping: Promise<void>,
+  exit: (code: number) => void = (code) => process.exit(code),
+  timeoutMs: number = shutdownTimeoutMs,
+): void {
+  const timer = setTimeout(() => {
+    console.error(`conclave server: shutdown timed out after ${timeoutMs} ms, exiting`);
+    exit(exitCode.unavailable);
+  }, timeoutMs).unref();
+  stopping.then(
+    () => clearTimeout(timer),
+    (error: unknown) => {
+      console.error(error);
+      exit(exitCode.negative);
+    },
+  );
+}
+
+/** Returns the directory of the dashboard's static files, or `undefined` if they have not been built. */
+function findDashboard(): string | undefined {
+  const folder = join(fileURLToPath(import.meta.resolve('@conclave/dashboard/package.json')), '../dist');
+  return existsSync(join(folder, 'index.html')) ? folder : undefined;
 }

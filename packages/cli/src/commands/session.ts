@@ -1,9 +1,8 @@
 import { inspectLease, type LeaseInfo, listLeases, revokeLease } from '@conclave/client/admin';
 import { clientOptions, parseReason, parseTimeout, reasonOption, withClient } from '../client.ts';
-import type { Arguments, Command } from '../command.ts';
+import { type Arguments, type Command, expectId, expectNoArguments, runSubcommand } from '../command.ts';
 import { exitCode } from '../exit.ts';
 import { printError, printJson, printLine, printTable } from '../output.ts';
-import { expectId, expectNoArguments, runSubcommand } from './actions.ts';
 
 export const session: Command = {
   name: 'session',

@@ -1,12 +1,12 @@
+import { constants, setPriority } from 'node:os';
 import { type InspectedSnapshot, inspectSnapshot, restoreMember } from '@conclave/server';
 import { type SnapshotSummary, StorageError, writeSnapshotFile } from '@conclave/storage';
 import { clientOptions, withClient } from '../client.ts';
 import type { Arguments, Command } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
-import { lowerCpuPriority } from '../give-way.ts';
 import { printError, printJson, printTable } from '../output.ts';
 import { withProgress } from '../progress-line.ts';
-import { parseMember } from './member-flags.ts';
+import { parseMember } from './server-flags.ts';
 import { schedule } from './snapshot-schedule.ts';
 
 /** Generous, because the first chunk waits for a leader and a checkpoint. */
@@ -184,4 +184,13 @@ async function restore(parsed: Arguments, file: string): Promise<number> {
     );
   }
   return exitCode.ok;
+}
+
+/** Keeps a backup from taking CPU time away from members on the same machine. */
+function lowerCpuPriority(): void {
+  try {
+    setPriority(constants.priority.PRIORITY_BELOW_NORMAL);
+  } catch {
+    // Some sandboxes forbid this. Continue at normal priority.
+  }
 }

@@ -1,11 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { clusterHealth } from '@conclave/client/admin';
 import { clientOptions, parseEndpoints, parseTimeout } from '../client.ts';
-import { agree, describeDisagreement, type Survey, surveyCluster } from '../cluster-survey.ts';
+import { agree, describeCatchUp, describeDisagreement, type Survey, surveyCluster } from '../cluster-survey.ts';
 import type { Command } from '../command.ts';
 import { exitCode } from '../exit.ts';
 import { colorize, escapeControls, printJson, printLine, printTable } from '../output.ts';
-import { describeCatchUp } from '../still-lacking.ts';
 
 /** Members report to each other once a second. */
 const watchIntervalMs = 1_000;

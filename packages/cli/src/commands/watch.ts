@@ -1,8 +1,7 @@
 import type { WatchBatch } from '@conclave/client';
-import { ConclaveError, clientOptions, withClient } from '../client.ts';
+import { base64Option, ConclaveError, clientOptions, withClient } from '../client.ts';
 import type { Command } from '../command.ts';
 import { exitCode } from '../exit.ts';
-import { base64Option } from '../key-argument.ts';
 import { formatKey, formatValue, jsonEntry, jsonKey, jsonValue, printCells, printJson } from '../output.ts';
 import { parseSelector, selectorOptions } from './keys.ts';
 

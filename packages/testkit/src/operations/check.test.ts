@@ -71,7 +71,7 @@ test('status and check report the real leader even if their only endpoint is par
   );
   const plain = await runConclave(['status', ...endpoints]);
   assert.match(plain.stdout, new RegExp(`leader ${leader}$`, 'm'));
-  assert.match(plain.stdout, new RegExp(`^member ${isolated} .* knows no leader: it is cut off`, 'm'));
+  assert.match(plain.stdout, new RegExp(`^member ${isolated} .* has no leader: it is partitioned`, 'm'));
   const { code, stdout } = await runConclave(['check', '--json', ...endpoints]);
   const { findings } = JSON.parse(stdout) as Report;
   assert.equal(code, 1);
@@ -79,7 +79,7 @@ test('status and check report the real leader even if their only endpoint is par
     findings.filter(({ runbook }) => runbook === 'no-leader'),
     [],
   );
-  assert.match(findings.map(({ what }) => what).join('\n'), new RegExp(`Member ${isolated} .* knows no leader`));
+  assert.match(findings.map(({ what }) => what).join('\n'), new RegExp(`Member ${isolated} .* has no leader`));
   assert.equal((await client.put('k', 'v')).ok, true);
 });
 

@@ -53,7 +53,7 @@ test('the dashboard and the CLI show the snapshot progress of a joining member',
   await keepPicture(page, 'joining');
   for (const command of [['status'], ['member', 'list']]) {
     const { stdout } = await runConclave([...command, '--endpoints', cluster.endpoint(1)]);
-    assert.match(stdout, /\d+ % of a snapshot \(\d+ MiB\)/, command.join(' '));
+    assert.match(stdout, /\d+% of a snapshot \(\d+ MiB\)/, command.join(' '));
   }
 
   address.peerProxy?.heal();

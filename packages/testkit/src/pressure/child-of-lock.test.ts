@@ -64,7 +64,7 @@ test('lock exits with 127 if the command is missing and 126 if it is not executa
 }, async () => {
   const missing = await runConclave(['lock', 'typo', ...endpoints, '--', 'no-such-command']);
   assert.equal(missing.code, 127, missing.stderr);
-  assert.match(missing.stderr, /^conclave lock: no-such-command: there is no such command$/m);
+  assert.match(missing.stderr, /^conclave lock: no-such-command: command not found$/m);
   assert.equal((await runConclave(['lock', 'typo', ...endpoints, '--', '/'])).code, 126);
 });
 
@@ -74,7 +74,10 @@ test("a forced release gives the command its grace period and prints the operato
   await release('taken', '--reason', 'ticket 4711');
   assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, holder.output());
   assert.match(readOutput(holder, 'stdout'), /^TERM\ncleaned$/m);
-  assert.match(readOutput(holder, 'stderr'), /taken: it is lost: .*ticket 4711; .*TERM, and KILL in (9\d{3}|10000) ms/);
+  assert.match(
+    readOutput(holder, 'stderr'),
+    /taken: lost: .*ticket 4711; .*SIGTERM, then SIGKILL in (9\d{3}|10000) ms/,
+  );
 });
 
 test('a revoked session gives the command its grace period, followed by SIGKILL', { timeout }, async () => {
@@ -84,7 +87,7 @@ test('a revoked session gives the command its grace period, followed by SIGKILL'
   const { code } = await runConclave(['session', 'end', `${hold?.session}`, ...endpoints]);
   assert.equal(code, 0);
   assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, holder.output());
-  assert.match(readOutput(holder, 'stderr'), /has ended: revoked; the command gets TERM, and KILL in (2\d\d|300) ms/);
+  assert.match(readOutput(holder, 'stderr'), /has ended: revoked; sending SIGTERM, then SIGKILL in (2\d\d|300) ms/);
 });
 
 test('release --now kills the command without a grace period', { timeout }, async () => {
@@ -93,7 +96,7 @@ test('release --now kills the command without a grace period', { timeout }, asyn
   await release('now', '--now');
   assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, holder.output());
   assert.doesNotMatch(readOutput(holder, 'stdout'), /TERM/);
-  assert.match(readOutput(holder, 'stderr'), /the next one may hold it already; the command gets KILL$/m);
+  assert.match(readOutput(holder, 'stderr'), /the next one may hold it already; sending SIGKILL$/m);
 });
 
 test('--kill-after-ms above half the TTL is rejected, because it could stop a healthy holder', {
@@ -102,7 +105,7 @@ test('--kill-after-ms above half the TTL is rejected, because it could stop a he
   const args = ['lock', 'x', '--ttl-ms', '2000', '--kill-after-ms', '1001', ...endpoints, '--', 'true'];
   const { code, stderr } = await runConclave(args);
   assert.equal(code, 2);
-  assert.match(stderr, /--kill-after-ms 1001: at most 1000, half of the ttl of 2000 ms/);
+  assert.match(stderr, /--kill-after-ms must be at most 1000 \(half the TTL\), got 1001/);
 });
 
 test('if the command cannot be signaled, lock warns and keeps the lock while the command runs', {
@@ -119,10 +122,10 @@ test('if the command cannot be signaled, lock warns and keeps the lock while the
   });
   await readPid(holder);
   holder.signal('SIGTERM');
-  await holder.line(/belongs to another user, does not get SIGTERM \(EPERM\), and goes on$/, waitTimeoutMs);
+  await holder.line(/cannot send SIGTERM to a command owned by another user \(EPERM\)$/, waitTimeoutMs);
   assert.equal(await client.tryLock('foreign'), null, 'it is held');
   await release('foreign');
-  await holder.line(/does not get SIGKILL .* only the fence protects what the command writes$/, waitTimeoutMs);
+  await holder.line(/cannot send SIGKILL .* only the fence protects against late writes$/, waitTimeoutMs);
   writeFileSync(gate, '');
   assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, holder.output());
   assert.match(readOutput(holder, 'stdout'), /^over$/m);

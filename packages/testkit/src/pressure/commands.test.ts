@@ -159,7 +159,7 @@ test('put --if-revision writes only if the revision matches', { timeout }, async
   const { revision } = await client.put('guarded', 'one');
   const lost = await runConclave(['put', 'guarded', 'two', '--if-revision', `${revision - 1}`, ...endpoints]);
   assert.deepEqual([lost.code, (await client.get('guarded'))?.text()], [1, 'one']);
-  assert.match(lost.stderr, new RegExp(`guarded was not written: it was last written at ${revision}`));
+  assert.match(lost.stderr, new RegExp(`guarded was not written: it was last modified at revision ${revision}`));
   const won = await runConclave(['put', 'guarded', 'two', '--if-revision', `${revision}`, ...endpoints]);
   assert.deepEqual([won.code, (await client.get('guarded'))?.text()], [0, 'two']);
 });

@@ -254,7 +254,7 @@ test('snapshot and data commands explain a bad file or directory and use the rig
   );
   await run(2, /--data is missing/, 'snapshot', 'restore', runbook.file, ...memberFlags);
   await run(2, /one of save, inspect, restore/, 'snapshot', 'take', runbook.file);
-  await run(2, /verify DIR, or export DIR FILE/, 'data', 'verify');
+  await run(2, /verify DIR or export DIR FILE/, 'data', 'verify');
   await run(3, /There is no directory/, 'data', 'verify', runbook.data('none'));
   truncateSync(runbook.file, readFileSync(runbook.file).length - 1);
   const cut = await run(1, /is no whole snapshot/, 'snapshot', 'inspect', runbook.file, '--json');
@@ -327,5 +327,5 @@ test('cluster set changes lease reads and retention, and status and cluster show
   assert.deepEqual(history, { oldest: 0, ms: 3_600_000, revisions: 0, longer });
   const wrong = await runConclave(['cluster', 'set', '--lease-reads', 'maybe'], { env: cluster.environment });
   assert.equal(wrong.code, 2);
-  assert.match(wrong.stderr, /on or off/);
+  assert.match(wrong.stderr, /must be one of on, off/);
 });

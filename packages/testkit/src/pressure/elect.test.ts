@@ -64,7 +64,7 @@ test('elect exits with 1 when --wait-ms expires and with 2 on a usage error', as
   await using waiting = conclave('elect', 'taken', 'host-a', '--wait-ms', '50');
   await using wrong = conclave('elect', 'taken');
   assert.equal((await waiting.waitForExit(timeoutMs)).code, 1);
-  assert.match(readLines(waiting, 'stderr').join(), /taken was not obtained/);
+  assert.match(readLines(waiting, 'stderr').join(), /taken was not acquired/);
   assert.equal((await wrong.waitForExit(timeoutMs)).code, 2);
   assert.match(readLines(wrong, 'stderr').join(), /expected NAME VALUE/);
   leadership.assertHeld();

@@ -61,7 +61,7 @@ test('leader transfer explains an invalid target', { timeout }, async () => {
     runConclave(['leader', ...args, '--endpoints', cluster.endpoints.join(',')]);
   const unknown = await run('transfer', '9');
   assert.equal(unknown.code, 2, unknown.stderr);
-  assert.match(unknown.stderr, /there is no member 9, only 1, 2, 3; member \d leads on/);
+  assert.match(unknown.stderr, /member 9 not found \(members: 1, 2, 3\); member \d is still the leader/);
   const toLeader = await run('transfer', `${await cluster.leader()}`);
   assert.equal(toLeader.code, 0, toLeader.stderr);
   const notNumeric = await run('transfer', 'x');

@@ -281,7 +281,7 @@ test('control characters in names and metadata are escaped in the output', { tim
     // In a multiline regex, ^ also matches after U+2028 and U+2029.
     assert.doesNotMatch(text, /^9? ?forged/m);
   }
-  assert.match(shown[5]?.stderr ?? '', /evil\\u001b\[31m\\nforged: nobody holds it under fence 1000000$/);
+  assert.match(shown[5]?.stderr ?? '', /evil\\u001b\[31m\\nforged is not held with fence 1000000$/);
   assert.match(shown[0]?.stdout ?? '', /^evil\\u001b\[31m\\nforged +\d/m);
   assert.equal(shown[4]?.stdout, 'evil\\u001b[31m\ta\\nb');
   await session.close();
@@ -341,7 +341,7 @@ test('--try reports unavailability, not contention, if the cluster stops respond
   using _paused = proxied.pause(...(await proxied.followers()));
   const { code } = await trying.waitForExit(waitTimeoutMs);
   assert.deepEqual([code, readOutput(trying, 'stdout')], [3, ''], trying.output());
-  assert.doesNotMatch(trying.output(), /not obtained/);
+  assert.doesNotMatch(trying.output(), /not acquired/);
 });
 
 test('without a quorum, lock, lock --try and elect exit with 3 after --timeout-ms', { timeout }, async () => {

@@ -63,7 +63,7 @@ test('a failed command is not rerun: the first invocation exits with its code, a
 }, async () => {
   const [first, second] = [await once('broken', 'exit 7'), await once('broken', 'echo again')];
   assert.deepEqual([first.code, second.code, second.stdout], [7, 1, '']);
-  assert.equal(parseOutcome(second)['error'], 'the command ended with exit code 7');
+  assert.equal(parseOutcome(second)['error'], 'command exited with code 7');
   assert.equal((await runConclave(['once', 'broken', ...endpoints])).code, 2);
 });
 
@@ -91,7 +91,7 @@ test('a command that cannot start exits with 127 or 126 and does not count as an
 }, async () => {
   const args = ['once', 'typo', '--json', ...endpoints, '--'];
   const missing = await runConclave([...args, 'no-such-command']);
-  assert.deepEqual([missing.code, missing.stderr], [127, 'conclave once: no-such-command: there is no such command']);
+  assert.deepEqual([missing.code, missing.stderr], [127, 'conclave once: no-such-command: command not found']);
   assert.equal((await runConclave([...args, '/'])).code, 126);
   const next = await once('typo', 'echo $CONCLAVE_ATTEMPT');
   assert.deepEqual([next.code, next.stdout], [0, '1']);

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { type Command, formatFlag, describeFlag } from '../../../cli/src/command.ts';
+import { type Command, describeFlag, formatFlag } from '../../../cli/src/command.ts';
 import { allCommands } from '../../../cli/src/commands.ts';
 import { exitCode, exitDescriptions } from '../../../cli/src/exit.ts';
 import { folder } from './reference.ts';

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { parse } from '../command.ts';
-import { loadConfiguration, memberOptions, toFileKey, toVariableName } from './member-configuration.ts';
 import { server } from './server.ts';
+import { loadConfiguration, memberOptions, toFileKey, toVariableName } from './server-configuration.ts';
 
 function writeConfig(context: TestContext, content: unknown): string {
   const directory = mkdtempSync(join(tmpdir(), 'conclave-config-'));

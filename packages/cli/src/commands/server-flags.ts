@@ -1,4 +1,4 @@
-import { type Arguments, type Option } from '../command.ts';
+import type { Arguments, Option } from '../command.ts';
 import { UsageError } from '../exit.ts';
 
 /** Timing flags shared by `server` and `dev`. */

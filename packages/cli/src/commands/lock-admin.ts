@@ -10,12 +10,10 @@ import {
   type LockRequestInfo,
   listLocks,
 } from '@conclave/client/admin';
-import { parseReason, parseTimeout, withClient } from '../client.ts';
-import type { Arguments } from '../command.ts';
+import { jsonArgument, parseKey, parseReason, parseTimeout, withClient } from '../client.ts';
+import { type Arguments, expectArgument, expectNoArguments } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
-import { jsonArgument, parseKey } from '../key-argument.ts';
 import { formatKey, jsonBytes, printError, printJson, printLine, printTable } from '../output.ts';
-import { expectArgument, expectNoArguments } from './actions.ts';
 import { formatMetadata } from './session.ts';
 
 /** Bounds the session metadata lookups of one `lock inspect`. */

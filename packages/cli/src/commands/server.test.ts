@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exitCode } from '../exit.ts';
-import { guardShutdown } from './end-process.ts';
+import { guardShutdown } from './server.ts';
 
 const never = new Promise<void>(() => {});
 

@@ -14,7 +14,7 @@ import {
   parseLogLevel,
   parseMember,
   timeOptions,
-} from './member-flags.ts';
+} from './server-flags.ts';
 
 /** Server flags that can also be set in the environment or the configuration file. */
 export const memberOptions: Readonly<Record<string, Option>> = {

@@ -2,11 +2,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ConclaveError } from './client.ts';
-import { terminationSignals } from './end-signals.ts';
-import { CommandNotStarted, exitCode } from './exit.ts';
+import { CommandNotStarted, exitCode, terminationSignals } from './exit.ts';
 import { printError } from './output.ts';
-import { ProcessTarget } from './process-target.ts';
-import { Watchdog } from './watchdog.ts';
 
 export interface SupervisorOptions {
   readonly command: readonly string[];
@@ -211,4 +208,78 @@ function isNextGrantDelayed(reason: unknown): boolean {
 
 function errorMessage(reason: unknown): string {
   return reason instanceof Error ? reason.message : String(reason);
+}
+
+/** The result of kill(2): success, ESRCH or EPERM. */
+export type SignalResult = 'sent' | 'gone' | 'denied';
+
+/** A process or process group that can be signaled. */
+class ProcessTarget {
+  /** A process ID, or a negated process group ID. */
+  readonly id: number;
+
+  constructor(id: number) {
+    this.id = id;
+  }
+
+  get exists(): boolean {
+    return this.#kill(0) !== 'gone';
+  }
+
+  signal(name: NodeJS.Signals): SignalResult {
+    return this.#kill(name);
+  }
+
+  /** For a group, `sent` means that at least one process got the signal. Those of other users may survive. */
+  #kill(signal: NodeJS.Signals | 0): SignalResult {
+    try {
+      process.kill(this.id, signal);
+      return 'sent';
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      if (code === 'ESRCH') return 'gone';
+      if (code === 'EPERM') return 'denied';
+      throw error;
+    }
+  }
+}
+
+/** Reads the target's ID, then waits for a second line. EOF instead of that line means that the CLI has died. */
+const watchdogScript = 'read -r target && ! read -r over && kill -s KILL -- "$target"';
+
+/**
+ * A helper process that kills the child if the CLI dies. It reads from a pipe, which the kernel closes even after
+ * SIGKILL. It does not know the lock's deadline, so it allows no grace period.
+ */
+class Watchdog {
+  readonly #process: ChildProcess;
+  #isDismissed = false;
+
+  /** @param onFailure Called if the watchdog fails to start or exits early. */
+  constructor(onFailure: () => void) {
+    const child = spawn('/bin/sh', ['-c', watchdogScript, 'conclave-watchdog'], {
+      stdio: ['pipe', 'ignore', 'ignore'],
+      // Signals sent to the CLI's process group must not reach the watchdog.
+      detached: true,
+    });
+    const end = (): void => {
+      if (!this.#isDismissed) onFailure();
+      this.#isDismissed = true;
+    };
+    child.once('error', end);
+    child.once('exit', end);
+    // Ignore EPIPE. The exit handler reports a dead watchdog.
+    child.stdin?.on('error', () => {});
+    child.unref();
+    this.#process = child;
+  }
+
+  watch({ id }: ProcessTarget): void {
+    this.#process.stdin?.write(`${id}\n`);
+  }
+
+  dismiss(): void {
+    this.#isDismissed = true;
+    this.#process.stdin?.end('over\n');
+  }
 }
