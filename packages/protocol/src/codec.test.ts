@@ -12,11 +12,14 @@ import {
   encodeEvents,
   encodeOperation,
   encodeResult,
-  isReadOnly,
 } from './codec.ts';
 import { ProtocolError } from './error.ts';
 import { limits } from './limits.ts';
-import type { Delete, LockClaim, LockName, Operation, Put, Txn } from './operation.ts';
+import type { Delete, Put } from './operations/keys.ts';
+import type { LockClaim, LockName } from './operations/locks.ts';
+import type { Operation } from './operations/operation.ts';
+import { isReadOnly } from './operations/operation.ts';
+import type { Txn } from './operations/txn.ts';
 
 const bytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text));
 const put: Put = { type: 'put', key: bytes('k'), value: bytes('v'), lease: null, returnPrevious: false };
@@ -32,11 +35,11 @@ const anonymous = {
   client: null,
 } as const;
 
-function gone(key: string, end: string | null): Delete {
+function deleteRange(key: string, end: string | null): Delete {
   return { type: 'delete', range: { key: bytes(key), end: end === null ? null : bytes(end) }, returnPrevious: false };
 }
 
-function refuses(operation: Operation, code: string, message: RegExp): void {
+function assertRejected(operation: Operation, code: string, message: RegExp): void {
   assert.throws(
     () => encodeOperation(operation),
     (error) => {
@@ -49,7 +52,7 @@ function refuses(operation: Operation, code: string, message: RegExp): void {
   );
 }
 
-test('an operation comes back as it was', () => {
+test('operations survive a round trip', () => {
   fc.assert(
     fc.property(arbitrary.operation, (operation) => {
       assert.deepEqual(decodeOperation(encodeOperation(operation)), operation);
@@ -58,7 +61,7 @@ test('an operation comes back as it was', () => {
   );
 });
 
-test('a result comes back as it was', () => {
+test('results survive a round trip', () => {
   fc.assert(
     fc.property(arbitrary.result, (result) => {
       assert.deepEqual(decodeResult(encodeResult(result)), result);
@@ -67,7 +70,7 @@ test('a result comes back as it was', () => {
   );
 });
 
-test('the events of a revision come back as they were', () => {
+test('events survive a round trip', () => {
   fc.assert(
     fc.property(arbitrary.events, (events) => {
       assert.deepEqual(decodeEvents(encodeEvents(events)), events);
@@ -76,7 +79,7 @@ test('the events of a revision come back as they were', () => {
   );
 });
 
-test('a command comes back with its header and exactly the bytes of its operation', () => {
+test('a command preserves its header and the exact bytes of its operation', () => {
   fc.assert(
     fc.property(arbitrary.header, arbitrary.operation.map(encodeOperation), (header, operation) => {
       const command = decodeCommand(encodeCommand(header, operation));
@@ -87,12 +90,12 @@ test('a command comes back with its header and exactly the bytes of its operatio
   );
 });
 
-test('what was encoded stays as it is when something else is encoded after it', () => {
+test('encoded bytes are not overwritten by later encodings', () => {
   fc.assert(
     fc.property(fc.array(arbitrary.operation, { minLength: 1, maxLength: 20 }), (operations) => {
       const encoded = operations.map((operation) => encodeCommand(anonymous, encodeOperation(operation)));
       for (const [i, operation] of operations.entries()) {
-        assert.deepEqual(decodeOperation(decodeCommand(encoded[i]!).operation), operation);
+        assert.deepEqual(decodeOperation(decodeCommand(encoded[i]).operation), operation);
       }
     }),
   );
@@ -109,26 +112,26 @@ test('decoded keys and values are views: the bytes of the frame are not copied',
   assert.equal(decoded.key.buffer, encoded.buffer);
 });
 
-test('a client may not propose what only members propose', () => {
-  const own: Operation[] = [
+test('a client cannot send internal operations', () => {
+  const internal: Operation[] = [
     { type: 'leaseExpire', lease: 1, generation: 1, term: 1 },
     { type: 'leaseCheckpoint', term: 1, leases: [] },
     { type: 'lockDelayEnd', session: 1, sequence: 1, term: 1 },
     { type: 'sessionOpen', ttlMs: 15_000, secretHash: new Uint8Array(32), metadata: {} },
   ];
-  for (const operation of own) {
+  for (const operation of internal) {
     assert.throws(() => decodeClientOperation(encodeOperation(operation)), /is proposed by members only/);
   }
   assert.deepEqual(decodeClientOperation(encodeOperation(put)), put);
 });
 
-test('whatever comes in, a decoder gives an operation or names the fault', () => {
+test('a corrupted operation either decodes or throws a ProtocolError', () => {
   const changes = fc.array(fc.tuple(fc.nat(), fc.nat({ max: 255 })), { minLength: 1, maxLength: 3 });
   fc.assert(
-    fc.property(arbitrary.operation.map(encodeOperation), changes, (bytesOf, damage) => {
-      for (const [at, byte] of damage) bytesOf[at % bytesOf.length] = byte;
+    fc.property(arbitrary.operation.map(encodeOperation), changes, (encoded, damage) => {
+      for (const [at, byte] of damage) encoded[at % encoded.length] = byte;
       try {
-        encodeOperation(decodeOperation(bytesOf));
+        encodeOperation(decodeOperation(encoded));
       } catch (error) {
         assert.ok(error instanceof ProtocolError, String(error));
         assert.match(error.code, /^(INVALID_ARGUMENT|TOO_LARGE)$/);
@@ -138,29 +141,49 @@ test('whatever comes in, a decoder gives an operation or names the fault', () =>
   );
 });
 
-test('an operation over a limit is refused by the name of the field and the limit', () => {
-  refuses(
+test('an operation over a limit is rejected with the field and the limit', () => {
+  assertRejected(
     { ...put, key: new Uint8Array(4_097).fill(1) },
     'TOO_LARGE',
     /operation: put\.key: 4097 bytes, the limit is 4096/,
   );
-  refuses({ ...put, key: new Uint8Array() }, 'INVALID_ARGUMENT', /put\.key: 0 bytes, at least 1/);
-  refuses({ ...put, value: new Uint8Array(1_048_577) }, 'TOO_LARGE', /put\.value: 1048577 bytes, the limit is 1048576/);
-  refuses({ ...put, key: new Uint8Array([0, 1]) }, 'INVALID_ARGUMENT', /put\.key: .* reserved/);
-  refuses({ ...put, lease: 0 }, 'INVALID_ARGUMENT', /put\.lease: 0 is below 1/);
-  refuses({ ...put, lease: 1.5 }, 'INVALID_ARGUMENT', /put\.lease: number where an integer/);
-  refuses({ type: 'leaseGrant', ttlMs: 999 }, 'INVALID_ARGUMENT', /leaseGrant\.ttlMs: 999 is below 1000/);
-  refuses({ type: 'leaseGrant', ttlMs: 300_001 }, 'INVALID_ARGUMENT', /leaseGrant\.ttlMs: 300001 is above 300000/);
+  assertRejected({ ...put, key: new Uint8Array() }, 'INVALID_ARGUMENT', /put\.key: 0 bytes, the minimum is 1/);
+  assertRejected(
+    { ...put, value: new Uint8Array(1_048_577) },
+    'TOO_LARGE',
+    /put\.value: 1048577 bytes, the limit is 1048576/,
+  );
+  assertRejected({ ...put, key: new Uint8Array([0, 1]) }, 'INVALID_ARGUMENT', /put\.key: .* reserved/);
+  assertRejected({ ...put, lease: 0 }, 'INVALID_ARGUMENT', /put\.lease: must be at least 1, got 0/);
+  assertRejected({ ...put, lease: 1.5 }, 'INVALID_ARGUMENT', /put\.lease: expected an integer, got 1\.5/);
+  assertRejected(
+    { type: 'leaseGrant', ttlMs: 999 },
+    'INVALID_ARGUMENT',
+    /leaseGrant\.ttlMs: must be at least 1000, got 999/,
+  );
+  assertRejected(
+    { type: 'leaseGrant', ttlMs: 300_001 },
+    'INVALID_ARGUMENT',
+    /leaseGrant\.ttlMs: must be at most 300000, got 300001/,
+  );
   const name = { kind: 'lock', name: new Uint8Array(1_025) } as const;
-  refuses({ type: 'lock', name }, 'TOO_LARGE', /lock\.name\.name: 1025 bytes, the limit is 1024/);
+  assertRejected({ type: 'lock', name }, 'TOO_LARGE', /lock\.name\.name: 1025 bytes, the limit is 1024/);
   const metadata = { host: 'x'.repeat(1_021) };
   const secretHash = new Uint8Array(32);
-  refuses({ type: 'sessionOpen', ttlMs: 1_000, secretHash, metadata }, 'TOO_LARGE', /metadata: 1025 bytes of UTF-8/);
+  assertRejected(
+    { type: 'sessionOpen', ttlMs: 1_000, secretHash, metadata },
+    'TOO_LARGE',
+    /metadata: 1025 bytes of UTF-8/,
+  );
 });
 
-test('reserved keys can be read by naming them but neither written nor deleted', () => {
+test('reserved keys can be read, but not written or deleted', () => {
   const reserved = { key: new Uint8Array([0, 101, 1]), end: null };
-  refuses({ type: 'delete', range: reserved, returnPrevious: false }, 'INVALID_ARGUMENT', /delete\.range: .* reserved/);
+  assertRejected(
+    { type: 'delete', range: reserved, returnPrevious: false },
+    'INVALID_ARGUMENT',
+    /delete\.range: .* reserved/,
+  );
   const range: Operation = {
     type: 'range',
     range: reserved,
@@ -180,14 +203,14 @@ test('reserved keys can be read by naming them but neither written nor deleted',
   assert.deepEqual(decodeOperation(encodeOperation(everything)), everything);
 });
 
-test('a key is written once in one branch of a transaction', () => {
-  const twice = /operation: txn\.then: a key may be written once/;
-  refuses({ ...txn, then: [put, { ...put }] }, 'INVALID_ARGUMENT', twice);
-  refuses({ ...txn, then: [put, gone('k', null)] }, 'INVALID_ARGUMENT', twice);
-  refuses({ ...txn, then: [put, gone('a', 'l')] }, 'INVALID_ARGUMENT', twice);
-  refuses({ ...txn, then: [put, gone('a', '')] }, 'INVALID_ARGUMENT', twice);
-  refuses({ ...txn, then: [gone('a', 'c'), gone('b', 'd')] }, 'INVALID_ARGUMENT', twice);
-  encodeOperation({ ...txn, then: [put, gone('a', 'k'), gone('l', '')], else: [put] });
+test('a transaction branch may write a key only once', () => {
+  const twice = /operation: txn\.then: a key may be written only once/;
+  assertRejected({ ...txn, then: [put, { ...put }] }, 'INVALID_ARGUMENT', twice);
+  assertRejected({ ...txn, then: [put, deleteRange('k', null)] }, 'INVALID_ARGUMENT', twice);
+  assertRejected({ ...txn, then: [put, deleteRange('a', 'l')] }, 'INVALID_ARGUMENT', twice);
+  assertRejected({ ...txn, then: [put, deleteRange('a', '')] }, 'INVALID_ARGUMENT', twice);
+  assertRejected({ ...txn, then: [deleteRange('a', 'c'), deleteRange('b', 'd')] }, 'INVALID_ARGUMENT', twice);
+  encodeOperation({ ...txn, then: [put, deleteRange('a', 'k'), deleteRange('l', '')], else: [put] });
 });
 
 test('a transaction reads no old revision and has a bounded number of operations', () => {
@@ -201,29 +224,33 @@ test('a transaction reads no old revision and has a bounded number of operations
     countOnly: false,
     modifiedSince: null,
   } as const;
-  refuses({ ...txn, else: [read] }, 'INVALID_ARGUMENT', /txn\.else\[0\]\.range\.revision: /);
+  assertRejected({ ...txn, else: [read] }, 'INVALID_ARGUMENT', /txn\.else\[0\]\.range\.revision: /);
   const now = { ...read, revision: null };
   const many = Array.from({ length: 513 }, () => now);
-  refuses({ ...txn, then: many, else: many }, 'TOO_LARGE', /txn: 1026 operations, the limit is 1024/);
+  assertRejected({ ...txn, then: many, else: many }, 'TOO_LARGE', /txn: 1026 operations, the limit is 1024/);
   encodeOperation({ ...txn, then: many.slice(1), else: many.slice(1) });
 });
 
 test('a campaign publishes a value and a lock does not', () => {
   const acquire = { type: 'lockAcquire', wait: true, lockDelayMs: 0, heldLocks: [], priority: 0 } as const;
-  const alone = (name: LockName): LockClaim[] => [{ mode: 'exclusive', name }];
+  const exclusive = (name: LockName): LockClaim[] => [{ mode: 'exclusive', name }];
   const lock = { kind: 'lock', name: bytes('a') } as const;
   const election = { kind: 'election', name: bytes('a') } as const;
-  refuses({ ...acquire, claims: alone(lock), value: bytes('v') }, 'INVALID_ARGUMENT', /lockAcquire\.value: /);
-  refuses({ ...acquire, claims: alone(election), value: null }, 'INVALID_ARGUMENT', /lockAcquire\.value: /);
-  refuses({ type: 'proclaim', name: lock, fence: 1, value: bytes('v') }, 'INVALID_ARGUMENT', /proclaim\.name: /);
+  assertRejected(
+    { ...acquire, claims: exclusive(lock), value: bytes('v') },
+    'INVALID_ARGUMENT',
+    /lockAcquire\.value: /,
+  );
+  assertRejected({ ...acquire, claims: exclusive(election), value: null }, 'INVALID_ARGUMENT', /lockAcquire\.value: /);
+  assertRejected({ type: 'proclaim', name: lock, fence: 1, value: bytes('v') }, 'INVALID_ARGUMENT', /proclaim\.name: /);
 });
 
-test('an operation of the greatest size passes and one byte more does not', () => {
+test('a transaction is rejected if its values together exceed the size limit', () => {
   const value = new Uint8Array(524_288);
   const keys = ['a', 'b', 'c'].map(
     (key): Put => ({ type: 'put', key: bytes(key), value, lease: null, returnPrevious: false }),
   );
-  refuses(
+  assertRejected(
     { ...txn, then: keys },
     'TOO_LARGE',
     new RegExp(`operation: \\d+ bytes, the limit is ${limits.maxOperationBytes}`),
@@ -232,24 +259,24 @@ test('an operation of the greatest size passes and one byte more does not', () =
   assert.ok(overhead < 64);
 });
 
-test('a text that is not Unicode is refused instead of changed', () => {
+test('a string with a lone surrogate is rejected, not altered', () => {
   const secretHash = new Uint8Array(32);
-  refuses(
+  assertRejected(
     { type: 'sessionOpen', ttlMs: 1_000, secretHash, metadata: { host: '\ud800' } },
     'INVALID_ARGUMENT',
-    /sessionOpen\.metadata: half of a surrogate pair/,
+    /sessionOpen\.metadata: must not contain a lone surrogate/,
   );
 });
 
-test('a byte order mark in front of a text is refused, because decoders drop it', () => {
+test('a string with a leading byte order mark is rejected', () => {
   const reason = `\ufeff${'x'.repeat(70)}`;
   assert.throws(() => encodeCommand({ ...anonymous, reason }, encodeOperation(put)), {
     code: 'INVALID_ARGUMENT',
-    message: /command: reason: a byte order mark/,
+    message: /command: reason: must not start with a byte order mark/,
   });
 });
 
-test('a name like __proto__ in metadata is a name like any other', () => {
+test('__proto__ in metadata does not change the prototype', () => {
   const metadata = Object.fromEntries([['__proto__', 'x']]) as Record<string, string>;
   const open: Operation = { type: 'sessionOpen', ttlMs: 1_000, secretHash: new Uint8Array(32), metadata };
   const decoded = decodeOperation(encodeOperation(open));
@@ -258,14 +285,14 @@ test('a name like __proto__ in metadata is a name like any other', () => {
   assert.equal(Object.getPrototypeOf(decoded.metadata), Object.prototype);
 });
 
-test('a command of an unknown version is refused by its number', () => {
+test('a command from a newer version is distinguished from a malformed one', () => {
   const command = encodeCommand(anonymous, encodeOperation(put));
   command[1] = 9;
   assert.throws(() => decodeCommand(command), { code: 'UNSUPPORTED_VERSION', message: /version 9/ });
   command[0] = 0xc1;
   assert.throws(() => decodeCommand(command), {
     code: 'INTERNAL',
-    message: /command: the unused byte 0xc1 where an array belongs/,
+    message: /command: expected an array, got the unused byte 0xc1/,
   });
 });
 

@@ -1,266 +1,175 @@
-// Values to bytes and back: operations, results, events, commands. Decoded binary fields are views of the bytes that were given:
-// whoever keeps a key or a value longer than those bytes copies it.
-import { wireLimits } from './client/wire-limits.ts';
-import { type CommandHeader, commandVersion } from './command.ts';
-import { commandHeader } from './command-schema.ts';
-import { type ErrorCode, type Outcome, ProtocolError } from './error.ts';
-import type { RevisionEvents } from './event.ts';
-import { revisionEvents } from './event-schema.ts';
-import { readCommandHeader } from './frequent/command-header.ts';
-import { cursor } from './frequent/cursor.ts';
-import { readOperation } from './frequent/operations.ts';
-import { limits } from './limits.ts';
-import type { Operation, Query, Txn } from './operation.ts';
-import { operation } from './operation-schema.ts';
-import type { KeyValue, Result } from './result.ts';
-import { result } from './result-schema.ts';
-import { decodedPrefix, decodedWhole } from './schema/decode.ts';
-import { encodedView } from './schema/encode.ts';
-import { list } from './schema/structure.ts';
-import { SchemaViolation, type Type } from './schema/type.ts';
-import { keyValue } from './schema/vocabulary.ts';
-import { sliceOfSlab } from './slab.ts';
-import type { StatsQuery, StatsResult, StatsUpdate } from './stats.ts';
-import { statsQuestion, statsResponse, statsUpdate } from './stats-schema.ts';
+// Encoders and decoders for the payloads inside messages and log entries. They throw `ProtocolError`.
+//
+// Decoded binary fields are views of the input. Copy a key or value to keep it without retaining the input.
 
-/** Bytes of an encoded `CommandHeader`: author, reason, key and the numbers, with room. */
+import type { Command } from './command.ts';
+import { CommandHeader, commandVersion } from './command.ts';
+import type { ErrorCode } from './error.ts';
+import { ProtocolError } from './error.ts';
+import { cursor } from './frequent/cursor.ts';
+import { readCommandHeader, readOperation } from './frequent/decoders.ts';
+import { limits, wireLimits } from './limits.ts';
+import { RevisionEvents } from './messages/watches.ts';
+import { KeyValue } from './operations/keys.ts';
+import type { ClientOperation } from './operations/operation.ts';
+import { isClientOperation, Operation, Result } from './operations/operation.ts';
+import { list } from './schema/composites.ts';
+import type { Schema } from './schema/schema.ts';
+import { decodeExact, decodePrefix, encodeToView } from './schema/schema.ts';
+import { allocateSlice, copyToSlab } from './schema/slab.ts';
+import { SchemaViolation } from './schema/violation.ts';
+import { StatsQuery, StatsResult, StatsUpdate } from './stats.ts';
+
+/** Upper bound on the size of an encoded `CommandHeader`. */
 const maxHeaderBytes = 1_024;
 
-const entries: Type<readonly KeyValue[]> = list(keyValue, limits.maxRangeEntries);
+const snapshotEntries = list(KeyValue, limits.maxRangeEntries);
 
-/** What the log holds: an operation and who asked for it. */
-export interface Command {
-  readonly header: CommandHeader;
-  /** A view, exactly the bytes that the client sent. */
-  readonly operation: Uint8Array;
-}
-
-/** Throws INVALID_ARGUMENT or TOO_LARGE, naming the field and the limit. */
-export function encodeOperation(value: Operation): Uint8Array {
-  const view = written(operation, value, 'INVALID_ARGUMENT', 'operation');
+/** @throws INVALID_ARGUMENT or TOO_LARGE */
+export function encodeOperation(operation: Operation): Uint8Array {
+  const view = encode(Operation, operation, 'INVALID_ARGUMENT', 'operation');
   checkSize(view, limits.maxOperationBytes, 'operation');
-  const bytes = sliceOfSlab(view.length);
-  bytes.set(view);
-  return bytes;
+  return copyToSlab(view);
 }
 
-/** Throws INVALID_ARGUMENT or TOO_LARGE, naming the field and the limit. */
-export function decodeOperation(bytes: Uint8Array): Operation {
-  checkSize(bytes, limits.maxOperationBytes, 'operation');
-  return readOperation(bytes) ?? read(operation, bytes, 'INVALID_ARGUMENT', 'operation');
+/** @throws INVALID_ARGUMENT or TOO_LARGE */
+export function decodeOperation(input: Uint8Array): Operation {
+  checkSize(input, limits.maxOperationBytes, 'operation');
+  return readOperation(input) ?? decode(Operation, input, 'INVALID_ARGUMENT', 'operation');
 }
 
-/** The same, for what came from a client: refuses what only members may propose. */
-export function decodeClientOperation(bytes: Uint8Array): ClientOperation {
-  const value = decodeOperation(bytes);
-  if (!isClientOperation(value)) {
-    throw new ProtocolError('INVALID_ARGUMENT', `operation: ${value.type} is proposed by members only`);
-  }
-  return value;
+/** Like `decodeOperation`, but also rejects internal operations. */
+export function decodeClientOperation(input: Uint8Array): ClientOperation {
+  const operation = decodeOperation(input);
+  if (isClientOperation(operation)) return operation;
+  throw new ProtocolError('INVALID_ARGUMENT', `operation: ${operation.type} is proposed by members only`);
 }
 
 /**
- * A member makes `sessionOpen` and `sessionAttach` of the messages that carry the secret; the leader alone decides on expiry and the end of a delay, keeps the time of leases, puts
- * the founding members on record, and raises the cluster's level.
+ * Encodes a result into a shared slab. Copy the bytes before caching them.
+ * @throws TOO_LARGE above `limits.maxResponseBytes`
  */
-export type ClientOperation = Exclude<
-  Operation,
-  {
-    type:
-      | 'sessionOpen'
-      | 'sessionAttach'
-      | 'leaseExpire'
-      | 'leaseCheckpoint'
-      | 'lockDelayEnd'
-      | 'memberSeed'
-      | 'clusterLevel';
-  }
->;
-
-export type ClientMutation = Exclude<ClientOperation, Query>;
-
-function isClientOperation(value: Operation): value is ClientOperation {
-  return !membersOnly.has(value.type);
-}
-
-const membersOnly: ReadonlySet<string> = new Set<Exclude<Operation, ClientOperation>['type']>([
-  'sessionOpen',
-  'sessionAttach',
-  'leaseExpire',
-  'leaseCheckpoint',
-  'lockDelayEnd',
-  'memberSeed',
-  'clusterLevel',
-]);
-
-/** Only reads, whatever its fields say: never logged. */
-export function isQuery(value: Operation): value is Query {
-  return queryTypes.has(value.type);
-}
-
-/** Changes nothing, so that it can be answered after a read index without a log entry. */
-export function isReadOnly(value: Operation): value is Query | Txn {
-  if (value.type === 'txn') return [...value.then, ...value.else].every(({ type }) => type === 'range');
-  return isQuery(value);
-}
-
-const queryTypes: ReadonlySet<string> = new Set<Query['type']>([
-  'range',
-  'history',
-  'lease',
-  'leaseKeys',
-  'leases',
-  'lock',
-  'lockRequest',
-  'locks',
-  'members',
-]);
-
-/**
- * For an answer that leaves at once: whoever keeps it makes a copy, for the buffer behind it may be much larger. Throws TOO_LARGE above
- * `limits.maxResponseBytes`, INTERNAL for a result that the schema does not know.
- */
-export function encodeResult(value: Result): Uint8Array {
-  const view = written(result, value, 'INTERNAL', 'result');
+export function encodeResult(result: Result): Uint8Array {
+  const view = encode(Result, result, 'INTERNAL', 'result');
   checkSize(view, limits.maxResponseBytes, 'result');
-  const bytes = sliceOfSlab(view.length);
-  bytes.set(view);
-  return bytes;
+  return copyToSlab(view);
 }
 
-/** Throws PROTOCOL. */
-export function decodeResult(bytes: Uint8Array): Result {
-  return read(result, bytes, 'PROTOCOL', 'result');
+export function decodeResult(input: Uint8Array): Result {
+  return decode(Result, input, 'PROTOCOL', 'result');
 }
 
-/** Throws INTERNAL for events that the schema does not know. The bound of bytes is kept where the entry is applied. */
-export function encodeEvents(value: RevisionEvents): Uint8Array {
-  return write(revisionEvents, value, 'INTERNAL', 'events');
+/** Encodes the events of a revision. The state machine has already bounded their size. */
+export function encodeEvents(events: RevisionEvents): Uint8Array {
+  return new Uint8Array(encode(RevisionEvents, events, 'INTERNAL', 'events'));
 }
 
-/** Throws PROTOCOL. */
-export function decodeEvents(bytes: Uint8Array): RevisionEvents {
-  checkSize(bytes, wireLimits.maxRevisionBytes, 'events', 'PROTOCOL');
-  return read(revisionEvents, bytes, 'PROTOCOL', 'events');
+export function decodeEvents(input: Uint8Array): RevisionEvents {
+  checkSize(input, wireLimits.maxRevisionBytes, 'events', 'PROTOCOL');
+  return decode(RevisionEvents, input, 'PROTOCOL', 'events');
 }
 
-/** Entries of a snapshot, in the order of their keys. Throws INTERNAL for what the schema does not know. */
-export function encodeEntries(value: readonly KeyValue[]): Uint8Array {
-  return write(entries, value, 'INTERNAL', 'entries');
+/** Encodes one chunk of a watch snapshot. */
+export function encodeEntries(entries: readonly KeyValue[]): Uint8Array {
+  return new Uint8Array(encode(snapshotEntries, entries, 'INTERNAL', 'entries'));
 }
 
-/** Throws PROTOCOL. */
-export function decodeEntries(bytes: Uint8Array): readonly KeyValue[] {
-  return read(entries, bytes, 'PROTOCOL', 'entries');
+export function decodeEntries(input: Uint8Array): readonly KeyValue[] {
+  return decode(snapshotEntries, input, 'PROTOCOL', 'entries');
 }
 
-/** Throws INVALID_ARGUMENT for what the schema does not know. */
-export function encodeStatsQuery(value: StatsQuery): Uint8Array {
-  return write(statsQuestion, value, 'INVALID_ARGUMENT', 'question');
+export function encodeStatsQuery(query: StatsQuery): Uint8Array {
+  return new Uint8Array(encode(StatsQuery, query, 'INVALID_ARGUMENT', 'stats query'));
 }
 
-/** Throws INVALID_ARGUMENT. */
-export function decodeStatsQuery(bytes: Uint8Array): StatsQuery {
-  return read(statsQuestion, bytes, 'INVALID_ARGUMENT', 'question');
+export function decodeStatsQuery(input: Uint8Array): StatsQuery {
+  return decode(StatsQuery, input, 'INVALID_ARGUMENT', 'stats query');
 }
 
-/** Throws INTERNAL for what the schema does not know. */
-export function encodeStatsResult(value: StatsResult): Uint8Array {
-  return write(statsResponse, value, 'INTERNAL', 'answer');
+export function encodeStatsResult(result: StatsResult): Uint8Array {
+  return new Uint8Array(encode(StatsResult, result, 'INTERNAL', 'stats result'));
 }
 
-/** Throws PROTOCOL. */
-export function decodeStatsResult(bytes: Uint8Array): StatsResult {
-  return read(statsResponse, bytes, 'PROTOCOL', 'answer');
+export function decodeStatsResult(input: Uint8Array): StatsResult {
+  return decode(StatsResult, input, 'PROTOCOL', 'stats result');
 }
 
-/** Throws INTERNAL for what the schema does not know. */
-export function encodeStatsUpdate(value: StatsUpdate): Uint8Array {
-  return write(statsUpdate, value, 'INTERNAL', 'news');
+export function encodeStatsUpdate(update: StatsUpdate): Uint8Array {
+  return new Uint8Array(encode(StatsUpdate, update, 'INTERNAL', 'stats update'));
 }
 
-/** Throws PROTOCOL. */
-export function decodeStatsUpdate(bytes: Uint8Array): StatsUpdate {
-  return read(statsUpdate, bytes, 'PROTOCOL', 'news');
-}
-
-/** The header's array, then the operation's bytes as they are. Throws INVALID_ARGUMENT or TOO_LARGE. */
-export function encodeCommand(header: CommandHeader, operationBytes: Uint8Array): Uint8Array {
-  const head = written(commandHeader, header, 'INVALID_ARGUMENT', 'command');
-  const bytes = sliceOfSlab(head.length + operationBytes.length);
-  bytes.set(head, 0);
-  bytes.set(operationBytes, head.length);
-  return bytes;
+export function decodeStatsUpdate(input: Uint8Array): StatsUpdate {
+  return decode(StatsUpdate, input, 'PROTOCOL', 'stats update');
 }
 
 /**
- * Takes the header off; the operation is not looked at. Throws UNSUPPORTED_VERSION for a version that this code does not know, on
- * which a member stops, and INTERNAL for bytes that no member can have written.
+ * Prepends a header to an encoded operation.
+ * @throws INVALID_ARGUMENT or TOO_LARGE
  */
-export function decodeCommand(bytes: Uint8Array): Command {
-  const header = readCommandHeader(bytes, maxHeaderBytes);
-  return header === null ? decodeUnusualCommand(bytes) : { header, operation: cursor.rest() };
+export function encodeCommand(header: CommandHeader, operation: Uint8Array): Uint8Array {
+  const headerBytes = encode(CommandHeader, header, 'INVALID_ARGUMENT', 'command');
+  const command = allocateSlice(headerBytes.length + operation.length);
+  command.set(headerBytes, 0);
+  command.set(operation, headerBytes.length);
+  return command;
 }
 
-function decodeUnusualCommand(bytes: Uint8Array): Command {
-  try {
-    const version = decodedPrefix(firstInteger, bytes, maxHeaderBytes).value;
-    if (version > commandVersion) {
-      throw new ProtocolError('UNSUPPORTED_VERSION', `command version ${version}; this member knows ${commandVersion}`);
-    }
-    const { end, value: header } = decodedPrefix(commandHeader, bytes, maxHeaderBytes);
-    return { header, operation: bytes.subarray(end) };
-  } catch (error) {
-    throw translated(error, 'INTERNAL', 'command');
-  }
+/**
+ * Decodes the header of a command and leaves its operation encoded.
+ * @throws UNSUPPORTED_VERSION if a newer release wrote the command, or INTERNAL if it is malformed
+ */
+export function decodeCommand(input: Uint8Array): Command {
+  const header = readCommandHeader(input, maxHeaderBytes);
+  return header === null ? decodeCommandBySchema(input) : { header, operation: cursor.rest() };
 }
 
-/** Of an array whose other elements are not looked at: what a later version may have put there is not known. */
-const firstInteger: Pick<Type<number>, 'read'> = {
-  read: (from) => (from.array() === 0 ? 0 : from.integer()),
+/** Reads only the first element of a header, because a newer version may lay out the rest differently. */
+const headerVersion: Pick<Schema<number>, 'read'> = {
+  read: (reader) => (reader.array() === 0 ? 0 : reader.integer()),
 };
 
-/** The caller's own: events are kept one by one. */
-function write<T>(type: Type<T>, value: T, code: ErrorCode, what: string): Uint8Array {
-  return new Uint8Array(written(type, value, code, what));
-}
-
-function written<T>(type: Type<T>, value: T, code: ErrorCode, what: string): Uint8Array {
+function decodeCommandBySchema(input: Uint8Array): Command {
   try {
-    return encodedView(type, value);
+    const version = decodePrefix(headerVersion, input, maxHeaderBytes).value;
+    if (version > commandVersion) {
+      const message = `command version ${version} is too new: this release supports up to ${commandVersion}`;
+      throw new ProtocolError('UNSUPPORTED_VERSION', message);
+    }
+    const { end, value: header } = decodePrefix(CommandHeader, input, maxHeaderBytes);
+    return { header, operation: input.subarray(end) };
   } catch (error) {
-    throw translated(error, code, what);
+    throw toProtocolError(error, 'INTERNAL', 'command');
   }
 }
 
-function read<T>(type: Type<T>, bytes: Uint8Array, code: ErrorCode, what: string): T {
+/** Like `encodeToView`, but reports a violation as a `ProtocolError` whose message starts with `label`. */
+export function encode<T>(schema: Schema<T>, value: T, code: ErrorCode, label: string): Uint8Array {
   try {
-    return decodedWhole(type, bytes);
+    return encodeToView(schema, value);
   } catch (error) {
-    throw translated(error, code, what);
+    throw toProtocolError(error, code, label);
   }
 }
 
-/**
- * Only a caller's own mistake is told apart by size; on the connection and in the log every violation is the same. Of a mutation
- * whose answer cannot be read nobody knows the outcome.
- */
-function translated(error: unknown, code: ErrorCode, what: string): unknown {
-  const outcome: Outcome = code === 'PROTOCOL' ? 'unknown' : 'not-applied';
-  if (error instanceof SchemaViolation) {
-    const { limit, message } = error;
-    const isTooLarge = limit !== null && code === 'INVALID_ARGUMENT';
-    return new ProtocolError(
-      isTooLarge ? 'TOO_LARGE' : code,
-      `${what}: ${message}`,
-      outcome,
-      limit === null ? {} : { limit },
-    );
+function decode<T>(schema: Schema<T>, input: Uint8Array, code: ErrorCode, label: string): T {
+  try {
+    return decodeExact(schema, input);
+  } catch (error) {
+    throw toProtocolError(error, code, label);
   }
-  return error;
 }
 
-function checkSize(bytes: Uint8Array, limit: number, what: string, code: ErrorCode = 'TOO_LARGE'): void {
-  if (bytes.length <= limit) return;
-  throw new ProtocolError(code, `${what}: ${bytes.length} bytes, the limit is ${limit}`, 'not-applied', { limit });
+function toProtocolError(error: unknown, code: ErrorCode, label: string): unknown {
+  if (!(error instanceof SchemaViolation)) return error;
+  const { limit, message } = error;
+  const isTooLarge = limit !== null && code === 'INVALID_ARGUMENT';
+  // If a response cannot be decoded, its mutation may still have been applied.
+  const outcome = code === 'PROTOCOL' ? 'unknown' : 'not-applied';
+  const details = limit === null ? {} : { limit };
+  return new ProtocolError(isTooLarge ? 'TOO_LARGE' : code, `${label}: ${message}`, outcome, details);
+}
+
+export function checkSize({ length }: Uint8Array, limit: number, label: string, code: ErrorCode = 'TOO_LARGE'): void {
+  if (length <= limit) return;
+  throw new ProtocolError(code, `${label}: ${length} bytes, the limit is ${limit}`, 'not-applied', { limit });
 }

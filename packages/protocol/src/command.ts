@@ -1,64 +1,74 @@
-// What stands in a log entry: a header that the leader writes, and behind it the operation exactly as the client encoded it.
-import type { LeaseId, Mutation } from './operation.ts';
+// A command is the payload of a log entry: a header written by the leader, followed by the operation exactly as the
+// client encoded it.
+
+import { author, LeaseId, reason, sequence, wallTimeMs } from './fields.ts';
+import { limits } from './limits.ts';
+import type { Mutation } from './operations/operation.ts';
+import { nullable, struct, union, variantBy } from './schema/composites.ts';
+import { bytes, integer, string } from './schema/primitives.ts';
+import type { Infer } from './schema/schema.ts';
 
 /**
- * The newest commands that this release knows: grows when the meaning of an entry changes, or a new kind of it comes. A member that meets
- * a newer one stops. So nothing newer than the cluster's level is proposed, and that rises only when all members know it.
+ * The newest command version that this release can apply. Increment it when a mutation is added or changes meaning.
+ *
+ * A member stops if it has to apply a newer command. Leaders therefore propose nothing above the cluster level, which
+ * rises only when all members support the new version.
  */
 export const commandVersion = 1;
 
-/** Kinds of mutations that came after the first release, and with which version. */
-const since: Readonly<Partial<Record<Mutation['type'], number>>> = {};
+/** The command version that introduced each mutation added after version 1. */
+const introducedIn: Readonly<Partial<Record<Mutation['type'], number>>> = {};
 
-/** The level that a cluster must have for a mutation to be proposed. */
+/** Returns the cluster level that a mutation requires. */
 export function levelOf(type: Mutation['type']): number {
-  return since[type] ?? 1;
+  return introducedIn[type] ?? 1;
 }
 
-/** How a command is recognised when it comes again. */
-export type Identity =
-  /**
-   * `(session, sequence)`: exactly once while the session lives. Every sequence below `acknowledgedBelow` was answered and may be forgotten.
-   * `epoch`: of the connection that it came over; behind a resumption with a larger one it is not applied any more.
-   */
-  | {
-      readonly by: 'session';
-      readonly session: LeaseId;
-      readonly sequence: number;
-      readonly acknowledgedBelow: number;
-      readonly epoch: number;
-    }
-  /** For callers without a session: exactly once within `limits.idempotencyTtlMs`. */
-  | { readonly by: 'key'; readonly key: Uint8Array }
-  /** The leader's own commands and those whose repetition does no harm. */
-  | { readonly by: 'none' };
+/** Identifies a mutation so that the cluster can recognize a retry. */
+export type Identity = Infer<typeof Identity>;
+export const Identity = union('identity', [
+  /** No deduplication. A retry may be applied again. */
+  variantBy('by', 'none', 0, {}),
+  variantBy('by', 'session', 1, {
+    /** A session that this connection opened or resumed. */
+    session: LeaseId,
+    /** Numbers the session's mutations, starting at 1. */
+    sequence,
+    /** The lowest sequence still awaiting a response. The cluster may drop cached responses below it. */
+    acknowledgedBelow: sequence,
+    /** The epoch with which this connection resumed the session, or 0 if it opened the session. */
+    epoch: integer(0),
+  }),
+  /** An idempotency key, for callers without a session. */
+  variantBy('by', 'key', 2, { key: bytes(1, limits.maxIdempotencyKeyBytes) }),
+]);
 
-/**
- * The connection that a command came over. Its use of tables that all clients share is counted: by host, so that one
- * client cannot take everything, and within a host by port, so that clients behind one address do not take everything
- * from each other.
- */
-export interface ClientAddress {
-  /** An IPv4 address, or the /64 network of an IPv6 address. At most `limits.maxClientHostBytes`. */
-  readonly host: string;
-  /** 0 for HTTP requests: all from one host count together. */
-  readonly port: number;
-}
+/** Internal. The connection that a command came from. Quotas are counted per host and, within a host, per port. */
+export interface ClientAddress extends Infer<typeof ClientAddress> {}
+export const ClientAddress = struct({
+  /** An IPv4 address, or the /64 network of an IPv6 address. */
+  host: string(limits.maxClientHostBytes),
+  /** 0 for HTTP requests, which share one quota per host. */
+  port: integer(0, 0xffff),
+});
 
-export interface CommandHeader {
-  readonly version: number;
-  /** Cluster time in milliseconds: never goes back along the log, passes only while there is a leader. Decides. */
-  readonly clusterTimeMs: number;
-  /** The proposing leader's wall clock, milliseconds since 1970. For people to read; decides nothing. */
-  readonly wallTimeMs: number;
-  readonly identity: Identity;
-  /** Who did it: the client's word until there is authentication. At most `limits.maxAuthorBytes`. */
-  readonly author: string | null;
-  /** Why. At most `limits.maxReasonBytes`. */
-  readonly reason: string | null;
-  /**
-   * Whose share of the shared tables the command uses. `null` for a session's command, which counts against the client
-   * that opened the session, and for the leader's own.
-   */
-  readonly client: ClientAddress | null;
+/** Internal. Precedes the encoded operation in a log entry. */
+export interface CommandHeader extends Infer<typeof CommandHeader> {}
+export const CommandHeader = struct({
+  version: integer(1, commandVersion),
+  /** The state machine's clock. It never decreases, and advances only while there is a leader. */
+  clusterTimeMs: integer(0),
+  /** The leader's wall clock. For display only. */
+  wallTimeMs,
+  identity: Identity,
+  author,
+  reason,
+  /** The client to charge. `null` for the leader's commands, and for a session's, which are charged to its opener. */
+  client: nullable(ClientAddress),
+}).reserve(1); // For the revision of the access rules.
+
+export interface Command {
+  readonly header: CommandHeader;
+  /** The encoded operation, as a view of the log entry. */
+  readonly operation: Uint8Array;
 }

@@ -1,42 +1,41 @@
-// docs/ cannot lie about positions, fields, types, limits and error numbers: `npm run regenerate -- --write` in this package puts right
-// what these tests find.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { errorsDocument, missingTables, protocolDocument, read, refreshed } from '../testing/documents.ts';
-import { tables } from '../testing/schema-tables.ts';
+import { definitions, expandInferredType, findName } from '../testing/definitions.ts';
+import { errorsDocument, protocolDocument, regenerate } from '../testing/documents.ts';
+import { ClientMessage, MemberMessage } from './messages/message.ts';
+import { Operation, Result } from './operations/operation.ts';
 
-test('the tables of docs/protocol.md are the schema tables', () => {
-  const document = read(protocolDocument);
-  assert.equal(document, refreshed(document));
+const protocol = readFileSync(protocolDocument, 'utf8');
+const hint = 'run `npm run regenerate -- --write` in packages/protocol';
+
+test('docs/protocol.md matches the definitions and limits', () => {
+  assert.equal(protocol, regenerate(protocol), hint);
+  assert.match(protocol, /generated: limits\.ts/);
 });
 
-test('docs/protocol.md has every table of the schema, and every limit', () => {
-  assert.deepEqual(missingTables(read(protocolDocument)), []);
-});
-
-test('the table of docs/errors.md is the table of error codes', () => {
-  const document = read(errorsDocument);
-  assert.equal(document, refreshed(document));
-  assert.match(document, /`OUTCOME_UNKNOWN`/);
-});
-
-test('every structure that a table of the schema names has a table of its own', () => {
-  const named = [...tables.values()]
-    .flatMap(({ fields }) => fields.map(({ type }) => type.name))
-    .flatMap((name) => [...name.matchAll(/(?:^|× )([A-Z][A-Za-z]+)(?=,|$)/g)].map(([, structure]) => structure!));
-  const known = new Set([...tables.keys()].map((name) => name.split('.')[0]));
-  // Its operations are those of the operation and result tables.
-  const sameAs = new Set(['TxnOperation', 'TxnOperationResult']);
-  assert.deepEqual(
-    named.filter((name) => !known.has(name) && !sameAs.has(name)),
-    [],
+test('docs/protocol.md covers every definition, message, operation and result', () => {
+  const variants = [ClientMessage, MemberMessage, Operation, Result].flatMap(({ shape }) =>
+    shape.kind === 'union' ? shape.variants : assert.fail(),
   );
-  assert.ok(named.length > 20);
+  const names = [...definitions.map(({ name }) => name), ...variants.map(findName)];
+  const missing = names.filter((name) => !protocol.includes(`#### ${name}\n`));
+  assert.deepEqual(missing, []);
 });
 
-test('a wrong table is noticed', () => {
-  const document = read(protocolDocument);
-  const wrong = document.replace('| 1 | `minVersion` |', '| 2 | `minVersion` |');
-  assert.notEqual(wrong, document);
-  assert.notEqual(refreshed(wrong), wrong);
+test('docs/errors.md matches the error codes', () => {
+  const errors = readFileSync(errorsDocument, 'utf8');
+  assert.equal(errors, regenerate(errors), hint);
+  assert.match(errors, /generated: error\.ts/);
+});
+
+test('a manual edit of a generated section is detected', () => {
+  const edited = protocol.replace('1. `minVersion`', '2. `minVersion`');
+  assert.notEqual(regenerate(edited), edited);
+});
+
+test('the SDK reference shows an inferred type as a plain interface with its field comments', () => {
+  const expanded = expandInferredType('export interface ClusterStatus extends Infer<typeof ClusterStatus> {\n}');
+  assert.match(expanded, /if unknown\. \*\/\n {2}readonly leader: number \| null;/);
+  assert.match(expanded, /readonly members: readonly MemberStatus\[\];/);
 });

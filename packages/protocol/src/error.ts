@@ -1,12 +1,9 @@
-// Everything that can go wrong, by a code that programs can rely on; messages are for people and change.
+// Error codes are stable, and programs may rely on them. Error messages may change.
 
-/** Did the mutation take effect? Only `not-applied` may be tried again under a new identity. */
+/** Whether a failed mutation took effect. Only `not-applied` is safe to retry under a new identity. */
 export type Outcome = 'not-applied' | 'unknown';
 
-/**
- * `number`: on the wire, never given again to another code. `retryable`: the same request may be sent again as it is. What they mean stands in
- * error-meaning.ts, which a browser need not load.
- */
+/** The wire number of each code, which is never reused, and whether the same request may be retried unchanged. */
 export const errorCodes = {
   INVALID_ARGUMENT: { number: 1, retryable: false },
   TOO_LARGE: { number: 2, retryable: false },
@@ -26,21 +23,21 @@ export const errorCodes = {
   PROTOCOL: { number: 16, retryable: false },
   UNSUPPORTED_VERSION: { number: 17, retryable: false },
   FENCED: { number: 18, retryable: false },
-  DEADLOCK: { number: 20, retryable: false },
   INTERNAL: { number: 19, retryable: false },
+  DEADLOCK: { number: 20, retryable: false },
 } as const;
 
-/** One of the table in docs/errors.md. */
+/** An error code that members can send. See docs/errors.md. */
 export type ErrorCode = keyof typeof errorCodes;
 
 const v8Error = Error as { stackTraceLimit?: number | undefined };
 
-/** Also travels: code, message, outcome and details are the error message of the wire. */
+/** An error that can be sent to a client as an `ErrorBody`. It has no stack trace. */
 export class ProtocolError extends Error {
   override readonly name = 'ProtocolError';
   readonly code: ErrorCode;
   readonly outcome: Outcome;
-  /** For programs. docs/errors.md lists them by code. */
+  /** Machine-readable context. docs/errors.md lists the details of each code. */
   readonly details: Readonly<Record<string, number | string>>;
 
   constructor(
@@ -49,7 +46,7 @@ export class ProtocolError extends Error {
     outcome: Outcome = 'not-applied',
     details: Readonly<Record<string, number | string>> = {},
   ) {
-    // Under a flood of refused requests, members spent half of their time on stack traces that nobody reads.
+    // Under a flood of rejected requests, capturing stack traces took half of a member's CPU time.
     const { stackTraceLimit } = v8Error;
     v8Error.stackTraceLimit = 0;
     super(message);
@@ -59,3 +56,27 @@ export class ProtocolError extends Error {
     this.details = details;
   }
 }
+
+/** Descriptions of the error codes. The table in docs/errors.md is generated from them. */
+export const errorMeanings: Readonly<Record<ErrorCode, string>> = {
+  INVALID_ARGUMENT: 'The request is malformed or a value is out of range. The message names the field.',
+  TOO_LARGE: 'The request or its effect exceeds a size limit.',
+  NOT_FOUND: 'The lease, session or member does not exist.',
+  COMPACTED: 'The requested revision has been compacted.',
+  FUTURE_REVISION: 'The requested revision has not been written yet.',
+  SESSION_EXPIRED: 'The session has ended, so this attempt was not applied.',
+  STALE_SEQUENCE: 'The client has already acknowledged the response to this request.',
+  RESPONSE_FORGOTTEN: 'The request was applied earlier, but its response was too large to cache.',
+  LIMIT_EXCEEDED: 'A quota is used up, such as the number of sessions or lock waiters.',
+  NOT_LEADER: 'This member is not the leader and could not forward the request.',
+  UNAVAILABLE: 'There is no leader or no quorum, or the member is starting or stopping.',
+  OVERLOADED: 'Too many requests are queued.',
+  NO_SPACE: 'Disks are nearly full. Only reads and operations that free resources are accepted.',
+  OUTCOME_UNKNOWN: 'The session ended, or the caller stopped waiting, before the response arrived.',
+  DEADLINE_EXCEEDED: 'The call timed out.',
+  PROTOCOL: 'The other side violated the protocol, and the connection was closed.',
+  UNSUPPORTED_VERSION: 'Client and member share no protocol version, or the operation needs a higher cluster level.',
+  FENCED: 'The session was resumed on another connection.',
+  DEADLOCK: 'Waiting for the lock would cause a deadlock.',
+  INTERNAL: 'A bug in Conclave. Please report it.',
+};

@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FairShare } from './fair-share.ts';
+import type { ClientAddress } from './command.ts';
+import { ConnectionShare, FairShare } from './fair-share.ts';
 
 function takeAll(share: FairShare, client: string): number {
   while (share.hasRoom(client)) share.take(client);
   return share.heldBy(client);
 }
 
-test('one greedy client gets half of the table, and a newcomer always finds a place', () => {
+test('one greedy client gets half of the table, and a newcomer always finds a slot', () => {
   const share = new FairShare(100);
   assert.equal(takeAll(share, 'greedy'), 50);
   assert.equal(share.hasRoom('newcomer'), true);
@@ -16,7 +17,6 @@ test('one greedy client gets half of the table, and a newcomer always finds a pl
 test('greedy clients that compete end up with equal shares, and a third of the table stays free', () => {
   const share = new FairShare(120);
   const clients = ['a', 'b', 'c'];
-  // They take turns, as clients that compete do.
   while (clients.some((client) => share.hasRoom(client))) {
     for (const client of clients) if (share.hasRoom(client)) share.take(client);
   }
@@ -26,14 +26,14 @@ test('greedy clients that compete end up with equal shares, and a third of the t
   );
 });
 
-test('greedy clients that come one after the other leave places for those who come later', () => {
+test('successive greedy clients leave slots for latecomers', () => {
   const share = new FairShare(100_000);
   const held = Array.from({ length: 100 }, (_, at) => takeAll(share, `client ${at}`));
   assert.deepEqual([held[0], held[1], held[2]], [50_000, 19_098, 9_318]);
   assert.equal(share.limit - share.taken, 538);
 });
 
-test('a client that holds nothing gets the last place', () => {
+test('a client that holds nothing gets the last slot', () => {
   const share = new FairShare(1_000);
   share.take('others', 999);
   assert.deepEqual(
@@ -42,10 +42,46 @@ test('a client that holds nothing gets the last place', () => {
   );
 });
 
-test('places that are given back can be taken again, and none can be given back twice', () => {
+test('a client can reuse released slots, but cannot release a slot twice', () => {
   const share = new FairShare(10);
   assert.equal(takeAll(share, 'a'), 5);
   share.release('a', 5);
   assert.deepEqual([share.taken, share.heldBy('a')], [0, 0]);
-  assert.throws(() => share.release('a'), /a released 1 places, but held 0/);
+  assert.throws(() => share.release('a'), /a released 1 slots, but held 0/);
+});
+
+const flood = '10.0.0.1';
+
+function fillConnection(share: ConnectionShare, client: ClientAddress): number {
+  let taken = 0;
+  for (; share.hasRoom(client); taken++) share.take(client);
+  return taken;
+}
+
+test('one greedy connection leaves slots for others of its host, and half of the table for other hosts', () => {
+  const share = new ConnectionShare(10_000);
+  assert.equal(fillConnection(share, { host: flood, port: 1 }), 3_820);
+  assert.equal(fillConnection(share, { host: flood, port: 2 }), 709);
+  for (let port = 3; port < 100; port++) fillConnection(share, { host: flood, port });
+  assert.ok(share.limit - share.taken >= 4_900, `${share.taken} taken`);
+  assert.equal(share.hasRoom({ host: flood, port: 100 }), true, 'a new connection of the same host');
+  assert.ok(fillConnection(share, { host: '10.0.0.2', port: 1 }) > 1_000, 'another host');
+});
+
+test('a host with very many connections leaves a quarter of the table', () => {
+  const share = new ConnectionShare(1_000);
+  let port = 1;
+  while (fillConnection(share, { host: flood, port }) > 0) port += 1;
+  assert.equal(share.taken, 750);
+  assert.ok(fillConnection(share, { host: '10.0.0.2', port: 1 }) > 40);
+});
+
+test('a connection can reuse released slots, but cannot release a slot twice', () => {
+  const share = new ConnectionShare(100);
+  const client = { host: flood, port: 7 };
+  const taken = fillConnection(share, client);
+  for (let left = taken; left > 0; left--) share.release(client);
+  assert.equal(share.taken, 0);
+  assert.throws(() => share.release(client), /10\.0\.0\.1:7 released a slot that it did not hold/);
+  assert.equal(fillConnection(share, client), taken);
 });

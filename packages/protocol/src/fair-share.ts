@@ -1,13 +1,14 @@
+import type { ClientAddress } from './command.ts';
+
 /**
- * A count of the places in a table that all clients share, such as connections or waiting requests.
+ * Divides the slots of a shared table, such as connections or lock waiters, fairly among clients.
  *
- * A client may hold 2 × free² / limit places. One greedy client therefore gets half of the table, two that compete get
- * 30 % each, and a client that holds nothing finds a place as long as one is free. The square keeps room for those who
- * come later: after 100 greedy clients, one after the other, 500 of 100,000 places are still free. See
- * docs/decisions/fair-shares.md.
+ * A client may hold 2 × free² / limit slots. One greedy client therefore gets half of the table, and two competing ones
+ * get 30% each. A client that holds nothing can take any free slot. The square leaves room for latecomers: after 100
+ * greedy clients in a row, 500 of 100,000 slots are still free. See docs/decisions/fair-shares.md.
  */
 export class FairShare {
-  /** Number of places in the table. */
+  /** Number of slots in the table. */
   readonly limit: number;
   readonly #heldBy = new Map<string, number>();
   #taken = 0;
@@ -16,50 +17,105 @@ export class FairShare {
     this.limit = limit;
   }
 
-  /** Number of places that are taken, by all clients together. */
+  /** Number of slots that are taken, by all clients together. */
   get taken(): number {
     return this.#taken;
   }
 
-  /** Number of places that one client may hold at present. */
+  /** Number of slots that one client may hold at present. */
   get share(): number {
     return fairShare(this.limit, this.#taken);
   }
 
-  /** Returns how many places `client` holds. */
+  /** Returns how many slots `client` holds. */
   heldBy(client: string): number {
     return this.#heldBy.get(client) ?? 0;
   }
 
-  /** Returns how many places `client` may still take. */
+  /** Returns how many slots `client` may still take. */
   roomFor(client: string): number {
     const held = this.heldBy(client);
     return held === 0 ? this.limit - this.#taken : Math.max(0, this.share - held);
   }
 
-  /** Returns whether `client` may take `places` more. */
-  hasRoom(client: string, places = 1): boolean {
-    return places <= this.roomFor(client);
+  /** Returns whether `client` may take `slots` more. */
+  hasRoom(client: string, slots = 1): boolean {
+    return slots <= this.roomFor(client);
   }
 
-  /** Takes places for `client` without checking the share: call `hasRoom` first, unless the places are reserved. */
-  take(client: string, places = 1): void {
-    this.#heldBy.set(client, this.heldBy(client) + places);
-    this.#taken += places;
+  /** Takes slots for `client` without checking the share: call `hasRoom` first, unless the slots are reserved. */
+  take(client: string, slots = 1): void {
+    this.#heldBy.set(client, this.heldBy(client) + slots);
+    this.#taken += slots;
   }
 
-  /** Gives back places that `client` took. */
-  release(client: string, places = 1): void {
-    const left = this.heldBy(client) - places;
-    if (left < 0) throw new Error(`${client} released ${places} places, but held ${left + places}`);
+  release(client: string, slots = 1): void {
+    const left = this.heldBy(client) - slots;
+    if (left < 0) throw new Error(`${client} released ${slots} slots, but held ${left + slots}`);
     if (left === 0) this.#heldBy.delete(client);
     else this.#heldBy.set(client, left);
-    this.#taken -= places;
+    this.#taken -= slots;
   }
 }
 
-/** Returns how many of `limit` places one holder may have when `taken` of them are taken. */
-export function fairShare(limit: number, taken: number): number {
+/** Returns how many of `limit` slots one holder may have when `taken` of them are taken. */
+function fairShare(limit: number, taken: number): number {
   const free = Math.max(0, limit - taken);
   return (2 * free * free) / limit;
+}
+
+/** Fraction of the table that must stay free when a connection's first slot exceeds its host's share. */
+const reservedFraction = 1 / 4;
+
+/**
+ * Divides a shared table fairly among hosts and, within a host, among connections.
+ *
+ * Clients behind one proxy have the same address, so the `FairShare` rule is applied again within each host. A
+ * connection gets its first slot even if its host's share is used up, as long as a quarter of the table is free.
+ */
+export class ConnectionShare {
+  readonly #hosts: FairShare;
+  /** Slots held, by host and port. */
+  readonly #connections = new Map<string, Map<number, number>>();
+
+  constructor(limit: number) {
+    this.#hosts = new FairShare(limit);
+  }
+
+  /** Number of slots in the table. */
+  get limit(): number {
+    return this.#hosts.limit;
+  }
+
+  /** Number of slots that are taken, by all clients together. */
+  get taken(): number {
+    return this.#hosts.taken;
+  }
+
+  /** Returns whether the connection may take `slots` more. */
+  hasRoom({ host, port }: ClientAddress, slots = 1): boolean {
+    const hosts = this.#hosts;
+    const held = this.#connections.get(host)?.get(port) ?? 0;
+    if (held === 0)
+      return hosts.hasRoom(host, slots) || hosts.limit - hosts.taken - slots >= hosts.limit * reservedFraction;
+    return hosts.hasRoom(host, slots) && held + slots <= fairShare(hosts.share, hosts.heldBy(host));
+  }
+
+  /** Takes slots without checking the share: call `hasRoom` first. */
+  take({ host, port }: ClientAddress, slots = 1): void {
+    this.#hosts.take(host, slots);
+    const ports = this.#connections.get(host) ?? new Map<number, number>();
+    this.#connections.set(host, ports.set(port, (ports.get(port) ?? 0) + slots));
+  }
+
+  release({ host, port }: ClientAddress, slots = 1): void {
+    const ports = this.#connections.get(host);
+    const held = ports?.get(port);
+    if (ports === undefined || held === undefined || held < slots)
+      throw new Error(`${host}:${port} released a slot that it did not hold`);
+    this.#hosts.release(host, slots);
+    if (held > slots) ports.set(port, held - slots);
+    else ports.delete(port);
+    if (ports.size === 0) this.#connections.delete(host);
+  }
 }

@@ -2,11 +2,15 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { test } from 'node:test';
 import { fromJson, goldenFiles, goldenFolder, readGolden } from '../testing/golden.ts';
-import { unions } from '../testing/schema-tables.ts';
+import { ClientMessage, MemberMessage } from './messages/message.ts';
+import { KeyEvent } from './messages/watches.ts';
+import { Operation, Result } from './operations/operation.ts';
+import type { Schema } from './schema/schema.ts';
+import { StatsQuery, StatsResult } from './stats.ts';
 
 for (const [file, { encode, decode }] of Object.entries(goldenFiles)) {
   for (const { name, value, hex } of readGolden(file)) {
-    test(`${file}: ${name} has the bytes it always had`, () => {
+    test(`${file}: ${name} matches its golden bytes`, () => {
       assert.equal(Buffer.from(encode(fromJson(value))).toString('hex'), hex);
       assert.deepEqual(decode(new Uint8Array(Buffer.from(hex, 'hex'))), fromJson(value));
     });
@@ -23,19 +27,20 @@ test('every golden file is tested', () => {
 });
 
 test('every operation, result, event and message has golden bytes', () => {
-  assert.deepEqual(uncovered('operation', 'operations'), []);
-  assert.deepEqual(uncovered('result', 'results'), []);
-  assert.deepEqual(uncovered('client', 'client-frames'), []);
-  assert.deepEqual(uncovered('member', 'member-frames'), []);
-  assert.deepEqual(uncovered('KeyEvent', 'events'), []);
-  assert.deepEqual(uncovered('StatsQuery', 'stats-questions'), []);
-  assert.deepEqual(uncovered('StatsResult', 'stats-answers'), []);
+  assert.deepEqual(findUncovered(Operation, 'operations'), []);
+  assert.deepEqual(findUncovered(Result, 'results'), []);
+  assert.deepEqual(findUncovered(ClientMessage, 'client-frames'), []);
+  assert.deepEqual(findUncovered(MemberMessage, 'member-frames'), []);
+  assert.deepEqual(findUncovered(KeyEvent, 'events'), []);
+  assert.deepEqual(findUncovered(StatsQuery, 'stats-queries'), []);
+  assert.deepEqual(findUncovered(StatsResult, 'stats-results'), []);
 });
 
-/** Cases of the union of which no sample of the file holds one. */
-function uncovered(union: string, file: string): string[] {
+/** Returns the variants of a union that have no sample in the golden file. */
+function findUncovered({ shape }: Schema, file: string): unknown[] {
+  assert.ok(shape.kind === 'union');
   const covered = new Set(readGolden(file).flatMap(({ value }) => typesIn(value)));
-  return unions[union]!.cases.map(({ name }) => name).filter((name) => !covered.has(name));
+  return shape.variants.map((variant) => variant.shape.tag?.name).filter((name) => !covered.has(name));
 }
 
 /** A sample is an operation or a result, a frame of messages, or the events of a revision. */

@@ -4,10 +4,10 @@ import { getHeapSpaceStatistics } from 'node:v8';
 import * as fc from 'fast-check';
 import { IdMap } from './id-map.ts';
 
-// Few ids, so that the same come again; far apart, as the requests of one member to another begin anywhere.
+// Narrow ranges make ids repeat. The high range covers requests between members, whose ids start anywhere.
 const id = fc.oneof(fc.integer({ min: 1, max: 64 }), fc.integer({ min: 2 ** 52, max: 2 ** 52 + 64 }));
 
-test('An IdMap says what a Map says', () => {
+test('an IdMap behaves like a Map', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(id, fc.boolean()), { maxLength: 300 }), (steps) => {
       const map = new IdMap<number>();
@@ -32,11 +32,11 @@ test('An IdMap says what a Map says', () => {
   );
 });
 
-test('An IdMap that grew and shrinks again loses nothing', () => {
+test('an IdMap keeps its entries while it grows and shrinks', () => {
   const map = new IdMap<number>();
   const count = 3_000;
   for (let at = 1; at <= count; at++) map.set(at, -at);
-  // Seven and three thousand have no common divisor: each once, in no order.
+  // 7 and 3,000 are coprime, so this visits every id once, out of order.
   for (let step = 1; step <= count; step++) {
     const at = ((step * 7) % count) + 1;
     assert.equal(map.delete(at), -at);
@@ -48,29 +48,29 @@ test('An IdMap that grew and shrinks again loses nothing', () => {
   assert.equal(map.size, 0);
 });
 
-test('What was deleted from an IdMap is gone with the next minor collection', () => {
+test('deleted entries are not promoted to the old generation', () => {
   const map = new IdMap<object>();
-  const underWay = 16;
-  const comeAndGo = (count: number, from: number): void => {
+  const inFlight = 16;
+  const churn = (count: number, from: number): void => {
     for (let at = from; at < from + count; at++) {
       map.set(at, { at, text: [at, at, at, at, at, at, at, at] });
-      map.delete(at - underWay);
+      map.delete(at - inFlight);
     }
   };
-  // The table of the map grows old, as that of a connection that was quiet for a while.
-  comeAndGo(underWay, 1);
-  for (let at = 0; at < 3_000_000; at++) idle = [at, at, at, at, at];
+  // Promote the table itself, as happens on an idle connection.
+  churn(inFlight, 1);
+  for (let at = 0; at < 3_000_000; at++) sink = [at, at, at, at, at];
   const before = oldBytes();
-  comeAndGo(300_000, underWay + 1);
-  // With a `Map` in place of the `IdMap`: megabytes.
-  assert.ok(oldBytes() - before < 500_000, `${oldBytes() - before} bytes grew old`);
+  churn(300_000, inFlight + 1);
+  // A `Map` promotes megabytes here.
+  assert.ok(oldBytes() - before < 500_000, `${oldBytes() - before} bytes were promoted`);
 });
 
-/** Where the garbage of the test ends: it must be made, and not left out by the compiler. */
-let idle: readonly number[] = [];
+/** Keeps the optimizer from eliminating the allocations. */
+let sink: readonly number[] = [];
 
 function oldBytes(): number {
-  assert.ok(idle.length >= 0);
+  assert.ok(sink.length >= 0);
   const space = getHeapSpaceStatistics().find(({ space_name: name }) => name === 'old_space');
   return space?.space_used_size ?? 0;
 }

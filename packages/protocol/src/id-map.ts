@@ -1,18 +1,20 @@
-/** A power of two. Half of the places stay free, so that a search ends soon. */
-const minPlaces = 16;
-/** So few are kept whatever comes and goes: tables that hold a turn of the event loop are filled and emptied thousands of times a second. */
-const keptPlaces = 1_024;
-/** 2^32 divided by the golden ratio: ids that follow each other come to lie apart. */
-const scatter = 0x9e37_79b1;
+/** A power of two. The table is kept at most half full, so probe sequences stay short. */
+const minSlots = 16;
+/** Tables up to this size never shrink, because many of them fill and drain on every event loop turn. */
+const minShrinkSlots = 1_024;
+/** 2^32 divided by the golden ratio. Fibonacci hashing spreads consecutive ids across the table. */
+const hashMultiplier = 0x9e37_79b1;
 
 /**
- * What is under way, by its id: a `Map` for what comes and goes thousands of times a second. V8 moves the entries of a `Map` to a new table every
- * few insertions, and the old table refers to the new one. As soon as one of them has grown old, everything that was ever under way is kept
- * until the next major collection, and copied until then: measured, a third of all that a client allocated for its reads. Here what was deleted
- * is referred to by nobody.
+ * A hash table with linear probing for short-lived entries, such as in-flight requests by id.
+ *
+ * Under constant insertion and deletion, V8 keeps rehashing a `Map` into a new backing table, and each old table points
+ * to the next. Once one of them is promoted to the old generation, that chain keeps deleted entries alive until the
+ * next major GC. This affected a third of all that a client allocated for reads. `IdMap` keeps no reference to a
+ * deleted entry.
  */
 export class IdMap<T> {
-  /** Zero: the place is free. */
+  /** 0 marks a free slot. */
   #ids: number[] = [];
   #values: (T | undefined)[] = [];
   #size = 0;
@@ -23,64 +25,64 @@ export class IdMap<T> {
   }
 
   get(id: number): T | undefined {
-    return this.#size === 0 ? undefined : this.#values[this.#placeOf(id)];
+    return this.#size === 0 ? undefined : this.#values[this.#findSlot(id)];
   }
 
-  /** `id`: a whole number above zero. */
+  /** `id` must be a positive integer. */
   set(id: number, value: T): void {
-    if (this.#size * 2 >= this.#ids.length) this.#resize(Math.max(minPlaces, this.#ids.length * 2));
-    const place = this.#placeOf(id);
-    if (this.#ids[place] === 0) this.#size++;
-    this.#ids[place] = id;
-    this.#values[place] = value;
+    if (this.#size * 2 >= this.#ids.length) this.#resize(Math.max(minSlots, this.#ids.length * 2));
+    const slot = this.#findSlot(id);
+    if (this.#ids[slot] === 0) this.#size++;
+    this.#ids[slot] = id;
+    this.#values[slot] = value;
   }
 
-  /** Gives what was there. */
+  /** Removes an entry and returns its value. */
   delete(id: number): T | undefined {
     if (this.#size === 0) return undefined;
-    const place = this.#placeOf(id);
-    const value = this.#values[place];
-    if (this.#ids[place] === 0) return undefined;
+    const slot = this.#findSlot(id);
+    const value = this.#values[slot];
+    if (this.#ids[slot] === 0) return undefined;
     this.#size--;
-    this.#free(place);
-    // What a rush has taken is given back.
-    if (this.#ids.length > keptPlaces && this.#size * 8 < this.#ids.length) this.#resize(this.#ids.length / 2);
+    this.#free(slot);
+    // Release the memory after a burst.
+    if (this.#ids.length > minShrinkSlots && this.#size * 8 < this.#ids.length) this.#resize(this.#ids.length / 2);
     return value;
   }
 
-  /** All of them as they are now, by rising ids. Not for what happens often. */
+  /** Returns a copy of the entries, sorted by id. Too slow for hot paths. */
   entries(): readonly (readonly [id: number, value: T])[] {
     const all: (readonly [number, T])[] = [];
-    for (const [place, id] of this.#ids.entries()) if (id !== 0) all.push([id, this.#values[place] as T]);
+    for (const [slot, id] of this.#ids.entries()) if (id !== 0) all.push([id, this.#values[slot] as T]);
     return all.toSorted(([a], [b]) => a - b);
   }
 
-  /** As `entries`. */
+  /** Returns a copy of the values, sorted by id. */
   values(): readonly T[] {
     return this.entries().map(([, value]) => value);
   }
 
-  /** Where it is, or would be. */
-  #placeOf(id: number): number {
+  /** Returns the slot that holds `id`, or the free slot where it belongs. */
+  #findSlot(id: number): number {
     const ids = this.#ids;
-    const last = ids.length - 1;
-    let place = this.#homeOf(id);
-    while (ids[place] !== id && ids[place] !== 0) place = (place + 1) & last;
-    return place;
+    const mask = ids.length - 1;
+    let slot = this.#homeSlot(id);
+    while (ids[slot] !== id && ids[slot] !== 0) slot = (slot + 1) & mask;
+    return slot;
   }
 
-  #homeOf(id: number): number {
-    return Math.imul(id, scatter) >>> this.#shift;
+  #homeSlot(id: number): number {
+    return Math.imul(id, hashMultiplier) >>> this.#shift;
   }
 
-  /** What was pushed on by others moves up, so that no search ends before it. */
-  #free(place: number): void {
+  /** Backward-shift deletion: moves displaced entries into the gap so that lookups still reach them. */
+  #free(slot: number): void {
     const ids = this.#ids;
-    const last = ids.length - 1;
-    let gap = place;
-    for (let next = (gap + 1) & last; ids[next] !== 0; next = (next + 1) & last) {
-      const pushedOn = (next - this.#homeOf(ids[next] as number)) & last;
-      if (pushedOn < ((next - gap) & last)) continue;
+    const mask = ids.length - 1;
+    let gap = slot;
+    for (let next = (gap + 1) & mask; ids[next] !== 0; next = (next + 1) & mask) {
+      const displacement = (next - this.#homeSlot(ids[next] as number)) & mask;
+      if (displacement < ((next - gap) & mask)) continue;
       ids[gap] = ids[next] as number;
       this.#values[gap] = this.#values[next];
       gap = next;
@@ -89,11 +91,11 @@ export class IdMap<T> {
     this.#values[gap] = undefined;
   }
 
-  #resize(places: number): void {
+  #resize(slots: number): void {
     const all = this.entries();
-    this.#ids = Array.from({ length: places }, () => 0);
+    this.#ids = Array.from({ length: slots }, () => 0);
     this.#values = this.#ids.map(() => undefined);
-    this.#shift = Math.clz32(places - 1);
+    this.#shift = Math.clz32(slots - 1);
     this.#size = 0;
     for (const [id, value] of all) this.set(id, value);
   }

@@ -1,20 +1,20 @@
 import { ProtocolError } from './error.ts';
-import { memberUrlProblem } from './schema/vocabulary.ts';
+import { memberUrlProblem } from './operations/cluster.ts';
 
-/** What a new member is given by whoever added it, as one word. It is a secret: who has it can take the new member's place. */
+/** Everything a new member needs to join. Keep it secret: it lets its bearer impersonate that member. */
 export interface JoinToken {
   readonly clusterId: string;
   readonly member: number;
-  /** Its hash stands in the cluster's record of the member. */
+  /** The cluster stores its hash in the member's record. */
   readonly secret: Uint8Array;
-  /** The new member's own. */
+  /** Client URL of the new member. */
   readonly clientUrl: string;
   readonly peerUrl: string;
-  /** Who was in the cluster when it was made: some of them must still be, at the same address, when it is first used. */
+  /** The members when the token was created. Some must still have these addresses when it is first used. */
   readonly members: readonly { readonly id: number; readonly clientUrl: string; readonly peerUrl: string }[];
 }
 
-/** Of Node and of browsers; the types of both would bring in everything else that they have. */
+// Globals of both Node.js and browsers, declared here so that this package needs the typings of neither.
 declare const btoa: (binary: string) => string;
 declare const atob: (base64: string) => string;
 
@@ -22,39 +22,39 @@ const version = 1;
 export const joinSecretBytes = 16;
 const maxTokenLength = 65_536;
 
-/** base64url of a JSON array, in this order. */
+/** Encodes the token as a JSON array in base64url. */
 export function encodeJoinToken({ clientUrl, clusterId, member, members, peerUrl, secret }: JoinToken): string {
-  const others = members.map((one) => [one.id, one.clientUrl, one.peerUrl]);
+  const others = members.map((peer) => [peer.id, peer.clientUrl, peer.peerUrl]);
   const all = [version, clusterId, member, toBase64url(String.fromCharCode(...secret)), clientUrl, peerUrl, others];
-  return toBase64url(ascii(JSON.stringify(all)));
+  return toBase64url(escapeNonAscii(JSON.stringify(all)));
 }
 
 /** Throws INVALID_ARGUMENT. */
 export function decodeJoinToken(token: string): JoinToken {
   const fields = parse(token);
-  const [found, clusterId, member, secret, clientUrl, peerUrl, members] = fields;
-  if (found !== version) throw invalid(`version ${String(found)}, this release knows ${version}`);
-  const bytes = bytesOf(secret);
-  const others = Array.isArray(members) ? members.map(memberOf) : [];
-  const isWhole = typeof clusterId === 'string' && isId(member) && isUrl(clientUrl) && isUrl(peerUrl);
-  if (!isWhole || bytes.length !== joinSecretBytes || others.length === 0) throw damaged();
+  const [tokenVersion, clusterId, member, secret, clientUrl, peerUrl, members] = fields;
+  if (tokenVersion !== version) throw invalidToken(`unsupported version ${String(tokenVersion)}, expected ${version}`);
+  const bytes = parseSecret(secret);
+  const others = Array.isArray(members) ? members.map(parseMember) : [];
+  const isValid = typeof clusterId === 'string' && isId(member) && isUrl(clientUrl) && isUrl(peerUrl);
+  if (!isValid || bytes.length !== joinSecretBytes || others.length === 0) throw malformedToken();
   return { clusterId, member, secret: bytes, clientUrl, peerUrl, members: others };
 }
 
 function parse(token: string): unknown[] {
-  if (token.length > maxTokenLength) throw damaged();
+  if (token.length > maxTokenLength) throw malformedToken();
   try {
     const fields: unknown = JSON.parse(fromBase64url(token.trim()));
     if (Array.isArray(fields)) return fields as unknown[];
   } catch {
-    throw damaged();
+    throw malformedToken();
   }
-  throw damaged();
+  throw malformedToken();
 }
 
-function memberOf(raw: unknown): JoinToken['members'][number] {
+function parseMember(raw: unknown): JoinToken['members'][number] {
   const [id, clientUrl, peerUrl] = Array.isArray(raw) ? (raw as unknown[]) : [];
-  if (!isId(id) || !isUrl(clientUrl) || !isUrl(peerUrl)) throw damaged();
+  if (!isId(id) || !isUrl(clientUrl) || !isUrl(peerUrl)) throw malformedToken();
   return { id, clientUrl, peerUrl };
 }
 
@@ -66,16 +66,16 @@ function isUrl(value: unknown): value is string {
   return typeof value === 'string' && memberUrlProblem(value) === null;
 }
 
-function damaged(): ProtocolError {
-  return invalid('it is damaged, or cut; it is one long word');
+function malformedToken(): ProtocolError {
+  return invalidToken('malformed or truncated; copy the whole token without line breaks');
 }
 
-function invalid(problem: string): ProtocolError {
+function invalidToken(problem: string): ProtocolError {
   return new ProtocolError('INVALID_ARGUMENT', `join token: ${problem}`);
 }
 
-/** None, when it is damaged. */
-function bytesOf(secret: unknown): Uint8Array {
+/** Returns an empty array if the secret is malformed. */
+function parseSecret(secret: unknown): Uint8Array {
   try {
     return Uint8Array.from(typeof secret === 'string' ? fromBase64url(secret) : '', (char) => char.charCodeAt(0));
   } catch {
@@ -83,8 +83,8 @@ function bytesOf(secret: unknown): Uint8Array {
   }
 }
 
-/** JSON of the same meaning, a byte for each of its characters. */
-function ascii(json: string): string {
+/** `btoa` accepts only single-byte characters. */
+function escapeNonAscii(json: string): string {
   return json.replaceAll(/[\u007f-\uffff]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
@@ -92,7 +92,6 @@ function toBase64url(binary: string): string {
   return btoa(binary).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
 }
 
-/** Throws when it is none. */
 function fromBase64url(text: string): string {
   return atob(text.replaceAll('-', '+').replaceAll('_', '/'));
 }

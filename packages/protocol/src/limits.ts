@@ -1,81 +1,71 @@
 /**
- * Every bound of what a client may send and of what the replicated state may hold, in one place. They belong to the protocol: a member
- * that applied a command under other limits than the rest would have another state. Changing one is a new protocol version.
+ * Limits on operations and on the replicated state. Members with different limits would diverge, so changing one
+ * requires a new version.
  */
 export const limits = {
   maxKeyBytes: 4_096,
   maxValueBytes: 1_048_576,
-  /** One encoded operation; a transaction's keys and values together. */
+  /** Size of one encoded operation, including a whole transaction. */
   maxOperationBytes: 1_572_864,
-  /** `then` and `else` together: both are sent, logged and checked. */
+  /** Operations in `then` and `else` together. */
   maxTxnOperations: 1_024,
   maxTxnCompares: 1_024,
-  /** Keys and holds that one entry may change: a range delete, the end of a lease. Enforced where keys are attached, too. */
+  /** Keys and holds that one log entry may change. This also bounds what can be attached to one lease. */
   maxChangesPerEntry: 10_000,
-  /**
-   * Entries that a command may read for its answer: those in the ranges of a transaction that writes, and previous
-   * entries. All members read them while they apply the command, and nothing else happens meanwhile.
-   */
+  /** Entries that a mutation may return. Every member reads them while applying, which blocks the log. */
   maxReadsPerEntry: 1_000,
-  /** Bytes of events of one entry. */
   maxEventBytesPerEntry: 16_777_216,
-  /** One answer of a range; the rest comes with the next request. */
+  /** Entries in one page of a range. */
   maxRangeEntries: 10_000,
+  /** Keys and values in one page of a range. The first entry is always included. */
   maxRangeBytes: 1_048_576,
-  /** One encoded result: a full range with its overhead fits. A transaction or a delete that would answer more is refused, TOO_LARGE. */
+  /** Size of one encoded result. A mutation with a larger result fails with `TOO_LARGE`. */
   maxResponseBytes: 2_097_152,
-  /** Leases or locks in one answer of a list. */
+  /** Entries in one page of any other list. */
   maxListEntries: 1_000,
   minTtlMs: 1_000,
   maxTtlMs: 300_000,
   maxLockNameBytes: 1_024,
   maxLockDelayMs: 60_000,
-  /** Requests that wait for locks, in the whole cluster. One entry may grant all of them. */
+  /** Lock waiters in the whole cluster. One log entry may grant all of them. */
   maxWaitingRequests: 50_000,
-  /** Of them, those of one session: more than its window, which takes what waits as answered. From level 3 on. */
   maxWaitingRequestsPerSession: 4_096,
-  /** Of a request that waits: the higher, the sooner. */
   maxLockPriority: 255,
-  /** Holds that have ended in disorder and whose places are kept: above it nothing is broken or revoked that would add one. */
+  /** Holds in a lock delay. A break or revoke that would exceed this is rejected. */
   maxDelayedHolds: 100_000,
   /** Locks in one acquire. */
   maxLockClaims: 64,
-  /** Holds that one acquire names as kept while it waits. */
+  /** Length of `heldLocks`. */
   maxKeptHolds: 64,
-  /** Of one semaphore. */
   maxPermits: 1_000_000,
-  /** Holds that have ended are remembered for people: so many of one lock, of so many locks. */
+  /** Ended holds remembered per lock. */
   maxPastHolds: 8,
+  /** Locks whose ended holds are remembered. */
   maxPastLocks: 2_048,
-  /** Requests for one lock, those that wait and those that hold. */
+  /** Holders and waiters of one lock. */
   maxLockQueue: 10_000,
-  /** Mutations of one session that are not answered yet: the window above `acknowledgedBelow`. */
+  /** Unacknowledged mutations per session. */
   maxSessionWindow: 1_024,
-  /** Answers up to this size are remembered whole; of a larger one only that it was applied, and at which revision. */
+  /** Size of the largest response that is cached for retries. */
   maxRememberedResponseBytes: 65_536,
   maxSessions: 200_000,
-  /** Of whose remaining time one entry takes note. */
   maxLeasesPerCheckpoint: 4_096,
-  /** SHA-256 of the session's secret. */
   sessionSecretHashBytes: 32,
   maxSessionMetadataBytes: 1_024,
-  /** What one connection carries is taken over in one entry. */
+  /** Enough to resume all sessions of a connection in one log entry. */
   maxSessionsPerAttach: 256,
   maxIdempotencyKeyBytes: 128,
   maxIdempotencyKeys: 100_000,
-  /** Above those, for what gives room back: the end of a hold, a lease or a session, a compaction. */
+  /** Additional keys for operations that free resources, such as a release or a compaction. */
   reservedIdempotencyKeys: 1_024,
   idempotencyTtlMs: 600_000,
-  /** Of the cluster: those that are to vote, and those that only receive the log. */
   maxVoters: 9,
   maxLearners: 32,
-  /** Of removed members so many are remembered by name and address; of older ones only that their ids were given out. */
+  /** Removed members whose names and addresses are remembered. */
   maxRemovedMembers: 64,
   maxMemberNameBytes: 128,
   maxMemberUrlBytes: 512,
-  /** SHA-256 of the secret in a join token. */
   joinSecretHashBytes: 32,
-  /** Of history: of keys that are kept longer than others. */
   maxRetentionPrefixes: 16,
   maxRetentionPrefixBytes: 256,
   /** Ten years. */
@@ -83,4 +73,35 @@ export const limits = {
   maxAuthorBytes: 128,
   maxClientHostBytes: 64,
   maxReasonBytes: 512,
+} as const;
+
+/** Limits on one client connection. They are part of the protocol version too. */
+export const wireLimits = {
+  maxClientFrameBytes: 2_097_152,
+  maxMemberFrameBytes: 4_194_304,
+  maxFrameMessages: 1_024,
+  /** Size of a `mutate` or `query` without its operation. */
+  maxRequestOverheadBytes: 1_024,
+  sessionSecretBytes: 16,
+  maxSessionsPerConnection: 256,
+  maxLeasesPerKeepalive: 1_024,
+  maxHoldsPerKeepalive: 1_024,
+  maxWatchesPerConnection: 4_096,
+  maxSelectorsPerWatch: 64,
+  minProgressMs: 100,
+  maxProgressMs: 600_000,
+  maxEventFragmentBytes: 1_048_576,
+  /** All event fragments of one revision: twice `maxEventBytesPerEntry`, plus encoding overhead. */
+  maxRevisionBytes: 37_748_736,
+  maxSnapshotChunkEntries: 10_000,
+  maxBackupChunkBytes: 262_144,
+  /** Flow-control credit of one watch. */
+  maxCreditBytes: 67_108_864,
+  maxDeadlineMs: 3_600_000,
+  maxNameBytes: 128,
+  maxUrlBytes: 512,
+  maxMembers: 64,
+  maxStatsBytes: 1_048_576,
+  maxErrorMessageBytes: 2_048,
+  maxErrorDetailsBytes: 1_024,
 } as const;

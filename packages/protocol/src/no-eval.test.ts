@@ -1,5 +1,4 @@
-// A browser's Content-Security-Policy without `unsafe-eval`, and Node's --disallow-code-generation-from-strings, forbid what
-// fast decoders do for records. Nothing of this package does.
+// Fast decoders often compile code at run time, which a Content-Security-Policy without `unsafe-eval` forbids.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
@@ -7,14 +6,14 @@ import { test } from 'node:test';
 
 test('the codec works where code generation from strings is forbidden', () => {
   const program = `
-    import { decodeClientFrame, decodeOperation, encodeClientFrame, encodeOperation } from './index.ts';
+    import { ClientFrameReader, decodeOperation, encodeClientFrame, encodeOperation } from './index.ts';
     try { new Function(''); console.log('eval is allowed'); } catch {}
     const key = new Uint8Array([1]);
     const operation = encodeOperation({ type: 'put', key, value: key, lease: null, returnPrevious: false });
     for (let id = 1; id < 10; id++) {
-      const [message] = decodeClientFrame(
+      const message = new ClientFrameReader(
         encodeClientFrame([{ type: 'mutate', id, identity: { by: 'none' }, reason: 'r', deadlineMs: 1, operation }]),
-      );
+      ).next();
       decodeOperation(message.operation);
     }
     console.log('done');`;

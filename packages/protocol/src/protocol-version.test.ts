@@ -3,9 +3,14 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { schemaText } from '../testing/schema-tables.ts';
+import { CommandHeader } from './command.ts';
 import { errorCodes } from './error.ts';
+import { limits, wireLimits } from './limits.ts';
+import { ClientMessage, MemberMessage } from './messages/message.ts';
+import { RevisionEvents } from './messages/watches.ts';
+import { Operation, Result } from './operations/operation.ts';
 import { commonVersion, minProtocolVersion, protocolVersion } from './protocol-version.ts';
+import { StatsQuery, StatsResult, StatsUpdate } from './stats.ts';
 
 const history = [
   ...readFileSync(join(import.meta.dirname, 'protocol-version.ts'), 'utf8').matchAll(
@@ -13,7 +18,7 @@ const history = [
   ),
 ].map(([, version, hash]) => ({ version: Number(version), hash }));
 
-test('the history names every version once, in order, up to the present one', () => {
+test('the history lists every version once, in order', () => {
   assert.deepEqual(
     history.map(({ version }) => version),
     Array.from({ length: protocolVersion }, (_, i) => i + 1),
@@ -21,21 +26,19 @@ test('the history names every version once, in order, up to the present one', ()
   assert.ok(minProtocolVersion >= 1 && minProtocolVersion <= protocolVersion);
 });
 
-test('the schema is that of the present version: whoever changes the wire says so', () => {
-  const hash = createHash('sha256').update(schemaText()).digest('hex').slice(0, 16);
-  assert.equal(
-    history.at(-1)?.hash,
-    hash,
-    `the schema's hash is ${hash}: if the last version is released, add a new one to protocol-version.ts; if not, update its line`,
-  );
+test('the schema hash matches the current version', () => {
+  const roots = [ClientMessage, MemberMessage, Operation, Result, RevisionEvents, CommandHeader];
+  const contract = JSON.stringify([roots, StatsQuery, StatsResult, StatsUpdate, limits, wireLimits]);
+  const hash = createHash('sha256').update(contract).digest('hex').slice(0, 16);
+  assert.equal(history.at(-1)?.hash, hash, `the schema hash is now ${hash}: update the history in protocol-version.ts`);
 });
 
-test('no two error codes have one number', () => {
+test('error numbers are unique', () => {
   const numbers = Object.values(errorCodes).map(({ number }) => number);
   assert.equal(new Set<number>(numbers).size, numbers.length);
 });
 
-test('two ranges settle on the highest version that both hold', () => {
+test('negotiation picks the highest common version', () => {
   assert.equal(commonVersion(1, 1), 1);
   assert.equal(commonVersion(1, 900), protocolVersion);
   assert.equal(commonVersion(protocolVersion + 1, 900), null);

@@ -1,20 +1,19 @@
-// Versions of the connection between clients and members. A member speaks every version from `minProtocolVersion` on; hello and
-// welcome settle on the highest that both sides know. What makes a new version is not a matter of opinion: a test hashes the schema
-// tables, limits and error numbers, and fails when they differ from the last line of this history. Until a version is released its
-// line follows the schema; from then on a change is a new line with a new number, and golden bytes of its own.
+// Versions of the client protocol. A test hashes the schemas, limits and error numbers, and compares the hash with the
+// last line of the history below. Update that line while its version is unreleased. After a release, add a new version
+// with its own golden files.
 //
-// History: version, hash of its schema, what is new.
-// 1 8b3e1b9772677692 The first.
+// History (version, schema hash, changes):
+// 1 8b3e1b9772677692 Initial version.
 
 export const protocolVersion = 1;
 
-/** The oldest version that this code still speaks. */
+/** The oldest version that this release still supports. */
 export const minProtocolVersion = 1;
 
-/** Of the WebSocket handshake. It names the framing; what is inside is negotiated by hello. */
+/** The WebSocket subprotocol. It identifies only the framing, and `hello` negotiates the version. */
 export const subprotocol = 'conclave.v1';
 
-/** The highest version that both ranges hold, or null. */
+/** Returns the highest supported version in the given range, or `null` if there is none. */
 export function commonVersion(minVersion: number, maxVersion: number): number | null {
   const highest = Math.min(maxVersion, protocolVersion);
   return highest < Math.max(minVersion, minProtocolVersion) ? null : highest;

@@ -1,15 +1,23 @@
-// How members fare: samples of their work, who led when, alarms. Not of the replicated state: each member measures itself and tells the others.
-/** How far back samples go, and so how fine they are. */
-export type StatsSpan = 'minutes' | 'hours' | 'day';
+// Statistics and alarms. They are not replicated state: each member measures itself and broadcasts to its peers.
 
-/** What members keep of each other: the newest samples, each of so many milliseconds. */
+import { count, memberId, shortString, wallTimeMs } from './fields.ts';
+import { wireLimits } from './limits.ts';
+import { list, nullable, struct, union, variantBy } from './schema/composites.ts';
+import { boolean, choice, integer, string } from './schema/primitives.ts';
+import type { Infer } from './schema/schema.ts';
+
+/** A time range of samples: 5 `minutes` at one per second, 6 `hours` at 15 seconds, or a `day` at 2 minutes. */
+export type StatsSpan = Infer<typeof StatsSpan>;
+export const StatsSpan = choice({ minutes: 0, hours: 1, day: 2 });
+
+/** The sampling period and the number of retained samples for each span. */
 export const statsSpans: Readonly<Record<StatsSpan, { readonly periodMs: number; readonly samples: number }>> = {
   minutes: { periodMs: 1_000, samples: 300 },
   hours: { periodMs: 15_000, samples: 1_440 },
   day: { periodMs: 120_000, samples: 720 },
 };
 
-/** Of what is said at once: the latest terms, new samples and alarms of one member, the connections that it describes. */
+/** Size limits for one member's statistics in a message. */
 export const statsLimits = {
   maxTermRecords: 64,
   maxFreshSamples: 16,
@@ -18,152 +26,215 @@ export const statsLimits = {
   maxClientDetails: 256,
 } as const;
 
-/** How often something was done in a period, and how long half of it, and all but a hundredth, took at most. Null when there was none. */
-export interface Timings {
-  readonly count: number;
-  readonly p50Us: number | null;
-  readonly p99Us: number | null;
-}
+/** Count and latency percentiles in microseconds. The percentiles are `null` if the count is 0. */
+export interface Timings extends Infer<typeof Timings> {}
+export const Timings = struct({ count, p50Us: nullable(count), p99Us: nullable(count) });
 
-/** One member over one period. Counts are of the period, everything else is as it was at its end. Null: there was none, or it is not known. */
-export interface MemberSample {
-  /** End of the period, by the wall clock of the member. */
-  readonly atMs: number;
-  readonly periodMs: number;
-  readonly leads: boolean;
-  /** Mutations of this member's clients that were applied, from the arrival of the frame to the answer. */
-  readonly writes: Timings;
-  readonly reads: Timings;
-  /** Synced writes of the log: batch, fdatasync and anchor. */
-  readonly syncs: Timings;
-  /** Requests of this member's clients that nobody did anything about: overload, no leader, no space, time over. */
-  readonly refused: number;
-  /** Sent to watches: an event that goes to three counts three times. */
-  readonly events: number;
-  /** The longest that the event loop was late. */
-  readonly loopLagUs: number;
-  readonly memoryBytes: number;
-  readonly connections: number;
-  readonly sessions: number;
-  readonly watches: number;
-  /** Mutations that are not answered yet. */
-  readonly pending: number;
-  /** Files of the log, and of the state, on its disk. */
-  readonly logBytes: number | null;
-  readonly stateBytes: number | null;
-  readonly freeBytes: number | null;
-}
+/** One member's activity during one period. Gauges are read at the end of the period, and are `null` if unknown. */
+export interface MemberSample extends Infer<typeof MemberSample> {}
+export const MemberSample = struct({
+  /** End of the period, on the member's wall clock. */
+  atMs: wallTimeMs,
+  periodMs: integer(1),
+  /** Whether the member was the leader. */
+  leads: boolean,
+  /** Applied mutations from this member's clients, timed from arrival to response. */
+  writes: Timings,
+  reads: Timings,
+  /** Durable log writes. */
+  syncs: Timings,
+  /** Requests rejected because of overload, a missing leader, low disk space or a deadline. */
+  refused: count,
+  /** Events sent, counted once per watch. */
+  events: count,
+  /** Longest event loop delay. */
+  loopLagUs: count,
+  memoryBytes: count,
+  connections: count,
+  sessions: count,
+  watches: count,
+  /** Mutations in flight. */
+  pending: count,
+  /** Size of the log on disk. */
+  logBytes: nullable(count),
+  /** Size of the state on disk. */
+  stateBytes: nullable(count),
+  /** Free disk space. */
+  freeBytes: nullable(count),
+});
 
 /**
- * Why there was a new leader, as the one that was elected saw it. `started`: it knew of none before; `transferred`: the one before handed over;
- * `disconnected`: its connection to the one before broke, as when a process ends; `silent`: nothing was heard of the one before for an election timeout.
+ * Why a leader was elected. It had just `started` and knew no leader, or the previous leader `transferred` leadership,
+ * `disconnected`, or was `silent` for an election timeout.
  */
-export type TermCause = 'unknown' | 'started' | 'transferred' | 'disconnected' | 'silent';
+export type TermCause = Infer<typeof TermCause>;
+export const TermCause = choice({ unknown: 0, started: 1, transferred: 2, disconnected: 3, silent: 4 });
 
-export interface TermRecord {
-  readonly term: number;
-  readonly leader: number;
-  /** By the wall clock of whoever says it: the leader itself, if it could. */
-  readonly sinceMs: number;
-  readonly cause: TermCause;
+/** A Raft term and its leader. */
+export interface TermRecord extends Infer<typeof TermRecord> {}
+export const TermRecord = struct({
+  term: integer(0),
+  leader: memberId,
+  /** Start of the term, on the leader's wall clock if available. */
+  sinceMs: wallTimeMs,
+  cause: TermCause,
+});
+
+export type AlarmKind = Infer<typeof AlarmKind>;
+export const AlarmKind = choice({
+  diskLow: 0,
+  writesRefused: 1,
+  noLeader: 2,
+  memberDown: 3,
+  massExpiry: 4,
+  clockSkew: 5,
+  diskSlow: 6,
+  dataLost: 7,
+});
+
+/** A condition that needs an operator's attention. It clears automatically. */
+export interface Alarm extends Infer<typeof Alarm> {}
+export const Alarm = struct({
+  kind: AlarmKind,
+  /** The affected member. */
+  member: memberId,
+  sinceMs: wallTimeMs,
+  detail: string(statsLimits.maxAlarmDetailBytes),
+});
+
+const alarms = list(Alarm, statsLimits.maxAlarms);
+const terms = list(TermRecord, statsLimits.maxTermRecords);
+const newSamples = list(MemberSample, statsLimits.maxFreshSamples);
+
+/** A member's samples since the last update, oldest first, and all of its active alarms. */
+export interface MemberStats extends Infer<typeof MemberStats> {}
+export const MemberStats = struct({
+  member: memberId,
+  minutes: newSamples,
+  hours: newSamples,
+  day: newSamples,
+  alarms,
+});
+
+/** New statistics from the members, and the recent terms, oldest first. */
+export interface StatsUpdate extends Infer<typeof StatsUpdate> {}
+export const StatsUpdate = struct({ members: list(MemberStats, wireLimits.maxMembers), terms });
+
+/** One client connection. */
+export interface ClientDetails extends Infer<typeof ClientDetails> {}
+export const ClientDetails = struct({
+  author: nullable(shortString),
+  address: nullable(shortString),
+  sinceMs: wallTimeMs,
+  sessions: count,
+  watches: count,
+  /** Watches that must catch up from history. */
+  watchesBehind: count,
+  /** Lag of the slowest watch. */
+  revisionsBehind: count,
+  /** Bytes in the send buffer. */
+  bufferedBytes: count,
+  /** Requests in flight. */
+  pending: count,
+});
+
+/** A member's process and its clients. */
+export interface MemberDetails extends Infer<typeof MemberDetails> {}
+export const MemberDetails = struct({
+  member: memberId,
+  /** The Conclave release. */
+  version: shortString,
+  runtime: shortString,
+  startedMs: wallTimeMs,
+  connections: count,
+  /** A selection: slow clients first, then those with the most watches and sessions. */
+  clients: list(ClientDetails, statsLimits.maxClientDetails),
+  alarms,
+});
+
+/** The active alarms of all reachable members, and the recent terms, oldest first. */
+export interface ClusterHealth extends Infer<typeof ClusterHealth> {}
+export const ClusterHealth = struct({ alarms: list(Alarm, statsLimits.maxAlarms * wireLimits.maxMembers), terms });
+
+/** Progress of a snapshot that the leader is sending to a member. */
+export interface SnapshotDelivery extends Infer<typeof SnapshotDelivery> {}
+export const SnapshotDelivery = struct({
+  member: memberId,
+  /** Bytes of keys and values received so far. */
+  bytes: count,
+  /** An estimate, or `null` if unknown. */
+  percent: nullable(integer(0, 100)),
+});
+
+/** A request for statistics. A `null` member means the one that receives the request. */
+export type StatsQuery = Infer<typeof StatsQuery>;
+export const StatsQuery = union('stats query', [
+  variantBy('about', 'samples', 0, { member: nullable(memberId), span: StatsSpan }),
+  /** Forwarded to that member. */
+  variantBy('about', 'member', 1, { member: nullable(memberId) }),
+  variantBy('about', 'health', 2, {}),
+  /** Forwarded to the leader. */
+  variantBy('about', 'snapshots', 3, {}),
+]);
+
+export type StatsResult = Infer<typeof StatsResult>;
+export const StatsResult = union('stats result', [
+  /** Oldest first, with gaps where the member was down. */
+  variantBy('about', 'samples', 0, { samples: list(MemberSample, statsSpans.hours.samples) }),
+  variantBy('about', 'member', 1, { details: MemberDetails }),
+  variantBy('about', 'health', 2, { health: ClusterHealth }),
+  variantBy('about', 'snapshots', 3, { deliveries: list(SnapshotDelivery, wireLimits.maxMembers) }),
+]);
+
+/** Explanation of an alarm for operators. */
+export interface AlarmMeaning {
+  readonly means: string;
+  /** The first thing to do about it. */
+  readonly todo: string;
+  /** Name of the page in docs/runbooks. */
+  readonly runbook: string;
 }
 
-export type AlarmKind =
-  | 'diskLow'
-  | 'writesRefused'
-  | 'noLeader'
-  | 'memberDown'
-  | 'massExpiry'
-  | 'clockSkew'
-  | 'diskSlow'
-  | 'dataLost';
-
-/** Something that a person should look at. It ends by itself when its cause does. */
-export interface Alarm {
-  readonly kind: AlarmKind;
-  /** Whom it is about. */
-  readonly member: number;
-  readonly sinceMs: number;
-  /** For people: numbers and names. */
-  readonly detail: string;
-}
-
-export interface MemberStats {
-  readonly member: number;
-  /** Samples of each span that are new since the last message, the oldest first. */
-  readonly minutes: readonly MemberSample[];
-  readonly hours: readonly MemberSample[];
-  readonly day: readonly MemberSample[];
-  /** All that this member raises now. */
-  readonly alarms: readonly Alarm[];
-}
-
-export interface StatsUpdate {
-  readonly members: readonly MemberStats[];
-  /** The latest terms, the newest last. */
-  readonly terms: readonly TermRecord[];
-}
-
-/** A connection as its member sees it. */
-export interface ClientDetails {
-  readonly author: string | null;
-  /** Where it comes from. */
-  readonly address: string | null;
-  readonly sinceMs: number;
-  readonly sessions: number;
-  readonly watches: number;
-  /** Watches that do not take what they are sent, and will be sent it from history. */
-  readonly watchesBehind: number;
-  /** How far the last of its watches is behind, in revisions. */
-  readonly revisionsBehind: number;
-  /** Sent, and not taken by it. */
-  readonly bufferedBytes: number;
-  /** Requests that are not answered. */
-  readonly pending: number;
-}
-
-export interface MemberDetails {
-  readonly member: number;
-  /** Of Conclave. */
-  readonly version: string;
-  /** What it runs on. */
-  readonly runtime: string;
-  readonly startedMs: number;
-  readonly connections: number;
-  /** At most `maxClientDetails` of them: slow ones first, then those with the most watches and sessions. */
-  readonly clients: readonly ClientDetails[];
-  readonly alarms: readonly Alarm[];
-}
-
-/** Everything that members find wrong now, and who led when. */
-export interface ClusterHealth {
-  /** Of all members that the one that answers hears of. */
-  readonly alarms: readonly Alarm[];
-  /** The latest terms, the newest last. */
-  readonly terms: readonly TermRecord[];
-}
-
-/** The whole state on its way from the leader to a member that the log does not reach back to. */
-export interface SnapshotDelivery {
-  readonly member: number;
-  /** Keys and values that it has taken. */
-  readonly bytes: number;
-  /** About how much of the whole that is. Null: not known, as of a small state, or before it has begun. */
-  readonly percent: number | null;
-}
-
-/** `member` null: the one that is asked. */
-export type StatsQuery =
-  | { readonly about: 'samples'; readonly member: number | null; readonly span: StatsSpan }
-  /** Passed on to the member, because nobody else knows. */
-  | { readonly about: 'member'; readonly member: number | null }
-  | { readonly about: 'health' }
-  /** Passed on to the leader, because nobody else knows. */
-  | { readonly about: 'snapshots' };
-
-export type StatsResult =
-  /** The oldest first. A member that was down has a gap. */
-  | { readonly about: 'samples'; readonly samples: readonly MemberSample[] }
-  | { readonly about: 'member'; readonly details: MemberDetails }
-  | { readonly about: 'health'; readonly health: ClusterHealth }
-  | { readonly about: 'snapshots'; readonly deliveries: readonly SnapshotDelivery[] };
+/** Explanations of all alarms, as shown by the CLI and the dashboard. */
+export const alarmMeanings: Readonly<Record<AlarmKind, AlarmMeaning>> = {
+  diskLow: {
+    means: "A member's disk is nearly full.",
+    todo: 'Free or add disk space. Deleting keys and compacting history also helps, after a delay.',
+    runbook: 'disk-low',
+  },
+  writesRefused: {
+    means: 'Too many disks are nearly full. The cluster accepts only reads and writes that free space.',
+    todo: 'Free or add disk space on the members that report diskLow. Writes then resume automatically.',
+    runbook: 'writes-refused',
+  },
+  noLeader: {
+    means: 'A member has no leader and can serve only local reads.',
+    todo: 'Start the members that are down, and check that a majority can reach each other.',
+    runbook: 'no-leader',
+  },
+  memberDown: {
+    means: 'The leader cannot reach a member.',
+    todo: 'Restart it with the same command. If its machine is lost, run conclave member replace.',
+    runbook: 'member-down',
+  },
+  massExpiry: {
+    means: 'Many sessions or leases expired at once. Their clients were disconnected or stopped renewing.',
+    todo: 'Check the network between clients and members, and any recent deployment.',
+    runbook: 'mass-expiry',
+  },
+  clockSkew: {
+    means: "A member's wall clock is wrong. This affects timestamps and schedules, but not locks.",
+    todo: 'Synchronize the clock with chrony or systemd-timesyncd.',
+    runbook: 'clock-skew',
+  },
+  diskSlow: {
+    means: "A member's disk is slow to sync. If that member is the leader, all writes are slow.",
+    todo: 'Check what else uses the disk. Meanwhile, move leadership with conclave leader transfer.',
+    runbook: 'disk-slow',
+  },
+  dataLost: {
+    means: 'A member lost data that it had acknowledged, so the other members reject it.',
+    todo: 'Do not restart it on this directory. Run conclave member replace.',
+    runbook: 'data-lost',
+  },
+};

@@ -1,71 +1,116 @@
-// The tables of docs/protocol.md and docs/errors.md. Positions, fields and types come from the schema; what a field means is written
-// by hand in the last column and kept.
-import { readFileSync } from 'node:fs';
+// Generates the reference sections of docs/protocol.md and docs/errors.md from the schemas and their doc comments.
 import { join } from 'node:path';
-import { wireLimits } from '../src/client/wire-limits.ts';
-import { type ErrorCode, errorCodes } from '../src/error.ts';
-import { errorMeanings } from '../src/error-meaning.ts';
-import { limits } from '../src/limits.ts';
-import { tables } from './schema-tables.ts';
+import type { ErrorCode } from '../src/error.ts';
+import { errorCodes, errorMeanings } from '../src/error.ts';
+import { limits, wireLimits } from '../src/limits.ts';
+import type { Schema, StructShape } from '../src/schema/schema.ts';
+import type { Definition } from './definitions.ts';
+import { definitions, findComment, findName, readSource } from './definitions.ts';
 
 const docs = join(import.meta.dirname, '../../../docs');
-export const protocolDocument: string = join(docs, 'protocol.md');
-export const errorsDocument: string = join(docs, 'errors.md');
+export const protocolDocument = join(docs, 'protocol.md');
+export const errorsDocument = join(docs, 'errors.md');
 
-/** `<!-- table: operation.put -->` and the table behind it, up to the first line that is none. */
-const marked = /<!-- table: (\S+) -->\n\n((?:\|.*\n)*)/g;
-
-export function read(path: string): string {
-  return readFileSync(path, 'utf8');
-}
-
-/** The document with its tables as the schema has them. */
-export function refreshed(document: string): string {
-  return document.replaceAll(marked, (_, name: string, old: string) => {
-    return `<!-- table: ${name} -->\n\n${tableOf(name, meanings(old))}`;
+/** Replaces the text between each `<!-- generated: FILE -->` and `<!-- end -->`. */
+export function regenerate(document: string): string {
+  return document.replaceAll(/<!-- generated: (\S+) -->.*?<!-- end -->/gs, (_, file: string) => {
+    return `<!-- generated: ${file} -->\n\n${formatFile(file)}\n\n<!-- end -->`;
   });
 }
 
-/** Tables that the document should have and has not. */
-export function missingTables(document: string): string[] {
-  const present = new Set([...document.matchAll(marked)].map(([, name]) => name));
-  return [...tables.keys(), 'limits', 'wireLimits'].filter((name) => !present.has(name));
+function formatFile(file: string): string {
+  if (file === 'error.ts') return formatErrors();
+  if (file === 'limits.ts') return formatLimits();
+  return definitions
+    .filter((definition) => definition.file === file)
+    .map(formatDefinition)
+    .join('\n\n');
 }
 
-function errorsTable(): string {
+function formatErrors(): string {
   const rows = Object.entries(errorCodes).map(
     ([code, { number, retryable }]) =>
-      `| ${number} | \`${code}\` | ${retryable ? 'yes' : 'no'} | ${errorMeanings[code as ErrorCode]} |\n`,
+      `| ${number} | \`${code}\` | ${retryable ? 'yes' : 'no'} | ${errorMeanings[code as ErrorCode]} |`,
   );
-  return `| Number | Code | Retryable | Meaning |\n|---|---|---|---|\n${rows.join('')}`;
+  return ['| Number | Code | Retryable | Meaning |', '|---|---|---|---|', ...rows].join('\n');
 }
 
-function tableOf(name: string, meaning: ReadonlyMap<string, string>): string {
-  if (name === 'errors') return errorsTable();
-  if (name === 'limits' || name === 'wireLimits') {
-    const rows = Object.entries(name === 'limits' ? limits : wireLimits).map(
-      ([limit, value]) => `| \`${limit}\` | ${value} | ${meaning.get(limit) ?? ''} |\n`,
-    );
-    return `| Limit | Value | Meaning |\n|---|---|---|\n${rows.join('')}`;
-  }
-  const table = tables.get(name);
-  if (table === undefined) return `| no such table: ${name} |\n`;
-  const first = table.tag === null ? 0 : 1;
-  const rows = table.fields.map(
-    ({ name: field, type }, i) => `| ${first + i} | \`${field}\` | ${type.name} | ${meaning.get(field) ?? ''} |\n`,
-  );
-  const tag = table.tag === null ? '' : `| 0 | | ${table.tag} | the tag |\n`;
-  const rule = table.rule === null ? '' : `| | | | where ${table.rule} |\n`;
-  return `| # | **${name.split('.').at(-1)}** | Type | Meaning |\n|---|---|---|---|\n${tag}${rows.join('')}${rule}`;
+function formatLimits(): string {
+  const source = readSource('limits.ts');
+  return Object.entries({ ...limits, ...wireLimits })
+    .map(([name, value]) => wrap(`- \`${name}\`: ${value}. ${findComment(source, `${name}:`)}`, '  '))
+    .join('\n');
 }
 
-/** By the name in the first cell that is written as code. */
-function meanings(table: string): Map<string, string> {
-  const found = new Map<string, string>();
-  for (const row of table.split('\n')) {
-    const cells = row.split('|').map((cell) => cell.trim());
-    const name = cells.find((cell) => /^`.*`$/.test(cell));
-    if (name !== undefined) found.set(name.slice(1, -1), cells.at(-2) ?? '');
+function formatDefinition({ comment, name, schema, source }: Definition): string {
+  const { shape } = schema;
+  const paragraphs = [`#### ${name}`];
+  if (shape.kind === 'struct') {
+    const tag = shape.tag === null ? '' : `Tag ${shape.tag.number}, \`${shape.tag.name}\`.`;
+    paragraphs.push(wrap(`${tag} ${comment} ${shape.rule ?? ''}`), formatFields(shape, source, ''));
+  } else if (shape.kind === 'union') {
+    const variants = shape.variants.map((variant) => formatVariant(variant, source));
+    paragraphs.push(wrap(`${comment} One of:`), variants.join('\n'));
+  } else paragraphs.push(wrap(`${comment} Encoding: ${formatType(schema)}.`));
+  return paragraphs.filter((paragraph) => paragraph !== '').join('\n\n');
+}
+
+function formatVariant(variant: Schema & { readonly shape: StructShape }, unionSource: string): string {
+  if (findName(variant) !== undefined) return `- ${formatReference(variant)}`;
+  const { name, number } = variant.shape.tag!;
+  const marker = `'${name}', ${number},`;
+  const source = unionSource.split(/\bvariant(?:By)?\(/).find((part) => part.includes(marker)) ?? '';
+  const title = wrap(`- Tag ${number}, \`${name}\`. ${findComment(unionSource, `variant.*${marker}`)}`, '  ');
+  return `${title}\n${formatFields(variant.shape, source, '  ')}`.trimEnd();
+}
+
+/** Formats the fields as a list whose numbers are their array indexes. */
+function formatFields({ fields, reserved, tag }: StructShape, source: string, indent: string): string {
+  const items = Object.entries(fields).map(
+    ([name, field]) => `\`${name}\`: ${formatReference(field)}. ${findComment(source, `${name}[:,]`)}`,
+  );
+  items.push(...Array.from({ length: reserved }, () => 'Reserved: null.'));
+  const first = tag === null ? 0 : 1;
+  return items.map((item, i) => indent + wrap(`${first + i}. ${item}`, `${indent}   `)).join('\n');
+}
+
+function formatReference(schema: Schema): string {
+  const name = findName(schema);
+  return name === undefined ? formatType(schema) : `[${name}](#${name.toLowerCase()})`;
+}
+
+function formatType({ shape }: Schema): string {
+  switch (shape.kind) {
+    case 'boolean':
+      return 'bool';
+    case 'integer':
+      if (shape.max < Number.MAX_SAFE_INTEGER) return `int(${shape.min}..${shape.max})`;
+      return shape.min === 0 ? 'int' : `int(≥${shape.min})`;
+    case 'bytes':
+      return shape.min === shape.max ? `bytes(${shape.min})` : `bytes(${shape.min}..${shape.max})`;
+    case 'string':
+      return `string(≤${shape.maxBytes})`;
+    case 'record':
+      return `record(≤${shape.maxBytes}) of strings${shape.allowsIntegers ? ' and ints' : ''}`;
+    case 'choice':
+      return Object.entries(shape.numbers)
+        .map(([name, number]) => `${number} \`${name}\``)
+        .join(', ');
+    case 'nullable':
+      return `nullable ${formatReference(shape.inner)}`;
+    case 'refined':
+      return `${formatReference(shape.inner)}, ${shape.rule}`;
+    case 'list':
+      return `list(≤${shape.max}) of ${formatReference(shape.inner)}`;
+    case 'union':
+      return shape.variants.map(formatReference).join(' or ');
+    case 'struct':
+      throw new Error(`export the struct with the fields ${Object.keys(shape.fields).join(', ')} to document it`);
   }
-  return found;
+}
+
+/** Wraps at column 120 and indents the continuation lines. */
+function wrap(text: string, indent = ''): string {
+  const lines = text.trim().match(new RegExp(`\\S.{0,${119 - indent.length}}(?= |$)`, 'g')) ?? [];
+  return lines.join(`\n${indent}`);
 }

@@ -1,11 +1,8 @@
-// Golden bytes: values and their encodings as files, so that a change of the wire cannot go unnoticed and so that a client in another
-// language has something to test against. In the files `{"$hex": "6b"}` and `{"$utf8": "k"}` stand for bytes.
+// Golden files pair values with their encodings. They catch accidental wire changes and serve as test vectors for
+// clients in other languages. In the files, `{"$hex": "6b"}` and `{"$utf8": "k"}` represent bytes.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeClientFrame, decodeMemberFrame, encodeClientFrame, encodeMemberFrame } from '../src/client/frame.ts';
-import type { ClientMessage, MemberMessage } from '../src/client/message.ts';
 import {
-  type Command,
   decodeCommand,
   decodeEntries,
   decodeEvents,
@@ -23,10 +20,14 @@ import {
   encodeStatsResult,
   encodeStatsUpdate,
 } from '../src/codec.ts';
-import type { RevisionEvents } from '../src/event.ts';
-import type { Operation } from '../src/operation.ts';
-import type { KeyValue, Result } from '../src/result.ts';
+import type { Command } from '../src/command.ts';
+import { decodeMemberFrame, encodeClientFrame, encodeMemberFrame } from '../src/frame.ts';
+import type { ClientMessage, MemberMessage } from '../src/messages/message.ts';
+import type { RevisionEvents } from '../src/messages/watches.ts';
+import type { KeyValue } from '../src/operations/keys.ts';
+import type { Operation, Result } from '../src/operations/operation.ts';
 import type { StatsQuery, StatsResult, StatsUpdate } from '../src/stats.ts';
+import { decodeClientFrame } from './frames.ts';
 
 export interface Sample {
   readonly name: string;
@@ -50,9 +51,9 @@ export const goldenFiles: Readonly<Record<string, GoldenFile>> = {
     encode: (value) => encodeCommand((value as Command).header, (value as Command).operation),
     decode: decodeCommand,
   },
-  'stats-questions': { encode: (value) => encodeStatsQuery(value as StatsQuery), decode: decodeStatsQuery },
-  'stats-answers': { encode: (value) => encodeStatsResult(value as StatsResult), decode: decodeStatsResult },
-  'stats-news': { encode: (value) => encodeStatsUpdate(value as StatsUpdate), decode: decodeStatsUpdate },
+  'stats-queries': { encode: (value) => encodeStatsQuery(value as StatsQuery), decode: decodeStatsQuery },
+  'stats-results': { encode: (value) => encodeStatsResult(value as StatsResult), decode: decodeStatsResult },
+  'stats-updates': { encode: (value) => encodeStatsUpdate(value as StatsUpdate), decode: decodeStatsUpdate },
   'client-frames': { encode: (value) => encodeClientFrame(value as ClientMessage[]), decode: decodeClientFrame },
   'member-frames': { encode: (value) => encodeMemberFrame(value as MemberMessage[]), decode: decodeMemberFrame },
 };

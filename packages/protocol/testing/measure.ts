@@ -1,8 +1,5 @@
-// What the codec costs: `npm run measure` in this package. Frames of mutations that put 256 bytes, the hot path of a member and its
-// clients; best of several rounds. Not a test: a machine has bad days.
-import { decodeClientFrame, encodeClientFrame, encodeClientMessage, joinFrame } from '../src/client/frame.ts';
-import { clientMessage } from '../src/client/message.ts';
-import type { Mutate } from '../src/client/request.ts';
+// Microbenchmark of the codec on 256-byte puts. Prints the best of several rounds. Run it with `npm run measure`.
+
 import {
   decodeClientOperation,
   decodeCommand,
@@ -11,10 +8,14 @@ import {
   encodeOperation,
   encodeResult,
 } from '../src/codec.ts';
-import type { Put } from '../src/operation.ts';
-import { operation as operationSchema } from '../src/operation-schema.ts';
-import { decodedWhole } from '../src/schema/decode.ts';
-import { list } from '../src/schema/structure.ts';
+import { encodeClientFrame, encodeClientMessage, joinFrame } from '../src/frame.ts';
+import { ClientMessage } from '../src/messages/message.ts';
+import type { Mutate } from '../src/messages/requests.ts';
+import type { Put } from '../src/operations/keys.ts';
+import { Operation } from '../src/operations/operation.ts';
+import { list } from '../src/schema/composites.ts';
+import { decodeExact } from '../src/schema/schema.ts';
+import { decodeClientFrame } from './frames.ts';
 
 const calls = 100_000;
 const rounds = 9;
@@ -36,7 +37,7 @@ const put: Put = {
   returnPrevious: false,
 };
 const operation = encodeOperation(put);
-const frameType = list(clientMessage, 1_024);
+const frameType = list(ClientMessage, 1_024);
 
 for (const size of [16, 64]) {
   const messages = Array.from({ length: size }, (_, i): Mutate => {
@@ -50,14 +51,14 @@ for (const size of [16, 64]) {
   });
   measure('client: frame at once, operations given', size, () => encodeClientFrame(messages));
   measure('member: frame', size, () => decodeClientFrame(frame));
-  measure('member: frame, by the tables', size, () => decodedWhole(frameType, frame));
+  measure('member: frame, by schema', size, () => decodeExact(frameType, frame));
   measure('member: frame and operations', size, () => {
     for (const message of decodeClientFrame(frame))
       if (message.type === 'mutate') decodeClientOperation(message.operation);
   });
-  measure('member: frame and operations, by the tables', size, () => {
-    for (const message of decodedWhole(frameType, frame)) {
-      if (message.type === 'mutate') decodedWhole(operationSchema, message.operation);
+  measure('member: frame and operations, by schema', size, () => {
+    for (const message of decodeExact(frameType, frame)) {
+      if (message.type === 'mutate') decodeExact(Operation, message.operation);
     }
   });
 }
@@ -72,7 +73,7 @@ const header = {
   client: null,
 } as const;
 const command = encodeCommand(header, operation);
-console.log('\none command and its answer');
+console.log('\none command and its result');
 measure('leader: encode the command', 1, () => encodeCommand(header, operation));
 measure('every member: decode the command', 1, () => decodeCommand(command));
 measure('every member: decode the operation', 1, () => decodeOperation(operation));

@@ -1,12 +1,11 @@
-// Writes the golden bytes and the tables of the documents anew, from the code as it is. With `--write` only: golden bytes of a released
-// version never change, and a change of the others is a decision.
-import { writeFileSync } from 'node:fs';
+// Regenerates the golden bytes and the generated parts of the docs. Never change the bytes of a released version.
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { errorsDocument, protocolDocument, read, refreshed } from './documents.ts';
+import { errorsDocument, protocolDocument, regenerate } from './documents.ts';
 import { fromJson, goldenFiles, goldenFolder, readGolden } from './golden.ts';
 
 if (!process.argv.includes('--write')) {
-  console.error('This overwrites golden bytes and tables of documents. Say --write if you mean it.');
+  console.error('This overwrites the golden bytes and parts of the docs. Pass --write to confirm.');
   process.exit(2);
 }
 
@@ -16,5 +15,5 @@ for (const [file, { encode }] of Object.entries(goldenFiles)) {
   });
   writeFileSync(join(goldenFolder, `${file}.json`), `${JSON.stringify(samples, null, 2)}\n`);
 }
-for (const document of [protocolDocument, errorsDocument]) writeFileSync(document, refreshed(read(document)));
-console.error('Written. Now: npm run format, and look at the difference.');
+for (const path of [protocolDocument, errorsDocument]) writeFileSync(path, regenerate(readFileSync(path, 'utf8')));
+console.error('Done. Run npm run format and review the diff.');

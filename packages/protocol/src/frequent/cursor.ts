@@ -1,29 +1,30 @@
-import { plain } from '../plain.ts';
+import { asPlainBytes } from '../schema/reader.ts';
 
-/** Author and reason are short, and the same from one command to the next. Longer texts are read by the tables. */
+/** Authors and reasons are usually short. Longer strings are left to the schema decoder. */
 const maxTextBytes = 64;
 
 const maxSafeHigh = 0x1f_ffff;
 const wordSize = 0x1_0000_0000;
-const nothing = new Uint8Array(0);
-/** No value begins with it. */
+const noBytes = new Uint8Array(0);
+/** The one byte that starts no MessagePack value. */
 const unused = 0xc1;
 
 /**
- * Walks over bytes that are expected to have one certain shape, and makes its values as it goes: no table in between. It refuses nothing and
- * explains nothing: at the first surprise it has failed, what it returns from then on means nothing, and the general way (`Reader`, by the
- * tables) reads the same bytes anew. So whatever it accepts, that way must accept too, with the same values.
+ * A MessagePack reader for the direct decoders.
+ *
+ * Unlike `Reader`, it never throws. Unexpected input sets `failed`, after which return values are meaningless, and the
+ * caller falls back to the schema decoder.
  */
 export class Cursor {
-  #bytes: Uint8Array = nothing;
+  #bytes: Uint8Array = noBytes;
   #at = 0;
   #end = 0;
   #failed = true;
   #text = '';
 
-  /** From the first byte up to `end`. */
+  /** Starts reading `bytes` up to the offset `end`. */
   begin(bytes: Uint8Array, end: number): this {
-    this.#bytes = plain(bytes);
+    this.#bytes = asPlainBytes(bytes);
     this.#at = 0;
     this.#end = Math.min(end, bytes.length);
     this.#failed = false;
@@ -34,18 +35,14 @@ export class Cursor {
     return this.#failed;
   }
 
-  /** Everything was as expected, down to the last byte. */
+  /** Whether all bytes were read without a failure. */
   get isComplete(): boolean {
     return !this.#failed && this.#at === this.#end;
   }
 
-  /** What was not walked over, beyond `end` as well. */
+  /** Returns the unread bytes, including those after `end`. */
   rest(): Uint8Array {
     return this.#bytes.subarray(this.#at);
-  }
-
-  fail(): void {
-    this.#failed = true;
   }
 
   nil(): void {
@@ -67,12 +64,12 @@ export class Cursor {
     return token === 0xc0 ? null : this.#integer(token, min, max);
   }
 
-  /** An array of so many elements, at most 15. */
+  /** Expects the header of an array with exactly `count` elements. `count` must be at most 15. */
   array(count: number): void {
     if (this.#token() !== (0x90 | count)) this.#failed = true;
   }
 
-  /** Number of elements of an array, at most `max`; 0 once it has failed. */
+  /** Reads an array header and returns its length, or 0 after a failure. */
   list(max: number): number {
     const token = this.#token();
     const count = token >= 0x90 && token < 0xa0 ? token & 0x0f : token === 0xdc ? this.#number(2) : max + 1;
@@ -80,7 +77,7 @@ export class Cursor {
     return this.#failed ? 0 : count;
   }
 
-  /** A view. */
+  /** Returns a view of the input, not a copy. */
   bytes(min: number, max: number): Uint8Array {
     return this.#binary(this.#token(), min, max);
   }
@@ -90,7 +87,7 @@ export class Cursor {
     return token === 0xc0 ? null : this.#binary(token, min, max);
   }
 
-  /** Of ASCII, and short. One that was read the last time is not made anew. */
+  /** Reads a short ASCII string. The last one is cached, because consecutive commands often have the same author. */
   nullableText(maxBytes: number): string | null {
     const token = this.#token();
     if (token === 0xc0) return null;
@@ -101,11 +98,11 @@ export class Cursor {
     }
     const start = this.#at;
     this.#at += length;
-    if (!this.#isKnown(start, length)) this.#text = this.#ascii(start, length);
+    if (!this.#matchesCache(start, length)) this.#text = this.#ascii(start, length);
     return this.#text;
   }
 
-  #isKnown(start: number, length: number): boolean {
+  #matchesCache(start: number, length: number): boolean {
     if (this.#text.length !== length) return false;
     for (let i = 0; i < length; i++) if (this.#text.charCodeAt(i) !== this.#bytes[start + i]) return false;
     return true;
@@ -118,7 +115,7 @@ export class Cursor {
       if (unit >= 0x80) this.#failed = true;
       text += String.fromCharCode(unit);
     }
-    // Two bytes above 0x7f are one character, or none: never to be found again as what they are not.
+    // A non-ASCII string was decoded incorrectly above, so it must not enter the cache.
     return this.#failed ? '' : text;
   }
 
@@ -127,7 +124,7 @@ export class Cursor {
       token === 0xc4 ? this.#number(1) : token === 0xc5 ? this.#number(2) : token === 0xc6 ? this.#number(4) : max + 1;
     if (length < min || length > max || !this.#has(length)) {
       this.#failed = true;
-      return nothing;
+      return noBytes;
     }
     const start = this.#at;
     this.#at += length;
@@ -140,7 +137,7 @@ export class Cursor {
     return value;
   }
 
-  /** -1, which no field allows, when it is none. */
+  /** Returns -1, which is out of range for every field, for an unsupported token or an unsafe integer. */
   #longInteger(token: number): number {
     switch (token) {
       case 0xcc:
@@ -186,5 +183,5 @@ export class Cursor {
   }
 }
 
-/** Nothing that is read with it nests, so one is enough. */
+/** Shared instance. Decoding is synchronous and not reentrant. */
 export const cursor: Cursor = new Cursor();

@@ -1,4 +1,4 @@
-/** Bytes that a text takes as UTF-8, or -1 if it holds half of a surrogate pair, which UTF-8 cannot carry. */
+/** Returns the UTF-8 length of `text` in bytes, or -1 if it contains a lone surrogate. */
 export function utf8Length(text: string): number {
   let length = 0;
   for (let i = 0; i < text.length; i++) {
@@ -17,19 +17,19 @@ export function utf8Length(text: string): number {
 }
 
 /**
- * The longest beginning of `text` that takes at most `maxBytes` as UTF-8 and arrives as it is: halves of surrogate pairs become U+FFFD,
- * as does a byte order mark in front.
+ * Returns the longest prefix of `text` that fits in `maxBytes` of UTF-8. Lone surrogates and a leading byte order mark
+ * become U+FFFD, because the protocol forbids them.
  */
-export function cutToUtf8Length(text: string, maxBytes: number): string {
+export function truncateUtf8(text: string, maxBytes: number): string {
   let length = 0;
-  let cut = '';
+  let prefix = '';
   for (const character of text) {
     const point = character.codePointAt(0)!;
-    const travels = (point < 0xd800 || point > 0xdfff) && !(point === 0xfeff && cut === '');
-    const kept = travels ? character : '\ufffd';
+    const isAllowed = (point < 0xd800 || point > 0xdfff) && !(point === 0xfeff && prefix === '');
+    const kept = isAllowed ? character : '\ufffd';
     length += point < 0x80 ? 1 : point < 0x800 ? 2 : point < 0x1_0000 ? 3 : 4;
     if (length > maxBytes) break;
-    cut += kept;
+    prefix += kept;
   }
-  return cut;
+  return prefix;
 }

@@ -1,0 +1,35 @@
+// Scalar fields that many operations and messages share.
+
+import { limits, wireLimits } from './limits.ts';
+import { nullable } from './schema/composites.ts';
+import { bytes, integer, record, string } from './schema/primitives.ts';
+import type { Infer } from './schema/schema.ts';
+
+/** The cluster's logical clock. It starts at 0, and each mutation that changes keys or grants a lock adds one. */
+export type Revision = Infer<typeof Revision>;
+export const Revision = integer(0);
+
+/** A fencing token: the revision at which a lock was granted. Later grants always have larger fences. */
+export type Fence = Infer<typeof Fence>;
+export const Fence = integer(1);
+
+/** The id of a lease or session. Ids are never reused. */
+export type LeaseId = Infer<typeof LeaseId>;
+export const LeaseId = integer(1);
+
+export const memberId = integer(1, 0xffff_ffff);
+export const requestId = integer(1, 0xffff_ffff);
+export const sequence = integer(1);
+export const count = integer(0);
+export const term = integer(1);
+export const ttlMs = integer(limits.minTtlMs, limits.maxTtlMs);
+export const delayMs = integer(0, limits.maxTtlMs);
+/** Milliseconds since the Unix epoch. */
+export const wallTimeMs = integer(0);
+export const valueBytes = bytes(0, limits.maxValueBytes);
+export const author = nullable(string(limits.maxAuthorBytes));
+export const reason = nullable(string(limits.maxReasonBytes));
+export const metadata = record(limits.maxSessionMetadataBytes);
+/** Page size of a list query. 0 requests as many entries as fit in one result. */
+export const pageLimit = integer(0, limits.maxListEntries);
+export const shortString = string(wireLimits.maxNameBytes);

@@ -1,0 +1,148 @@
+// A frame is one binary WebSocket message: a MessagePack array of protocol messages.
+//
+// Encoders throw INVALID_ARGUMENT or TOO_LARGE. Decoders throw PROTOCOL, and the caller must close the connection. An
+// unknown message type is an error too, because the handshake has already settled the version.
+
+import { checkSize, encode } from './codec.ts';
+import { ProtocolError } from './error.ts';
+import { readClientFrame } from './frequent/decoders.ts';
+import { wireLimits } from './limits.ts';
+import { ClientMessage, MemberMessage } from './messages/message.ts';
+import { list } from './schema/composites.ts';
+import { Reader } from './schema/reader.ts';
+import type { Schema } from './schema/schema.ts';
+import { decodeExact } from './schema/schema.ts';
+import { copyToSlab } from './schema/slab.ts';
+import { prependPath, SchemaViolation, tooLarge } from './schema/violation.ts';
+
+const clientFrame = list(ClientMessage, wireLimits.maxFrameMessages);
+const memberFrame = list(MemberMessage, wireLimits.maxFrameMessages);
+
+/** Size of the longest array header that `joinFrame` writes. */
+const maxFrameHeaderBytes = 3;
+const smallFrameBytes = 1_024;
+
+/** Encodes one message for `joinFrame`. Encoding separately keeps an invalid message from failing its whole batch. */
+export function encodeClientMessage(message: ClientMessage): Uint8Array {
+  return encodeMessage(ClientMessage, message, wireLimits.maxClientFrameBytes);
+}
+
+/** Encodes one message for `joinFrame`. */
+export function encodeMemberMessage(message: MemberMessage): Uint8Array {
+  return encodeMessage(MemberMessage, message, wireLimits.maxMemberFrameBytes);
+}
+
+function encodeMessage<T>(schema: Schema<T>, message: T, maxFrameBytes: number): Uint8Array {
+  const view = encode(schema, message, 'INVALID_ARGUMENT', 'message');
+  checkSize(view, maxFrameBytes - maxFrameHeaderBytes, 'message');
+  return copyToSlab(view);
+}
+
+/** Builds a frame from encoded messages. The caller must keep their size plus 3 bytes within the frame limit. */
+export function joinFrame(messages: readonly Uint8Array[]): Uint8Array {
+  const count = messages.length;
+  if (count > wireLimits.maxFrameMessages) {
+    throw new ProtocolError('PROTOCOL', `frame: ${count} messages, the limit is ${wireLimits.maxFrameMessages}`);
+  }
+  const frame = new Uint8Array(frameLength(messages));
+  let offset = 0;
+  if (count < 16) frame[offset++] = 0x90 | count;
+  else {
+    frame[offset++] = 0xdc;
+    frame[offset++] = count >> 8;
+    frame[offset++] = count & 0xff;
+  }
+  for (const message of messages) {
+    frame.set(message, offset);
+    offset += message.length;
+  }
+  return frame;
+}
+
+function frameLength(messages: readonly Uint8Array[]): number {
+  let length = messages.length < 16 ? 1 : maxFrameHeaderBytes;
+  for (const message of messages) length += message.length;
+  return length;
+}
+
+export function encodeClientFrame(messages: readonly ClientMessage[]): Uint8Array {
+  return encodeFrame(clientFrame, messages, wireLimits.maxClientFrameBytes);
+}
+
+export function encodeMemberFrame(messages: readonly MemberMessage[]): Uint8Array {
+  return encodeFrame(memberFrame, messages, wireLimits.maxMemberFrameBytes);
+}
+
+function encodeFrame<T>(schema: Schema<T>, messages: T, maxFrameBytes: number): Uint8Array {
+  const view = encode(schema, messages, 'INVALID_ARGUMENT', 'frame');
+  checkSize(view, maxFrameBytes, 'frame');
+  return new Uint8Array(view);
+}
+
+/**
+ * Decodes a client's frame one message at a time, because a whole frame can block the event loop for tens of
+ * milliseconds. Both the constructor and `next` can throw. Binary fields are views of the frame.
+ */
+export class ClientFrameReader {
+  /** Number of messages in the frame. */
+  readonly length: number;
+  /** Small frames and frames of plain requests are cheap, so they are decoded at once. */
+  readonly #source: readonly ClientMessage[] | Reader;
+  #index = 0;
+
+  constructor(bytes: Uint8Array) {
+    checkSize(bytes, wireLimits.maxClientFrameBytes, 'frame', 'PROTOCOL');
+    const messages =
+      readClientFrame(bytes) ?? (bytes.length <= smallFrameBytes ? decodeFrame(clientFrame, bytes) : null);
+    this.#source = messages ?? new Reader().begin(bytes);
+    this.length = this.#source instanceof Reader ? readMessageCount(this.#source) : this.#source.length;
+  }
+
+  get isAtEnd(): boolean {
+    return this.#index === this.length;
+  }
+
+  /** Returns the next message, or null after the last one. */
+  next(): ClientMessage | null {
+    if (this.isAtEnd) return null;
+    const index = this.#index++;
+    if (!(this.#source instanceof Reader)) return this.#source[index] ?? null;
+    try {
+      const message = ClientMessage.read(this.#source);
+      if (this.#index === this.length) this.#source.finish();
+      return message;
+    } catch (error) {
+      throw toFrameError(prependPath(error, `[${index}]`));
+    }
+  }
+}
+
+function readMessageCount(reader: Reader): number {
+  const max = wireLimits.maxFrameMessages;
+  try {
+    const count = reader.array();
+    if (count > max) throw tooLarge(count, 'elements', max);
+    if (count === 0) reader.finish();
+    return count;
+  } catch (error) {
+    throw toFrameError(error);
+  }
+}
+
+/** Decodes a member's frame. Binary fields are views of the frame. */
+export function decodeMemberFrame(frame: Uint8Array): readonly MemberMessage[] {
+  checkSize(frame, wireLimits.maxMemberFrameBytes, 'frame', 'PROTOCOL');
+  return decodeFrame(memberFrame, frame);
+}
+
+function decodeFrame<T>(schema: Schema<T>, frame: Uint8Array): T {
+  try {
+    return decodeExact(schema, frame);
+  } catch (error) {
+    throw toFrameError(error);
+  }
+}
+
+function toFrameError(error: unknown): unknown {
+  return error instanceof SchemaViolation ? new ProtocolError('PROTOCOL', `frame: ${error.message}`) : error;
+}

@@ -1,0 +1,81 @@
+// Opening and closing a connection, and discovering members.
+
+import { author, memberId, Revision, shortString } from '../fields.ts';
+import { wireLimits } from '../limits.ts';
+import { SessionTtl } from '../operations/leases.ts';
+import { list, nullable, struct, variant } from '../schema/composites.ts';
+import { boolean, integer, string } from '../schema/primitives.ts';
+import type { Infer } from '../schema/schema.ts';
+import { ErrorBody } from './requests.ts';
+import { SessionClaim } from './sessions.ts';
+
+const version = integer(1, 0xffff);
+
+/** The client's first message. */
+export interface Hello extends Infer<typeof Hello> {}
+export const Hello = variant('hello', 1, {
+  minVersion: version,
+  maxVersion: version,
+  /** Recorded with every mutation from this connection. Not authenticated. */
+  author,
+  /** The cluster that the client last connected to, or `null` to accept any. */
+  clusterId: nullable(shortString),
+  /** Sessions to resume, as in `sessionResume`. */
+  sessions: list(SessionClaim, wireLimits.maxSessionsPerConnection),
+}).reserve(1); // For credentials.
+
+export interface MemberAddress extends Infer<typeof MemberAddress> {}
+export const MemberAddress = struct({ id: memberId, name: shortString, clientUrl: string(wireLimits.maxUrlBytes) });
+
+/** Accepts a `hello`. */
+export interface Welcome extends Infer<typeof Welcome> {}
+export const Welcome = variant('welcome', 64, {
+  /** The highest protocol version that both sides support. */
+  version,
+  /** Whether the member records traces. */
+  tracing: boolean,
+  clusterId: shortString,
+  /** Increases with each restore from a backup. */
+  incarnation: integer(1),
+  memberId,
+  leaderId: nullable(memberId),
+  members: list(MemberAddress, wireLimits.maxMembers),
+  /** The revision that this member has applied. */
+  revision: Revision,
+  /** Maximum number of requests in flight. */
+  windowRequests: integer(1),
+  /** Maximum total size of the requests in flight. */
+  windowBytes: integer(1),
+  /** The largest frame that this member accepts. */
+  maxFrameBytes: integer(1, wireLimits.maxClientFrameBytes),
+  /** One outcome per session in the `hello`, in order. */
+  sessions: list(SessionTtl, wireLimits.maxSessionsPerConnection),
+}).reserve(2); // For the principal and the revision of the access rules.
+
+/** Pushed when the set of members changes. A leader change alone is not pushed, since any member serves any request. */
+export interface MembersChanged extends Infer<typeof MembersChanged> {}
+export const MembersChanged = variant('membersChanged', 78, {
+  leaderId: nullable(memberId),
+  members: list(MemberAddress, wireLimits.maxMembers),
+});
+
+/** The member's last message before it closes the connection. */
+export interface Goodbye extends Infer<typeof Goodbye> {}
+export const Goodbye = variant('goodbye', 79, {
+  error: ErrorBody,
+  /** How long to avoid this member. Other members may be tried immediately. */
+  retryAfterMs: nullable(integer(0)),
+});
+
+/**
+ * Returns the id of a cluster restored from a backup. The suffix keeps its members from peering with survivors of the
+ * original cluster. `origin` is eight hex digits, the same for all members of one restore.
+ */
+export function restoredClusterId(originalId: string, origin: string): string {
+  return `${originalId}~${origin}`;
+}
+
+/** Strips the suffix that a restore adds, so that clients can reconnect to the restored cluster. */
+export function originalClusterId(clusterId: string): string {
+  return clusterId.replace(/~[0-9a-f]{8}$/, '');
+}

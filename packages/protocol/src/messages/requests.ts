@@ -1,0 +1,102 @@
+// Messages that carry operations, results and errors. Operations and results stay encoded, so members can forward them
+// without encoding them again.
+
+import { Identity } from '../command.ts';
+import type { ErrorCode, Outcome } from '../error.ts';
+import { errorCodes, ProtocolError } from '../error.ts';
+import { Revision, reason, requestId } from '../fields.ts';
+import { limits, wireLimits } from '../limits.ts';
+import { nullable, struct, variant } from '../schema/composites.ts';
+import { bytes, choice, integer, record, recordIntegerBytes, string } from '../schema/primitives.ts';
+import type { Infer } from '../schema/schema.ts';
+import { truncateUtf8, utf8Length } from '../schema/utf8.ts';
+
+const deadlineMs = nullable(integer(0, wireLimits.maxDeadlineMs));
+const encodedOperation = bytes(1, limits.maxOperationBytes);
+
+/** Submits a mutation. The `result` arrives once it is durable on a majority and applied. */
+export interface Mutate extends Infer<typeof Mutate> {}
+export const Mutate = variant('mutate', 2, {
+  id: requestId,
+  identity: Identity,
+  /** An audit note, stored with the revision. */
+  reason,
+  /** Time left when sent. If the mutation cannot be proposed within it, it fails with `DEADLINE_EXCEEDED`. */
+  deadlineMs,
+  operation: encodedOperation,
+}).reserve(2); // For the principal and the revision of the access rules.
+
+/**
+ * A `linearizable` read sees every write acknowledged before it was sent. A `local` read may be stale, but works
+ * without a quorum.
+ */
+export type Consistency = Infer<typeof Consistency>;
+export const Consistency = choice({ linearizable: 0, local: 1 });
+
+/** Submits a query or a read-only `txn`. The response is `result`. Always safe to retry. */
+export interface QueryRequest extends Infer<typeof QueryRequest> {}
+export const QueryRequest = variant('query', 3, {
+  id: requestId,
+  consistency: Consistency,
+  /** The member waits until it has applied this revision. Pass the highest one seen to get monotonic reads. */
+  minRevision: Revision,
+  /** Time left when sent. */
+  deadlineMs,
+  operation: encodedOperation,
+}).reserve(2); // For the principal and the revision of the access rules.
+
+export interface ResultMessage extends Infer<typeof ResultMessage> {}
+export const ResultMessage = variant('result', 65, {
+  id: requestId,
+  /** For a local read, the time since the leader last confirmed this member's state. Otherwise `null`. */
+  stalenessMs: nullable(integer(0)),
+  result: bytes(1, limits.maxResponseBytes),
+});
+
+/**
+ * Attaches a trace context to the `mutate` or `query` that follows it. Send it only if `welcome.tracing` is set. It has
+ * no response.
+ */
+export interface Traced extends Infer<typeof Traced> {}
+export const Traced = variant('traced', 22, {
+  /** The id of the following request. */
+  id: requestId,
+  /** A W3C Trace Context header, version 00. Ignored if malformed. */
+  traceparent: string(55),
+});
+
+const codeNumbers = Object.fromEntries(
+  Object.entries(errorCodes).map(([code, { number }]) => [code, number]),
+) as Readonly<Record<ErrorCode, number>>;
+
+export interface ErrorBody extends Infer<typeof ErrorBody> {}
+export const ErrorBody = struct({
+  code: choice(codeNumbers),
+  message: string(wireLimits.maxErrorMessageBytes),
+  outcome: choice<Outcome>({ 'not-applied': 0, unknown: 1 }),
+  details: record<number | string>(wireLimits.maxErrorDetailsBytes, { allowsIntegers: true }),
+});
+
+/** The response to any request that failed. */
+export interface ErrorMessage extends Infer<typeof ErrorMessage> {}
+export const ErrorMessage = variant('error', 66, { id: requestId, error: ErrorBody });
+
+/** Converts an error for the wire. Truncates or drops whatever the schema would reject, so encoding cannot fail. */
+export function toErrorBody(error: ProtocolError): ErrorBody {
+  const details: Record<string, number | string> = {};
+  let room: number = wireLimits.maxErrorDetailsBytes;
+  for (const [name, value] of Object.entries(error.details)) {
+    if (typeof value === 'number' && !(Number.isSafeInteger(value) && value >= 0)) continue;
+    const needed = utf8Length(name) + (typeof value === 'number' ? recordIntegerBytes : 0);
+    if (needed > room || truncateUtf8(name, room) !== name) continue;
+    const kept = typeof value === 'string' ? truncateUtf8(value, room - needed) : value;
+    room -= needed + (typeof kept === 'string' ? utf8Length(kept) : 0);
+    details[name] = kept;
+  }
+  const message = truncateUtf8(error.message, wireLimits.maxErrorMessageBytes);
+  return { code: error.code, message, outcome: error.outcome, details };
+}
+
+export function fromErrorBody(body: ErrorBody): ProtocolError {
+  return new ProtocolError(body.code, body.message, body.outcome, body.details);
+}

@@ -1,0 +1,114 @@
+// Membership and cluster settings. These operations record the desired state, and the leader then reconciles the Raft
+// configuration with it.
+
+import { memberId } from '../fields.ts';
+import { limits } from '../limits.ts';
+import { list, nullable, refine, struct, variant } from '../schema/composites.ts';
+import { boolean, bytes, choice, integer, string } from '../schema/primitives.ts';
+import type { Infer } from '../schema/schema.ts';
+import { SchemaViolation } from '../schema/violation.ts';
+
+const memberName = string(limits.maxMemberNameBytes);
+const recordedRole = choice({ learner: 0, voter: 1, removed: 2 });
+
+export type MemberUrl = Infer<typeof MemberUrl>;
+export const MemberUrl = refine(string(limits.maxMemberUrlBytes), '`ws://HOST:PORT` or `wss://HOST:PORT`', (url) => {
+  const problem = memberUrlProblem(url);
+  if (problem !== null) throw new SchemaViolation(problem);
+});
+
+/** The role that a member should have. A new voter starts as a learner and is promoted once it has caught up. */
+export type DesiredRole = Infer<typeof DesiredRole>;
+export const DesiredRole = choice({ learner: 0, voter: 1 });
+
+/** Registers a member under a new id. Its URLs must be unique in the cluster. */
+export interface MemberAdd extends Infer<typeof MemberAdd> {}
+export const MemberAdd = variant('memberAdd', 13, {
+  /** Display name. Defaults to `member-ID`. */
+  name: nullable(memberName),
+  clientUrl: MemberUrl,
+  peerUrl: MemberUrl,
+  /** SHA-256 of the secret in the join token. */
+  joinSecretHash: bytes(limits.joinSecretHashBytes, limits.joinSecretHashBytes),
+  role: DesiredRole,
+});
+
+export interface MemberAddResult extends Infer<typeof MemberAddResult> {}
+export const MemberAddResult = variant('memberAdd', 13, { member: memberId });
+
+/** Changes a member's name or URLs. `null` leaves a field unchanged. */
+export interface MemberUpdate extends Infer<typeof MemberUpdate> {}
+export const MemberUpdate = variant('memberUpdate', 14, {
+  member: memberId,
+  name: nullable(memberName),
+  clientUrl: nullable(MemberUrl),
+  peerUrl: nullable(MemberUrl),
+});
+
+export interface MemberUpdateResult extends Infer<typeof MemberUpdateResult> {}
+export const MemberUpdateResult = variant('memberUpdate', 14, { changed: boolean });
+
+/** Promotes, demotes or permanently removes a member. The last voter must remain a voter. */
+export interface MemberRoleChange extends Infer<typeof MemberRoleChange> {}
+export const MemberRoleChange = variant('memberRole', 15, { member: memberId, role: recordedRole });
+
+export interface MemberRoleResult extends Infer<typeof MemberRoleResult> {}
+export const MemberRoleResult = variant('memberRole', 15, { changed: boolean });
+
+/** Changes cluster-wide settings. `null` leaves a field unchanged. */
+export interface ClusterSet extends Infer<typeof ClusterSet> {}
+export const ClusterSet = variant('clusterSet', 16, {
+  /** Whether the leader serves linearizable reads from a lease. This assumes bounded clock drift. */
+  leaseReads: nullable(boolean),
+});
+
+export interface ClusterSetResult extends Infer<typeof ClusterSetResult> {}
+export const ClusterSetResult = variant('clusterSet', 16, { changed: boolean });
+
+/** Lists the desired membership by id, including recently removed members. */
+export interface MemberList extends Infer<typeof MemberList> {}
+export const MemberList = variant('members', 37, {});
+
+export interface MemberDescription extends Infer<typeof MemberDescription> {}
+export const MemberDescription = struct({
+  member: memberId,
+  name: memberName,
+  clientUrl: MemberUrl,
+  peerUrl: MemberUrl,
+  role: recordedRole,
+});
+
+export interface MemberListResult extends Infer<typeof MemberListResult> {}
+export const MemberListResult = variant('members', 37, {
+  leaseReads: boolean,
+  /** Empty until the first leader has recorded the initial members. */
+  members: list(MemberDescription, limits.maxVoters + limits.maxLearners + limits.maxRemovedMembers),
+});
+
+export interface SeedMember extends Infer<typeof SeedMember> {}
+export const SeedMember = struct({
+  member: memberId,
+  name: memberName,
+  clientUrl: MemberUrl,
+  peerUrl: MemberUrl,
+  role: DesiredRole,
+});
+
+/** Internal. Records the initial members. Ignored if members are already recorded. */
+export interface MemberSeed extends Infer<typeof MemberSeed> {}
+export const MemberSeed = variant('memberSeed', 51, {
+  members: list(SeedMember, limits.maxVoters + limits.maxLearners),
+});
+
+/** Internal. Raises the cluster level once all members support it. A lower level is ignored. */
+export interface ClusterLevel extends Infer<typeof ClusterLevel> {}
+export const ClusterLevel = variant('clusterLevel', 52, { level: integer(1, 0xffff) });
+
+const urlPattern = /^wss?:\/\/(?:\[[0-9a-f:.]+\]|[a-z0-9._-]+):(?<port>\d{1,5})\/?$/i;
+
+/** Returns why `url` is not a valid member address, or `null` if it is valid. It needs a port and no path. */
+export function memberUrlProblem(url: string): string | null {
+  const port = Number(urlPattern.exec(url)?.groups?.['port'] ?? 0);
+  if (port >= 1 && port <= 0xffff) return null;
+  return `${JSON.stringify(url)} is not a URL with a host and port, like ws://127.0.0.1:7401`;
+}

@@ -1,0 +1,89 @@
+// The history of keys: reading it, compacting it, and the retention policy.
+
+import { author, count, pageLimit, Revision, reason, wallTimeMs } from '../fields.ts';
+import { limits } from '../limits.ts';
+import { list, nullable, struct, variant } from '../schema/composites.ts';
+import { boolean, bytes, integer } from '../schema/primitives.ts';
+import type { Infer } from '../schema/schema.ts';
+import { Key, KeyValue } from './keys.ts';
+
+const retentionMs = integer(0, limits.maxRetentionMs);
+const prefixes = list(bytes(1, limits.maxRetentionPrefixBytes), limits.maxRetentionPrefixes);
+
+/**
+ * How long overwritten and deleted values are kept. A value is compacted soon after it exceeds either the age or the
+ * count. 0 disables a limit. Ages use cluster time, which advances only while there is a leader.
+ */
+export interface Retention extends Infer<typeof Retention> {}
+export const Retention = struct({
+  ageMs: retentionMs,
+  /** Number of revisions to keep. */
+  revisions: count,
+  /** Key prefixes with extended retention. It applies to reads, but not to watches. */
+  longerPrefixes: prefixes,
+  /** Age limit for keys under `longerPrefixes`. */
+  longerAgeMs: retentionMs,
+  /** Number of changes to keep for all keys under `longerPrefixes` together. */
+  longerChanges: count,
+});
+
+/** Updates the retention policy. `null` leaves a field unchanged. */
+export interface RetentionSet extends Infer<typeof RetentionSet> {}
+export const RetentionSet = variant('retentionSet', 19, {
+  ageMs: nullable(retentionMs),
+  revisions: nullable(count),
+  longerPrefixes: nullable(prefixes),
+  longerAgeMs: nullable(retentionMs),
+  longerChanges: nullable(count),
+});
+
+export interface RetentionSetResult extends Infer<typeof RetentionSetResult> {}
+export const RetentionSetResult = variant('retentionSet', 19, { changed: boolean });
+
+/** Compacts history according to the retention policy. The leader proposes this automatically. */
+export interface RetentionApply extends Infer<typeof RetentionApply> {}
+export const RetentionApply = variant('retentionApply', 20, {});
+
+export interface RetentionApplyResult extends Infer<typeof RetentionApplyResult> {}
+export const RetentionApplyResult = variant('retentionApply', 20, {
+  /** The oldest revision at which all keys can be read. */
+  oldest: Revision,
+});
+
+/** Discards the history before `revision`, regardless of the retention policy. Current values are kept. */
+export interface Compact extends Infer<typeof Compact> {}
+export const Compact = variant('compact', 11, { revision: integer(1) });
+
+export interface CompactResult extends Infer<typeof CompactResult> {}
+export const CompactResult = variant('compact', 11, { revision: Revision });
+
+/** Lists the changes to one key, newest first. */
+export interface HistoryQuery extends Infer<typeof HistoryQuery> {}
+export const HistoryQuery = variant('history', 40, {
+  /** `null` to read only the retention policy. */
+  key: nullable(Key),
+  /** If set, only changes before this revision are returned. */
+  before: nullable(Revision),
+  limit: pageLimit,
+});
+
+/** One put or delete. Its author, reason and time are `null` once its revision has been compacted. */
+export interface KeyChange extends Infer<typeof KeyChange> {}
+export const KeyChange = struct({
+  revision: Revision,
+  /** `null` for a delete. */
+  entry: nullable(KeyValue),
+  author,
+  reason,
+  wallTimeMs: nullable(wallTimeMs),
+});
+
+export interface HistoryResult extends Infer<typeof HistoryResult> {}
+export const HistoryResult = variant('history', 40, {
+  revision: Revision,
+  retention: Retention,
+  /** The oldest readable revision of the key, or of all keys if none was given. 0 if nothing is compacted. */
+  oldest: Revision,
+  changes: list(KeyChange, limits.maxListEntries),
+  more: boolean,
+});

@@ -1,0 +1,136 @@
+// Reading and writing keys.
+
+import { count, LeaseId, Revision, valueBytes } from '../fields.ts';
+import { limits } from '../limits.ts';
+import { list, nullable, refine, struct, variant } from '../schema/composites.ts';
+import { boolean, bytes, choice, integer } from '../schema/primitives.ts';
+import type { Infer } from '../schema/schema.ts';
+import { SchemaViolation } from '../schema/violation.ts';
+
+/** A key. Keys sort as unsigned bytes. Those that start with 0x00 are reserved: clients can only read them. */
+export type Key = Infer<typeof Key>;
+export const Key = bytes(1, limits.maxKeyBytes);
+
+/** One byte longer than a key, so that a page can start right after the longest key. */
+const rangeBound = bytes(0, limits.maxKeyBytes + 1);
+
+/** A single key, or the half-open interval from `key` to `end`. */
+export interface KeyRange extends Infer<typeof KeyRange> {}
+export const KeyRange = struct({
+  /** The first key. An empty key starts the range after the reserved keys. */
+  key: rangeBound,
+  /** Exclusive upper bound. Empty for no bound, or `null` to select only `key`. */
+  end: nullable(rangeBound),
+}).where('If `end` is null, `key` must be a valid key.', ({ end, key }) => {
+  const max = limits.maxKeyBytes;
+  if (end !== null || (key.length >= 1 && key.length <= max)) return;
+  throw new SchemaViolation(`must have 1 to ${max} bytes, got ${key.length}`, key.length > max ? max : null, 'key');
+});
+
+/** A key and its value at some revision. */
+export interface KeyValue extends Infer<typeof KeyValue> {}
+export const KeyValue = struct({
+  key: Key,
+  /** `null` if omitted because of `keysOnly` or `modifiedSince`. */
+  value: nullable(valueBytes),
+  /** Revision that created the key, or last recreated it after a delete. */
+  createRevision: Revision,
+  /** Revision of the last write. */
+  modRevision: Revision,
+  /** Number of writes since the key was created, starting at 1. */
+  version: integer(1),
+  lease: nullable(LeaseId),
+});
+
+/** Writes one key. */
+export interface Put extends Infer<typeof Put> {}
+export const Put = variant('put', 1, {
+  key: refine(Key, 'not reserved', rejectReservedKey),
+  value: valueBytes,
+  /** If set, the key is deleted when this lease or session ends. */
+  lease: nullable(LeaseId),
+  returnPrevious: boolean,
+});
+
+export interface PutResult extends Infer<typeof PutResult> {}
+export const PutResult = variant('put', 1, {
+  revision: Revision,
+  /** `null` if the key is new or `returnPrevious` was false. */
+  previous: nullable(KeyValue),
+});
+
+/** Deletes up to `maxChangesPerEntry` keys, or up to `maxReadsPerEntry` with `returnPrevious`. */
+export interface Delete extends Infer<typeof Delete> {}
+export const Delete = variant('delete', 2, {
+  range: refine(KeyRange, 'not starting at a reserved key', ({ key }) => rejectReservedKey(key)),
+  returnPrevious: boolean,
+});
+
+export interface DeleteResult extends Infer<typeof DeleteResult> {}
+export const DeleteResult = variant('delete', 2, {
+  /** The revision after the delete. It does not advance if no key matched. */
+  revision: Revision,
+  deleted: count,
+  /** Empty unless `returnPrevious` was set. */
+  previous: list(KeyValue, limits.maxChangesPerEntry),
+});
+
+/** Reads keys. */
+export interface Range extends Infer<typeof Range> {}
+export const Range = variant('range', 32, {
+  range: KeyRange,
+  /** Revision to read at, or `null` for the latest. */
+  revision: nullable(Revision),
+  /** Maximum number of entries, or 0 for as many as fit. */
+  limit: integer(0, limits.maxRangeEntries),
+  order: choice({ ascending: 0, descending: 1 }),
+  keysOnly: boolean,
+  countOnly: boolean,
+  /** If set, values that have not been written after this revision are omitted. */
+  modifiedSince: nullable(Revision),
+});
+
+export interface RangeResult extends Infer<typeof RangeResult> {}
+export const RangeResult = variant('range', 32, {
+  /** The revision that the result reflects. */
+  revision: Revision,
+  entries: list(KeyValue, limits.maxRangeEntries),
+  more: boolean,
+  /** Number of keys in the whole range, regardless of `limit`. */
+  count,
+});
+
+/** Compares two keys like memcmp. A prefix sorts before the keys that extend it. */
+export function compareBytes(a: Uint8Array, b: Uint8Array): number {
+  const shared = Math.min(a.length, b.length);
+  for (let i = 0; i < shared; i++) {
+    const difference = a[i]! - b[i]!;
+    if (difference !== 0) return difference;
+  }
+  return a.length - b.length;
+}
+
+const reservedByte = 0x00;
+const electionByte = 0x65; // "e"
+
+export function isReservedKey(key: Key): boolean {
+  return key.length > 0 && key[0] === reservedByte;
+}
+
+function rejectReservedKey(key: Key): void {
+  if (isReservedKey(key)) throw new SchemaViolation('keys that begin with 0x00 are reserved');
+}
+
+/** Returns the reserved key under which the leader of an election publishes its value. */
+export function electionKey(name: Uint8Array): Key {
+  const key = new Uint8Array(2 + name.length);
+  key[0] = reservedByte;
+  key[1] = electionByte;
+  key.set(name, 2);
+  return key;
+}
+
+/** Returns the name of the election that publishes under `key`, or `null` for any other key. */
+export function electionOf(key: Key): Uint8Array | null {
+  return key.length > 2 && key[0] === reservedByte && key[1] === electionByte ? key.subarray(2) : null;
+}

@@ -1,0 +1,124 @@
+// Leases and sessions. A session is a lease that also has a secret, metadata, locks and a response cache.
+
+import { count, LeaseId, metadata, pageLimit, Revision, term, ttlMs } from '../fields.ts';
+import { limits } from '../limits.ts';
+import { list, nullable, struct, variant } from '../schema/composites.ts';
+import { boolean, bytes, integer } from '../schema/primitives.ts';
+import type { Infer } from '../schema/schema.ts';
+import { Key } from './keys.ts';
+
+const secretHash = bytes(limits.sessionSecretHashBytes, limits.sessionSecretHashBytes);
+
+/** Creates a lease. */
+export interface LeaseGrant extends Infer<typeof LeaseGrant> {}
+export const LeaseGrant = variant('leaseGrant', 4, { ttlMs });
+
+export interface LeaseGrantResult extends Infer<typeof LeaseGrantResult> {}
+export const LeaseGrantResult = variant('leaseGrant', 4, { lease: LeaseId, ttlMs });
+
+/**
+ * Ends a lease or session and deletes its keys. The owner may not know yet, so a session's locks are not granted again
+ * until its TTL has passed.
+ */
+export interface LeaseRevoke extends Infer<typeof LeaseRevoke> {}
+export const LeaseRevoke = variant('leaseRevoke', 5, { lease: LeaseId });
+
+/**
+ * Releases a session's locks, cancels its waiters and deletes its keys, at one revision. Sent under any other identity,
+ * it acts like `leaseRevoke`.
+ */
+export interface SessionClose extends Infer<typeof SessionClose> {}
+export const SessionClose = variant('sessionClose', 6, { session: LeaseId });
+
+/** Result of both `leaseRevoke` and `sessionClose`. */
+export interface LeaseRevokeResult extends Infer<typeof LeaseRevokeResult> {}
+export const LeaseRevokeResult = variant('leaseRevoke', 5, { revision: Revision, existed: boolean });
+
+// Queries
+
+export interface LeaseDescription extends Infer<typeof LeaseDescription> {}
+export const LeaseDescription = struct({
+  lease: LeaseId,
+  ttlMs,
+  isSession: boolean,
+  metadata,
+  /** Number of attached keys. */
+  keys: count,
+  /** Number of lock requests, held or waiting. */
+  holds: count,
+});
+
+export interface LeaseQuery extends Infer<typeof LeaseQuery> {}
+export const LeaseQuery = variant('lease', 33, { lease: LeaseId });
+
+export interface LeaseQueryResult extends Infer<typeof LeaseQueryResult> {}
+export const LeaseQueryResult = variant('lease', 33, {
+  /** `null` if the lease does not exist. */
+  lease: nullable(LeaseDescription),
+});
+
+/** Lists leases and sessions by id. The first page has `after` 0. */
+export interface LeaseList extends Infer<typeof LeaseList> {}
+export const LeaseList = variant('leases', 34, { after: integer(0), limit: pageLimit });
+
+export interface LeaseListResult extends Infer<typeof LeaseListResult> {}
+export const LeaseListResult = variant('leases', 34, {
+  leases: list(LeaseDescription, limits.maxListEntries),
+  more: boolean,
+});
+
+/** Lists the keys attached to a lease, in order. An unknown lease has none. */
+export interface LeaseKeysQuery extends Infer<typeof LeaseKeysQuery> {}
+export const LeaseKeysQuery = variant('leaseKeys', 39, { lease: LeaseId, after: nullable(Key), limit: pageLimit });
+
+export interface LeaseKeysResult extends Infer<typeof LeaseKeysResult> {}
+export const LeaseKeysResult = variant('leaseKeys', 39, { keys: list(Key, limits.maxListEntries), more: boolean });
+
+// Operations that only members propose
+
+/** Internal. The logged form of `SessionOpenRequest`, with the secret replaced by its SHA-256. */
+export interface SessionOpen extends Infer<typeof SessionOpen> {}
+export const SessionOpen = variant('sessionOpen', 48, { ttlMs, secretHash, metadata });
+
+export interface SessionOpenResult extends Infer<typeof SessionOpenResult> {}
+export const SessionOpenResult = variant('sessionOpen', 48, { session: LeaseId, ttlMs });
+
+/** Internal. The logged form of `SessionClaim`. */
+export interface SessionProof extends Infer<typeof SessionProof> {}
+export const SessionProof = struct({ session: LeaseId, secretHash, epoch: integer(1) });
+
+/** Internal. Resumes sessions. After this entry, mutations with an older epoch are fenced. */
+export interface SessionAttach extends Infer<typeof SessionAttach> {}
+export const SessionAttach = variant('sessionAttach', 53, {
+  sessions: list(SessionProof, limits.maxSessionsPerAttach),
+});
+
+/** The outcome of resuming a session. */
+export interface SessionTtl extends Infer<typeof SessionTtl> {}
+export const SessionTtl = struct({
+  session: LeaseId,
+  /** `null` if the session has ended, the secret is wrong or the epoch is stale. */
+  ttlMs: nullable(ttlMs),
+});
+
+export interface SessionAttachResult extends Infer<typeof SessionAttachResult> {}
+export const SessionAttachResult = variant('sessionAttach', 53, {
+  sessions: list(SessionTtl, limits.maxSessionsPerAttach),
+});
+
+/** Internal. Expires a lease. Ignored if the term or the lease's generation has changed since the leader decided. */
+export interface LeaseExpire extends Infer<typeof LeaseExpire> {}
+export const LeaseExpire = variant('leaseExpire', 49, { lease: LeaseId, generation: integer(0), term });
+
+export interface LeaseRemaining extends Infer<typeof LeaseRemaining> {}
+export const LeaseRemaining = struct({ lease: LeaseId, remainingMs: nullable(integer(1, limits.maxTtlMs)) });
+
+/**
+ * Internal. Records the time left on idle leases, so that a new leader does not restart their full TTL. A `null` time
+ * restores the full TTL after a renewal. Ignored in any other term.
+ */
+export interface LeaseCheckpoint extends Infer<typeof LeaseCheckpoint> {}
+export const LeaseCheckpoint = variant('leaseCheckpoint', 54, {
+  term,
+  leases: list(LeaseRemaining, limits.maxLeasesPerCheckpoint),
+});

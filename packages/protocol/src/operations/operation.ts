@@ -1,0 +1,138 @@
+// The registry of operations and results. To add an operation, define it in the file for its topic and list it here.
+
+import { union } from '../schema/composites.ts';
+import type { Infer, Schema } from '../schema/schema.ts';
+import * as cluster from './cluster.ts';
+import * as history from './history.ts';
+import * as keys from './keys.ts';
+import * as leases from './leases.ts';
+import * as locks from './locks.ts';
+import { Txn, TxnResult } from './txn.ts';
+
+/** Tags 1 to 31. */
+const clientMutations = [
+  keys.Put,
+  keys.Delete,
+  Txn,
+  leases.LeaseGrant,
+  leases.LeaseRevoke,
+  leases.SessionClose,
+  locks.LockAcquire,
+  locks.LockRelease,
+  locks.LockCancel,
+  locks.LockConvert,
+  locks.LockBreak,
+  locks.Proclaim,
+  history.Compact,
+  history.RetentionSet,
+  history.RetentionApply,
+  cluster.MemberAdd,
+  cluster.MemberUpdate,
+  cluster.MemberRoleChange,
+  cluster.ClusterSet,
+];
+
+/** Tags 32 to 47. */
+const queries = [
+  keys.Range,
+  leases.LeaseQuery,
+  leases.LeaseList,
+  leases.LeaseKeysQuery,
+  locks.LockQuery,
+  locks.LockList,
+  locks.LockRequestQuery,
+  history.HistoryQuery,
+  cluster.MemberList,
+];
+
+/** Tags 48 to 63. Only members may propose these. */
+const internalMutations = [
+  leases.SessionOpen,
+  leases.SessionAttach,
+  leases.LeaseExpire,
+  leases.LeaseCheckpoint,
+  locks.LockDelayEnd,
+  cluster.MemberSeed,
+  cluster.ClusterLevel,
+];
+
+/** Each result has the tag of its operation. Operations that the leader proposes on its own have no result. */
+const results = [
+  keys.PutResult,
+  keys.DeleteResult,
+  keys.RangeResult,
+  TxnResult,
+  leases.LeaseGrantResult,
+  leases.LeaseRevokeResult,
+  leases.LeaseQueryResult,
+  leases.LeaseListResult,
+  leases.LeaseKeysResult,
+  leases.SessionOpenResult,
+  leases.SessionAttachResult,
+  locks.LockReleaseResult,
+  locks.LockCancelResult,
+  locks.LockConvertResult,
+  locks.LockBreakResult,
+  locks.ProclaimResult,
+  locks.LockQueryResult,
+  locks.LockListResult,
+  locks.LockRequestResult,
+  history.CompactResult,
+  history.RetentionSetResult,
+  history.RetentionApplyResult,
+  history.HistoryResult,
+  cluster.MemberAddResult,
+  cluster.MemberUpdateResult,
+  cluster.MemberRoleResult,
+  cluster.ClusterSetResult,
+  cluster.MemberListResult,
+];
+
+/** A mutation that a client may send. */
+export type ClientMutation = Infer<(typeof clientMutations)[number]>;
+
+/** An operation that goes through the log. */
+export type Mutation = ClientMutation | Infer<(typeof internalMutations)[number]>;
+
+/** An operation that only reads and is never logged. */
+export type Query = Infer<(typeof queries)[number]>;
+
+/** An operation that a client may send. */
+export type ClientOperation = ClientMutation | Query;
+
+export type Operation = Mutation | Query;
+export const Operation: Schema<Operation> = union('operation', [...clientMutations, ...queries, ...internalMutations]);
+
+const wireResult = union('result', [...results, locks.LockAcquireResult]);
+
+export type Result = Infer<(typeof results)[number]> | locks.LockAcquireResult;
+// The state in a `lockAcquire` result is nested on the wire but flat in memory, so that callers can narrow on `state`.
+export const Result: Schema<Result> = {
+  shape: wireResult.shape,
+  write: (value, writer) => {
+    if (value.type !== 'lockAcquire') return wireResult.write(value, writer);
+    wireResult.write({ type: 'lockAcquire', revision: value.revision, request: value }, writer);
+  },
+  read: (reader) => {
+    const value = wireResult.read(reader);
+    if (value.type !== 'lockAcquire') return value;
+    return { type: 'lockAcquire', revision: value.revision, ...value.request };
+  },
+};
+
+const queryTypes = new Set(queries.map(({ shape }) => shape.tag?.name));
+const internalTypes = new Set(internalMutations.map(({ shape }) => shape.tag?.name));
+
+export function isClientOperation(operation: Operation): operation is ClientOperation {
+  return !internalTypes.has(operation.type);
+}
+
+export function isQuery(operation: Operation): operation is Query {
+  return queryTypes.has(operation.type);
+}
+
+/** Returns whether the operation needs no log entry: it is a query, or a transaction without writes. */
+export function isReadOnly(operation: Operation): operation is Query | Txn {
+  if (operation.type === 'txn') return [...operation.then, ...operation.else].every(({ type }) => type === 'range');
+  return isQuery(operation);
+}

@@ -1,0 +1,201 @@
+// Schemas built from other schemas.
+
+import type { Reader } from './reader.ts';
+import type { Fields, Infer, Schema, StructShape } from './schema.ts';
+import { prependPath, SchemaViolation, tooLarge, wrongType } from './violation.ts';
+import type { Writer } from './writer.ts';
+
+export function nullable<T>(inner: Schema<T>): Schema<T | null> {
+  return {
+    shape: { kind: 'nullable', inner },
+    write: (value, writer) => (value === null ? writer.null() : inner.write(value, writer)),
+    read: (reader) => (reader.skipNull() ? null : inner.read(reader)),
+  };
+}
+
+/** Restricts a schema. `check` throws `SchemaViolation`, and `rule` describes it for the docs. */
+export function refine<T>(inner: Schema<T>, rule: string, check: (value: T) => void): Schema<T> {
+  return {
+    shape: { kind: 'refined', inner, rule },
+    write: (value, writer) => {
+      inner.write(value, writer);
+      check(value);
+    },
+    read: (reader) => {
+      const value = inner.read(reader);
+      check(value);
+      return value;
+    },
+  };
+}
+
+/** An array of at most `max` elements. */
+export function list<T>(inner: Schema<T>, max: number): Schema<readonly T[]> {
+  return {
+    shape: { kind: 'list', inner, max },
+    write: (values, writer) => {
+      if (!Array.isArray(values)) throw wrongType('an array', values);
+      if (values.length > max) throw tooLarge(values.length, 'elements', max);
+      writer.array(values.length);
+      let i = 0;
+      try {
+        for (; i < values.length; i++) inner.write(values[i] as T, writer);
+      } catch (error) {
+        throw prependPath(error, `[${i}]`);
+      }
+    },
+    read: (reader) => {
+      const length = reader.array();
+      if (length > max) throw tooLarge(length, 'elements', max);
+      const values: T[] = [];
+      try {
+        while (values.length < length) values.push(inner.read(reader));
+      } catch (error) {
+        throw prependPath(error, `[${values.length}]`);
+      }
+      return values;
+    },
+  };
+}
+
+/**
+ * The object that `F` describes. Mapping over `keyof F` carries each field's doc comment into IDE tooltips, and `& {}`
+ * makes them show the plain object instead of this alias.
+ */
+export type Values<F extends Fields> = { readonly [Name in keyof F]: Infer<F[Name]> } & {};
+
+/** An object, encoded as `[field, field, …]` in declaration order. */
+export function struct<F extends Fields>(fields: F): Struct<Values<F>> {
+  return new Struct({ kind: 'struct', tag: null, fields, reserved: 0, rule: null });
+}
+
+/** A variant of a `union`: `{ type: name, …fields }` in memory, `[tag, …fields]` on the wire. */
+export function variant<Name extends string, F extends Fields>(
+  name: Name,
+  tag: number,
+  fields: F,
+): Struct<{ readonly type: Name } & Values<F>> {
+  return variantBy('type', name, tag, fields);
+}
+
+/** Like `variant`, for a union that is discriminated by a property other than `type`. */
+export function variantBy<Property extends string, Name extends string, F extends Fields>(
+  property: Property,
+  name: Name,
+  tag: number,
+  fields: F,
+): Struct<{ readonly [P in Property]: Name } & Values<F>> {
+  return new Struct({ kind: 'struct', tag: { property, name, number: tag }, fields, reserved: 0, rule: null });
+}
+
+/** The schema that `struct` and `variant` return. */
+export class Struct<T = unknown> implements Schema<T> {
+  readonly shape: StructShape;
+  readonly #names: readonly string[];
+  readonly #schemas: readonly Schema[];
+  readonly #length: number;
+  readonly #check: ((value: never) => void) | null;
+  /** Decoded values are clones of this object, so they share a hidden class and their consumers stay monomorphic. */
+  readonly #template: Record<string, unknown> = {};
+
+  constructor(shape: StructShape, check: ((value: never) => void) | null = null) {
+    const { fields, reserved, tag } = shape;
+    this.shape = shape;
+    this.#names = Object.keys(fields);
+    this.#schemas = Object.values(fields);
+    this.#length = (tag === null ? 0 : 1) + this.#names.length + reserved;
+    this.#check = check;
+    if (tag !== null) this.#template[tag.property] = tag.name;
+    for (const name of this.#names) this.#template[name] = null;
+  }
+
+  /** Sets a constraint across fields. `check` throws `SchemaViolation`, and `rule` describes it for the docs. */
+  where(rule: string, check: (value: T) => void): Struct<T> {
+    return new Struct({ ...this.shape, rule }, check);
+  }
+
+  /** Appends elements that must be null. They exist only on the wire. */
+  reserve(reserved: number): Struct<T> {
+    return new Struct({ ...this.shape, reserved }, this.#check);
+  }
+
+  write(value: T, writer: Writer): void {
+    assertObject(value);
+    const { reserved, tag } = this.shape;
+    const names = this.#names;
+    writer.array(this.#length);
+    if (tag !== null) writer.integer(tag.number);
+    let i = 0;
+    try {
+      for (; i < names.length; i++) this.#schemas[i]!.write(value[names[i]!], writer);
+    } catch (error) {
+      throw prependPath(error, names[i]!);
+    }
+    for (let left = reserved; left > 0; left--) writer.null();
+    this.#check?.(value as never);
+  }
+
+  /** Reads an untagged struct. A variant is read through its union. */
+  read(reader: Reader): T {
+    return this.readFields(reader, reader.array());
+  }
+
+  /** Reads the rest of an array of `length` elements, after its header and tag. */
+  readFields(reader: Reader, length: number): T {
+    if (length !== this.#length) throw new SchemaViolation(`expected ${this.#length} elements, got ${length}`);
+    const names = this.#names;
+    const value = { ...this.#template };
+    let i = 0;
+    try {
+      for (; i < names.length; i++) value[names[i]!] = this.#schemas[i]!.read(reader);
+    } catch (error) {
+      throw prependPath(error, names[i]!);
+    }
+    for (let left = this.shape.reserved; left > 0; left--) reader.null('null in a reserved position');
+    this.#check?.(value as never);
+    return value as T;
+  }
+}
+
+/** A tagged union of variants that share a discriminating property. `label` names it in error messages. */
+export function union<V extends Struct>(label: string, variants: readonly V[]): Schema<Infer<V>> {
+  const byName = new Map<unknown, V>();
+  const byTag: (V | undefined)[] = [];
+  const property = variants[0]?.shape.tag?.property ?? 'type';
+  for (const schema of variants) {
+    const { tag } = schema.shape;
+    if (tag?.property !== property) throw new Error(`${label}: every variant must be discriminated by ${property}`);
+    if (byName.has(tag.name) || tag.number in byTag) throw new Error(`${label}: ${tag.name} reuses a name or tag`);
+    byName.set(tag.name, schema);
+    byTag[tag.number] = schema;
+  }
+  return {
+    shape: { kind: 'union', variants },
+    write: (value: unknown, writer) => {
+      assertObject(value);
+      const schema = byName.get(value[property]);
+      if (schema === undefined) throw new SchemaViolation(`unknown ${label} "${String(value[property])}"`);
+      try {
+        schema.write(value, writer);
+      } catch (error) {
+        throw prependPath(error, schema.shape.tag!.name);
+      }
+    },
+    read: (reader) => {
+      const length = reader.array();
+      if (length === 0) throw new SchemaViolation(`missing ${label} tag`);
+      const tag = reader.integer('a tag');
+      const schema = byTag[tag];
+      if (schema === undefined) throw new SchemaViolation(`unknown ${label} tag ${tag}`);
+      try {
+        return schema.readFields(reader, length) as Infer<V>;
+      } catch (error) {
+        throw prependPath(error, schema.shape.tag!.name);
+      }
+    },
+  };
+}
+
+function assertObject(value: unknown): asserts value is Readonly<Record<string, unknown>> {
+  if (typeof value !== 'object' || value === null) throw wrongType('an object', value);
+}

@@ -1,0 +1,198 @@
+import { SchemaViolation } from './violation.ts';
+
+const noBytes = new Uint8Array(0);
+const maxSafeHigh = 0x1f_ffff;
+const wordSize = 0x1_0000_0000;
+/** Up to this many bytes, building an ASCII string in a loop is faster than calling `TextDecoder`. */
+const maxShortText = 24;
+
+// A global of both Node.js and browsers, declared here so that this package needs the typings of neither.
+declare const TextDecoder: new (
+  label: 'utf-8',
+  options: { fatal: true; ignoreBOM: true },
+) => { decode(bytes: Uint8Array): string };
+
+/** Throws on invalid UTF-8. Preserves a leading byte order mark so that the schema can reject it. */
+const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+
+/**
+ * Returns a plain `Uint8Array` view of a Node.js `Buffer`. `Buffer.slice` does not copy, so a caller that sliced a
+ * decoded key to keep it would retain the whole frame.
+ */
+export function asPlainBytes(bytes: Uint8Array): Uint8Array {
+  if (bytes.constructor === Uint8Array) return bytes;
+  return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+}
+
+function describeToken(token: number): string {
+  if (isIntegerToken(token)) return 'number';
+  if (token < 0x90 || token >= 0xde) return 'a map';
+  if (token < 0xa0 || token >= 0xdc) return 'an array';
+  if (token < 0xc0 || token >= 0xd9) return 'string';
+  if (token === 0xc0) return 'null';
+  if (token === 0xc1) return 'the unused byte 0xc1';
+  if (token < 0xc4) return 'boolean';
+  if (token < 0xc7) return 'bytes';
+  return token === 0xca || token === 0xcb ? 'a floating-point number' : 'an extension';
+}
+
+function isIntegerToken(token: number): boolean {
+  return token < 0x80 || token >= 0xe0 || (token >= 0xcc && token <= 0xd3);
+}
+
+/**
+ * A pull parser for untrusted MessagePack. Its methods throw `SchemaViolation` on unexpected input.
+ *
+ * The schema drives the parser, so the input cannot choose the nesting depth. Declared lengths are checked against the
+ * remaining bytes before anything is allocated. Maps, floats and extensions are rejected.
+ */
+export class Reader {
+  #bytes: Uint8Array = noBytes;
+  #at = 0;
+  #end = 0;
+
+  /** Starts reading `bytes` up to the offset `end`. */
+  begin(bytes: Uint8Array, end: number = bytes.length): this {
+    this.#bytes = asPlainBytes(bytes);
+    this.#at = 0;
+    this.#end = Math.min(end, bytes.length);
+    return this;
+  }
+
+  /** Number of bytes read since `begin`. */
+  get offset(): number {
+    return this.#at;
+  }
+
+  /** Throws if any input is left. */
+  finish(): void {
+    const left = this.#end - this.#at;
+    if (left > 0) throw new SchemaViolation(`${left} trailing bytes after the value`);
+  }
+
+  /** Consumes the next value if it is null, and returns whether it was. */
+  skipNull(): boolean {
+    if (this.#peek() !== 0xc0) return false;
+    this.#at++;
+    return true;
+  }
+
+  null(expected: string): void {
+    if (!this.skipNull()) throw this.#unexpected(expected);
+  }
+
+  boolean(): boolean {
+    const token = this.#peek();
+    if (token !== 0xc2 && token !== 0xc3) throw this.#unexpected('a boolean');
+    this.#at++;
+    return token === 0xc3;
+  }
+
+  /** Reads a safe integer. Negative values are decoded only so that range errors can show them. */
+  integer(expected = 'an integer'): number {
+    const token = this.#peek();
+    if (token < 0x80) {
+      this.#at++;
+      return token;
+    }
+    if (token >= 0xe0) {
+      this.#at++;
+      return token - 0x100;
+    }
+    if (token < 0xcc || token > 0xd3) throw this.#unexpected(expected);
+    this.#at++;
+    const width = 1 << (token & 3);
+    const value = width === 8 ? this.#long() : this.#number(width);
+    // `#long` has already rejected negative 64-bit integers.
+    const isNegative = token >= 0xd0 && width < 8 && value >= 2 ** (8 * width - 1);
+    return isNegative ? value - 2 ** (8 * width) : value;
+  }
+
+  /** Whether an integer comes next. */
+  get isInteger(): boolean {
+    return isIntegerToken(this.#peek());
+  }
+
+  /** Reads an array header and returns its length. */
+  array(): number {
+    const token = this.#peek();
+    if (token < 0x90 || (token >= 0xa0 && token !== 0xdc && token !== 0xdd)) throw this.#unexpected('an array');
+    this.#at++;
+    const count = token < 0xa0 ? token & 0x0f : this.#number(token === 0xdc ? 2 : 4);
+    const left = this.#end - this.#at;
+    // Every element takes at least one byte.
+    if (count > left) throw new SchemaViolation(`${count} elements declared, ${left} bytes left`);
+    return count;
+  }
+
+  /** Returns a view of the input, not a copy. */
+  bytes(): Uint8Array {
+    const token = this.#peek();
+    if (token < 0xc4 || token > 0xc6) throw this.#unexpected('bytes');
+    this.#at++;
+    const start = this.#skip(this.#number(1 << (token - 0xc4)));
+    return this.#bytes.subarray(start, this.#at);
+  }
+
+  /** Reads a string. `check` receives its length in bytes before it is decoded. */
+  text(check: (length: number) => void): string {
+    const token = this.#peek();
+    const isShort = token >= 0xa0 && token < 0xc0;
+    if (!isShort && (token < 0xd9 || token > 0xdb)) throw this.#unexpected('a string');
+    this.#at++;
+    const length = isShort ? token & 0x1f : this.#number(1 << (token - 0xd9));
+    const start = this.#skip(length);
+    check(length);
+    return (length <= maxShortText ? this.#ascii(start) : null) ?? this.#utf8(start);
+  }
+
+  /** Returns null if the bytes are not ASCII. */
+  #ascii(start: number): string | null {
+    let text = '';
+    for (let at = start; at < this.#at; at++) {
+      const unit = this.#bytes[at]!;
+      if (unit >= 0x80) return null;
+      text += String.fromCharCode(unit);
+    }
+    return text;
+  }
+
+  #utf8(start: number): string {
+    try {
+      return utf8.decode(this.#bytes.subarray(start, this.#at));
+    } catch {
+      throw new SchemaViolation('invalid UTF-8');
+    }
+  }
+
+  #skip(length: number): number {
+    const start = this.#at;
+    const left = this.#end - start;
+    if (length > left) throw new SchemaViolation(`${length} bytes declared, ${left} left`);
+    this.#at = start + length;
+    return start;
+  }
+
+  #long(): number {
+    const high = this.#number(4);
+    const low = this.#number(4);
+    if (high > maxSafeHigh) throw new SchemaViolation(`integer is outside 0..${Number.MAX_SAFE_INTEGER}`);
+    return high * wordSize + low;
+  }
+
+  #number(width: number): number {
+    if (width > this.#end - this.#at) throw new SchemaViolation('unexpected end of input');
+    let value = 0;
+    for (let left = width; left > 0; left--) value = value * 0x100 + this.#bytes[this.#at++]!;
+    return value;
+  }
+
+  #peek(): number {
+    if (this.#at >= this.#end) throw new SchemaViolation('unexpected end of input');
+    return this.#bytes[this.#at]!;
+  }
+
+  #unexpected(expected: string): SchemaViolation {
+    return new SchemaViolation(`expected ${expected}, got ${describeToken(this.#peek())}`);
+  }
+}
