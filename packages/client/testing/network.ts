@@ -1,6 +1,5 @@
 import {
   type ClientMessage,
-  decodeClientFrame,
   decodeMemberFrame,
   type ErrorBody,
   encodeClientFrame,
@@ -8,6 +7,7 @@ import {
   type MemberMessage,
 } from '@conclave/protocol';
 import type { TestCluster } from '../../member/testing/cluster.ts';
+import { decodeClientFrame } from '../../protocol/testing/frames.ts';
 import type { Environment, Socket, SocketEvents } from '../src/environment.ts';
 
 /** One client's connection, as the test sees it. */

@@ -95,7 +95,7 @@ test('encoded bytes are not overwritten by later encodings', () => {
     fc.property(fc.array(arbitrary.operation, { minLength: 1, maxLength: 20 }), (operations) => {
       const encoded = operations.map((operation) => encodeCommand(anonymous, encodeOperation(operation)));
       for (const [i, operation] of operations.entries()) {
-        assert.deepEqual(decodeOperation(decodeCommand(encoded[i]).operation), operation);
+        assert.deepEqual(decodeOperation(decodeCommand(encoded[i]!).operation), operation);
       }
     }),
   );

@@ -3,7 +3,7 @@
 // with its own golden files.
 //
 // History (version, schema hash, changes):
-// 1 8b3e1b9772677692 Initial version.
+// 1 a2410a0e67714cdb Initial version.
 
 export const protocolVersion = 1;
 

@@ -161,15 +161,15 @@ test('garbage is answered by a goodbye that says what is wrong, and harms nobody
 });
 
 test('nesting beyond what a message has is refused where it begins', async () => {
-  await endsWith(new Uint8Array(1_000_000).fill(0x91), /frame: \[0\]: an array is no client message/);
+  await endsWith(new Uint8Array(1_000_000).fill(0x91), /frame: \[0\]: expected a tag, got an array/);
 });
 
 test('an unknown message is refused by its tag', async () => {
-  await endsWith(Uint8Array.from([0x91, 0x92, 63, 1]), /tag 63 is no client message/);
+  await endsWith(Uint8Array.from([0x91, 0x92, 63, 1]), /unknown client message tag 63/);
 });
 
 test('a record definition, for which a general decoder may compile code, is refused', async () => {
-  await endsWith(Uint8Array.from([0x91, 0xd4, 0x72, 0x40, 0x91, 0xa1, 0x61]), /an extension where an array belongs/);
+  await endsWith(Uint8Array.from([0x91, 0xd4, 0x72, 0x40, 0x91, 0xa1, 0x61]), /expected an array, got an extension/);
 });
 
 const messageTooBig = 1009;

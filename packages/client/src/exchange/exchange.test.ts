@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type ClientMessage, decodeClientFrame, joinFrame, type Welcome } from '@conclave/protocol';
+import { type ClientMessage, joinFrame, type Welcome } from '@conclave/protocol';
+import { decodeClientFrame } from '../../../protocol/testing/frames.ts';
 import { Harness } from '../../testing/harness.ts';
 import { realEnvironment } from '../connect.ts';
 import type { Link } from '../link/link.ts';

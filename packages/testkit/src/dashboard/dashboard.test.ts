@@ -401,8 +401,8 @@ test('a leader that serves the page is killed: the page moves on, and the plot s
   await sees(page, 'The connection to the one before broke, as when a process ends.');
   await open('#/alarms');
   await sees(
-    page.getByRole('region', { name: 'The leader hears nothing of a member.' }),
-    /^Start it again with the same command\./,
+    page.getByRole('region', { name: 'The leader cannot reach a member.' }),
+    /^Restart it with the same command\./,
   );
   await keepPicture(page, 'member-down');
   cluster.run(leader);

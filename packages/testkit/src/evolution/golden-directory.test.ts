@@ -1,4 +1,4 @@
-// What earlier releases left on disks, later ones open. docs/durability.md describes the formats.
+// Every release must open the data directories and backups of earlier releases. See docs/durability.md.
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,38 +8,38 @@ import { exportData, inspectSnapshot, startMember, verifyData } from '@conclave/
 import { hashFiles } from '../processes/fingerprint.ts';
 import { stablePorts } from '../processes/stable-ports.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
-import { readGoldenData, unpackDirectory, unpacked } from './golden-directory.ts';
+import { readGoldenData, unpackDirectory, unpackFile } from './golden-directory.ts';
 
-/** Every format that was ever released, and the present one. */
+/** All released formats, and the current one. */
 const formats = [1];
 
 for (const format of formats) {
-  test(`a directory of format ${format} holds what it held, to the digest, and looking at it changes nothing`, async () => {
-    using place = temporaryDirectory();
+  test(`a format ${format} directory has the expected digest, and inspecting it does not modify it`, async () => {
+    using temporary = temporaryDirectory();
     const { expected, files } = readGoldenData(format);
-    const directory = join(place.path, 'member');
+    const directory = join(temporary.path, 'member');
     unpackDirectory(files, directory);
     const before = hashFiles(directory);
     assert.deepEqual(await verifyData(directory), expected.data);
-    const { head } = await exportData(directory, join(place.path, 'export'));
+    const { head } = await exportData(directory, join(temporary.path, 'export'));
     assert.equal(Buffer.from(head.digest).toString('hex'), expected.digest);
     assert.deepEqual(hashFiles(directory), before);
   });
 
-  test(`a backup of format ${format} holds what it held`, async () => {
-    using place = temporaryDirectory();
+  test(`a format ${format} backup has the expected contents`, async () => {
+    using temporary = temporaryDirectory();
     const { expected, snapshot } = readGoldenData(format);
-    const file = join(place.path, 'backup');
-    writeFileSync(file, unpacked(snapshot));
+    const file = join(temporary.path, 'backup');
+    writeFileSync(file, unpackFile(snapshot));
     const { contents, head } = await inspectSnapshot(file);
     const { keys, revision } = contents;
     assert.deepEqual({ digest: Buffer.from(head.digest).toString('hex'), revision, keys }, expected.snapshot);
   });
 
-  test(`a member goes on with a directory of format ${format}`, async () => {
-    using place = temporaryDirectory();
+  test(`a member starts on a format ${format} directory`, async () => {
+    using temporary = temporaryDirectory();
     const { expected, files } = readGoldenData(format);
-    const directory = join(place.path, 'member');
+    const directory = join(temporary.path, 'member');
     unpackDirectory(files, directory);
     const member = await start(directory);
     try {
@@ -50,28 +50,28 @@ for (const format of formats) {
       const { revision } = await client.put('later', '1');
       assert.ok(revision > expected.data.contents.revision);
       const held = await client.tryLock('held');
-      assert.equal(held, null, 'a lock that was held is held');
+      assert.equal(held, null, 'the lock is still held');
     } finally {
       await member.stop();
     }
   });
 }
 
-test('a directory of a format that is not known yet is refused, and not a byte of it changed', async () => {
-  using place = temporaryDirectory();
+test('a directory of a newer format is rejected and left unmodified', async () => {
+  using temporary = temporaryDirectory();
   const { files } = readGoldenData(1);
-  const directory = join(place.path, 'member');
+  const directory = join(temporary.path, 'member');
   unpackDirectory(files, directory);
   const path = join(directory, 'member.json');
   writeFileSync(path, readFileSync(path, 'utf8').replace('"format": 1', '"format": 2'));
   const before = hashFiles(directory);
-  const refusal = {
+  const expectedError = {
     code: 'unknown-format',
     message: /has format 2, and this release knows 1\. Run the release that wrote it, or a newer one/,
   };
-  await assert.rejects(start(directory), refusal);
-  await assert.rejects(verifyData(directory), refusal);
-  await assert.rejects(exportData(directory, join(place.path, 'export')), refusal);
+  await assert.rejects(start(directory), expectedError);
+  await assert.rejects(verifyData(directory), expectedError);
+  await assert.rejects(exportData(directory, join(temporary.path, 'export')), expectedError);
   assert.deepEqual(hashFiles(directory), before);
 });
 

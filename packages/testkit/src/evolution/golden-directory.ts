@@ -3,15 +3,15 @@ import { dirname, join, relative } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { VerifiedData } from '@conclave/server';
 
-/** A member's directory and a backup as a release left them, and what is in them. */
+/** A data directory and a backup written by one release, with their expected contents. */
 export interface GoldenData {
-  /** By path: gzip, base64. Without the reserve, which holds nothing. */
+  /** File contents by path, gzipped and in base64. The disk reserve is omitted. */
   readonly files: Readonly<Record<string, string>>;
-  /** The same of a backup of its cluster. */
+  /** A backup of the same cluster, encoded like `files`. */
   readonly snapshot: string;
   readonly expected: {
     readonly data: VerifiedData;
-    /** Of the state behind the last entry, in hexadecimal. */
+    /** Hex digest of the state after the last log entry. */
     readonly digest: string;
     readonly snapshot: { readonly digest: string; readonly revision: number; readonly keys: number };
   };
@@ -19,7 +19,6 @@ export interface GoldenData {
 
 const folder = join(import.meta.dirname, '../../golden');
 
-/** `data-N.json`: N is the format of a directory. */
 export function goldenPath(format: number): string {
   return join(folder, `data-${format}.json`);
 }
@@ -28,15 +27,15 @@ export function readGoldenData(format: number): GoldenData {
   return JSON.parse(readFileSync(goldenPath(format), 'utf8')) as GoldenData;
 }
 
-export function packed(bytes: Uint8Array): string {
+export function packFile(bytes: Uint8Array): string {
   return gzipSync(bytes, { level: 9 }).toString('base64');
 }
 
-export function unpacked(text: string): Buffer {
+export function unpackFile(text: string): Buffer {
   return gunzipSync(Buffer.from(text, 'base64'));
 }
 
-export function packedDirectory(directory: string): Record<string, string> {
+export function packDirectory(directory: string): Record<string, string> {
   const entries = readdirSync(directory, { recursive: true, withFileTypes: true });
   const paths = entries.filter((entry) => entry.isFile()).map(({ name, parentPath }) => join(parentPath, name));
   return Object.fromEntries(
@@ -44,13 +43,13 @@ export function packedDirectory(directory: string): Record<string, string> {
       .map((path) => relative(directory, path))
       .filter((path) => path !== 'reserve' && !/\/LOG(\.old)?$/.test(path))
       .toSorted()
-      .map((path) => [path, packed(readFileSync(join(directory, path)))]),
+      .map((path) => [path, packFile(readFileSync(join(directory, path)))]),
   );
 }
 
 export function unpackDirectory(files: GoldenData['files'], directory: string): void {
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(join(directory, path)), { recursive: true, mode: 0o700 });
-    writeFileSync(join(directory, path), unpacked(text), { mode: 0o600 });
+    writeFileSync(join(directory, path), unpackFile(text), { mode: 0o600 });
   }
 }

@@ -1,39 +1,38 @@
-// Writes the golden data of the present format, once: a released format's never changes. A later release, with a format of its own, writes
-// another file beside it, and opens both.
+// Writes the golden data for the current storage format. Never regenerate a released format: add a new one instead.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '@conclave/client';
 import { exportData, inspectSnapshot, verifyData } from '@conclave/server';
 import { runConclave } from '../processes/conclave-program.ts';
 import { TestCluster } from '../processes/test-cluster.ts';
-import { goldenPath, packed, packedDirectory } from './golden-directory.ts';
+import { goldenPath, packDirectory, packFile } from './golden-directory.ts';
 
 const format = 1;
 const path = goldenPath(format);
 if (existsSync(path) && !process.argv.includes('--write')) {
-  console.error(`${path} exists. Say --write to write it anew; not if its format was released.`);
+  console.error(`${path} exists. Pass --write to overwrite it, unless its format has been released.`);
   process.exit(2);
 }
 
 await using cluster = await TestCluster.start({ members: 1 });
 const file = join(cluster.directory.path, 'backup');
-await live('first');
+await populate('first');
 await cluster.kill(1);
-// Opened again, so that there are tables beside write-ahead logs.
+// Restart, so that LevelDB has table files as well as write-ahead logs.
 cluster.run(1);
 await cluster.leader();
-await live('second');
+await populate('second');
 const saved = await runConclave(['snapshot', 'save', file], { env: cluster.environment });
 if (saved.code !== 0) throw new Error(saved.stderr);
-await behindTheBackup();
+await writeAfterBackup();
 await cluster.kill(1);
 const directory = cluster.directoryOf(1);
 const exported = join(cluster.directory.path, 'export');
 const { head } = await exportData(directory, exported);
 const inspected = await inspectSnapshot(file);
 const golden = {
-  files: packedDirectory(directory),
-  snapshot: packed(readFileSync(file)),
+  files: packDirectory(directory),
+  snapshot: packFile(readFileSync(file)),
   expected: {
     data: await verifyData(directory),
     digest: hex(head.digest),
@@ -45,10 +44,10 @@ const golden = {
   },
 };
 writeFileSync(path, `${JSON.stringify(golden, null, 2)}\n`);
-console.error(`${path} is written: ${readFileSync(path).length} bytes`);
+console.error(`wrote ${path}: ${readFileSync(path).length} bytes`);
 
-/** Something of every table of the state, and every kind of entry. */
-async function live(name: string): Promise<void> {
+/** Writes keys, history, leases and idempotency keys, so that several record types are covered. */
+async function populate(name: string): Promise<void> {
   await using client = await connect({ endpoints: cluster.endpoints, author: 'ann' });
   await using keyed = await connect({ endpoints: cluster.endpoints, identity: 'idempotency-key' });
   for (let at = 0; at < 5; at++) await client.put(`${name}/${at}`, `value ${at}`, { reason: 'because' });
@@ -66,7 +65,7 @@ async function live(name: string): Promise<void> {
   await client.perform({ type: 'compact', revision: revision - 2 });
 }
 
-async function behindTheBackup(): Promise<void> {
+async function writeAfterBackup(): Promise<void> {
   const client = await connect({ endpoints: cluster.endpoints });
   // Held when the member is killed.
   const session = await client.session({ ttlMs: 300_000, metadata: { host: 'golden' } });

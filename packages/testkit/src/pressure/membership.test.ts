@@ -240,5 +240,5 @@ test('member commands explain invalid arguments and use the right exit code', {
   await assertRejected(2, /is the address of member 1/, 'add', cluster.urlsOf(1).join(','));
   const server = await runConclave(['server', '--data', `${cluster.directory.path}/none`, '--join', 'nonsense']);
   assert.equal(server.code, 2);
-  assert.match(server.stderr, /join token: it is damaged/);
+  assert.match(server.stderr, /join token: malformed/);
 });

@@ -2,6 +2,7 @@
 // output is regular enough to parse line by line.
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { expandInferredType } from '../../../protocol/testing/definitions.ts';
 import { root } from '../workspace/packages.ts';
 
 export interface Declaration {
@@ -28,7 +29,7 @@ export function exportsOf(entry: string): readonly Declaration[] {
       return declaration;
     });
   });
-  const whole = [...text.matchAll(/^export \* from '(?<from>[^']+)';/gm)];
+  const whole = [...text.matchAll(/^export (?:type )?\* from '(?<from>[^']+)';/gm)];
   const all = whole.flatMap(({ groups }) => exportsOf(fileOf(groups?.['from'] ?? '', entry)));
   return [...declarationsOf(text), ...named, ...all];
 }
@@ -58,7 +59,10 @@ function declarationsOf(text: string): readonly Declaration[] {
       const end = endOf(lines, at, kind);
       const body = lines.slice(at, end + 1).filter((one) => one.trim() !== '#private;');
       const isValue = kind !== 'interface' && kind !== 'type';
-      found.push({ name, isValue, comment: stripDelimiters(comment), text: body.map(reindent).join('\n') });
+      const code = expandInferredType(body.map(reindent).join('\n'));
+      // A protocol type is followed by its schema, a constant of the same name that is not public.
+      const isSchema = kind === 'const' && found.at(-1)?.name === name;
+      if (!isSchema) found.push({ name, isValue, comment: stripDelimiters(comment), text: code });
       at = end;
     }
     comment = [];
