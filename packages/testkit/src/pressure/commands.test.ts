@@ -270,7 +270,7 @@ test('failures print a reason and exit with 1 (negative result), 2 (usage), 3 (u
   const member = cluster.commandOf(1);
   const busy = member.map((part) => (part === cluster.directoryOf(1) ? file('new') : part));
   const cases: readonly (readonly [readonly string[], number, RegExp])[] = [
-    [['get', 'nothing', ...endpoints], 1, /no key nothing/],
+    [['get', 'nothing', ...endpoints], 1, /key nothing not found/],
     [['put', 'greeting', 'x', '--if-revision', '999999', ...endpoints], 1, /greeting was not written/],
     [['put', 'a', 'b', '--wrong'], 2, /--wrong/],
     [['put', 'a', ...endpoints], 2, /expected KEY VALUE, got 1 arguments/],
@@ -279,7 +279,7 @@ test('failures print a reason and exit with 1 (negative result), 2 (usage), 3 (u
     [['lock', 'a', '--ttl-ms', '999'], 2, /--ttl-ms must be an integer from 1000 to 300000, got "999"/],
     [['watch', 'a', '--from', '0'], 2, /--from must be an integer of at least 1, got "0"/],
     [['server', '--id', '1'], 2, /data: it is missing \(--data/],
-    [['fly'], 2, /no command "fly"/],
+    [['fly'], 2, /unknown command "fly"/],
     [['get', 'a', '--endpoints', 'ws://127.0.0.1:1', '--timeout-ms', '500'], 3, /no member answered/],
     [['put', 'k'.repeat(5_000), 'v', ...endpoints], 5, /key must have 1 to 4096 bytes, got 5000/],
     [member, 3, new RegExp(`${cluster.directoryOf(1)}.*Another process has it open`, 's')],

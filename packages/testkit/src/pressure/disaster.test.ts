@@ -252,8 +252,8 @@ test('snapshot and data commands explain a bad file or directory and use the rig
     '--incarnation',
     '1',
   );
-  await run(2, /--data is missing/, 'snapshot', 'restore', runbook.file, ...memberFlags);
-  await run(2, /one of save, inspect, restore/, 'snapshot', 'take', runbook.file);
+  await run(2, /--data is required/, 'snapshot', 'restore', runbook.file, ...memberFlags);
+  await run(2, /expected save FILE, inspect FILE, restore FILE/, 'snapshot', 'take', runbook.file);
   await run(2, /verify DIR or export DIR FILE/, 'data', 'verify');
   await run(3, /There is no directory/, 'data', 'verify', runbook.data('none'));
   truncateSync(runbook.file, readFileSync(runbook.file).length - 1);
