@@ -17,8 +17,7 @@ import { ProtocolError } from './error.ts';
 import { limits } from './limits.ts';
 import type { Delete, Put } from './operations/keys.ts';
 import type { LockClaim, LockName } from './operations/locks.ts';
-import type { Operation } from './operations/operation.ts';
-import { isReadOnly } from './operations/operation.ts';
+import { isReadOnly, type Operation } from './operations/operation.ts';
 import type { Txn } from './operations/txn.ts';
 
 const bytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text));

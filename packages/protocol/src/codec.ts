@@ -2,20 +2,16 @@
 //
 // Decoded binary fields are views of the input. Copy a key or value to keep it without retaining the input.
 
-import type { Command } from './command.ts';
-import { CommandHeader, commandVersion } from './command.ts';
-import type { ErrorCode } from './error.ts';
-import { ProtocolError } from './error.ts';
+import { type Command, CommandHeader, commandVersion } from './command.ts';
+import { type ErrorCode, ProtocolError } from './error.ts';
 import { cursor } from './frequent/cursor.ts';
 import { readCommandHeader, readOperation } from './frequent/decoders.ts';
 import { limits, wireLimits } from './limits.ts';
 import { RevisionEvents } from './messages/watches.ts';
 import { KeyValue } from './operations/keys.ts';
-import type { ClientOperation } from './operations/operation.ts';
-import { isClientOperation, Operation, Result } from './operations/operation.ts';
+import { type ClientOperation, isClientOperation, Operation, Result } from './operations/operation.ts';
 import { list } from './schema/composites.ts';
-import type { Schema } from './schema/schema.ts';
-import { decodeExact, decodePrefix, encodeToView } from './schema/schema.ts';
+import { decodeExact, decodePrefix, encodeToView, type Schema } from './schema/schema.ts';
 import { allocateSlice, copyToSlab } from './schema/slab.ts';
 import { SchemaViolation } from './schema/violation.ts';
 import { StatsQuery, StatsResult, StatsUpdate } from './stats.ts';

@@ -13,7 +13,7 @@ export const Revision = integer(0);
 export type Fence = Infer<typeof Fence>;
 export const Fence = integer(1);
 
-/** The id of a lease or session. Ids are never reused. */
+/** The ID of a lease or session. IDs are never reused. */
 export type LeaseId = Infer<typeof LeaseId>;
 export const LeaseId = integer(1);
 

@@ -10,8 +10,7 @@ import { wireLimits } from './limits.ts';
 import { ClientMessage, MemberMessage } from './messages/message.ts';
 import { list } from './schema/composites.ts';
 import { Reader } from './schema/reader.ts';
-import type { Schema } from './schema/schema.ts';
-import { decodeExact } from './schema/schema.ts';
+import { decodeExact, type Schema } from './schema/schema.ts';
 import { copyToSlab } from './schema/slab.ts';
 import { prependPath, SchemaViolation, tooLarge } from './schema/violation.ts';
 

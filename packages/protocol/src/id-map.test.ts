@@ -4,7 +4,7 @@ import { getHeapSpaceStatistics } from 'node:v8';
 import * as fc from 'fast-check';
 import { IdMap } from './id-map.ts';
 
-// Narrow ranges make ids repeat. The high range covers requests between members, whose ids start anywhere.
+// Narrow ranges make IDs repeat. The high range covers requests between members, whose IDs start anywhere.
 const id = fc.oneof(fc.integer({ min: 1, max: 64 }), fc.integer({ min: 2 ** 52, max: 2 ** 52 + 64 }));
 
 test('an IdMap behaves like a Map', () => {
@@ -36,7 +36,7 @@ test('an IdMap keeps its entries while it grows and shrinks', () => {
   const map = new IdMap<number>();
   const count = 3_000;
   for (let at = 1; at <= count; at++) map.set(at, -at);
-  // 7 and 3,000 are coprime, so this visits every id once, out of order.
+  // 7 and 3,000 are coprime, so this visits every ID once, out of order.
   for (let step = 1; step <= count; step++) {
     const at = ((step * 7) % count) + 1;
     assert.equal(map.delete(at), -at);

@@ -2,11 +2,11 @@
 const minSlots = 16;
 /** Tables up to this size never shrink, because many of them fill and drain on every event loop turn. */
 const minShrinkSlots = 1_024;
-/** 2^32 divided by the golden ratio. Fibonacci hashing spreads consecutive ids across the table. */
+/** 2^32 divided by the golden ratio. Fibonacci hashing spreads consecutive IDs across the table. */
 const hashMultiplier = 0x9e37_79b1;
 
 /**
- * A hash table with linear probing for short-lived entries, such as in-flight requests by id.
+ * A hash table with linear probing for short-lived entries, such as in-flight requests by ID.
  *
  * Under constant insertion and deletion, V8 keeps rehashing a `Map` into a new backing table, and each old table points
  * to the next. Once one of them is promoted to the old generation, that chain keeps deleted entries alive until the
@@ -50,14 +50,14 @@ export class IdMap<T> {
     return value;
   }
 
-  /** Returns a copy of the entries, sorted by id. Too slow for hot paths. */
+  /** Returns a copy of the entries, sorted by ID. Too slow for hot paths. */
   entries(): readonly (readonly [id: number, value: T])[] {
     const all: (readonly [number, T])[] = [];
     for (const [slot, id] of this.#ids.entries()) if (id !== 0) all.push([id, this.#values[slot] as T]);
     return all.toSorted(([a], [b]) => a - b);
   }
 
-  /** Returns a copy of the values, sorted by id. */
+  /** Returns a copy of the values, sorted by ID. */
   values(): readonly T[] {
     return this.entries().map(([, value]) => value);
   }

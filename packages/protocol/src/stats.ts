@@ -102,9 +102,9 @@ export const Alarm = struct({
   detail: string(statsLimits.maxAlarmDetailBytes),
 });
 
-const alarms = list(Alarm, statsLimits.maxAlarms);
-const terms = list(TermRecord, statsLimits.maxTermRecords);
-const newSamples = list(MemberSample, statsLimits.maxFreshSamples);
+const alarms = list<Alarm>(Alarm, statsLimits.maxAlarms);
+const terms = list<TermRecord>(TermRecord, statsLimits.maxTermRecords);
+const newSamples = list<MemberSample>(MemberSample, statsLimits.maxFreshSamples);
 
 /** A member's samples since the last update, oldest first, and all of its active alarms. */
 export interface MemberStats extends Infer<typeof MemberStats> {}
@@ -118,7 +118,7 @@ export const MemberStats = struct({
 
 /** New statistics from the members, and the recent terms, oldest first. */
 export interface StatsUpdate extends Infer<typeof StatsUpdate> {}
-export const StatsUpdate = struct({ members: list(MemberStats, wireLimits.maxMembers), terms });
+export const StatsUpdate = struct({ members: list<MemberStats>(MemberStats, wireLimits.maxMembers), terms });
 
 /** One client connection. */
 export interface ClientDetails extends Infer<typeof ClientDetails> {}
@@ -148,13 +148,16 @@ export const MemberDetails = struct({
   startedMs: wallTimeMs,
   connections: count,
   /** A selection: slow clients first, then those with the most watches and sessions. */
-  clients: list(ClientDetails, statsLimits.maxClientDetails),
+  clients: list<ClientDetails>(ClientDetails, statsLimits.maxClientDetails),
   alarms,
 });
 
 /** The active alarms of all reachable members, and the recent terms, oldest first. */
 export interface ClusterHealth extends Infer<typeof ClusterHealth> {}
-export const ClusterHealth = struct({ alarms: list(Alarm, statsLimits.maxAlarms * wireLimits.maxMembers), terms });
+export const ClusterHealth = struct({
+  alarms: list<Alarm>(Alarm, statsLimits.maxAlarms * wireLimits.maxMembers),
+  terms,
+});
 
 /** Progress of a snapshot that the leader is sending to a member. */
 export interface SnapshotDelivery extends Infer<typeof SnapshotDelivery> {}
@@ -180,10 +183,10 @@ export const StatsQuery = union('stats query', [
 export type StatsResult = Infer<typeof StatsResult>;
 export const StatsResult = union('stats result', [
   /** Oldest first, with gaps where the member was down. */
-  variantBy('about', 'samples', 0, { samples: list(MemberSample, statsSpans.hours.samples) }),
+  variantBy('about', 'samples', 0, { samples: list<MemberSample>(MemberSample, statsSpans.hours.samples) }),
   variantBy('about', 'member', 1, { details: MemberDetails }),
   variantBy('about', 'health', 2, { health: ClusterHealth }),
-  variantBy('about', 'snapshots', 3, { deliveries: list(SnapshotDelivery, wireLimits.maxMembers) }),
+  variantBy('about', 'snapshots', 3, { deliveries: list<SnapshotDelivery>(SnapshotDelivery, wireLimits.maxMembers) }),
 ]);
 
 /** Explanation of an alarm for operators. */

@@ -5,11 +5,9 @@ import { ClientMessage, MemberMessage } from '../src/messages/message.ts';
 import { RevisionEvents } from '../src/messages/watches.ts';
 import { MemberUrl } from '../src/operations/cluster.ts';
 import { Delete, Key, KeyRange, Put } from '../src/operations/keys.ts';
-import type { LockClaim } from '../src/operations/locks.ts';
-import { LockAcquire, LockAcquireResult, LockConvert, Proclaim } from '../src/operations/locks.ts';
+import { LockAcquire, LockAcquireResult, type LockClaim, LockConvert, Proclaim } from '../src/operations/locks.ts';
 import { Operation, Result } from '../src/operations/operation.ts';
-import type { TxnOperation } from '../src/operations/txn.ts';
-import { Txn } from '../src/operations/txn.ts';
+import { Txn, type TxnOperation } from '../src/operations/txn.ts';
 import type { Schema, Shape } from '../src/schema/schema.ts';
 
 /**

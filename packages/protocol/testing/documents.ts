@@ -1,11 +1,9 @@
 // Generates the reference sections of docs/protocol.md and docs/errors.md from the schemas and their doc comments.
 import { join } from 'node:path';
-import type { ErrorCode } from '../src/error.ts';
-import { errorCodes, errorMeanings } from '../src/error.ts';
+import { type ErrorCode, errorCodes, errorMeanings } from '../src/error.ts';
 import { limits, wireLimits } from '../src/limits.ts';
 import type { Schema, StructShape } from '../src/schema/schema.ts';
-import type { Definition } from './definitions.ts';
-import { definitions, findComment, findName, readSource } from './definitions.ts';
+import { type Definition, definitions, findComment, findName, readSource } from './definitions.ts';
 
 const docs = join(import.meta.dirname, '../../../docs');
 export const protocolDocument = join(docs, 'protocol.md');

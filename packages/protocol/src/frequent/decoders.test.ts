@@ -10,8 +10,7 @@ import { limits, wireLimits } from '../limits.ts';
 import { ClientMessage } from '../messages/message.ts';
 import { Operation } from '../operations/operation.ts';
 import { list } from '../schema/composites.ts';
-import type { Schema } from '../schema/schema.ts';
-import { decodeExact, decodePrefix } from '../schema/schema.ts';
+import { decodeExact, decodePrefix, type Schema } from '../schema/schema.ts';
 import { cursor } from './cursor.ts';
 import { readClientFrame, readCommandHeader, readOperation } from './decoders.ts';
 

@@ -3,15 +3,12 @@
 // Each returns null for anything unusual, and the caller falls back to the schema, which also reports errors. Whatever
 // a direct decoder accepts, the schema must decode to the same value. decoders.test.ts checks this.
 
-import type { CommandHeader, Identity } from '../command.ts';
-import { commandVersion } from '../command.ts';
+import { type CommandHeader, commandVersion, type Identity } from '../command.ts';
 import { limits, wireLimits } from '../limits.ts';
 import type { ClientMessage } from '../messages/message.ts';
-import type { Put, Range } from '../operations/keys.ts';
-import { isReservedKey } from '../operations/keys.ts';
+import { isReservedKey, type Put, type Range } from '../operations/keys.ts';
 import type { Operation } from '../operations/operation.ts';
-import type { Cursor } from './cursor.ts';
-import { cursor } from './cursor.ts';
+import { type Cursor, cursor } from './cursor.ts';
 
 const mutateTag = 2;
 const queryTag = 3;

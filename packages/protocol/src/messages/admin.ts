@@ -45,7 +45,7 @@ export interface ClusterStatus extends Infer<typeof ClusterStatus> {}
 export const ClusterStatus = struct({
   clusterId: shortString,
   term: integer(0),
-  /** The leader's member id, or `null` if unknown. */
+  /** The leader's member ID, or `null` if unknown. */
   leader: nullable(memberId),
   revision: Revision,
   /** Whether the member has had recent contact with a leader. */
@@ -56,7 +56,7 @@ export const ClusterStatus = struct({
   level: integer(1, 0xffff),
   /** Whether the leader serves linearizable reads from a lease. */
   leaseReads: boolean,
-  members: list(MemberStatus, wireLimits.maxMembers),
+  members: list<MemberStatus>(MemberStatus, wireLimits.maxMembers),
 });
 
 /** Requests a `status`. Works without a quorum. */

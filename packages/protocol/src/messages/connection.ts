@@ -68,7 +68,7 @@ export const Goodbye = variant('goodbye', 79, {
 });
 
 /**
- * Returns the id of a cluster restored from a backup. The suffix keeps its members from peering with survivors of the
+ * Returns the ID of a cluster restored from a backup. The suffix keeps its members from peering with survivors of the
  * original cluster. `origin` is eight hex digits, the same for all members of one restore.
  */
 export function restoredClusterId(originalId: string, origin: string): string {

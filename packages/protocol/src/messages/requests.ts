@@ -2,8 +2,7 @@
 // without encoding them again.
 
 import { Identity } from '../command.ts';
-import type { ErrorCode, Outcome } from '../error.ts';
-import { errorCodes, ProtocolError } from '../error.ts';
+import { type ErrorCode, errorCodes, type Outcome, ProtocolError } from '../error.ts';
 import { Revision, reason, requestId } from '../fields.ts';
 import { limits, wireLimits } from '../limits.ts';
 import { nullable, struct, variant } from '../schema/composites.ts';
@@ -59,7 +58,7 @@ export const ResultMessage = variant('result', 65, {
  */
 export interface Traced extends Infer<typeof Traced> {}
 export const Traced = variant('traced', 22, {
-  /** The id of the following request. */
+  /** The ID of the following request. */
   id: requestId,
   /** A W3C Trace Context header, version 00. Ignored if malformed. */
   traceparent: string(55),

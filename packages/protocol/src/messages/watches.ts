@@ -32,7 +32,7 @@ export const WatchedEvents = choice({ all: 0, put: 1, delete: 2, changed: 3, cha
 /** Starts a watch. The response is `watchCreated`, or `watchEnded` with an error. */
 export interface WatchCreate extends Infer<typeof WatchCreate> {}
 export const WatchCreate = variant('watchCreate', 7, {
-  /** An id chosen by the client. It can be reused after `watchEnded`. */
+  /** An ID chosen by the client. It can be reused after `watchEnded`. */
   watch: watchId,
   /** An event is sent once, even if several ranges match. */
   selectors: list(KeyRange, wireLimits.maxSelectorsPerWatch),

@@ -21,7 +21,7 @@ export const MemberUrl = refine(string(limits.maxMemberUrlBytes), '`ws://HOST:PO
 export type DesiredRole = Infer<typeof DesiredRole>;
 export const DesiredRole = choice({ learner: 0, voter: 1 });
 
-/** Registers a member under a new id. Its URLs must be unique in the cluster. */
+/** Registers a member under a new ID. Its URLs must be unique in the cluster. */
 export interface MemberAdd extends Infer<typeof MemberAdd> {}
 export const MemberAdd = variant('memberAdd', 13, {
   /** Display name. Defaults to `member-ID`. */
@@ -65,7 +65,7 @@ export const ClusterSet = variant('clusterSet', 16, {
 export interface ClusterSetResult extends Infer<typeof ClusterSetResult> {}
 export const ClusterSetResult = variant('clusterSet', 16, { changed: boolean });
 
-/** Lists the desired membership by id, including recently removed members. */
+/** Lists the desired membership by ID, including recently removed members. */
 export interface MemberList extends Infer<typeof MemberList> {}
 export const MemberList = variant('members', 37, {});
 

@@ -57,7 +57,7 @@ export const LeaseQueryResult = variant('lease', 33, {
   lease: nullable(LeaseDescription),
 });
 
-/** Lists leases and sessions by id. The first page has `after` 0. */
+/** Lists leases and sessions by ID. The first page has `after` 0. */
 export interface LeaseList extends Infer<typeof LeaseList> {}
 export const LeaseList = variant('leases', 34, { after: integer(0), limit: pageLimit });
 

@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { encodeOperation } from '../codec.ts';
-import type { Delete, KeyRange } from './keys.ts';
-import { compareBytes, electionKey, electionOf, isReservedKey } from './keys.ts';
+import { compareBytes, type Delete, electionKey, electionOf, isReservedKey, type KeyRange } from './keys.ts';
 
 const bound = fc.uint8Array({ min: 1, max: 4, maxLength: 3 });
 const range: fc.Arbitrary<KeyRange> = fc

@@ -6,8 +6,7 @@ import { list, nullable, union, variant, variantBy } from '../schema/composites.
 import { boolean, choice, integer } from '../schema/primitives.ts';
 import type { Infer } from '../schema/schema.ts';
 import { invalidField, tooLarge } from '../schema/violation.ts';
-import type { KeyRange } from './keys.ts';
-import { Delete, DeleteResult, Key, Put, PutResult, Range, RangeResult } from './keys.ts';
+import { Delete, DeleteResult, Key, type KeyRange, Put, PutResult, Range, RangeResult } from './keys.ts';
 import { LockName, LockRequestId } from './locks.ts';
 
 export type Relation = Infer<typeof Relation>;

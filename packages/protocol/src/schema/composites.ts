@@ -59,10 +59,10 @@ export function list<T>(inner: Schema<T>, max: number): Schema<readonly T[]> {
 }
 
 /**
- * The object that `F` describes. Mapping over `keyof F` carries each field's doc comment into IDE tooltips, and `& {}`
- * makes them show the plain object instead of this alias.
+ * The object that `F` describes. Mapping over `keyof F` carries each field's doc comment into IDE tooltips.
+ * Keep this a plain alias: if tsc has to expand it, the comments disappear from the published declarations.
  */
-export type Values<F extends Fields> = { readonly [Name in keyof F]: Infer<F[Name]> } & {};
+export type Values<F extends Fields> = { readonly [Name in keyof F]: Infer<F[Name]> };
 
 /** An object, encoded as `[field, field, …]` in declaration order. */
 export function struct<F extends Fields>(fields: F): Struct<Values<F>> {

@@ -10,8 +10,7 @@ import { ProtocolError } from '../error.ts';
 import { encodeClientFrame } from '../frame.ts';
 import { list, nullable, struct } from './composites.ts';
 import { boolean, bytes, integer, record, string } from './primitives.ts';
-import type { Schema } from './schema.ts';
-import { decodeExact, decodePrefix } from './schema.ts';
+import { decodeExact, decodePrefix, type Schema } from './schema.ts';
 import { SchemaViolation } from './violation.ts';
 
 const number = integer(0);

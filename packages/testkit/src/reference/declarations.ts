@@ -2,7 +2,6 @@
 // output is regular enough to parse line by line.
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { expandInferredType } from '../../../protocol/testing/definitions.ts';
 import { root } from '../workspace/packages.ts';
 
 export interface Declaration {
@@ -59,7 +58,7 @@ function declarationsOf(text: string): readonly Declaration[] {
       const end = endOf(lines, at, kind);
       const body = lines.slice(at, end + 1).filter((one) => one.trim() !== '#private;');
       const isValue = kind !== 'interface' && kind !== 'type';
-      const code = expandInferredType(body.map(reindent).join('\n'));
+      const code = body.map(reindent).join('\n');
       // A protocol type is followed by its schema, a constant of the same name that is not public.
       const isSchema = kind === 'const' && found.at(-1)?.name === name;
       if (!isSchema) found.push({ name, isValue, comment: stripDelimiters(comment), text: code });

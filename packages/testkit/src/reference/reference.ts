@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { expandInferredType } from '../../../protocol/testing/definitions.ts';
 import { root } from '../workspace/packages.ts';
 import { type Declaration, exportsOf } from './declarations.ts';
 
@@ -34,6 +35,6 @@ export function pageOf(entry: EntryName): string {
 }
 
 function sectionOf({ comment, name, text }: Declaration): string {
-  const code = `\`\`\`ts\n${text}\n\`\`\``;
+  const code = `\`\`\`ts\n${expandInferredType(text)}\n\`\`\``;
   return [`## ${name}`, comment, code].filter((part) => part !== '').join('\n\n');
 }
