@@ -1,16 +1,16 @@
-/** A rule of the algorithm did not hold. The member stops: going on could lose what was acknowledged. */
+/** A Raft invariant was violated. The member must stop, because continuing could lose acknowledged writes. */
 export class RaftAssertionError extends Error {
   override readonly name = 'RaftAssertionError';
 }
 
-/** Stays on in production: a member that stops is worth more than one that guesses. */
+/** Throws a RaftAssertionError unless `condition` holds. Assertions stay on in production. */
 export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) throw new RaftAssertionError(message);
 }
 
 /**
- * For what is checked once an entry or once an input, where a message that is put together although nobody reads it costs more than the
- * check: 0.2 to 0.5 µs, most of it for turning numbers into text.
+ * Throws a RaftAssertionError. Hot paths use `if (...) fail(...)` instead of `assert`, because formatting the message
+ * up front costs 0.2 to 0.5 µs, more than the check itself.
  */
 export function fail(message: string): never {
   throw new RaftAssertionError(message);

@@ -2,68 +2,74 @@ import { isJoint, membersOf, sorted } from './configuration.ts';
 import { maxLearners, maxVoters } from './options.ts';
 import type { Configuration, ConfigurationChange, MemberId } from './types.ts';
 
-export interface WrongChange {
+export interface InvalidChange {
   readonly reason: 'learner-required' | 'invalid-change';
   readonly detail: string;
 }
 
 /**
- * What a settled configuration becomes first. When the voters change that is a joint configuration of both sets, also for a single voter: one rule
- * instead of two, and the only one that was ever right for all changes (Raft §6; Ongaro on raft-dev about the other, 2015). Learners and
- * settings touch no majority and are changed at once.
+ * Returns the configuration that results from `change`, or the reason the change is invalid.
+ *
+ * Every change of voters goes through joint consensus (Raft §6), even for a single voter. This avoids a second
+ * algorithm and its known pitfall (Ongaro on raft-dev, 2015). Learners and settings affect no quorum, so they change in
+ * one step.
  */
-export function changed(configuration: Configuration, change: ConfigurationChange): Configuration | WrongChange {
+export function applyChange(configuration: Configuration, change: ConfigurationChange): Configuration | InvalidChange {
   const { addLearners = [], demote = [], leaseReads = configuration.leaseReads, promote = [], remove = [] } = change;
-  const wrong = contradiction(configuration, change);
-  if (wrong !== null) return wrong;
-  const gone = new Set([...demote, ...remove]);
-  const voters = sorted([...configuration.voters.filter((voter) => !gone.has(voter)), ...promote]);
-  const moved = new Set([...promote, ...remove]);
-  const learners = sorted([...configuration.learners.filter((learner) => !moved.has(learner)), ...addLearners]);
-  if (voters.length === 0) return invalid('nobody would vote');
-  if (voters.length > maxVoters) return invalid(`${voters.length} voters are more than ${maxVoters}`);
-  if (learners.length + demote.length > maxLearners) return invalid(`more than ${maxLearners} learners`);
-  const votersChange = promote.length > 0 || (gone.size > 0 && configuration.voters.some((voter) => gone.has(voter)));
+  const error = validateChange(configuration, change);
+  if (error !== null) return error;
+  const losingVote = new Set([...demote, ...remove]);
+  const voters = sorted([...configuration.voters.filter((voter) => !losingVote.has(voter)), ...promote]);
+  const leavingLearners = new Set([...promote, ...remove]);
+  const learners = sorted([
+    ...configuration.learners.filter((learner) => !leavingLearners.has(learner)),
+    ...addLearners,
+  ]);
+  if (voters.length === 0) return invalid('the change would leave no voters');
+  if (voters.length > maxVoters) return invalid(`at most ${maxVoters} voters are allowed, got ${voters.length}`);
+  if (learners.length + demote.length > maxLearners) return invalid(`at most ${maxLearners} learners are allowed`);
+  const votersChange =
+    promote.length > 0 || (losingVote.size > 0 && configuration.voters.some((voter) => losingVote.has(voter)));
   if (!votersChange) return { voters, votersOutgoing: [], learners, learnersNext: [], leaseReads };
-  // Who is demoted votes in the outgoing half for as long as there is one, and nobody is voter and learner at once.
+  // A demoted member votes in the outgoing half and cannot also be a learner, so it waits in `learnersNext`.
   return { voters, votersOutgoing: configuration.voters, learners, learnersNext: sorted(demote), leaseReads };
 }
 
-/** What a joint configuration becomes when it is left. */
-export function left(configuration: Configuration): Configuration {
+/** Returns the configuration that follows a joint one: C_new in Raft §6. */
+export function finalConfiguration(configuration: Configuration): Configuration {
   const learners = sorted([...configuration.learners, ...configuration.learnersNext]);
   return { ...configuration, votersOutgoing: [], learners, learnersNext: [] };
 }
 
-function contradiction(configuration: Configuration, change: ConfigurationChange): WrongChange | null {
+function validateChange(configuration: Configuration, change: ConfigurationChange): InvalidChange | null {
   const { addLearners = [], demote = [], promote = [], remove = [] } = change;
-  if (isJoint(configuration)) return invalid('the last change is not finished');
-  const named = [...addLearners, ...demote, ...promote, ...remove];
-  const twice = named.find((member, at) => named.indexOf(member) !== at);
-  if (twice !== undefined) return invalid(`member ${twice} is named twice`);
-  const noId = named.find((member) => !isMemberId(member));
-  if (noId !== undefined) return invalid(`${noId} is no member id`);
+  if (isJoint(configuration)) return invalid('the previous change is still in progress');
+  const listed = [...addLearners, ...demote, ...promote, ...remove];
+  const duplicate = listed.find((member, at) => listed.indexOf(member) !== at);
+  if (duplicate !== undefined) return invalid(`member ${duplicate} is listed twice`);
+  const invalidId = listed.find((member) => !isMemberId(member));
+  if (invalidId !== undefined) return invalid(`${invalidId} is not a valid member id`);
   const { learners, voters } = configuration;
   const members = membersOf(configuration);
-  const known = addLearners.find((member) => members.includes(member));
-  if (known !== undefined) return invalid(`member ${known} is there already`);
-  const notLearning = promote.find((member) => !learners.includes(member));
-  if (notLearning !== undefined) {
-    if (voters.includes(notLearning)) return invalid(`member ${notLearning} is a voter already`);
-    return { reason: 'learner-required', detail: `member ${notLearning} is no learner: add it as one first` };
+  const existing = addLearners.find((member) => members.includes(member));
+  if (existing !== undefined) return invalid(`member ${existing} already exists`);
+  const nonLearner = promote.find((member) => !learners.includes(member));
+  if (nonLearner !== undefined) {
+    if (voters.includes(nonLearner)) return invalid(`member ${nonLearner} is already a voter`);
+    return { reason: 'learner-required', detail: `member ${nonLearner} must be added as a learner first` };
   }
-  const notVoting = demote.find((member) => !voters.includes(member));
-  if (notVoting !== undefined) return invalid(`member ${notVoting} is no voter`);
+  const nonVoter = demote.find((member) => !voters.includes(member));
+  if (nonVoter !== undefined) return invalid(`member ${nonVoter} is not a voter`);
   const unknown = remove.find((member) => !members.includes(member));
-  if (unknown !== undefined) return invalid(`there is no member ${unknown}`);
+  if (unknown !== undefined) return invalid(`member ${unknown} does not exist`);
   const { leaseReads = configuration.leaseReads } = change;
-  return named.length === 0 && leaseReads === configuration.leaseReads ? invalid('nothing would change') : null;
+  return listed.length === 0 && leaseReads === configuration.leaseReads ? invalid('nothing would change') : null;
 }
 
 function isMemberId(id: MemberId): boolean {
   return Number.isInteger(id) && id > 0 && id < 2 ** 32;
 }
 
-function invalid(detail: string): WrongChange {
+function invalid(detail: string): InvalidChange {
   return { reason: 'invalid-change', detail };
 }

@@ -31,9 +31,9 @@ function historyOf(configuration: Configuration, entries: readonly Entry[] = [])
   return new ConfigurationHistory(boot as BootState);
 }
 
-test('a configuration is in force from where its entry stands, and no earlier', () => {
+test('a configuration takes effect at the index of its entry', () => {
   const history = historyOf(of(1), [entry(5, of(1, 2))]);
-  history.appended(entry(8, of(2)));
+  history.append(entry(8, of(2)));
   assert.deepEqual(
     [3, 4, 5, 7, 8, 9].map((index) => history.at(i(index)).voters),
     [[1], [1], [1, 2], [1, 2], [2], [2]],
@@ -42,29 +42,29 @@ test('a configuration is in force from where its entry stands, and no earlier', 
   assert.equal(history.latestIndex, 8);
 });
 
-test('a tail that is cut takes its configurations along, and the one before is in force again (Raft §6)', () => {
+test('truncation reverts to the previous configuration (Raft §6)', () => {
   const history = historyOf(of(1), [entry(5, of(1, 2)), entry(8, of(2))]);
-  history.truncatedFrom(i(8));
+  history.truncateFrom(i(8));
   assert.deepEqual(history.latest, of(1, 2));
-  history.truncatedFrom(i(4));
+  history.truncateFrom(i(4));
   assert.deepEqual(history.latest, of(1));
 });
 
-test('what the state already contains is not looked for in the log again', () => {
+test('configuration entries covered by the checkpoint are ignored at boot', () => {
   const history = historyOf(of(1, 2), [entry(2, of(9)), entry(3, of(9))]);
   assert.deepEqual(history.latest, of(1, 2));
 });
 
-test('a snapshot brings its own configuration, and nothing of the old log stays (openraft #1808)', () => {
+test('a snapshot replaces the configuration history (openraft #1808)', () => {
   const history = historyOf(of(1), [entry(5, of(1, 2))]);
-  history.replaced(i(20), of(7));
+  history.resetTo(i(20), of(7));
   assert.deepEqual(history.latest, of(7));
   assert.throws(() => history.at(i(19)), /no configuration is known/);
 });
 
-test('what lies before a checkpoint is forgotten, but not what is in force there', () => {
+test('compaction keeps the configuration in effect at the checkpoint and drops older ones', () => {
   const history = historyOf(emptyConfiguration, [entry(5, of(1)), entry(6, of(2)), entry(9, of(3))]);
-  history.forgetBefore(i(7));
+  history.compactTo(i(7));
   assert.deepEqual(history.at(i(7)), of(2));
   assert.throws(() => history.at(i(5)), /no configuration is known/);
 });

@@ -13,7 +13,7 @@ const configurations: fc.Arbitrary<Configuration> = fc.record({
   leaseReads: fc.boolean(),
 });
 
-test('a configuration and what came with it are decoded as they were encoded, wherever their bytes lie', () => {
+test('a configuration and its context round-trip at a nonzero buffer offset', () => {
   fc.assert(
     fc.property(configurations, fc.uint8Array({ maxLength: 50 }), (configuration, context) => {
       const data = encodeConfiguration({ configuration, context });
@@ -26,7 +26,7 @@ test('a configuration and what came with it are decoded as they were encoded, wh
   );
 });
 
-test('the bytes of a configuration stay as they are: they are on disks and wires', () => {
+test('the encoding of a configuration is stable', () => {
   const configuration: Configuration = {
     voters: [1, 2] as MemberId[],
     votersOutgoing: [3] as MemberId[],
@@ -38,7 +38,7 @@ test('the bytes of a configuration stay as they are: they are on disks and wires
   assert.equal(Buffer.from(data).toString('hex'), '0101000200000001000000020001000000030001010203040000aa');
 });
 
-test('a configuration that is cut off, of a later version or with an unknown setting is refused, not guessed', () => {
+test('decoding rejects truncated data, unknown versions and unknown flags', () => {
   const data = encodeConfiguration({ configuration: configurationOf([1, 2, 3] as MemberId[]), context: noContext });
   for (let length = 0; length < data.byteLength; length++)
     assert.throws(() => decodeConfiguration(data.subarray(0, length)), /configuration/);
@@ -46,7 +46,7 @@ test('a configuration that is cut off, of a later version or with an unknown set
   assert.throws(() => decodeConfiguration(Uint8Array.of(1, 2, ...data.subarray(2))), /flags 2/);
 });
 
-test('everybody who receives the log is named once', () => {
+test('membersOf lists each voter and learner once', () => {
   const configuration: Configuration = {
     voters: [1, 2] as MemberId[],
     votersOutgoing: [2, 3] as MemberId[],

@@ -1,22 +1,22 @@
 import { assert } from './assertion.ts';
 import type { Configuration, MemberId } from './types.ts';
 
-/** Data of an entry of kind Configuration: the whole configuration that it puts in force, and what the driver sent along with the change. */
+/** The payload of a Configuration entry. It holds the complete configuration, not a delta. */
 export interface ConfigurationData {
   readonly configuration: Configuration;
   /**
-   * Not core's: what belongs to the members of the change, such as their addresses, in the same entry, so that both take effect
-   * together. Empty in the entry that leaves a joint configuration: what came with the change stands in the one that entered it.
+   * Opaque driver data that takes effect atomically with the change, such as member addresses. Empty in the entry that
+   * leaves a joint configuration.
    */
   readonly context: Uint8Array;
 }
 
 export const noContext: Uint8Array = new Uint8Array(0);
 
-/** Of a member that was not told of any: it waits for a leader to find it. */
+/** The configuration of a joining member, which waits for a leader to contact it. */
 export const emptyConfiguration: Configuration = configurationOf([]);
 
-/** Settled, without learners or leases. */
+/** Returns a non-joint configuration without learners or lease reads. */
 export function configurationOf(voters: readonly MemberId[]): Configuration {
   return { voters: sorted(voters), votersOutgoing: [], learners: [], learnersNext: [], leaseReads: false };
 }
@@ -29,12 +29,12 @@ export function isVoter(configuration: Configuration, member: MemberId): boolean
   return configuration.voters.includes(member) || configuration.votersOutgoing.includes(member);
 }
 
-/** Everyone who counts, each once. */
+/** Returns the union of incoming and outgoing voters. */
 export function votersOf(configuration: Configuration): MemberId[] {
   return [...new Set([...configuration.voters, ...configuration.votersOutgoing])];
 }
 
-/** Everyone who receives the log, each once. */
+/** Returns all voters and learners, without duplicates. */
 export function membersOf(configuration: Configuration): MemberId[] {
   return [...new Set([...votersOf(configuration), ...configuration.learners, ...configuration.learnersNext])];
 }
@@ -43,13 +43,13 @@ export function sorted(members: readonly MemberId[]): MemberId[] {
   return members.toSorted((a, b) => a - b);
 }
 
-// On disk and on the wire, in the data of a Configuration entry; big endian; never changed, only followed by another version:
+// Payload format on disk and on the wire, big endian. Any change requires a new version.
 //
 //     version u8: 1 | flags u8: bit 0 lease reads
 //     voters, outgoing voters, learners, next learners: each count u16, then a u32 for each member
-//     context: all the rest
+//     context: the remaining bytes
 //
-// It has no checksum of its own: entries are protected as such.
+// The entry's checksum covers the payload.
 const version = 1;
 const leaseReadsFlag = 1;
 const listsOffset = 2;
@@ -75,19 +75,19 @@ export function encodeConfiguration({ configuration, context }: ConfigurationDat
   return data;
 }
 
-/** Throws when the data are not what `encodeConfiguration` makes: a member that guessed would count other voters than the others. */
+/** Decodes a payload. Throws on anything unknown, because members must never disagree about who the voters are. */
 export function decodeConfiguration(data: Uint8Array): ConfigurationData {
   const view = new DataView(data.buffer, data.byteOffset, data.byteLength);
-  assert(data.byteLength > listsOffset, `a configuration of ${data.byteLength} bytes`);
-  assert(view.getUint8(0) === version, `a configuration of version ${view.getUint8(0)}, this release knows ${version}`);
+  assert(data.byteLength > listsOffset, `configuration is too short: ${data.byteLength} bytes`);
+  assert(view.getUint8(0) === version, `unsupported configuration version ${view.getUint8(0)}, expected ${version}`);
   const flags = view.getUint8(1);
-  assert((flags & ~leaseReadsFlag) === 0, `a configuration with flags ${flags}, which this release does not know`);
+  assert((flags & ~leaseReadsFlag) === 0, `unsupported configuration flags ${flags}`);
   let at = listsOffset;
   const list = (): MemberId[] => {
-    assert(at + 2 <= data.byteLength, 'a configuration that is cut off');
+    assert(at + 2 <= data.byteLength, 'configuration is truncated');
     const count = view.getUint16(at);
     at += 2;
-    assert(at + 4 * count <= data.byteLength, 'a configuration that is cut off');
+    assert(at + 4 * count <= data.byteLength, 'configuration is truncated');
     const members = Array.from({ length: count }, (_, nth) => view.getUint32(at + 4 * nth) as MemberId);
     at += 4 * count;
     return members;

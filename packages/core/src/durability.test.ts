@@ -3,8 +3,9 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { Durability } from './durability.ts';
 import { RaftLog } from './log.ts';
-import { append, electionMs, entriesOf, Member, messageTo, runsOf } from './member.test-driver.ts';
-import type { AppendAccepted, PromiseMessage, VoteResponse } from './message.ts';
+import type { AppendAccepted, DurableMessage, VoteResponse } from './message.ts';
+import { termRunsOf } from './testing/disk-image.ts';
+import { append, electionMs, entriesOf, Member, messageTo } from './testing/fixtures.ts';
 import type { Acknowledged, HardState, Index, MemberId, PersistJob, Term } from './types.ts';
 
 const i = (index: number): Index => index as Index;
@@ -18,14 +19,14 @@ function logOf(terms: readonly number[]): RaftLog {
     acknowledged,
     base: { index: i(0), term: 0 as Term },
     configuration: { voters: [], votersOutgoing: [], learners: [], learnersNext: [], leaseReads: false },
-    terms: runsOf(entries),
+    terms: termRunsOf(entries),
     tail: i(entries.length),
     entries,
     applied: i(0),
   });
 }
 
-/** A log and its durability, changed together as a member does it. */
+/** A RaftLog and its Durability, updated together as RaftNode does. */
 class Subject {
   readonly log: RaftLog;
   readonly durability: Durability;
@@ -69,13 +70,13 @@ const vote = (to: number, granted: boolean = true): VoteResponse => ({
   granted,
 });
 
-test('with nothing changed there is nothing to write, and promises may leave at once', () => {
+test('with nothing staged there is no job, and messages are not held', () => {
   const { durability, ...subject } = new Subject([1, 1]);
   assert.equal(durability.takeJob(subject.log, { hardState, acknowledged }, 0), null);
   assert.equal(durability.admit(accepted(2)), true);
 });
 
-test('a job holds all that changed since the last one, and names the end of the log', () => {
+test('a job contains all entries staged since the previous job, and the last index', () => {
   const subject = new Subject([1]);
   subject.append(1, 1);
   subject.append(2);
@@ -92,7 +93,7 @@ test('a job holds all that changed since the last one, and names the end of the 
   assert.equal(subject.take(), null);
 });
 
-test('a job that changes only term or vote holds no entry', () => {
+test('a job for a term or vote change contains no entries', () => {
   const subject = new Subject([1, 1]);
   subject.durability.stageHardState();
   const { base } = subject.log;
@@ -107,7 +108,7 @@ test('a job that changes only term or vote holds no entry', () => {
   });
 });
 
-test('a promise waits for what is not taken yet, and for nothing that comes after', () => {
+test('a held message waits for staged writes but not for later ones', () => {
   const subject = new Subject();
   subject.append(1);
   assert.equal(subject.durability.admit(accepted(1)), false);
@@ -118,7 +119,7 @@ test('a promise waits for what is not taken yet, and for nothing that comes afte
   assert.equal(subject.durability.durableIndex, 1);
 });
 
-test('a promise made while a job is on its way waits for that job', () => {
+test('a held message waits for the job in flight', () => {
   const subject = new Subject();
   subject.append(1);
   subject.take();
@@ -138,26 +139,26 @@ test('a report for a later job covers the earlier ones', () => {
   assert.ok(subject.durability.isSettled);
 });
 
-test('a job that was never given out cannot become durable', () => {
-  assert.throws(() => new Subject().durability.persisted(1), /never given out/);
+test('reporting a job that was never issued throws', () => {
+  assert.throws(() => new Subject().durability.persisted(1), /never issued/);
 });
 
-// etcd's async_storage_writes_append_aba_race: the acknowledgement of an overwritten suffix must not vouch for the new one.
-test('a finished job vouches for nothing that a later truncation replaced, at whatever moment it is reported (etcd, ABA race)', () => {
+// Modeled on etcd's async_storage_writes_append_aba_race.
+test('a completed job does not make overwritten indexes durable (etcd, ABA race)', () => {
   const subject = new Subject([1, 1, 1]);
   subject.append(2, 2, 2);
   subject.take();
   subject.replaceFrom(5, 3, 3);
   assert.equal(subject.durability.durableIndex, 3);
   subject.durability.persisted(1);
-  assert.equal(subject.durability.durableIndex, 4, 'entry 4 is as it was; 5 and 6 on the disk are of the old leader');
+  assert.equal(subject.durability.durableIndex, 4, 'entries 5 and 6 on disk are still from the old leader');
   subject.take();
   assert.equal(subject.durability.durableIndex, 4);
   subject.durability.persisted(2);
   assert.equal(subject.durability.durableIndex, 6);
 });
 
-test('there and back again: entries of a first leader, of a second, and of the first index again, three jobs under way (etcd, ABA race)', () => {
+test('an index overwritten by two in-flight jobs is durable only after the last one (etcd, ABA race)', () => {
   const subject = new Subject([1]);
   subject.append(2, 2);
   subject.take();
@@ -173,13 +174,13 @@ test('there and back again: entries of a first leader, of a second, and of the f
   assert.equal(subject.durability.durableIndex, 3);
 });
 
-test('entries replaced on the disk are not durable any more until the replacement is', () => {
+test('truncating durable entries lowers the durable index', () => {
   const subject = new Subject([1, 1, 1]);
   subject.replaceFrom(2, 2);
   assert.equal(subject.durability.durableIndex, 1);
 });
 
-test('durable is what the disk has in common with the log, whatever is written, replaced and reported in between', () => {
+test('the disk matches the log up to the durable index under any interleaving', () => {
   const steps = fc.array(
     fc.oneof(
       fc.record({ append: fc.integer({ min: 1, max: 3 }) }),
@@ -223,7 +224,7 @@ test('durable is what the disk has in common with the log, whatever is written, 
   );
 });
 
-test('of the acknowledgements that wait for one job the highest is enough; those for earlier jobs stay', () => {
+test('only the highest acknowledgement is held for each job', () => {
   const subject = new Subject();
   subject.append(1);
   subject.durability.admit(accepted(1));
@@ -237,7 +238,7 @@ test('of the acknowledgements that wait for one job the highest is enough; those
   );
 });
 
-test('while the disk stalls, what is asked again and again is held once for a job and a receiver', () => {
+test('a stalled disk holds one message per type, receiver and job', () => {
   const subject = new Subject();
   subject.append(1);
   subject.take();
@@ -256,54 +257,54 @@ test('while the disk stalls, what is asked again and again is held once for a jo
   assert.equal(subject.durability.held.length, 4);
 });
 
-test('promises of an older term are dropped', () => {
+test('held messages from an older term are dropped', () => {
   const subject = new Subject();
   subject.append(1);
-  const newer: PromiseMessage = { ...vote(3), term: 2 as Term };
+  const newer: DurableMessage = { ...vote(3), term: 2 as Term };
   for (const message of [accepted(1), newer]) subject.durability.admit(message);
-  subject.durability.dropPromisesBefore(2 as Term);
+  subject.durability.dropMessagesBefore(2 as Term);
   subject.take();
   assert.deepEqual(subject.durability.persisted(1).released, [newer]);
 });
 
 test('a follower acknowledges entries only when they are durable (thesis §10.2.1)', () => {
   const member = new Member();
-  member.hear('append', append(2, 1, [0, 0], [1, 1]));
-  assert.deepEqual(member.said('appendAccepted'), []);
+  member.receive('append', append(2, 1, [0, 0], [1, 1]));
+  assert.deepEqual(member.takeSent('appendAccepted'), []);
   member.persist();
   assert.deepEqual(
-    member.said('appendAccepted').map(({ match }) => match),
+    member.takeSent('appendAccepted').map(({ match }) => match),
     [2],
   );
 });
 
-test('a vote leaves only when it is durable, with its term (Raft §5.2, figure 2)', () => {
+test('a vote is sent only once it and its term are durable (Raft §5.2, figure 2)', () => {
   const member = new Member();
-  member.hear('vote', { from: 2 as MemberId, term: 1 as Term, lastIndex: i(0), lastTerm: 0 as Term });
-  assert.deepEqual(member.said('voteResponse'), []);
+  member.receive('vote', { from: 2 as MemberId, term: 1 as Term, lastIndex: i(0), lastTerm: 0 as Term });
+  assert.deepEqual(member.takeSent('voteResponse'), []);
   member.persist();
   assert.deepEqual(member.disk.hardState, { term: 1, vote: 2, commit: 0 });
-  assert.equal(member.said('voteResponse').length, 1);
+  assert.equal(member.takeSent('voteResponse').length, 1);
 });
 
-test('term and vote are written together: no crash can keep one of them (hashicorp/raft persistVote)', () => {
+test('term and vote are written atomically (hashicorp/raft persistVote)', () => {
   const member = new Member({ term: 1, vote: 3 });
-  member.hear('vote', { from: 2 as MemberId, term: 2 as Term, lastIndex: i(0), lastTerm: 0 as Term });
+  member.receive('vote', { from: 2 as MemberId, term: 2 as Term, lastIndex: i(0), lastTerm: 0 as Term });
   assert.deepEqual(
     member.writes.map((job) => [job.hardState.term, job.hardState.vote]),
     [[2, 2]],
   );
 });
 
-test('term, vote and entries that change together are one write: no disk can have them in another order (openraft io_ordering; nebula #2419)', () => {
+test('term and entries that change together share one write (openraft io_ordering; nebula #2419)', () => {
   const member = new Member({ log: [1] });
-  member.stepAll([
+  member.step(
     { type: 'message', message: messageTo(1, 'append', append(2, 2, [1, 1], [2])) },
     {
       type: 'message',
       message: messageTo(1, 'append', append(3, 3, [1, 1], [3, 3])),
     },
-  ]);
+  );
   assert.equal(member.writes.length, 1);
   assert.equal(member.writes[0]?.hardState.term, 3);
   assert.deepEqual(
@@ -315,30 +316,30 @@ test('term, vote and entries that change together are one write: no disk can hav
   );
 });
 
-test('an acknowledgement that waits when the term moves on never leaves', () => {
+test('a held acknowledgement is dropped when the term advances', () => {
   const member = new Member();
-  member.hear('append', append(2, 1, [0, 0], [1]));
-  member.hear('append', append(3, 2, [0, 0], [2]));
+  member.receive('append', append(2, 1, [0, 0], [1]));
+  member.receive('append', append(3, 2, [0, 0], [2]));
   member.persist(1);
   assert.deepEqual(member.outbox, []);
   member.persist();
   assert.deepEqual(
-    member.said('appendAccepted').map(({ to, term, match }) => [to, term, match]),
+    member.takeSent('appendAccepted').map(({ to, term, match }) => [to, term, match]),
     [[3, 2, 1]],
   );
 });
 
-test('a follower does not acknowledge the new suffix when the write of the old one is reported (etcd, ABA race)', () => {
+test('completing an overwritten write does not acknowledge its replacement (etcd, ABA race)', () => {
   const member = new Member({ log: [1] });
-  member.hear('append', append(2, 2, [1, 1], [2, 2]));
-  member.hear('append', append(3, 3, [1, 1], [3, 3]));
-  member.hear('append', append(3, 3, [3, 3], [], 3));
+  member.receive('append', append(2, 2, [1, 1], [2, 2]));
+  member.receive('append', append(3, 3, [1, 1], [3, 3]));
+  member.receive('append', append(3, 3, [3, 3], [], 3));
   member.persist(1);
-  assert.deepEqual(member.said('appendAccepted'), []);
+  assert.deepEqual(member.takeSent('appendAccepted'), []);
   assert.deepEqual(
     member.committed.map(({ index }) => index),
     [1],
-    '2 and 3 are committed as well, but on this disk they are those of the old leader',
+    "2 and 3 are committed, but the disk still has the old leader's entries",
   );
   member.persist();
   assert.deepEqual(
@@ -347,39 +348,39 @@ test('a follower does not acknowledge the new suffix when the write of the old o
   );
 });
 
-test('what an acknowledgement says is on record in the same write (figure 2)', () => {
+test('an acknowledgement is recorded on disk before it is sent', () => {
   const member = new Member();
-  member.hear('append', append(2, 4, [0, 0], [1, 1]));
+  member.receive('append', append(2, 4, [0, 0], [1, 1]));
   assert.deepEqual(member.writes[0]?.acknowledged, { term: 4, index: 2 });
   member.persist();
-  member.hear('append', append(3, 5, [1, 1]));
+  member.receive('append', append(3, 5, [1, 1]));
   assert.deepEqual(
-    member.said('appendAccepted').map(({ match }) => match),
+    member.takeSent('appendAccepted').map(({ match }) => match),
     [2],
-    'the one before',
+    'only the earlier acknowledgement has been sent',
   );
   member.persist();
   assert.deepEqual(member.disk.acknowledged, { term: 5, index: 1 });
   assert.deepEqual(
-    member.said('appendAccepted').map(({ match }) => match),
+    member.takeSent('appendAccepted').map(({ match }) => match),
     [1],
   );
 });
 
-test('a failed write is final: the member says and does nothing more (fsyncgate)', () => {
+test('a failed write stops the member permanently (fsyncgate)', () => {
   const member = new Member();
-  member.hear('append', append(2, 1, [0, 0], [1]));
+  member.receive('append', append(2, 1, [0, 0], [1]));
   assert.throws(() => member.step({ type: 'persistFailed', reason: 'EIO' }), /EIO/);
   assert.throws(() => member.step({ type: 'tick' }), /EIO/);
   assert.throws(() => member.node.takeOutput(), /EIO/);
 });
 
-test('an index is never given to another entry within one term (NuRaft #274)', () => {
+test('an index is never reused within a term (NuRaft #274)', () => {
   const member = new Member({ voters: [1, 2, 3] });
-  member.lead();
+  member.becomeLeader();
   member.propose(1, 2);
   member.advance(2 * electionMs);
-  assert.equal(member.role, 'follower', 'it stepped down for want of a quorum');
+  assert.equal(member.role, 'follower', 'the leader lost its quorum');
   member.propose(3);
   assert.equal(member.lastIndex, 3);
   assert.deepEqual(

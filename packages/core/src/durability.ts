@@ -1,34 +1,35 @@
 import { fail } from './assertion.ts';
 import type { RaftLog } from './log.ts';
-import type { PromiseMessage } from './message.ts';
+import type { DurableMessage } from './message.ts';
 import type { Index, Millis, PersistJob, PersistSequence, SnapshotMeta, Term } from './types.ts';
 
 interface JobInFlight {
   readonly sequence: PersistSequence;
-  /** The last entry that this job makes durable; lowered when a later truncation overwrites what it holds. */
+  /** The last entry this job makes durable. Lowered if a later truncation overwrites some of its entries. */
   lastIndex: Index;
   readonly since: Millis;
   readonly snapshot: SnapshotMeta | null;
 }
 
-/** What rides along with every job. */
-type Along = Pick<PersistJob, 'hardState' | 'acknowledged'>;
+/** The fields written with every job. */
+type JobMetadata = Pick<PersistJob, 'hardState' | 'acknowledged'>;
 
-interface HeldPromise {
+interface HeldMessage {
   readonly after: PersistSequence;
-  readonly message: PromiseMessage;
+  readonly message: DurableMessage;
 }
 
 /**
- * What is on this member's disk, what is on its way there, and what must not be said before it has arrived.
+ * Tracks which writes are staged, in flight and durable, and holds back votes and acknowledgements until the state they
+ * report is on disk.
  *
- * Completions of jobs that hold overwritten entries are the trap here (etcd's "ABA race", openraft #1960): job 7 carries entries
- * 4..6 of an old leader; before it finishes, a new leader replaces 5 and 6 in job 8. When 7 is reported, only 4 is known
- * to be durable: a truncation lowers what every unfinished job can vouch for.
+ * A job can complete after its entries were overwritten (etcd's "ABA race", openraft #1960). Suppose job 7 carries
+ * entries 4..6, and a new leader replaces 5 and 6 in job 8. When job 7 completes, only entry 4 is durable. A truncation
+ * therefore lowers the `lastIndex` of in-flight jobs.
  */
 export class Durability {
   readonly #inFlight: JobInFlight[] = [];
-  #held: HeldPromise[] = [];
+  #held: HeldMessage[] = [];
   #nextSequence: PersistSequence = 1;
   #durableIndex: Index;
   #stagedFrom: Index | null = null;
@@ -39,27 +40,27 @@ export class Durability {
     this.#durableIndex = durableIndex;
   }
 
-  /** The log up to here is on this member's disk. */
+  /** The highest index up to which the log on disk matches the log in memory. */
   get durableIndex(): Index {
     return this.#durableIndex;
   }
 
-  /** Nothing waits to be written and nothing is being written. */
+  /** Whether no write is staged or in flight. */
   get isSettled(): boolean {
     return this.#inFlight.length === 0 && !this.#isStaged;
   }
 
-  /** When the oldest job that is not durable yet was given out; null when there is none. */
+  /** When the oldest in-flight job was issued, or null if there is none. */
   get waitingSince(): Millis | null {
     return this.#inFlight[0]?.since ?? null;
   }
 
-  /** A snapshot replaces the log and is not durable yet. */
+  /** Whether a snapshot has replaced the log in memory but is not durable yet. */
   get isInstalling(): boolean {
     return this.#stagedSnapshot !== null || this.#inFlight.some((job) => job.snapshot !== null);
   }
 
-  get held(): readonly HeldPromise[] {
+  get held(): readonly HeldMessage[] {
     return this.#held;
   }
 
@@ -67,27 +68,27 @@ export class Durability {
     return this.#hardStateStaged || this.#stagedFrom !== null || this.#stagedSnapshot !== null;
   }
 
-  /** Term or vote changed. The commit index alone is no reason to write: it rides along. */
+  /** Stages a changed term or vote. The commit index is included in every job but never triggers one. */
   stageHardState(): void {
     this.#hardStateStaged = true;
   }
 
-  /** The log changed from `index` on: entries were appended, and what stood there before was replaced. */
+  /** Stages the entries from `index` on, which replace any previous entries at those indexes. */
   stageEntries(index: Index): void {
     this.#stagedFrom = Math.min(index, this.#stagedFrom ?? index) as Index;
-    this.#vouchOnlyTo((index - 1) as Index);
+    this.#invalidateAfter((index - 1) as Index);
   }
 
-  /** The log is replaced by a snapshot. What is on disk is equal to it only as far as `common`. */
+  /** Stages a snapshot that replaces the log. The log on disk is known to agree with it only up to `common`. */
   stageSnapshot(snapshot: SnapshotMeta, common: Index): void {
     this.#stagedSnapshot = snapshot;
     this.#stagedFrom = null;
-    this.#vouchOnlyTo(common);
+    this.#invalidateAfter(common);
   }
 
-  #vouchOnlyTo(index: Index): void {
+  #invalidateAfter(index: Index): void {
     if (this.#durableIndex > index) this.#durableIndex = index;
-    // What jobs vouch for never falls from one to the next, so that an append, which lowers nothing, looks at one job.
+    // `lastIndex` never decreases along the queue, so a plain append inspects only the newest job.
     for (let at = this.#inFlight.length - 1; at >= 0; at--) {
       const job = this.#inFlight[at];
       if (job === undefined || job.lastIndex <= index) break;
@@ -95,47 +96,47 @@ export class Durability {
     }
   }
 
-  /** True when `message` may be sent at once; otherwise it comes out of `persisted` when everything it promises is durable. */
-  admit(message: PromiseMessage): boolean {
+  /** Returns true if `message` may be sent now. Otherwise holds it until `persisted` covers all pending writes. */
+  admit(message: DurableMessage): boolean {
     const after = this.#isStaged ? this.#nextSequence : this.#inFlight.at(-1)?.sequence;
     if (after === undefined) return true;
-    // One of a kind is enough for a receiver and a job, however often it asks while the disk stalls. Those that wait for earlier jobs
-    // stay: if each new one replaced them, under load none would ever leave.
-    const same = this.#held.findIndex((held) => held.after === after && saysTheSame(held.message, message));
+    // Keep one message per type, receiver and job, which bounds the queue while the disk stalls. Messages held for
+    // earlier jobs must stay: if each new message replaced them, none would ever be sent under load.
+    const same = this.#held.findIndex((held) => held.after === after && hasSameTypeAndReceiver(held.message, message));
     if (same === -1) this.#held.push({ after, message });
-    else if (!isWeaker(message, this.#held[same]?.message)) this.#held[same] = { after, message };
+    else if (!isSuperseded(message, this.#held[same]?.message)) this.#held[same] = { after, message };
     return false;
   }
 
-  /** A promise of an older term is of no use to anybody, and does not describe what the disk will hold. */
-  dropPromisesBefore(term: Term): void {
+  /** Drops held messages from earlier terms. They no longer describe what the disk will contain. */
+  dropMessagesBefore(term: Term): void {
     this.#held = this.#held.filter(({ message }) => message.term >= term);
   }
 
-  /** A campaign that is over asks for nothing more: the log that it stood with may be another one by the time the request would leave. */
+  /** Drops the held vote requests of an ended campaign. The log they describe may change before they are sent. */
   dropVoteRequests(): void {
     this.#held = this.#held.filter(({ message }) => message.type !== 'vote');
   }
 
-  takeJob(log: RaftLog, along: Along, now: Millis): PersistJob | null {
+  takeJob(log: RaftLog, metadata: JobMetadata, now: Millis): PersistJob | null {
     if (!this.#isStaged) return null;
     const entries = this.#stagedFrom === null ? [] : log.slice(this.#stagedFrom, Number.POSITIVE_INFINITY);
-    if (entries === null) fail(`entries from ${this.#stagedFrom} left memory before they were durable`);
+    if (entries === null) fail(`entries from ${this.#stagedFrom} were evicted before they were durable`);
     const sequence = this.#nextSequence++;
     const snapshot = this.#stagedSnapshot;
     this.#inFlight.push({ sequence, lastIndex: log.lastIndex, since: now, snapshot });
     this.#stagedFrom = null;
     this.#stagedSnapshot = null;
     this.#hardStateStaged = false;
-    return { sequence, ...along, snapshot, base: log.base, entries, tail: log.lastIndex };
+    return { sequence, ...metadata, snapshot, base: log.base, entries, tail: log.lastIndex };
   }
 
-  /** All jobs up to `sequence` are durable: the promises that may leave now, and the snapshot that has become this member's state. */
+  /** Marks all jobs up to `sequence` durable. Returns the messages this releases and any snapshot it installs. */
   persisted(sequence: PersistSequence): {
-    readonly released: PromiseMessage[];
+    readonly released: DurableMessage[];
     readonly installed: SnapshotMeta | null;
   } {
-    if (sequence >= this.#nextSequence) fail(`job ${sequence} was reported durable but never given out`);
+    if (sequence >= this.#nextSequence) fail(`job ${sequence} was reported durable but never issued`);
     let installed: SnapshotMeta | null = null;
     while (this.#inFlight[0] !== undefined && this.#inFlight[0].sequence <= sequence) {
       const job = this.#inFlight.shift();
@@ -149,11 +150,11 @@ export class Durability {
   }
 }
 
-function saysTheSame(one: PromiseMessage, other: PromiseMessage): boolean {
+function hasSameTypeAndReceiver(one: DurableMessage, other: DurableMessage): boolean {
   return one.type === other.type && one.to === other.to;
 }
 
-/** The highest acknowledgement says everything that the others say; of anything else the newest counts. */
-function isWeaker(message: PromiseMessage, held: PromiseMessage | undefined): boolean {
+/** Returns whether `held` acknowledges more than `message`. For other message types, the newest always wins. */
+function isSuperseded(message: DurableMessage, held: DurableMessage | undefined): boolean {
   return message.type === 'appendAccepted' && held?.type === 'appendAccepted' && message.match < held.match;
 }

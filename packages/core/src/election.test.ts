@@ -1,25 +1,25 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { append, Cluster, electionMs, Member } from './member.test-driver.ts';
+import { append, Cluster, electionMs, Member } from './testing/fixtures.ts';
 import type { Index, MemberId, Term } from './types.ts';
 
 const t = (term: number): Term => term as Term;
 const i = (index: number): Index => index as Index;
 const m = (member: number): MemberId => member as MemberId;
 
-/** A log end as a request for votes names it. */
+/** Builds the last-entry fields of a vote request. */
 const end = (lastIndex: number, lastTerm: number): { lastIndex: Index; lastTerm: Term } => ({
   lastIndex: i(lastIndex),
   lastTerm: t(lastTerm),
 });
 
-/** A member whose pre-campaign was granted, so that it stands in the next term; its term and vote are not on its disk yet. */
+/** Returns a member that has just won its pre-vote. Its new term and vote are not durable yet. */
 function candidate(setup: ConstructorParameters<typeof Member>[0] = {}): Member {
   const member = new Member(setup);
   member.campaign();
   for (const from of [2, 3])
     if (member.role === 'pre-candidate')
-      member.hear('preVoteResponse', {
+      member.receive('preVoteResponse', {
         from: m(from),
         term: t(member.term),
         campaignTerm: t(member.term + 1),
@@ -28,13 +28,13 @@ function candidate(setup: ConstructorParameters<typeof Member>[0] = {}): Member 
   return member;
 }
 
-test('members begin as followers, of nobody (Raft §5.2)', () => {
+test('a member starts as a follower without a leader (Raft §5.2)', () => {
   const member = new Member();
   assert.equal(member.role, 'follower');
   assert.equal(member.leader, null);
 });
 
-test('a follower that hears of no leader for an election timeout begins to campaign (Raft §5.2)', () => {
+test('a follower campaigns after an election timeout without a leader (Raft §5.2)', () => {
   const member = new Member();
   member.advance(electionMs - 1);
   assert.equal(member.role, 'follower');
@@ -42,18 +42,18 @@ test('a follower that hears of no leader for an election timeout begins to campa
   assert.equal(member.role, 'pre-candidate');
 });
 
-test('heartbeats and appends of the leader keep a follower following (Raft §5.2)', () => {
+test('heartbeats and appends reset the election timer (Raft §5.2)', () => {
   const member = new Member({ term: 1 });
   for (let round = 0; round < 10; round++) {
     member.advance(electionMs - 1);
-    if (round % 2 === 0) member.hear('heartbeat', { from: m(2), term: t(1), commit: i(0), readSequence: 0 });
-    else member.hear('append', append(2, 1, [0, 0]));
+    if (round % 2 === 0) member.receive('heartbeat', { from: m(2), term: t(1), commit: i(0), readSequence: 0 });
+    else member.receive('append', append(2, 1, [0, 0]));
   }
   assert.equal(member.role, 'follower');
   assert.equal(member.leader, 2);
 });
 
-test('election timeouts are spread between one and two times electionMs, and drawn anew for each campaign (Raft §5.2)', () => {
+test('each campaign draws a new timeout between one and two times electionMs (Raft §5.2)', () => {
   const draws = [0, 0.999, 0.5, 0.25, 0.75, 0.1];
   let next = 0;
   const member = new Member({ random: () => draws[next++ % draws.length] as number });
@@ -67,13 +67,13 @@ test('election timeouts are spread between one and two times electionMs, and dra
   assert.ok(timeouts.size > 1);
 });
 
-test('a candidate increments its term, votes for itself and asks all others for their votes (Raft §5.2)', () => {
+test('a candidate increments its term, votes for itself and requests votes from all peers (Raft §5.2)', () => {
   const member = candidate({ term: 4, log: [1, 4] });
   member.persist();
   assert.equal(member.term, 5);
   assert.equal(member.vote, 1);
   assert.deepEqual(
-    member.said('vote').map(({ to, term, lastIndex, lastTerm }) => [to, term, lastIndex, lastTerm]),
+    member.takeSent('vote').map(({ to, term, lastIndex, lastTerm }) => [to, term, lastIndex, lastTerm]),
     [
       [2, 5, 2, 4],
       [3, 5, 2, 4],
@@ -81,13 +81,13 @@ test('a candidate increments its term, votes for itself and asks all others for 
   );
 });
 
-test('a candidate with the votes of a majority leads, and says so to all at once (Raft §5.2)', () => {
+test('a candidate with a majority becomes leader and sends heartbeats immediately (Raft §5.2)', () => {
   const member = candidate();
   member.persist();
-  member.hear('voteResponse', { from: m(3), term: t(1), granted: true });
+  member.receive('voteResponse', { from: m(3), term: t(1), granted: true });
   assert.equal(member.role, 'leader');
   assert.deepEqual(
-    member.said('heartbeat').map(({ to }) => to),
+    member.takeSent('heartbeat').map(({ to }) => to),
     [2, 3],
   );
 });
@@ -100,42 +100,42 @@ for (const [members, needed] of [
   [5, 2],
   [7, 3],
 ] as const) {
-  test(`of ${members} members a candidate needs ${needed} other votes, each counted once (Raft §5.2)`, () => {
+  test(`a candidate in a cluster of ${members} needs votes from ${needed} distinct peers (Raft §5.2)`, () => {
     const voters = Array.from({ length: members }, (_, at) => at + 1);
     const member = new Member({ voters });
     member.campaign();
     for (const from of voters.slice(1))
-      member.hear('preVoteResponse', { from: m(from), term: t(0), campaignTerm: t(1), granted: true });
+      member.receive('preVoteResponse', { from: m(from), term: t(0), campaignTerm: t(1), granted: true });
     member.persist();
     for (let vote = 0; vote < needed; vote++) {
       assert.equal(member.role, 'candidate');
       for (let repeated = 0; repeated < 3; repeated++)
-        member.hear('voteResponse', { from: m(2 + vote), term: t(1), granted: true });
+        member.receive('voteResponse', { from: m(2 + vote), term: t(1), granted: true });
     }
     assert.equal(member.role, 'leader');
   });
 }
 
-test('a candidate that a majority refuses gives up until its next timeout (Raft §5.2)', () => {
+test('a candidate rejected by a majority becomes a follower (Raft §5.2)', () => {
   const member = candidate();
   member.persist();
-  for (const from of [2, 3]) member.hear('voteResponse', { from: m(from), term: t(1), granted: false });
+  for (const from of [2, 3]) member.receive('voteResponse', { from: m(from), term: t(1), granted: false });
   assert.equal(member.role, 'follower');
 });
 
-test('a candidate that hears from a leader of its term follows it (Raft §5.2)', () => {
+test('a candidate follows a leader of the same term (Raft §5.2)', () => {
   for (const kind of ['append', 'heartbeat'] as const) {
     const member = candidate();
-    if (kind === 'append') member.hear('append', append(2, 1, [0, 0]));
-    else member.hear('heartbeat', { from: m(2), term: t(1), commit: i(0), readSequence: 0 });
+    if (kind === 'append') member.receive('append', append(2, 1, [0, 0]));
+    else member.receive('heartbeat', { from: m(2), term: t(1), commit: i(0), readSequence: 0 });
     assert.equal(member.role, 'follower');
     assert.equal(member.leader, 2);
   }
 });
 
-test('a candidate ignores a leader of an older term and stays one (Raft §5.2)', () => {
+test('a candidate does not follow a leader of an older term (Raft §5.2)', () => {
   const member = candidate({ term: 4 });
-  member.hear('append', append(2, 4, [0, 0]));
+  member.receive('append', append(2, 4, [0, 0]));
   assert.equal(member.role, 'candidate');
 });
 
@@ -144,52 +144,52 @@ test('a candidate that wins no majority within a timeout campaigns again (Raft �
   member.persist();
   member.advance(electionMs);
   assert.equal(member.role, 'pre-candidate');
-  member.hear('preVoteResponse', { from: m(2), term: t(1), campaignTerm: t(2), granted: true });
+  member.receive('preVoteResponse', { from: m(2), term: t(1), campaignTerm: t(2), granted: true });
   assert.equal(member.term, 2);
 });
 
 test('a member votes for at most one candidate in a term, first come first served (Raft §5.2)', () => {
   const member = new Member();
-  member.hear('vote', { from: m(2), term: t(1), ...end(0, 0) });
-  member.hear('vote', { from: m(3), term: t(1), ...end(9, 1) });
-  member.hear('vote', { from: m(2), term: t(1), ...end(0, 0) });
+  member.receive('vote', { from: m(2), term: t(1), ...end(0, 0) });
+  member.receive('vote', { from: m(3), term: t(1), ...end(9, 1) });
+  member.receive('vote', { from: m(2), term: t(1), ...end(0, 0) });
   member.persist();
   assert.deepEqual(
-    new Set(member.said('voteResponse').map(({ to, granted }) => `${to} ${granted}`)),
+    new Set(member.takeSent('voteResponse').map(({ to, granted }) => `${to} ${granted}`)),
     new Set(['2 true', '3 false']),
   );
 });
 
-test('a vote survives a restart: the other candidate of the term is refused (Raft §5.2)', () => {
+test('a vote survives a restart (Raft §5.2)', () => {
   const member = new Member();
-  member.hear('vote', { from: m(2), term: t(1), ...end(0, 0) });
+  member.receive('vote', { from: m(2), term: t(1), ...end(0, 0) });
   member.persist();
   member.restart();
-  member.hear('vote', { from: m(3), term: t(1), ...end(0, 0) });
+  member.receive('vote', { from: m(3), term: t(1), ...end(0, 0) });
   member.persist();
   assert.deepEqual(
-    member.said('voteResponse').map(({ to, granted }) => [to, granted]),
+    member.takeSent('voteResponse').map(({ to, granted }) => [to, granted]),
     [[3, false]],
   );
 });
 
-test('stepping down keeps the vote of the term: only a larger term clears it (redpanda, PR #14)', () => {
+test('stepping down keeps the vote, and only a higher term clears it (redpanda, PR #14)', () => {
   const member = candidate();
   member.persist();
-  member.hear('append', append(2, 1, [0, 0]));
+  member.receive('append', append(2, 1, [0, 0]));
   assert.equal(member.vote, 1);
-  member.hear('append', append(2, 2, [0, 0]));
+  member.receive('append', append(2, 2, [0, 0]));
   assert.equal(member.vote, null);
 });
 
-test('a member that follows a leader of the term votes for nobody else in it', () => {
+test('a member that knows the leader of a term grants no vote in that term', () => {
   const member = new Member();
-  member.hear('append', append(2, 1, [0, 0]));
+  member.receive('append', append(2, 1, [0, 0]));
   member.persist();
   member.now += 3 * electionMs;
-  member.hear('vote', { from: m(3), term: t(1), ...end(9, 1) });
+  member.receive('vote', { from: m(3), term: t(1), ...end(9, 1) });
   assert.deepEqual(
-    member.said('voteResponse').map(({ granted }) => granted),
+    member.takeSent('voteResponse').map(({ granted }) => granted),
     [false],
   );
 });
@@ -204,50 +204,50 @@ for (const [log, lastIndex, lastTerm, granted] of [
   [[1, 2], 9, 1, false],
   [[], 0, 0, true],
 ] as const) {
-  const verb = granted ? 'gets' : 'gets no';
-  test(`a candidate whose log ends at ${lastIndex} in term ${lastTerm} ${verb} vote of a log of terms [${log.join(' ')}] (Raft §5.4.1)`, () => {
+  const verb = granted ? 'accepts' : 'rejects';
+  test(`log [${log.join(' ')}] ${verb} a candidate at index ${lastIndex}, term ${lastTerm} (Raft §5.4.1)`, () => {
     for (const type of ['vote', 'preVote'] as const) {
       const member = new Member({ log, term: 3 });
-      if (type === 'vote') member.hear(type, { from: m(2), term: t(4), ...end(lastIndex, lastTerm) });
-      else member.hear(type, { from: m(2), term: t(3), campaignTerm: t(4), ...end(lastIndex, lastTerm) });
+      if (type === 'vote') member.receive(type, { from: m(2), term: t(4), ...end(lastIndex, lastTerm) });
+      else member.receive(type, { from: m(2), term: t(3), campaignTerm: t(4), ...end(lastIndex, lastTerm) });
       member.persist();
-      const answers = [...member.said('voteResponse'), ...member.said('preVoteResponse')];
+      const responses = [...member.takeSent('voteResponse'), ...member.takeSent('preVoteResponse')];
       assert.deepEqual(
-        answers.map((answer) => answer.granted),
+        responses.map((response) => response.granted),
         [granted],
       );
     }
   });
 }
 
-test('a member that hears a leader answers no request for votes, and keeps its term (thesis §4.2.3)', () => {
+test('a follower with a live leader ignores vote requests and keeps its term (thesis §4.2.3)', () => {
   const member = new Member({ term: 1 });
-  member.hear('heartbeat', { from: m(2), term: t(1), commit: i(0), readSequence: 0 });
+  member.receive('heartbeat', { from: m(2), term: t(1), commit: i(0), readSequence: 0 });
   member.outbox = [];
   member.advance(electionMs - 1);
-  member.hear('vote', { from: m(3), term: t(9), ...end(9, 9) });
-  member.hear('preVote', { from: m(3), term: t(8), campaignTerm: t(9), ...end(9, 9) });
+  member.receive('vote', { from: m(3), term: t(9), ...end(9, 9) });
+  member.receive('preVote', { from: m(3), term: t(8), campaignTerm: t(9), ...end(9, 9) });
   assert.equal(member.term, 1);
   assert.deepEqual(member.outbox, []);
 });
 
-test('a leader that hears a majority is not voted out by a member that cannot hear it (thesis §4.2.3)', () => {
+test('a leader ignores vote requests from a higher term (thesis §4.2.3)', () => {
   const member = new Member();
-  member.lead();
-  member.hear('vote', { from: m(3), term: t(9), ...end(9, 9) });
+  member.becomeLeader();
+  member.receive('vote', { from: m(3), term: t(9), ...end(9, 9) });
   assert.equal(member.role, 'leader');
 });
 
-test('a member that has not heard of a leader for an election time votes again (thesis §4.2.3)', () => {
+test('a follower grants votes again after an election timeout without a leader (thesis §4.2.3)', () => {
   const member = new Member({ term: 1, random: () => 0.9 });
-  member.hear('heartbeat', { from: m(2), term: t(1), commit: i(0), readSequence: 0 });
+  member.receive('heartbeat', { from: m(2), term: t(1), commit: i(0), readSequence: 0 });
   member.advance(electionMs);
   assert.equal(member.role, 'follower', 'its own timeout is later');
-  member.hear('vote', { from: m(3), term: t(2), ...end(0, 0) });
+  member.receive('vote', { from: m(3), term: t(2), ...end(0, 0) });
   assert.equal(member.vote, 3);
 });
 
-test('a member with a higher term that was cut off comes back: the leader hears of its term and a new one is elected (etcd #8501)', () => {
+test('a partitioned member with a higher term can rejoin the cluster (etcd #8501)', () => {
   const cluster = new Cluster([{}, {}, { term: 9 }]);
   cluster.isolate(3);
   cluster.elect(1);
@@ -262,19 +262,19 @@ test('a member with a higher term that was cut off comes back: the leader hears 
   assert.ok((leaders[0]?.term ?? 0) >= 9);
 });
 
-test('a candidate asks for votes only when term, vote and the end of its log are durable (thesis §10.2.1; raft-rs)', () => {
+test('a candidate requests votes only once its term, vote and log are durable (thesis §10.2.1; raft-rs)', () => {
   const member = candidate();
-  assert.deepEqual(member.said('vote'), []);
+  assert.deepEqual(member.takeSent('vote'), []);
   member.persist();
-  assert.equal(member.said('vote').length, 2);
+  assert.equal(member.takeSent('vote').length, 2);
 });
 
 test('a candidate counts its own vote only when it is durable (thesis §10.2.1)', () => {
   const member = new Member({ voters: [1, 2, 3, 4, 5] });
   member.campaign();
   for (const from of [2, 3])
-    member.hear('preVoteResponse', { from: m(from), term: t(0), campaignTerm: t(1), granted: true });
-  for (const from of [2, 3]) member.hear('voteResponse', { from: m(from), term: t(1), granted: true });
+    member.receive('preVoteResponse', { from: m(from), term: t(0), campaignTerm: t(1), granted: true });
+  for (const from of [2, 3]) member.receive('voteResponse', { from: m(from), term: t(1), granted: true });
   assert.equal(member.role, 'candidate');
   member.persist();
   assert.equal(member.role, 'leader');
@@ -288,7 +288,7 @@ test('a single member elects itself, but not before its vote is durable', () => 
   assert.equal(member.role, 'leader');
 });
 
-test('who votes alone stands at once, unless a lease of somebody who has left may still run', () => {
+test('a sole voter campaigns immediately unless lease reads are on', () => {
   for (const leaseReads of [false, true]) {
     const member = new Member({ voters: [1], leaseReads });
     member.advance(0);
@@ -296,24 +296,24 @@ test('who votes alone stands at once, unless a lease of somebody who has left ma
   }
 });
 
-test('a campaign that is over asks for nothing: its requests are dropped with it (thesis §10.2.1)', () => {
+test('held vote requests are dropped when the campaign ends (thesis §10.2.1)', () => {
   const member = candidate();
-  member.hear('append', append(2, 1, [0, 0], [1]));
+  member.receive('append', append(2, 1, [0, 0], [1]));
   member.persist();
-  assert.deepEqual(member.said('vote'), []);
+  assert.deepEqual(member.takeSent('vote'), []);
 });
 
-test('grants for a campaign of an earlier life elect nobody: the restarted member is no candidate in that term', () => {
+test('votes for a campaign from before a restart are ignored', () => {
   const member = candidate();
   member.persist();
   member.restart();
-  for (const from of [2, 3]) member.hear('voteResponse', { from: m(from), term: t(1), granted: true });
+  for (const from of [2, 3]) member.receive('voteResponse', { from: m(from), term: t(1), granted: true });
   assert.equal(member.role, 'follower');
 });
 
-test('a member whose disk has not taken its last write yet does not campaign (cowsql: StayFollowerIfPersistingEntries)', () => {
+test('a member with a write in flight does not campaign (cowsql: StayFollowerIfPersistingEntries)', () => {
   const member = new Member();
-  member.hear('append', append(2, 1, [0, 0], [1]));
+  member.receive('append', append(2, 1, [0, 0], [1]));
   member.advance(3 * electionMs);
   assert.equal(member.role, 'follower');
   member.persist();
@@ -321,9 +321,9 @@ test('a member whose disk has not taken its last write yet does not campaign (co
   assert.equal(member.role, 'pre-candidate');
 });
 
-test('a member whose disk stalls does not go on naming a leader that it has not heard of for an election timeout', () => {
+test('a member with a stalled disk still forgets a silent leader', () => {
   const member = new Member();
-  member.hear('append', append(2, 1, [0, 0], [1]));
+  member.receive('append', append(2, 1, [0, 0], [1]));
   member.read(1);
   member.advance(3 * electionMs);
   assert.equal(member.leader, null);
@@ -333,16 +333,16 @@ test('a member whose disk stalls does not go on naming a leader that it has not 
   );
 });
 
-test('a candidate whose disk is slow stays one until its request can leave', () => {
+test('a candidate with a slow disk keeps its term until its vote requests are sent', () => {
   const member = candidate();
   member.advance(3 * electionMs);
   assert.equal(member.role, 'candidate');
   assert.equal(member.term, 1);
   member.persist();
-  assert.equal(member.said('vote').length, 2);
+  assert.equal(member.takeSent('vote').length, 2);
 });
 
-test('a learner neither times out into a campaign nor is talked into one', () => {
+test('a learner never campaigns', () => {
   const member = new Member({ voters: [2, 3], learners: [1] });
   member.advance(3 * electionMs);
   member.campaign();

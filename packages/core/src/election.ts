@@ -3,34 +3,42 @@ import { becomeLeader } from './leader.ts';
 import type { PreVote, PreVoteResponse, TimeoutNow, Vote, VoteResponse } from './message.ts';
 import { integerBetween } from './prng.ts';
 import { tally } from './quorum.ts';
-import { changeRole, follow, hearFromLeader, promise, type Raft, resetElectionTimer, send } from './raft.ts';
+import {
+  becomeFollower,
+  changeRole,
+  type Raft,
+  recordLeaderContact,
+  resetElectionTimer,
+  send,
+  sendWhenDurable,
+} from './raft.ts';
 import type { MemberId, Term } from './types.ts';
 
-/** No leader was heard of for an election timeout, or a campaign found no majority within one. */
+/** Handles an election timeout that passed without contact from a leader or a result from a campaign. */
 export function electionTimeout(raft: Raft): void {
-  if (mayStand(raft) && isFit(raft)) preCampaign(raft);
-  // Nobody leads any more as far as this member can tell: it must not go on sending readers there.
+  if (mayCampaign(raft) && isReadyToLead(raft)) preCampaign(raft);
+  // Forget the silent leader, so that reads are no longer forwarded to it.
   else if (raft.leader !== null) changeRole(raft, 'follower', null);
   else resetElectionTimer(raft);
 }
 
 /**
- * A member that its last configuration leaves out stands as long as that one may not be committed: it can be the only one whose log
- * is long enough to win, and without it nobody would ever commit what leaves it out (thesis §4.2.2). It does not count itself.
+ * Returns whether this member is eligible to campaign. A removed voter stays eligible until it knows its removal is
+ * committed, because it may have the only log that can win (thesis §4.2.2). Its own vote does not count.
  */
-function mayStand({ configurations, log, options }: Raft): boolean {
+function mayCampaign({ configurations, log, options }: Raft): boolean {
   return configurations.from(log.committed).some((configuration) => isVoter(configuration, options.id));
 }
 
 /**
- * A member whose disk has not taken its last job yet would win an election only to stall the cluster (cowsql), and so would one that still
- * loads the state of a snapshot: it could answer nobody before it has it. Both pass, or the process ends.
+ * Returns whether this member could serve as leader now. With a write stuck on its disk (as seen in cowsql) or a
+ * snapshot still being restored, it would win the election only to stall the cluster.
  */
-function isFit(raft: Raft): boolean {
+function isReadyToLead(raft: Raft): boolean {
   return raft.durability.isSettled && raft.restoring === null;
 }
 
-/** Asks whether a campaign could be won, before beginning a term: a member that is cut off does not drive terms up (thesis §9.6). */
+/** Starts a pre-vote, which keeps a partitioned member from inflating the term (thesis §9.6). */
 export function preCampaign(raft: Raft): void {
   changeRole(raft, 'pre-candidate', null);
   raft.votes.set(raft.options.id, true);
@@ -38,58 +46,58 @@ export function preCampaign(raft: Raft): void {
     campaign(raft, false);
     return;
   }
-  askBefore(raft, false);
+  requestPreVotes(raft, false);
 }
 
-function askBefore(raft: Raft, transfer: boolean): void {
-  const asked = { from: raft.options.id, term: raft.term, campaignTerm: nextTerm(raft), ...logEnd(raft), transfer };
-  for (const to of othersThatVote(raft)) send(raft, { type: 'preVote', to, ...asked });
+function requestPreVotes(raft: Raft, transfer: boolean): void {
+  const request = { from: raft.options.id, term: raft.term, campaignTerm: nextTerm(raft), ...logEnd(raft), transfer };
+  for (const to of otherVoters(raft)) send(raft, { type: 'preVote', to, ...request });
 }
 
-/** Raft §5.2. Both the vote for itself and the requests wait until term and vote are durable. */
+/** Starts an election (Raft §5.2). The self-vote and the requests are held until term and vote are durable. */
 function campaign(raft: Raft, transfer: boolean): void {
   raft.term = nextTerm(raft);
   raft.vote = raft.options.id;
   raft.durability.stageHardState();
-  raft.durability.dropPromisesBefore(raft.term);
+  raft.durability.dropMessagesBefore(raft.term);
   changeRole(raft, 'candidate', null);
-  const own = { from: raft.options.id, term: raft.term } as const;
-  promise(raft, { type: 'voteResponse', ...own, to: raft.options.id, granted: true });
-  for (const to of othersThatVote(raft)) promise(raft, { type: 'vote', ...own, to, ...logEnd(raft), transfer });
+  const envelope = { from: raft.options.id, term: raft.term } as const;
+  sendWhenDurable(raft, { type: 'voteResponse', ...envelope, to: raft.options.id, granted: true });
+  for (const to of otherVoters(raft))
+    sendWhenDurable(raft, { type: 'vote', ...envelope, to, ...logEnd(raft), transfer });
+}
+
+/** Handles the `campaign` input. With lease reads on, the leader's lease forbids even a vote for oneself. */
+export function campaignNow(raft: Raft): void {
+  if (raft.role === 'leader' || !mayCampaign(raft) || raft.restoring !== null) return;
+  if (!raft.configuration.leaseReads || !hasLiveLeader(raft)) preCampaign(raft);
 }
 
 /**
- * The operator, or a test, wants this member to stand. With leases on it has promised the leader it heard not to vote for anybody,
- * itself included.
- */
-export function standForElection(raft: Raft): void {
-  if (raft.role === 'leader' || !mayStand(raft) || raft.restoring !== null) return;
-  if (!raft.configuration.leaseReads || !isBound(raft)) preCampaign(raft);
-}
-
-/**
- * The leader wants this member to lead (thesis §3.10). It says so again and again, and the network may deliver that when it has long
- * changed its mind. So the others are asked first, by a pre-vote that those who hear the leader answer, too. Until a majority agrees this
- * member goes on following: a request that came too late costs nobody anything. (Why it cannot succeed: transfer.ts.)
+ * Starts a campaign at the leader's request (thesis §3.10).
+ *
+ * The request may arrive after the leader has aborted the transfer. This member therefore runs a pre-vote first and
+ * stays a follower until a quorum agrees, which makes a stale request harmless. See `transferLeader`.
  */
 export function handleTimeoutNow(raft: Raft, message: TimeoutNow): void {
-  hearFromLeader(raft, message.from);
-  if (!mayStand(raft) || !isFit(raft) || raft.log.lastIndex > message.lastIndex) return;
-  raft.takeover = raft.log.lastIndex;
+  recordLeaderContact(raft, message.from);
+  if (!mayCampaign(raft) || !isReadyToLead(raft) || raft.log.lastIndex > message.lastIndex) return;
+  raft.transferIndex = raft.log.lastIndex;
   raft.votes.clear();
   raft.votes.set(raft.options.id, true);
   if (tally(raft.configuration, raft.votes) === 'won') campaign(raft, true);
-  else askBefore(raft, true);
+  else requestPreVotes(raft, true);
 }
 
 /**
- * The connection to `member` broke. A leader hands nothing over to it now. If that was the leader, it has probably ended: who lost it too need not wait for a timeout. Who still hears it
- * does not vote against it, so that a broken connection alone unseats nobody. Never with leases on: a broken connection does
- * not end what was promised.
+ * Handles a broken connection to `member`. A leader stops considering it as a transfer target.
+ *
+ * A follower that loses its leader campaigns early, since the leader has probably crashed. Followers still in contact
+ * with the leader ignore that campaign. The shortcut is off with lease reads, because a lease outlives a connection.
  */
 export function linkClosed(raft: Raft, member: MemberId): void {
   const progress = raft.progress.get(member);
-  if (progress !== undefined) progress.isCut = true;
+  if (progress !== undefined) progress.isDisconnected = true;
   if (raft.role !== 'follower' || raft.leader !== member || raft.configuration.leaseReads) return;
   raft.lastLeaderContact = Number.NEGATIVE_INFINITY;
   const soon = raft.now + integerBetween(raft.prng, 0, raft.options.heartbeatMs);
@@ -97,51 +105,61 @@ export function linkClosed(raft: Raft, member: MemberId): void {
 }
 
 export function handlePreVote(raft: Raft, message: PreVote): void {
-  if (isBound(raft) && !message.transfer) return;
+  if (hasLiveLeader(raft) && !message.transfer) return;
   const isWilling = raft.role !== 'leader' || raft.transfer?.to === message.from;
-  // Who does not stand himself changes nothing by it: neither term, nor vote, nor timer (hashicorp/raft #609).
+  // Granting a pre-vote must not change a follower's term, vote or timer (hashicorp/raft #609).
   const granted = isWilling && message.campaignTerm > raft.term && isUpToDate(raft, message);
   const { campaignTerm, from } = message;
-  promise(raft, { type: 'preVoteResponse', from: raft.options.id, to: from, term: raft.term, campaignTerm, granted });
-  if (granted && raft.role === 'pre-candidate' && hasPrecedence(raft, message)) giveWay(raft);
+  sendWhenDurable(raft, {
+    type: 'preVoteResponse',
+    from: raft.options.id,
+    to: from,
+    term: raft.term,
+    campaignTerm,
+    granted,
+  });
+  if (granted && raft.role === 'pre-candidate' && hasPrecedence(raft, message)) yieldToRival(raft);
 }
 
-/** It may reach only some, or have given way itself: so not for a whole election time. */
-function giveWay(raft: Raft): void {
+/** Abandons the pre-vote but retries soon, because the rival may lack a quorum or may have yielded too. */
+function yieldToRival(raft: Raft): void {
   changeRole(raft, 'follower', null);
   const { heartbeatMs } = raft.options;
   raft.electionDeadline = raft.now + integerBetween(raft.prng, heartbeatMs, 3 * heartbeatMs);
 }
 
 /**
- * When a leader dies all who were connected to it stand at once. Had each the other's word, both would begin the term, vote for themselves, and
- * wait for an election time. So one gives way: to the longer log, which alone can win, or to the smaller id.
+ * Breaks a tie between pre-candidates in favor of the more up-to-date log, then the lower id. The caller has checked
+ * that the rival's log is not behind ours.
+ *
+ * When a leader crashes, all its followers campaign at once. Without a tie-break they would grant each other's
+ * pre-votes, split the real vote, and wait out an election timeout.
  */
 function hasPrecedence({ log, options }: Raft, { from, lastIndex, lastTerm }: PreVote): boolean {
   return from < options.id || lastIndex !== log.lastIndex || lastTerm !== log.lastTerm;
 }
 
-/** Its term does not matter, as long as it is not larger: who grants may be some terms behind, and asking has not told it of ours. */
+/** Counts a pre-vote. The response may carry an older term, because a pre-vote does not advance the voter's term. */
 export function handlePreVoteResponse(raft: Raft, message: PreVoteResponse): void {
-  // What the leader has appended since it asked says that it goes on leading.
-  if (raft.takeover !== raft.log.lastIndex) raft.takeover = null;
-  const isTakeover = raft.takeover !== null;
-  if ((raft.role !== 'pre-candidate' && !isTakeover) || message.campaignTerm !== nextTerm(raft)) return;
+  // Entries appended since the timeoutNow mean that the leader has aborted the transfer.
+  if (raft.transferIndex !== raft.log.lastIndex) raft.transferIndex = null;
+  const isTransfer = raft.transferIndex !== null;
+  if ((raft.role !== 'pre-candidate' && !isTransfer) || message.campaignTerm !== nextTerm(raft)) return;
   raft.votes.set(message.from, message.granted);
   const result = tally(raft.configuration, raft.votes);
-  if (result === 'won') campaign(raft, isTakeover);
-  else if (result === 'lost' && isTakeover) raft.takeover = null;
+  if (result === 'won') campaign(raft, isTransfer);
+  else if (result === 'lost' && isTransfer) raft.transferIndex = null;
   else if (result === 'lost') changeRole(raft, 'follower', null);
 }
 
-/** Raft §5.2 and §5.4.1: one vote a term, first come first served, and only for a log that holds everything this one may have committed. */
+/** Grants at most one vote per term, to the first candidate whose log is up to date (Raft §5.2, §5.4.1). */
 export function handleVote(raft: Raft, message: Vote): void {
   if (message.term > raft.term) {
-    if (isBound(raft) && !message.transfer) return;
-    follow(raft, message.term, null);
+    if (hasLiveLeader(raft) && !message.transfer) return;
+    becomeFollower(raft, message.term, null);
   }
-  // With leases on the term may have come from elsewhere, and the leader that was heard in an earlier one still reads by what was promised.
-  const mayVote = raft.leader === null && (message.transfer || !isBound(raft));
+  // Check the lease again: another message may have advanced the term while the old leader still serves lease reads.
+  const mayVote = raft.leader === null && (message.transfer || !hasLiveLeader(raft));
   const free = raft.vote === null ? mayVote : raft.vote === message.from;
   const granted = free && isUpToDate(raft, message);
   if (granted && raft.vote === null) {
@@ -149,7 +167,7 @@ export function handleVote(raft: Raft, message: Vote): void {
     raft.durability.stageHardState();
     resetElectionTimer(raft);
   }
-  promise(raft, { type: 'voteResponse', from: raft.options.id, to: message.from, term: raft.term, granted });
+  sendWhenDurable(raft, { type: 'voteResponse', from: raft.options.id, to: message.from, term: raft.term, granted });
 }
 
 export function handleVoteResponse(raft: Raft, message: VoteResponse): void {
@@ -161,10 +179,10 @@ export function handleVoteResponse(raft: Raft, message: VoteResponse): void {
 }
 
 /**
- * A leader that is heard, or that this member is itself, is not voted out by somebody who cannot hear it (thesis §4.2.3). With leases on
- * that is a promise, and stands also when a later term is heard of meanwhile, and over a restart.
+ * Returns whether this member is the leader or had contact with one within the election timeout. If so, it ignores vote
+ * requests (thesis §4.2.3). Lease reads rely on this, so with them it also holds across terms and restarts.
  */
-function isBound(raft: Raft): boolean {
+function hasLiveLeader(raft: Raft): boolean {
   if (raft.role === 'leader') return true;
   const isRecent = raft.now < raft.lastLeaderContact + raft.options.electionMs;
   return isRecent && (raft.leader !== null || raft.configuration.leaseReads);
@@ -182,6 +200,6 @@ function nextTerm(raft: Raft): Term {
   return (raft.term + 1) as Term;
 }
 
-function othersThatVote(raft: Raft): MemberId[] {
+function otherVoters(raft: Raft): MemberId[] {
   return votersOf(raft.configuration).filter((member) => member !== raft.options.id);
 }

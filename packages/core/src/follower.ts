@@ -1,17 +1,17 @@
 import { fail } from './assertion.ts';
 import type { Append, CommitNotice, Heartbeat } from './message.ts';
-import { acknowledge, hearFromLeader, promise, type Raft, send } from './raft.ts';
+import { acknowledge, type Raft, recordLeaderContact, send, sendWhenDurable } from './raft.ts';
 import type { Index } from './types.ts';
 
-/** Raft §5.3: the consistency check, the repair, and the commit index that comes along. */
+/** Runs the consistency check, appends the new entries and advances the commit index (Raft §5.3). */
 export function handleAppend(raft: Raft, message: Append): void {
-  hearFromLeader(raft, message.from);
+  recordLeaderContact(raft, message.from);
   const { log } = raft;
   const previous = { index: message.prevIndex, term: message.prevTerm };
-  // What is committed is equal in both logs: an append that was overtaken may begin in there.
+  // Committed entries match by definition and may be compacted, so a delayed append that starts there skips the check.
   if (message.prevIndex >= log.committed && !log.matches(previous)) {
     const hint = log.terms.lastAtMost(message.prevIndex, message.prevTerm);
-    promise(raft, {
+    sendWhenDurable(raft, {
       type: 'appendRejected',
       from: raft.options.id,
       to: message.from,
@@ -22,51 +22,52 @@ export function handleAppend(raft: Raft, message: Append): void {
     });
     return;
   }
-  if (isOverfull(raft, message)) return;
+  if (isBacklogFull(raft, message)) return;
   const match = Math.max(message.prevIndex + message.entries.length, log.committed) as Index;
   appendMissing(raft, message);
-  // Not the end of the log: behind `match` there may be entries of an old term that this leader does not have.
+  // Commit only up to `match`. Later entries may be left over from an old term and absent from the leader's log.
   log.commitTo(Math.min(message.commit, match) as Index);
   accept(raft, message, match);
 }
 
 /**
- * More is committed here than the state machine has taken, because it loads a snapshot, or is slow. What would come on top of that is as
- * good as lost: it is not acknowledged, and the leader, whose window it leaves full, tries again with its next heartbeat. Only what is
- * committed is counted. It will be applied whatever else arrives, which is not true of the rest: the end of that may be what a new leader
- * must have acknowledged to commit anything.
+ * Returns whether to drop the append because the state machine is too far behind. The leader retries after the next
+ * heartbeat.
+ *
+ * Only committed entries count, since they drain without further appends. Counting uncommitted entries could deadlock:
+ * a new leader needs its own entry acknowledged before it can commit them.
  */
-function isOverfull({ log, options }: Raft, { entries }: Append): boolean {
+function isBacklogFull({ log, options }: Raft, { entries }: Append): boolean {
   const first = log.firstNew(entries);
   if (first === null || first.index <= log.lastIndex) return false;
   return log.backlogBytes > options.maxUnappliedBytes || log.backlogEntries > options.maxUnappliedEntries;
 }
 
-/** Cuts the log only where an entry really conflicts: an append that was overtaken must not take back what a later one brought. */
+/** Appends new entries, truncating only at a real conflict. A delayed append must not undo a later one. */
 function appendMissing(raft: Raft, { entries }: Append): void {
   const first = raft.log.firstNew(entries);
   if (first === null) return;
   if (first.index <= raft.log.lastIndex) {
     raft.log.truncateFrom(first.index);
-    raft.configurations.truncatedFrom(first.index);
+    raft.configurations.truncateFrom(first.index);
   }
   raft.durability.stageEntries(first.index);
   for (const entry of entries) {
     if (entry.index < first.index) continue;
     raft.log.append(entry);
-    raft.configurations.appended(entry);
+    raft.configurations.append(entry);
   }
 }
 
 function accept(raft: Raft, message: Append, match: Index): void {
-  // Usually an entry is being written anyway. If not, the pair alone is: an acknowledgement may leave only when it is on record.
+  // An acknowledgement must be recorded on disk before it is sent, so force a write even if no entry is new.
   if (acknowledge(raft, match)) raft.durability.stageHardState();
   const { hasWaiters, options, term } = raft;
-  promise(raft, { type: 'appendAccepted', from: options.id, to: message.from, term, match, hasWaiters });
+  sendWhenDurable(raft, { type: 'appendAccepted', from: options.id, to: message.from, term, match, hasWaiters });
 }
 
 export function handleHeartbeat(raft: Raft, message: Heartbeat): void {
-  hearFromLeader(raft, message.from);
+  recordLeaderContact(raft, message.from);
   learnCommit(raft, message);
   const { from, readSequence } = message;
   const canLead = raft.restoring === null;
@@ -74,15 +75,13 @@ export function handleHeartbeat(raft: Raft, message: Heartbeat): void {
 }
 
 export function handleCommitNotice(raft: Raft, message: CommitNotice): void {
-  hearFromLeader(raft, message.from);
+  recordLeaderContact(raft, message.from);
   learnCommit(raft, message);
 }
 
-/** The leader names only what this member has acknowledged to it: if the log does not hold it, the disk lost it. */
+/** Advances the commit index. The leader caps it at our match index, so a shorter log means the disk lost data. */
 function learnCommit(raft: Raft, { commit }: Heartbeat | CommitNotice): void {
   if (commit > raft.log.lastIndex)
-    fail(
-      `the leader knows ${commit} to be in this log, which ends at ${raft.log.lastIndex}: acknowledged entries were lost`,
-    );
+    fail(`acknowledged entries were lost: leader committed ${commit}, but the log ends at ${raft.log.lastIndex}`);
   if (commit > raft.log.committed) raft.log.commitTo(commit);
 }

@@ -15,15 +15,15 @@ import type {
   TransferId,
 } from './types.ts';
 
-/** Everything that can happen to a member. */
+/** An event that the driver passes to `RaftNode.step`. */
 export type Input =
   /** `nextDeadline()` has passed. */
   | { readonly type: 'tick' }
   | { readonly type: 'message'; readonly message: Message }
   | { readonly type: 'propose'; readonly proposals: readonly Proposal[] }
   /**
-   * Answered like a proposal: `accepted` names the entry that enters the change, and the change is complete when an entry of kind
-   * Configuration is committed at or behind it that is not joint. `context` is handed on in that entry (see configuration.ts).
+   * Proposes a configuration change. `Output.accepted` reports the entry that starts it, which carries `context`. The
+   * change is complete once a non-joint Configuration entry is committed at or after that index.
    */
   | {
       readonly type: 'changeConfiguration';
@@ -31,39 +31,39 @@ export type Input =
       readonly change: ConfigurationChange;
       readonly context: Uint8Array;
     }
-  /** Hand leadership to `to`, or to the voter that lacks least. Ends in `transferred` or in `failed`. */
+  /** Transfers leadership. 'best' picks the most caught-up voter. The result appears in `transferred` or `failed`. */
   | { readonly type: 'transferLeader'; readonly id: TransferId; readonly to: MemberId | 'best' }
   | { readonly type: 'readIndex'; readonly id: ReadId }
   /** This persist job and all before it are durable. */
   | { readonly type: 'persisted'; readonly sequence: PersistSequence }
-  /** Final: the member stops. */
+  /** A write failed. This is fatal: the node throws from now on. */
   | { readonly type: 'persistFailed'; readonly reason: string }
-  /** The state machine has taken everything up to `index`. */
+  /** The state machine has applied all entries up to `index`. */
   | { readonly type: 'applied'; readonly index: Index }
-  /** Answers a load, from its first entry on. Empty when they could not be had: they are asked for again, a heartbeat later. */
+  /** The result of a LoadRequest. Pass no entries if the read failed, and the leader retries after a heartbeat. */
   | { readonly type: 'entriesLoaded'; readonly token: LoadToken; readonly entries: readonly Entry[] }
   /**
-   * Whether somebody waits at this member for what is committed: a client, a watch. If so, the leader says at once how far that is;
-   * otherwise with the next append or heartbeat, which saves a message an entry. Present until the driver says otherwise.
+   * Whether clients on this member are waiting for commits. Initially true. If so, the leader sends each new commit
+   * index immediately. Otherwise it saves a message and waits for the next append or heartbeat.
    */
   | { readonly type: 'waiters'; readonly present: boolean }
   /**
-   * A checkpoint of the state machine at `index` is durable: the log up to there may go. `spareBytes`: what is free on the disk, 0 if that is little
-   * or not known; what the log keeps for peers that take a snapshot never exceeds it.
+   * A state machine checkpoint at `index` is durable, so the log can be compacted. `spareBytes` is the free disk space,
+   * or 0 if low or unknown. It caps the extra log retained for peers that are receiving a snapshot.
    */
   | { readonly type: 'checkpointed'; readonly index: Index; readonly spareBytes: number }
-  /** The receiver has taken more of a snapshot: what it lacks is waited for anew. */
+  /** The receiver accepted more of a snapshot, which extends the deadline. */
   | { readonly type: 'snapshotProgress'; readonly token: SnapshotToken }
-  /** The receiver was given all of a snapshot, which covers the log up to `index`. */
+  /** The receiver has the complete snapshot, which covers the log up to `index`. */
   | { readonly type: 'snapshotSent'; readonly token: SnapshotToken; readonly index: Index }
   | { readonly type: 'snapshotFailed'; readonly token: SnapshotToken }
-  /** A snapshot, sent by the leader of `term`, is staged here completely and durably. Either installed, or named in `discarded`. */
+  /** A snapshot from the leader of `term` is durably staged. It will be installed or listed in `discarded`. */
   | { readonly type: 'snapshotReceived'; readonly snapshot: SnapshotMeta; readonly term: Term }
-  /** The state machine holds what the installed snapshot with this id brought: from now on this member can lead. */
+  /** The state machine has loaded the installed snapshot, so this member may campaign again. */
   | { readonly type: 'restored'; readonly id: string }
-  /** Messages to this member were dropped before they were sent. */
+  /** The transport dropped messages to `member`. */
   | { readonly type: 'unreachable'; readonly member: MemberId }
-  /** The connection to this member broke, as it does when its process ends. Only a hint. */
+  /** The connection to `member` broke, a hint that it may have crashed. */
   | { readonly type: 'linkClosed'; readonly member: MemberId }
-  /** Stand for election now. Nothing happens at a leader, at a member that has no vote, and at one bound by a lease. */
+  /** Starts an election now. Ignored by a leader, a non-voter, and a member bound by a leader's lease. */
   | { readonly type: 'campaign' };

@@ -1,27 +1,27 @@
+import { appendAsLeader, trackMembers } from './leader-log.ts';
 import type { HeartbeatResponse, ReadSequence } from './message.ts';
-import { appendOwn, trackMembers } from './own-log.ts';
 import type { Progress } from './progress.ts';
 import { reachedByQuorum } from './quorum.ts';
 import { changeRole, type Raft, send } from './raft.ts';
 import { advanceCommit } from './replication.ts';
-import { repeatTransfer, resign } from './transfer.ts';
+import { resendTimeoutNow, resign } from './transfer.ts';
 import { EntryKind, type Index, type MemberId, type Proposal } from './types.ts';
 
 export function becomeLeader(raft: Raft): void {
   changeRole(raft, 'leader', raft.options.id);
   trackMembers(raft, (raft.log.lastIndex + 1) as Index);
   raft.lease.begin();
-  // Entries of earlier terms are committed only along with one of this term (Raft §5.4.2), so every term opens with one.
-  raft.termStart = appendOwn(raft, EntryKind.Noop, new Uint8Array(0));
+  // Entries from earlier terms commit only through an entry of this term (Raft §5.4.2), so append one right away.
+  raft.termStart = appendAsLeader(raft, EntryKind.Noop, new Uint8Array(0));
   raft.heartbeatDeadline = raft.now + raft.options.heartbeatMs;
   heartbeat(raft);
 }
 
 export function propose(raft: Raft, items: readonly Proposal[]): void {
   for (const { id, data } of items) {
-    const reason = refusal(raft, data.byteLength);
+    const reason = checkProposal(raft, data.byteLength);
     if (reason === null) {
-      const index = appendOwn(raft, EntryKind.Command, data);
+      const index = appendAsLeader(raft, EntryKind.Command, data);
       raft.outbox.accepted.push({ id, index, term: raft.term });
     } else {
       raft.outbox.failed.push({ what: 'proposal', id, reason, detail: null, leaderHint: raft.leader });
@@ -29,17 +29,17 @@ export function propose(raft: Raft, items: readonly Proposal[]): void {
   }
 }
 
-function refusal(raft: Raft, bytes: number): 'not-leader' | 'transferring' | 'overloaded' | null {
+function checkProposal(raft: Raft, bytes: number): 'not-leader' | 'transferring' | 'overloaded' | null {
   if (raft.role !== 'leader') return 'not-leader';
   if (raft.transfer !== null) return 'transferring';
   const { maxUnappliedBytes, maxUnappliedEntries } = raft.options;
   const { unappliedBytes, unappliedEntries } = raft.log;
-  // A single entry above the bound still gets through, alone.
+  // Always admit one entry, even if it exceeds the limit by itself.
   if (unappliedEntries === 0) return null;
   return unappliedBytes + bytes > maxUnappliedBytes || unappliedEntries >= maxUnappliedEntries ? 'overloaded' : null;
 }
 
-/** Time for a heartbeat, and to look whether a majority was heard of within an election time (CheckQuorum, thesis §6.2). */
+/** Sends heartbeats, or steps down after an election timeout without a quorum (CheckQuorum, thesis §6.2). */
 export function heartbeatTimeout(raft: Raft): void {
   const lastContact = reachedByQuorum(raft.configuration, (member) => contactWith(raft, member));
   if (raft.now - lastContact > raft.options.electionMs) {
@@ -52,19 +52,19 @@ export function heartbeatTimeout(raft: Raft): void {
   }
   raft.heartbeatDeadline = raft.now + raft.options.heartbeatMs;
   heartbeat(raft);
-  repeatTransfer(raft);
+  resendTimeoutNow(raft);
 }
 
 /**
- * The followers' disks can commit without it, but nothing is applied or answered here, and heartbeats would keep everybody from
- * electing a leader that works (hashicorp/raft #503, #614; consul #3552).
+ * Returns whether a write has been in flight for over an election timeout. Such a leader applies nothing, yet its
+ * heartbeats prevent the election of a healthy one (hashicorp/raft #503, #614; consul #3552).
  */
 function isDiskStalled(raft: Raft): boolean {
   const since = raft.durability.waitingSince;
   return since !== null && raft.now - since > raft.options.electionMs;
 }
 
-/** Those of a round of reads come in between and put nothing off: with them, looking after the quorum would wait as well. */
+/** Broadcasts a round of heartbeats. Leaves `heartbeatDeadline` alone, or frequent reads would starve CheckQuorum. */
 export function heartbeat(raft: Raft): ReadSequence {
   const readSequence = raft.reads.nextSequence();
   raft.lease.sent(readSequence, raft.now);
@@ -86,31 +86,31 @@ export function heartbeat(raft: Raft): ReadSequence {
 export function handleHeartbeatResponse(raft: Raft, message: HeartbeatResponse): void {
   const progress = raft.progress.get(message.from);
   if (progress === undefined) return;
-  progress.heard(raft.now);
+  progress.recordContact(raft.now);
   progress.canLead = message.canLead;
   if (message.readSequence > progress.readSequence) progress.readSequence = message.readSequence;
-  // An append, or its answer, may have been lost with nothing behind it to notice: ask again, within the window or not. Not at every
-  // answer: rounds of reads bring them by the thousand, and what left a moment ago is only on its way.
+  // The last append or its response may have been lost, so retry even if the window is full. Retry at most once per
+  // heartbeat interval, because reads can trigger thousands of heartbeat responses per second.
   if (progress.state === 'snapshot') return;
   if (progress.match < raft.log.lastIndex && raft.now - progress.lastActivity >= raft.options.heartbeatMs) {
     progress.lastActivity = raft.now;
     if (progress.isProbeDue(raft.log)) progress.probeSent = false;
-    else askForMatch(raft, message.from, progress);
+    else sendEmptyAppend(raft, message.from, progress);
   }
 }
 
-/** An append without entries: it is rejected if one before it got lost (etcd's replicate_pause, etcd #14633). */
-function askForMatch(raft: Raft, to: MemberId, progress: Progress): void {
+/** Sends an empty append, which the peer rejects if an earlier one was lost (etcd's replicate_pause, etcd #14633). */
+function sendEmptyAppend(raft: Raft, to: MemberId, progress: Progress): void {
   const prevIndex = (progress.next - 1) as Index;
   const prevTerm = raft.log.termAt(prevIndex);
-  // It has left the log: a snapshot is due, and nothing to ask.
+  // The entry was compacted, so the peer needs a snapshot instead.
   if (prevTerm === null) return;
   const { log, options, term } = raft;
   send(raft, { type: 'append', from: options.id, to, term, prevIndex, prevTerm, commit: log.committed, entries: [] });
 }
 
-/** The leader's own disk counts like a follower's. */
-export function ownDiskAdvanced(raft: Raft): void {
+/** Recomputes the commit index after a local write. The leader's disk counts toward the quorum like any other. */
+export function handleLocalWrite(raft: Raft): void {
   if (raft.role === 'leader') advanceCommit(raft);
 }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { append, electionMs, heartbeatMs, Member, type Setup } from './member.test-driver.ts';
+import { append, electionMs, heartbeatMs, Member, type Setup } from './testing/fixtures.ts';
 import type { Index, MemberId, Term } from './types.ts';
 
 const i = (index: number): Index => index as Index;
@@ -9,182 +9,182 @@ const m = (member: number): MemberId => member as MemberId;
 
 const drift = 0.1;
 const marginMs = 20;
-/** 1,000 ms by the slowest clock of a voter, seen from the fastest one of a leader. */
+/** The lease duration when the voter's clock runs fastest and the leader's slowest. */
 const leaseMs = (electionMs * (1 - drift)) / (1 + drift) - marginMs;
 
-/** A leader of three whose entry is on member 2, and which has no lease yet. */
+/** Returns the leader of three members, with its no-op committed and no lease yet. */
 function leaderOf(setup: Setup = {}): Member {
   const options = { maxClockDrift: drift, leaseMarginMs: marginMs, ...setup.options };
   const member = new Member({ leaseReads: true, ...setup, options });
-  // Before that it may be bound by what it promised before it started.
+  // Wait out any lease that the member might have granted before it started.
   member.now = electionMs;
-  member.lead();
-  member.hear('appendAccepted', { from: m(2), term: t(1), match: i(1), hasWaiters: true });
+  member.becomeLeader();
+  member.receive('appendAccepted', { from: m(2), term: t(1), match: i(1), hasWaiters: true });
   assert.equal(member.role, 'leader');
   member.outbox = [];
   return member;
 }
 
-/** The newest heartbeats are answered by `from`. Returns when they left. */
+/** Runs a heartbeat round that `from` acknowledges, and returns its send time. */
 function renew(member: Member, from: number): number {
   member.advance(heartbeatMs);
   const sentAt = member.now;
-  const readSequence = member.said('heartbeat').at(-1)?.readSequence ?? assert.fail();
-  member.hear('heartbeatResponse', { from: m(from), term: t(1), readSequence });
+  const readSequence = member.takeSent('heartbeat').at(-1)?.readSequence ?? assert.fail();
+  member.receive('heartbeatResponse', { from: m(from), term: t(1), readSequence });
   return sentAt;
 }
 
-function isAnswered(member: Member, id: number): boolean {
+function servesRead(member: Member, id: number): boolean {
   member.read(id);
   return member.reads.some((read) => read.id === id);
 }
 
-test('a lease answers reads at once, from when the heartbeat left, shorter by drift and margin (thesis §6.4.1)', () => {
+test('a lease lasts an election timeout from the heartbeat, less drift and margin (thesis §6.4.1)', () => {
   const member = leaderOf();
-  assert.ok(!isAnswered(member, 1), 'nobody has answered a heartbeat');
+  assert.ok(!servesRead(member, 1), 'no heartbeat has been acknowledged');
   const sentAt = renew(member, 2);
   member.now = sentAt + leaseMs - 1;
-  assert.ok(isAnswered(member, 2));
-  assert.equal(member.said('heartbeat').length, 0);
+  assert.ok(servesRead(member, 2));
+  assert.equal(member.takeSent('heartbeat').length, 0);
   member.now = sentAt + leaseMs;
-  assert.ok(!isAnswered(member, 3));
+  assert.ok(!servesRead(member, 3));
 });
 
-test('a lease is not counted from when the answer came', () => {
+test('a delayed heartbeat response does not extend the lease', () => {
   const member = leaderOf();
   member.advance(heartbeatMs);
-  const readSequence = member.said('heartbeat').at(-1)?.readSequence ?? assert.fail();
+  const readSequence = member.takeSent('heartbeat').at(-1)?.readSequence ?? assert.fail();
   member.now += 400;
-  member.hear('heartbeatResponse', { from: m(2), term: t(1), readSequence });
+  member.receive('heartbeatResponse', { from: m(2), term: t(1), readSequence });
   member.now += leaseMs - 400;
-  assert.ok(!isAnswered(member, 1));
+  assert.ok(!servesRead(member, 1));
 });
 
-test('without the setting there is no lease', () => {
+test('there is no lease when lease reads are off', () => {
   const member = leaderOf({ leaseReads: false });
   renew(member, 2);
-  assert.ok(!isAnswered(member, 1));
+  assert.ok(!servesRead(member, 1));
 });
 
-test('a voter that may not know that leases are on is not counted', () => {
+test('a voter counts toward the lease only once it has the setting in its log', () => {
   const member = leaderOf({ leaseReads: false });
   member.change(1, { leaseReads: true });
   member.persist();
   renew(member, 3);
-  assert.ok(!isAnswered(member, 1), 'the setting is not committed');
-  member.hear('appendAccepted', { from: m(2), term: t(1), match: i(2), hasWaiters: true });
+  assert.ok(!servesRead(member, 1), 'the setting is not committed');
+  member.receive('appendAccepted', { from: m(2), term: t(1), match: i(2), hasWaiters: true });
   renew(member, 3);
-  assert.ok(!isAnswered(member, 2), 'member 3 has not got it');
+  assert.ok(!servesRead(member, 2), 'member 3 lacks the setting');
   renew(member, 2);
-  assert.ok(isAnswered(member, 3));
+  assert.ok(servesRead(member, 3));
 });
 
-test('a transfer ends the lease; once the target was asked to stand there is none again in this term (etcd-io/raft #99)', () => {
+test('a transfer suspends the lease, and a timeoutNow ends it for the term (etcd-io/raft #99)', () => {
   const member = leaderOf();
   member.propose(9);
   member.persist();
   renew(member, 2);
   member.transfer(7, 2);
-  assert.ok(!isAnswered(member, 1));
+  assert.ok(!servesRead(member, 1));
   for (let passed = 0; passed < electionMs; passed += heartbeatMs) renew(member, 2);
   assert.equal(member.failed.at(-1)?.reason, 'transfer-timeout');
-  assert.ok(isAnswered(member, 2), 'the target was never asked');
-  member.hear('appendAccepted', { from: m(2), term: t(1), match: i(2), hasWaiters: true });
+  assert.ok(servesRead(member, 2), 'no timeoutNow was sent');
+  member.receive('appendAccepted', { from: m(2), term: t(1), match: i(2), hasWaiters: true });
   member.transfer(8, 2);
   for (let passed = 0; passed < electionMs; passed += heartbeatMs) renew(member, 2);
   assert.equal(member.failed.at(-1)?.id, 8);
-  assert.ok(!isAnswered(member, 3), 'it may be asked still, by a message that is late');
+  assert.ok(!servesRead(member, 3), 'the timeoutNow may still arrive');
 });
 
-const asksForVote = { from: m(3), term: t(2), lastIndex: i(5), lastTerm: t(1) };
+const voteRequest = { from: m(3), term: t(2), lastIndex: i(5), lastTerm: t(1) };
 
-test('with leases on a voter keeps its promise over a restart (braft #365)', () => {
+test('a voter honors the lease across a restart (braft #365)', () => {
   const voter = new Member({ leaseReads: true, term: 1 });
   voter.restart();
   voter.now += electionMs - 1;
-  voter.hear('vote', asksForVote);
+  voter.receive('vote', voteRequest);
   assert.equal(voter.term, 1);
   voter.now += 1;
-  voter.hear('vote', asksForVote);
+  voter.receive('vote', voteRequest);
   assert.equal(voter.term, 2);
   const without = new Member({ term: 1 });
-  without.hear('vote', asksForVote);
+  without.receive('vote', voteRequest);
   assert.equal(without.term, 2);
 });
 
-test('with leases on a voter keeps its promise also when it hears of a later term', () => {
+test('a voter honors the lease after it sees a higher term', () => {
   const voter = new Member({ leaseReads: true });
   voter.now = 5_000;
-  voter.hear('append', append(2, 1, [0, 0], [1]));
-  voter.hear('heartbeatResponse', { from: m(3), term: t(4), readSequence: 0 });
+  voter.receive('append', append(2, 1, [0, 0], [1]));
+  voter.receive('heartbeatResponse', { from: m(3), term: t(4), readSequence: 0 });
   assert.equal(voter.leader, null);
-  voter.hear('vote', { ...asksForVote, term: t(5) });
+  voter.receive('vote', { ...voteRequest, term: t(5) });
   assert.equal(voter.term, 4);
   voter.campaign();
-  assert.equal(voter.role, 'follower', 'nor for itself');
+  assert.equal(voter.role, 'follower', 'the voter does not campaign either');
 });
 
-test('nor does a vote of that very term absolve it, until the promise is over or the leader itself hands over', () => {
+test('a voter that has entered a higher term votes in it only after the lease or for a transfer', () => {
   const voter = new Member({ leaseReads: true });
   voter.now = 5_000;
-  voter.hear('append', append(2, 1, [0, 0], [1]));
-  // A late answer to a request of its own.
-  voter.hear('voteResponse', { from: m(3), term: t(4), granted: false });
+  voter.receive('append', append(2, 1, [0, 0], [1]));
+  // A delayed response advances the term.
+  voter.receive('voteResponse', { from: m(3), term: t(4), granted: false });
   voter.persist();
-  const late = { ...asksForVote, term: t(4) };
-  const granted = (): number => voter.said('voteResponse').filter((answer) => answer.granted).length;
-  voter.hear('vote', late);
+  const late = { ...voteRequest, term: t(4) };
+  const granted = (): number => voter.takeSent('voteResponse').filter((response) => response.granted).length;
+  voter.receive('vote', late);
   voter.persist();
   assert.equal(granted(), 0);
   voter.now += electionMs;
-  voter.hear('vote', late);
+  voter.receive('vote', late);
   voter.persist();
   assert.equal(granted(), 1);
 
-  const asked = new Member({ leaseReads: true });
-  asked.now = 5_000;
-  asked.hear('append', append(2, 1, [0, 0], [1]));
-  asked.hear('voteResponse', { from: m(3), term: t(4), granted: false });
-  asked.persist();
-  asked.hear('vote', { ...late, transfer: true });
-  asked.persist();
+  const other = new Member({ leaseReads: true });
+  other.now = 5_000;
+  other.receive('append', append(2, 1, [0, 0], [1]));
+  other.receive('voteResponse', { from: m(3), term: t(4), granted: false });
+  other.persist();
+  other.receive('vote', { ...late, transfer: true });
+  other.persist();
   assert.deepEqual(
-    asked.said('voteResponse').map((answer) => answer.granted),
+    other.takeSent('voteResponse').map((response) => response.granted),
     [true],
   );
 });
 
-test('a link that closed lets a follower stand soon, and only those who lost it too vote for it', () => {
+test('a follower campaigns early when its link to the leader closes, but connected followers ignore it', () => {
   const lost = new Member({ random: () => 0.5 });
   lost.now = 5_000;
-  lost.hear('append', append(2, 1, [0, 0]));
+  lost.receive('append', append(2, 1, [0, 0]));
   lost.persist();
   lost.step({ type: 'linkClosed', member: m(3) });
-  assert.ok(lost.node.nextDeadline() >= 5_000 + electionMs, 'it was not the leader');
+  assert.ok(lost.node.nextDeadline() >= 5_000 + electionMs, 'member 3 is not the leader');
   lost.step({ type: 'linkClosed', member: m(2) });
   assert.ok(lost.node.nextDeadline() <= 5_000 + heartbeatMs);
   lost.advance(heartbeatMs);
   assert.equal(lost.role, 'pre-candidate');
 
-  const asked = { from: m(1), term: t(1), campaignTerm: t(2), lastIndex: i(0), lastTerm: t(0) };
+  const request = { from: m(1), term: t(1), campaignTerm: t(2), lastIndex: i(0), lastTerm: t(0) };
   const grants = (isLost: boolean): number => {
     const voter = new Member({ id: 3 });
-    voter.hear('append', append(2, 1, [0, 0]));
+    voter.receive('append', append(2, 1, [0, 0]));
     voter.persist();
     if (isLost) voter.step({ type: 'linkClosed', member: m(2) });
-    voter.hear('preVote', asked);
+    voter.receive('preVote', request);
     voter.persist();
-    return voter.said('preVoteResponse').filter(({ granted }) => granted).length;
+    return voter.takeSent('preVoteResponse').filter(({ granted }) => granted).length;
   };
   assert.deepEqual([grants(true), grants(false)], [1, 0]);
 });
 
-test('with leases on a link that closed changes nothing', () => {
+test('a closed link has no effect when lease reads are on', () => {
   const member = new Member({ leaseReads: true });
-  member.hear('append', append(2, 1, [0, 0]));
+  member.receive('append', append(2, 1, [0, 0]));
   const deadline = member.node.nextDeadline();
   member.step({ type: 'linkClosed', member: m(2) });
   assert.equal(member.node.nextDeadline(), deadline);
-  member.hear('vote', asksForVote);
+  member.receive('vote', voteRequest);
   assert.equal(member.term, 1);
 });

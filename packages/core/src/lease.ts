@@ -3,17 +3,17 @@ import { reachedByQuorum } from './quorum.ts';
 import type { Raft } from './raft.ts';
 import type { Millis } from './types.ts';
 
-/** Rounds of heartbeats whose time of sending is remembered. A majority that is further behind than this grants no lease. */
+/** Number of heartbeat rounds whose send time is kept. A quorum that lags further behind grants no lease. */
 const maxRounds = 64;
 
-/** When each round of heartbeats left. A lease is counted from there: the answers say only that they were heard some time after. */
+/** Send times of recent heartbeat rounds. A lease starts at the send time, the earliest a voter could receive it. */
 export class Lease {
   #sent: { readonly sequence: ReadSequence; readonly at: Millis }[] = [];
-  #isGivenUp = false;
+  #isRevoked = false;
 
   begin(): void {
     this.#sent = [];
-    this.#isGivenUp = false;
+    this.#isRevoked = false;
   }
 
   sent(sequence: ReadSequence, at: Millis): void {
@@ -21,33 +21,35 @@ export class Lease {
     if (this.#sent.length > maxRounds) this.#sent.shift();
   }
 
-  /** When the round left that a majority has answered, or a later one; long ago when it is not known. */
+  /** Returns when round `sequence` was sent, or -Infinity if it is no longer known. */
   sentAt(sequence: ReadSequence): Millis {
     return this.#sent.findLast((round) => round.sequence <= sequence)?.at ?? Number.NEGATIVE_INFINITY;
   }
 
-  /** There will be none in this term any more. */
-  giveUp(): void {
-    this.#isGivenUp = true;
+  /** Disables lease reads for the rest of this term. */
+  revoke(): void {
+    this.#isRevoked = true;
   }
 
-  get isGivenUp(): boolean {
-    return this.#isGivenUp;
+  get isRevoked(): boolean {
+    return this.#isRevoked;
   }
 }
 
 /**
- * Whether nobody else can lead yet (thesis §6.4.1). Each voter that answered a round of heartbeats votes for nobody for an election
- * time after it, restarts included; a majority of them did, and any other leader needs one of those. Clocks are compared by their rates only:
+ * Returns whether the leader may serve reads without contacting a quorum (thesis §6.4.1). A voter grants no vote for
+ * one election timeout after a heartbeat, even across a restart, so no other leader can be elected in that time. This
+ * depends on clock rates only, not on synchronized clocks:
  *
  *     leader  --sent---------------- lease ---------------|  margin  |
- *     voter   -------heard--------------------- votes for nobody --------------|
+ *     voter   -------received------------------- grants no vote ---------------|
  *
- * A voter counts when its log has this term's first entry and the configuration in force: then it knows that leases are on.
+ * A voter counts only once it has this term's first entry and the current configuration, so that it knows lease reads
+ * are on.
  */
 export function holdsLease(raft: Raft): boolean {
   const { configuration, configurations, lease, log, options, progress, reads } = raft;
-  if (!configuration.leaseReads || lease.isGivenUp || raft.transfer !== null) return false;
+  if (!configuration.leaseReads || lease.isRevoked || raft.transfer !== null) return false;
   if (configurations.latestIndex > log.committed) return false;
   const known = Math.max(configurations.latestIndex, raft.termStart);
   const confirmed = reachedByQuorum(configuration, (member) => {

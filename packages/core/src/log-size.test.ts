@@ -7,15 +7,15 @@ import type { Index } from './types.ts';
 const i = (index: number): Index => index as Index;
 const span = 65_536;
 
-test('the tail that fits is never larger than asked for, and at most two spans smaller than it could be', () => {
+test('the suffix never exceeds the limit and falls short of it by at most two spans', () => {
   const sizes = fc.array(fc.integer({ min: 32, max: 40_000 }), { minLength: 1, maxLength: 60 });
   fc.assert(
     fc.property(sizes, fc.integer({ min: 0, max: 2_000_000 }), fc.integer({ min: 0, max: 10 }), (bytes, max, cut) => {
       const subject = new LogSize();
-      for (const [at, size] of bytes.entries()) subject.appended(i(at + 1), size);
+      for (const [at, size] of bytes.entries()) subject.append(i(at + 1), size);
       const kept = [...bytes];
       for (let left = Math.min(cut, bytes.length - 1); left > 0; left--) {
-        subject.removed(i(kept.length), kept.at(-1) ?? 0);
+        subject.removeLast(i(kept.length), kept.at(-1) ?? 0);
         kept.pop();
       }
       const first = subject.firstWithin(max);
@@ -27,10 +27,10 @@ test('the tail that fits is never larger than asked for, and at most two spans s
   );
 });
 
-test('what was cut in front is not counted any more', () => {
+test('compacted entries are no longer counted', () => {
   const subject = new LogSize();
-  for (let index = 1; index <= 10; index++) subject.appended(i(index), span);
-  subject.compactedTo(i(7));
+  for (let index = 1; index <= 10; index++) subject.append(i(index), span);
+  subject.compactTo(i(7));
   assert.equal(subject.firstWithin(3 * span), 1);
   assert.equal(subject.firstWithin(2 * span), 9);
   subject.clear();

@@ -5,7 +5,8 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import * as fc from 'fast-check';
 import { RaftLog, sizeOf } from './log.ts';
-import { entriesOf, runsOf } from './member.test-driver.ts';
+import { termRunsOf } from './testing/disk-image.ts';
+import { entriesOf } from './testing/fixtures.ts';
 import { type Entry, EntryKind, type Index, type MemberId, type Term } from './types.ts';
 
 const i = (index: number): Index => index as Index;
@@ -14,18 +15,18 @@ interface Boot {
   readonly commit?: number;
   readonly applied?: number;
   /** How many entries at the front are on disk only. */
-  readonly forgotten?: number;
+  readonly unloaded?: number;
 }
 
-function logOf(entries: readonly Entry[], { commit = 0, applied = 0, forgotten = 0 }: Boot = {}): RaftLog {
+function logOf(entries: readonly Entry[], { commit = 0, applied = 0, unloaded = 0 }: Boot = {}): RaftLog {
   return new RaftLog({
     hardState: { term: entries.at(-1)?.term ?? (0 as Term), vote: null, commit: i(commit) },
     acknowledged: { term: 0 as Term, index: i(0) },
     base: { index: i(0), term: 0 as Term },
     configuration: { voters: [1 as MemberId], votersOutgoing: [], learners: [], learnersNext: [], leaseReads: false },
-    terms: runsOf(entries),
+    terms: termRunsOf(entries),
     tail: i(entries.length),
-    entries: entries.slice(forgotten),
+    entries: entries.slice(unloaded),
     applied: i(applied),
   });
 }
@@ -34,14 +35,14 @@ function entry(index: number, term: number, bytes: number): Entry {
   return { index: i(index), term: term as Term, kind: EntryKind.Command, data: new Uint8Array(bytes) };
 }
 
-test('the stored commit index is a hint: applied may prove more, and the end of the log limits it', () => {
+test('the stored commit index is clamped between the applied index and the last index', () => {
   const entries = entriesOf([1, 1, 1]);
   assert.equal(logOf(entries, { commit: 2 }).committed, 2);
   assert.equal(logOf(entries, { commit: 9 }).committed, 3);
   assert.equal(logOf(entries, { commit: 1, applied: 2 }).committed, 2);
 });
 
-test('after a restart, what was committed and not applied is handed out first', () => {
+test('committed but unapplied entries are handed out after a restart', () => {
   const log = logOf(entriesOf([1, 1, 2]), { commit: 3, applied: 1 });
   assert.deepEqual(
     log.takeCommitted(i(3)).map(({ index }) => index),
@@ -49,7 +50,7 @@ test('after a restart, what was committed and not applied is handed out first', 
   );
 });
 
-test('committed entries are handed out once, in order, and not beyond the limit of what is durable (etcd #14370)', () => {
+test('committed entries are handed out once, in order, and only up to the durable index (etcd #14370)', () => {
   const log = logOf(entriesOf([1, 1, 1, 1]));
   log.commitTo(i(4));
   assert.deepEqual(
@@ -70,22 +71,22 @@ test('a committed entry is never removed (Raft, figure 3: state machine safety)'
   assert.throws(() => log.truncateFrom(i(2)), /is committed/);
 });
 
-test('a commit index beyond the log stops the member: it has lost entries', () => {
+test('committing beyond the end of the log throws', () => {
   assert.throws(() => logOf(entriesOf([1])).commitTo(i(2)), /lost entries/);
 });
 
-test('the commit index does not go back', () => {
+test('the commit index never decreases', () => {
   const log = logOf(entriesOf([1, 1, 1]), { commit: 2 });
   log.commitTo(i(1));
   assert.equal(log.committed, 2);
 });
 
-test('entries that storage does not give back although they are not applied are missed at start', () => {
-  assert.throws(() => logOf(entriesOf([1, 1, 1]), { applied: 1, forgotten: 2 }), /were not given back/);
-  assert.equal(logOf(entriesOf([1, 1, 1]), { applied: 2, forgotten: 2 }).windowStart, 3);
+test('boot fails if storage omits unapplied entries', () => {
+  assert.throws(() => logOf(entriesOf([1, 1, 1]), { applied: 1, unloaded: 2 }), /lacks unapplied entries/);
+  assert.equal(logOf(entriesOf([1, 1, 1]), { applied: 2, unloaded: 2 }).windowStart, 3);
 });
 
-test('an entry missing in between, or of another term than the log names, is noticed at start', () => {
+test('boot fails on a missing entry or a mismatched term', () => {
   const whole = entriesOf([1, 1, 2]);
   const boot = (entries: readonly Entry[]): RaftLog =>
     new RaftLog({
@@ -93,16 +94,16 @@ test('an entry missing in between, or of another term than the log names, is not
       acknowledged: { term: 0 as Term, index: i(0) },
       base: { index: i(0), term: 0 as Term },
       configuration: { voters: [], votersOutgoing: [], learners: [], learnersNext: [], leaseReads: false },
-      terms: runsOf(whole),
+      terms: termRunsOf(whole),
       tail: i(3),
       entries,
       applied: i(0),
     });
   assert.throws(() => boot([whole[0], whole[2], whole[2]] as Entry[]), /entry 2 is missing/);
-  assert.throws(() => boot(entriesOf([1, 2, 2])), /not of the term that the log names/);
+  assert.throws(() => boot(entriesOf([1, 2, 2])), /disagrees with the term index/);
 });
 
-test('a slice holds at least one entry, however large, and else what fits', () => {
+test('a slice respects the byte limit except for its first entry', () => {
   const log = logOf([entry(1, 1, 100), entry(2, 1, 10), entry(3, 1, 10), entry(4, 1, 10)]);
   const slice = (from: number, maxBytes: number): number[] | undefined =>
     log.slice(i(from), maxBytes)?.map(({ index }) => index);
@@ -112,7 +113,7 @@ test('a slice holds at least one entry, however large, and else what fits', () =
   assert.deepEqual(slice(5, 1), []);
 });
 
-test('the first new entry is one that is missing or of another term; an append that says nothing new has none (Raft §5.3)', () => {
+test('firstNew finds the first missing or conflicting entry (Raft §5.3)', () => {
   const log = logOf(entriesOf([1, 1, 2]));
   const firstNew = (first: number, ...terms: number[]): number | undefined =>
     log.firstNew(entriesOf(terms, first))?.index;
@@ -122,7 +123,7 @@ test('the first new entry is one that is missing or of another term; an append t
   assert.equal(firstNew(3, 2, 2), 4);
 });
 
-test('up to date is decided by the last term, and only within one term by the length (Raft §5.4.1)', () => {
+test('logs are compared by last term, then by length (Raft §5.4.1)', () => {
   const position = fc.record({ index: fc.integer({ min: 0, max: 4 }), term: fc.integer({ min: 1, max: 4 }) });
   fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 4 }), position, (steps, other) => {
@@ -137,7 +138,7 @@ test('up to date is decided by the last term, and only within one term by the le
   );
 });
 
-test('whatever happens to it, the log holds what a plain list holds, and its count of bytes that cannot leave memory is exact (etcd #10199)', () => {
+test('the entries and the unapplied byte count always match an array model (etcd #10199)', () => {
   const steps = fc.array(
     fc.oneof(
       { weight: 5, arbitrary: fc.record({ append: fc.integer({ min: 0, max: 40 }) }) },
@@ -171,7 +172,7 @@ test('whatever happens to it, the log holds what a plain list holds, and its cou
           log.shrinkWindow(step.shrink, log.lastIndex);
         }
         assert.equal(log.lastIndex, list.length);
-        assert.ok(log.windowStart <= log.applied + 1, 'the window reaches back to what is not applied');
+        assert.ok(log.windowStart <= log.applied + 1, 'the window contains all unapplied entries');
         assert.deepEqual(log.slice(log.windowStart, Number.POSITIVE_INFINITY), list.slice(log.windowStart - 1));
         assert.equal(
           log.unappliedBytes,
@@ -182,7 +183,7 @@ test('whatever happens to it, the log holds what a plain list holds, and its cou
   );
 });
 
-test('the window shrinks to its bound from the oldest entry on, and never below what is applied and durable', () => {
+test('the window evicts only applied and durable entries, oldest first', () => {
   const log = logOf(entriesOf([1, 1, 1, 1, 1, 1]), { commit: 4 });
   log.takeCommitted(i(4));
   log.appliedTo(i(4));
@@ -193,7 +194,7 @@ test('the window shrinks to its bound from the oldest entry on, and never below 
   assert.equal(log.slice(i(4), 1), null);
 });
 
-test('what leaves the window leaves memory at once', async () => {
+test('evicted entries can be garbage collected immediately', async () => {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;
   const log = logOf([]);

@@ -3,27 +3,27 @@ import { LogSize } from './log-size.ts';
 import { TermIndex } from './term-index.ts';
 import type { BootState, Entry, Index, LogPosition, Term } from './types.ts';
 
-/** What an entry is counted as beside its data, on disk, on the wire and in memory. */
+/** Fixed per-entry overhead, charged against every byte limit. */
 const entryOverheadBytes = 32;
 
-/** With fewer released slots than this at the front of the window it is not worth copying, however small the rest is. */
+/** Minimum number of released slots before the window is worth copying. */
 const minReleasedSlots = 4_096;
 
 /**
- * The log of one member. All terms are in memory, and the newest entries:
+ * The Raft log. Memory holds the terms of all entries and a window of the newest entries:
  *
  *     base      windowStart          applied   handedOut   committed          last
  *      |------------|-------------------|----------|-----------|---------------|
  *       on disk only        in memory: #entries
  *
- * The window always reaches back to `applied`: what must still be applied is never read from the disk. Below that it is kept, within
- * a bound of bytes, for followers that are a little behind.
+ * The window always reaches back to `applied`, so applying never reads the disk. Older entries stay in memory, up to a
+ * byte limit, for slightly lagging followers.
  */
 export class RaftLog {
   readonly #terms: TermIndex;
   readonly #size = new LogSize();
   #entries: (Entry | null)[];
-  /** Slots at the front of `#entries` that were released, and hold nothing. */
+  /** Number of empty slots at the front of `#entries`. */
   #released = 0;
   #windowStart: Index;
   #windowBytes = 0;
@@ -39,29 +39,29 @@ export class RaftLog {
     this.#windowStart = (boot.tail - boot.entries.length + 1) as Index;
     this.#applied = boot.applied;
     this.#handedOut = boot.applied;
-    // The stored commit index is a hint written along with later jobs. It cannot be beyond the log, and applied proves more.
+    // The stored commit index is only a hint. Clamp it between the applied index and the end of the log.
     this.#committed = Math.max(Math.min(boot.hardState.commit, boot.tail), boot.applied) as Index;
     assert(
       boot.applied >= boot.base.index && boot.applied <= boot.tail,
-      `applied ${boot.applied} lies outside of the log`,
+      `applied index ${boot.applied} is outside the log`,
     );
     assert(
       this.#windowStart <= boot.applied + 1,
-      `entries ${boot.applied + 1}..${this.#windowStart - 1} were not given back`,
+      `boot state lacks unapplied entries ${boot.applied + 1}..${this.#windowStart - 1}`,
     );
     let index = this.#windowStart;
     for (const entry of boot.entries) {
       assert(entry.index === index, `entry ${index} is missing: found ${entry.index}`);
-      assert(entry.term === this.#terms.termAt(index), `entry ${index} is not of the term that the log names`);
+      assert(entry.term === this.#terms.termAt(index), `the term of entry ${index} disagrees with the term index`);
       this.#windowBytes += sizeOf(entry);
-      this.#size.appended(index, sizeOf(entry));
+      this.#size.append(index, sizeOf(entry));
       if (index > this.#applied) this.#unappliedBytes += sizeOf(entry);
       if (index > this.#applied && index <= this.#committed) this.#backlogBytes += sizeOf(entry);
       index = (index + 1) as Index;
     }
   }
 
-  /** The log begins behind this position: everything up to it is in the state machine's checkpoint, and may have left the disk. */
+  /** The last compacted entry. The log starts right after it. */
   get base(): LogPosition {
     return this.#terms.base;
   }
@@ -78,17 +78,17 @@ export class RaftLog {
     return this.#committed;
   }
 
-  /** Up to here the driver has been given the committed entries. */
+  /** The last committed index passed to the driver. */
   get handedOut(): Index {
     return this.#handedOut;
   }
 
-  /** Up to here the driver has reported them applied. */
+  /** The last index the driver has reported as applied. */
   get applied(): Index {
     return this.#applied;
   }
 
-  /** What cannot leave memory: entries that are not committed, not durable or not applied here. */
+  /** Size of the entries after `applied`, which cannot be evicted from memory. */
   get unappliedBytes(): number {
     return this.#unappliedBytes;
   }
@@ -97,7 +97,7 @@ export class RaftLog {
     return this.lastIndex - this.#applied;
   }
 
-  /** What is committed and not applied: of that it is certain that it will be, whatever else arrives. */
+  /** Size of the entries that are committed but not yet applied. */
   get backlogBytes(): number {
     return this.#backlogBytes;
   }
@@ -114,7 +114,7 @@ export class RaftLog {
     return this.#terms;
   }
 
-  /** Null when the entry is not in this log. */
+  /** Returns null if `index` is outside the log. */
   termAt(index: Index): Term | null {
     return this.#terms.termAt(index);
   }
@@ -123,7 +123,7 @@ export class RaftLog {
     return this.#terms.termAt(position.index) === position.term;
   }
 
-  /** Whether `other` is at least as up to date as this log: the last term decides, then the length (Raft §5.4.1). */
+  /** Returns whether `other` is at least as up to date as this log, by last term and then length (Raft §5.4.1). */
   isUpToDate(other: LogPosition): boolean {
     return other.term > this.lastTerm || (other.term === this.lastTerm && other.index >= this.lastIndex);
   }
@@ -135,42 +135,42 @@ export class RaftLog {
     const bytes = sizeOf(entry);
     this.#windowBytes += bytes;
     this.#unappliedBytes += bytes;
-    this.#size.appended(entry.index, bytes);
+    this.#size.append(entry.index, bytes);
   }
 
-  /** The first of `entries` that this log has not, or has with another term; null when it has them all. */
+  /** Returns the first entry that is missing from this log or conflicts with it, or null if there is none. */
   firstNew(entries: readonly Entry[]): Entry | null {
     for (const entry of entries) {
-      // What is committed is equal in all logs, and the beginning of it may have left this one.
+      // A committed entry may have been compacted, but it can never conflict.
       const term = this.#terms.termAt(entry.index);
       if (term === entry.term) continue;
       if (entry.index > this.#committed) return entry;
-      assert(term === null, `a leader has another entry at ${entry.index}, which is committed here`);
+      assert(term === null, `leader's entry ${entry.index} conflicts with a committed entry`);
     }
     return null;
   }
 
-  /** Removes `index` and everything behind it. Never a committed entry: those are for ever (Raft, state machine safety). */
+  /** Removes all entries from `index` on. They must be uncommitted (State Machine Safety, Raft figure 3). */
   truncateFrom(index: Index): void {
-    assert(index > this.#committed, `entry ${index} conflicts with a leader, but ${this.#committed} is committed`);
+    assert(index > this.#committed, `cannot truncate from ${index}: entry ${this.#committed} is committed`);
     while (this.lastIndex >= index) {
       const entry = this.#entries.pop();
       assert(entry?.index === this.lastIndex, `entry ${this.lastIndex} is not in memory`);
       this.#windowBytes -= sizeOf(entry);
       this.#unappliedBytes -= sizeOf(entry);
-      this.#size.removed(entry.index, sizeOf(entry));
+      this.#size.removeLast(entry.index, sizeOf(entry));
       this.#terms.truncateFrom(entry.index);
     }
   }
 
   commitTo(index: Index): void {
     if (index > this.lastIndex)
-      fail(`commit index ${index} is beyond the log's end ${this.lastIndex}: it lost entries`);
+      fail(`commit index ${index} exceeds last index ${this.lastIndex}: the log lost entries`);
     for (let at = this.#committed + 1; at <= index; at++) this.#backlogBytes += sizeOf(this.#inWindow(at as Index));
     if (index > this.#committed) this.#committed = index;
   }
 
-  /** The committed entries up to `limit` that were not handed out before. */
+  /** Returns the committed entries up to `limit` that have not been handed out yet. */
   takeCommitted(limit: Index): Entry[] {
     const end = Math.min(this.#committed, limit);
     const taken: Entry[] = [];
@@ -180,10 +180,10 @@ export class RaftLog {
   }
 
   appliedTo(index: Index): void {
-    // Of the state that a snapshot has replaced meanwhile.
+    // An installed snapshot may have superseded this report.
     if (index <= this.base.index) return;
     if (index < this.#applied || index > this.#handedOut)
-      fail(`applied ${index} was not handed out: ${this.#handedOut}`);
+      fail(`applied index ${index} is outside the range handed out, ${this.#applied}..${this.#handedOut}`);
     for (let at = this.#applied + 1; at <= index; at++) {
       const bytes = sizeOf(this.#inWindow(at as Index));
       this.#unappliedBytes -= bytes;
@@ -192,7 +192,7 @@ export class RaftLog {
     this.#applied = index;
   }
 
-  /** Entries from `from` on, up to `maxBytes` but at least one; null when they are not in memory. `from` is at most `lastIndex + 1`. */
+  /** Returns entries starting at `from`, or null if they were evicted. Only the first entry may exceed `maxBytes`. */
   slice(from: Index, maxBytes: number): Entry[] | null {
     if (from < this.#windowStart) return null;
     const entries: Entry[] = [];
@@ -206,22 +206,22 @@ export class RaftLog {
     return entries;
   }
 
-  /** The log begins behind `index` now, which is applied and durable. */
+  /** Discards the entries up to `index`, which must be applied and durable. */
   compactTo(index: Index): void {
-    assert(index > this.base.index && index <= this.#applied, `the log cannot begin behind ${index}`);
+    assert(index > this.base.index && index <= this.#applied, `cannot compact the log to ${index}`);
     while (this.#windowStart <= index) this.#releaseOldest();
     this.#terms.compactTo(index);
-    this.#size.compactedTo(index);
+    this.#size.compactTo(index);
     this.#copyIfMostlyReleased();
   }
 
   /**
-   * An empty log behind `position`, whose state comes as a snapshot. Counts as applied from now on: the driver has the snapshot
-   * restored before it applies anything that comes after it.
+   * Resets to an empty log after a snapshot at `position`. The snapshot counts as applied immediately, because the
+   * driver restores it before applying any later entry.
    */
-  replaceBy(position: LogPosition): void {
-    assert(position.index > this.#committed, `a snapshot at ${position.index}, but ${this.#committed} is committed`);
-    this.#terms.replaceBy(position);
+  resetTo(position: LogPosition): void {
+    assert(position.index > this.#committed, `snapshot index ${position.index} must exceed commit ${this.#committed}`);
+    this.#terms.resetTo(position);
     this.#size.clear();
     this.#entries = [];
     this.#released = 0;
@@ -234,7 +234,7 @@ export class RaftLog {
     this.#applied = position.index;
   }
 
-  /** Before the longest tail of at most `maxEntries` and `maxBytes`. */
+  /** Returns the index just before the longest suffix that fits both limits. */
   indexBeforeTail(maxEntries: number, maxBytes: number): Index {
     return Math.min(
       this.lastIndex,
@@ -242,7 +242,7 @@ export class RaftLog {
     ) as Index;
   }
 
-  /** Forgets the oldest entries until the window is within `maxBytes`. `keepFrom`: what is not durable must stay as well. */
+  /** Evicts the oldest applied entries before `keepFrom` until the window fits in `maxBytes`. */
   shrinkWindow(maxBytes: number, keepFrom: Index): void {
     while (this.#windowBytes > maxBytes && this.#windowStart <= this.#applied && this.#windowStart < keepFrom) {
       this.#releaseOldest();
@@ -257,7 +257,7 @@ export class RaftLog {
     this.#windowStart = (this.#windowStart + 1) as Index;
   }
 
-  /** At most one is copied for each one released: amortised O(1) an entry, however many the window holds. */
+  /** Drops the released slots once they are over half of the array, which keeps eviction amortized O(1). */
   #copyIfMostlyReleased(): void {
     if (this.#released <= Math.max(minReleasedSlots, this.#entries.length / 2)) return;
     this.#entries = this.#entries.slice(this.#released);

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decodeConfiguration, isJoint } from './configuration.ts';
-import { Cluster, electionMs, heartbeatMs, Member } from './member.test-driver.ts';
+import { Cluster, electionMs, heartbeatMs, Member } from './testing/fixtures.ts';
 import { EntryKind, type Index, type MemberId, type Term } from './types.ts';
 
 const i = (index: number): Index => index as Index;
 const m = (member: number): MemberId => member as MemberId;
 const ids = (...members: readonly number[]): MemberId[] => members as MemberId[];
 
-/** Founders, and members that know of nobody yet. */
+/** Returns a cluster of initial voters plus joiners that have an empty configuration. */
 function clusterOf(founders: number, joiners: number = 0): Cluster {
   const ofAll = Array.from({ length: founders }, (_, at) => at + 1);
   const founding = ofAll.map(() => ({ voters: ofAll }));
@@ -23,15 +23,15 @@ function reasons(member: Member): [number, string][] {
   return member.failed.map(({ id, reason }) => [id, reason]);
 }
 
-/** Leads three, has committed its no-op, and has learner 4. */
+/** Returns the leader of three voters and learner 4, with its no-op committed. */
 function leaderWithLearner(): Member {
   const member = new Member({ learners: [4] });
-  member.lead();
-  member.hear('appendAccepted', { from: m(2), term: 1 as Term, match: i(1), hasWaiters: true });
+  member.becomeLeader();
+  member.receive('appendAccepted', { from: m(2), term: 1 as Term, match: i(1), hasWaiters: true });
   return member;
 }
 
-test('a single member grows to seven and back to one, one change at a time and several at once', () => {
+test('a cluster grows from one member to seven and shrinks back to one', () => {
   const cluster = clusterOf(1, 6);
   const leader = cluster.elect(1);
   leader.change(1, { addLearners: ids(2, 3) });
@@ -50,30 +50,30 @@ test('a single member grows to seven and back to one, one change at a time and s
   assert.equal(leader.commitIndex, leader.lastIndex);
 });
 
-test('a joint configuration commits only with both majorities, and is in force as soon as it is appended (Raft §6)', () => {
+test('a joint configuration takes effect on append and needs both majorities to commit (Raft §6)', () => {
   const member = leaderWithLearner();
-  member.hear('appendAccepted', { from: m(4), term: 1 as Term, match: i(1), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(4), term: 1 as Term, match: i(1), hasWaiters: true });
   member.change(1, { promote: ids(4), remove: ids(2, 3) });
   member.persist();
   assert.deepEqual(voters(member), [
     [1, 4],
     [1, 2, 3],
   ]);
-  member.hear('appendAccepted', { from: m(4), term: 1 as Term, match: i(2), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(4), term: 1 as Term, match: i(2), hasWaiters: true });
   assert.equal(member.commitIndex, 1, 'all of the new voters, and one of the three old ones');
-  member.hear('appendAccepted', { from: m(3), term: 1 as Term, match: i(2), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(3), term: 1 as Term, match: i(2), hasWaiters: true });
   assert.equal(member.commitIndex, 2);
   assert.deepEqual(voters(member), [[1, 4], []], 'left as soon as it was committed');
 });
 
-test('what the driver sent along stands in the entry that enters the change, and nothing in the one that leaves it', () => {
+test('the context is stored only in the entry that starts the change', () => {
   const member = leaderWithLearner();
-  member.hear('appendAccepted', { from: m(4), term: 1 as Term, match: i(1), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(4), term: 1 as Term, match: i(1), hasWaiters: true });
   member.change(1, { promote: ids(4) }, Uint8Array.of(7, 7));
   assert.deepEqual(member.accepted.at(-1), { id: 1, index: 2, term: 1 });
   member.persist();
   for (const from of [2, 3, 4])
-    member.hear('appendAccepted', { from: m(from), term: 1 as Term, match: i(2), hasWaiters: true });
+    member.receive('appendAccepted', { from: m(from), term: 1 as Term, match: i(2), hasWaiters: true });
   member.persist();
   const entries = member.disk.entries.filter(({ kind }) => kind === EntryKind.Configuration);
   const decoded = entries.map(({ data }) => decodeConfiguration(data));
@@ -86,7 +86,7 @@ test('what the driver sent along stands in the entry that enters the change, and
   );
 });
 
-test('learners get the log and are not counted, neither for commit nor for votes', () => {
+test('learners receive the log but neither campaign nor count toward commits', () => {
   const cluster = clusterOf(1, 2);
   const leader = cluster.elect(1);
   leader.change(1, { addLearners: ids(2, 3) });
@@ -98,33 +98,33 @@ test('learners get the log and are not counted, neither for commit nor for votes
   assert.equal(cluster.member(3).role, 'follower');
   leader.propose(6);
   assert.equal(leader.writes.length, 1);
-  cluster.member(2).receive(leader.said('append')[0] ?? assert.fail());
+  cluster.member(2).deliver(leader.takeSent('append')[0] ?? assert.fail());
   const before = leader.commitIndex;
   cluster.member(2).persist();
-  for (const message of cluster.member(2).said('appendAccepted')) leader.receive(message);
-  assert.equal(leader.commitIndex, before, 'the leader itself has it not yet');
+  for (const message of cluster.member(2).takeSent('appendAccepted')) leader.deliver(message);
+  assert.equal(leader.commitIndex, before, 'the only voter has not persisted the entry');
 });
 
-test('a learner that does not know that it was promoted votes when it is asked (etcd: campaign_learner_must_vote)', () => {
+test('a learner grants votes, since it may have been promoted (etcd: campaign_learner_must_vote)', () => {
   const learner = new Member({ id: 4, voters: [1, 2, 3], learners: [4] });
-  learner.hear('vote', { from: m(1), term: 3 as Term, lastIndex: i(0), lastTerm: 0 as Term });
+  learner.receive('vote', { from: m(1), term: 3 as Term, lastIndex: i(0), lastTerm: 0 as Term });
   learner.persist();
   assert.deepEqual(
-    learner.said('voteResponse').map(({ granted }) => granted),
+    learner.takeSent('voteResponse').map(({ granted }) => granted),
     [true],
   );
 });
 
-test('one change at a time, and none before the leader knows what is committed (Ongaro, 2015)', () => {
+test('a change is rejected while another is pending or before the first commit of the term (Ongaro, 2015)', () => {
   const member = new Member({ learners: [4] });
   member.change(1, { remove: ids(4) });
-  member.lead();
+  member.becomeLeader();
   member.change(2, { remove: ids(4) });
-  member.hear('appendAccepted', { from: m(2), term: 1 as Term, match: i(1), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(2), term: 1 as Term, match: i(1), hasWaiters: true });
   member.change(3, { remove: ids(4) });
   member.change(4, { leaseReads: true });
   member.persist();
-  member.hear('appendAccepted', { from: m(2), term: 1 as Term, match: i(2), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(2), term: 1 as Term, match: i(2), hasWaiters: true });
   member.change(5, { promote: ids(4) });
   assert.deepEqual(reasons(member), [
     [1, 'not-leader'],
@@ -132,34 +132,34 @@ test('one change at a time, and none before the leader knows what is committed (
     [4, 'config-pending'],
     [5, 'learner-required'],
   ]);
-  assert.equal(member.failed.at(-1)?.detail, 'member 4 is no learner: add it as one first');
+  assert.equal(member.failed.at(-1)?.detail, 'member 4 must be added as a learner first');
 });
 
-test('a learner votes only when it has caught up: with what the leader held within the last election time', () => {
+test('a learner can be promoted only if it lags by at most an election timeout', () => {
   const member = leaderWithLearner();
   member.change(1, { promote: ids(4) });
-  assert.deepEqual(reasons(member), [[1, 'not-caught-up']], 'nothing was heard of its log');
-  member.hear('appendAccepted', { from: m(4), term: 1 as Term, match: i(1), hasWaiters: true });
+  assert.deepEqual(reasons(member), [[1, 'not-caught-up']], 'the learner has acknowledged nothing');
+  member.receive('appendAccepted', { from: m(4), term: 1 as Term, match: i(1), hasWaiters: true });
   for (let id = 10; id < 20; id++) member.propose(id);
   member.now += electionMs / 2;
-  member.hear('appendAccepted', { from: m(4), term: 1 as Term, match: i(8), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(4), term: 1 as Term, match: i(8), hasWaiters: true });
   for (let id = 20; id < 30; id++) member.propose(id);
   member.now += electionMs;
-  member.hear('heartbeatResponse', { from: m(4), term: 1 as Term, readSequence: 0 });
+  member.receive('heartbeatResponse', { from: m(4), term: 1 as Term, readSequence: 0 });
   member.change(2, { promote: ids(4) });
-  assert.deepEqual(reasons(member).at(-1), [2, 'not-caught-up'], 'what it has is older than an election time');
-  member.hear('appendAccepted', { from: m(4), term: 1 as Term, match: i(21), hasWaiters: true });
+  assert.deepEqual(reasons(member).at(-1), [2, 'not-caught-up'], 'the learner lags by over an election timeout');
+  member.receive('appendAccepted', { from: m(4), term: 1 as Term, match: i(21), hasWaiters: true });
   member.change(3, { promote: ids(4) });
   assert.deepEqual(voters(member)[0], [1, 2, 3, 4]);
 });
 
-test('a context that is too long is refused', () => {
+test('an oversized context is rejected', () => {
   const member = leaderWithLearner();
   member.change(1, { remove: ids(4) }, new Uint8Array(70_000));
-  assert.match(member.failed[0]?.detail ?? '', /^a context of 70000 bytes/);
+  assert.match(member.failed[0]?.detail ?? '', /^context must be at most 65536 bytes, got 70000/);
 });
 
-test('a tail that is cut takes its configuration along: the one before is in force again (Raft §6)', () => {
+test('a deposed leader reverts a change whose entry is truncated (Raft §6)', () => {
   const cluster = clusterOf(3, 1);
   const leader = cluster.elect(1);
   cluster.isolate(1);
@@ -173,14 +173,14 @@ test('a tail that is cut takes its configuration along: the one before is in for
   assert.deepEqual(leader.configuration.learners, []);
 });
 
-test('a change that its leader did not finish is finished by the next one (raft-rs: auto-leave)', () => {
+test('a new leader finishes the change that its predecessor started (raft-rs: auto-leave)', () => {
   const cluster = clusterOf(3, 1);
   const first = cluster.elect(1);
   first.change(1, { addLearners: ids(4) });
   cluster.settle();
   first.change(2, { promote: ids(4), remove: ids(3) });
-  // The joint configuration reaches the others' disks, and their word does not come back.
-  for (const message of first.said('append')) cluster.member(message.to).receive(message);
+  // The peers persist the joint configuration, but their acknowledgements are lost.
+  for (const message of first.takeSent('append')) cluster.member(message.to).deliver(message);
   for (const id of [2, 3, 4]) cluster.member(id).persist();
   for (const id of [2, 3, 4]) cluster.member(id).outbox = [];
   cluster.isolate(1);
@@ -190,14 +190,14 @@ test('a change that its leader did not finish is finished by the next one (raft-
   assert.deepEqual(voters(next), [[1, 2, 4], []]);
 });
 
-test('a leader that removes itself leads, uncounted, until that is committed; then another one leads (Raft §6)', () => {
+test('a leader that removes itself commits the change without counting itself, then resigns (Raft §6)', () => {
   const cluster = clusterOf(3);
   const leader = cluster.elect(1);
   leader.change(1, { remove: ids(1) });
   leader.persist();
-  const answer = (from: number, match: number): void =>
-    leader.hear('appendAccepted', { from: m(from), term: 1 as Term, match: i(match), hasWaiters: true });
-  answer(2, 2);
+  const respond = (from: number, match: number): void =>
+    leader.receive('appendAccepted', { from: m(from), term: 1 as Term, match: i(match), hasWaiters: true });
+  respond(2, 2);
   leader.persist();
   assert.deepEqual(
     voters(leader),
@@ -205,36 +205,36 @@ test('a leader that removes itself leads, uncounted, until that is committed; th
       [2, 3],
       [1, 2, 3],
     ],
-    'of the new voters only one has it',
+    'only one of the new voters has the entry',
   );
-  answer(3, 2);
+  respond(3, 2);
   leader.persist();
   assert.deepEqual(voters(leader), [[2, 3], []]);
-  answer(2, 3);
+  respond(2, 3);
   assert.equal(leader.commitIndex, 2, 'its own disk does not count any more');
   assert.equal(leader.role, 'leader');
-  answer(3, 3);
+  respond(3, 3);
   assert.equal(leader.commitIndex, 3);
   assert.equal(leader.role, 'follower');
   assert.deepEqual(
-    leader.said('timeoutNow').map(({ to }) => to),
+    leader.takeSent('timeoutNow').map(({ to }) => to),
     [2],
   );
 });
 
-test('who is left out by a configuration that may not be committed still stands: it may be the only one that can win (thesis §4.2.2)', () => {
+test('a removed voter can campaign until its removal is committed (thesis §4.2.2)', () => {
   const cluster = clusterOf(3);
   const leader = cluster.elect(1);
   leader.change(1, { remove: ids(1, 3) });
   cluster.cut(1, 2);
   cluster.cut(1, 3);
   leader.persist();
-  for (const message of leader.said('append')) cluster.member(message.to).receive(message);
+  for (const message of leader.takeSent('append')) cluster.member(message.to).deliver(message);
   for (const id of [2, 3]) {
     cluster.member(id).persist();
-    for (const message of cluster.member(id).said('appendAccepted')) leader.receive(message);
+    for (const message of cluster.member(id).takeSent('appendAccepted')) leader.deliver(message);
   }
-  // Now the final configuration, without itself, is in its log and in no other.
+  // Only the leader's log has the final configuration, which excludes the leader.
   assert.deepEqual(voters(leader), [[2], []]);
   leader.persist();
   leader.restart();
@@ -247,7 +247,7 @@ test('who is left out by a configuration that may not be committed still stands:
   assert.equal(cluster.member(1).role, 'follower');
 });
 
-test('members that have left are told so, and then no more', () => {
+test('the leader replicates to a removed member until it has learned of its removal', () => {
   const cluster = clusterOf(3);
   const leader = cluster.elect(1);
   leader.change(1, { remove: ids(3) });
@@ -261,7 +261,7 @@ test('members that have left are told so, and then no more', () => {
   assert.equal(leader.term, term);
 });
 
-test('a member that left unreachable is given up after a while', () => {
+test('the leader eventually stops replicating to an unreachable removed member', () => {
   const cluster = clusterOf(3);
   const leader = cluster.elect(1);
   cluster.isolate(3);
@@ -272,7 +272,7 @@ test('a member that left unreachable is given up after a while', () => {
   assert.ok(!leader.node.state.progress.has(m(3)));
 });
 
-test('a configuration is found again after a restart: from the checkpoint, and from the log behind it', () => {
+test('a restart recovers the configuration from the checkpoint and the log', () => {
   const cluster = clusterOf(3, 1);
   const leader = cluster.elect(1);
   leader.change(1, { addLearners: ids(4) });

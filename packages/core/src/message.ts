@@ -1,9 +1,9 @@
 import type { Entry, Index, MemberId, Term } from './types.ts';
 
-/** Numbers a round of heartbeats within one term; later rounds have larger numbers. */
+/** The number of a heartbeat round. Increases within a term. */
 export type ReadSequence = number;
 
-/** Chosen by a follower for a batch of its reads; never used twice, also not after a restart (see reads.ts). */
+/** Identifies a batch of a follower's reads. Not reused, even after a restart (see reads.ts). */
 export type ReadRequestId = number;
 
 interface Envelope {
@@ -13,13 +13,13 @@ interface Envelope {
   readonly term: Term;
 }
 
-/** Would you vote for me in `campaignTerm`? Asked before a term is begun, so that asking disturbs nobody (thesis §9.6). */
+/** Polls whether the receiver would vote for the sender in `campaignTerm`, without starting it (thesis §9.6). */
 export interface PreVote extends Envelope {
   readonly type: 'preVote';
   readonly campaignTerm: Term;
   readonly lastIndex: Index;
   readonly lastTerm: Term;
-  /** The leader of the present term asked for it: those who hear it need not protect it (see transfer.ts). */
+  /** Set during a leadership transfer, so that voters respond even though they have a live leader. */
   readonly transfer: boolean;
 }
 
@@ -33,7 +33,7 @@ export interface Vote extends Envelope {
   readonly type: 'vote';
   readonly lastIndex: Index;
   readonly lastTerm: Term;
-  /** The leader of the term before asked for this campaign: those who hear it need not protect it (thesis §3.10). */
+  /** Set during a leadership transfer, so that voters respond even though they have a live leader (thesis §3.10). */
   readonly transfer: boolean;
 }
 
@@ -50,15 +50,15 @@ export interface Append extends Envelope {
   readonly entries: readonly Entry[];
 }
 
-/** Everything up to `match` is in the sender's log as it is in the leader's, and durable. */
+/** Confirms that the sender's log is durable and matches the leader's up to `match`. */
 export interface AppendAccepted extends Envelope {
   readonly type: 'appendAccepted';
   readonly match: Index;
-  /** Somebody waits there for what is committed (see the input `waiters`). */
+  /** Whether the sender wants commit notices. See the `waiters` input. */
   readonly hasWaiters: boolean;
 }
 
-/** `rejected` is the append's prevIndex. The logs can agree at `hintIndex` at the latest, where this one has `hintTerm`. */
+/** Rejects the append whose `prevIndex` was `rejected`. The hint is the last entry at which the logs may match. */
 export interface AppendRejected extends Envelope {
   readonly type: 'appendRejected';
   readonly rejected: Index;
@@ -68,7 +68,7 @@ export interface AppendRejected extends Envelope {
 
 export interface Heartbeat extends Envelope {
   readonly type: 'heartbeat';
-  /** Not beyond what the receiver is known to hold. */
+  /** The commit index, capped at the receiver's match index. */
   readonly commit: Index;
   readonly readSequence: ReadSequence;
 }
@@ -76,17 +76,17 @@ export interface Heartbeat extends Envelope {
 export interface HeartbeatResponse extends Envelope {
   readonly type: 'heartbeatResponse';
   readonly readSequence: ReadSequence;
-  /** The sender's state is there. While it loads one from a snapshot, the sender would lead without being able to answer anybody. */
+  /** False while the sender is restoring a snapshot and could not serve requests as leader. */
   readonly canLead: boolean;
 }
 
-/** The commit index moved and nothing else is going. Needs no answer: if it is lost, the next heartbeat says the same. */
+/** Announces a new commit index when no append is due. If it is lost, the next heartbeat repeats the index. */
 export interface CommitNotice extends Envelope {
   readonly type: 'commitNotice';
   readonly commit: Index;
 }
 
-/** A follower asks for a read index. */
+/** Requests a read index from the leader for a batch of a follower's reads. */
 export interface ReadIndexRequest extends Envelope {
   readonly type: 'readIndexRequest';
   readonly request: ReadRequestId;
@@ -98,10 +98,10 @@ export interface ReadIndexResponse extends Envelope {
   readonly index: Index;
 }
 
-/** The receiver's log is complete: it is to stand for election at once (thesis §3.10). */
+/** Instructs the target of a leadership transfer to campaign immediately (thesis §3.10). */
 export interface TimeoutNow extends Envelope {
   readonly type: 'timeoutNow';
-  /** Where the leader's log ended. A receiver whose log goes on behind it was asked by a leader that has changed its mind since. */
+  /** The leader's last index. If the receiver's log is longer, the leader has since aborted the transfer. */
   readonly lastIndex: Index;
 }
 
@@ -121,7 +121,9 @@ export type Message =
   | TimeoutNow;
 
 /**
- * What may only be said once the sender's disk holds what it says: its term, its vote, its log. Requests for votes among them: a
- * candidate that forgot its term or the end of its log could win with an old answer to them (see docs/consensus.md, and raft-rs, which holds all messages of a non-leader).
+ * A message that may be sent only once the term, vote and log it reports are durable.
+ *
+ * This includes vote requests, as in raft-rs. Otherwise a candidate that lost its term or log tail in a crash could win
+ * with responses to its earlier requests. See docs/consensus.md.
  */
-export type PromiseMessage = PreVoteResponse | Vote | VoteResponse | AppendAccepted | AppendRejected;
+export type DurableMessage = PreVoteResponse | Vote | VoteResponse | AppendAccepted | AppendRejected;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { append, Cluster, electionMs, Member, messageTo } from './member.test-driver.ts';
 import type { Message } from './message.ts';
 import { RaftNode } from './node.ts';
 import { defaultOptions } from './options.ts';
+import { append, Cluster, electionMs, Member, messageTo } from './testing/fixtures.ts';
 import type { BootState, Index, MemberId, Term } from './types.ts';
 
 const from = 2 as MemberId;
@@ -12,30 +12,30 @@ const t = (term: number): Term => term as Term;
 
 /** One message of each type, of term `term`. */
 function everyMessage(term: Term): Message[] {
-  const said = { from, term };
+  const fields = { from, term };
   return [
-    messageTo(1, 'preVote', { ...said, campaignTerm: t(term + 1), lastIndex: i(9), lastTerm: term }),
-    messageTo(1, 'preVoteResponse', { ...said, campaignTerm: t(term + 1), granted: false }),
-    messageTo(1, 'vote', { ...said, lastIndex: i(9), lastTerm: term }),
-    messageTo(1, 'voteResponse', { ...said, granted: true }),
+    messageTo(1, 'preVote', { ...fields, campaignTerm: t(term + 1), lastIndex: i(9), lastTerm: term }),
+    messageTo(1, 'preVoteResponse', { ...fields, campaignTerm: t(term + 1), granted: false }),
+    messageTo(1, 'vote', { ...fields, lastIndex: i(9), lastTerm: term }),
+    messageTo(1, 'voteResponse', { ...fields, granted: true }),
     messageTo(1, 'append', append(2, term, [0, 0], [term], 1)),
-    messageTo(1, 'appendAccepted', { ...said, match: i(1), hasWaiters: true }),
-    messageTo(1, 'appendRejected', { ...said, rejected: i(1), hintIndex: i(0), hintTerm: t(0) }),
-    messageTo(1, 'heartbeat', { ...said, commit: i(0), readSequence: 9 }),
-    messageTo(1, 'heartbeatResponse', { ...said, readSequence: 9 }),
-    messageTo(1, 'commitNotice', { ...said, commit: i(0) }),
-    messageTo(1, 'readIndexRequest', { ...said, request: 1 }),
-    messageTo(1, 'readIndexResponse', { ...said, request: 1, index: i(0) }),
+    messageTo(1, 'appendAccepted', { ...fields, match: i(1), hasWaiters: true }),
+    messageTo(1, 'appendRejected', { ...fields, rejected: i(1), hintIndex: i(0), hintTerm: t(0) }),
+    messageTo(1, 'heartbeat', { ...fields, commit: i(0), readSequence: 9 }),
+    messageTo(1, 'heartbeatResponse', { ...fields, readSequence: 9 }),
+    messageTo(1, 'commitNotice', { ...fields, commit: i(0) }),
+    messageTo(1, 'readIndexRequest', { ...fields, request: 1 }),
+    messageTo(1, 'readIndexResponse', { ...fields, request: 1, index: i(0) }),
   ];
 }
 
 for (const role of ['follower', 'candidate', 'leader'] as const) {
   const memberAs = (): Member => {
     const member = new Member({ term: 3, log: [1] });
-    if (role === 'leader') member.lead([3]);
+    if (role === 'leader') member.becomeLeader([3]);
     if (role === 'candidate') {
       member.campaign();
-      member.hear('preVoteResponse', { from: 3 as MemberId, term: t(3), campaignTerm: t(4), granted: true });
+      member.receive('preVoteResponse', { from: 3 as MemberId, term: t(3), campaignTerm: t(4), granted: true });
       member.persist();
     }
     member.outbox = [];
@@ -44,63 +44,63 @@ for (const role of ['follower', 'candidate', 'leader'] as const) {
   };
 
   for (const { type } of everyMessage(t(0))) {
-    // Asking is no claim to lead: who asks may be alone in its term. A vote counts only for those who hear no leader.
-    const bindsNobody = type === 'preVote' || (type === 'vote' && role === 'leader');
+    // A pre-vote never advances the term, and a leader ignores vote requests.
+    const keepsTerm = type === 'preVote' || (type === 'vote' && role === 'leader');
 
-    test(`${role}: a ${type} of a later term ${bindsNobody ? 'changes nothing' : 'is followed into that term'} (Raft §5.1)`, () => {
+    test(`${role}: ${type} from a higher term ${keepsTerm ? 'changes nothing' : 'advances the term'} (Raft §5.1)`, () => {
       const member = memberAs();
       const before = member.term;
-      member.receive(everyMessage(t(9)).find((message) => message.type === type) as Message);
-      assert.equal(member.term, bindsNobody ? before : 9);
-      assert.equal(member.role, bindsNobody ? role : 'follower');
+      member.deliver(everyMessage(t(9)).find((message) => message.type === type) as Message);
+      assert.equal(member.term, keepsTerm ? before : 9);
+      assert.equal(member.role, keepsTerm ? role : 'follower');
     });
 
-    test(`${role}: a ${type} of an earlier term changes nothing, and raises no one's hopes (Raft §5.1)`, () => {
+    test(`${role}: ${type} from a lower term changes nothing and is never accepted (Raft §5.1)`, () => {
       const member = memberAs();
       const before = { ...member.node.status(), log: member.log };
-      member.receive(everyMessage(t(2)).find((message) => message.type === type) as Message);
+      member.deliver(everyMessage(t(2)).find((message) => message.type === type) as Message);
       assert.deepEqual({ ...member.node.status(), log: member.log }, before);
-      for (const answer of member.outbox) {
-        assert.equal(answer.term, member.term);
-        assert.ok(!('granted' in answer && answer.granted) && answer.type !== 'appendAccepted');
+      for (const response of member.outbox) {
+        assert.equal(response.term, member.term);
+        assert.ok(!('granted' in response && response.granted) && response.type !== 'appendAccepted');
       }
     });
   }
 }
 
-test('a term that was learned is written before anything is said in it (Raft, figure 2)', () => {
+test('a higher term is written to disk as soon as it is seen (Raft, figure 2)', () => {
   const member = new Member({ term: 1 });
-  member.hear('heartbeat', { from, term: t(4), commit: i(0), readSequence: 0 });
+  member.receive('heartbeat', { from, term: t(4), commit: i(0), readSequence: 0 });
   assert.equal(member.writes[0]?.hardState.term, 4);
 });
 
-test('a commit index alone is no reason to write: it rides along with the next write (CRDB #28918)', () => {
+test('a new commit index is saved with the next write and never triggers one (CRDB #28918)', () => {
   const member = new Member();
-  member.hear('append', append(2, 1, [0, 0], [1]));
+  member.receive('append', append(2, 1, [0, 0], [1]));
   member.persist();
-  member.hear('heartbeat', { from, term: t(1), commit: i(1), readSequence: 0 });
+  member.receive('heartbeat', { from, term: t(1), commit: i(1), readSequence: 0 });
   assert.equal(member.writes.length, 0);
-  member.hear('append', append(2, 1, [1, 1], [1]));
+  member.receive('append', append(2, 1, [1, 1], [1]));
   assert.equal(member.writes[0]?.hardState.commit, 1);
 });
 
-test('a single member commits alone, once its disk has the entry, and again after a restart', () => {
+test('a sole voter commits entries once they are durable, and again after a restart', () => {
   const member = new Member({ voters: [1] });
-  member.lead([]);
+  member.becomeLeader([]);
   member.propose(1);
   assert.equal(member.committed.length, 1);
   member.persist();
   assert.equal(member.committed.length, 2);
   member.restart();
   member.committed.length = 0;
-  member.lead([]);
+  member.becomeLeader([]);
   assert.deepEqual(
     member.committed.map(({ term }) => term),
     [1, 1, 2],
   );
 });
 
-test('all members crash at once: what was acknowledged is there when they come back', () => {
+test('committed entries survive a simultaneous crash of all members', () => {
   const cluster = new Cluster([{}, {}, {}]);
   const leader = cluster.elect(1);
   leader.propose(1, 2);
@@ -115,7 +115,7 @@ test('all members crash at once: what was acknowledged is there when they come b
   for (const member of cluster.members) assert.ok(member.committed.length >= 4);
 });
 
-test('a disk that has less than what was promised is refused at start', () => {
+test('boot fails if the disk has lost acknowledged state', () => {
   const good: BootState = {
     hardState: { term: t(3), vote: null, commit: i(0) },
     acknowledged: { term: t(3), index: i(2) },
@@ -138,14 +138,14 @@ function startWith(options: object): RaftNode {
   return new RaftNode({ ...defaultOptions, id: 1 as MemberId, ...options }, {} as BootState, { next: () => 0 }, 0);
 }
 
-test('options that could not work are refused, by name', () => {
-  assert.throws(() => startWith({ id: 0 }), /member id 0/);
+test('invalid options are rejected by name', () => {
+  assert.throws(() => startWith({ id: 0 }), /member id .* got 0/);
   assert.throws(() => startWith({ heartbeatMs: 0 }), /heartbeatMs/);
   assert.throws(() => startWith({ maxReadRounds: Number.NaN }), /maxReadRounds/);
   assert.throws(() => startWith({ heartbeatMs: 400 }), /electionMs 1000 is less than 3 times heartbeatMs 400/);
 });
 
-test('time that goes back stops the member', () => {
+test('a clock that goes backward stops the member', () => {
   const member = new Member();
   member.now = 10;
   member.step({ type: 'tick' });
@@ -153,21 +153,21 @@ test('time that goes back stops the member', () => {
   assert.throws(() => member.step({ type: 'tick' }), /time went back/);
 });
 
-test('after an assertion failed, nothing comes out of a member any more', () => {
+test('a member produces no output after a failed assertion', () => {
   const member = new Member();
-  member.hear('append', append(2, 1, [0, 0]));
-  assert.throws(() => member.hear('append', append(3, 1, [0, 0])), { name: 'RaftAssertionError' });
+  member.receive('append', append(2, 1, [0, 0]));
+  assert.throws(() => member.receive('append', append(3, 1, [0, 0])), { name: 'RaftAssertionError' });
   assert.throws(() => member.node.takeOutput(), { name: 'RaftAssertionError' });
 });
 
-test('a tick that comes too early does nothing', () => {
+test('an early tick does nothing', () => {
   const member = new Member();
   member.now = electionMs / 2;
   member.step({ type: 'tick' });
   assert.deepEqual([member.role, member.outbox.length], ['follower', 0]);
 });
 
-test('what changed of leadership is told once', () => {
+test('a leadership change is reported once', () => {
   const member = new Member({ voters: [1] });
   member.node.step({ type: 'campaign' }, 0);
   assert.equal(member.node.takeOutput().leadership?.role, 'candidate');

@@ -3,6 +3,7 @@ import { checkpointed } from './compaction.ts';
 import { ConfigurationHistory } from './configuration-history.ts';
 import { Durability } from './durability.ts';
 import {
+  campaignNow,
   electionTimeout,
   handlePreVote,
   handlePreVoteResponse,
@@ -10,20 +11,19 @@ import {
   handleVote,
   handleVoteResponse,
   linkClosed,
-  standForElection,
 } from './election.ts';
 import { handleAppend, handleCommitNotice, handleHeartbeat } from './follower.ts';
 import type { Input } from './input.ts';
-import { handleHeartbeatResponse, heartbeatTimeout, ownDiskAdvanced, propose } from './leader.ts';
+import { handleHeartbeatResponse, handleLocalWrite, heartbeatTimeout, propose } from './leader.ts';
 import { Lease } from './lease.ts';
 import { RaftLog } from './log.ts';
-import { changeConfiguration, dismiss, leaveJoint } from './membership.ts';
+import { changeConfiguration, leaveJoint, retireRemovedMembers } from './membership.ts';
 import type { Message } from './message.ts';
 import { checkOptions, type RaftOptions } from './options.ts';
 import { Outbox, type Output } from './output.ts';
 import type { Prng } from './prng.ts';
 import { tally } from './quorum.ts';
-import { acknowledge, follow, hardStateOf, promise, type Raft, resetElectionTimer } from './raft.ts';
+import { acknowledge, becomeFollower, hardStateOf, type Raft, resetElectionTimer, sendWhenDurable } from './raft.ts';
 import {
   advanceReads,
   confirmRounds,
@@ -36,12 +36,12 @@ import { Reads } from './reads.ts';
 import { entriesLoaded, handleAppendAccepted, handleAppendRejected, replicate, unreachable } from './replication.ts';
 import { restored, snapshotFailed, snapshotProgress, snapshotReceived, snapshotSent } from './snapshot.ts';
 import { type RaftStatus, statusOf } from './status.ts';
-import { advanceTransfer, reviewTransfer, transferLeader, transferTimeout } from './transfer.ts';
+import { abortDoomedTransfer, advanceTransfer, transferLeader, transferTimeout } from './transfer.ts';
 import type { BootState, Configuration, Index, Millis, PersistSequence } from './types.ts';
 
 /**
- * One member of a Raft cluster, without any I/O. The driver's four duties stand at the top of the README; beyond them it may do as
- * it likes: everything that must happen in an order is ordered in here.
+ * One member of a Raft cluster, as a state machine without I/O. The driver feeds it inputs with `step` and acts on
+ * `takeOutput`. The README lists the driver's four duties. The node enforces all other ordering itself.
  */
 export class RaftNode {
   readonly #raft: Raft;
@@ -73,10 +73,10 @@ export class RaftNode {
       checkpointed: boot.applied,
       electionTimeoutMs: 0,
       electionDeadline: 0,
-      // Where leases are on, it may have heard a leader just before it stopped, and have promised it a lease.
+      // With lease reads on, assume that this member extended a leader's lease just before it stopped.
       lastLeaderContact: configurations.latest.leaseReads ? now : Number.NEGATIVE_INFINITY,
       votes: new Map(),
-      takeover: null,
+      transferIndex: null,
       restoring: null,
       progress: new Map(),
       heartbeatDeadline: Number.POSITIVE_INFINITY,
@@ -85,10 +85,10 @@ export class RaftNode {
       transfer: null,
     };
     resetElectionTimer(this.#raft);
-    if (votesAlone(this.#raft)) this.#raft.electionDeadline = now;
+    if (isSoleVoter(this.#raft)) this.#raft.electionDeadline = now;
   }
 
-  /** Takes one input. Throws RaftAssertionError when a rule of the algorithm does not hold; then the process must stop. */
+  /** Processes one input. Throws RaftAssertionError if an invariant is violated, and the process must then stop. */
   step(input: Input, now: Millis): void {
     this.#guarded(() => {
       if (!(now >= this.#raft.now)) fail(`time went back from ${this.#raft.now} to ${now}`);
@@ -97,18 +97,18 @@ export class RaftNode {
     });
   }
 
-  /** After one failed assertion nothing more comes out of this member. */
-  #guarded<Result>(act: () => Result): Result {
+  /** Makes the first failure permanent, so that a node with corrupt state produces no more output. */
+  #guarded<Result>(action: () => Result): Result {
     if (this.#failure !== null) throw this.#failure;
     try {
-      return act();
+      return action();
     } catch (error) {
       this.#failure = error instanceof Error ? error : new RaftAssertionError(String(error));
       throw error;
     }
   }
 
-  /** Everything that the inputs since the last call have led to. */
+  /** Returns the work produced by all inputs since the previous call. */
   takeOutput(): Output {
     return this.#guarded(() => this.#output());
   }
@@ -118,21 +118,21 @@ export class RaftNode {
     leaveJoint(raft);
     advanceReads(raft);
     if (raft.role === 'leader') {
-      reviewTransfer(raft);
+      abortDoomedTransfer(raft);
       replicate(raft);
       acknowledge(raft, raft.log.lastIndex);
       advanceTransfer(raft);
     }
-    const along = { hardState: hardStateOf(raft), acknowledged: raft.acknowledged };
-    const job = raft.durability.takeJob(raft.log, along, raft.now);
-    dismiss(raft);
-    // Applied is only what this member will still have after a crash, although the others may have committed more (etcd #14370).
+    const metadata = { hardState: hardStateOf(raft), acknowledged: raft.acknowledged };
+    const job = raft.durability.takeJob(raft.log, metadata, raft.now);
+    retireRemovedMembers(raft);
+    // Apply only locally durable entries, even if the followers have committed more (etcd #14370).
     const committed = raft.log.takeCommitted(raft.durability.durableIndex);
     raft.log.shrinkWindow(raft.options.maxLogWindowBytes, raft.durability.durableIndex);
     return raft.outbox.take(job, committed, { role: raft.role, term: raft.term, leader: raft.leader });
   }
 
-  /** When the next `tick` is due, on the clock that `step` is given. */
+  /** Returns when the next `tick` is due, on the clock passed to `step`. */
   nextDeadline(): Millis {
     const { electionDeadline, heartbeatDeadline, reads, role, transfer } = this.#raft;
     if (role !== 'leader') return Math.min(electionDeadline, reads.retryDeadline);
@@ -140,12 +140,12 @@ export class RaftNode {
   }
 
   /**
-   * In force at `index`, which was applied: to be stored with a checkpoint of that state. Null when it is not worth one, because a newer
-   * checkpoint, or a snapshot, has taken its place.
+   * Returns the configuration to store with a checkpoint at the applied `index`, or null if a newer checkpoint or
+   * snapshot makes that checkpoint unnecessary.
    */
   configurationAt(index: Index): Configuration | null {
     const { checkpointed: newest, configurations, log } = this.#raft;
-    assert(index <= log.committed, `the configuration at ${index} is not settled`);
+    assert(index <= log.committed, `the configuration at ${index} is not committed`);
     return index < newest ? null : configurations.at(index);
   }
 
@@ -153,7 +153,7 @@ export class RaftNode {
     return statusOf(this.#raft);
   }
 
-  /** For checkers of invariants; a driver has no business here. */
+  /** Internal state, exposed for tests and invariant checkers only. */
   get state(): Readonly<Raft> {
     return this.#raft;
   }
@@ -176,7 +176,7 @@ export class RaftNode {
       case 'persisted':
         return this.#persisted(input.sequence);
       case 'persistFailed':
-        // What a failed write left behind is not known, so nothing that this process says is to be relied on any more.
+        // The disk's contents are unknown after a failed write, so continuing is unsafe.
         throw new RaftAssertionError(`persisting failed: ${input.reason}`);
       case 'applied':
         return raft.log.appliedTo(input.index);
@@ -202,7 +202,7 @@ export class RaftNode {
       case 'linkClosed':
         return linkClosed(raft, input.member);
       case 'campaign':
-        return standForElection(raft);
+        return campaignNow(raft);
     }
   }
 
@@ -222,38 +222,43 @@ export class RaftNode {
     const { installed, released } = raft.durability.persisted(sequence);
     if (installed !== null) raft.outbox.snapshotToRestore = installed;
     for (const message of released) {
-      if (message.term !== raft.term) fail(`a promise of term ${message.term} was kept in term ${raft.term}`);
+      if (message.term !== raft.term) fail(`message from term ${message.term} was held into term ${raft.term}`);
       if (message.to === raft.options.id) this.#receive(message);
       else raft.outbox.messages.push(message);
     }
-    ownDiskAdvanced(raft);
+    handleLocalWrite(raft);
   }
 
-  /** The rules for terms (Raft §5.1) come before everything that a message says. */
+  /** Applies the term rules (Raft §5.1), then handles the message. */
   #receive(message: Message): void {
     const raft = this.#raft;
-    if (message.to !== raft.options.id) fail(`a message for member ${message.to} came to ${raft.options.id}`);
+    if (message.to !== raft.options.id) fail(`member ${raft.options.id} received a message for member ${message.to}`);
     if (message.term < raft.term && message.type !== 'preVoteResponse') {
-      this.#answerOlderTerm(message);
+      this.#rejectStaleMessage(message);
       return;
     }
-    // Requests for votes raise the term only if nobody here hears a leader; they decide that themselves.
+    // A pre-vote never advances the term. A vote request does so in `handleVote`, unless there is a live leader.
     if (message.term > raft.term && message.type !== 'preVote' && message.type !== 'vote')
-      follow(raft, message.term, null);
+      becomeFollower(raft, message.term, null);
     this.#handle(message);
   }
 
-  /** Tells a leader or a candidate of an older term that its time is over. Answers of older terms concern nobody any more. */
-  #answerOlderTerm(message: Message): void {
+  /** Rejects a request from an older term, so that its sender steps down. Other stale messages are dropped. */
+  #rejectStaleMessage(message: Message): void {
     const raft = this.#raft;
-    const answer = { from: raft.options.id, to: message.from, term: raft.term } as const;
+    const envelope = { from: raft.options.id, to: message.from, term: raft.term } as const;
     if (message.type === 'append' || message.type === 'heartbeat') {
       const end = { hintIndex: raft.log.lastIndex, hintTerm: raft.log.lastTerm };
-      promise(raft, { type: 'appendRejected', ...answer, rejected: raft.log.lastIndex, ...end });
+      sendWhenDurable(raft, { type: 'appendRejected', ...envelope, rejected: raft.log.lastIndex, ...end });
     } else if (message.type === 'preVote') {
-      promise(raft, { type: 'preVoteResponse', ...answer, campaignTerm: message.campaignTerm, granted: false });
+      sendWhenDurable(raft, {
+        type: 'preVoteResponse',
+        ...envelope,
+        campaignTerm: message.campaignTerm,
+        granted: false,
+      });
     } else if (message.type === 'vote') {
-      promise(raft, { type: 'voteResponse', ...answer, granted: false });
+      sendWhenDurable(raft, { type: 'voteResponse', ...envelope, granted: false });
     }
   }
 
@@ -291,12 +296,15 @@ export class RaftNode {
   }
 }
 
-/** Then there is nobody to be heard of. With leases on it waits all the same: the last leader may have been one of those who have left since. */
-function votesAlone({ configuration, options }: Raft): boolean {
+/**
+ * Returns whether this member is the only voter and can skip the first election timeout. With lease reads on it must
+ * wait, because a recently removed leader may still hold a lease.
+ */
+function isSoleVoter({ configuration, options }: Raft): boolean {
   return !configuration.leaseReads && tally(configuration, new Map([[options.id, true]])) === 'won';
 }
 
-/** What no crash can leave: then the disk has lost something, and this member has promises to keep that it does not know of. */
+/** Rejects a boot state that no crash can produce. It means the disk has lost a vote or an acknowledged write. */
 function checkBoot({ acknowledged, base, hardState, tail, terms }: BootState): void {
   const lastTerm = terms.at(-1)?.term ?? base.term;
   assert(hardState.term >= lastTerm, `the log holds an entry of term ${lastTerm}, but the term is ${hardState.term}`);

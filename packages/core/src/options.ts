@@ -1,45 +1,44 @@
 import { assert } from './assertion.ts';
 import type { MemberId, Millis } from './types.ts';
 
-/** Times and bounds of one member. All members of a cluster are meant to have the same times. */
+/** Timeouts and limits of one member. All members of a cluster should use the same timeouts. */
 export interface RaftOptions {
   readonly id: MemberId;
-  /** A follower that hears of no leader for this long, and up to twice as long at random, asks for votes. */
+  /** Minimum election timeout. The actual timeout is random, between this value and twice this value. */
   readonly electionMs: Millis;
   readonly heartbeatMs: Millis;
-  /** Entries of one append message; a single larger entry goes alone. */
+  /** Maximum size of the entries in one append. A larger entry is sent by itself. */
   readonly maxAppendBytes: number;
-  /** Appends on the way to one peer that it has not acknowledged. */
+  /** Maximum number of unacknowledged appends per peer. */
   readonly maxInflightAppends: number;
   readonly maxInflightBytes: number;
   /**
-   * Entries of the leader that are not committed, or not durable or applied there yet; beyond it proposals are refused as overloaded.
-   * Followers alone can commit: without the other two a leader whose disk or state machine stalls would fill its memory. A follower that
-   * has more committed than applied takes no further entries.
+   * Bounds memory use when the disk or state machine stalls. A leader rejects proposals as overloaded once its
+   * unapplied entries reach this size. A follower drops appends once its committed but unapplied entries exceed it.
    */
   readonly maxUnappliedBytes: number;
   readonly maxUnappliedEntries: number;
-  /** Applied entries kept in memory for followers that are a little behind; older ones are loaded from the storage. */
+  /** Size of the in-memory log window. Older entries are loaded from storage when a follower needs them. */
   readonly maxLogWindowBytes: number;
-  /** Reads that wait for a confirmation of leadership; beyond it they are refused as overloaded. */
+  /** Maximum number of reads awaiting confirmation. Further reads are rejected as overloaded. */
   readonly maxWaitingReads: number;
-  /** Confirmation rounds under way at once. Reads that come meanwhile share the next one. */
+  /** Maximum number of confirmation rounds in flight. Further reads share the next round. */
   readonly maxReadRounds: number;
-  /** What stays of the log behind a checkpoint, for followers that lag: at most so many entries, and so many bytes. */
+  /** Length of the log tail that compaction retains for lagging followers. `keptLogBytes` caps it too. */
   readonly keptLogEntries: number;
   readonly keptLogBytes: number;
-  /** What stays of it beyond that, for peers that are there and lag. */
+  /** Maximum log size retained for an active peer that needs more than that tail. */
   readonly keptForPeersBytes: number;
   /**
-   * The same for peers that are being sent a snapshot, or catch up behind it, if the disk has as much to spare. What is written from the beginning of
-   * a snapshot until its receiver has loaded it must fit, or the next one is due at once, without end.
+   * Maximum log size retained for a peer that is catching up from a snapshot, disk space permitting. It must cover the
+   * writes made while a snapshot is sent and restored, or the peer will need one snapshot after another.
    */
   readonly keptForSnapshotsBytes: number;
-  /** A snapshot of which neither progress nor an end was reported for this long counts as failed. */
+  /** A snapshot transfer fails if the driver reports no progress or result for this long. */
   readonly snapshotDeadlineMs: Millis;
-  /** Largest deviation of any member's clock rate from true time; leases are shorter by it. A wrong one means stale lease reads. */
+  /** Maximum clock rate error of any member, as a fraction. If it is exceeded, lease reads can be stale. */
   readonly maxClockDrift: number;
-  /** Leases end this much earlier still. */
+  /** Safety margin subtracted from the leader's lease, on top of clock drift. */
   readonly leaseMarginMs: Millis;
 }
 
@@ -63,25 +62,25 @@ export const defaultOptions = {
   leaseMarginMs: 10,
 } as const;
 
-/** Of one configuration, learners included. Seven voters survive three failures; all further ones only cost. */
+/** Seven voters tolerate three failures. Larger clusters mostly add replication cost. */
 export const maxVoters = 9;
 export const maxLearners = 32;
 
-/** What the driver may send along with a change of the configuration. */
+/** Maximum size of the context attached to a configuration change. */
 export const maxContextBytes = 65_536;
 
-/** A leader gets three chances to be heard before a follower gives it up. */
+/** Keeps a single lost heartbeat from causing an election. */
 const minHeartbeatsPerElection = 3;
 
 export function checkOptions(options: RaftOptions): void {
   assert(
     Number.isInteger(options.id) && options.id > 0 && options.id < 2 ** 32,
-    `member id ${options.id} is no uint32`,
+    `member id must be a positive uint32, got ${options.id}`,
   );
   for (const [name, value] of Object.entries(options)) {
-    assert(Number.isFinite(value) && value > 0, `option ${name} is ${value}, and must be a positive number`);
+    assert(Number.isFinite(value) && value > 0, `${name} must be a positive number, got ${value}`);
   }
-  assert(options.maxClockDrift < 1, `a clock drift of ${options.maxClockDrift} is no clock`);
+  assert(options.maxClockDrift < 1, `maxClockDrift must be less than 1, got ${options.maxClockDrift}`);
   assert(
     options.heartbeatMs * minHeartbeatsPerElection <= options.electionMs,
     `electionMs ${options.electionMs} is less than ${minHeartbeatsPerElection} times heartbeatMs ${options.heartbeatMs}`,

@@ -15,29 +15,29 @@ import type {
   TransferId,
 } from './types.ts';
 
-/** What the driver does next. Plain data; how each part is to be treated stands at the top of the package's README. */
+/** Work for the driver, like etcd's `Ready`. The README describes how to process it. */
 export interface Output {
-  /** To be sent at once, in any order. They may get lost, be repeated, arrive in another order. */
+  /** Messages to send immediately. The transport may lose, duplicate or reorder them. */
   readonly messages: readonly Message[];
   readonly persist: PersistJob | null;
-  /** Is durable and in force: the state machine is to be taken from it, before anything else of this output is applied. */
+  /** A durably installed snapshot to load into the state machine before applying `committed`. */
   readonly snapshotToRestore: SnapshotMeta | null;
-  /** To be applied in this order. All of them are durable here. */
+  /** Entries to apply, in order. All are durable on this member. */
   readonly committed: readonly Entry[];
-  /** May be answered once `index` has been applied. */
+  /** Confirmed reads. Each may be served once its `index` is applied. */
   readonly reads: readonly { readonly id: ReadId; readonly index: Index }[];
-  /** Old entries that a slow peer needs. */
+  /** Entries to read from storage for lagging peers. */
   readonly loads: readonly LoadRequest[];
-  /** Peers that need what the log does not hold any more. */
+  /** Snapshots to send to peers that need compacted entries. */
   readonly snapshotSends: readonly SnapshotSend[];
-  /** Ids of received snapshots that are of no use: what is staged under them may go. */
+  /** Ids of received snapshots that will not be installed. Their staged data can be deleted. */
   readonly discarded: readonly string[];
-  /** Leadership has left this member while it was being transferred; to whom, `leadership` tells as soon as it is known. */
+  /** Transfers that ended with this member stepping down. `leadership` reports the new leader once it is known. */
   readonly transferred: readonly TransferId[];
-  /** Proposals that are in the log now. Whether they stay there the commit index tells. */
+  /** Proposals appended to the log. They are not committed yet and may still be overwritten. */
   readonly accepted: readonly { readonly id: ProposalId; readonly index: Index; readonly term: Term }[];
   readonly failed: readonly Failure[];
-  /** Null when none of it changed. */
+  /** The role, term and leader, or null if unchanged. */
   readonly leadership: Leadership | null;
 }
 
@@ -47,11 +47,11 @@ export interface LoadRequest {
   readonly maxBytes: number;
 }
 
-/** To be ended by `snapshotSent` or `snapshotFailed`. Of no use any more once this member does not lead. */
+/** A request to send a snapshot and report `snapshotSent` or `snapshotFailed`. Obsolete once the leader steps down. */
 export interface SnapshotSend {
   readonly token: SnapshotToken;
   readonly member: MemberId;
-  /** The snapshot must cover the log at least up to here; the newest durable checkpoint does. */
+  /** Minimum index the snapshot must cover. The latest durable checkpoint always qualifies. */
   readonly atLeast: Index;
 }
 
@@ -61,7 +61,7 @@ export interface Leadership {
   readonly leader: MemberId | null;
 }
 
-/** Collects one output, piece by piece. */
+/** Accumulates the next Output. */
 export class Outbox {
   messages: Message[] = [];
   reads: { id: ReadId; index: Index }[] = [];

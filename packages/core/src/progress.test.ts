@@ -16,15 +16,15 @@ function replicating(match: number): Progress {
   return progress;
 }
 
-test('a peer whose log is not known gets one append at a time', () => {
+test('a probed peer gets one append at a time', () => {
   const progress = new Progress(i(5), 0);
   assert.ok(progress.mayReceive(options));
   progress.sent(i(9), 10, 0);
   assert.ok(!progress.mayReceive(options));
-  assert.equal(progress.next, 5, 'it is sent again until one is accepted');
+  assert.equal(progress.next, 5, 'next does not advance while probing');
 });
 
-test('once an append is accepted, appends are sent ahead of their acknowledgements', () => {
+test('appends are pipelined once one is accepted', () => {
   const progress = replicating(4);
   assert.equal(progress.state, 'replicate');
   progress.sent(i(5), 10, 0);
@@ -58,13 +58,13 @@ test('one acknowledgement frees all appends up to it', () => {
   assert.equal(progress.match, 7);
 });
 
-test('an acknowledgement that was overtaken by a later one changes nothing', () => {
+test('a stale acknowledgement changes nothing', () => {
   const progress = replicating(5);
   progress.accepted(i(3), log, 0);
   assert.deepEqual([progress.match, progress.next], [5, 6]);
 });
 
-test('a rejection of something known to match is stale; so is one that answers no probe under way (etcd-io/raft #52)', () => {
+test('a rejection is stale if it is at or below match, or not for the current probe (etcd-io/raft #52)', () => {
   const progress = replicating(5);
   assert.ok(progress.isStaleRejection(i(5)));
   assert.ok(!progress.isStaleRejection(i(6)));
@@ -73,11 +73,11 @@ test('a rejection of something known to match is stale; so is one that answers n
   assert.ok(!probing.isStaleRejection(i(8)));
 });
 
-test('next never falls back to what is known to match (etcd-io/raft #110, #149)', () => {
-  assert.throws(() => replicating(5).probeFrom(i(5)), /fall back/);
+test('next always exceeds match (etcd-io/raft #110, #149)', () => {
+  assert.throws(() => replicating(5).probeFrom(i(5)), /must exceed match/);
 });
 
-test('going back to probing empties the window and forgets what was being loaded', () => {
+test('returning to the probe state clears the window and the pending load', () => {
   const progress = replicating(5);
   progress.sent(i(6), 100, 0);
   progress.loading = 3;
@@ -86,7 +86,7 @@ test('going back to probing empties the window and forgets what was being loaded
   assert.ok(progress.mayReceive(options));
 });
 
-test('while entries are loaded for a peer, nothing else is sent to it', () => {
+test('replication to a peer pauses while its entries are loading', () => {
   const progress = replicating(5);
   progress.loading = 3;
   assert.ok(!progress.mayReceive(options));

@@ -3,57 +3,57 @@ import type { ReadSequence } from './message.ts';
 import type { RaftOptions } from './options.ts';
 import type { Index, LoadToken, LogPosition, Millis, SnapshotToken } from './types.ts';
 
-/** A snapshot on its way to a peer. */
+/** A snapshot being sent to a peer. */
 export interface SnapshotTransfer {
   readonly token: SnapshotToken;
-  /** It covers the log at least up to here. */
+  /** Minimum index the snapshot covers. */
   readonly atLeast: Index;
-  /** When the driver last said that the peer had taken more of it; at first, when it was asked to send it. */
+  /** When the transfer started or the driver last reported progress. */
   lastProgress: Millis;
 }
 
 /**
- * What the leader knows of one peer's log.
+ * The leader's view of one peer's log.
  *
- *     1 ......... match        next ......... last
- *     known to be equal  |  on the way   |  not sent
+ *     1 ......... match             next ......... last
+ *         replicated   |  in flight  |   not sent
  *
- * `probe`: it is not known where the logs part; one append at a time until one is accepted. `replicate`: appends are sent ahead of
- * their acknowledgements, within the window. `snapshot`: what the peer needs next has left the log; it is being sent a snapshot, and
- * nothing else.
+ * - `probe`: the point where the logs diverge is unknown. The leader sends one append at a time.
+ * - `replicate`: the leader pipelines appends, up to the in-flight limits.
+ * - `snapshot`: the peer needs compacted entries. Appends pause while it receives a snapshot.
  */
 export class Progress {
   state: 'probe' | 'replicate' | 'snapshot' = 'probe';
   match: Index = 0 as Index;
   next: Index;
-  /** Probing: nothing more is sent before there is an answer. */
+  /** Whether probing is paused until the peer responds. */
   probeSent = false;
-  /** When the append left that is being waited for. Null: there is none, or it is known to be lost, or may as well be sent again. */
+  /** When the pending probe was sent. `null` if there is none, it was lost, or it is small enough to resend freely. */
   probedAt: Millis | null = null;
-  /** When the peer was last heard of in this term. */
+  /** When the peer last responded in this term. */
   lastContact: Millis;
-  /** The connection to the peer broke, and nothing was heard of it since. */
-  isCut = false;
-  /** As far as it has said: its state is there, so that it could lead. */
+  /** Whether the connection broke after the peer's last response. */
+  isDisconnected = false;
+  /** False if the peer last reported that it is restoring a snapshot. */
   canLead = true;
-  /** When an append last left for the peer, or was accepted by it. */
+  /** When an append was last sent to the peer or accepted by it. */
   lastActivity: Millis;
-  /** The newest round of heartbeats it has answered. */
+  /** The latest heartbeat round the peer has acknowledged. */
   readSequence: ReadSequence = 0;
-  /** Somebody waits there for what is committed; so it is taken to be until it says otherwise. */
+  /** Whether the peer wants commit notices. */
   hasWaiters = true;
-  /** The commit index that it was last told. */
+  /** The commit index last sent to the peer. */
   sentCommit: Index = 0 as Index;
-  /** Entries that are being read from the storage for it. */
+  /** The pending storage read for this peer, if any. */
   loading: LoadToken | null = null;
-  /** Not null in state `snapshot`. */
+  /** Set only in the `snapshot` state. */
   snapshot: SnapshotTransfer | null = null;
-  /** It was given a snapshot, and lacks what was written meanwhile: when it last took some of that. Null: it does not. */
+  /** When the peer last made progress catching up after a snapshot. `null` if it is not catching up from one. */
   catchingUpSince: Millis | null = null;
-  /** The member has left the configuration, by the entry at `index`. */
+  /** Set once the entry at `index` has removed the peer from the configuration. */
   leaving: { readonly index: Index; readonly since: Millis } | null = null;
-  /** The peer durably holds everything that the leader's log held then. */
-  heldAsOf: Millis = Number.NEGATIVE_INFINITY;
+  /** The peer has durably stored everything that was in the leader's log at this time. */
+  caughtUpAsOf: Millis = Number.NEGATIVE_INFINITY;
   #round: { readonly target: Index; readonly since: Millis };
   readonly #inFlight: { readonly lastIndex: Index; readonly bytes: number }[] = [];
   #inFlightBytes = 0;
@@ -69,9 +69,9 @@ export class Progress {
     return this.#inFlight.length;
   }
 
-  heard(now: Millis): void {
+  recordContact(now: Millis): void {
     this.lastContact = now;
-    this.isCut = false;
+    this.isDisconnected = false;
   }
 
   mayReceive(options: RaftOptions): boolean {
@@ -81,7 +81,7 @@ export class Progress {
     return this.#inFlight.length < options.maxInflightAppends && this.#inFlightBytes < options.maxInflightBytes;
   }
 
-  /** Whether to probe again, and not to ask about the probe: it is lost, or small, or what it continues has left the leader's log. */
+  /** Returns whether to resend the probe instead of an empty append: it was lost, is small, or has been compacted. */
   isProbeDue({ base, lastIndex }: { readonly base: LogPosition; readonly lastIndex: Index }): boolean {
     return this.state === 'probe' && this.next <= lastIndex && (this.probedAt === null || this.next <= base.index);
   }
@@ -93,32 +93,32 @@ export class Progress {
       this.probedAt = now;
       return;
     }
-    if (lastIndex < this.next) fail(`append up to ${lastIndex} was sent before, next is ${this.next}`);
+    if (lastIndex < this.next) fail(`append up to ${lastIndex} was already sent, next is ${this.next}`);
     this.next = (lastIndex + 1) as Index;
     this.#inFlight.push({ lastIndex, bytes });
     this.#inFlightBytes += bytes;
   }
 
-  /** `base` and `last` are those of the leader's log. */
+  /** Records an acknowledgement up to `match`. `log` is the range of the leader's log. */
   accepted(match: Index, log: { readonly base: Index; readonly last: Index }, now: Millis): void {
     if (match > this.match) {
       this.match = match;
       this.lastActivity = now;
       if (this.catchingUpSince !== null) this.catchingUpSince = now;
     }
-    // The answer to a question behind the probe, or an older one: nothing came of the probe itself.
+    // A response to an empty or older append does not show that the probe arrived.
     const missesProbe = this.probedAt !== null && match < this.next;
     if (this.next <= match) this.next = (match + 1) as Index;
     while (this.#inFlight[0] !== undefined && this.#inFlight[0].lastIndex <= match) {
       this.#inFlightBytes -= this.#inFlight.shift()?.bytes ?? 0;
     }
     if (this.match >= this.#round.target) {
-      this.heldAsOf = this.#round.since;
+      this.caughtUpAsOf = this.#round.since;
       this.#round = { target: log.last, since: now };
     }
-    // A peer that has, from wherever, what the log still continues needs no snapshot any more (etcd: snapshot_succeed_via_app_resp).
+    // A peer whose match index reaches the log no longer needs its snapshot (etcd's snapshot_succeed_via_app_resp).
     if ((this.state === 'probe' && !missesProbe) || (this.state === 'snapshot' && this.match >= log.base)) {
-      // Its acknowledgement may be here before the word that it was sent all of it.
+      // The acknowledgement can arrive before the driver reports `snapshotSent`.
       if (this.snapshot !== null) this.catchingUpSince = now;
       this.state = 'replicate';
       this.next = (this.match + 1) as Index;
@@ -135,20 +135,20 @@ export class Progress {
     this.catchingUpSince = null;
   }
 
-  /** The log goes on behind `index`. */
+  /** Resumes probing after a snapshot that covers the log up to `index`. */
   snapshotSent(index: Index, now: Millis): void {
     this.probeFrom((Math.max(this.match, index) + 1) as Index);
     this.catchingUpSince = now;
   }
 
-  /** An answer to an append that was overtaken by a later one says nothing new. */
+  /** Returns whether a rejection refers to an append that has since been superseded. */
   isStaleRejection(rejected: Index): boolean {
     if (this.state === 'snapshot') return true;
     return this.state === 'replicate' ? rejected <= this.match : rejected !== this.next - 1;
   }
 
   probeFrom(next: Index): void {
-    assert(next > this.match, `next ${next} would fall back behind match ${this.match}`);
+    assert(next > this.match, `next index ${next} must exceed match index ${this.match}`);
     this.state = 'probe';
     this.next = next;
     this.probeSent = false;
@@ -159,7 +159,7 @@ export class Progress {
     this.#inFlightBytes = 0;
   }
 
-  /** Nothing is to be had for the peer at the moment: the next try comes with its answer to a heartbeat. */
+  /** Pauses replication until a later heartbeat response triggers a retry. */
   pause(now: Millis): void {
     this.probeFrom(this.next);
     this.probeSent = true;

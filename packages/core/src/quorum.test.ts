@@ -14,14 +14,14 @@ const configurations: fc.Arbitrary<Configuration> = fc.record({
   leaseReads: fc.boolean(),
 });
 
-/** Everybody's value, 0 for those without one. */
+/** A value per member. Missing members count as 0. */
 const values = fc.dictionary(fc.integer({ min: 1, max: 9 }).map(String), fc.integer({ min: 0, max: 20 }));
 
 function isMoreThanHalf(subset: readonly MemberId[], half: readonly MemberId[]): boolean {
   return half.length === 0 || 2 * half.filter((member) => subset.includes(member)).length > half.length;
 }
 
-/** Dumb on purpose: looks at every subset of the members. A set is a quorum if it is more than half of each half of the configuration. */
+/** Lists all quorums by brute force, as a reference for the real implementation. */
 function quorums(configuration: Configuration): MemberId[][] {
   const all = votersOf(configuration);
   const subsets = Array.from({ length: 2 ** all.length }, (_, bits) => all.filter((_member, at) => (bits >> at) & 1));
@@ -30,7 +30,7 @@ function quorums(configuration: Configuration): MemberId[][] {
   );
 }
 
-test('what a quorum has reached is the best that every member of some majority has reached (Raft §5.3, §6)', () => {
+test('reachedByQuorum returns the highest value that all members of some quorum have reached (Raft §5.3, §6)', () => {
   fc.assert(
     fc.property(configurations, values, (configuration, reached) => {
       const valueOf = (member: MemberId): number => reached[member] ?? 0;
@@ -41,15 +41,15 @@ test('what a quorum has reached is the best that every member of some majority h
   );
 });
 
-test('an election is won when some majority granted, lost when none is left that could, and open in between (Raft §5.2, §6)', () => {
+test('an election is won once a quorum grants, and lost once no quorum can (Raft §5.2, §6)', () => {
   const votes = fc.dictionary(fc.integer({ min: 1, max: 9 }).map(String), fc.boolean());
   fc.assert(
     fc.property(configurations, votes, (configuration, cast) => {
       const all = quorums(configuration);
       const won = all.some((quorum) => quorum.every((member) => cast[member] === true));
       const possible = all.some((quorum) => quorum.every((member) => cast[member] !== false));
-      const answers = new Map(Object.entries(cast).map(([member, vote]) => [Number(member) as MemberId, vote]));
-      assert.equal(tally(configuration, answers), won ? 'won' : possible ? 'pending' : 'lost');
+      const responses = new Map(Object.entries(cast).map(([member, vote]) => [Number(member) as MemberId, vote]));
+      assert.equal(tally(configuration, responses), won ? 'won' : possible ? 'pending' : 'lost');
     }),
     { numRuns: 1_000 },
   );

@@ -3,8 +3,8 @@ import type { Configuration, MemberId } from './types.ts';
 export type VoteResult = 'won' | 'lost' | 'pending';
 
 /**
- * The largest value that a majority has reached: of both majorities while the configuration is joint. Sorted anew each time: seven numbers
- * cost nothing, and every cleverer way has been a bug somewhere (openraft #1802).
+ * Returns the largest value that a majority has reached, or both majorities in a joint configuration. It sorts on every
+ * call, which is cheap for a few voters and avoids the bugs of incremental tracking (openraft #1802).
  */
 export function reachedByQuorum(configuration: Configuration, valueOf: (member: MemberId) => number): number {
   return Math.min(
@@ -13,7 +13,7 @@ export function reachedByQuorum(configuration: Configuration, valueOf: (member: 
   );
 }
 
-/** Infinity for an empty set: it has nothing to object to. */
+/** Returns Infinity for an empty set, so that it never constrains the result. */
 function reachedByMajority(members: readonly MemberId[], valueOf: (member: MemberId) => number): number {
   if (members.length === 0) return Number.POSITIVE_INFINITY;
   const descending = members.map(valueOf).toSorted((a, b) => b - a);
@@ -30,9 +30,9 @@ export function tally(configuration: Configuration, votes: ReadonlyMap<MemberId,
 function tallyMajority(members: readonly MemberId[], votes: ReadonlyMap<MemberId, boolean>): VoteResult {
   if (members.length === 0) return 'won';
   const granted = members.filter((member) => votes.get(member) === true).length;
-  const refused = members.filter((member) => votes.get(member) === false).length;
+  const rejected = members.filter((member) => votes.get(member) === false).length;
   if (granted >= majorityOf(members.length)) return 'won';
-  return members.length - refused < majorityOf(members.length) ? 'lost' : 'pending';
+  return members.length - rejected < majorityOf(members.length) ? 'lost' : 'pending';
 }
 
 function majorityOf(size: number): number {

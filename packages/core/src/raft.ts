@@ -3,7 +3,7 @@ import type { ConfigurationHistory } from './configuration-history.ts';
 import type { Durability } from './durability.ts';
 import type { Lease } from './lease.ts';
 import type { RaftLog } from './log.ts';
-import type { Message, PromiseMessage } from './message.ts';
+import type { DurableMessage, Message } from './message.ts';
 import type { RaftOptions } from './options.ts';
 import type { Outbox } from './output.ts';
 import { integerBetween, type Prng } from './prng.ts';
@@ -21,16 +21,16 @@ import type {
   TransferId,
 } from './types.ts';
 
-/** Leadership on its way to another member. */
+/** A leadership transfer in progress. */
 export interface Transfer {
   readonly id: TransferId;
   readonly to: MemberId;
   readonly deadline: Millis;
-  /** The target has all of the log and was asked to stand for election. */
-  isAsked: boolean;
+  /** Set once the target has caught up and has been instructed to campaign. */
+  sentTimeoutNow: boolean;
 }
 
-/** The whole state of one member. The functions of the other files work on it, one file for each concern. */
+/** The complete state of one member. The other files in this package operate on it, one concern per file. */
 export interface Raft {
   readonly options: RaftOptions;
   readonly prng: Prng;
@@ -40,7 +40,7 @@ export interface Raft {
   readonly outbox: Outbox;
   readonly lease: Lease;
   readonly configurations: ConfigurationHistory;
-  /** In force: the last one in the log. */
+  /** The configuration in effect, which is the latest one in the log. */
   readonly configuration: Configuration;
   now: Millis;
 
@@ -49,29 +49,29 @@ export interface Raft {
   role: Role;
   leader: MemberId | null;
   acknowledged: Acknowledged;
-  /** Somebody waits at this member for what is committed. */
+  /** Whether clients on this member are waiting for commits. */
   hasWaiters: boolean;
-  /** The state machine's newest durable checkpoint. The log begins at or before it. */
+  /** Index of the state machine's latest durable checkpoint. Never below the log's base. */
   checkpointed: Index;
 
-  /** Drawn anew with every role, so that two members do not campaign together again and again (Raft §5.2). */
+  /** Randomized on every role change to avoid repeated split votes (Raft §5.2). */
   electionTimeoutMs: Millis;
   electionDeadline: Millis;
-  /** When this member last heard of a leader: for one election time it helps nobody to replace it (thesis §4.2.3). */
+  /** When a leader's message last arrived. Vote requests are ignored for `electionMs` afterward (thesis §4.2.3). */
   lastLeaderContact: Millis;
-  /** Answers to the campaign under way, for as long as there is one. */
+  /** Votes or pre-votes received in the current campaign. */
   votes: Map<MemberId, boolean>;
-  /** As follower: the leader wants this member to lead, and the others are being asked. Where this member's log ended when it asked. */
-  takeover: Index | null;
-  /** Id of the snapshot that replaced the log, until the state machine holds what it brought. */
+  /** While this follower runs a pre-vote as a transfer target, its last index when the timeoutNow arrived. */
+  transferIndex: Index | null;
+  /** Id of the installed snapshot that the state machine has yet to load. */
   restoring: string | null;
 
-  /** Leader only, for every member but itself. */
+  /** Leader only: the replication progress of each peer. */
   progress: Map<MemberId, Progress>;
   heartbeatDeadline: Millis;
-  /** Names loads and snapshots. */
+  /** The next LoadToken or SnapshotToken. */
   nextToken: number;
-  /** Leader only: the entry that opened its term. */
+  /** Leader only: the index of the first entry of its term. */
   termStart: Index;
   transfer: Transfer | null;
 }
@@ -80,22 +80,22 @@ export function hardStateOf(raft: Raft): HardState {
   return { term: raft.term, vote: raft.vote, commit: raft.log.committed };
 }
 
-export function send(raft: Raft, message: Exclude<Message, PromiseMessage>): void {
+export function send(raft: Raft, message: Exclude<Message, DurableMessage>): void {
   raft.outbox.messages.push(message);
 }
 
-/** Sends when the disk holds everything that `message` says, which may be now. */
-export function promise(raft: Raft, message: PromiseMessage): void {
-  if (message.term !== raft.term) fail(`promise for term ${message.term} in term ${raft.term}`);
+/** Sends `message` once all pending writes are durable, or immediately if there are none. */
+export function sendWhenDurable(raft: Raft, message: DurableMessage): void {
+  if (message.term !== raft.term) fail(`cannot send a message for term ${message.term} in term ${raft.term}`);
   if (raft.durability.admit(message)) raft.outbox.messages.push(message);
 }
 
-/** True when that is more than was ever acknowledged before. */
+/** Raises the acknowledgement high-water mark to `index` in the current term. Returns whether it moved. */
 export function acknowledge(raft: Raft, index: Index): boolean {
   const { acknowledged, term } = raft;
-  const isNews = term > acknowledged.term || index > acknowledged.index;
-  if (isNews) raft.acknowledged = { term, index };
-  return isNews;
+  const isNewer = term > acknowledged.term || index > acknowledged.index;
+  if (isNewer) raft.acknowledged = { term, index };
+  return isNewer;
 }
 
 export function resetElectionTimer(raft: Raft): void {
@@ -104,23 +104,22 @@ export function resetElectionTimer(raft: Raft): void {
   raft.electionDeadline = raft.now + raft.electionTimeoutMs;
 }
 
-/** A message of the present term's leader arrived. */
-export function hearFromLeader(raft: Raft, leader: MemberId): void {
-  if (raft.role === 'leader') fail(`member ${leader} leads term ${raft.term}, and so does this one`);
+/** Follows the sender of a leader's message in the current term and restarts the election timer. */
+export function recordLeaderContact(raft: Raft, leader: MemberId): void {
+  if (raft.role === 'leader') fail(`${raft.options.id} and ${leader} both lead term ${raft.term}`);
   if (raft.leader !== null && raft.leader !== leader) fail(`${raft.leader} and ${leader} both lead term ${raft.term}`);
-  if (raft.role !== 'follower' || raft.leader !== leader) follow(raft, raft.term, leader);
+  if (raft.role !== 'follower' || raft.leader !== leader) becomeFollower(raft, raft.term, leader);
   raft.lastLeaderContact = raft.now;
   raft.electionDeadline = raft.now + raft.electionTimeoutMs;
 }
 
-/** Steps back to following, in this term or in a later one. */
-export function follow(raft: Raft, term: Term, leader: MemberId | null): void {
+export function becomeFollower(raft: Raft, term: Term, leader: MemberId | null): void {
   assert(term >= raft.term, `term would go back from ${raft.term} to ${term}`);
   if (term > raft.term) {
     raft.term = term;
     raft.vote = null;
     raft.durability.stageHardState();
-    raft.durability.dropPromisesBefore(term);
+    raft.durability.dropMessagesBefore(term);
   }
   changeRole(raft, 'follower', leader);
 }
@@ -129,11 +128,11 @@ export function changeRole(raft: Raft, role: Role, leader: MemberId | null): voi
   raft.role = role;
   raft.leader = leader;
   raft.votes.clear();
-  raft.takeover = null;
+  raft.transferIndex = null;
   raft.durability.dropVoteRequests();
   raft.progress.clear();
   raft.heartbeatDeadline = Number.POSITIVE_INFINITY;
-  raft.reads.abandon(raft.outbox, leader);
+  raft.reads.failAll(raft.outbox, leader);
   if (raft.transfer !== null) raft.outbox.transferred.push(raft.transfer.id);
   raft.transfer = null;
   raft.outbox.leadershipChanged = true;

@@ -6,38 +6,38 @@ import { type Raft, send } from './raft.ts';
 import type { Round } from './reads.ts';
 import type { MemberId, ReadId } from './types.ts';
 
-/** Asks for an index at which a read that begins now may be served. */
+/** Requests an index at which a read that starts now is linearizable. */
 export function readIndex(raft: Raft, id: ReadId): void {
   const { reads } = raft;
-  if (raft.leader === null) refuse(raft, id, 'not-leader');
-  else if (reads.localCount >= raft.options.maxWaitingReads) refuse(raft, id, 'overloaded');
+  if (raft.leader === null) rejectRead(raft, id, 'not-leader');
+  else if (reads.localCount >= raft.options.maxWaitingReads) rejectRead(raft, id, 'overloaded');
   else if (raft.role === 'leader') reads.waiting.push(id);
-  else reads.unasked.push(id);
+  else reads.unsent.push(id);
 }
 
-function refuse(raft: Raft, id: ReadId, reason: 'not-leader' | 'overloaded'): void {
+function rejectRead(raft: Raft, id: ReadId, reason: 'not-leader' | 'overloaded'): void {
   raft.outbox.failed.push({ what: 'read', id, reason, detail: null, leaderHint: raft.leader });
 }
 
-/** Starts the round that everything waiting shares, or asks the leader for one. Done once an output. */
+/** Confirms all queued reads as one batch, or forwards the batch to the leader. Runs once per output. */
 export function advanceReads(raft: Raft): void {
   if (raft.role === 'leader') startRound(raft);
-  else askLeader(raft);
+  else forwardReads(raft);
 }
 
 function startRound(raft: Raft): void {
   const { log, options, reads } = raft;
   if (!reads.hasWaiting) return;
-  // Until an entry of this term is committed, this leader does not know the commit index (Raft §8); a single member neither.
+  // A leader's commit index may be stale until it commits in its own term (Raft §8), even in a one-member cluster.
   if (log.termAt(log.committed) !== raft.term) return;
-  answer(raft, {
+  releaseReads(raft, {
     index: log.committed,
     local: [],
     requests: reads.takeRequests(({ member }) => isMajorityWith(raft, member)),
   });
   if (!reads.hasWaiting) return;
   if (holdsLease(raft)) {
-    answer(raft, { index: log.committed, ...reads.takeWaiting() });
+    releaseReads(raft, { index: log.committed, ...reads.takeWaiting() });
     return;
   }
   if (reads.rounds.length >= options.maxReadRounds) return;
@@ -46,47 +46,47 @@ function startRound(raft: Raft): void {
 }
 
 /**
- * Whether a request of `member` confirms by itself that this member leads, as in a cluster of three. When the request left, after its readers had
- * come, its sender had voted in no later term, and neither has this member until now: no later leader can have committed anything before the
- * readers came (docs/decisions/follower-reads.md).
+ * Returns whether the leader and `member` form a quorum, as in a cluster of three. If so, the member's request confirms
+ * leadership without a heartbeat round. Neither of them had voted in a later term when the reads began, so no later
+ * leader could have committed anything by then. See docs/decisions/a-request-confirms.md.
  */
 function isMajorityWith({ configuration, options }: Raft, member: MemberId): boolean {
-  return reachedByQuorum(configuration, (one) => (one === options.id || one === member ? 1 : 0)) > 0;
+  return reachedByQuorum(configuration, (voter) => (voter === options.id || voter === member ? 1 : 0)) > 0;
 }
 
-/** A majority answered a round: this was the leader when the round began, and nobody had committed more. */
+/** Releases the reads of all rounds that a quorum has acknowledged. This member was leader when those began. */
 export function confirmRounds(raft: Raft): void {
   const { configuration, options, progress, reads } = raft;
   if (raft.role !== 'leader' || reads.rounds.length === 0) return;
   const confirmed = reachedByQuorum(configuration, (member) =>
     member === options.id ? reads.sequence : (progress.get(member)?.readSequence ?? 0),
   );
-  for (const round of reads.takeConfirmed(confirmed)) answer(raft, round);
+  for (const round of reads.takeConfirmed(confirmed)) releaseReads(raft, round);
 }
 
-function answer(raft: Raft, { index, local, requests }: Pick<Round, 'index' | 'local' | 'requests'>): void {
+function releaseReads(raft: Raft, { index, local, requests }: Pick<Round, 'index' | 'local' | 'requests'>): void {
   for (const id of local) raft.outbox.reads.push({ id, index });
   for (const { member: to, request } of requests)
     send(raft, { type: 'readIndexResponse', from: raft.options.id, to, term: raft.term, request, index });
 }
 
-function askLeader(raft: Raft): void {
+function forwardReads(raft: Raft): void {
   const { options, reads } = raft;
-  if (reads.unasked.length === 0 || reads.asked.size >= options.maxReadRounds) return;
+  if (reads.unsent.length === 0 || reads.inFlight.size >= options.maxReadRounds) return;
   const request = reads.nextRequest();
-  reads.asked.set(request, reads.unasked);
-  reads.unasked = [];
-  if (reads.asked.size === 1) reads.retryDeadline = raft.now + options.heartbeatMs;
-  ask(raft, request);
+  reads.inFlight.set(request, reads.unsent);
+  reads.unsent = [];
+  if (reads.inFlight.size === 1) reads.retryDeadline = raft.now + options.heartbeatMs;
+  sendRequest(raft, request);
 }
 
-/** A request or its answer may have been lost. */
+/** Resends the in-flight requests, in case they or their responses were lost. */
 export function readTimeout(raft: Raft): void {
   raft.reads.retryDeadline = raft.now + raft.options.heartbeatMs;
-  for (const request of raft.reads.asked.keys()) ask(raft, request);
+  for (const request of raft.reads.inFlight.keys()) sendRequest(raft, request);
 }
 
-function ask(raft: Raft, request: number): void {
+function sendRequest(raft: Raft, request: number): void {
   if (raft.leader === null) return;
   send(raft, { type: 'readIndexRequest', from: raft.options.id, to: raft.leader, term: raft.term, request });
 }
@@ -98,7 +98,7 @@ export function handleReadIndexRequest(raft: Raft, message: ReadIndexRequest): v
 
 export function handleReadIndexResponse(raft: Raft, message: ReadIndexResponse): void {
   const { reads } = raft;
-  for (const id of reads.asked.get(message.request) ?? []) raft.outbox.reads.push({ id, index: message.index });
-  reads.asked.delete(message.request);
-  if (reads.asked.size === 0) reads.retryDeadline = Number.POSITIVE_INFINITY;
+  for (const id of reads.inFlight.get(message.request) ?? []) raft.outbox.reads.push({ id, index: message.index });
+  reads.inFlight.delete(message.request);
+  if (reads.inFlight.size === 0) reads.retryDeadline = Number.POSITIVE_INFINITY;
 }

@@ -7,7 +7,7 @@ import type { Index, MemberId } from './types.ts';
 const i = (index: number): Index => index as Index;
 const reads = (draw: number = 0.5): Reads => new Reads({ next: () => draw });
 
-test('a round takes everything that waits, and later rounds have larger numbers', () => {
+test('a round takes all queued reads, and round numbers increase', () => {
   const subject = reads();
   subject.waiting.push(1, 2);
   subject.addRequest(3 as MemberId, 9, 4);
@@ -22,7 +22,7 @@ test('a round takes everything that waits, and later rounds have larger numbers'
       [2, [3]],
     ],
   );
-  assert.throws(() => subject.startRound(subject.nextSequence(), i(7)), /without readers/);
+  assert.throws(() => subject.startRound(subject.nextSequence(), i(7)), /without reads/);
 });
 
 test('the rounds up to the confirmed number are taken, in order, each once', () => {
@@ -38,18 +38,18 @@ test('the rounds up to the confirmed number are taken, in order, each once', () 
   assert.deepEqual(taken(9), [3]);
 });
 
-test('the count of waiting reads is that of this member, wherever they wait', () => {
+test('localCount includes local reads at every stage and excludes forwarded ones', () => {
   const subject = reads();
   subject.waiting.push(1);
   subject.addRequest(3 as MemberId, 9, 4);
   subject.startRound(subject.nextSequence(), i(1));
   subject.waiting.push(2, 3);
-  subject.unasked.push(4);
-  subject.asked.set(7, [5, 6]);
+  subject.unsent.push(4);
+  subject.inFlight.set(7, [5, 6]);
   assert.equal(subject.localCount, 6);
 });
 
-test('a request that comes again while it waits is one, and there are no more than the bound', () => {
+test('queued requests are deduplicated and bounded', () => {
   const subject = reads();
   for (const request of [1, 1, 2, 3, 4]) subject.addRequest(3 as MemberId, request, 3);
   subject.addRequest(2 as MemberId, 1, 4);
@@ -64,17 +64,17 @@ test('a request that comes again while it waits is one, and there are no more th
   );
 });
 
-test('when leadership moves every read of this member fails exactly once, and nothing is left', () => {
+test('a leadership change fails each local read once and clears all queues', () => {
   const subject = reads();
   const outbox = new Outbox();
   subject.waiting.push(1);
   subject.startRound(subject.nextSequence(), i(1));
   subject.waiting.push(2);
   subject.addRequest(3 as MemberId, 9, 4);
-  subject.unasked.push(3);
-  subject.asked.set(7, [4, 5]);
-  subject.abandon(outbox, 2 as MemberId);
-  subject.abandon(outbox, 2 as MemberId);
+  subject.unsent.push(3);
+  subject.inFlight.set(7, [4, 5]);
+  subject.failAll(outbox, 2 as MemberId);
+  subject.failAll(outbox, 2 as MemberId);
   assert.deepEqual(
     outbox.failed.map(({ id, leaderHint }) => [id, leaderHint]),
     [
@@ -88,7 +88,7 @@ test('when leadership moves every read of this member fails exactly once, and no
   assert.deepEqual([subject.localCount, subject.hasWaiting, subject.rounds.length], [0, false, 0]);
 });
 
-test('request numbers begin anywhere, and are safe integers for longer than any process lives', () => {
+test('request ids start at random and leave ample room below the largest safe integer', () => {
   assert.notEqual(reads(0.1).nextRequest(), reads(0.2).nextRequest());
   assert.ok(Number.isSafeInteger(reads(1 - 2 ** -32).nextRequest() + 2 ** 40));
 });

@@ -4,7 +4,7 @@ import type { Outbox } from './output.ts';
 import { integerBetween, type Prng } from './prng.ts';
 import type { Index, MemberId, Millis, ReadId } from './types.ts';
 
-/** A batch of a follower's reads, for whom it asks. */
+/** A batch of reads forwarded by a follower. */
 interface ReadRequest {
   readonly member: MemberId;
   readonly request: ReadRequestId;
@@ -12,37 +12,37 @@ interface ReadRequest {
 
 export interface Round {
   readonly sequence: ReadSequence;
-  /** The commit index before the round's heartbeats left: no read acknowledged earlier can have seen more. */
+  /** The commit index when the round began. No operation that completed earlier has seen a higher index. */
   readonly index: Index;
   readonly local: readonly ReadId[];
   readonly requests: readonly ReadRequest[];
 }
 
 /**
- * Reads on their way through ReadIndex (Raft §8, thesis §6.4), without an entry in the log.
+ * Pending ReadIndex reads (Raft §8, thesis §6.4).
  *
- * As leader: `waiting` readers of its own, and those `requests` of followers that do not confirm it by themselves, join the next round; a round is numbered, its heartbeats carry the number, and a majority that answers it,
- * or a later one, confirms that this was still the leader when the round began. The number is minted here and belongs to the term:
- * never the client's own id, which a late answer to an earlier attempt could confirm (etcd #20418).
+ * On the leader, local reads (`waiting`) and forwarded batches (`requests`) join the next heartbeat round. They are
+ * confirmed when a quorum acknowledges that round or a later one. The leader numbers the rounds itself: with a client's
+ * id, a late response to an earlier attempt could confirm a retry (etcd #20418).
  *
- * As follower: readers are asked for in batches, under a request number of this member.
+ * A follower forwards its reads to the leader in batches.
  */
 export class Reads {
   waiting: ReadId[] = [];
   requests: ReadRequest[] = [];
   readonly rounds: Round[] = [];
-  /** Of the newest round of heartbeats, with readers or without. */
+  /** The number of the latest heartbeat round, whether or not it carried reads. */
   sequence: ReadSequence = 0;
 
-  /** Follower: readers of the next request to the leader. */
-  unasked: ReadId[] = [];
-  readonly asked: Map<ReadRequestId, readonly ReadId[]> = new Map();
-  /** When requests that were not answered are sent again. */
+  /** Follower only: the reads for the next request to the leader. */
+  unsent: ReadId[] = [];
+  readonly inFlight: Map<ReadRequestId, readonly ReadId[]> = new Map();
+  /** When to resend the in-flight requests. */
   retryDeadline: Millis = Number.POSITIVE_INFINITY;
   #nextRequest: ReadRequestId;
 
   constructor(prng: Prng) {
-    // Begins anywhere, so that an answer to a request from before a restart is not taken for an answer to a new one.
+    // Start at random, so that a response to a request from before a restart does not match a new request.
     this.#nextRequest = integerBetween(prng, 1, 2 ** 52);
   }
 
@@ -50,10 +50,10 @@ export class Reads {
     return this.#nextRequest++;
   }
 
-  /** Readers of this member that have no answer yet. */
+  /** The number of this member's own reads that are not confirmed yet. */
   get localCount(): number {
-    let count = this.waiting.length + this.unasked.length;
-    for (const ids of this.asked.values()) count += ids.length;
+    let count = this.waiting.length + this.unsent.length;
+    for (const ids of this.inFlight.values()) count += ids.length;
     for (const round of this.rounds) count += round.local.length;
     return count;
   }
@@ -63,8 +63,8 @@ export class Reads {
   }
 
   /**
-   * Asked again before the first was answered: one answer serves both. Bounded: what does not fit is asked for again (a follower that
-   * restarts leaves requests behind that nobody waits for any more).
+   * Queues a follower's request, unless it is a duplicate or the queue is full. Followers retry dropped requests. The
+   * limit is needed because a restarting follower leaves orphaned requests behind.
    */
   addRequest(member: MemberId, request: ReadRequestId, maxRequests: number): void {
     const isKnown = this.requests.some((known) => known.member === member && known.request === request);
@@ -76,9 +76,9 @@ export class Reads {
     return this.sequence;
   }
 
-  /** The heartbeats with this number have left for everything that waits. */
+  /** Assigns all queued reads to the heartbeat round that was just sent. */
   startRound(sequence: ReadSequence, index: Index): void {
-    assert(this.hasWaiting, 'a round without readers');
+    assert(this.hasWaiting, 'cannot start a round without reads');
     this.rounds.push({ sequence, index, ...this.takeWaiting() });
   }
 
@@ -89,7 +89,7 @@ export class Reads {
     return waiting;
   }
 
-  /** Those that need no round. */
+  /** Removes and returns the requests that are confirmed without a round. */
   takeRequests(areConfirmed: (request: ReadRequest) => boolean): readonly ReadRequest[] {
     if (this.requests.length === 0) return this.requests;
     const confirmed = this.requests.filter(areConfirmed);
@@ -97,23 +97,23 @@ export class Reads {
     return confirmed;
   }
 
-  /** The rounds up to `sequence` are confirmed. */
+  /** Removes and returns the rounds up to `sequence`. */
   takeConfirmed(sequence: ReadSequence): Round[] {
     const end = this.rounds.findIndex((round) => round.sequence > sequence);
     return this.rounds.splice(0, end === -1 ? this.rounds.length : end);
   }
 
-  /** Leadership moved: nothing that waits can be confirmed any more. Readers elsewhere notice by themselves. */
-  abandon(outbox: Outbox, leaderHint: MemberId | null): void {
+  /** Fails all local reads after a leadership change. Followers fail their own when they notice the change. */
+  failAll(outbox: Outbox, leaderHint: MemberId | null): void {
     const asLeader = [...this.rounds.flatMap((round) => round.local), ...this.waiting];
-    for (const id of [...asLeader, ...[...this.asked.values()].flat(), ...this.unasked]) {
+    for (const id of [...asLeader, ...[...this.inFlight.values()].flat(), ...this.unsent]) {
       outbox.failed.push({ what: 'read', id, reason: 'leadership-lost', detail: null, leaderHint });
     }
     this.waiting = [];
     this.requests = [];
     this.rounds.length = 0;
-    this.unasked = [];
-    this.asked.clear();
+    this.unsent = [];
+    this.inFlight.clear();
     this.retryDeadline = Number.POSITIVE_INFINITY;
   }
 }

@@ -7,20 +7,20 @@ import { type Raft, send } from './raft.ts';
 import { expireSnapshot, sendSnapshot } from './snapshot.ts';
 import type { Entry, Index, LoadToken, MemberId } from './types.ts';
 
-/** A probe that is no larger than this part of an append is sent again sooner than asked about. */
+/** Probes up to this fraction of `maxAppendBytes` are resent without first checking whether they arrived. */
 const smallProbeShare = 1 / 64;
 
-/** Sends every peer what it may be sent. Done once an output, so that many proposals leave in one append. */
+/** Sends each peer what flow control allows. Runs once per output, which batches proposals into one append. */
 export function replicate(raft: Raft): void {
   for (const [member, progress] of raft.progress) {
     if (progress.state === 'snapshot') expireSnapshot(raft, progress);
     else if (needsSnapshot(raft, progress)) sendSnapshot(raft, member, progress);
     else sendEntries(raft, member, progress);
-    if (progress.hasWaiters) noticeCommit(raft, member, progress);
+    if (progress.hasWaiters) sendCommitNotice(raft, member, progress);
   }
 }
 
-/** What it needs next is not in the log any more, or what comes before it: an append could not be checked there. */
+/** Returns whether the peer's next entry has been compacted and replication to it is not paused. */
 function needsSnapshot({ log }: Raft, progress: Progress): boolean {
   return progress.next <= log.base.index && !(progress.state === 'probe' && progress.probeSent);
 }
@@ -41,7 +41,7 @@ function sendAppend(raft: Raft, to: MemberId, progress: Progress, entries: reado
   const last = entries.at(-1);
   assert(
     prevTerm !== null && last !== undefined && entries[0]?.index === progress.next,
-    `append from ${progress.next}`,
+    `append must start at next index ${progress.next}`,
   );
   send(raft, { type: 'append', from: options.id, to, term, prevIndex, prevTerm, commit: log.committed, entries });
   progress.sentCommit = Math.min(log.committed, last.index) as Index;
@@ -50,8 +50,8 @@ function sendAppend(raft: Raft, to: MemberId, progress: Progress, entries: reado
   if (bytes <= smallProbeShare * options.maxAppendBytes) progress.probedAt = null;
 }
 
-/** Where somebody waits for it, a commit is heard of at once, also when no append is due. */
-function noticeCommit(raft: Raft, to: MemberId, progress: Progress): void {
+/** Sends the commit index unless an append or heartbeat has already carried it. */
+function sendCommitNotice(raft: Raft, to: MemberId, progress: Progress): void {
   const commit = Math.min(raft.log.committed, progress.match) as Index;
   if (commit <= progress.sentCommit) return;
   progress.sentCommit = commit;
@@ -64,14 +64,14 @@ function load(raft: Raft, progress: Progress): void {
   raft.outbox.loads.push({ token, from: progress.next, maxBytes: raft.options.maxAppendBytes });
 }
 
-/** The storage has read old entries; whoever asked may have moved on meanwhile. */
+/** Sends entries loaded from storage, if the peer still needs them. */
 export function entriesLoaded(raft: Raft, token: LoadToken, entries: readonly Entry[]): void {
   for (const [member, progress] of raft.progress) {
     if (progress.loading !== token) continue;
     progress.loading = null;
-    // Asking again at once would turn a storage that fails into a loop at full speed.
+    // Pause after a failed read. An immediate retry would spin on failing storage.
     if (entries[0]?.index !== progress.next) progress.pause(raft.now);
-    // The log was cut meanwhile: `replicate` sees to it.
+    // The log was compacted during the read, so `replicate` will send a snapshot.
     else if (progress.next <= raft.log.base.index) continue;
     else if (progress.mayReceive(raft.options)) sendAppend(raft, member, progress, entries);
   }
@@ -82,41 +82,41 @@ export function handleAppendAccepted(raft: Raft, message: AppendAccepted): void 
   if (progress === undefined) return;
   if (message.match > raft.log.lastIndex)
     fail(`member ${message.from} acknowledged ${message.match}, beyond ${raft.log.lastIndex}`);
-  progress.heard(raft.now);
+  progress.recordContact(raft.now);
   progress.hasWaiters = message.hasWaiters;
   progress.accepted(message.match, { base: raft.log.base.index, last: raft.log.lastIndex }, raft.now);
   repeatProbe(raft, progress);
   advanceCommit(raft);
 }
 
-/** Only now: while nothing at all is answered, the probe may be on its way still, and a slow link would carry it again and again. */
+/** Allows a resend once a response shows that the probe was lost. Resending on silence would flood a slow link. */
 function repeatProbe({ now, options }: Raft, progress: Progress): void {
   if (progress.probedAt !== null && now - progress.probedAt >= options.heartbeatMs) progress.probeSent = false;
 }
 
 /**
- * The peer's log parts from ours at or before `rejected`. It named the last place at which the logs could agree as far as it can tell
- * from the term we sent; we skip, in turn, everything of ours that cannot agree with the term it has there.
+ * Moves `next` back after a failed consistency check. The peer's hint skips its entries that cannot match our term. The
+ * leader in turn skips its own entries that cannot match the hint's term.
  */
 export function handleAppendRejected(raft: Raft, message: AppendRejected): void {
   const progress = raft.progress.get(message.from);
   if (progress === undefined) return;
-  progress.heard(raft.now);
+  progress.recordContact(raft.now);
   if (progress.isStaleRejection(message.rejected)) return;
-  // Below the base nothing can be compared any more; the log cannot be continued there either.
+  // `common` stops at the base. A hint below the base takes `next` below it too, which triggers a snapshot.
   const common = raft.log.terms.lastAtMost(message.hintIndex, message.hintTerm);
   const next = Math.min(message.rejected, message.hintIndex + 1, common.index + 1);
   progress.probeFrom(Math.max(next, progress.match + 1) as Index);
 }
 
-/** Something that was sent to `member` is known to be lost. */
+/** Falls back to probing after the transport dropped a message to `member`. */
 export function unreachable(raft: Raft, member: MemberId): void {
   const progress = raft.progress.get(member);
   if (progress?.state === 'replicate') progress.probeFrom((progress.match + 1) as Index);
   else if (progress !== undefined) progress.probedAt = null;
 }
 
-/** Raft §5.3 and §5.4.2: committed is what a majority holds durably, if it is of this term; everything before it is with it. */
+/** Commits up to the highest entry that is durable on a quorum, if it is from this term (Raft §5.3, §5.4.2). */
 export function advanceCommit(raft: Raft): void {
   const { configuration, durability, log, options, progress } = raft;
   const reached = reachedByQuorum(configuration, (member) =>

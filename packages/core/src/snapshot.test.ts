@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { configurationOf } from './configuration.ts';
-import { append, electionMs, entriesOf, heartbeatMs, Member, type Setup } from './member.test-driver.ts';
+import { append, electionMs, entriesOf, heartbeatMs, Member, type Setup } from './testing/fixtures.ts';
 import type { Index, MemberId, SnapshotMeta, Term } from './types.ts';
 
 const i = (index: number): Index => index as Index;
@@ -13,82 +13,88 @@ function snapshotAt(index: number, term: number, id: string = 'one'): SnapshotMe
   return { id, position: { index: i(index), term: t(term) }, configuration };
 }
 
-function receive(member: Member, snapshot: SnapshotMeta, term: number): void {
+function deliverSnapshot(member: Member, snapshot: SnapshotMeta, term: number): void {
   member.step({ type: 'snapshotReceived', snapshot, term: t(term) });
 }
 
-/** Leads term 2 with ten entries committed, and all but the last three of them cut away. Member 3 was never heard of. */
-function leaderWithoutBeginning(options: Setup['options'] = {}): Member {
+/** Returns the leader of term 2 with ten committed entries and a compacted log. Member 3 has not responded yet. */
+function compactedLeader(options: Setup['options'] = {}): Member {
   const member = new Member({ log: [1, 1, 1, 1, 1, 1, 1, 1, 1], options: { keptLogEntries: 3, ...options } });
-  member.lead();
-  member.hear('appendAccepted', { from: m(2), term: t(2), match: i(10), hasWaiters: true });
+  member.becomeLeader();
+  member.receive('appendAccepted', { from: m(2), term: t(2), match: i(10), hasWaiters: true });
   member.checkpoint(10);
   member.outbox = [];
   return member;
 }
 
 function reject(member: Member, from: number, rejected: number, hint: number): void {
-  const said = { from: m(from), term: t(2), rejected: i(rejected), hintIndex: i(hint), hintTerm: t(Math.min(hint, 1)) };
-  member.hear('appendRejected', said);
+  const fields = {
+    from: m(from),
+    term: t(2),
+    rejected: i(rejected),
+    hintIndex: i(hint),
+    hintTerm: t(Math.min(hint, 1)),
+  };
+  member.receive('appendRejected', fields);
 }
 
-test('a follower that needs what the log does not hold any more gets a snapshot; the others go on as before (Raft §7)', () => {
-  const member = leaderWithoutBeginning();
+test('a follower that needs compacted entries gets a snapshot while the others keep replicating (Raft §7)', () => {
+  const member = compactedLeader();
   assert.deepEqual(member.node.state.log.base, { index: 7, term: 1 });
   reject(member, 3, 9, 0);
   assert.deepEqual(member.snapshotSends, [{ token: 1, member: 3, atLeast: 10 }]);
   member.propose(1);
   assert.deepEqual(
-    member.said('append').map(({ to, prevIndex }) => [to, prevIndex]),
+    member.takeSent('append').map(({ to, prevIndex }) => [to, prevIndex]),
     [[2, 10]],
   );
   member.persist();
-  member.hear('appendAccepted', { from: m(2), term: t(2), match: i(11), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(2), term: t(2), match: i(11), hasWaiters: true });
   assert.equal(member.commitIndex, 11);
 });
 
-test('behind a snapshot that was sent the log goes on', () => {
-  const member = leaderWithoutBeginning();
+test('replication resumes after the snapshot index', () => {
+  const member = compactedLeader();
   reject(member, 3, 9, 0);
   member.propose(1);
-  member.said('append');
+  member.takeSent('append');
   member.step({ type: 'snapshotSent', token: 1, index: i(10) });
   assert.deepEqual(
-    member.said('append').map(({ to, prevIndex, entries }) => [to, prevIndex, entries.length]),
+    member.takeSent('append').map(({ to, prevIndex, entries }) => [to, prevIndex, entries.length]),
     [[3, 10, 1]],
   );
 });
 
-test('a peer whose word that it has a snapshot was lost is asked, also when there is nothing else to send', () => {
-  const member = leaderWithoutBeginning();
+test('an idle leader probes a peer whose snapshot acknowledgement was lost', () => {
+  const member = compactedLeader();
   reject(member, 3, 9, 0);
   member.step({ type: 'snapshotSent', token: 1, index: i(10) });
-  assert.deepEqual(member.said('append'), []);
+  assert.deepEqual(member.takeSent('append'), []);
   member.advance(heartbeatMs);
-  member.hear('heartbeatResponse', { from: m(3), term: t(2), readSequence: 0 });
+  member.receive('heartbeatResponse', { from: m(3), term: t(2), readSequence: 0 });
   assert.deepEqual(
-    member.said('append').map(({ to, prevIndex, entries }) => [to, prevIndex, entries.length]),
+    member.takeSent('append').map(({ to, prevIndex, entries }) => [to, prevIndex, entries.length]),
     [[3, 10, 0]],
   );
 });
 
-test('a snapshot that failed, or of which nothing is heard, is sent again when the peer answers (etcd #10225)', () => {
-  const member = leaderWithoutBeginning({ snapshotDeadlineMs: 200 });
+test('a failed or unreported snapshot is resent after a heartbeat response (etcd #10225)', () => {
+  const member = compactedLeader({ snapshotDeadlineMs: 200 });
   reject(member, 3, 9, 0);
   member.step({ type: 'snapshotFailed', token: 1 });
-  assert.equal(member.snapshotSends.length, 1, 'not at once: a peer that fails would be sent one after the other');
-  const answer = (): void => member.hear('heartbeatResponse', { from: m(3), term: t(2), readSequence: 0 });
+  assert.equal(member.snapshotSends.length, 1, 'the retry is not immediate');
+  const respond = (): void => member.receive('heartbeatResponse', { from: m(3), term: t(2), readSequence: 0 });
   member.advance(heartbeatMs);
-  answer();
+  respond();
   assert.deepEqual(
     member.snapshotSends.map(({ token }) => token),
     [1, 2],
   );
   member.step({ type: 'snapshotFailed', token: 1 });
   for (let at = 0; at < 6; at++) {
-    member.hear('heartbeatResponse', { from: m(2), term: t(2), readSequence: 0 });
+    member.receive('heartbeatResponse', { from: m(2), term: t(2), readSequence: 0 });
     member.advance(heartbeatMs);
-    answer();
+    respond();
   }
   assert.deepEqual(
     member.snapshotSends.map(({ token }) => token),
@@ -96,45 +102,45 @@ test('a snapshot that failed, or of which nothing is heard, is sent again when t
   );
 });
 
-test('a snapshot that arrives bit by bit is waited for, however long it takes; one that stands still is not', () => {
-  const member = leaderWithoutBeginning({ snapshotDeadlineMs: 1_000 });
+test('a snapshot times out only when it stops making progress', () => {
+  const member = compactedLeader({ snapshotDeadlineMs: 1_000 });
   reject(member, 3, 9, 0);
-  const pass = (durationMs: number, progresses: boolean): void => {
+  const advanceWithHeartbeats = (durationMs: number, progresses: boolean): void => {
     for (let passed = 0; passed < durationMs; passed += heartbeatMs) {
       member.advance(heartbeatMs);
-      for (const from of [2, 3]) member.hear('heartbeatResponse', { from: m(from), term: t(2), readSequence: 0 });
+      for (const from of [2, 3]) member.receive('heartbeatResponse', { from: m(from), term: t(2), readSequence: 0 });
       if (progresses) member.step({ type: 'snapshotProgress', token: 1 });
     }
   };
-  pass(10_000, true);
+  advanceWithHeartbeats(10_000, true);
   assert.deepEqual(
     member.snapshotSends.map(({ token }) => token),
     [1],
   );
-  pass(2_000, false);
+  advanceWithHeartbeats(2_000, false);
   assert.deepEqual(
     member.snapshotSends.map(({ token }) => token),
     [1, 2],
   );
 });
 
-test('a peer that has from elsewhere what the log continues needs no snapshot any more (etcd: snapshot_succeed_via_app_resp)', () => {
-  const member = leaderWithoutBeginning();
+test('an acknowledgement within the log ends the snapshot state (etcd: snapshot_succeed_via_app_resp)', () => {
+  const member = compactedLeader();
   reject(member, 3, 9, 0);
-  member.hear('appendAccepted', { from: m(3), term: t(2), match: i(8), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(3), term: t(2), match: i(8), hasWaiters: true });
   assert.equal(member.node.state.progress.get(m(3))?.state, 'replicate');
   assert.deepEqual(
-    member.said('append').map(({ to, prevIndex }) => [to, prevIndex]),
+    member.takeSent('append').map(({ to, prevIndex }) => [to, prevIndex]),
     [[3, 8]],
   );
   member.step({ type: 'snapshotFailed', token: 1 });
   assert.equal(member.node.state.progress.get(m(3))?.state, 'replicate');
 });
 
-test('a peer that is not there is not sent a snapshot', () => {
-  const member = leaderWithoutBeginning();
+test('an inactive peer is not sent a snapshot', () => {
+  const member = compactedLeader();
   for (let passed = 0; passed <= electionMs; passed += heartbeatMs) {
-    member.hear('heartbeatResponse', { from: m(2), term: t(2), readSequence: 0 });
+    member.receive('heartbeatResponse', { from: m(2), term: t(2), readSequence: 0 });
     member.advance(heartbeatMs);
   }
   const progress = member.node.state.progress.get(m(3));
@@ -143,11 +149,13 @@ test('a peer that is not there is not sent a snapshot', () => {
   assert.deepEqual(member.snapshotSends, []);
 });
 
-test('entries that were being read when the log was cut are not sent: nothing before them can be checked', () => {
+test('entries compacted during their load are replaced by a snapshot', () => {
   const options = { keptLogEntries: 3, keptForPeersBytes: 1, maxLogWindowBytes: 1 };
   const member = new Member({ log: [1, 1, 1, 1, 1, 1, 1, 1, 1], options });
-  member.lead();
-  member.hear('appendAccepted', { from: m(2), term: t(2), match: i(10), hasWaiters: true });
+  member.becomeLeader();
+  member.receive('appendAccepted', { from: m(2), term: t(2), match: i(10), hasWaiters: true });
+  // The next output evicts the applied entries from memory.
+  member.step();
   reject(member, 3, 9, 2);
   const [load] = member.loads;
   assert.equal(load?.from, 3);
@@ -156,114 +164,114 @@ test('entries that were being read when the log was cut are not sent: nothing be
   const token = load?.token ?? 0;
   member.step({ type: 'entriesLoaded', token, entries: entriesOf([1, 1], 3) });
   assert.deepEqual(
-    member.said('append').filter(({ to }) => to === 3),
+    member.takeSent('append').filter(({ to }) => to === 3),
     [],
   );
   assert.equal(member.snapshotSends.length, 1);
 });
 
-test('what a snapshot under way will be continued from is kept, within a bound', () => {
+test('compaction retains the entries after an in-flight snapshot, up to a limit', () => {
   for (const [bound, base] of [
     [1_000_000, 10],
     [1, 14],
   ] as const) {
-    const member = leaderWithoutBeginning({ keptLogEntries: 1, keptForPeersBytes: bound });
+    const member = compactedLeader({ keptLogEntries: 1, keptForPeersBytes: bound });
     assert.equal(member.node.state.log.base.index, 9);
     reject(member, 3, 9, 0);
     member.propose(1, 2, 3, 4, 5);
     member.persist();
-    member.hear('appendAccepted', { from: m(2), term: t(2), match: i(15), hasWaiters: true });
+    member.receive('appendAccepted', { from: m(2), term: t(2), match: i(15), hasWaiters: true });
     member.checkpoint(15);
     assert.equal(member.node.state.log.base.index, base);
   }
 });
 
-/** Eight more entries, which member 2 takes, and a checkpoint. Member 3 says whether its state is there, and takes `more` entries. */
+/** Commits eight more entries and checkpoints. Member 3 reports `canLead` and acknowledges `more` entries. */
 function writeMore(member: Member, spareBytes: number, { canLead = true, more = 0 } = {}): void {
   member.propose(1, 2, 3, 4, 5, 6, 7, 8);
   member.persist();
-  member.hear('heartbeatResponse', { from: m(3), term: t(2), readSequence: 0, canLead });
-  member.hear('appendAccepted', { from: m(2), term: t(2), match: i(member.lastIndex), hasWaiters: true });
+  member.receive('heartbeatResponse', { from: m(3), term: t(2), readSequence: 0, canLead });
+  member.receive('appendAccepted', { from: m(2), term: t(2), match: i(member.lastIndex), hasWaiters: true });
   const match = i((member.node.state.progress.get(m(3))?.match ?? 0) + more);
-  if (more > 0) member.hear('appendAccepted', { from: m(3), term: t(2), match, hasWaiters: true });
+  if (more > 0) member.receive('appendAccepted', { from: m(3), term: t(2), match, hasWaiters: true });
   member.checkpoint(member.lastIndex, spareBytes);
 }
 
-test('what was written during a snapshot is kept until its receiver has it, with its state loaded: or the next one would be due at once', () => {
+test('entries written during a snapshot are retained until the receiver has restored it and caught up', () => {
   const options = { keptLogEntries: 1, keptForPeersBytes: 1, keptForSnapshotsBytes: 1_000_000 };
   const plenty = 1_000_000_000;
-  for (const word of ['sent', 'acknowledged first'] as const) {
-    const member = leaderWithoutBeginning(options);
+  for (const order of ['sent', 'acknowledged first'] as const) {
+    const member = compactedLeader(options);
     const base = (): number => member.node.state.log.base.index;
     reject(member, 3, 9, 0);
     writeMore(member, plenty);
-    assert.equal(base(), 10, 'on its way');
-    if (word === 'sent') member.step({ type: 'snapshotSent', token: 1, index: i(10) });
-    else member.hear('appendAccepted', { from: m(3), term: t(2), match: i(10), hasWaiters: true });
-    writeMore(member, plenty, { canLead: false, more: word === 'sent' ? 10 : 0 });
-    assert.equal(base(), 10, 'it has the snapshot, and loads it');
+    assert.equal(base(), 10, 'the snapshot is in flight');
+    if (order === 'sent') member.step({ type: 'snapshotSent', token: 1, index: i(10) });
+    else member.receive('appendAccepted', { from: m(3), term: t(2), match: i(10), hasWaiters: true });
+    writeMore(member, plenty, { canLead: false, more: order === 'sent' ? 10 : 0 });
+    assert.equal(base(), 10, 'the peer is restoring the snapshot');
     writeMore(member, plenty, { canLead: false, more: member.lastIndex + 8 - 10 });
     const taken = member.lastIndex;
     writeMore(member, plenty, { canLead: false });
-    assert.equal(base(), taken, 'it holds all that was there, and takes no more before it has loaded');
+    assert.equal(base(), taken, 'the peer caught up once but is still restoring');
     writeMore(member, plenty, { more: 4 });
-    assert.equal(base(), taken + 4, 'it catches up');
+    assert.equal(base(), taken + 4, 'the peer is catching up');
     writeMore(member, plenty, { more: member.lastIndex + 8 - taken - 4 });
     writeMore(member, plenty);
-    assert.equal(base(), member.lastIndex - 1, `${word}: it has caught up, and lags like any other`);
+    assert.equal(base(), member.lastIndex - 1, `${order}: the normal limit applies once the peer has caught up`);
     assert.equal(member.snapshotSends.length, 1);
   }
 });
 
-test('for a snapshot no more is kept than the disk has to spare, and nothing for a receiver that stands still', () => {
+test('the larger retention for snapshots requires free disk space and a receiver that makes progress', () => {
   const options = {
     keptLogEntries: 1,
     keptForPeersBytes: 1,
     keptForSnapshotsBytes: 1_000_000,
     snapshotDeadlineMs: 500,
   };
-  const full = leaderWithoutBeginning(options);
+  const full = compactedLeader(options);
   reject(full, 3, 9, 0);
   writeMore(full, 0);
   assert.equal(full.node.state.log.base.index, 17);
-  const still = leaderWithoutBeginning(options);
-  reject(still, 3, 9, 0);
-  still.step({ type: 'snapshotSent', token: 1, index: i(10) });
+  const stalled = compactedLeader(options);
+  reject(stalled, 3, 9, 0);
+  stalled.step({ type: 'snapshotSent', token: 1, index: i(10) });
   for (let passed = 0; passed <= 500; passed += heartbeatMs) {
-    still.advance(heartbeatMs);
-    for (const from of [2, 3]) still.hear('heartbeatResponse', { from: m(from), term: t(2), readSequence: 0 });
+    stalled.advance(heartbeatMs);
+    for (const from of [2, 3]) stalled.receive('heartbeatResponse', { from: m(from), term: t(2), readSequence: 0 });
   }
-  writeMore(still, 1_000_000_000);
-  assert.equal(still.node.state.log.base.index, 17);
+  writeMore(stalled, 1_000_000_000);
+  assert.equal(stalled.node.state.log.base.index, 17);
 });
 
-test('what a peer that is there will be sent next is kept, within the same bound: or one snapshot would follow the other', () => {
-  const member = leaderWithoutBeginning();
+test('compaction retains the entries that an active peer still needs', () => {
+  const member = compactedLeader();
   reject(member, 3, 9, 0);
   member.step({ type: 'snapshotSent', token: 1, index: i(10) });
   const more = (): void => {
     member.propose(1, 2, 3, 4, 5, 6, 7, 8);
     member.persist();
-    member.hear('appendAccepted', { from: m(2), term: t(2), match: i(member.lastIndex), hasWaiters: true });
+    member.receive('appendAccepted', { from: m(2), term: t(2), match: i(member.lastIndex), hasWaiters: true });
     member.checkpoint(member.lastIndex);
   };
   more();
-  assert.equal(member.node.state.log.base.index, 10, 'it goes on behind its snapshot');
+  assert.equal(member.node.state.log.base.index, 10, 'the peer needs the entries after its snapshot');
   for (let time = 0; time < electionMs + heartbeatMs; time += heartbeatMs) {
     member.advance(heartbeatMs);
-    member.hear('heartbeatResponse', { from: m(2), term: t(2), readSequence: 0 });
+    member.receive('heartbeatResponse', { from: m(2), term: t(2), readSequence: 0 });
   }
   more();
-  assert.equal(member.node.state.log.base.index, 23, 'for one that is gone nothing is kept but the tail');
+  assert.equal(member.node.state.log.base.index, 23, 'nothing extra is retained for an inactive peer');
 });
 
-test('an installed snapshot replaces the log in one job, is acknowledged when that is durable, and is then restored', () => {
+test('a snapshot replaces the log in one job and is acknowledged and restored once durable', () => {
   const member = new Member({ log: [1, 1, 1], term: 1 });
-  member.hear('append', append(2, 2, [9, 2]));
+  member.receive('append', append(2, 2, [9, 2]));
   member.persist();
   member.outbox = [];
   const snapshot = snapshotAt(8, 2);
-  receive(member, snapshot, 2);
+  deliverSnapshot(member, snapshot, 2);
   assert.deepEqual(
     member.writes.map(({ snapshot: held, base, tail, entries }) => [held, base, tail, entries.length]),
     [[snapshot, snapshot.position, 8, 0]],
@@ -271,7 +279,7 @@ test('an installed snapshot replaces the log in one job, is acknowledged when th
   assert.deepEqual([member.outbox, member.restored], [[], []]);
   member.persist();
   assert.deepEqual(
-    member.said('appendAccepted').map(({ to, match }) => [to, match]),
+    member.takeSent('appendAccepted').map(({ to, match }) => [to, match]),
     [[2, 8]],
   );
   assert.deepEqual(member.restored, [snapshot]);
@@ -279,12 +287,12 @@ test('an installed snapshot replaces the log in one job, is acknowledged when th
   assert.deepEqual([member.commitIndex, member.lastIndex], [8, 8]);
 });
 
-test('entries behind a snapshot are taken before it is durable, and are applied after it', () => {
+test('entries after a snapshot are accepted before it is durable and applied after it', () => {
   const member = new Member();
-  member.hear('append', append(2, 2, [9, 2]));
+  member.receive('append', append(2, 2, [9, 2]));
   member.persist();
-  receive(member, snapshotAt(8, 2), 2);
-  member.hear('append', append(2, 2, [8, 2], [2, 2], 10));
+  deliverSnapshot(member, snapshotAt(8, 2), 2);
+  member.receive('append', append(2, 2, [8, 2], [2, 2], 10));
   assert.deepEqual(member.committed, []);
   member.persist(1);
   assert.deepEqual([member.restored.length, member.committed.length], [1, 0]);
@@ -295,41 +303,41 @@ test('entries behind a snapshot are taken before it is durable, and are applied 
   );
 });
 
-test('a crash before a snapshot is durable leaves the old log and the old state; after it the new ones', () => {
+test('installing a snapshot is atomic across a crash', () => {
   const member = new Member({ log: [1, 1, 1], term: 1 });
-  member.hear('append', append(2, 2, [9, 2]));
+  member.receive('append', append(2, 2, [9, 2]));
   member.persist();
-  receive(member, snapshotAt(8, 2), 2);
+  deliverSnapshot(member, snapshotAt(8, 2), 2);
   member.restart();
   assert.deepEqual(member.log, [1, 1, 1]);
-  member.hear('append', append(2, 2, [9, 2]));
-  receive(member, snapshotAt(8, 2), 2);
+  member.receive('append', append(2, 2, [9, 2]));
+  deliverSnapshot(member, snapshotAt(8, 2), 2);
   member.persist();
   member.restart();
   assert.deepEqual(member.node.state.log.base, { index: 8, term: 2 });
   assert.deepEqual(member.configuration.voters, [1, 2, 3, 9]);
 });
 
-test('an earlier write that ends late vouches for nothing of the log that a snapshot brought', () => {
+test('a write from before a snapshot does not advance the durable index', () => {
   const member = new Member();
-  member.hear('append', append(2, 1, [0, 0], [1, 1, 1, 1]));
-  member.hear('append', append(3, 2, [9, 2]));
-  receive(member, snapshotAt(2, 2), 2);
+  member.receive('append', append(2, 1, [0, 0], [1, 1, 1, 1]));
+  member.receive('append', append(3, 2, [9, 2]));
+  deliverSnapshot(member, snapshotAt(2, 2), 2);
   assert.equal(member.writes.length, 3);
   member.persist(2);
   assert.equal(member.node.state.durability.durableIndex, 0);
   member.persist();
   assert.equal(member.node.state.durability.durableIndex, 2);
-  assert.deepEqual(member.disk.acknowledged, { term: 2, index: 2 }, 'no more than the log holds now');
+  assert.deepEqual(member.disk.acknowledged, { term: 2, index: 2 }, 'the mark does not exceed the new log');
   member.restart();
 });
 
-test('a snapshot of what is committed here anyway is discarded; one of what the log holds says that it is committed', () => {
+test('a snapshot that the log already covers is discarded but advances the commit index', () => {
   const member = new Member();
-  member.hear('append', append(2, 1, [0, 0], [1, 1, 1], 1));
+  member.receive('append', append(2, 1, [0, 0], [1, 1, 1], 1));
   member.persist();
-  receive(member, snapshotAt(1, 1, 'old'), 1);
-  receive(member, snapshotAt(3, 1, 'known'), 1);
+  deliverSnapshot(member, snapshotAt(1, 1, 'old'), 1);
+  deliverSnapshot(member, snapshotAt(3, 1, 'known'), 1);
   assert.deepEqual(member.discarded, ['old', 'known']);
   assert.deepEqual([member.log, member.commitIndex], [[1, 1, 1], 3]);
   assert.deepEqual(member.restored, []);
@@ -337,11 +345,11 @@ test('a snapshot of what is committed here anyway is discarded; one of what the 
 
 test('one snapshot is installed at a time', () => {
   const member = new Member();
-  receive(member, snapshotAt(8, 2, 'first'), 2);
-  receive(member, snapshotAt(9, 2, 'second'), 2);
+  deliverSnapshot(member, snapshotAt(8, 2, 'first'), 2);
+  deliverSnapshot(member, snapshotAt(9, 2, 'second'), 2);
   assert.deepEqual(member.discarded, ['second']);
   member.persist();
-  receive(member, snapshotAt(12, 2, 'third'), 2);
+  deliverSnapshot(member, snapshotAt(12, 2, 'third'), 2);
   member.persist();
   assert.deepEqual(
     member.restored.map(({ id }) => id),
@@ -349,21 +357,21 @@ test('one snapshot is installed at a time', () => {
   );
 });
 
-test('a leader takes no snapshot, and a candidate that takes one is none any more', () => {
+test('a leader discards a snapshot, and a candidate ends its campaign to install one', () => {
   const leader = new Member();
-  leader.lead();
-  receive(leader, snapshotAt(8, 1), 1);
+  leader.becomeLeader();
+  deliverSnapshot(leader, snapshotAt(8, 1), 1);
   assert.deepEqual(leader.discarded, ['one']);
   const candidate = new Member();
   candidate.campaign();
-  receive(candidate, snapshotAt(8, 1), 0);
+  deliverSnapshot(candidate, snapshotAt(8, 1), 0);
   assert.equal(candidate.role, 'follower');
-  assert.equal(candidate.said('vote').length, 0);
+  assert.equal(candidate.takeSent('vote').length, 0);
 });
 
-test('a member that installs a snapshot does not stand for election before it is durable', () => {
+test('a member does not campaign until its snapshot is durable', () => {
   const member = new Member();
-  receive(member, snapshotAt(8, 2), 2);
+  deliverSnapshot(member, snapshotAt(8, 2), 2);
   member.advance(3 * electionMs);
   assert.equal(member.role, 'follower');
   member.persist();
@@ -371,10 +379,10 @@ test('a member that installs a snapshot does not stand for election before it is
   assert.equal(member.role, 'pre-candidate');
 });
 
-test('reports of an older state, which a snapshot has replaced, are no defect', () => {
+test('apply and checkpoint reports superseded by a snapshot are ignored', () => {
   const member = new Member();
-  member.hear('append', append(2, 2, [0, 0], [1, 1], 2));
-  receive(member, snapshotAt(8, 2), 2);
+  member.receive('append', append(2, 2, [0, 0], [1, 1], 2));
+  deliverSnapshot(member, snapshotAt(8, 2), 2);
   member.step({ type: 'applied', index: i(1) });
   member.step({ type: 'checkpointed', index: i(1), spareBytes: 0 });
   assert.equal(member.node.configurationAt(i(1)), null);
@@ -382,53 +390,53 @@ test('reports of an older state, which a snapshot has replaced, are no defect', 
   assert.deepEqual(member.node.configurationAt(i(8)), snapshotAt(8, 2).configuration);
 });
 
-test('an append that begins before the log does is taken from where it does', () => {
+test('an append that overlaps compacted entries is accepted', () => {
   const member = new Member();
-  receive(member, snapshotAt(8, 2), 2);
+  deliverSnapshot(member, snapshotAt(8, 2), 2);
   member.persist();
-  member.hear('append', append(2, 2, [6, 2], [2, 2, 2]));
+  member.receive('append', append(2, 2, [6, 2], [2, 2, 2]));
   assert.equal(member.lastIndex, 9);
   member.persist();
-  assert.equal(member.said('appendAccepted').at(-1)?.match, 9);
+  assert.equal(member.takeSent('appendAccepted').at(-1)?.match, 9);
 });
 
-test('a member that has not loaded the state of its snapshot does not stand for election, asked or not, and says that it cannot lead', () => {
+test('a member that is restoring a snapshot never campaigns and reports that it cannot lead', () => {
   const member = new Member({ stateMachineStalls: true });
-  receive(member, snapshotAt(8, 2), 2);
+  deliverSnapshot(member, snapshotAt(8, 2), 2);
   member.persist();
   assert.deepEqual(member.restored.length, 1);
-  member.hear('heartbeat', { from: m(2), term: t(2), commit: i(8), readSequence: 1 });
+  member.receive('heartbeat', { from: m(2), term: t(2), commit: i(8), readSequence: 1 });
   assert.deepEqual(
-    member.said('heartbeatResponse').map(({ canLead }) => canLead),
+    member.takeSent('heartbeatResponse').map(({ canLead }) => canLead),
     [false],
   );
-  member.hear('timeoutNow', { from: m(2), term: t(2), lastIndex: i(8) });
+  member.receive('timeoutNow', { from: m(2), term: t(2), lastIndex: i(8) });
   member.advance(4 * electionMs);
   member.campaign();
-  assert.deepEqual([member.role, member.said('preVote').length], ['follower', 0]);
+  assert.deepEqual([member.role, member.takeSent('preVote').length], ['follower', 0]);
   member.apply('another', null);
   member.campaign();
-  assert.equal(member.role, 'follower', 'another snapshot says nothing of this one');
+  assert.equal(member.role, 'follower', 'a report for another snapshot is ignored');
   member.apply('one', null);
-  member.hear('heartbeat', { from: m(2), term: t(2), commit: i(8), readSequence: 2 });
+  member.receive('heartbeat', { from: m(2), term: t(2), commit: i(8), readSequence: 2 });
   assert.deepEqual(
-    member.said('heartbeatResponse').map(({ canLead }) => canLead),
+    member.takeSent('heartbeatResponse').map(({ canLead }) => canLead),
     [true],
   );
   member.advance(4 * electionMs);
   assert.equal(member.role, 'pre-candidate');
 });
 
-test('while a snapshot is loaded entries are taken, and acknowledged, only up to the bound; then all of them', () => {
+test('a member that is restoring a snapshot accepts entries only up to the backlog limit', () => {
   const member = new Member({ stateMachineStalls: true, options: { maxUnappliedEntries: 3 } });
-  receive(member, snapshotAt(8, 2), 2);
+  deliverSnapshot(member, snapshotAt(8, 2), 2);
   for (let index = 8; index < 20; index++) {
-    member.hear('append', append(2, 2, [index, 2], [2], index + 1));
+    member.receive('append', append(2, 2, [index, 2], [2], index + 1));
     member.persist();
   }
   assert.equal(member.lastIndex, 12);
-  assert.equal(member.said('appendAccepted').at(-1)?.match, 12);
+  assert.equal(member.takeSent('appendAccepted').at(-1)?.match, 12);
   member.apply('one', i(12));
-  member.hear('append', append(2, 2, [12, 2], [2, 2], 14));
+  member.receive('append', append(2, 2, [12, 2], [2, 2], 14));
   assert.equal(member.lastIndex, 14);
 });

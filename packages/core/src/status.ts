@@ -2,21 +2,21 @@ import { isCaughtUp } from './membership.ts';
 import type { Raft } from './raft.ts';
 import type { Configuration, Index, LogPosition, MemberId, Millis, Role, Term } from './types.ts';
 
-/** How a member sees itself and, as leader, the others. */
+/** A point-in-time view of a member and, on the leader, of its peers. */
 export interface RaftStatus {
   readonly id: MemberId;
   readonly role: Role;
   readonly term: Term;
   readonly vote: MemberId | null;
   readonly leader: MemberId | null;
-  /** The log begins behind it. */
+  /** The last compacted entry. */
   readonly base: LogPosition;
   readonly lastIndex: Index;
   readonly durable: Index;
   readonly committed: Index;
   readonly applied: Index;
   readonly configuration: Configuration;
-  /** To whom leadership is being transferred. */
+  /** The target of the leadership transfer in progress, if any. */
   readonly transferringTo: MemberId | null;
   /** How long the oldest unfinished persist job has been waiting for the disk. */
   readonly diskBehindMs: Millis;
@@ -31,7 +31,7 @@ export interface PeerStatus {
   readonly next: Index;
   readonly inFlight: number;
   readonly sinceLastContactMs: number;
-  /** A learner of which this is true may be promoted. */
+  /** Whether the peer is close enough to the leader to be promoted from learner to voter. */
   readonly caughtUp: boolean;
 }
 

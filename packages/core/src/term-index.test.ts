@@ -1,20 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { entriesOf, runsOf } from './member.test-driver.ts';
 import { TermIndex } from './term-index.ts';
+import { termRunsOf } from './testing/disk-image.ts';
+import { entriesOf } from './testing/fixtures.ts';
 import type { Index, LogPosition, Term, TermRun } from './types.ts';
 
 const start: LogPosition = { index: 0 as Index, term: 0 as Term };
 
-/** An index over a log whose entries have these terms, behind `base`. */
+/** Builds the index of a log whose entries after `base` have these terms. */
 function indexOf(terms: readonly number[], base: LogPosition = start): TermIndex {
-  return new TermIndex(base, runsOf(entriesOf(terms, base.index + 1)), (base.index + terms.length) as Index);
+  return new TermIndex(base, termRunsOf(entriesOf(terms, base.index + 1)), (base.index + terms.length) as Index);
 }
 
 const run = (term: number, first: number): TermRun => ({ term: term as Term, first: first as Index });
 
-/** The dumb version: a term for every entry. */
+/** Reference implementation: a linear scan. */
 function lastAtMost(terms: readonly number[], base: LogPosition, index: number, term: number): LogPosition {
   for (let at = Math.min(index, base.index + terms.length); at > base.index; at--) {
     const found = terms[at - base.index - 1] as number;
@@ -23,7 +24,7 @@ function lastAtMost(terms: readonly number[], base: LogPosition, index: number, 
   return base;
 }
 
-/** Logs behind a base: the base's term, and terms that never fall. */
+/** Arbitrary logs: a base followed by non-decreasing terms. */
 const logs = fc
   .record({
     base: fc.record({ index: fc.integer({ min: 0, max: 5 }), term: fc.integer({ min: 0, max: 3 }) }),
@@ -35,7 +36,7 @@ const logs = fc
     return { base: position, terms: steps.map((step) => (term += step)) };
   });
 
-test('every entry has the term that a list of all terms gives it; outside of the log there is none', () => {
+test('termAt matches an array model and returns null outside the log', () => {
   fc.assert(
     fc.property(logs, ({ base, terms }) => {
       const index = indexOf(terms, base);
@@ -48,10 +49,10 @@ test('every entry has the term that a list of all terms gives it; outside of the
   );
 });
 
-test('the search for a conflict finds what a walk over all entries finds (Raft §5.3)', () => {
-  const asked = fc.record({ index: fc.integer({ min: 0, max: 30 }), term: fc.integer({ min: 0, max: 45 }) });
+test('the conflict search matches a linear scan (Raft §5.3)', () => {
+  const request = fc.record({ index: fc.integer({ min: 0, max: 30 }), term: fc.integer({ min: 0, max: 45 }) });
   fc.assert(
-    fc.property(logs, asked, ({ base, terms }, { index, term }) => {
+    fc.property(logs, request, ({ base, terms }, { index, term }) => {
       assert.deepEqual(
         indexOf(terms, base).lastAtMost(index as Index, term as Term),
         lastAtMost(terms, base, index, term),
@@ -61,7 +62,7 @@ test('the search for a conflict finds what a walk over all entries finds (Raft �
   );
 });
 
-test('appending and truncating, in any order, leaves what a list of all terms holds', () => {
+test('any sequence of appends and truncations matches an array model', () => {
   const steps = fc.array(
     fc.oneof(
       fc.record({ append: fc.integer({ min: 0, max: 2 }) }),
@@ -95,7 +96,7 @@ test('a million entries of one term cost one run', () => {
   assert.deepEqual(index.runs, [{ term: 3, first: 1 }]);
 });
 
-test('terms that fall, runs out of order and a gap behind the base are refused (a disk that lost something)', () => {
+test('decreasing terms, unordered runs and a gap after the base are rejected', () => {
   for (const [runs, last] of [
     [[run(2, 1), run(1, 3)], 4],
     [[run(1, 1), run(2, 1)], 4],

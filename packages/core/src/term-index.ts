@@ -2,8 +2,8 @@ import { assert, fail } from './assertion.ts';
 import type { Index, LogPosition, Term, TermRun } from './types.ts';
 
 /**
- * The term of every entry of the log, as runs: a handful of numbers for millions of entries. So the consistency check and the
- * search for a conflict never read the disk.
+ * The terms of all log entries, run-length encoded. A few runs cover millions of entries, so the consistency check and
+ * the conflict search never read the disk.
  *
  *     index   1 2 3 4 5 6 7 8 9          runs   { term 1, first 1 }
  *     term    1 1 1 4 4 5 5 6 6                 { term 4, first 4 }  { term 5, first 6 }  { term 6, first 8 }
@@ -18,7 +18,7 @@ export class TermIndex {
     this.#runs = [...runs];
     this.#last = last;
     assert(last >= base.index, `log ends at ${last}, before its base ${base.index}`);
-    assert(runs.length > 0 || last === base.index, `entries up to ${last}, but no term is known`);
+    assert(runs.length > 0 || last === base.index, `log ends at ${last} but has no term runs`);
     let previous: TermRun = { term: base.term, first: base.index };
     for (const run of runs) {
       assert(run.term >= previous.term, `term ${run.term} at ${run.first} follows the larger term ${previous.term}`);
@@ -30,7 +30,7 @@ export class TermIndex {
     }
     assert(
       runs.length === 0 || runs[0]?.first === base.index + 1,
-      `first run does not begin behind the base ${base.index}`,
+      `first run must start right after base ${base.index}`,
     );
   }
 
@@ -46,7 +46,7 @@ export class TermIndex {
     return this.#runs;
   }
 
-  /** Null outside of the log; the base's own term at the base. */
+  /** Returns the term at `index`, which may be the base, or null if it is outside the log. */
   termAt(index: Index): Term | null {
     if (index === this.#base.index) return this.#base.term;
     if (index < this.#base.index || index > this.#last) return null;
@@ -63,31 +63,31 @@ export class TermIndex {
   }
 
   truncateFrom(index: Index): void {
-    assert(index > this.#base.index && index <= this.#last + 1, `truncation from ${index} outside of the log`);
+    assert(index > this.#base.index && index <= this.#last + 1, `truncation index ${index} is outside the log`);
     while ((this.#runs.at(-1)?.first ?? 0) >= index) this.#runs.pop();
     this.#last = (index - 1) as Index;
   }
 
-  /** The log begins behind `index` now. */
+  /** Makes `index` the new base. */
   compactTo(index: Index): void {
     const term = this.termAt(index);
-    assert(term !== null, `the log cannot begin behind ${index}, which is not in it`);
+    assert(term !== null, `compaction index ${index} is outside the log`);
     this.#base = { index, term };
     const first = (index + 1) as Index;
     const kept = this.#runs.filter((_run, at) => (this.#runs[at + 1]?.first ?? this.#last + 1) > first);
     this.#runs = kept.map((run) => (run.first > first ? run : { term: run.term, first }));
   }
 
-  /** Another log, empty, that begins behind `base`. */
-  replaceBy(base: LogPosition): void {
+  /** Resets to an empty log after `base`. */
+  resetTo(base: LogPosition): void {
     this.#base = base;
     this.#runs = [];
     this.#last = base.index;
   }
 
   /**
-   * The last position at or below `index` whose term is at most `term`: everything above it cannot be what a log with `term` at
-   * `index` holds. Used on both sides of a rejected append, so that one round trip skips a whole diverging term in either log.
+   * Returns the last position at or below `index` whose term is at most `term`. No later entry can match a log that has
+   * `term` at `index`. Both sides of a rejected append use this to skip whole terms in one round trip.
    */
   lastAtMost(index: Index, term: Term): LogPosition {
     let at = Math.min(index, this.#last) as Index;
@@ -100,11 +100,11 @@ export class TermIndex {
     return this.#base;
   }
 
-  /** Position in `#runs` of the run that holds `index`. */
+  /** Returns the position in `#runs` of the run that contains `index`. */
   #runOf(index: Index): number {
     let low = 0;
     let high = this.#runs.length - 1;
-    // The newest run is asked for far more often than all the others.
+    // Most lookups hit the newest run.
     if ((this.#runs[high]?.first ?? 0) <= index) return high;
     while (low < high) {
       const middle = (low + high + 1) >>> 1;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { append, Cluster, electionMs, heartbeatMs, Member } from './member.test-driver.ts';
 import type { Message } from './message.ts';
+import { append, Cluster, electionMs, heartbeatMs, Member } from './testing/fixtures.ts';
 import type { Index, MemberId, Term } from './types.ts';
 
 const i = (index: number): Index => index as Index;
@@ -13,35 +13,35 @@ function three(): Cluster {
 
 function leaderOf(): Member {
   const member = new Member({ learners: [4] });
-  member.lead();
+  member.becomeLeader();
   accept(member, 2, 1);
   return member;
 }
 
 function accept(member: Member, from: number, match: number): void {
-  member.hear('appendAccepted', { from: m(from), term: member.term as Term, match: i(match), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(from), term: member.term as Term, match: i(match), hasWaiters: true });
 }
 
-function answerHeartbeat(member: Member, from: number, canLead = true): void {
-  member.hear('heartbeatResponse', { from: m(from), term: member.term as Term, readSequence: 0, canLead });
+function ackHeartbeat(member: Member, from: number, canLead = true): void {
+  member.receive('heartbeatResponse', { from: m(from), term: member.term as Term, readSequence: 0, canLead });
 }
 
-function refusals(member: Member): (readonly [number, string])[] {
+function failures(member: Member): (readonly [number, string])[] {
   return member.failed.map(({ id, reason }) => [id, reason] as const);
 }
 
-/** Leader 1 has asked 3 to stand, and 3 has not heard of it yet: the request is on its way. */
-function askedToStand(): { readonly cluster: Cluster; readonly leader: Member; readonly request: Message } {
+/** Starts a transfer from 1 to 3 and intercepts the timeoutNow. */
+function startTransfer(): { readonly cluster: Cluster; readonly leader: Member; readonly request: Message } {
   const cluster = three();
   const leader = cluster.elect(1);
   cluster.run(heartbeatMs);
   leader.transfer(7, 3);
-  const [request] = leader.said('timeoutNow');
+  const [request] = leader.takeSent('timeoutNow');
   assert.ok(request !== undefined);
   return { cluster, leader, request };
 }
 
-test('leadership goes to who was named, at once, and everybody follows it (thesis §3.10)', () => {
+test('leadership moves to the target without waiting for a timeout (thesis §3.10)', () => {
   const cluster = three();
   const leader = cluster.elect(1);
   cluster.run(heartbeatMs);
@@ -54,7 +54,7 @@ test('leadership goes to who was named, at once, and everybody follows it (thesi
   );
 });
 
-test('the target is asked only when its disk holds all of the log, and no proposal is taken meanwhile', () => {
+test('a transfer rejects proposals and sends timeoutNow once the target has caught up', () => {
   const member = leaderOf();
   member.propose(1);
   member.transfer(7, 2);
@@ -67,18 +67,18 @@ test('the target is asked only when its disk holds all of the log, and no propos
       [3, 'transferring'],
     ],
   );
-  assert.equal(member.said('timeoutNow').length, 0);
+  assert.equal(member.takeSent('timeoutNow').length, 0);
   accept(member, 2, 2);
   assert.deepEqual(
-    member.said('timeoutNow').map(({ to }) => to),
+    member.takeSent('timeoutNow').map(({ to }) => to),
     [2],
   );
-  member.hear('heartbeatResponse', { from: m(2), term: 1 as Term, readSequence: 0 });
+  member.receive('heartbeatResponse', { from: m(2), term: 1 as Term, readSequence: 0 });
   member.advance(heartbeatMs);
-  assert.equal(member.said('timeoutNow').length, 1, 'and again with each heartbeat');
+  assert.equal(member.takeSent('timeoutNow').length, 1, 'resent with each heartbeat');
 });
 
-test('best is the voter that lacks least, among those that were heard of, and never a learner', () => {
+test('the best target is the most caught-up voter, never a learner', () => {
   const member = leaderOf();
   for (const id of [1, 2]) member.propose(id);
   accept(member, 4, 3);
@@ -87,12 +87,12 @@ test('best is the voter that lacks least, among those that were heard of, and ne
   assert.equal(member.node.state.transfer?.to, 3);
 });
 
-test('a transfer that does not succeed within an election time is given up, and proposals are taken again', () => {
+test('a transfer is aborted after an election timeout, and proposals resume', () => {
   const member = leaderOf();
   member.propose(1);
   member.transfer(7, 2);
   for (let passed = 0; passed < electionMs; passed += heartbeatMs) {
-    for (const from of [2, 3]) answerHeartbeat(member, from);
+    for (const from of [2, 3]) ackHeartbeat(member, from);
     member.advance(heartbeatMs);
   }
   assert.deepEqual(
@@ -103,7 +103,7 @@ test('a transfer that does not succeed within an election time is given up, and 
   assert.equal(member.accepted.at(-1)?.id, 2);
 });
 
-test('who cannot lead is no target, and one transfer at a time', () => {
+test('a transfer is rejected for an invalid target, during another transfer, and on a follower', () => {
   const member = leaderOf();
   for (const [id, to] of [
     [1, 1],
@@ -127,147 +127,153 @@ test('who cannot lead is no target, and one transfer at a time', () => {
   assert.equal(follower.failed[0]?.reason, 'not-leader');
 });
 
-test('reads go on through rounds while leadership is being transferred', () => {
+test('reads continue during a transfer', () => {
   const member = leaderOf();
   member.transfer(7, 3);
   member.read(1);
   const sequence = member.node.state.reads.sequence;
-  member.hear('heartbeatResponse', { from: m(2), term: 1 as Term, readSequence: sequence });
+  member.receive('heartbeatResponse', { from: m(2), term: 1 as Term, readSequence: sequence });
   assert.deepEqual(member.reads, [{ id: 1, index: 1 }]);
 });
 
-test('who is asked to stand asks the others first and says why: those who hear the leader answer, and vote for it all the same', () => {
+test('the target runs a pre-vote and a vote that bypass leader stickiness', () => {
   const target = new Member();
-  target.hear('heartbeat', { from: m(2), term: 1 as Term, commit: i(0), readSequence: 0 });
+  target.receive('heartbeat', { from: m(2), term: 1 as Term, commit: i(0), readSequence: 0 });
   target.persist();
-  target.hear('timeoutNow', { from: m(2), term: 1 as Term, lastIndex: i(0) });
+  target.receive('timeoutNow', { from: m(2), term: 1 as Term, lastIndex: i(0) });
   assert.deepEqual(
-    target.said('preVote').map(({ campaignTerm, to, transfer }) => [to, campaignTerm, transfer]),
+    target.takeSent('preVote').map(({ campaignTerm, to, transfer }) => [to, campaignTerm, transfer]),
     [
       [2, 2, true],
       [3, 2, true],
     ],
   );
-  assert.deepEqual([target.role, target.leader], ['follower', 2], 'until they agree it follows');
-  target.hear('preVoteResponse', { from: m(3), term: 1 as Term, campaignTerm: 2 as Term, granted: true });
+  assert.deepEqual([target.role, target.leader], ['follower', 2], 'the target follows during the pre-vote');
+  target.receive('preVoteResponse', { from: m(3), term: 1 as Term, campaignTerm: 2 as Term, granted: true });
   assert.equal(target.role, 'candidate');
   target.persist();
   assert.deepEqual(
-    target.said('vote').map(({ transfer, term }) => [transfer, term]),
+    target.takeSent('vote').map(({ transfer, term }) => [transfer, term]),
     [
       [true, 2],
       [true, 2],
     ],
   );
   const voter = new Member({ id: 3 });
-  voter.hear('heartbeat', { from: m(2), term: 1 as Term, commit: i(0), readSequence: 0 });
-  const asked = { from: m(1), term: 2 as Term, lastIndex: i(0), lastTerm: 0 as Term };
-  const before = { from: m(1), term: 1 as Term, campaignTerm: 2 as Term, lastIndex: i(0), lastTerm: 0 as Term };
-  voter.hear('preVote', before);
-  assert.equal(voter.said('preVoteResponse').length, 0, 'without the word it does not even answer');
-  voter.hear('preVote', { ...before, transfer: true });
+  voter.receive('heartbeat', { from: m(2), term: 1 as Term, commit: i(0), readSequence: 0 });
+  const vote = { from: m(1), term: 2 as Term, lastIndex: i(0), lastTerm: 0 as Term };
+  const preVote = { from: m(1), term: 1 as Term, campaignTerm: 2 as Term, lastIndex: i(0), lastTerm: 0 as Term };
+  voter.receive('preVote', preVote);
+  assert.equal(voter.takeSent('preVoteResponse').length, 0, 'ignored without the transfer flag');
+  voter.receive('preVote', { ...preVote, transfer: true });
   voter.persist();
-  assert.equal(voter.said('preVoteResponse')[0]?.granted, true);
-  voter.hear('vote', asked);
-  assert.equal(voter.term, 1, 'without the word it protects its leader');
-  voter.hear('vote', { ...asked, transfer: true });
+  assert.equal(voter.takeSent('preVoteResponse')[0]?.granted, true);
+  voter.receive('vote', vote);
+  assert.equal(voter.term, 1, 'ignored without the transfer flag');
+  voter.receive('vote', { ...vote, transfer: true });
   voter.persist();
-  assert.equal(voter.said('voteResponse')[0]?.granted, true);
+  assert.equal(voter.takeSent('voteResponse')[0]?.granted, true);
 });
 
-test('who is asked to stand in a term that is over, or has no vote, or an unfinished write, does not', () => {
+test('timeoutNow is ignored from an old term, on a learner, and with a write in flight', () => {
   const [late, learner, busy] = [new Member({ term: 5 }), new Member({ id: 4, learners: [4] }), new Member({ id: 3 })];
-  busy.hear('append', append(2, 1, [0, 0], [1]));
+  busy.receive('append', append(2, 1, [0, 0], [1]));
   for (const member of [late, learner, busy]) {
-    member.hear('timeoutNow', { from: m(2), term: 1 as Term, lastIndex: i(0) });
-    assert.deepEqual([member.role, member.said('preVote').length], ['follower', 0]);
+    member.receive('timeoutNow', { from: m(2), term: 1 as Term, lastIndex: i(0) });
+    assert.deepEqual([member.role, member.takeSent('preVote').length], ['follower', 0]);
   }
 });
 
-test('nothing is handed to a member that was not heard of for some heartbeats: proposals would wait for it in vain', () => {
+test('a transfer to a silent member is rejected', () => {
   const member = leaderOf();
   for (let beat = 0; beat < 6; beat++) {
-    answerHeartbeat(member, 3);
+    ackHeartbeat(member, 3);
     member.advance(heartbeatMs);
   }
   member.transfer(7, 2);
-  assert.deepEqual(refusals(member), [[7, 'target-unreachable']]);
+  assert.deepEqual(failures(member), [[7, 'target-unreachable']]);
   member.propose(1);
   assert.equal(member.accepted.at(-1)?.id, 1);
   member.transfer(8, 'best');
-  assert.equal(member.node.state.transfer?.to, 3, 'who is heard of is still one');
+  assert.equal(member.node.state.transfer?.to, 3, 'the active member is still eligible');
 });
 
-test('nothing is handed to a member that takes a snapshot, or still loads the one that it took', () => {
+test('a transfer to a member that is receiving or restoring a snapshot is rejected', () => {
   const member = new Member({ voters: [1, 2, 3], log: [1, 1, 1], options: { keptLogEntries: 1 } });
-  member.lead();
+  member.becomeLeader();
   accept(member, 2, 4);
   member.checkpoint(4);
-  member.hear('appendRejected', { from: m(3), term: 2 as Term, rejected: i(3), hintIndex: i(0), hintTerm: 0 as Term });
+  member.receive('appendRejected', {
+    from: m(3),
+    term: 2 as Term,
+    rejected: i(3),
+    hintIndex: i(0),
+    hintTerm: 0 as Term,
+  });
   assert.equal(member.snapshotSends.length, 1);
   member.transfer(7, 3);
-  assert.deepEqual(refusals(member), [[7, 'target-behind']], 'at once');
+  assert.deepEqual(failures(member), [[7, 'target-behind']], 'at once');
   accept(member, 3, 4);
-  answerHeartbeat(member, 3, false);
+  ackHeartbeat(member, 3, false);
   member.transfer(8, 3);
-  member.hear('heartbeatResponse', { from: m(2), term: 2 as Term, readSequence: 0, canLead: false });
+  member.receive('heartbeatResponse', { from: m(2), term: 2 as Term, readSequence: 0, canLead: false });
   member.transfer(9, 'best');
-  assert.deepEqual(refusals(member), [
+  assert.deepEqual(failures(member), [
     [7, 'target-behind'],
     [8, 'target-behind'],
     [9, 'target-behind'],
   ]);
-  answerHeartbeat(member, 3);
+  ackHeartbeat(member, 3);
   member.transfer(10, 'best');
   assert.equal(member.node.state.transfer?.to, 3);
 });
 
-test('a transfer ends at once when the link to its target closes, and nothing is handed there before it is heard of again', () => {
+test('a closed link aborts the transfer and rules out the target until it responds again', () => {
   const member = leaderOf();
   member.propose(1);
   member.transfer(7, 2);
   member.step({ type: 'linkClosed', member: m(3) });
-  assert.deepEqual(refusals(member), [], 'the link to another says nothing');
+  assert.deepEqual(failures(member), [], 'member 3 is not the target');
   member.step({ type: 'linkClosed', member: m(2) });
-  assert.deepEqual(refusals(member), [[7, 'target-unreachable']]);
+  assert.deepEqual(failures(member), [[7, 'target-unreachable']]);
   member.propose(2);
   assert.equal(member.accepted.at(-1)?.id, 2);
   member.transfer(8, 2);
-  assert.deepEqual(refusals(member).at(-1), [8, 'target-unreachable']);
-  answerHeartbeat(member, 2);
+  assert.deepEqual(failures(member).at(-1), [8, 'target-unreachable']);
+  ackHeartbeat(member, 2);
   member.transfer(9, 2);
   assert.equal(member.node.state.transfer?.to, 2);
 });
 
-test('a transfer ends when its target falls silent, long before an election time', () => {
+test('a transfer is aborted early when its target goes silent', () => {
   const member = leaderOf();
   member.propose(1);
   member.transfer(7, 2);
   for (let beat = 0; beat < 6; beat++) {
-    answerHeartbeat(member, 3);
+    ackHeartbeat(member, 3);
     member.advance(heartbeatMs);
   }
-  assert.deepEqual(refusals(member), [[7, 'target-unreachable']]);
+  assert.deepEqual(failures(member), [[7, 'target-unreachable']]);
 });
 
-test('who is asked follows until a majority agrees: heartbeats of the leader in between take nothing back', () => {
-  const { cluster, leader, request } = askedToStand();
+test("the leader's heartbeats do not interrupt the target's pre-vote", () => {
+  const { cluster, leader, request } = startTransfer();
   const target = cluster.member(3);
-  target.receive(request);
-  target.hear('heartbeat', { from: m(1), term: 1 as Term, commit: i(1), readSequence: 9 });
+  target.deliver(request);
+  target.receive('heartbeat', { from: m(1), term: 1 as Term, commit: i(1), readSequence: 9 });
   assert.deepEqual([target.role, target.leader], ['follower', 1]);
   cluster.settle();
   assert.deepEqual([target.role, leader.transferred], ['leader', [7]]);
 });
 
-test('a request to stand that comes late or twice unseats nobody: whoever gave the transfer up has appended an entry since', () => {
-  const { cluster, leader, request } = askedToStand();
+test('a target that has the no-op of an aborted transfer ignores a late timeoutNow', () => {
+  const { cluster, leader, request } = startTransfer();
   leader.step({ type: 'linkClosed', member: m(3) });
   cluster.settle();
-  assert.deepEqual(refusals(leader), [[7, 'target-unreachable']]);
+  assert.deepEqual(failures(leader), [[7, 'target-unreachable']]);
   const target = cluster.member(3);
-  assert.equal(target.lastIndex, 2, 'an entry that only says that the leader goes on');
-  target.receive(request);
+  assert.equal(target.lastIndex, 2, 'the leader appended a no-op');
+  target.deliver(request);
   cluster.settle();
   assert.deepEqual(
     cluster.members.map(({ role, term }) => [role, term]),
@@ -279,15 +285,15 @@ test('a request to stand that comes late or twice unseats nobody: whoever gave t
   );
 });
 
-test('a request to stand that comes late to who knows nothing of the leader since is refused by the others, in the same term', () => {
-  const { cluster, leader, request } = askedToStand();
+test('a target that lacks the no-op of an aborted transfer loses the pre-vote', () => {
+  const { cluster, leader, request } = startTransfer();
   cluster.cut(1, 3);
   leader.step({ type: 'linkClosed', member: m(3) });
   cluster.settle();
   const target = cluster.member(3);
   assert.equal(target.lastIndex, 1);
-  target.receive(request);
-  assert.equal(target.node.state.takeover, 1);
+  target.deliver(request);
+  assert.equal(target.node.state.transferIndex, 1);
   cluster.settle();
   assert.deepEqual(
     cluster.members.map(({ role, term }) => [role, term]),
@@ -299,26 +305,26 @@ test('a request to stand that comes late to who knows nothing of the leader sinc
   );
 });
 
-test('a leader that hands over to nobody agrees to no takeover, whatever the candidate holds', () => {
-  const { cluster, leader, request } = askedToStand();
+test('a leader rejects the pre-vote of an aborted transfer, even from a longer log', () => {
+  const { cluster, leader, request } = startTransfer();
   const target = cluster.member(3);
-  target.receive(request);
-  const before = target.said('preVote').find(({ to }) => to === 1);
-  assert.ok(before !== undefined);
+  target.deliver(request);
+  const preVote = target.takeSent('preVote').find(({ to }) => to === 1);
+  assert.ok(preVote !== undefined);
   leader.step({ type: 'linkClosed', member: m(3) });
-  leader.receive({ ...before, lastIndex: i(99) });
+  leader.deliver({ ...preVote, lastIndex: i(99) });
   leader.persist();
   assert.deepEqual(
-    leader.said('preVoteResponse').map(({ granted }) => granted),
+    leader.takeSent('preVoteResponse').map(({ granted }) => granted),
     [false],
   );
 });
 
-test('what the leader appends while the others are asked ends the takeover', () => {
-  const { cluster, request } = askedToStand();
+test("a new entry from the leader ends the target's pre-vote", () => {
+  const { cluster, request } = startTransfer();
   const target = cluster.member(3);
-  target.receive(request);
-  target.hear('append', append(1, 1, [1, 1], [1], 1));
-  target.hear('preVoteResponse', { from: m(2), term: 1 as Term, campaignTerm: 2 as Term, granted: true });
-  assert.deepEqual([target.role, target.term, target.node.state.takeover], ['follower', 1, null]);
+  target.deliver(request);
+  target.receive('append', append(1, 1, [1, 1], [1], 1));
+  target.receive('preVoteResponse', { from: m(2), term: 1 as Term, campaignTerm: 2 as Term, granted: true });
+  assert.deepEqual([target.role, target.term, target.node.state.transferIndex], ['follower', 1, null]);
 });

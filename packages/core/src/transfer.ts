@@ -1,102 +1,102 @@
-import { appendOwn } from './own-log.ts';
+import { appendAsLeader } from './leader-log.ts';
 import { changeRole, type Raft, send } from './raft.ts';
 import { EntryKind, type Failure, type MemberId, type TransferId } from './types.ts';
 
 /**
- * A member of which nothing was heard for this part of an election time, which is some heartbeats, is not handed anything: writes would wait
- * for it in vain. Shorter, and a machine under load hands over to nobody.
+ * A peer that has been silent for this fraction of the election timeout is not a transfer target. A lower value would
+ * rule out every peer on a loaded machine.
  */
-const silentPart = 0.5;
+const maxSilenceFraction = 0.5;
 
 /**
- * Hands leadership over (thesis §3.10): proposals stop, the target gets what it lacks, and is told to stand for election at once.
+ * Starts a leadership transfer (thesis §3.10). The leader stops accepting proposals, brings the target up to date, and
+ * sends it a timeoutNow.
  *
- * That request may be delivered late, or twice, when the leader has given the transfer up and leads on. It must not be unseated by it,
- * so a leader that gives up after it has asked appends an entry. A target that has this entry sees that its log is longer than the request
- * says, and drops it. One that has not asks the others before it begins a term, and as soon as a majority has the entry it is refused there.
+ * A timeoutNow that arrives after the transfer was aborted must not depose the leader, so the leader appends a no-op
+ * when it aborts. A target that has the no-op sees that the request is stale. A target that lacks it loses the pre-vote
+ * once the no-op has reached a quorum.
  */
 export function transferLeader(raft: Raft, id: TransferId, to: MemberId | 'best'): void {
   const target = to === 'best' ? mostCaughtUp(raft) : to;
-  const reason = refusal(raft, target);
+  const reason = checkTransfer(raft, target);
   if (reason !== null || target === null) {
     raft.outbox.failed.push(failure(raft, id, reason ?? 'invalid-target'));
     return;
   }
-  raft.transfer = { id, to: target, deadline: raft.now + raft.options.electionMs, isAsked: false };
+  raft.transfer = { id, to: target, deadline: raft.now + raft.options.electionMs, sentTimeoutNow: false };
 }
 
-function refusal(raft: Raft, target: MemberId | null): Failure['reason'] | null {
+function checkTransfer(raft: Raft, target: MemberId | null): Failure['reason'] | null {
   if (raft.role !== 'leader') return 'not-leader';
   if (raft.transfer !== null) return 'transferring';
   const others = raft.configuration.voters.filter((member) => member !== raft.options.id);
-  if (target === null) return others[0] === undefined ? 'invalid-target' : obstacle(raft, others[0]);
-  return others.includes(target) ? obstacle(raft, target) : 'invalid-target';
+  if (target === null) return others[0] === undefined ? 'invalid-target' : checkTarget(raft, others[0]);
+  return others.includes(target) ? checkTarget(raft, target) : 'invalid-target';
 }
 
-/** Why nothing can be handed to `target` now: writes would stand still for as long as it takes to find out. */
-function obstacle(raft: Raft, target: MemberId): 'target-unreachable' | 'target-behind' | null {
+/** Returns why `target` cannot take over now, or null. A doomed transfer would block writes until it timed out. */
+function checkTarget(raft: Raft, target: MemberId): 'target-unreachable' | 'target-behind' | null {
   const progress = raft.progress.get(target);
-  const silenceMs = silentPart * raft.options.electionMs;
-  if (progress === undefined || progress.isCut || raft.now - progress.lastContact > silenceMs)
+  const silenceMs = maxSilenceFraction * raft.options.electionMs;
+  if (progress === undefined || progress.isDisconnected || raft.now - progress.lastContact > silenceMs)
     return 'target-unreachable';
   const needsSnapshot = progress.state === 'snapshot' || progress.next <= raft.log.base.index;
   return needsSnapshot || !progress.canLead ? 'target-behind' : null;
 }
 
-/** Done once an output, before anything is sent: a target that is lost on the way is not waited for. */
-export function reviewTransfer(raft: Raft): void {
-  const reason = raft.transfer === null ? null : obstacle(raft, raft.transfer.to);
-  if (reason !== null) giveUp(raft, reason);
+/** Aborts the transfer if its target can no longer take over. Runs once per output, before replication. */
+export function abortDoomedTransfer(raft: Raft): void {
+  const reason = raft.transfer === null ? null : checkTarget(raft, raft.transfer.to);
+  if (reason !== null) abortTransfer(raft, reason);
 }
 
-/** Done once an output: when the target's disk holds all of the log, it is its turn. */
+/** Sends the timeoutNow once the whole log is durable on the target. Runs once per output. */
 export function advanceTransfer(raft: Raft): void {
   const { transfer } = raft;
-  if (transfer === null || transfer.isAsked) return;
+  if (transfer === null || transfer.sentTimeoutNow) return;
   if (raft.progress.get(transfer.to)?.match !== raft.log.lastIndex) return;
-  transfer.isAsked = true;
-  askToStand(raft, transfer.to);
+  transfer.sentTimeoutNow = true;
+  sendTimeoutNow(raft, transfer.to);
 }
 
-/** With each heartbeat: what was sent may be lost. */
-export function repeatTransfer(raft: Raft): void {
-  if (raft.transfer?.isAsked === true) askToStand(raft, raft.transfer.to);
+/** Resends the timeoutNow with each heartbeat, in case it was lost. */
+export function resendTimeoutNow(raft: Raft): void {
+  if (raft.transfer?.sentTimeoutNow === true) sendTimeoutNow(raft, raft.transfer.to);
 }
 
 export function transferTimeout(raft: Raft): void {
-  if (raft.transfer !== null && raft.now >= raft.transfer.deadline) giveUp(raft, 'transfer-timeout');
+  if (raft.transfer !== null && raft.now >= raft.transfer.deadline) abortTransfer(raft, 'transfer-timeout');
 }
 
-/** The target did not make it: going on as leader is better than no leader. */
-function giveUp(raft: Raft, reason: Failure['reason']): void {
+function abortTransfer(raft: Raft, reason: Failure['reason']): void {
   const { transfer } = raft;
   if (transfer === null) return;
   raft.transfer = null;
   raft.outbox.failed.push(failure(raft, transfer.id, reason));
-  // It may still be asked: see above.
-  if (transfer.isAsked) appendOwn(raft, EntryKind.Noop, new Uint8Array(0));
+  // Invalidate any timeoutNow still in flight. See `transferLeader`.
+  if (transfer.sentTimeoutNow) appendAsLeader(raft, EntryKind.Noop, new Uint8Array(0));
 }
 
-/** Stops leading, and names a successor instead of letting everybody wait for an election timeout. */
+/** Steps down and nominates a successor, which saves the cluster an election timeout. */
 export function resign(raft: Raft): void {
   const successor = mostCaughtUp(raft);
-  if (successor !== null) askToStand(raft, successor);
+  if (successor !== null) sendTimeoutNow(raft, successor);
   changeRole(raft, 'follower', null);
 }
 
-function askToStand(raft: Raft, to: MemberId): void {
-  // From now on voters may drop their promise at any time, for as long as the request is on its way: no lease again in this term.
-  raft.lease.giveUp();
+function sendTimeoutNow(raft: Raft, to: MemberId): void {
+  // Votes for a transfer bypass the lease, and this message can arrive at any later time in the term.
+  raft.lease.revoke();
   send(raft, { type: 'timeoutNow', from: raft.options.id, to, term: raft.term, lastIndex: raft.log.lastIndex });
 }
 
-/** Among the voters to which leadership could go now. */
+/** Returns the eligible transfer target with the highest match index, or null if there is none. */
 function mostCaughtUp(raft: Raft): MemberId | null {
   let best: MemberId | null = null;
   let most = -1;
   for (const member of raft.configuration.voters) {
     const progress = raft.progress.get(member);
-    if (progress === undefined || obstacle(raft, member) !== null || progress.match <= most) continue;
+    if (progress === undefined || checkTarget(raft, member) !== null || progress.match <= most) continue;
     best = member;
     most = progress.match;
   }

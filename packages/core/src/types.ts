@@ -1,25 +1,25 @@
-/** Position in the log. Entries are numbered from 1 without a gap; 0 stands for "before the first". A safe integer. */
+/** A position in the log, as a safe integer. Entries are numbered from 1, and 0 means "before the first". */
 export type Index = number & { readonly __brand: 'Index' };
 
 /** A period with at most one leader (Raft §5.1). A safe integer; 0 before the first election. */
 export type Term = number & { readonly __brand: 'Term' };
 
-/** A member of the cluster: an unsigned 32-bit integer, never 0 and never given to another member. */
+/** A member's id: a nonzero unsigned 32-bit integer that is never reused. */
 export type MemberId = number & { readonly __brand: 'MemberId' };
 
-/** Milliseconds of a monotonic clock with any origin. The driver passes it in; core never reads one. */
+/** Milliseconds on the driver's monotonic clock, which may have any origin. */
 export type Millis = number;
 
 /** Number of a persist job, counted from 1 since the process started. */
 export type PersistSequence = number;
 
-/** What an entry carries. The numbers are written to disk and to the wire: never renumber. */
+/** Entry types. The numbers are part of the disk and wire formats and must not change. */
 export const EntryKind = {
-  /** Opens a leader's term (Raft §8); means nothing to the state machine. */
+  /** An empty entry, such as the one that starts a leader's term (Raft §8). */
   Noop: 0,
-  /** A command of the state machine. */
+  /** A state machine command. */
   Command: 1,
-  /** A change of membership. */
+  /** A membership change. */
   Configuration: 2,
 } as const;
 export type EntryKind = (typeof EntryKind)[keyof typeof EntryKind];
@@ -28,63 +28,61 @@ export interface Entry {
   readonly index: Index;
   readonly term: Term;
   readonly kind: EntryKind;
-  /** Encoded once, where the command was proposed; the same bytes go to every disk and every peer. */
+  /** The payload. It is encoded once, and the same bytes go to every disk and peer. */
   readonly data: Uint8Array;
 }
 
-/** What must survive a crash beside the log itself (Raft, figure 2). */
+/** Persistent state other than the log (Raft figure 2). */
 export interface HardState {
   readonly term: Term;
-  /** Whom this member voted for in `term`; null when it has not voted. */
+  /** The candidate this member voted for in `term`, or null if it has not voted. */
   readonly vote: MemberId | null;
-  /** A hint that saves work after a restart. It may lag behind: losing it loses nothing. */
+  /** A hint that speeds up restarts. It may safely lag behind the real commit index. */
   readonly commit: Index;
 }
 
 /**
- * The highest append acknowledgement this member has given (as leader: its durable tail), ordered by term first. `term` is the
- * term in which it was given, not that of the entry: so a legal truncation, which only a later leader can cause, never
- * lowers the pair. A storage whose pair is lower than the one in its anchor, or than the one a peer remembers, has lost something.
+ * The high-water mark of this member's acknowledgements (on a leader, of its own log), ordered by term first.
+ *
+ * `term` is the term of the acknowledgement, not of the entry. Only a later leader can truncate the log, so the mark
+ * never decreases. Storage has lost data if its mark is below the one in its anchor or the one a peer remembers.
  */
 export interface Acknowledged {
   readonly term: Term;
   readonly index: Index;
 }
 
-/** Who takes part, and what all of them must agree on. Joint while `votersOutgoing` is not empty: then both majorities must agree (Raft §6). */
+/** Cluster membership. While `votersOutgoing` is non-empty it is joint, and needs both majorities (Raft §6). */
 export interface Configuration {
   readonly voters: readonly MemberId[];
   readonly votersOutgoing: readonly MemberId[];
-  /** Receive the log, are not counted. */
+  /** Members that receive the log but do not count toward a quorum. */
   readonly learners: readonly MemberId[];
   /** Outgoing voters that will be learners once the joint configuration is left. */
   readonly learnersNext: readonly MemberId[];
-  /**
-   * Whether leaders answer reads from a lease, and voters therefore keep their promises of it over restarts. Part of the configuration
-   * because one voter that thinks otherwise breaks it for all.
-   */
+  /** Whether the leader serves reads from a lease. Replicated, because it is safe only if all voters honor it. */
   readonly leaseReads: boolean;
 }
 
-/** What is to become of the configuration; a member is named once at most. At least one part must say something. */
+/** A membership change. It must change something and may list each member only once. */
 export interface ConfigurationChange {
-  /** New members. They receive the log and are not counted. */
+  /** New members, which always join as learners. */
   readonly addLearners?: readonly MemberId[];
-  /** Learners that have caught up, to be voters. */
+  /** Caught-up learners that become voters. */
   readonly promote?: readonly MemberId[];
-  /** Voters, to be learners. */
+  /** Voters that become learners. */
   readonly demote?: readonly MemberId[];
-  /** Voters or learners. Their ids are never used again, which is for the driver to see to. */
+  /** Voters or learners to remove. The driver must never reuse their ids. */
   readonly remove?: readonly MemberId[];
   readonly leaseReads?: boolean;
 }
 
-/** A state of the state machine that was made elsewhere, and that replaces everything up to `position`. */
+/** Describes a state machine snapshot that replaces the log up to `position`. */
 export interface SnapshotMeta {
-  /** Names what the driver has staged; opaque. */
+  /** Opaque id of the data that the driver has staged. */
   readonly id: string;
   readonly position: LogPosition;
-  /** In force at `position`. */
+  /** The configuration in effect at `position`. */
   readonly configuration: Configuration;
 }
 
@@ -94,53 +92,47 @@ export interface TermRun {
   readonly first: Index;
 }
 
-/** The last entry that a snapshot covers; the log continues behind it. */
+/** Uniquely identifies a log entry (Log Matching, Raft §5.3). */
 export interface LogPosition {
   readonly index: Index;
   readonly term: Term;
 }
 
-/** What the storage gives back at start. */
+/** The state recovered from storage at startup. */
 export interface BootState {
   readonly hardState: HardState;
   readonly acknowledged: Acknowledged;
-  /** The log begins at `base.index + 1`. Index and term 0 for a log that was never truncated. */
+  /** The last compacted entry. Index and term are 0 if the log was never compacted. */
   readonly base: LogPosition;
-  /** The terms of all entries behind `base`, in order. */
+  /** The terms of all entries after `base`, in order. */
   readonly terms: readonly TermRun[];
   /** Last entry of the log; equals `base.index` when the log is empty. */
   readonly tail: Index;
-  /** The end of the log, at least from `applied + 1`. Older entries are loaded when a slow follower needs them. */
+  /** A log suffix that includes every entry after `applied`. Older entries are loaded on demand. */
   readonly entries: readonly Entry[];
-  /** What the state machine already contains. */
+  /** The last index included in the state machine's checkpoint. */
   readonly applied: Index;
-  /** In force at `applied`; stored along with the state. Without a stored state it is that of the founding, or an empty one. */
+  /** The configuration at `applied`. Without a checkpoint, the bootstrap configuration or an empty one. */
   readonly configuration: Configuration;
 }
 
-/**
- * One atomic unit of durability: all of it or nothing of it survives a crash. Jobs become durable in the order of `sequence`;
- * neighbours may be merged into one write.
- */
+/** An atomic write. Jobs must become durable in `sequence` order, and consecutive jobs may be merged. */
 export interface PersistJob {
   readonly sequence: PersistSequence;
   readonly hardState: HardState;
-  /** What this member will have acknowledged once the job is durable. Goes into the log's meta record and the anchor. */
+  /** The acknowledgement high-water mark once this job is durable. Stored in the log's meta record and the anchor. */
   readonly acknowledged: Acknowledged;
-  /**
-   * When not null, the log is replaced by an empty one behind `snapshot.position`, before `entries`, and what is staged under the
-   * snapshot's id becomes the state. All in the same atomic unit.
-   */
+  /** A staged snapshot to install as part of this write. It replaces the state and the log before `entries`. */
   readonly snapshot: SnapshotMeta | null;
-  /** Where the log begins after this job: at or before it everything may go. As before when nothing was truncated. */
+  /** The log's base after this job. Storage may delete the entries up to and including it. */
   readonly base: LogPosition;
-  /** Contiguous; the first may lie at or below the old tail, and then it replaces everything from there on. */
+  /** Contiguous entries. They replace any stored entries at or after the first one's index. */
   readonly entries: readonly Entry[];
   /** Last entry of the log after this job. */
   readonly tail: Index;
 }
 
-/** Chosen by the driver, unique among those it has under way; core only hands it back. Changes of the configuration share it. */
+/** An opaque id chosen by the driver, unique among its pending proposals and configuration changes. */
 export type ProposalId = number;
 export type ReadId = number;
 export type TransferId = number;
@@ -152,33 +144,33 @@ export interface Proposal {
   readonly data: Uint8Array;
 }
 
-/** Why something was turned down. Nothing that is turned down with one of these has been or will be applied. */
+/** Why a request failed. A proposal or change that fails with one of these never entered the log. */
 export type FailureReason =
-  /** Ask `leaderHint`, if there is one. */
+  /** Retry at `leaderHint`, if it is set. */
   | 'not-leader'
   /** Reads only: leadership was lost before it could be confirmed. */
   | 'leadership-lost'
-  /** Too much is not applied yet, or waits already. */
+  /** Too many entries are unapplied, or too many reads are pending. */
   | 'overloaded'
-  /** Leadership is being handed to another member: ask again in a moment. */
+  /** A leadership transfer is in progress. Retry shortly. */
   | 'transferring'
-  /** Changes only: the last one is not finished. */
+  /** Changes only: the previous change is still in progress. */
   | 'config-pending'
-  /** Changes only: the leader is new, and does not know yet what is committed. */
+  /** Changes only: the leader has not yet committed an entry in its term. */
   | 'no-commit-in-term'
-  /** Changes only: a member that is to vote is not a learner yet. */
+  /** Changes only: the member to promote is not a learner. */
   | 'learner-required'
-  /** Changes only: a learner that is to vote lacks too much of the log. */
+  /** Changes only: the learner to promote is too far behind. */
   | 'not-caught-up'
-  /** Changes only: it contradicts the configuration, or itself. */
+  /** Changes only: the change contradicts itself or the configuration. */
   | 'invalid-change'
   /** Transfers only: there is no such voter. */
   | 'invalid-target'
-  /** Transfers only: the target was not heard of for some heartbeats, or the connection to it broke. */
+  /** Transfers only: the target is silent or disconnected. */
   | 'target-unreachable'
-  /** Transfers only: the target is being sent a snapshot, or has not loaded the one that it was sent. */
+  /** Transfers only: the target has yet to receive or restore a snapshot. */
   | 'target-behind'
-  /** Transfers only: the target did not take over within an election time. */
+  /** Transfers only: the target did not take over within an election timeout. */
   | 'transfer-timeout';
 
 export interface Failure {
@@ -186,7 +178,7 @@ export interface Failure {
   /** The ProposalId, ReadId or TransferId. */
   readonly id: number;
   readonly reason: FailureReason;
-  /** For people: what exactly is wrong, where the reason alone does not say it. */
+  /** A human-readable explanation, if `reason` is not specific enough. */
   readonly detail: string | null;
   readonly leaderHint: MemberId | null;
 }

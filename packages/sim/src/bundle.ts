@@ -1,10 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 
-/**
- * The worker and all that it imports as one file of plain JavaScript. Run from its sources, file by file, every closure is given a name when it is
- * made, which takes a fifth of the time.
- */
+/** Bundles the worker into one JavaScript file. Under tsx, naming each new closure takes a fifth of the run time. */
 export async function bundleWorker(): Promise<URL> {
   const bundle = new URL('../node_modules/.cache/worker.mjs', import.meta.url);
   await build({

@@ -1,6 +1,6 @@
 import type { Scheduler } from '@conclave/member/testing';
 
-/** A member's monotonic clock: any origin, and a rate that is a little wrong. */
+/** A member's monotonic clock, with an arbitrary origin and a drifting rate. */
 export class Clock {
   readonly #scheduler: Scheduler;
   readonly #rate: number;
@@ -16,7 +16,7 @@ export class Clock {
     return this.#origin + this.#scheduler.now * this.#rate;
   }
 
-  /** True time at which this clock shows `local`; a trifle later, so that rounding cannot wake anybody too early. */
+  /** Converts a reading of this clock to simulated time. Adds 1 µs so that rounding never fires a timer early. */
   trueTime(local: number): number {
     return (local - this.#origin) / this.#rate + 0.001;
   }

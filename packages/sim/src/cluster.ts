@@ -8,17 +8,16 @@ import {
   type Message,
   membersOf,
 } from '@conclave/core';
+import { createDiskImage } from '@conclave/core/testing';
 import type { Random, Scheduler } from '@conclave/member/testing';
 import { Clock } from './clock.ts';
-import { Disk } from './disk.ts';
-import { freshAcknowledged, freshHardState, Host, logStart } from './host.ts';
+import { Host } from './host.ts';
 import { Network } from './network.ts';
 import type { Observer } from './observer.ts';
 import { Snapshots } from './snapshots.ts';
 import type { Settings } from './swarm.ts';
 import type { Trace } from './trace.ts';
 
-/** When core takes a snapshot of which nothing is said for lost. */
 const snapshotDeadlineMs = 5_000;
 
 export interface Cluster {
@@ -36,65 +35,57 @@ export function createCluster(
 ): Cluster {
   const ids = Array.from({ length: settings.members }, (_, at) => (at + 1) as MemberId);
   const { leaseReads, spares } = settings.membership;
-  const founding = { ...configurationOf(ids), leaseReads };
+  const initial = { ...configurationOf(ids), leaseReads };
   const spareIds = Array.from({ length: spares }, (_, at) => (settings.members + at + 1) as MemberId);
   const deliver = (message: Message): void => {
     trace.record(scheduler.now, kindOf(message), message.from, message.to, message.term, () => describe(message));
-    hosts[message.to - 1]?.receive(message);
+    hosts[message.to - 1]?.enqueue({ type: 'message', message });
   };
   const { linkClosedRate } = settings.network;
   const links = random.fork('links');
-  const closed = (at: Host | undefined, member: MemberId): void => {
-    if (links.chance(linkClosedRate)) at?.linkClosed(member);
+  const closeLink = (host: Host | undefined, member: MemberId): void => {
+    if (links.chance(linkClosedRate)) host?.enqueue({ type: 'linkClosed', member });
   };
-  const refuse = (message: Message): void => {
-    hosts[message.from - 1]?.unreachable(message.to);
-    closed(hosts[message.from - 1], message.to);
+  const reportUnreachable = (message: Message): void => {
+    hosts[message.from - 1]?.enqueue({ type: 'unreachable', member: message.to });
+    closeLink(hosts[message.from - 1], message.to);
   };
-  const network = new Network(scheduler, random.fork('network'), settings.network, deliver, refuse);
+  const network = new Network(scheduler, random.fork('network'), settings.network, deliver, reportUnreachable);
   const snapshots = new Snapshots(scheduler, random.fork('snapshots'), settings.snapshots, (from, to) =>
     network.connects(from, to),
   );
   const hosts: Host[] = [...ids, ...spareIds].map((id) => {
-    const own = random.fork(`host ${id}`);
+    const hostRandom = random.fork(`host ${id}`);
     const drift = settings.faults.clockDrift;
-    const configuration = ids.includes(id) ? founding : emptyConfiguration;
-    const image = {
-      hardState: freshHardState,
-      acknowledged: freshAcknowledged,
-      base: logStart,
-      entries: [],
-      checkpoint: { position: logStart, configuration },
+    const configuration = ids.includes(id) ? initial : emptyConfiguration;
+    const options = {
+      ...defaultOptions,
+      id,
+      electionMs: settings.electionMs,
+      heartbeatMs: settings.heartbeatMs,
+      maxAppendBytes: settings.maxAppendBytes,
+      maxInflightAppends: settings.maxInflightAppends,
+      maxLogWindowBytes: settings.maxLogWindowBytes,
+      maxUnappliedBytes: settings.maxUnappliedBytes,
+      keptLogEntries: settings.snapshots.keptLogEntries,
+      keptLogBytes: settings.snapshots.keptLogBytes,
+      keptForPeersBytes: settings.snapshots.keptForPeersBytes,
+      snapshotDeadlineMs,
+      maxClockDrift: Math.max(drift, 1e-6),
     };
-    return new Host(id, {
+    return new Host(options, createDiskImage(configuration), {
       scheduler,
-      random: own,
-      clock: new Clock(scheduler, own.between(1 - drift, 1 + drift), own.between(0, 1e6)),
-      disk: new Disk(scheduler, own.fork('disk'), settings.disk, image),
-      checkpointEveryMs: settings.snapshots.checkpointEveryMs,
-      options: {
-        ...defaultOptions,
-        id,
-        electionMs: settings.electionMs,
-        heartbeatMs: settings.heartbeatMs,
-        maxAppendBytes: settings.maxAppendBytes,
-        maxInflightAppends: settings.maxInflightAppends,
-        maxLogWindowBytes: settings.maxLogWindowBytes,
-        maxUnappliedBytes: settings.maxUnappliedBytes,
-        keptLogEntries: settings.snapshots.keptLogEntries,
-        keptLogBytes: settings.snapshots.keptLogBytes,
-        keptForPeersBytes: settings.snapshots.keptForPeersBytes,
-        snapshotDeadlineMs,
-        maxClockDrift: Math.max(drift, 1e-6),
-      },
+      random: hostRandom,
+      clock: new Clock(scheduler, hostRandom.between(1 - drift, 1 + drift), hostRandom.between(0, 1e6)),
+      settings,
       observers,
-      transmit: (message) => network.send(message),
-      sendSnapshot: (send, term) => {
+      send: (message) => network.send(message),
+      sendSnapshot: (send) => {
         const [from, to] = [hosts[id - 1], hosts[send.member - 1]];
-        if (from !== undefined && to !== undefined) snapshots.send(from, to, term, send);
+        if (from?.node && to !== undefined) snapshots.send(from, to, from.node.state.term, send);
       },
-      linksClosed: () => {
-        for (const other of hosts) if (other.id !== id) closed(other, id);
+      closeLinks: () => {
+        for (const other of hosts) if (other.id !== id) closeLink(other, id);
       },
     });
   });
@@ -127,7 +118,7 @@ function describe(message: Message): string {
   return `${from} -> ${to} ${type} term ${term} ${detail}`;
 }
 
-/** The member that all that are up agree to be led by, in the newest term. */
+/** Returns the leader if all `hosts` follow it in the same term, or null otherwise. */
 export function agreedLeader(hosts: readonly Host[]): Host | null {
   const id = hosts[0]?.leader ?? null;
   const term = hosts[0]?.node?.state.term;
@@ -135,34 +126,34 @@ export function agreedLeader(hosts: readonly Host[]): Host | null {
   return agreed ? (hosts.find((host) => host.id === id && host.leads) ?? null) : null;
 }
 
-/** Who takes part, as the member has it that has committed most. */
-export function presentMembers(hosts: readonly Host[]): Host[] {
-  const members = membersOf(newest(hosts)?.node?.state.configuration ?? emptyConfiguration);
+/** Returns the cluster's members according to the host with the highest commit index. */
+export function currentMembers(hosts: readonly Host[]): Host[] {
+  const members = membersOf(mostCommitted(hosts)?.node?.state.configuration ?? emptyConfiguration);
   return hosts.filter((host) => members.includes(host.id));
 }
 
-export function presentVoters(hosts: readonly Host[]): Host[] {
-  const voters = newest(hosts)?.node?.state.configuration.voters ?? [];
+export function currentVoters(hosts: readonly Host[]): Host[] {
+  const voters = mostCommitted(hosts)?.node?.state.configuration.voters ?? [];
   return hosts.filter((host) => voters.includes(host.id));
 }
 
-/** No change is under way, as far as the member knows that has committed most. */
+/** Returns whether the host with the highest commit index has no membership change in progress. */
 export function isSettled(hosts: readonly Host[]): boolean {
-  const raft = newest(hosts)?.node?.state;
+  const raft = mostCommitted(hosts)?.node?.state;
   return raft !== undefined && !isJoint(raft.configuration) && raft.configurations.latestIndex <= raft.log.committed;
 }
 
-/** How long it may take until everybody has what somebody has, when each append carries one entry and waits for the one before, or comes behind a snapshot. */
+/** Returns a generous bound on the time all members need to catch up, at one entry per round trip plus a snapshot. */
 export function catchUpMs(hosts: readonly Host[], { disk, network, snapshots }: Settings): number {
-  const last = (host: Host): number => host.disk.image.base.index + host.disk.image.entries.length;
-  const backlog = Math.max(...hosts.map(last)) - Math.min(...presentMembers(hosts).map(last));
+  const last = (host: Host): number => host.disk.base.index + host.disk.entries.length;
+  const backlog = Math.max(...hosts.map(last)) - Math.min(...currentMembers(hosts).map(last));
   const roundMs = 2 * (network.minDelayMs + network.meanDelayMs) + disk.minWriteMs + disk.meanWriteMs;
-  // One that takes ten times the mean is one of 22,000. Of some nothing is ever said, and so it may be with the next.
+  // Only one transfer in 22,000 takes ten times the mean. Also allow for two unreported transfers in a row.
   const snapshotMs = 10 * snapshots.meanSendMs + (snapshots.unreportedRate > 0 ? 2 * snapshotDeadlineMs : 0);
   return 2 * backlog * roundMs + snapshotMs;
 }
 
-function newest(hosts: readonly Host[]): Host | undefined {
+function mostCommitted(hosts: readonly Host[]): Host | undefined {
   const committed = (host: Host): number => host.node?.state.log.committed ?? -1;
   return hosts.toSorted((a, b) => committed(b) - committed(a))[0];
 }

@@ -1,7 +1,7 @@
 import { type ParseArgsConfig, parseArgs } from 'node:util';
 
-/** What a tool was started with. `--help` prints its usage; what it does not know is named, with the usage. Both end the process. */
-export function argumentsOf<const Config extends ParseArgsConfig>(
+/** Parses the command line. On `--help` or an invalid argument, prints the usage and exits. */
+export function parseArguments<const Config extends ParseArgsConfig>(
   usage: string,
   config: Config,
 ): ReturnType<typeof parseArgs<Config>> {

@@ -2,29 +2,29 @@ import type { Entry, MemberId, Output } from '@conclave/core';
 import type { Host } from './host.ts';
 import type { Observer } from './observer.ts';
 
-/** What was committed at one index, as the first member that knew it saw it. */
+/** The entry committed at one index. */
 export interface Committed {
   readonly chain: number;
-  /** The term of the member that first knew it to be committed, which was the leader's. */
+  /** The term of the leader that committed the entry, which may be later than the entry's own term. */
   readonly inTerm: number;
   readonly term: number;
 }
 
 /**
- * What every member's log holds, in memory and on disk, with each entry chained to all before it: two logs are equal up to an index exactly if
- * their chains are. The invariants compare numbers instead of logs.
+ * Mirrors each member's log, in memory and on disk, as a hash chain. The invariants can then compare two log prefixes
+ * by comparing two numbers.
  */
 export class Ledger implements Observer {
   readonly name = 'ledger';
-  /** At `index`, the hash of the log up to there; 0 at index 0. */
+  /** For each member and index, the hash of the log up to that index. */
   readonly memory: Map<MemberId, number[]> = new Map();
   readonly disk: Map<MemberId, number[]> = new Map();
-  /** By index; the first is the empty log. */
+  /** Indexed by log index. Element 0 stands for the empty log. */
   readonly committed: Committed[] = [{ chain: 0, inTerm: 0, term: 0 }];
   readonly #diskEntries = new Map<MemberId, { readonly base: number; readonly entries: Entry[] }>();
 
-  started(host: Host): void {
-    const { base, entries } = host.disk.image;
+  onStart(host: Host): void {
+    const { base, entries } = host.disk;
     const chain = this.#committedChain(base.index);
     for (const entry of entries) chain.push(link(chain.at(-1) ?? 0, entry));
     this.memory.set(host.id, [...chain]);
@@ -32,7 +32,7 @@ export class Ledger implements Observer {
     this.#diskEntries.set(host.id, { base: base.index, entries: [...entries] });
   }
 
-  took(host: Host, { persist }: Output): void {
+  onOutput(host: Host, { persist }: Output): void {
     if (persist === null) return;
     if (persist.snapshot !== null) this.memory.set(host.id, this.#committedChain(persist.snapshot.position.index));
     const first = persist.entries[0];
@@ -42,19 +42,19 @@ export class Ledger implements Observer {
     for (const entry of persist.entries) chain.push(link(chain.at(-1) ?? 0, entry));
   }
 
-  /** Where a log begins, everything before it was committed. */
+  /** Returns the chain for a compacted prefix, which can contain only committed entries. */
   #committedChain(upTo: number): number[] {
     return this.committed.slice(0, upTo + 1).map(({ chain }) => chain);
   }
 
-  durable(host: Host): void {
+  onDurable(host: Host): void {
     let chain = this.diskOf(host.id);
     const known = this.#diskEntries.get(host.id) ?? { base: 0, entries: [] };
-    const { base, entries } = host.disk.image;
-    // Entries are immutable and shared: where the image and what was seen of it are the same objects, nothing has changed.
+    const { base, entries } = host.disk;
+    // Entries are immutable and shared, so object identity finds the unchanged prefix.
     let same = Math.min(known.base + known.entries.length, base.index + entries.length);
     while (same > base.index && known.entries[same - known.base - 1] !== entries[same - base.index - 1]) same--;
-    // Replaced by a snapshot: what it contains is committed.
+    // A snapshot has replaced the log.
     if (same <= base.index && chain[base.index] !== this.committed[base.index]?.chain) {
       chain = this.#committedChain(base.index);
       this.disk.set(host.id, chain);
@@ -74,7 +74,7 @@ export class Ledger implements Observer {
   }
 }
 
-/** The load never writes the same four first bytes twice, so that they and the length stand for the data. */
+/** Extends the hash chain. The workload's values differ in their first four bytes, so the rest is skipped. */
 function link(before: number, entry: Entry): number {
   let hash = before ^ 0x9e3779b9;
   for (const value of [entry.index, entry.term, entry.kind, entry.data.byteLength, ...entry.data.subarray(0, 4)]) {

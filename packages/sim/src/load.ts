@@ -8,15 +8,15 @@ export interface LoadCounts {
   acknowledged: number;
   unknown: number;
   reads: number;
-  answered: number;
+  served: number;
 }
 
-/** How long a client waits before it gives an operation up as unknown. */
-const patienceMs = 3_000;
+/** After this long a client treats the outcome as unknown and moves on. */
+const timeoutMs = 3_000;
 
-/** Clients in closed loops: each writes values that are never repeated, and reads, at members of its choice. */
+/** Closed-loop clients that read and write unique values at random members. */
 export class Load {
-  readonly counts: LoadCounts = { writes: 0, acknowledged: 0, unknown: 0, reads: 0, answered: 0 };
+  readonly counts: LoadCounts = { writes: 0, acknowledged: 0, unknown: 0, reads: 0, served: 0 };
   readonly #hosts: readonly Host[];
   readonly #scheduler: Scheduler;
   readonly #random: Random;
@@ -38,28 +38,28 @@ export class Load {
     this.#random = random;
     this.#settings = settings;
     this.#observers = observers;
-    for (let client = 0; client < settings.clients; client++) this.#operate();
+    for (let client = 0; client < settings.clients; client++) this.#scheduleOperation();
   }
 
   stop(): void {
     this.#stopped = true;
   }
 
-  #operate(): void {
+  #scheduleOperation(): void {
     const { clients, operationsPerSecond, readAnywhereShare, readShare } = this.#settings;
     const pause = this.#random.exponential((1_000 * clients) / operationsPerSecond);
     this.#scheduler.after(pause, () => {
       if (this.#stopped) return;
-      if (!this.#random.chance(readShare)) this.#write(this.#choose());
+      if (!this.#random.chance(readShare)) this.#write(this.#pickHost());
       else if (this.#random.chance(readAnywhereShare)) this.#read(this.#random.pick(this.#hosts));
-      else this.#read(this.#choose());
+      else this.#read(this.#pickHost());
     });
   }
 
-  /** Mostly somebody who believes to lead, rightly or not, or is believed to; sometimes anybody. */
-  #choose(): Host {
-    const believers = this.#hosts.filter((one) => one.node?.state.role === 'leader');
-    if (believers.length > 0 && this.#random.chance(0.5)) return this.#random.pick(believers);
+  /** Picks a host, usually one that is or appears to be the leader. */
+  #pickHost(): Host {
+    const leaders = this.#hosts.filter((candidate) => candidate.node?.state.role === 'leader');
+    if (leaders.length > 0 && this.#random.chance(0.5)) return this.#random.pick(leaders);
     const host = this.#random.pick(this.#hosts);
     const leader = host.leader;
     return leader !== null && this.#random.chance(0.8) ? (this.#hosts[leader - 1] ?? host) : host;
@@ -67,15 +67,15 @@ export class Load {
 
   #write(host: Host): void {
     this.counts.writes++;
-    const settle = this.#onlyOnce(() => {
+    const settle = this.#startTimeout(() => {
       this.counts.unknown++;
     });
-    host.write(this.#value(), (result) => {
+    host.write(this.#createValue(), (result) => {
       if (result === 'unknown') this.counts.unknown++;
-      else if (result !== 'refused') {
-        // Counts also when the client has given up: the write stands.
+      else if (result !== 'rejected') {
+        // An acknowledgement must be honored even if the client has timed out.
         this.counts.acknowledged++;
-        for (const observer of this.#observers) observer.writeAcknowledged?.(result.index);
+        for (const observer of this.#observers) observer.onWriteAcknowledged?.(result.index);
       }
       settle();
     });
@@ -84,34 +84,34 @@ export class Load {
   #read(host: Host): void {
     this.counts.reads++;
     const read = this.#nextRead++;
-    for (const observer of this.#observers) observer.readBegan?.(read);
-    const settle = this.#onlyOnce(() => {});
+    for (const observer of this.#observers) observer.onReadStart?.(read);
+    const settle = this.#startTimeout(() => {});
     host.read((result) => {
-      if (result !== 'refused') {
-        this.counts.answered++;
-        for (const observer of this.#observers) observer.readAnswered?.(read, result.index);
+      if (result !== 'rejected') {
+        this.counts.served++;
+        for (const observer of this.#observers) observer.onReadServed?.(read, result.index);
       }
       settle();
     });
   }
 
-  /** Goes on to the next operation when this one is answered, or when patience ends. */
-  #onlyOnce(gaveUp: () => void): () => void {
+  /** Returns a callback that starts the next operation. It runs once, when called or on timeout. */
+  #startTimeout(onTimeout: () => void): () => void {
     let settled = false;
     const settle = (): void => {
       if (settled) return;
       settled = true;
-      this.#operate();
+      this.#scheduleOperation();
     };
-    this.#scheduler.after(patienceMs, () => {
+    this.#scheduler.after(timeoutMs, () => {
       if (settled) return;
-      gaveUp();
+      onTimeout();
       settle();
     });
     return settle;
   }
 
-  #value(): Uint8Array {
+  #createValue(): Uint8Array {
     const data = new Uint8Array(this.#random.integer(8, Math.max(9, this.#settings.maxValueBytes)));
     new DataView(data.buffer).setUint32(0, this.#nextValue++);
     return data;

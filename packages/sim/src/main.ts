@@ -1,36 +1,47 @@
-// `npm run sim -- --seeds 500` runs many seeds and reports; `npm run sim -- --seed 7 --trace` replays one and prints what happened.
-// Seeds are divided between core alone and whole members with clients; `--core` and `--whole` run one of both. `npm run sim -- --bug-bank` plants
-// known bugs and looks for them.
+// Entry point of `npm run sim`: runs many seeds in parallel, replays one seed, or runs the bug bank.
 import { fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
-import { bugBank } from './bug-bank/command.ts';
+import { runBankCommand } from './bug-bank/command.ts';
 import { bundleWorker } from './bundle.ts';
-import { argumentsOf } from './command-line.ts';
+import { parseArguments } from './command-line.ts';
 import { simulateMembers } from './members/run.ts';
 import { memberSettingsFor, steadySettings } from './members/settings.ts';
 import { simulate } from './run.ts';
 import { settingsFor } from './swarm.ts';
-import { isWhole, type Outcome, type Parts, type Share } from './worker.ts';
+import { isWhole, type Level, type Outcome, type Share } from './worker.ts';
 
-const usage = `usage: npm run sim -- [--seeds N] [--from SEED] [--core | --whole | --steady] [--members N] [--seconds N]
-       npm run sim -- --seed SEED [--core | --whole | --steady] [--members N] [--seconds N] [--trace]
-       npm run sim -- --bug-bank [--bug NAME]… [--starts N] [--from SEED | --seed SEED] [--seconds N] [--trace] [--json]`;
+const usage = `usage: npm run sim -- [options]
 
-/** Most of what a run allocates is garbage a moment later: with little room for it a tenth of the time goes into collecting it. */
+  --seeds N     Number of seeds to run (default 100)
+  --from SEED   First seed (default 1, or random with --bug-bank)
+  --seed SEED   Replay a single seed
+  --trace       Print the events of the replayed seed
+  --seconds N   Simulated seconds of fault injection (default 60, or 10 with --bug-bank)
+  --members N   Cluster size (default: chosen by the seed)
+  --core        Simulate the Raft core alone (default: four seeds out of five)
+  --whole       Simulate whole members and clients (default: every fifth seed)
+  --steady      Measure the simulator's speed with a fixed load and no faults
+
+  --bug-bank    Plant known bugs and check that the simulator finds them
+  --bug NAME    Plant only this bug (repeatable)
+  --starts N    Independent searches per bug (default 20)
+  --json        Print the bug bank's report as JSON`;
+
 const workerFlags = [
+  // Most allocations are short-lived. With the default young generation, GC takes a tenth of the time.
   '--max-semi-space-size=64',
-  // The code is large, and the time spread over thousands of functions: what is compiled at once need not be interpreted first.
+  // Time is spread over thousands of functions, so it pays to skip the interpreter.
   '--always-sparkplug',
   '--no-lazy-feedback-allocation',
   '--enable-source-maps',
 ];
 
-type Kind = Pick<Share, 'members' | 'safetyMs' | 'parts' | 'steady'>;
+type RunOptions = Pick<Share, 'members' | 'safetyMs' | 'level' | 'steady'>;
 
 await main();
 
 async function main(): Promise<void> {
-  const { values } = argumentsOf(usage, {
+  const { values } = parseArguments(usage, {
     options: {
       seeds: { type: 'string', default: '100' },
       from: { type: 'string' },
@@ -48,34 +59,39 @@ async function main(): Promise<void> {
     },
   });
   const { bug: names, json } = values;
-  const seed = values.seed === undefined ? null : number('seed', values.seed);
-  const from = values.from === undefined ? null : number('from', values.from);
+  const seed = values.seed === undefined ? null : parseInteger('seed', values.seed);
+  const from = values.from === undefined ? null : parseInteger('from', values.from);
   if (values['bug-bank']) {
-    const safetyMs = number('seconds', values.seconds ?? '10') * 1_000;
-    const starts = number('starts', values.starts);
-    process.exitCode = await bugBank({ names, seed, from, starts, safetyMs, trace: values.trace, json });
+    const safetyMs = parseInteger('seconds', values.seconds ?? '10') * 1_000;
+    const starts = parseInteger('starts', values.starts);
+    process.exitCode = await runBankCommand({ names, seed, from, starts, safetyMs, trace: values.trace, json });
     return;
   }
-  const members = values.members === undefined ? null : number('members', values.members);
+  const members = values.members === undefined ? null : parseInteger('members', values.members);
   const { steady } = values;
-  const parts: Parts = steady ? 'whole' : values.whole === values.core ? 'both' : values.whole ? 'whole' : 'core';
-  const kind: Kind = { members, safetyMs: number('seconds', values.seconds ?? '60') * 1_000, parts, steady };
-  if (seed === null) await runAll(from ?? 1, number('seeds', values.seeds), kind);
-  else await replay(seed, kind, values.trace);
+  const level: Level = steady ? 'whole' : values.whole === values.core ? 'both' : values.whole ? 'whole' : 'core';
+  const options: RunOptions = {
+    members,
+    safetyMs: parseInteger('seconds', values.seconds ?? '60') * 1_000,
+    level,
+    steady,
+  };
+  if (seed === null) await runAll(from ?? 1, parseInteger('seeds', values.seeds), options);
+  else await replay(seed, options, values.trace);
 }
 
-function number(name: string, text: string): number {
+function parseInteger(name: string, text: string): number {
   const value = Number(text);
   if (!Number.isSafeInteger(value) || value < 0) {
-    console.error(`--${name} must be a whole number, not ${JSON.stringify(text)}`);
+    console.error(`--${name} must be a non-negative integer, got ${JSON.stringify(text)}`);
     process.exit(2);
   }
   return value;
 }
 
-async function replay(seed: number, { members, parts, safetyMs, steady }: Kind, trace: boolean): Promise<void> {
+async function replay(seed: number, { members, level, safetyMs, steady }: RunOptions, trace: boolean): Promise<void> {
   const print = trace ? (line: string): void => console.log(line) : null;
-  if (isWhole(seed, parts)) {
+  if (isWhole(seed, level)) {
     const settings = steady ? steadySettings(safetyMs) : memberSettingsFor(seed, members, safetyMs);
     console.log(JSON.stringify(settings, null, 2));
     console.log(JSON.stringify(await simulateMembers(seed, settings, print), null, 2));
@@ -86,38 +102,38 @@ async function replay(seed: number, { members, parts, safetyMs, steady }: Kind, 
   console.log(JSON.stringify(simulate(seed, settings, print), null, 2));
 }
 
-async function runAll(first: number, count: number, kind: Kind): Promise<void> {
+async function runAll(first: number, count: number, options: RunOptions): Promise<void> {
   const workers = Math.min(availableParallelism(), count);
   const bundle = await bundleWorker();
   const began = performance.now();
   const outcomes: Outcome[] = [];
   await Promise.all(
     Array.from({ length: workers }, async (_, at) => {
-      const share: Share = { first: first + at, last: first + count - 1, step: workers, ...kind };
+      const share: Share = { first: first + at, last: first + count - 1, step: workers, ...options };
       const worker = fork(bundle, [JSON.stringify(share)], { execArgv: workerFlags });
       worker.on('message', (outcome: Outcome) => outcomes.push(outcome));
       await new Promise<void>((resolve, reject) => worker.once('exit', () => resolve()).once('error', reject));
     }),
   );
-  summarise(outcomes, count, (performance.now() - began) / 1_000, kind);
+  summarize(outcomes, count, (performance.now() - began) / 1_000, options);
 }
 
-function summarise(outcomes: readonly Outcome[], seeds: number, seconds: number, kind: Kind): void {
+function summarize(outcomes: readonly Outcome[], seeds: number, seconds: number, options: RunOptions): void {
   const failed = outcomes.filter((outcome) => 'error' in outcome).toSorted((a, b) => a.seed - b.seed);
   for (const { error, seed } of failed) {
     console.log(`seed ${seed}: ${error}`);
-    console.log(`    ${commandFor(seed, kind)}`);
+    console.log(`    ${commandFor(seed, options)}`);
   }
   for (const whole of [false, true]) {
-    const ofKind = outcomes.filter(({ seed }) => isWhole(seed, kind.parts) === whole);
-    if (ofKind.length > 0) summariseKind(whole ? 'whole members' : 'core alone', ofKind);
+    const ofLevel = outcomes.filter(({ seed }) => isWhole(seed, options.level) === whole);
+    if (ofLevel.length > 0) summarizeLevel(whole ? 'whole members' : 'core alone', ofLevel);
   }
   console.log(`${outcomes.length - failed.length} seeds passed, ${failed.length} failed, in ${seconds.toFixed(1)} s`);
   process.exitCode = failed.length > 0 || outcomes.length < seeds ? 1 : 0;
 }
 
-/** What happened in all of them together: a fault that never occurs is not tested. */
-function summariseKind(name: string, outcomes: readonly Outcome[]): void {
+/** Prints the counters summed over all runs, which shows whether each fault actually occurred. */
+function summarizeLevel(name: string, outcomes: readonly Outcome[]): void {
   const totals = new Map<string, number>();
   const add = (what: string, value: unknown): void => {
     if (typeof value === 'number') totals.set(what, (totals.get(what) ?? 0) + value);
@@ -128,11 +144,11 @@ function summariseKind(name: string, outcomes: readonly Outcome[]): void {
   for (const [what, value] of totals) console.log(`${what.slice(2).padEnd(36)} ${Math.round(value)}`);
   const cpuSeconds = outcomes.reduce((sum, { cpuMs }) => sum + cpuMs, 0) / 1_000;
   const simulated = (totals.get(`: ${name}: simulatedMs`) ?? 0) / 1_000;
-  console.log(`${name}: ${(simulated / cpuSeconds).toFixed(0)} simulated seconds a second of one core`);
+  console.log(`${name}: ${(simulated / cpuSeconds).toFixed(0)} simulated seconds per CPU second`);
 }
 
-function commandFor(seed: number, { members, parts, safetyMs, steady }: Kind): string {
+function commandFor(seed: number, { members, level, safetyMs, steady }: RunOptions): string {
   const size = members === null ? '' : ` --members ${members}`;
-  const what = steady ? '--steady' : isWhole(seed, parts) ? '--whole' : '--core';
+  const what = steady ? '--steady' : isWhole(seed, level) ? '--whole' : '--core';
   return `npm run sim -- ${what} --seed ${seed}${size} --seconds ${safetyMs / 1_000} --trace`;
 }

@@ -8,17 +8,17 @@ export type FaultCounts = Record<
   number
 >;
 
-/** A process, as far as one can hurt it. */
+/** A process that faults can be injected into. */
 export interface Victim {
   readonly id: number;
   readonly isUp: boolean;
-  /** It believes to lead. */
+  /** Whether the process considers itself the leader. */
   readonly leads: boolean;
   start(): void;
   crash(): void;
   pause(durationMs: number): void;
   resume(): void;
-  /** Its disk has no more faults. */
+  /** Turns off disk faults. */
   becomeReliable(): void;
 }
 
@@ -27,17 +27,17 @@ export interface Breakable {
   readonly network: { cut(from: number, to: number): void; heal(): void; becomeReliable(): void };
 }
 
-/** After which messages a crash tells most, and how often there is one. Votes are rare, acknowledgements are not. */
-const tellingMessages: ReadonlyMap<Message['type'], number> = new Map([
+/** Probability of a crash right after sending each type of message. Rare types get higher rates. */
+const crashRates: ReadonlyMap<Message['type'], number> = new Map([
   ['vote', 0.05],
   ['voteResponse', 0.2],
   ['appendAccepted', 0.002],
   ['readIndexRequest', 0.02],
 ]);
-const maxTellingDownMs = 5;
-const deafAfterMs = 5;
+const maxQuickRestartMs = 5;
+const isolateAfterMs = 5;
 
-/** Breaks things, each kind of fault in a rhythm of its own, until it is told to stop. */
+/** Injects crashes, pauses and partitions, each at its own random intervals. */
 export class Nemesis implements Observer {
   readonly name = 'nemesis';
   readonly counts: FaultCounts = {
@@ -64,12 +64,12 @@ export class Nemesis implements Observer {
     this.#settings = settings;
     this.#every(settings.crashEveryMs, () => this.#crashOne());
     this.#every(settings.crashAllEveryMs, () => this.#crashAll());
-    this.#every(settings.leaderEveryMs, () => this.#hitLeader());
+    this.#every(settings.leaderEveryMs, () => this.#disruptLeader());
     this.#every(settings.pauseEveryMs, () => this.#pauseOne());
     this.#every(settings.partitionEveryMs, () => this.#partition());
   }
 
-  /** No more faults, and everything that is broken is mended. */
+  /** Stops injecting faults, heals the network, and resumes or restarts every host. */
   stop(): void {
     this.#stopped = true;
     this.#cluster.network.becomeReliable();
@@ -80,21 +80,21 @@ export class Nemesis implements Observer {
     }
   }
 
-  sent(host: Victim, message: Message): void {
-    const share = (tellingMessages.get(message.type) ?? 0) * this.#settings.tellingCrashRate;
+  onSend(host: Victim, message: Message): void {
+    const share = (crashRates.get(message.type) ?? 0) * this.#settings.tellingCrashRate;
     if (this.#stopped || !this.#random.chance(share)) return;
     this.counts.telling++;
     this.#scheduler.after(0, () => {
-      if (!this.#stopped && host.isUp) this.#crash(host, maxTellingDownMs);
+      if (!this.#stopped && host.isUp) this.#crash(host, maxQuickRestartMs);
     });
   }
 
-  #every(meanMs: number, act: () => void): void {
+  #every(meanMs: number, action: () => void): void {
     if (meanMs === Number.POSITIVE_INFINITY) return;
     this.#scheduler.after(this.#random.exponential(meanMs), () => {
       if (this.#stopped) return;
-      act();
-      this.#every(meanMs, act);
+      action();
+      this.#every(meanMs, action);
     });
   }
 
@@ -120,7 +120,7 @@ export class Nemesis implements Observer {
     });
   }
 
-  #hitLeader(): void {
+  #disruptLeader(): void {
     const leaders = this.#cluster.hosts.filter((host) => host.leads);
     if (leaders.length === 0) return;
     const leader = this.#random.pick(leaders);
@@ -128,36 +128,39 @@ export class Nemesis implements Observer {
     this.counts.leader++;
     if (kind === 'crash') this.#crash(leader);
     else if (kind === 'pause') leader.pause(this.#random.between(0, this.#settings.maxPauseMs));
-    else if (kind === 'deaf') this.#deafen(leader);
-    else if (kind === 'bereft') this.#bereave(leader);
+    else if (kind === 'deaf') this.#freeze(leader);
+    else if (kind === 'bereft') this.#freezeAndRestart(leader);
     else this.#isolate(kind, leader);
   }
 
-  /** It stands still, and when it goes on it has heard of nothing that happened meanwhile, but for what was already on its way. */
-  #deafen(leader: Victim): void {
+  /** Pauses the leader and soon isolates it, so that it resumes with old responses and no sign of its successor. */
+  #freeze(leader: Victim): void {
     leader.pause(this.#random.between(0, this.#settings.maxPauseMs));
-    this.#scheduler.after(deafAfterMs, () => {
+    this.#scheduler.after(isolateAfterMs, () => {
       if (!this.#stopped) this.#isolate('isolate', leader);
     });
   }
 
-  /** One member has not heard it for long; then it stands still, and those who heard it until then start anew. */
-  #bereave(leader: Victim): void {
-    const [stranger, ...others] = this.#random.shuffle(
+  /**
+   * Cuts one follower off so that it campaigns. Later freezes the leader and restarts the other followers, which must
+   * still honor the leader's lease.
+   */
+  #freezeAndRestart(leader: Victim): void {
+    const [challenger, ...others] = this.#random.shuffle(
       this.#cluster.hosts.filter((host) => host !== leader && host.isUp),
     );
-    if (stranger === undefined) return;
-    this.#cluster.network.cut(leader.id, stranger.id);
-    this.#cluster.network.cut(stranger.id, leader.id);
+    if (challenger === undefined) return;
+    this.#cluster.network.cut(leader.id, challenger.id);
+    this.#cluster.network.cut(challenger.id, leader.id);
     this.#scheduler.after(this.#random.between(0, this.#settings.maxPauseMs), () => {
       if (this.#stopped || !leader.leads) return;
-      this.#deafen(leader);
+      this.#freeze(leader);
       for (const other of others) if (other.isUp) this.#crash(other);
     });
   }
 
-  #isolate(kind: 'isolate' | 'oneWay', one: Victim): void {
-    this.#cut(kind, [one.id, ...this.#cluster.hosts.map((host) => host.id).filter((id) => id !== one.id)]);
+  #isolate(kind: 'isolate' | 'oneWay', target: Victim): void {
+    this.#cut(kind, [target.id, ...this.#cluster.hosts.map((host) => host.id).filter((id) => id !== target.id)]);
   }
 
   #pauseOne(): void {
@@ -185,14 +188,14 @@ export class Nemesis implements Observer {
 type Partition = 'halves' | 'isolate' | 'oneWay' | 'bridge';
 
 /**
- * `halves`: two sides that do not hear each other. `isolate`: one against all. `oneWay`: one is heard by nobody but hears all. `bridge`: two
- * sides that only one member in the middle hears (Cloudflare, 2020-11-02; openraft #2080).
+ * Returns the directed links to cut.
+ *
+ * - `halves`: two groups cannot reach each other.
+ * - `isolate`: the first member can neither send nor receive.
+ * - `oneWay`: the first member can receive but not send.
+ * - `bridge`: only the first member can reach both groups (Cloudflare, 2020-11-02; openraft #2080).
  */
-function cutLinks(
-  kind: 'halves' | 'isolate' | 'oneWay' | 'bridge',
-  ids: readonly number[],
-  random: Random,
-): [number, number][] {
+function cutLinks(kind: Partition, ids: readonly number[], random: Random): [number, number][] {
   const [first = 0, ...others] = ids;
   if (kind === 'isolate')
     return others.flatMap((other): [number, number][] => [

@@ -8,38 +8,37 @@ export interface NetworkCounts {
   duplicated: number;
   cut: number;
   straggled: number;
-  cutShort: number;
+  shortened: number;
 }
 
-/** Directed links between members: delay, loss, duplication, appends cut short, and reordering, which comes of delays that differ. */
+/** Directed links that delay, reorder, lose and duplicate messages, and shorten appends. */
 export class Network {
   readonly #scheduler: Scheduler;
   readonly #random: Random;
   readonly #deliver: (message: Message) => void;
-  readonly #refuse: (message: Message) => void;
+  readonly #reportUnreachable: (message: Message) => void;
   readonly #cut = new Set<string>();
   #settings: NetworkSettings;
-  readonly counts: NetworkCounts = { sent: 0, lost: 0, duplicated: 0, cut: 0, straggled: 0, cutShort: 0 };
+  readonly counts: NetworkCounts = { sent: 0, lost: 0, duplicated: 0, cut: 0, straggled: 0, shortened: 0 };
 
-  /** `refuse`: the sender is told that the message could not be sent, as it is when a connection is down. */
   constructor(
     scheduler: Scheduler,
     random: Random,
     settings: NetworkSettings,
     deliver: (message: Message) => void,
-    refuse: (message: Message) => void,
+    reportUnreachable: (message: Message) => void,
   ) {
     this.#scheduler = scheduler;
     this.#random = random;
     this.#settings = settings;
     this.#deliver = deliver;
-    this.#refuse = refuse;
+    this.#reportUnreachable = reportUnreachable;
   }
 
   send(message: Message): void {
     this.counts.sent++;
-    // A cut is noticed only sometimes: a dead link looks like a slow one for long.
-    if (this.#cut.has(link(message.from, message.to)) && this.#random.chance(0.1)) this.#refuse(message);
+    // The sender rarely notices a cut, because a dead link looks like a slow one.
+    if (this.#cut.has(link(message.from, message.to)) && this.#random.chance(0.1)) this.#reportUnreachable(message);
     const isBulk = message.type === 'append' && message.entries.length > 0;
     if (this.#random.chance(Math.max(this.#settings.lossRate, isBulk ? this.#settings.bulkLossRate : 0))) {
       this.counts.lost++;
@@ -48,7 +47,7 @@ export class Network {
     const copies = this.#random.chance(this.#settings.duplicateRate) ? 2 : 1;
     if (copies === 2) this.counts.duplicated++;
     for (let copy = 0; copy < copies; copy++) {
-      const arriving = this.#cutShort(message);
+      const arriving = this.#maybeShorten(message);
       this.#scheduler.after(this.#delay(), () => this.#arrive(arriving));
     }
   }
@@ -61,15 +60,15 @@ export class Network {
     return delay + this.#random.between(0, maxStragglerMs);
   }
 
-  /** What is left says nothing that its leader could not have said at that moment. */
-  #cutShort(message: Message): Message {
+  /** Sometimes drops the last entries of an append. The result is still a valid append from the same leader. */
+  #maybeShorten(message: Message): Message {
     if (message.type !== 'append' || message.entries.length === 0) return message;
-    if (!this.#random.chance(this.#settings.cutShortRate)) return message;
-    this.counts.cutShort++;
+    if (!this.#random.chance(this.#settings.shortenRate)) return message;
+    this.counts.shortened++;
     return { ...message, entries: message.entries.slice(0, this.#random.integer(0, message.entries.length)) };
   }
 
-  /** What is on the way when a link is cut is lost with it. */
+  /** Checks the link on arrival, so that a cut also loses the messages in flight. */
   #arrive(message: Message): void {
     if (this.#cut.has(link(message.from, message.to))) this.counts.cut++;
     else this.#deliver(message);
@@ -89,7 +88,7 @@ export class Network {
 
   becomeReliable(): void {
     this.heal();
-    const none = { lossRate: 0, bulkLossRate: 0, duplicateRate: 0, stragglerRate: 0, cutShortRate: 0 };
+    const none = { lossRate: 0, bulkLossRate: 0, duplicateRate: 0, stragglerRate: 0, shortenRate: 0 };
     this.#settings = { ...this.#settings, ...none };
   }
 }

@@ -1,28 +1,27 @@
 import type { Entry, Message, Output } from '@conclave/core';
 import type { Host } from './host.ts';
 
-/** What an invariant gets to see, at the moment it happens. Each implements what it needs. */
+/** Hooks through which an invariant watches a run. They are called synchronously as each event happens. */
 export interface Observer {
   readonly name: string;
-  /** A member started, for the first time or again, from what its disk held. */
-  started?(host: Host): void;
-  /** Core took one input. */
-  stepped?(host: Host): void;
-  /** Core gave out its output; nothing of it has been acted on yet. */
-  took?(host: Host, output: Output): void;
-  /** A message leaves the member. */
-  sent?(host: Host, message: Message): void;
-  /** The member's disk image changed. */
-  durable?(host: Host): void;
-  applied?(host: Host, entry: Entry): void;
-  /** The state is about to be replaced by a snapshot at this position. */
-  restored?(host: Host, index: number, term: number): void;
-  crashed?(host: Host): void;
-  /** A client was told that its write stands at `index`. */
-  writeAcknowledged?(index: number): void;
-  readBegan?(read: number): void;
-  /** A client's read was answered from the state at `appliedIndex`. */
-  readAnswered?(read: number, appliedIndex: number): void;
-  /** Everything has healed and quietened down. */
-  ended?(hosts: readonly Host[]): void;
+  /** A host has started or restarted from its disk. */
+  onStart?(host: Host): void;
+  /** Core has processed one input. */
+  onStep?(host: Host): void;
+  /** Core has produced an output, which the host has not acted on yet. */
+  onOutput?(host: Host, output: Output): void;
+  onSend?(host: Host, message: Message): void;
+  /** A write has reached the host's disk. */
+  onDurable?(host: Host): void;
+  /** The host is about to apply `entry`. */
+  onApply?(host: Host, entry: Entry): void;
+  /** The host is about to restore a snapshot at this position. */
+  onRestore?(host: Host, index: number, term: number): void;
+  /** The write at `index` was acknowledged to its client. */
+  onWriteAcknowledged?(index: number): void;
+  onReadStart?(read: number): void;
+  /** A read was served from the state at `appliedIndex`. */
+  onReadServed?(read: number, appliedIndex: number): void;
+  /** The run is over, and the cluster has healed. */
+  onEnd?(hosts: readonly Host[]): void;
 }

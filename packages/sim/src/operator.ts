@@ -6,7 +6,7 @@ import type { MembershipSettings } from './swarm.ts';
 export interface OperatorCounts {
   changes: number;
   changed: number;
-  refused: number;
+  rejected: number;
   transfers: number;
   transferred: number;
 }
@@ -14,11 +14,11 @@ export interface OperatorCounts {
 const maxVoters = 7;
 
 /**
- * Changes who takes part, and who leads, at any moment: adds, promotes, demotes, removes, replaces, several at once, and asks for nonsense.
- * A member that was removed may come back with what its disk holds; one that lost its disk may not, and does not here.
+ * Requests random membership changes, some of them invalid, and leadership transfers. A removed member may be added
+ * again, with its disk intact.
  */
 export class Operator {
-  readonly counts: OperatorCounts = { changes: 0, changed: 0, refused: 0, transfers: 0, transferred: 0 };
+  readonly counts: OperatorCounts = { changes: 0, changed: 0, rejected: 0, transfers: 0, transferred: 0 };
   readonly #hosts: readonly Host[];
   readonly #scheduler: Scheduler;
   readonly #random: Random;
@@ -36,13 +36,13 @@ export class Operator {
     this.#stopped = true;
   }
 
-  #every(meanMs: number, act: (leader: Host) => void): void {
+  #every(meanMs: number, action: (leader: Host) => void): void {
     if (meanMs === Number.POSITIVE_INFINITY) return;
     this.#scheduler.after(this.#random.exponential(meanMs), () => {
       if (this.#stopped) return;
       const leaders = this.#hosts.filter((host) => host.leads);
-      if (leaders.length > 0) act(this.#random.pick(leaders));
-      this.#every(meanMs, act);
+      if (leaders.length > 0) action(this.#random.pick(leaders));
+      this.#every(meanMs, action);
     });
   }
 
@@ -52,7 +52,7 @@ export class Operator {
     const change = this.#choose(configuration);
     this.counts.changes++;
     leader.change(change, (result) => {
-      if (result === 'refused') this.counts.refused++;
+      if (result === 'rejected') this.counts.rejected++;
       else if (result !== 'unknown') this.counts.changed++;
     });
   }
@@ -74,7 +74,7 @@ export class Operator {
       'demote',
       'lease',
       'several',
-      'nonsense',
+      'invalid',
     ]);
     switch (kind) {
       case 'add':

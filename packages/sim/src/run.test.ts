@@ -10,7 +10,7 @@ function traceOf(seed: number): string {
   return simulate(seed, settingsFor(seed, null, 5_000)).hash;
 }
 
-/** The same for everybody who tests the same commit, and others for the next one. */
+/** Derives a seed from the commit hash, so that each commit tests new seeds reproducibly. */
 function seedOfCommit(): number {
   const commit = execFileSync('git', ['rev-parse', 'HEAD'], { encoding: 'utf8' });
   return Number.parseInt(commit.slice(0, 7), 16);
@@ -31,16 +31,16 @@ for (const [name, first, count] of [
   });
 }
 
-test('three members under crashes and partitions', () => {
+test('every invariant holds for three members under crashes and partitions', () => {
   for (let seed = 1; seed <= 60; seed++) simulate(seed, settingsFor(seed, 3, seconds * 1_000));
 });
 
-test('a seed replays: the same trace twice, and another seed another', () => {
+test('the same seed produces the same trace, and another seed a different one', () => {
   assert.equal(traceOf(12), traceOf(12));
   assert.notEqual(traceOf(12), traceOf(13));
 });
 
-test('the faults that the swarm is meant to draw do occur', () => {
+test('every kind of fault occurs within forty seeds', () => {
   const total = new Map<string, number>();
   for (let seed = 1; seed <= 40; seed++) {
     const report = simulate(seed, settingsFor(seed, null, 5_000));

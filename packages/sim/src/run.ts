@@ -5,19 +5,19 @@ import {
   type Cluster,
   catchUpMs,
   createCluster,
+  currentMembers,
   highestApplied,
   isSettled,
-  presentMembers,
 } from './cluster.ts';
-import type { HostCounts } from './host.ts';
+import type { Host, HostCounts } from './host.ts';
 import { AppliedInOrder, Commitment, LeaderCompleteness } from './invariants/commitment.ts';
 import { DurableAcknowledgements } from './invariants/durable-acknowledgements.ts';
+import { DurableBeforeSent } from './invariants/durable-before-sent.ts';
 import { ElectionSafety, OneVotePerTerm } from './invariants/election-safety.ts';
 import { FreshReads } from './invariants/fresh-reads.ts';
 import { LocalState } from './invariants/local-state.ts';
 import { LeaderAppendOnly, LogMatching } from './invariants/log-matching.ts';
-import { Configurations, ElectedByVoters, Restored } from './invariants/membership.ts';
-import { Promises } from './invariants/promises.ts';
+import { Configurations, ElectedByVoters, RestoredSnapshots } from './invariants/membership.ts';
 import { Ledger } from './ledger.ts';
 import { Load, type LoadCounts } from './load.ts';
 import { type FaultCounts, Nemesis } from './nemesis.ts';
@@ -37,18 +37,18 @@ export interface RunReport {
   readonly terms: number;
   readonly faults: FaultCounts;
   readonly network: Readonly<NetworkCounts>;
-  readonly disk: { readonly writes: number; readonly stalls: number; readonly tornAway: number };
+  readonly disk: { readonly writes: number; readonly stalls: number; readonly lostWrites: number };
   readonly load: LoadCounts;
   readonly operator: OperatorCounts;
   readonly snapshots: SnapshotCounts & HostCounts;
 }
 
-/** Election timeouts after which a healed cluster has elected a leader and brought everybody up to date. */
+/** A healed cluster must elect a leader and catch up within this many election timeouts. */
 const healingElections = 60;
 
 /**
- * Runs one seed: a phase of faults, in which nothing unsafe may happen; a partition that lasts, over which a majority must get; then
- * healing, after which everything must work. Throws a Violation.
+ * Simulates core for one seed in three phases: random faults, a lasting partition, and recovery.
+ * @throws Violation if an invariant fails
  */
 export function simulate(seed: number, settings: Settings, print: ((line: string) => void) | null = null): RunReport {
   const random = new Random(seed);
@@ -68,7 +68,7 @@ export function simulate(seed: number, settings: Settings, print: ((line: string
   nemesis.stop();
   surviveLastingPartition(cluster, scheduler, random.fork('lasting partition'), settings);
   heal(cluster, scheduler, settings);
-  for (const observer of observers) observer.ended?.(cluster.hosts);
+  for (const observer of observers) observer.onEnd?.(cluster.hosts);
   return report(cluster, scheduler, trace, { nemesis, load, operator });
 }
 
@@ -83,49 +83,47 @@ function invariants(): Observer[] {
     new Commitment(ledger),
     new LeaderCompleteness(ledger),
     new AppliedInOrder(ledger),
-    new Promises(ledger),
+    new DurableBeforeSent(ledger),
     new FreshReads(),
     new DurableAcknowledgements(ledger),
     new LocalState(),
     new Configurations(),
     new ElectedByVoters(),
-    new Restored((index) => ledger.committed[index]?.term),
+    new RestoredSnapshots((index) => ledger.committed[index]?.term),
   ];
 }
 
-/** Liveness: with all faults over, a leader is found, takes a write and answers a read, and everybody catches up. */
+/** Checks liveness: the cluster must elect a leader, serve a write and a read, and bring every member up to date. */
 function heal(cluster: Cluster, scheduler: Scheduler, settings: Settings): void {
   const { disk, electionMs } = settings;
   const slowMs = disk.maxStallMs + snapshotMs(settings) + catchUpMs(cluster.hosts, settings);
   const deadline = scheduler.now + healingElections * electionMs + slowMs;
   let written = false;
-  let answered = false;
+  let served = false;
   const settled = (): boolean => {
-    const hosts = presentMembers(cluster.hosts);
+    const hosts = currentMembers(cluster.hosts);
     const leader = agreedLeader(hosts);
     if (leader === null) return false;
     if (!written) leader.write(new Uint8Array(8), (result) => (written = typeof result === 'object'));
-    if (written && !answered) hosts[0]?.read((result) => (answered = typeof result === 'object'));
-    return (
-      written && answered && isSettled(hosts) && hosts.every((host) => host.appliedIndex === highestApplied(hosts))
-    );
+    if (written && !served) hosts[0]?.read((result) => (served = typeof result === 'object'));
+    return written && served && isSettled(hosts) && hosts.every((host) => host.appliedIndex === highestApplied(hosts));
   };
   while (!settled()) {
     demand(
       scheduler.now < deadline,
       'liveness',
-      () => `not settled: ${cluster.hosts.map((host) => describeHost(host)).join('; ')}`,
+      () => `the cluster did not recover: ${cluster.hosts.map(describeHost).join('; ')}`,
     );
     scheduler.runUntil(scheduler.now + settings.electionMs / 2);
   }
 }
 
-/** A member that lacks what has left the log gets a snapshot, and maybe another one because the log moved on meanwhile. */
+/** Time allowed for snapshots. A member may need a second one if the log is compacted during the first. */
 function snapshotMs({ snapshots }: Settings): number {
   return 20 * snapshots.meanSendMs;
 }
 
-function describeHost(host: Cluster['hosts'][number]): string {
+function describeHost(host: Host): string {
   const raft = host.node?.state;
   if (raft === undefined) return `${host.id} down`;
   const { log } = raft;
@@ -141,8 +139,7 @@ interface Actors {
 
 function report(cluster: Cluster, scheduler: Scheduler, trace: Trace, { load, nemesis, operator }: Actors): RunReport {
   const { hosts, network } = cluster;
-  const sum = (of: (host: Cluster['hosts'][number]) => number): number =>
-    hosts.reduce((total, host) => total + of(host), 0);
+  const sum = (of: (host: Host) => number): number => hosts.reduce((total, host) => total + of(host), 0);
   return {
     hash: trace.hash,
     simulatedMs: scheduler.now,
@@ -152,9 +149,9 @@ function report(cluster: Cluster, scheduler: Scheduler, trace: Trace, { load, ne
     faults: nemesis.counts,
     network: network.counts,
     disk: {
-      writes: sum((host) => host.disk.counts.writes),
-      stalls: sum((host) => host.disk.counts.stalls),
-      tornAway: sum((host) => host.disk.counts.tornAway),
+      writes: sum((host) => host.diskScheduler.counts.writes),
+      stalls: sum((host) => host.diskScheduler.counts.stalls),
+      lostWrites: sum((host) => host.diskScheduler.counts.lostWrites),
     },
     load: load.counts,
     operator: operator.counts,
@@ -162,7 +159,7 @@ function report(cluster: Cluster, scheduler: Scheduler, trace: Trace, { load, ne
       ...cluster.snapshots.counts,
       restored: sum((host) => host.counts.restored),
       discarded: sum((host) => host.counts.discarded),
-      truncated: sum((host) => host.counts.truncated),
+      compacted: sum((host) => host.counts.compacted),
     },
   };
 }

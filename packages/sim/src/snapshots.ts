@@ -8,13 +8,13 @@ export interface SnapshotCounts {
   begun: number;
   delivered: number;
   failed: number;
-  /** The sender's core was told of neither success nor failure. */
+  /** Transfers whose outcome was never reported to the sender. */
   unreported: number;
-  /** Arrived once more, long after. */
+  /** Snapshots delivered a second time, after a delay. */
   repeated: number;
 }
 
-/** Streams of state between members: they take their time, fail, are not reported, and arrive when nobody waits for them any more. */
+/** Simulates snapshot transfers, which can be slow, fail, go unreported or arrive twice. */
 export class Snapshots {
   readonly counts: SnapshotCounts = { begun: 0, delivered: 0, failed: 0, unreported: 0, repeated: 0 };
   readonly #scheduler: Scheduler;
@@ -36,14 +36,14 @@ export class Snapshots {
   }
 
   send(from: Host, to: Host, term: Term, { atLeast, token }: SnapshotSend): void {
-    const { configuration, position } = from.disk.image.checkpoint;
+    const { configuration, position } = from.disk.checkpoint;
     demand(
       position.index >= atLeast,
       'snapshots',
-      () => `${from.id} has ${position.index} and was asked for ${atLeast}`,
+      () => `member ${from.id} must send a snapshot of ${atLeast}, but its checkpoint is at ${position.index}`,
     );
     this.counts.begun++;
-    const report = from.reporter();
+    const report = from.createReporter();
     const snapshot = { id: `${from.id}-${this.#next++}`, position, configuration };
     const durationMs = this.#random.exponential(this.#settings.meanSendMs);
     this.#scheduler.after(durationMs / 2, () => report({ type: 'snapshotProgress', token }));
@@ -51,10 +51,11 @@ export class Snapshots {
       const arrives = to.isUp && this.#connects(from.id, to.id) && !this.#random.chance(this.#settings.failRate);
       if (arrives) {
         this.counts.delivered++;
-        to.receiveSnapshot(snapshot, term);
+        const deliver = (): void => to.enqueue({ type: 'snapshotReceived', snapshot, term });
+        deliver();
         if (this.#random.chance(this.#settings.repeatRate)) {
           this.counts.repeated++;
-          this.#scheduler.after(this.#random.between(0, 2_000), () => to.receiveSnapshot(snapshot, term));
+          this.#scheduler.after(this.#random.between(0, 2_000), deliver);
         }
       } else this.counts.failed++;
       if (this.#random.chance(this.#settings.unreportedRate)) this.counts.unreported++;

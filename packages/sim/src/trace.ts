@@ -1,4 +1,4 @@
-/** What happened, folded into one number: two runs of a seed must agree on it. Prints as it goes when asked to. */
+/** Hashes a run's events to verify determinism, and optionally prints them. */
 export class Trace {
   #hash = 0x811c9dc5;
   readonly #print: ((line: string) => void) | null;
@@ -11,7 +11,7 @@ export class Trace {
     return (this.#hash >>> 0).toString(16).padStart(8, '0');
   }
 
-  /** Numbers only, so that recording costs nothing beside what it records; `describe` is called when somebody reads along. */
+  /** Records an event. Only the numbers are hashed, and `describe` is called only when printing. */
   record(time: number, kind: number, a: number, b: number, c: number, describe: () => string): void {
     this.#fold(Math.round(time * 1_000));
     this.#fold(kind);

@@ -1,4 +1,4 @@
-/** Something that must never happen did. */
+/** An invariant failed. */
 export class Violation extends Error {
   override readonly name = 'Violation';
   readonly invariant: string;

@@ -1,20 +1,20 @@
-// One of the processes among which `main.ts` divides the seeds.
+// A worker process that runs its share of the seeds for main.ts.
 import { type MemberRunReport, simulateMembers } from './members/run.ts';
 import { memberSettingsFor, steadySettings } from './members/settings.ts';
 import { type RunReport, simulate } from './run.ts';
 import { settingsFor } from './swarm.ts';
 
-export type Parts = 'core' | 'whole' | 'both';
+export type Level = 'core' | 'whole' | 'both';
 
 /** Every `step`-th seed from `first` to `last`. */
 export interface Share {
   readonly first: number;
   readonly last: number;
   readonly step: number;
-  readonly parts: Parts;
+  readonly level: Level;
   readonly members: number | null;
   readonly safetyMs: number;
-  /** Whole members under a load that is always the same, without faults: how fast the simulator is. */
+  /** Runs whole members with a fixed load and no faults, to measure the simulator's speed. */
   readonly steady: boolean;
 }
 
@@ -23,18 +23,18 @@ export type Outcome = { readonly seed: number; readonly cpuMs: number } & (
   | { readonly error: string }
 );
 
-/** So that the seeds of both take about as long, and each worker gets some of each. */
-const wholeOf = 5;
+/** Every fifth seed runs whole members, which gives both levels about the same CPU time. */
+const wholeEvery = 5;
 
-/** Whether the seed is one for whole members. */
-export function isWhole(seed: number, parts: Parts): boolean {
-  return parts === 'both' ? seed % wholeOf === 0 : parts === 'whole';
+/** Returns whether `seed` simulates whole members instead of core alone. */
+export function isWhole(seed: number, level: Level): boolean {
+  return level === 'both' ? seed % wholeEvery === 0 : level === 'whole';
 }
 
 if (process.send !== undefined && process.argv[2] !== undefined) await work(JSON.parse(process.argv[2]) as Share);
 
 async function work(share: Share): Promise<void> {
-  // Where an error was made is shown by a replay; here many are made that are no failures.
+  // Runs create many expected errors, and stack traces are expensive. Replay a seed to get them.
   Error.stackTraceLimit = 0;
   for (let seed = share.first; seed <= share.last; seed += share.step) process.send?.(await attempt(seed, share));
 }
@@ -49,8 +49,8 @@ async function attempt(seed: number, share: Share): Promise<Outcome> {
   return { seed, cpuMs: (user + system) / 1_000, ...result };
 }
 
-async function run(seed: number, { members, parts, safetyMs, steady }: Share): Promise<RunReport | MemberRunReport> {
+async function run(seed: number, { members, level, safetyMs, steady }: Share): Promise<RunReport | MemberRunReport> {
   if (steady) return simulateMembers(seed, steadySettings(safetyMs));
-  if (isWhole(seed, parts)) return simulateMembers(seed, memberSettingsFor(seed, members, safetyMs));
+  if (isWhole(seed, level)) return simulateMembers(seed, memberSettingsFor(seed, members, safetyMs));
   return simulate(seed, settingsFor(seed, members, safetyMs));
 }

@@ -13,23 +13,23 @@ interface Rule {
 const rules: Rule[] = readFileSync(new URL('README.md', folder), 'utf8')
   .split('\n')
   .flatMap((line) => {
-    const [, section, file, name] = /^\| (\d[\d.]*) \| .+ \| \[[\w/-]+\]\(([\w./-]+)\): (.+) \|$/.exec(line) ?? [];
+    const [, section, name, file] = /^\| (\d[\d.]*) \| (.+) \| \[[\w/-]+\]\(([\w./-]+)\) \|$/.exec(line) ?? [];
     return section === undefined || file === undefined || name === undefined ? [] : [{ section, file, test: name }];
   });
 
-/** The names of the tests of a file, as they stand in the source. */
+/** Returns a file's test titles as written in the source, with template placeholders intact. */
 function testsOf(file: string): string[] {
   const source = readFileSync(new URL(file, folder), 'utf8');
   return [...source.matchAll(/\btest\(\s*(['`"])(.+?)\1,/gs)].map(([, , name]) => (name ?? '').replaceAll("\\'", "'"));
 }
 
-test('every rule of the paper names a test that exists', () => {
-  assert.ok(rules.length >= 80, `only ${rules.length} lines of the table were understood`);
+test('every rule in the README cites an existing test', () => {
+  assert.ok(rules.length >= 80, `only ${rules.length} table rows were parsed`);
   const missing = rules.filter((rule) => !testsOf(rule.file).includes(rule.test));
   assert.deepEqual(missing, []);
 });
 
-test('every test of a section stands in the table', () => {
+test('every test in this folder is listed in the README', () => {
   const files = readdirSync(folder).filter((file) => file.startsWith('section-'));
   const unnamed = files.flatMap((file) =>
     testsOf(file).filter((name) => !rules.some((rule) => rule.file === file && rule.test === name)),
@@ -37,7 +37,7 @@ test('every test of a section stands in the table', () => {
   assert.deepEqual(unnamed, []);
 });
 
-test('the table goes through the sections in order, and leaves none out', () => {
+test('the README covers all sections in order', () => {
   const sections = [...new Set(rules.map(({ section }) => section))];
   assert.deepEqual(sections, ['5.1', '5.2', '5.3', '5.4.1', '5.4.2', '5.4.3', '5.5', '5.6', '6', '7']);
 });

@@ -1,9 +1,9 @@
-// Raft §5.1: terms. Which rules stand here and which beside the code they are about: README.md in this folder.
+// Raft §5.1: terms. README.md maps each rule to its test.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { append, Cluster, heartbeatMs, Member, messageTo } from '../member.test-driver.ts';
 import type { Message } from '../message.ts';
+import { append, Cluster, heartbeatMs, Member, messageTo } from '../testing/fixtures.ts';
 import type { Index, MemberId, Term } from '../types.ts';
 
 const t = (term: number): Term => term as Term;
@@ -37,61 +37,61 @@ function candidate(): Member {
   member.campaign();
   for (const from of [2, 3])
     if (member.role === 'pre-candidate')
-      member.hear('preVoteResponse', { from: m(from), term: t(1), campaignTerm: t(2), granted: true });
+      member.receive('preVoteResponse', { from: m(from), term: t(1), campaignTerm: t(2), granted: true });
   member.persist();
   member.outbox = [];
   return member;
 }
 
-test('a follower asks for nothing: as long as its leader is heard it only answers (§5.1)', () => {
+test('a follower with a live leader sends only responses (§5.1)', () => {
   const member = new Member({ term: 1 });
   for (let round = 0; round < 20; round++) {
-    member.hear('heartbeat', { from: m(2), term: t(1), commit: i(0), readSequence: round });
-    assert.equal(member.said('heartbeatResponse').length, 1);
+    member.receive('heartbeat', { from: m(2), term: t(1), commit: i(0), readSequence: round });
+    assert.equal(member.takeSent('heartbeatResponse').length, 1);
     member.advance(heartbeatMs);
   }
   assert.deepEqual(member.outbox, []);
 });
 
 for (const { type } of everyMessage(5)) {
-  // Ours differs: asking whether a campaign could be won says nothing of a term that has begun (docs/consensus.md).
+  // The paper has no pre-vote, which must not advance the term (thesis §9.6).
   const learns = type !== 'preVote';
-  test(`a ${type} of a later term ${learns ? 'takes' : 'does not take'} the receiver along into it (§5.1)`, () => {
+  test(`${type} from a higher term ${learns ? 'advances' : 'does not advance'} the term (§5.1)`, () => {
     const member = new Member({ term: 1 });
     const message = everyMessage(5).find((one) => one.type === type);
     assert.ok(message !== undefined);
-    member.receive(message);
+    member.deliver(message);
     assert.equal(member.term, learns ? 5 : 1);
   });
 
-  test(`a ${type} of an earlier term changes nothing (§5.1)`, () => {
+  test(`${type} from a lower term changes nothing (§5.1)`, () => {
     const member = new Member({ term: 7, vote: 3, log: [1, 7] });
     const before = JSON.stringify(member.node.status());
     const message = everyMessage(5).find((one) => one.type === type);
     assert.ok(message !== undefined);
-    member.receive(message);
+    member.deliver(message);
     assert.equal(JSON.stringify(member.node.status()), before);
     assert.deepEqual(member.writes, []);
   });
 }
 
-test('a candidate that learns of a later term follows in it at once (§5.1)', () => {
+test('a candidate becomes a follower when it sees a higher term (§5.1)', () => {
   for (const message of everyMessage(5)) {
     if (message.type === 'preVote') continue;
     const member = candidate();
     assert.equal(member.role, 'candidate');
-    member.receive(message);
+    member.deliver(message);
     assert.deepEqual([member.role, member.term], ['follower', 5], message.type);
   }
 });
 
-test('a term never goes back, also not over a restart (§5.1)', () => {
+test('the term never decreases, even across a restart (§5.1)', () => {
   const member = new Member({ term: 3 });
   let highest = 3;
   for (const term of [2, 5, 4, 5, 9, 1, 8]) {
     for (const message of everyMessage(term)) {
-      member.receive(message);
-      assert.ok(member.term >= highest, `${message.type} took it from ${highest} to ${member.term}`);
+      member.deliver(message);
+      assert.ok(member.term >= highest, `${message.type} lowered the term from ${highest} to ${member.term}`);
       highest = member.term;
     }
     member.persist();
@@ -100,7 +100,7 @@ test('a term never goes back, also not over a restart (§5.1)', () => {
   }
 });
 
-test('terms are numbered one after another: each election begins the next one (§5.1)', () => {
+test('each election increments the term by one (§5.1)', () => {
   const cluster = new Cluster([{}, {}, {}]);
   for (const [at, id] of [1, 2, 3, 1, 2].entries()) {
     if (at === 0) cluster.elect(id);

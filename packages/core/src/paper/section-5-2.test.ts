@@ -1,18 +1,18 @@
-// Raft §5.2: leader election. Most of its rules stand in election.test.ts: see README.md in this folder.
+// Raft §5.2: leader election. README.md maps each rule to its test.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { append, Cluster, electionMs, heartbeatMs, Member } from '../member.test-driver.ts';
+import { append, Cluster, electionMs, heartbeatMs, Member } from '../testing/fixtures.ts';
 import type { Index, MemberId, Term } from '../types.ts';
 
 const t = (term: number): Term => term as Term;
 const i = (index: number): Index => index as Index;
 const m = (member: number): MemberId => member as MemberId;
 
-test('a follower that grants its vote gives the candidate a whole timeout (§5.2)', () => {
+test('granting a vote resets the election timer (§5.2)', () => {
   const member = new Member({ term: 1 });
   member.advance(electionMs - 1);
-  member.hear('vote', { from: m(2), term: t(1), lastIndex: i(0), lastTerm: t(0) });
+  member.receive('vote', { from: m(2), term: t(1), lastIndex: i(0), lastTerm: t(0) });
   member.advance(electionMs - 1);
   assert.equal(member.role, 'follower');
   member.persist();
@@ -20,63 +20,63 @@ test('a follower that grants its vote gives the candidate a whole timeout (§5.2
   assert.equal(member.role, 'pre-candidate');
 });
 
-test('a vote is stored before it is given, also in a term that is stored already (§5.2, figure 2)', () => {
+test('a vote is persisted before it is sent, even if the term is unchanged (§5.2, figure 2)', () => {
   const member = new Member({ term: 1 });
-  member.hear('vote', { from: m(2), term: t(1), lastIndex: i(0), lastTerm: t(0) });
-  assert.equal(member.said('voteResponse').length, 0);
+  member.receive('vote', { from: m(2), term: t(1), lastIndex: i(0), lastTerm: t(0) });
+  assert.equal(member.takeSent('voteResponse').length, 0);
   member.persist();
   assert.equal(member.disk.hardState.vote, 2);
   assert.deepEqual(
-    member.said('voteResponse').map(({ granted }) => granted),
+    member.takeSent('voteResponse').map(({ granted }) => granted),
     [true],
   );
 });
 
-test('a follower that refuses its vote goes on waiting as before (§5.2)', () => {
+test('rejecting a vote does not reset the election timer (§5.2)', () => {
   const member = new Member({ log: [1, 1], term: 1 });
   member.advance(electionMs - 1);
-  member.hear('vote', { from: m(2), term: t(1), lastIndex: i(1), lastTerm: t(1) });
+  member.receive('vote', { from: m(2), term: t(1), lastIndex: i(1), lastTerm: t(1) });
   member.advance(1);
   assert.equal(member.role, 'pre-candidate');
 });
 
-test('a pre-candidate gives way to the leader of its own term or a later one (§5.2; ours: no term has begun yet)', () => {
+test('a pre-candidate follows a leader of the same or a higher term (§5.2)', () => {
   for (const term of [1, 4]) {
     const member = new Member({ term: 1 });
     member.campaign();
-    member.hear('append', append(3, term, [0, 0]));
+    member.receive('append', append(3, term, [0, 0]));
     assert.deepEqual([member.role, member.leader, member.term], ['follower', 3, term]);
   }
 });
 
-test('a candidate gives way to the leader of a later term (§5.2)', () => {
+test('a candidate follows a leader of a higher term (§5.2)', () => {
   const member = new Member();
   member.campaign();
   for (const from of [2, 3])
     if (member.role === 'pre-candidate')
-      member.hear('preVoteResponse', { from: m(from), term: t(0), campaignTerm: t(1), granted: true });
+      member.receive('preVoteResponse', { from: m(from), term: t(0), campaignTerm: t(1), granted: true });
   assert.equal(member.role, 'candidate');
-  member.hear('heartbeat', { from: m(3), term: t(2), commit: i(0), readSequence: 0 });
+  member.receive('heartbeat', { from: m(3), term: t(2), commit: i(0), readSequence: 0 });
   assert.deepEqual([member.role, member.leader, member.term], ['follower', 3, 2]);
 });
 
-test('votes of another term elect nobody (§5.2)', () => {
+test('votes from an earlier term are not counted (§5.2)', () => {
   const member = new Member({ term: 4 });
   member.campaign();
-  member.hear('preVoteResponse', { from: m(2), term: t(4), campaignTerm: t(5), granted: true });
+  member.receive('preVoteResponse', { from: m(2), term: t(4), campaignTerm: t(5), granted: true });
   member.persist();
-  for (const from of [2, 3]) member.hear('voteResponse', { from: m(from), term: t(4), granted: true });
+  for (const from of [2, 3]) member.receive('voteResponse', { from: m(from), term: t(4), granted: true });
   assert.equal(member.role, 'candidate');
 });
 
-test('a vote that is split ends in a later term, because the timeouts differ (§5.2)', () => {
+test('differing timeouts resolve a split vote in a later term (§5.2)', () => {
   const cluster = new Cluster([{}, {}, {}, {}]);
-  // All stand at once: each has its own vote, and nobody three of four.
+  // All members campaign at once, so each gets only its own vote.
   for (const member of cluster.members) member.campaign();
   for (const member of cluster.members)
     for (const from of [1, 2, 3, 4])
       if (from !== member.id && member.role === 'pre-candidate')
-        member.hear('preVoteResponse', { from: m(from), term: t(0), campaignTerm: t(1), granted: true });
+        member.receive('preVoteResponse', { from: m(from), term: t(0), campaignTerm: t(1), granted: true });
   cluster.settle();
   assert.deepEqual(
     cluster.members.map(({ role, term }) => [role === 'leader', term]),
@@ -88,7 +88,7 @@ test('a vote that is split ends in a later term, because the timeouts differ (§
   assert.ok(cluster.members.every(({ term }) => term === leaders[0]?.term));
 });
 
-test('one leader at a time goes on for as long as it is heard (§5.2)', () => {
+test('a reachable leader stays leader (§5.2)', () => {
   const cluster = new Cluster([{}, {}, {}, {}, {}]);
   const leader = cluster.elect(3);
   cluster.run(100 * heartbeatMs);

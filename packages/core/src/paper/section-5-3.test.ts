@@ -1,8 +1,8 @@
-// Raft §5.3: log replication. Most of its rules stand in replication.test.ts and follower.test.ts: see README.md in this folder.
+// Raft §5.3: log replication. README.md maps each rule to its test.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Cluster, electionMs, heartbeatMs, Member, termsOf } from '../member.test-driver.ts';
+import { Cluster, electionMs, heartbeatMs, Member, termsOf } from '../testing/fixtures.ts';
 import type { Index, MemberId, Term } from '../types.ts';
 
 const t = (term: number): Term => term as Term;
@@ -10,23 +10,23 @@ const i = (index: number): Index => index as Index;
 const m = (member: number): MemberId => member as MemberId;
 
 function accept(member: Member, from: number, match: number): void {
-  member.hear('appendAccepted', { from: m(from), term: t(member.term), match: i(match), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(from), term: t(member.term), match: i(match), hasWaiters: true });
 }
 
-/** Leads, and its first entry is known to be everywhere. */
+/** Returns a leader whose no-op both followers have acknowledged. */
 function leaderOfThree(): Member {
   const member = new Member();
-  member.lead();
+  member.becomeLeader();
   for (const from of [2, 3]) accept(member, from, 1);
   member.outbox = [];
   return member;
 }
 
-test('an append goes to all the others in parallel (§5.3)', () => {
+test('the leader sends appends to all followers in parallel (§5.3)', () => {
   const member = leaderOfThree();
   member.propose(1);
   assert.deepEqual(
-    member.said('append').map(({ to, entries }) => [to, termsOf({ entries })]),
+    member.takeSent('append').map(({ to, entries }) => [to, termsOf({ entries })]),
     [
       [2, [1]],
       [3, [1]],
@@ -34,7 +34,7 @@ test('an append goes to all the others in parallel (§5.3)', () => {
   );
 });
 
-test('one round trip to a majority commits an entry; a slow member delays nobody (§5.3)', () => {
+test('one round trip to a majority commits an entry despite a slow member (§5.3)', () => {
   const member = leaderOfThree();
   for (let id = 1; id <= 50; id++) {
     member.propose(id);
@@ -44,7 +44,7 @@ test('one round trip to a majority commits an entry; a slow member delays nobody
   }
 });
 
-test('whoever was away gets all it missed when it is back, however long that was (§5.3)', () => {
+test('a follower catches up after a long partition (§5.3)', () => {
   const cluster = new Cluster([{}, {}, {}]);
   const leader = cluster.elect(1);
   cluster.isolate(3);
@@ -60,14 +60,14 @@ test('whoever was away gets all it missed when it is back, however long that was
   assert.equal(cluster.member(3).committed.length, leader.committed.length);
 });
 
-test('an entry keeps the term in which it was made, whoever replicates it later (§5.3, §5.4.2)', () => {
+test('an entry keeps its original term when a later leader replicates it (§5.3, §5.4.2)', () => {
   const cluster = new Cluster([{ log: [1, 1], term: 1 }, { log: [1], term: 1 }, {}]);
   cluster.elect(1);
   cluster.run(heartbeatMs);
   for (const member of cluster.members) assert.deepEqual(member.log, [1, 1, 2]);
 });
 
-test('appends and heartbeats name how far the leader has committed; heartbeats no further than the follower is known to hold (§5.3; ours)', () => {
+test('appends carry the commit index, and heartbeats cap it at the match index (§5.3)', () => {
   const member = leaderOfThree();
   member.propose(1);
   member.persist();
@@ -75,7 +75,7 @@ test('appends and heartbeats name how far the leader has committed; heartbeats n
   member.outbox = [];
   member.propose(2);
   assert.deepEqual(
-    member.said('append').map(({ to, commit }) => [to, commit]),
+    member.takeSent('append').map(({ to, commit }) => [to, commit]),
     [
       [2, 2],
       [3, 2],
@@ -83,7 +83,7 @@ test('appends and heartbeats name how far the leader has committed; heartbeats n
   );
   member.advance(heartbeatMs);
   assert.deepEqual(
-    member.said('heartbeat').map(({ to, commit }) => [to, commit]),
+    member.takeSent('heartbeat').map(({ to, commit }) => [to, commit]),
     [
       [2, 2],
       [3, 1],
@@ -91,7 +91,7 @@ test('appends and heartbeats name how far the leader has committed; heartbeats n
   );
 });
 
-test('committed entries are applied in the order of the log, each once, everywhere the same (§5.3)', () => {
+test('all members apply the same entries once, in log order (§5.3)', () => {
   const cluster = new Cluster([{}, {}, {}]);
   for (const [at, id] of [1, 2, 3].entries()) {
     if (at === 0) cluster.elect(id);
@@ -110,14 +110,14 @@ test('committed entries are applied in the order of the log, each once, everywhe
   }
 });
 
-test('a new leader begins behind the end of its own log with everybody (§5.3)', () => {
+test('a new leader starts replicating from the end of its own log (§5.3)', () => {
   const member = new Member({ log: [1, 1, 2, 2], term: 2 });
   member.campaign();
-  member.hear('preVoteResponse', { from: m(2), term: t(2), campaignTerm: t(3), granted: true });
+  member.receive('preVoteResponse', { from: m(2), term: t(2), campaignTerm: t(3), granted: true });
   member.persist();
-  member.hear('voteResponse', { from: m(2), term: t(3), granted: true });
+  member.receive('voteResponse', { from: m(2), term: t(3), granted: true });
   assert.deepEqual(
-    member.said('append').map(({ to, prevIndex, prevTerm, entries }) => [to, prevIndex, prevTerm, entries.length]),
+    member.takeSent('append').map(({ to, prevIndex, prevTerm, entries }) => [to, prevIndex, prevTerm, entries.length]),
     [
       [2, 4, 2, 1],
       [3, 4, 2, 1],
@@ -125,7 +125,7 @@ test('a new leader begins behind the end of its own log with everybody (§5.3)',
   );
 });
 
-test('logs that hold an entry of one index and term are equal up to it, whatever was lost in between (§5.3, figure 3)', () => {
+test('diverged logs converge despite message loss (§5.3, figure 3)', () => {
   const starts = [
     [1, 1, 1, 4, 4, 5, 5, 6, 6, 6],
     [1, 1, 1, 4, 4, 5, 5, 6, 6],

@@ -1,8 +1,8 @@
-// Raft §5.4 to §5.6: safety, crashes of followers and candidates, timing. See README.md in this folder.
+// Raft §5.4 to §5.6: safety, crashes and timing. README.md maps each rule to its test.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { append, Cluster, electionMs, heartbeatMs, Member } from '../member.test-driver.ts';
+import { append, Cluster, electionMs, heartbeatMs, Member } from '../testing/fixtures.ts';
 import type { Index, MemberId, Term } from '../types.ts';
 
 const t = (term: number): Term => term as Term;
@@ -15,7 +15,7 @@ const majorities = [1, 2, 3].flatMap((a) =>
 );
 
 for (const holders of majorities) {
-  test(`an entry that ${holders.join(', ')} of five hold is in the log of every later leader (§5.4.1, §5.4.3)`, () => {
+  test(`an entry on members ${holders.join(', ')} of five is in every later leader (§5.4.1, §5.4.3)`, () => {
     for (const candidate of [1, 2, 3, 4, 5]) {
       const cluster = new Cluster(
         [1, 2, 3, 4, 5].map((id) => ({ log: holders.includes(id) ? [1, 2, 2] : [1, 2], term: 2 })),
@@ -29,7 +29,7 @@ for (const holders of majorities) {
   });
 }
 
-test('entries flow from leaders to followers only: whoever votes for a member gives it nothing (§5.4.1)', () => {
+test('entries flow only from leaders to followers (§5.4.1)', () => {
   const cluster = new Cluster([
     { log: [1, 3], term: 3 },
     { log: [1, 1, 1], term: 3 },
@@ -40,7 +40,7 @@ test('entries flow from leaders to followers only: whoever votes for a member gi
   for (const member of cluster.members) assert.deepEqual(member.log, [1, 3, 4]);
 });
 
-test('what one member has applied at an index, every other one applies there (§5.4.3, figure 3)', () => {
+test('no two members apply different entries at the same index (§5.4.3, figure 3)', () => {
   const cluster = new Cluster([{}, {}, {}]);
   cluster.elect(1);
   cluster.isolate(1);
@@ -57,50 +57,50 @@ test('what one member has applied at an index, every other one applies there (§
   }
 });
 
-test('what a crashed follower missed it gets after its restart (§5.5)', () => {
+test('a crashed follower catches up after it restarts (§5.5)', () => {
   const cluster = new Cluster([{}, {}, {}]);
   const leader = cluster.elect(1);
   leader.propose(1);
   const follower = cluster.member(3);
-  for (const message of leader.outbox.filter(({ to }) => to === 3)) follower.receive(message);
-  // It dies with the entry on its way to its disk.
+  for (const message of leader.outbox.filter(({ to }) => to === 3)) follower.deliver(message);
+  // The follower crashes before the entry is durable.
   follower.restart();
   assert.equal(follower.lastIndex, 1);
   cluster.run(2 * heartbeatMs);
   assert.deepEqual(follower.log, leader.log);
 });
 
-test('a follower that crashed after the write and before the answer takes the request again, to no other effect (§5.5)', () => {
+test('a follower that crashes between writing and responding accepts the retried append (§5.5)', () => {
   const member = new Member();
-  member.hear('append', append(2, 1, [0, 0], [1, 1], 1));
+  member.receive('append', append(2, 1, [0, 0], [1, 1], 1));
   member.persist();
   member.restart();
-  member.hear('append', append(2, 1, [0, 0], [1, 1], 1));
+  member.receive('append', append(2, 1, [0, 0], [1, 1], 1));
   member.persist();
   assert.deepEqual(member.log, [1, 1]);
   assert.deepEqual(
-    member.said('appendAccepted').map(({ match }) => match),
+    member.takeSent('appendAccepted').map(({ match }) => match),
     [2],
   );
 });
 
-test('a candidate that crashes stands again in a later term than it has voted in (§5.5)', () => {
+test('a restarted candidate campaigns in a higher term (§5.5)', () => {
   const member = new Member();
   member.campaign();
-  member.hear('preVoteResponse', { from: m(2), term: t(0), campaignTerm: t(1), granted: true });
+  member.receive('preVoteResponse', { from: m(2), term: t(0), campaignTerm: t(1), granted: true });
   member.persist();
   member.restart();
   assert.deepEqual([member.role, member.term, member.vote], ['follower', 1, 1]);
   member.campaign();
-  member.hear('preVoteResponse', { from: m(2), term: t(1), campaignTerm: t(2), granted: true });
+  member.receive('preVoteResponse', { from: m(2), term: t(1), campaignTerm: t(2), granted: true });
   member.persist();
   assert.deepEqual(
-    member.said('vote').map(({ term }) => term),
+    member.takeSent('vote').map(({ term }) => term),
     [2, 2],
   );
 });
 
-test('no message is wrong for being late: after any delay a member only learns from it (§5.6)', () => {
+test('messages delayed across an election do not change any log (§5.6)', () => {
   const cluster = new Cluster([{}, {}, {}]);
   const leader = cluster.elect(1);
   leader.propose(1);
@@ -111,7 +111,7 @@ test('no message is wrong for being late: after any delay a member only learns f
   cluster.heal();
   cluster.run(3 * electionMs);
   const before = cluster.members.map(({ log }) => log);
-  for (const message of late) cluster.member(message.to).receive(message);
+  for (const message of late) cluster.member(message.to).deliver(message);
   cluster.settle();
   assert.deepEqual(
     cluster.members.map(({ log }) => log),

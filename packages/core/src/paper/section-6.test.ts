@@ -1,14 +1,14 @@
-// Raft §6: changes of membership. Most of its rules stand in membership.test.ts: see README.md in this folder.
+// Raft §6: membership changes. README.md maps each rule to its test.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isJoint } from '../configuration.ts';
-import { Cluster, electionMs, heartbeatMs, type Member } from '../member.test-driver.ts';
+import { Cluster, electionMs, heartbeatMs, type Member } from '../testing/fixtures.ts';
 import type { MemberId } from '../types.ts';
 
 const ids = (...members: number[]): MemberId[] => members as MemberId[];
 
-/** 1, 2 and 3 vote, 1 leads, and 4 and 5 are learners with all of the log. */
+/** Returns a cluster with leader 1, followers 2 and 3, and caught-up learners 4 and 5. */
 function threeAndTwoLearners(): Cluster {
   const cluster = new Cluster([1, 2, 3, 4, 5].map((id) => ({ voters: id <= 3 ? [1, 2, 3] : [] })));
   cluster.elect(1).change(1, { addLearners: ids(4, 5) });
@@ -18,14 +18,16 @@ function threeAndTwoLearners(): Cluster {
   return cluster;
 }
 
-/** Replaces 2 and 3 by 4 and 5, and stops while the joint configuration is committed nowhere; whom it reaches is told. */
+/**
+ * Starts replacing 2 and 3 with 4 and 5. The members in `reached` persist the joint entry, but it stays uncommitted.
+ */
 function enterJoint(cluster: Cluster, reached: readonly number[]): Member {
   const leader = cluster.member(1);
   leader.change(2, { promote: ids(4, 5), remove: ids(2, 3) });
   leader.persist();
-  for (const message of leader.said('append')) {
+  for (const message of leader.takeSent('append')) {
     if (!reached.includes(message.to)) continue;
-    cluster.member(message.to).receive(message);
+    cluster.member(message.to).deliver(message);
     cluster.member(message.to).persist();
     cluster.member(message.to).outbox = [];
   }
@@ -34,13 +36,13 @@ function enterJoint(cluster: Cluster, reached: readonly number[]): Member {
   return leader;
 }
 
-test('the entries of a joint configuration go to the members of both (§6)', () => {
+test('a joint configuration replicates entries to both halves (§6)', () => {
   const cluster = threeAndTwoLearners();
   const leader = enterJoint(cluster, [2, 3, 4, 5]);
   leader.propose(9);
   assert.deepEqual(
     leader
-      .said('append')
+      .takeSent('append')
       .map(({ to }) => to)
       .toSorted((a, b) => a - b),
     [2, 3, 4, 5],
@@ -49,14 +51,14 @@ test('the entries of a joint configuration go to the members of both (§6)', () 
 
 for (const successor of [2, 4]) {
   const side = successor === 2 ? 'old' : 'new';
-  test(`a member of the ${side} configuration alone may lead through the joint one, with votes of both (§6)`, () => {
+  test(`a member of only the ${side} half can lead a joint configuration (§6)`, () => {
     const cluster = threeAndTwoLearners();
     enterJoint(cluster, [2, 3, 4, 5]);
     cluster.isolate(1);
     cluster.run(1);
     for (const member of cluster.members) member.now += electionMs;
     const next = cluster.elect(successor);
-    // 2 has left by then, and leads no more.
+    // Member 2 completes its own removal and resigns.
     assert.deepEqual(
       [next.log.slice(0, 4), next.vote, next.role === 'leader'],
       [[1, 1, 1, 2], successor, successor === 4],
@@ -83,15 +85,15 @@ test('in a joint configuration no candidate wins with one majority alone (§6)',
   }
 });
 
-test('when the leader fails before a change is committed, a leader under the old configuration or the joint one may follow (§6)', () => {
-  // It reached nobody: 2 and 3 go on as if it had never been asked for.
+test('after a leader fails mid-change, its successor may have either configuration (§6)', () => {
+  // No peer has the joint entry, so 2 and 3 keep the old configuration.
   const without = threeAndTwoLearners();
   enterJoint(without, []);
   without.isolate(1);
   without.run(3 * electionMs);
   const old = without.members.find(({ id, role }) => id !== 1 && role === 'leader');
   assert.deepEqual(old?.configuration.voters, [1, 2, 3]);
-  // It reached a majority of both: whoever leads finishes it.
+  // Both majorities have the joint entry, so the next leader finishes the change.
   const within = threeAndTwoLearners();
   enterJoint(within, [2, 3, 4, 5]);
   within.isolate(1);
@@ -100,9 +102,9 @@ test('when the leader fails before a change is committed, a leader under the old
   assert.deepEqual([next?.configuration.voters, next?.configuration.votersOutgoing], [[1, 4, 5], []]);
 });
 
-test('once a joint configuration is committed, nobody without it in its log is elected (§6)', () => {
+test('only members that have a committed joint configuration can be elected (§6)', () => {
   const cluster = threeAndTwoLearners();
-  // It is committed by 1 and 2 of the old voters and by 1 and 4 of the new ones; 3 and 5 never hear of it.
+  // Both majorities have the joint entry: old voters 1 and 2, and new voters 1 and 4.
   enterJoint(cluster, [2, 4]);
   for (const candidate of [3, 5]) {
     cluster.isolate(1);
@@ -112,7 +114,7 @@ test('once a joint configuration is committed, nobody without it in its log is e
   }
 });
 
-test('when the final configuration is committed, members outside of it may be shut down (§6)', () => {
+test('removed members can be shut down once the final configuration is committed (§6)', () => {
   const cluster = threeAndTwoLearners();
   const leader = enterJoint(cluster, []);
   cluster.run(3 * heartbeatMs);

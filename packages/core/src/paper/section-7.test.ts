@@ -1,9 +1,9 @@
-// Raft §7: snapshots. Most of its rules stand in snapshot.test.ts: see README.md in this folder.
+// Raft §7: snapshots. README.md maps each rule to its test.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { configurationOf } from '../configuration.ts';
-import { append, Cluster, Member } from '../member.test-driver.ts';
+import { append, Cluster, Member } from '../testing/fixtures.ts';
 import type { Index, MemberId, SnapshotMeta, Term } from '../types.ts';
 
 const t = (term: number): Term => term as Term;
@@ -15,7 +15,7 @@ const snapshot: SnapshotMeta = {
   configuration: configurationOf([1, 2, 3] as MemberId[]),
 };
 
-test('every member compacts its own log, whoever leads (§7)', () => {
+test('each member compacts its log independently (§7)', () => {
   const cluster = new Cluster([{}, {}, {}].map(() => ({ options: { keptLogEntries: 1 } })));
   cluster.elect(1).propose(1, 2, 3, 4);
   cluster.settle();
@@ -28,34 +28,34 @@ test('every member compacts its own log, whoever leads (§7)', () => {
   );
 });
 
-test('only what is committed is in a snapshot (§7)', () => {
+test('a snapshot covers only committed entries (§7)', () => {
   const member = new Member();
-  member.lead();
+  member.becomeLeader();
   member.propose(1);
   member.persist();
   assert.equal(member.commitIndex, 0);
-  assert.throws(() => member.node.configurationAt(i(2)), /not settled/);
+  assert.throws(() => member.node.configurationAt(i(2)), /not committed/);
 });
 
-test('index and term of the last entry that went are kept: the next append is checked against them (§7)', () => {
+test('the last index and term of a snapshot are kept for the consistency check (§7)', () => {
   const member = new Member({ term: 2 });
   member.step({ type: 'snapshotReceived', snapshot, term: t(2) });
   member.persist();
-  member.hear('append', append(2, 2, [8, 2], [2]));
+  member.receive('append', append(2, 2, [8, 2], [2]));
   member.persist();
   assert.deepEqual(
-    member.said('appendAccepted').map(({ match }) => match),
+    member.takeSent('appendAccepted').map(({ match }) => match),
     [9],
   );
-  member.hear('append', append(2, 2, [11, 2], [2]));
+  member.receive('append', append(2, 2, [11, 2], [2]));
   member.persist();
-  assert.equal(member.said('appendRejected').length, 1);
+  assert.equal(member.takeSent('appendRejected').length, 1);
   assert.equal(member.lastIndex, 9);
 });
 
-test('once a checkpoint is durable the log behind it may go, and goes with the next write (§7; ours: a tail stays)', () => {
+test('the write after a checkpoint compacts the log, except for a tail (§7)', () => {
   const member = new Member({ voters: [1], options: { keptLogEntries: 2 } });
-  member.lead([]);
+  member.becomeLeader([]);
   member.propose(1, 2, 3, 4, 5);
   member.persist();
   assert.equal(member.commitIndex, 6);
@@ -66,7 +66,7 @@ test('once a checkpoint is durable the log behind it may go, and goes with the n
   assert.deepEqual([member.disk.base.index, member.disk.entries.length], [4, 3]);
 });
 
-test('a snapshot with news replaces the whole log, also entries behind it (§7)', () => {
+test('a snapshot that conflicts with the log replaces all of it (§7)', () => {
   const member = new Member({ log: [1, 1, 1, 1, 1, 1, 1, 1, 1, 1], term: 2 });
   member.step({ type: 'snapshotReceived', snapshot, term: t(2) });
   member.persist();
@@ -74,7 +74,7 @@ test('a snapshot with news replaces the whole log, also entries behind it (§7)'
   assert.deepEqual(member.restored, [snapshot]);
 });
 
-test('of a snapshot that describes a beginning of the log nothing is lost: what follows stays (§7; ours: the log stays whole, and the snapshot goes)', () => {
+test('a snapshot that covers a prefix of the log is discarded, and the log is kept (§7)', () => {
   const member = new Member({ log: [1, 1, 1, 1, 1, 1, 2, 2, 2, 2], term: 2 });
   member.step({ type: 'snapshotReceived', snapshot, term: t(2) });
   assert.deepEqual([member.lastIndex, member.commitIndex], [10, 8]);

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { runBank, verdictOn } from './bank.ts';
-import { applied, PatchDoesNotApply } from './bug.ts';
+import { runBank, summarizeSearches } from './bank.ts';
+import { applyEdit, PatchDoesNotApply } from './bug.ts';
 import { bugs } from './bugs.ts';
 import { PlantedCopy, patchedSources, repository } from './planted-copy.ts';
 
@@ -19,19 +19,19 @@ test('every patch applies, at exactly one place, and changes something', () => {
   }
 });
 
-test('at least twenty bugs, each under a name of its own', () => {
+test('the bank has at least twenty bugs, with unique names', () => {
   assert.ok(bugs.length >= 20);
   assert.equal(new Set(bugs.map(({ name }) => name)).size, bugs.length);
 });
 
-test('a patch whose text is gone, or there twice, is refused', () => {
+test('a patch is rejected if its search text is missing or ambiguous', () => {
   const edit = { file: 'core/src/x.ts', find: 'a', replace: 'b' };
-  assert.equal(applied(edit, 'xax', 'bug'), 'xbx');
-  assert.throws(() => applied(edit, 'xx', 'bug'), PatchDoesNotApply);
-  assert.throws(() => applied(edit, 'xaxa', 'bug'), PatchDoesNotApply);
+  assert.equal(applyEdit(edit, 'xax', 'bug'), 'xbx');
+  assert.throws(() => applyEdit(edit, 'xx', 'bug'), PatchDoesNotApply);
+  assert.throws(() => applyEdit(edit, 'xaxa', 'bug'), PatchDoesNotApply);
 });
 
-test('a bug is planted into a copy, which goes again', () => {
+test('a bug is planted in a temporary copy that is removed afterward', () => {
   const edit = { file: 'core/src/quorum.ts', find: 'Math.floor(size / 2) + 1', replace: 'size - size' };
   const original = readFileSync(join(repository, 'packages', edit.file), 'utf8');
   let directory = '';
@@ -46,7 +46,7 @@ test('a bug is planted into a copy, which goes again', () => {
 
 const cheap = ['ack-before-persist', 'largest-instead-of-quorum', 'joint-left-early'];
 
-test('three bugs are found by general invariants, a patch that breaks the program is not, and nothing is found where nothing is planted', async () => {
+test('three bugs are caught, broken and harmless patches count as missed, and the control passes', async () => {
   const chosen = bugs.filter(({ name }) => cheap.includes(name));
   const edits = [{ file: 'core/src/quorum.ts', find: 'Math.floor(size / 2) + 1', replace: 'noSuchName(size)' }];
   const broken = { name: 'broken', what: '', seenIn: '', edits };
@@ -68,13 +68,13 @@ test('three bugs are found by general invariants, a patch that breaks the progra
   assert.equal(unfound.verdicts[0]?.missed, 'found from 0 of 3 starting seeds');
 });
 
-test('the median is of all starting seeds, and one that does not find the bug counts as infinitely many', () => {
-  const caught = { seed: 1, by: 'x', says: '' };
-  const found = (...needed: (number | null)[]): Parameters<typeof verdictOn>[1] =>
+test('a starting seed that never finds the bug counts as infinity in the median', () => {
+  const caught = { seed: 1, by: 'x', message: '' };
+  const found = (...needed: (number | null)[]): Parameters<typeof summarizeSearches>[1] =>
     needed.map((seeds, start) => ({ start, seeds: seeds ?? 9, caught: seeds === null ? null : caught }));
   const bug = { name: 'b', what: '' };
-  assert.equal(verdictOn(bug, found(5, 1, 3)).medianSeeds, 3);
-  assert.equal(verdictOn(bug, found(5, 1, null)).medianSeeds, 5);
-  assert.notEqual(verdictOn(bug, found(5, null, null)).missed, null);
-  assert.notEqual(verdictOn(bug, []).missed, null);
+  assert.equal(summarizeSearches(bug, found(5, 1, 3)).medianSeeds, 3);
+  assert.equal(summarizeSearches(bug, found(5, 1, null)).medianSeeds, 5);
+  assert.notEqual(summarizeSearches(bug, found(5, null, null)).missed, null);
+  assert.notEqual(summarizeSearches(bug, []).missed, null);
 });

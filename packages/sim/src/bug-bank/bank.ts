@@ -1,99 +1,101 @@
 import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import type { Bug } from './bug.ts';
-import { type Found, type Hunt, hunt } from './hunt.ts';
+import { type SearchPlan, type SearchResult, search } from './search.ts';
 
 export interface BankOptions {
   readonly bugs: readonly Bug[];
-  /** Starting seeds for each bug. */
+  /** Number of independent searches per bug, each from its own starting seed. */
   readonly starts: number;
-  /** The first of them; null for one that nobody has seen. */
+  /** The first starting seed, or null to pick one at random. */
   readonly from: number | null;
   readonly maxSeeds: number;
   readonly safetyMs: number;
   readonly budgetMs: number;
 }
 
-/** What came of one bug. */
+/** The combined result of all searches for one bug. */
 export interface Verdict {
   readonly bug: string;
   readonly what: string;
-  /** The invariants that found it, that which did most often first, and how often each did. */
+  /** The invariants that caught the bug and their counts, most frequent first. */
   readonly caughtBy: readonly (readonly [string, number])[];
-  /** Starting seeds from which it was looked for, as far as there was time, and from which it was found. */
+  /** Number of searches that finished within the budget. `caught` of them found the bug. */
   readonly tried: number;
   readonly caught: number;
-  /** That were needed, the one that found it among them; of all starting seeds, where one that did not find it counts as infinitely many. */
+  /** Median number of seeds a search needed. An unsuccessful search counts as infinity. */
   readonly medianSeeds: number;
-  /** The first that found it. */
-  readonly example: Found['caught'];
-  /** Why it counts as missed; null when it was caught. */
+  /** The first failure found. */
+  readonly example: SearchResult['caught'];
+  /** Why the bug counts as missed, or null if it was caught. */
   readonly missed: string | null;
 }
 
 export interface BankReport {
   readonly from: number;
   readonly verdicts: readonly Verdict[];
-  /** Of the same search with nothing planted. */
-  readonly control: { readonly seeds: number; readonly failure: Found['caught'] };
+  /** The result of the same search on unpatched sources. */
+  readonly control: { readonly seeds: number; readonly failure: SearchResult['caught'] };
   readonly seconds: number;
 }
 
 const largestStart = 2 ** 40;
 const control = { name: 'control', edits: [] };
 
-/** Plants each bug into a copy of its own and looks for it, as many at once as there are cores. `judged` is told as they end. */
-export async function runBank(options: BankOptions, judged: (verdict: Verdict) => void): Promise<BankReport> {
+/** Plants each bug in its own copy of the sources and searches for a failing seed, one bug per core at a time. */
+export async function runBank(options: BankOptions, onVerdict: (verdict: Verdict) => void): Promise<BankReport> {
   const began = performance.now();
   const from = options.from ?? randomInt(largestStart);
   const { budgetMs, maxSeeds, safetyMs } = options;
-  // So far apart that no seed is run twice, by the most patient either.
+  // Space the starting seeds so that even the longest searches do not overlap.
   const distance = maxSeeds * Math.max(1, ...options.bugs.map(({ patience = 1 }) => patience));
   const starts = Array.from({ length: options.starts }, (_, nth) => from + nth * distance);
-  const order: Hunt = { starts, maxSeeds, safetyMs, budgetMs };
+  const plan: SearchPlan = { starts, maxSeeds, safetyMs, budgetMs };
   const verdicts: Verdict[] = [];
-  let clean: BankReport['control'] = { seeds: 0, failure: null };
+  let controlResult: BankReport['control'] = { seeds: 0, failure: null };
   const work = [
-    // A search that finds something where nothing is planted proves nothing elsewhere.
+    // If unpatched sources fail too, a failure with a planted bug proves nothing.
     async (): Promise<void> => {
-      clean = cleanOf(await hunt(control, { ...order, maxSeeds: Math.min(maxSeeds, controlSeeds) }));
+      controlResult = summarizeControl(await search(control, { ...plan, maxSeeds: Math.min(maxSeeds, controlSeeds) }));
     },
     ...options.bugs.map((bug) => async (): Promise<void> => {
-      const verdict = await judge(bug, order);
+      const verdict = await evaluate(bug, plan);
       verdicts.push(verdict);
-      judged(verdict);
+      onVerdict(verdict);
     }),
   ];
   await Promise.all(Array.from({ length: availableParallelism() }, () => drain(work)));
   const rank = new Map(options.bugs.map(({ name }, at) => [name, at]));
   verdicts.sort((a, b) => (rank.get(a.bug) ?? 0) - (rank.get(b.bug) ?? 0));
-  return { from, verdicts, control: clean, seconds: (performance.now() - began) / 1_000 };
+  return { from, verdicts, control: controlResult, seconds: (performance.now() - began) / 1_000 };
 }
 
-/** From each starting seed. */
+/** Number of seeds the control runs per starting seed. */
 const controlSeeds = 5;
 
 async function drain(work: (() => Promise<void>)[]): Promise<void> {
   for (let next = work.shift(); next !== undefined; next = work.shift()) await next();
 }
 
-async function judge(bug: Bug, order: Hunt): Promise<Verdict> {
+async function evaluate(bug: Bug, plan: SearchPlan): Promise<Verdict> {
   try {
-    return verdictOn(bug, await hunt(bug, order));
+    return summarizeSearches(bug, await search(bug, plan));
   } catch (error) {
     return {
-      ...verdictOn(bug, []),
+      ...summarizeSearches(bug, []),
       missed: error instanceof Error ? `${error.name}: ${error.message}` : String(error),
     };
   }
 }
 
-/** Caught when the median of the starting seeds that there was time for finds it, and there was time for one. */
-export function verdictOn({ name, what }: Pick<Bug, 'name' | 'what'>, found: readonly Found[]): Verdict {
-  const caught = found.filter((one) => one.caught !== null);
+/** Summarizes the finished searches. The bug counts as caught if more than half of them found it. */
+export function summarizeSearches({ name, what }: Pick<Bug, 'name' | 'what'>, found: readonly SearchResult[]): Verdict {
+  const caught = found.filter((result) => result.caught !== null);
   const counts = new Map<string, number>();
-  for (const one of caught) counts.set(one.caught?.by ?? '', (counts.get(one.caught?.by ?? '') ?? 0) + 1);
-  const medianSeeds = medianOf(found.map((one) => (one.caught === null ? Number.POSITIVE_INFINITY : one.seeds)));
+  for (const result of caught) counts.set(result.caught?.by ?? '', (counts.get(result.caught?.by ?? '') ?? 0) + 1);
+  const medianSeeds = medianOf(
+    found.map((result) => (result.caught === null ? Number.POSITIVE_INFINITY : result.seeds)),
+  );
   return {
     bug: name,
     what,
@@ -107,13 +109,13 @@ export function verdictOn({ name, what }: Pick<Bug, 'name' | 'what'>, found: rea
   };
 }
 
-/** Infinity of nothing. */
+/** Returns the upper median, or Infinity for an empty list. */
 function medianOf(numbers: readonly number[]): number {
   const ascending = numbers.toSorted((a, b) => a - b);
   return ascending[Math.floor(ascending.length / 2)] ?? Number.POSITIVE_INFINITY;
 }
 
-function cleanOf(found: readonly Found[]): BankReport['control'] {
-  const seeds = found.reduce((sum, one) => sum + one.seeds, 0);
-  return { seeds, failure: found.find((one) => one.caught !== null)?.caught ?? null };
+function summarizeControl(found: readonly SearchResult[]): BankReport['control'] {
+  const seeds = found.reduce((sum, result) => sum + result.seeds, 0);
+  return { seeds, failure: found.find((result) => result.caught !== null)?.caught ?? null };
 }

@@ -1,52 +1,49 @@
-/** One exact text of one file, and what stands there instead. */
+/** An exact-text replacement in one file. */
 export interface Edit {
-  /** From `packages/` on. */
+  /** Path relative to `packages/`. */
   readonly file: string;
   readonly find: string;
   readonly replace: string;
 }
 
 /**
- * Runs in which a bug can show itself. The others are not run, to save time, and count as seeds that did not find it: so the number of
- * seeds needed is, if anything, too large.
+ * A kind of run that a bug needs. Other seeds are skipped to save time but still count as unsuccessful, so the reported
+ * number of seeds is never too low.
  */
-export type Circumstance =
+export type Precondition =
   | 'stale leaders with leases'
   | 'hunted leaders'
   | 'busy clients'
-  /** Of whole members: the links of leaders are reset, who then serve for a long election timeout. */
+  /** Whole members only: a leader loses its peer links but keeps serving clients for a long election timeout. */
   | 'severed leaders';
 
-/** A bug that somebody had, planted into a copy of the sources: what ships has no switch for it. */
+/** A known bug, expressed as a patch to a copy of the sources. Production code has no switch for it. */
 export interface Bug {
   readonly name: string;
   /** What goes wrong, in one line. */
   readonly what: string;
-  /** Where it happened, or which rule it breaks. */
+  /** The project that had this bug, or the rule it breaks. */
   readonly seenIn: string;
   readonly edits: readonly Edit[];
-  /** Otherwise any. */
-  readonly onlyWith?: Circumstance;
-  /** Times the processor time of the others; 1 if not given. For what happens in one run of several hundred. */
+  /** Restricts the search to one kind of run. */
+  readonly onlyWith?: Precondition;
+  /** Multiplies the search budget for a bug that rarely shows. Defaults to 1. */
   readonly patience?: number;
-  /** It is looked for in runs of whole members; otherwise of core alone. */
+  /** The simulation level. Defaults to core alone. */
   readonly level?: 'whole members';
 }
 
-/** The source has moved on: the bug must be planted anew, or it guards nothing. */
+/** The patched source has changed, and the patch must be updated. */
 export class PatchDoesNotApply extends Error {
   override readonly name = 'PatchDoesNotApply';
 }
 
-/**
- * Returns the source with the edit. Throws PatchDoesNotApply unless the source contains the text to replace exactly
- * once.
- */
-export function applied(edit: Edit, source: string, bug: string): string {
+/** Returns the edited source. Throws PatchDoesNotApply unless the search text occurs exactly once. */
+export function applyEdit(edit: Edit, source: string, bug: string): string {
   const parts = source.split(edit.find);
   if (parts.length !== 2)
     throw new PatchDoesNotApply(
-      `${bug}: ${edit.file} must contain the text to replace once, and does ${parts.length - 1} times:\n${edit.find}`,
+      `${bug}: ${edit.file} must contain the search text once, found it ${parts.length - 1} times:\n${edit.find}`,
     );
   return parts.join(edit.replace);
 }

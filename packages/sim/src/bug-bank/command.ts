@@ -1,11 +1,11 @@
 import { type BankReport, runBank, type Verdict } from './bank.ts';
 import { bugs } from './bugs.ts';
-import { replay } from './hunt.ts';
+import { replay } from './search.ts';
 
 export interface BankCommand {
-  /** Only these; all when there is none. */
+  /** The bugs to plant. Empty means all. */
   readonly names: readonly string[];
-  /** Replays this seed with the first of `names` planted, instead of looking for one. */
+  /** If set, replays this seed with the named bug planted instead of searching. */
   readonly seed: number | null;
   readonly from: number | null;
   readonly starts: number;
@@ -14,31 +14,32 @@ export interface BankCommand {
   readonly json: boolean;
 }
 
-/** From one starting seed on, before it counts as one that does not find the bug. */
+/** A search gives up after this many seeds. */
 const maxSeeds = 1_000;
-/** Of processor time, for one bug. What there was no time for is not counted, and the table says how much was. */
+/** CPU time per bug. Searches that do not finish within it are not counted. */
 const budgetMs = 30_000;
 
-/** Returns the exit code: 1 when a bug was missed, a patch does not apply, or something was found where nothing was planted. */
-export async function bugBank(command: BankCommand): Promise<number> {
+/** Runs `--bug-bank` and returns the exit code: 1 if a bug was missed, a patch is stale, or the control failed. */
+export async function runBankCommand(command: BankCommand): Promise<number> {
   const { from, json, names, safetyMs, seed, starts, trace } = command;
   const unknown = names.find((name) => bugs.every((bug) => bug.name !== name));
   if (unknown !== undefined || (seed !== null && names.length === 0)) {
-    console.error(`name a bug, not ${unknown ?? 'none'}; there are: ${bugs.map(({ name }) => name).join(', ')}`);
+    const problem = unknown === undefined ? '--seed requires --bug NAME' : `unknown bug ${unknown}`;
+    console.error(`${problem}. Available bugs: ${bugs.map(({ name }) => name).join(', ')}`);
     return 2;
   }
   const chosen = names.length === 0 ? bugs : bugs.filter(({ name }) => names.includes(name));
   const [only] = chosen;
   if (only !== undefined && seed !== null) return replay(only, { seed, safetyMs, trace });
-  // So that the copies are removed on the way out.
+  // Exit normally on a signal, so that the exit handlers remove the temporary copies.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
-  if (!json) console.log(rowOfCells('bug', 'median seeds', 'found from', 'caught by'));
+  if (!json) console.log(formatRow('bug', 'median seeds', 'found from', 'caught by'));
   const options = { bugs: chosen, starts, from, maxSeeds, safetyMs, budgetMs };
   const report = await runBank(options, (verdict) => {
     if (!json) printRow(verdict, command);
   });
   if (json) console.log(JSON.stringify(report, null, 2));
-  else printEnd(report, command);
+  else printSummary(report, command);
   const isClean = report.control.failure === null;
   return isClean && report.verdicts.every(({ missed }) => missed === null) ? 0 : 1;
 }
@@ -52,7 +53,7 @@ function printRow(
     return;
   }
   const by = caughtBy.map(([name, count]) => (caughtBy.length === 1 ? name : `${name} ${count}`)).join(', ');
-  console.log(rowOfCells(bug, String(medianSeeds), `${caught} of ${starts}`, by));
+  console.log(formatRow(bug, String(medianSeeds), `${caught} of ${starts}`, by));
   console.log(
     `    npm run sim -- --bug-bank --bug ${bug} --seed ${example?.seed} --seconds ${safetyMs / 1_000} --trace`,
   );
@@ -60,17 +61,15 @@ function printRow(
 
 const nameWidth = 36;
 
-function rowOfCells(bug: string, seeds: string, caught: string, by: string): string {
+function formatRow(bug: string, seeds: string, caught: string, by: string): string {
   return `${bug.padEnd(nameWidth)}${seeds.padStart(12)}  ${caught.padEnd(10)}  ${by}`;
 }
 
-function printEnd({ control, from, seconds, verdicts }: BankReport, { safetyMs, starts }: BankCommand): void {
+function printSummary({ control, from, seconds, verdicts }: BankReport, { safetyMs, starts }: BankCommand): void {
   const { failure, seeds } = control;
-  if (failure === null) console.log(`nothing planted: ${seeds} seeds passed`);
-  else console.log(`NOTHING PLANTED, and seed ${failure.seed} failed: ${failure.says}`);
+  if (failure === null) console.log(`control: ${seeds} seeds passed without a planted bug`);
+  else console.log(`CONTROL FAILED on seed ${failure.seed} without a planted bug: ${failure.message}`);
   const missed = verdicts.filter((verdict) => verdict.missed !== null).length;
   console.log(`${verdicts.length - missed} bugs caught, ${missed} missed, in ${seconds.toFixed(0)} s`);
-  console.log(
-    `the same again: npm run sim -- --bug-bank --from ${from} --starts ${starts} --seconds ${safetyMs / 1_000}`,
-  );
+  console.log(`to repeat: npm run sim -- --bug-bank --from ${from} --starts ${starts} --seconds ${safetyMs / 1_000}`);
 }

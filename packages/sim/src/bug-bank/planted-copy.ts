@@ -2,21 +2,21 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writ
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { applied, type Edit } from './bug.ts';
+import { applyEdit, type Edit } from './bug.ts';
 
 export const repository: string = fileURLToPath(new URL('../../../..', import.meta.url));
 
-/** The packages that a simulation loads, by folder. The links between them are copied too, and lead to the copies. */
+/** The packages that the simulator loads. Their workspace symlinks are relative, so they resolve within the copy. */
 const packages = withDependencies('sim');
 
-/** The sources with a bug in them, in a directory of their own that goes when this is disposed of. What ships is not touched. */
+/** A patched copy of the sources in a temporary directory, which is removed on disposal. */
 export class PlantedCopy implements Disposable {
   readonly directory: string;
   readonly #remove = (): void => rmSync(this.directory, { recursive: true, force: true });
 
-  /** Throws PatchDoesNotApply. Without edits it is the control: the same machinery, and no bug. */
+  /** @throws PatchDoesNotApply */
   constructor(bug: string, edits: readonly Edit[]) {
-    // Before anything is copied: what is not to be planted leaves nothing behind.
+    // Patch first, so that a stale patch leaves no directory behind.
     const patched = patchedSources(bug, edits);
     this.directory = mkdtempSync(join(tmpdir(), 'conclave-bug-'));
     process.once('exit', this.#remove);
@@ -43,13 +43,13 @@ export class PlantedCopy implements Disposable {
   }
 }
 
-/** By file, from `packages/` on. */
+/** Returns the patched contents of each edited file, keyed by its path relative to `packages/`. */
 export function patchedSources(bug: string, edits: readonly Edit[]): Map<string, string> {
   const patched = new Map<string, string>();
   for (const edit of edits) {
     const { file } = edit;
     const source = patched.get(file) ?? readFileSync(join(repository, 'packages', file), 'utf8');
-    patched.set(file, applied(edit, source, bug));
+    patched.set(file, applyEdit(edit, source, bug));
   }
   return patched;
 }

@@ -6,10 +6,10 @@ import { brokenBugs } from './type-check.ts';
 
 test('every planted bug applies to the sources and compiles', async () => {
   const broken = [...(await brokenBugs(bugs))].map(([name, errors]) => `${name}:\n${errors}`);
-  assert.equal(broken.length, 0, `plant these bugs anew, because the bank misses them:\n\n${broken.join('\n')}`);
+  assert.equal(broken.length, 0, `update the patches of these bugs:\n\n${broken.join('\n')}`);
 });
 
-test('a bug that calls a method which does not exist is named, also behind a cast, and so is one whose text has changed', async () => {
+test('the type check reports a missing method, a cast that hides one, and a stale patch', async () => {
   const bug = (name: string, replace: string, find = 'Math.floor(size / 2) + 1'): { name: string; edits: Edit[] } => ({
     name,
     edits: [{ file: 'core/src/quorum.ts', find, replace }],

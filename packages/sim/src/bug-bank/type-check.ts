@@ -1,5 +1,4 @@
-// Checks the types of planted bugs. The bank misses a bug that calls a method which no longer exists, and a refactoring
-// can cause that.
+// Type-checks the bug patches. After a refactoring, a patch may still apply but call a method that no longer exists.
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -33,13 +32,13 @@ const configuration = {
  * Compiles the sources with the bugs in them. Returns the errors of the bugs that do not compile or whose patches do
  * not apply, by name.
  *
- * One compilation takes about two seconds of processor time. So all bugs that change different texts are planted into
- * one copy. Single bugs are compiled only if that fails.
+ * A compilation takes about two seconds of CPU time, so non-overlapping patches are compiled together. They are
+ * compiled one by one only if that fails.
  */
 export async function brokenBugs(bugs: readonly Planted[]): Promise<Map<string, string>> {
   const broken = new Map<string, string>();
   const applicable = bugs.filter((bug) => {
-    const error = obstacleTo([bug]) ?? uncheckedPartOf(bug);
+    const error = findConflict([bug]) ?? findUnsafeCast(bug);
     if (error !== null) broken.set(bug.name, error);
     return error === null;
   });
@@ -71,7 +70,7 @@ async function compileEach(bugs: readonly Planted[]): Promise<(readonly [name: s
 function groupsOf(bugs: readonly Planted[]): Planted[][] {
   const groups: Planted[][] = [];
   for (const bug of bugs) {
-    const group = groups.find((others) => obstacleTo([...others, bug]) === null);
+    const group = groups.find((others) => findConflict([...others, bug]) === null);
     if (group === undefined) groups.push([bug]);
     else group.push(bug);
   }
@@ -79,7 +78,7 @@ function groupsOf(bugs: readonly Planted[]): Planted[][] {
 }
 
 /** Returns why the bugs cannot be planted into one copy, or null if they can. */
-function obstacleTo(bugs: readonly Planted[]): string | null {
+function findConflict(bugs: readonly Planted[]): string | null {
   const edits = bugs.flatMap((bug) => bug.edits);
   try {
     const sources = patchedSources(namesOf(bugs), edits);
@@ -92,7 +91,7 @@ function obstacleTo(bugs: readonly Planted[]): string | null {
 }
 
 /** Returns an error if the compiler could not check the patch, because it casts to or from any type. */
-function uncheckedPartOf({ edits }: Planted): string | null {
+function findUnsafeCast({ edits }: Planted): string | null {
   for (const { file, find, replace } of edits) {
     const [cast] = replace.match(/\bas (any|never|unknown)\b|: any\b|@ts-\w+/) ?? [];
     if (cast !== undefined && !find.includes(cast)) return `${file}: "${cast}" in the patch turns off the type check`;

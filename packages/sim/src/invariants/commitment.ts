@@ -6,8 +6,8 @@ import { demand } from '../violation.ts';
 import { isQuorum } from './quorum.ts';
 
 /**
- * What is committed is committed for ever and the same everywhere (Raft, figure 3: state machine safety), and when it becomes so a majority
- * of *disk images* holds it: not what members believe, what a crash would leave.
+ * All members commit the same entries (State Machine Safety, Raft figure 3), and each entry is on a quorum of disks
+ * when it is first committed.
  */
 export class Commitment implements Observer {
   readonly name = 'commitment';
@@ -18,31 +18,31 @@ export class Commitment implements Observer {
     this.#ledger = ledger;
   }
 
-  started(host: Host): void {
+  onStart(host: Host): void {
     this.#seen.set(host.id, 0);
   }
 
-  /** With the configuration that the leader counted by: the next thing it does may be to change it. */
-  stepped(host: Host): void {
+  /** Checks after every input, because the next one may change the configuration that the leader used. */
+  onStep(host: Host): void {
     const state = host.node?.state;
     if (state?.role !== 'leader') return;
     const { committed } = this.#ledger;
-    while (committed.length <= state.log.committed) this.#first(host, committed.length, state.configuration);
+    while (committed.length <= state.log.committed) this.#recordCommit(host, committed.length, state.configuration);
   }
 
-  took(host: Host): void {
+  onOutput(host: Host): void {
     const state = host.node?.state;
     if (state === undefined) return;
     const chain = this.#ledger.memoryOf(host.id);
     const { committed } = this.#ledger;
     for (let index = (this.#seen.get(host.id) ?? 0) + 1; index <= state.log.committed; index++) {
       const mine = chain[index];
-      demand(committed[index]?.chain === mine, this.name, () => `${host.id} committed another entry at ${index}`);
+      demand(committed[index]?.chain === mine, this.name, () => `${host.id} committed a conflicting entry at ${index}`);
     }
     this.#seen.set(host.id, state.log.committed);
   }
 
-  #first(host: Host, index: number, configuration: Configuration): void {
+  #recordCommit(host: Host, index: number, configuration: Configuration): void {
     const chain = this.#ledger.memoryOf(host.id)[index] as number;
     const state = host.node?.state;
     const inTerm = state?.term ?? 0;
@@ -66,10 +66,10 @@ export class LeaderCompleteness implements Observer {
     this.#ledger = ledger;
   }
 
-  took(host: Host, { leadership }: Output): void {
+  onOutput(host: Host, { leadership }: Output): void {
     if (leadership?.role !== 'leader') return;
     const { committed } = this.#ledger;
-    // A leader of an old term, elected late by votes that were on their way, may lack what newer terms have committed.
+    // Delayed votes can elect a leader in an old term. It may lack entries that were committed in newer terms.
     let index = committed.length - 1;
     while (index > 0 && (committed[index]?.inTerm ?? 0) >= leadership.term) index--;
     const chain = this.#ledger.memoryOf(host.id);
@@ -82,7 +82,7 @@ export class LeaderCompleteness implements Observer {
   }
 }
 
-/** Members apply the same entries in the same order, from the first on, none twice in one life and only durable ones. */
+/** A member applies only committed, locally durable entries, in order and without gaps. */
 export class AppliedInOrder implements Observer {
   readonly name = 'applied in order';
   readonly #ledger: Ledger;
@@ -91,7 +91,7 @@ export class AppliedInOrder implements Observer {
     this.#ledger = ledger;
   }
 
-  applied(host: Host, entry: Entry): void {
+  onApply(host: Host, entry: Entry): void {
     const { index } = entry;
     demand(index === host.appliedIndex + 1, this.name, () => `${host.id} applied ${index} after ${host.appliedIndex}`);
     const chain = this.#ledger.memoryOf(host.id)[index];

@@ -8,7 +8,7 @@ export class ElectionSafety implements Observer {
   readonly name = 'election safety';
   readonly #leaders = new Map<number, number>();
 
-  took(host: Host, { leadership }: Output): void {
+  onOutput(host: Host, { leadership }: Output): void {
     if (leadership?.role !== 'leader') return;
     const other = this.#leaders.get(leadership.term) ?? host.id;
     demand(other === host.id, this.name, () => `${other} and ${host.id} both led term ${leadership.term}`);
@@ -16,12 +16,12 @@ export class ElectionSafety implements Observer {
   }
 }
 
-/** A member gives at most one vote in a term, also over crashes (Raft §5.2). A campaign is a vote for itself. */
+/** A member votes at most once per term, even across crashes (Raft §5.2). Campaigning counts as a self-vote. */
 export class OneVotePerTerm implements Observer {
   readonly name = 'one vote per term';
   readonly #votes = new Map<string, number>();
 
-  sent(host: Host, message: Message): void {
+  onSend(host: Host, message: Message): void {
     if (message.type === 'vote') this.#cast(host.id, message.term, host.id);
     if (message.type === 'voteResponse' && message.granted) this.#cast(host.id, message.term, message.to);
   }

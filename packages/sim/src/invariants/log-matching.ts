@@ -15,7 +15,7 @@ export class LogMatching implements Observer {
     this.#ledger = ledger;
   }
 
-  took(host: Host, { persist }: Output): void {
+  onOutput(host: Host, { persist }: Output): void {
     const chain = this.#ledger.memoryOf(host.id);
     for (const { index, term } of persist?.entries ?? []) {
       const byTerm = (this.#chains[index] ??= new Map<number, number>());
@@ -23,7 +23,7 @@ export class LogMatching implements Observer {
       demand(
         expected === chain[index],
         this.name,
-        () => `entry ${index} of term ${term} on ${host.id} follows another log`,
+        () => `entry ${index} of term ${term} has a different prefix on ${host.id}`,
       );
       byTerm.set(term, chain[index] as number);
     }
@@ -35,17 +35,17 @@ export class LeaderAppendOnly implements Observer {
   readonly name = 'leader append-only';
   readonly #tails = new Map<number, number>();
 
-  started(host: Host): void {
-    const { base, entries } = host.disk.image;
+  onStart(host: Host): void {
+    const { base, entries } = host.disk;
     this.#tails.set(host.id, base.index + entries.length);
   }
 
-  took(host: Host, { persist }: Output): void {
+  onOutput(host: Host, { persist }: Output): void {
     if (persist === null) return;
     const tail = this.#tails.get(host.id) ?? 0;
     const first = persist.entries[0]?.index ?? tail + 1;
     const leads = host.node?.state.role === 'leader';
-    demand(!leads || first > tail, this.name, () => `leader ${host.id} wrote ${first} again, its log ended at ${tail}`);
+    demand(!leads || first > tail, this.name, () => `leader ${host.id} overwrote entries ${first}..${tail}`);
     this.#tails.set(host.id, persist.tail);
   }
 }

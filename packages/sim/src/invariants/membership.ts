@@ -18,26 +18,26 @@ interface Step {
 }
 
 /**
- * Each member's configuration is the last one in its log, or that of its checkpoint; each differs from the one before it so little that any two
- * of their majorities have a member in common; and a leader never has two that are not committed (Raft §6).
+ * A member uses the latest configuration in its log, the quorums of consecutive configurations intersect, and a leader
+ * has at most one uncommitted configuration (Raft §6).
  */
 export class Configurations implements Observer {
   readonly name = 'configurations';
   readonly #steps = new Map<MemberId, Step[]>();
   readonly #compared = new Set<string>();
 
-  started(host: Host): void {
-    const { checkpoint, entries } = host.disk.image;
+  onStart(host: Host): void {
+    const { checkpoint, entries } = host.disk;
     const steps: Step[] = [{ index: checkpoint.position.index, configuration: checkpoint.configuration }];
     this.#steps.set(host.id, steps);
     this.#add(
       steps,
       entries.filter((entry) => entry.index > checkpoint.position.index),
     );
-    this.#isInForce(host, steps);
+    this.#checkCurrent(host, steps);
   }
 
-  took(host: Host, { persist }: Output): void {
+  onOutput(host: Host, { persist }: Output): void {
     let steps = this.#steps.get(host.id) ?? [];
     if (persist === null) return;
     if (persist.snapshot !== null) {
@@ -47,20 +47,20 @@ export class Configurations implements Observer {
     const first = persist.entries[0]?.index ?? Number.POSITIVE_INFINITY;
     while (steps.length > 1 && (steps.at(-1)?.index ?? 0) >= first) steps.pop();
     this.#add(steps, persist.entries);
-    this.#isInForce(host, steps);
+    this.#checkCurrent(host, steps);
   }
 
   #add(steps: Step[], entries: readonly Entry[]): void {
     for (const entry of entries) {
       if (entry.kind !== EntryKind.Configuration) continue;
       const { configuration } = decodeConfiguration(entry.data);
-      this.#intersect(steps.at(-1)?.configuration, configuration, entry.index);
+      this.#checkIntersection(steps.at(-1)?.configuration, configuration, entry.index);
       steps.push({ index: entry.index, configuration });
     }
   }
 
-  #intersect(before: Configuration | undefined, after: Configuration, index: number): void {
-    // A member that joins knows no earlier one.
+  #checkIntersection(before: Configuration | undefined, after: Configuration, index: number): void {
+    // A joining member starts with an empty configuration.
     if (before === undefined || before.voters.length === 0) return;
     const pair = JSON.stringify([before, after]);
     if (this.#compared.has(pair)) return;
@@ -69,28 +69,28 @@ export class Configurations implements Observer {
     demand(
       disjoint === null,
       this.name,
-      () => `at ${index}, of ${pair}, ${JSON.stringify(disjoint)} have nobody in common`,
+      () => `the change at ${index} allows disjoint quorums ${JSON.stringify(disjoint)}: ${pair}`,
     );
   }
 
-  #isInForce(host: Host, steps: readonly Step[]): void {
+  #checkCurrent(host: Host, steps: readonly Step[]): void {
     const raft = host.node?.state;
     const last = steps.at(-1);
     if (raft === undefined || last === undefined) return;
     const [expected, found] = [last.configuration, raft.configuration].map((one) => JSON.stringify(one));
-    demand(expected === found, this.name, () => `${host.id} goes by ${found}, and its log says ${expected}`);
+    demand(expected === found, this.name, () => `${host.id} uses ${found}, but its log has ${expected}`);
     if (raft.role !== 'leader') return;
     const open = steps.filter((step) => step.index > raft.log.committed).length;
     demand(open <= 1, this.name, () => `leader ${host.id} has ${open} changes that are not committed`);
   }
 }
 
-/** A leader was voted for by a majority of its configuration: by nobody who has no vote in it, and by nobody who has left it. */
+/** A leader has received votes from a quorum of its configuration. */
 export class ElectedByVoters implements Observer {
   readonly name = 'elected by voters';
   readonly #granted = new Map<string, Set<MemberId>>();
 
-  sent(_host: Host, message: Message): void {
+  onSend(_host: Host, message: Message): void {
     if (message.type !== 'voteResponse' || !message.granted) return;
     const key = `${message.to}@${message.term}`;
     const granted = this.#granted.get(key) ?? new Set([message.to]);
@@ -98,20 +98,21 @@ export class ElectedByVoters implements Observer {
     this.#granted.set(key, granted);
   }
 
-  took(host: Host, { leadership }: Output): void {
+  onOutput(host: Host, { leadership }: Output): void {
     if (leadership?.role !== 'leader') return;
     const granted = this.#granted.get(`${host.id}@${leadership.term}`) ?? new Set([host.id]);
     const configuration = host.node?.state.configuration;
     demand(
       configuration !== undefined && isQuorum(configuration, granted),
       this.name,
-      () => `${host.id} leads ${leadership.term} by ${[...granted].join(', ')} in ${JSON.stringify(configuration)}`,
+      () =>
+        `${host.id} won term ${leadership.term} with votes ${[...granted].join()} in ${JSON.stringify(configuration)}`,
     );
   }
 }
 
-/** A snapshot that a member goes on from is what all had at that index, and takes nothing back. */
-export class Restored implements Observer {
+/** A restored snapshot matches the committed log and moves the applied index forward. */
+export class RestoredSnapshots implements Observer {
   readonly name = 'restored from snapshots';
   readonly #committedTerm: (index: number) => number | undefined;
 
@@ -119,7 +120,7 @@ export class Restored implements Observer {
     this.#committedTerm = committedTerm;
   }
 
-  restored(host: Host, index: number, term: number): void {
+  onRestore(host: Host, index: number, term: number): void {
     demand(index > host.appliedIndex, this.name, () => `${host.id} went from ${host.appliedIndex} to ${index}`);
     demand(this.#committedTerm(index) === term, this.name, () => `${host.id} restored ${index} of term ${term}`);
   }

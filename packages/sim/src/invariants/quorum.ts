@@ -1,6 +1,6 @@
 import type { Configuration, MemberId } from '@conclave/core';
 
-/** Once more, and dumb on purpose: the invariants must not count as core does. */
+/** A deliberately naive quorum check, independent of core so that it cannot share core's bugs. */
 export function isQuorum({ voters, votersOutgoing }: Configuration, members: ReadonlySet<MemberId>): boolean {
   return isMoreThanHalf(voters, members) && (votersOutgoing.length === 0 || isMoreThanHalf(votersOutgoing, members));
 }
@@ -9,7 +9,7 @@ function isMoreThanHalf(voters: readonly MemberId[], members: ReadonlySet<Member
   return 2 * voters.filter((voter) => members.has(voter)).length > voters.length;
 }
 
-/** Two members, one for each, that could decide without each other; null when every two quorums have a member in common. */
+/** Returns a quorum of each configuration such that the two are disjoint, or null if all quorums intersect. */
 export function disjointQuorums(one: Configuration, other: Configuration): [MemberId[], MemberId[]] | null {
   const all = [...new Set([...one.voters, ...one.votersOutgoing, ...other.voters, ...other.votersOutgoing])];
   for (let bits = 0; bits < 2 ** all.length; bits++) {

@@ -1,6 +1,6 @@
 import type { MemberId } from '@conclave/core';
 
-/** `name positional… key=value key=(1,2)`. Whatever a command does not take is an error: a misspelt key must not go unnoticed. */
+/** Parses `name word… key=value key=(1,2)`. Each accessor consumes its argument, so that `end` can catch typos. */
 export class CommandLine {
   readonly name: string;
   readonly #words: string[] = [];
@@ -22,12 +22,12 @@ export class CommandLine {
     return word;
   }
 
-  /** All positional words that are left. */
+  /** Consumes all remaining positional words. */
   words(): string[] {
     return this.#words.splice(0);
   }
 
-  /** Whether `word` stands among the positional ones; it is taken. */
+  /** Consumes the positional `word` and returns whether it was present. */
   flag(word: string): boolean {
     const at = this.#words.indexOf(word);
     if (at !== -1) this.#words.splice(at, 1);
@@ -38,7 +38,7 @@ export class CommandLine {
     return this.#number('member', this.word('a member')) as MemberId;
   }
 
-  /** The members that are named, or `all` when none is. */
+  /** Consumes the remaining words as member IDs. Returns `all` if there are none. */
   members(all: readonly MemberId[] = []): readonly MemberId[] {
     const named = this.words().map((word) => this.#number('member', word) as MemberId);
     return named.length === 0 ? all : named;
@@ -55,7 +55,7 @@ export class CommandLine {
     return value === null ? null : this.#number(key, value);
   }
 
-  /** `key=(1,2)`, or `key=1` for a list of one. */
+  /** Consumes `key=(1,2)`, or `key=1` for a list of one. */
   list(key: string): number[] | null {
     const value = this.value(key);
     if (value === null) return null;
@@ -63,7 +63,7 @@ export class CommandLine {
     return inner === '' ? [] : inner.split(',').map((item) => this.#number(key, item));
   }
 
-  /** Every pair of key and value that is left. */
+  /** Consumes all remaining key-value pairs. */
   rest(): [string, string][] {
     const rest = [...this.#values];
     this.#values.clear();

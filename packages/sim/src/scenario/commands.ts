@@ -2,19 +2,24 @@ import {
   type ConfigurationChange,
   configurationOf,
   defaultOptions,
+  type Entry,
+  EntryKind,
+  type Index,
   type MemberId,
   type RaftOptions,
+  type Term,
 } from '@conclave/core';
+import { createDiskImage } from '@conclave/core/testing';
 import type { CommandLine } from './command-line.ts';
 import { describeConfiguration, describeEntries, describeImage, describeProgress, describeStatus } from './describe.ts';
 import { ScenarioMember } from './member.ts';
-import { addMember, type Selection, type StreamEnd, type World } from './world.ts';
+import type { MessageFilter, StreamEnd, World } from './world.ts';
 
 const streamEnds: readonly StreamEnd[] = ['failed', 'unreported', 'lost'];
 
 type Command = (world: World, line: CommandLine) => void;
 
-/** Everything that a scenario can say. Described in packages/sim/scenarios/README.md, in the same order. */
+/** The scenario commands, documented in packages/sim/scenarios/README.md. */
 export const commands: Readonly<Record<string, Command>> = {
   'add-nodes': addNodes,
   campaign: (world, line) => world.member(line.member()).step({ type: 'campaign' }),
@@ -37,10 +42,10 @@ export const commands: Readonly<Record<string, Command>> = {
 
   stabilize: (world, line) => world.stabilize(line.members(world.ids)),
   deliver,
-  drop: (world, line) => void world.take(selectionOf(line)),
-  hold: (world, line) => void world.held.push(...world.take(selectionOf(line))),
+  drop: (world, line) => void world.take(parseFilter(line)),
+  hold: (world, line) => void world.held.push(...world.take(parseFilter(line))),
   release: (world) => {
-    world.underWay.unshift(...world.held);
+    world.inFlight.unshift(...world.held);
     world.held = [];
   },
   cut: (world, line) => {
@@ -65,12 +70,15 @@ export const commands: Readonly<Record<string, Command>> = {
   'stall-disk': (world, line) => {
     for (const id of line.members()) world.member(id).isDiskStalled = true;
   },
-  'mend-disk': (world, line) => {
+  'resume-disk': (world, line) => {
     for (const id of line.members()) world.member(id).isDiskStalled = false;
   },
   crash: (world, line) => {
     const kept = line.number('keep') ?? 0;
-    for (const id of line.members()) world.member(id).crash(kept);
+    for (const id of line.members()) {
+      world.member(id).flush(kept);
+      world.member(id).crash();
+    }
   },
   restart: (world, line) => {
     for (const id of line.members()) world.member(id).start();
@@ -79,7 +87,7 @@ export const commands: Readonly<Record<string, Command>> = {
   checkpoint: (world, line) => {
     for (const id of line.members()) world.member(id).checkpoint();
   },
-  load: (world, line) => world.member(line.member()).load(),
+  load: (world, line) => world.member(line.member()).completeOldestLoad(),
   stream: (world, line) => {
     const sender = world.member(line.member());
     world.stream(sender, streamEnds.find((end) => line.flag(end)) ?? 'sent');
@@ -103,9 +111,9 @@ export const commands: Readonly<Record<string, Command>> = {
   },
   log: (world, line) => {
     for (const id of line.members(world.ids)) {
-      const { image, node } = world.member(id);
+      const { disk, node } = world.member(id);
       const entries = node?.state.log.slice(node.state.log.windowStart, Number.POSITIVE_INFINITY);
-      show(world, id, describeEntries(entries ?? image.entries));
+      show(world, id, describeEntries(entries ?? disk.entries));
     }
   },
   config: (world, line) => {
@@ -119,7 +127,7 @@ export const commands: Readonly<Record<string, Command>> = {
     for (const peer of node === null ? [] : describeProgress(node.status())) show(world, id, peer);
   },
   disk: (world, line) => {
-    for (const id of line.members(world.ids)) show(world, id, describeImage(world.member(id).image));
+    for (const id of line.members(world.ids)) show(world, id, describeImage(world.member(id).disk));
   },
 };
 
@@ -127,25 +135,34 @@ function show(world: World, id: MemberId, text: string): void {
   world.print('event', `${id}: ${text}`);
 }
 
-/** Members with a disk of the same content, which start at once. Options of core are written as `max-append-bytes=100`. */
+/** Starts members with identical disks. Raft options are written in kebab case, as in `max-append-bytes=100`. */
 function addNodes(world: World, line: CommandLine): void {
   const ids = line.members();
   const voters = (line.list('voters') ?? ids) as MemberId[];
   const learners = (line.list('learners') ?? []) as MemberId[];
   const leaseReads = line.value('lease-reads') === 'on';
   const log = line.list('log') ?? [];
-  const founding = {
-    configuration: { ...configurationOf(voters), learners, leaseReads },
-    log,
+  const configuration = { ...configurationOf(voters), learners, leaseReads };
+  const initialState = {
+    entries: log.map((term, at) => createEntry(at + 1, term)),
     term: line.number('term') ?? log.at(-1) ?? 0,
     vote: line.number('vote'),
     commit: line.number('commit') ?? 0,
   };
-  const options = optionsOf(line);
-  for (const id of ids) addMember(world, (its) => new ScenarioMember({ ...options, id }, founding, its));
+  const options = parseOptions(line);
+  for (const id of ids) {
+    const member = new ScenarioMember({ ...options, id }, createDiskImage(configuration, initialState), world);
+    world.members.set(id, member);
+    member.start();
+  }
 }
 
-function optionsOf(line: CommandLine): Omit<RaftOptions, 'id'> {
+function createEntry(index: number, term: number): Entry {
+  const data = new TextEncoder().encode(`e${index}`);
+  return { index: index as Index, term: term as Term, kind: EntryKind.Command, data };
+}
+
+function parseOptions(line: CommandLine): Omit<RaftOptions, 'id'> {
   const chosen = line.rest().map(([key, value]) => {
     const name = key.replaceAll(/-([a-z])/g, (_, letter: string) => letter.toUpperCase());
     if (!Object.hasOwn(defaultOptions, name)) throw new Error(`${line.name} does not take ${key}`);
@@ -154,7 +171,7 @@ function optionsOf(line: CommandLine): Omit<RaftOptions, 'id'> {
   return { ...defaultOptions, ...Object.fromEntries(chosen) };
 }
 
-/** Each word is a proposal; `bytes=` pads them. All of them are stepped at once. */
+/** Proposes one entry per word, as a single batch. `bytes=` pads each entry. */
 function propose(world: World, line: CommandLine): void {
   const member = world.member(line.member());
   const bytes = line.number('bytes') ?? 0;
@@ -173,29 +190,34 @@ function change(world: World, line: CommandLine): void {
     return members === null ? [] : [[part, members, `${key} ${members.join(',')}`] as const];
   });
   const leases = line.value('lease-reads');
-  const asked: ConfigurationChange = {
+  const request: ConfigurationChange = {
     ...Object.fromEntries(named.map(([part, members]) => [part, members])),
     ...(leases === null ? {} : { leaseReads: leases === 'on' }),
   };
   const name = [...named.map(([, , text]) => text), ...(leases === null ? [] : [`lease-reads ${leases}`])].join(' ');
-  member.step({ type: 'changeConfiguration', id: world.name(`(${name})`), change: asked, context: new Uint8Array(0) });
+  member.step({
+    type: 'changeConfiguration',
+    id: world.name(`(${name})`),
+    change: request,
+    context: new Uint8Array(0),
+  });
 }
 
 /**
- * `deliver 2 from=1 type=append count=1 keep`: `keep` leaves a copy under way, so that it arrives again; `entries=` cuts appends short, as a
- * leader with smaller batches would have sent them.
+ * Delivers the matching messages. `keep` leaves a duplicate in flight. `entries=` shortens appends, as if the leader
+ * had sent smaller batches.
  */
 function deliver(world: World, line: CommandLine): void {
   const keep = line.flag('keep');
   const entries = line.number('entries') ?? Number.POSITIVE_INFINITY;
-  const messages = world.take(selectionOf(line));
+  const messages = world.take(parseFilter(line));
   if (messages.length === 0) world.print('event', 'nothing to deliver');
-  if (keep) world.underWay.push(...messages);
+  if (keep) world.inFlight.push(...messages);
   for (const message of messages)
     world.deliver(message.type === 'append' ? { ...message, entries: message.entries.slice(0, entries) } : message);
 }
 
-function selectionOf(line: CommandLine): Selection {
+function parseFilter(line: CommandLine): MessageFilter {
   const from = line.number('from') as MemberId | null;
   const type = line.value('type');
   const count = line.number('count') ?? Number.POSITIVE_INFINITY;

@@ -1,4 +1,4 @@
-// The canonical text of everything that core says and is. All golden output of scenarios comes from here.
+// Formats core's messages and state for the expected output of scenarios.
 
 import {
   type Configuration,
@@ -12,9 +12,9 @@ import {
   type PersistJob,
   type RaftStatus,
 } from '@conclave/core';
-import type { DiskImage } from '../disk.ts';
+import type { DiskImage } from '@conclave/core/testing';
 
-/** `term/index`, as etcd writes it. */
+/** Formats a position as `term/index`, like etcd. */
 export function describePosition({ index, term }: LogPosition): string {
   return `${term}/${index}`;
 }
@@ -34,7 +34,7 @@ export function describeEntries(entries: readonly Entry[]): string {
   return `[${entries.map(describeEntry).join(', ')}]`;
 }
 
-/** Joint: `voters=(1,2,4)+(1,2,3)`, the incoming ones first. */
+/** Formats a configuration. A joint one lists the incoming voters first: `voters=(1,2,4)+(1,2,3)`. */
 export function describeConfiguration(configuration: Configuration): string {
   const { leaseReads, learners, learnersNext, voters, votersOutgoing } = configuration;
   const parts = [`voters=(${voters.join(',')})`];
@@ -49,7 +49,7 @@ export function describeMessage(message: Message): string {
   return `${message.from}->${message.to} ${nameOf(message)} term=${message.term}${describeBody(message)}`;
 }
 
-/** As scenarios write it: `append-accepted`. */
+/** Returns the message type in kebab case, such as `append-accepted`. */
 export function nameOf({ type }: Message): string {
   return type.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }
@@ -59,11 +59,11 @@ function describeBody(message: Message): string {
     case 'preVote':
       return ` for-term=${message.campaignTerm} last=${message.lastTerm}/${message.lastIndex}${message.transfer ? ' transfer' : ''}`;
     case 'preVoteResponse':
-      return ` for-term=${message.campaignTerm} ${message.granted ? 'granted' : 'refused'}`;
+      return ` for-term=${message.campaignTerm} ${message.granted ? 'granted' : 'rejected'}`;
     case 'vote':
       return ` last=${message.lastTerm}/${message.lastIndex}${message.transfer ? ' transfer' : ''}`;
     case 'voteResponse':
-      return message.granted ? ' granted' : ' refused';
+      return message.granted ? ' granted' : ' rejected';
     case 'append':
       return ` prev=${message.prevTerm}/${message.prevIndex} commit=${message.commit} ${describeEntries(message.entries)}`;
     case 'appendAccepted':
@@ -85,7 +85,6 @@ function describeBody(message: Message): string {
   }
 }
 
-/** One atomic write. `acknowledged` is the pair that goes with it. */
 export function describeJob(job: PersistJob): string {
   const { acknowledged, base, entries, hardState, sequence, snapshot, tail } = job;
   const parts = [`write #${sequence}:`, `term=${hardState.term}`, `vote=${hardState.vote ?? '-'}`];
@@ -104,7 +103,7 @@ export function describeLeadership({ leader, role, term }: Leadership): string {
 
 export function describeFailure({ detail, leaderHint, reason, what }: Failure, name: string): string {
   const hint = reason === 'not-leader' || reason === 'leadership-lost' ? ` leader=${leaderHint ?? '-'}` : '';
-  return `${what} ${name} refused: ${reason}${hint}${detail === null ? '' : ` (${detail})`}`;
+  return `${what} ${name} rejected: ${reason}${hint}${detail === null ? '' : ` (${detail})`}`;
 }
 
 export function describeStatus(status: RaftStatus): string {

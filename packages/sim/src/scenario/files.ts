@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 
 export const scenarioFolder: string = fileURLToPath(new URL('../../scenarios', import.meta.url));
 
-/** Without their ending, in the order of their names. */
+/** Returns the sorted scenario file names, without the extension. */
 export function scenarioNames(): string[] {
   return readdirSync(scenarioFolder)
     .filter((file) => file.endsWith('.txt'))

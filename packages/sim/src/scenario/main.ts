@@ -1,12 +1,16 @@
-// `npm run scenarios` runs all scenarios and shows where they differ from what is written; `-- NAME…` only those whose name contains a NAME;
-// `-- --rewrite` writes down what they print now, for a person to read in the difference of the commit.
+// Entry point of `npm run scenarios`, which compares each scenario's output with the expected output in its file.
 import { writeFileSync } from 'node:fs';
 import { inspect } from 'node:util';
-import { argumentsOf } from '../command-line.ts';
+import { parseArguments } from '../command-line.ts';
 import { scenarioNames, scenarioPath, scenarioText } from './files.ts';
 import { runScenario, type ScenarioResult } from './run.ts';
 
-const { positionals, values } = argumentsOf('usage: npm run scenarios -- [NAME]… [--rewrite]', {
+const usage = `usage: npm run scenarios -- [NAME]… [--rewrite]
+
+  NAME       Run only the scenarios whose name contains NAME
+  --rewrite  Replace the expected output with the actual output`;
+
+const { positionals, values } = parseArguments(usage, {
   allowPositionals: true,
   options: { rewrite: { type: 'boolean', default: false } },
 });
@@ -18,7 +22,7 @@ let rewritten = 0;
 
 for (const name of names) {
   const text = scenarioText(name);
-  const result = attempt(name, text);
+  const result = tryScenario(name, text);
   if (result === null) continue;
   if (values.rewrite) {
     if (result.text !== text) {
@@ -32,7 +36,7 @@ for (const name of names) {
   }
 }
 
-if (names.length === 0) console.error('there is no such scenario');
+if (names.length === 0) console.error(`no scenario matches ${positionals.join(', ')}`);
 console.log(
   values.rewrite && failed === 0
     ? `${rewritten} of ${names.length} rewritten`
@@ -40,8 +44,8 @@ console.log(
 );
 process.exitCode = names.length === 0 || failed > 0 ? 1 : 0;
 
-/** Null when it cannot be run to its end, which is said. */
-function attempt(name: string, text: string): ScenarioResult | null {
+/** Runs a scenario. If it throws, prints the error and returns null. */
+function tryScenario(name: string, text: string): ScenarioResult | null {
   try {
     return runScenario(text);
   } catch (error) {

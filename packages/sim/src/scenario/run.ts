@@ -3,27 +3,27 @@ import { commands } from './commands.ts';
 import { type Part, parseScript, renderScript, type Step } from './script.ts';
 import { type Line, World } from './world.ts';
 
-/** How much a step prints: all of it, no messages and writes, or only that a member stops. */
+/** How much a command prints. `brief` omits messages and writes, and `quiet` prints only fatal errors. */
 type Detail = 'full' | 'brief' | 'quiet';
 
 export interface ScenarioResult {
-  /** The text with the output of this run. */
+  /** The script with this run's output in place of the expected output. */
   readonly text: string;
-  /** The steps whose output is another one than what stands there, as a person would want to see it. */
+  /** A readable report for each step whose output differs from the expected output. */
   readonly differences: readonly string[];
 }
 
-/** Runs a scenario from the beginning. Throws when it says something that is not understood. */
+/** Runs a scenario. Throws on an invalid command. */
 export function runScenario(text: string): ScenarioResult {
   const world = new World();
   const outputs = new Map<Part, string>();
   const differences: string[] = [];
   const parts = parseScript(text);
   for (const part of parts) {
-    if (part.kind === 'remark') continue;
+    if (part.kind === 'comment') continue;
     const output = runStep(world, part);
     outputs.set(part, output);
-    if (output !== part.expected) differences.push(difference(part, output));
+    if (output !== part.expected) differences.push(formatDifference(part, output));
   }
   return { text: renderScript(parts, (step) => outputs.get(step) ?? ''), differences };
 }
@@ -43,7 +43,7 @@ function runStep(world: World, { commands: lines, line }: Step): string {
 function runCommand(world: World, text: string): string[] {
   const line = new CommandLine(text);
   const command = commands[line.name];
-  if (command === undefined) throw new Error(`there is no command ${line.name}`);
+  if (command === undefined) throw new Error(`unknown command ${line.name}`);
   const detail: Detail = line.flag('quiet') ? 'quiet' : line.flag('brief') ? 'brief' : 'full';
   command(world, line);
   line.end();
@@ -58,8 +58,7 @@ function isShown({ kind }: Line, detail: Detail): boolean {
   return detail === 'full' || kind === 'event' || kind === 'stop';
 }
 
-function difference({ commands: lines, expected, line }: Step, output: string): string {
-  const indented = (text: string): string => text.replaceAll(/^/gm, '    ');
-  const was = expected === null ? 'nothing is written there yet' : indented(expected);
-  return `line ${line}: ${lines.join('; ')}\n  written:\n${was}\n  now:\n${indented(output)}`;
+function formatDifference({ commands: lines, expected, line }: Step, output: string): string {
+  const indent = (text: string): string => text.replaceAll(/^/gm, '    ');
+  return `line ${line}: ${lines.join('; ')}\n  expected:\n${indent(expected ?? '(none)')}\n  actual:\n${indent(output)}`;
 }

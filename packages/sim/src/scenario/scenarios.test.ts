@@ -9,19 +9,19 @@ import { parseScript } from './script.ts';
 for (const name of scenarioNames()) {
   test(`scenario: ${claimOf(scenarioText(name))}`, () => {
     const { differences } = runScenario(scenarioText(name));
-    assert.deepEqual(differences, [], `npm run scenarios -- ${name}; with --rewrite, if what it prints now is right`);
+    assert.deepEqual(differences, [], `run npm run scenarios -- ${name}, with --rewrite if the new output is correct`);
   });
 }
 
-test('each scenario begins with what it shows, and says what goes wrong without it', () => {
+test('each scenario starts with a claim and a rationale', () => {
   const bare = scenarioNames().filter((name) => {
     const [first] = parseScript(scenarioText(name));
-    return first?.kind !== 'remark' || !first.comments.includes('#');
+    return first?.kind !== 'comment' || !first.comments.includes('#');
   });
   assert.deepEqual(bare, []);
 });
 
-test('each lesson names the scenarios that show it, or why there is none; and each scenario stands there', () => {
+test('the README lists every scenario, and every lesson has a scenario or a reason for having none', () => {
   const readme = readFileSync(join(scenarioFolder, 'README.md'), 'utf8');
   const rows = readme.split('\n').filter((line) => /^\| \d+ \|/.test(line));
   assert.deepEqual(
@@ -29,12 +29,12 @@ test('each lesson names the scenarios that show it, or why there is none; and ea
     Array.from({ length: lessonCount }, (_, at) => at + 1),
   );
   const named = (row: string): string[] => [...row.matchAll(/\]\(([a-z-]+)\.txt\)/g)].map((match) => match[1] ?? '');
-  const silent = rows.filter((row) => named(row).length === 0 && !row.includes('| not in core: '));
-  assert.deepEqual(silent, []);
+  const uncovered = rows.filter((row) => named(row).length === 0 && !row.includes('| not in core: '));
+  assert.deepEqual(uncovered, []);
   assert.deepEqual([...new Set(rows.flatMap(named))].toSorted(), scenarioNames());
 });
 
-/** In the table of packages/sim/scenarios/README.md. */
+/** Number of rows in the lessons table of packages/sim/scenarios/README.md. */
 const lessonCount = 43;
 
 function claimOf(text: string): string {

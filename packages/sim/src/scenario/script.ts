@@ -1,35 +1,35 @@
-/** Between the commands of a step and what they print. */
+/** Separates a step's commands from its expected output. */
 const separator = '----';
 
-/** Commands, one a line, and what they printed when the text was last written. */
+/** A group of commands, one per line, and their expected output. */
 export interface Step {
   readonly kind: 'step';
-  /** Of the file, counted from 1. */
+  /** The step's first line in the file, counted from 1. */
   readonly line: number;
-  /** What stands directly above the commands. */
+  /** The comment lines directly above the commands. */
   readonly comments: readonly string[];
   readonly commands: readonly string[];
-  /** Null when nothing was ever written: a step that somebody has just typed. */
+  /** `null` for a new step that has no expected output yet. */
   readonly expected: string | null;
 }
 
-interface Remark {
-  readonly kind: 'remark';
+interface Comment {
+  readonly kind: 'comment';
   readonly comments: readonly string[];
 }
 
-export type Part = Step | Remark;
+export type Part = Step | Comment;
 
 /**
- * The grammar is that of etcd's data-driven tests, but that a step may hold several commands:
+ * Parses a script. The grammar follows etcd's data-driven tests, except that a step may have several commands:
  *
- *     # What the reader should know.
+ *     # A comment.
  *     propose 1 x
  *     persist 1
  *     ----
  *     1: accepted x at 1/3
  *
- * A blank line ends a step; no output holds one.
+ * A blank line ends a step, so output never contains one.
  */
 export function parseScript(text: string): Part[] {
   const parts: Part[] = [];
@@ -54,14 +54,14 @@ function parseBlock(block: readonly string[], line: number): Part {
   const head = end === -1 ? block : block.slice(0, end);
   const comments = head.filter((text) => text.startsWith('#'));
   const commands = head.filter((text) => !text.startsWith('#'));
-  if (commands.length === 0) return { kind: 'remark', comments };
+  if (commands.length === 0) return { kind: 'comment', comments };
   return { kind: 'step', line, comments, commands, expected: end === -1 ? null : block.slice(end + 1).join('\n') };
 }
 
-/** The text of a script whose steps print what `outputOf` says. */
+/** Renders a script with `outputOf(step)` as each step's expected output. */
 export function renderScript(parts: readonly Part[], outputOf: (step: Step) => string): string {
   const blocks = parts.map((part) =>
-    part.kind === 'remark' ? part.comments : [...part.comments, ...part.commands, separator, outputOf(part)],
+    part.kind === 'comment' ? part.comments : [...part.comments, ...part.commands, separator, outputOf(part)],
   );
   return `${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }

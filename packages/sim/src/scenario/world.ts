@@ -1,8 +1,8 @@
 import type { MemberId, Message, SnapshotSend, Term } from '@conclave/core';
 import { describeMessage, nameOf } from './describe.ts';
-import type { LineKind, ScenarioMember, Surroundings } from './member.ts';
+import type { LineKind, ScenarioEnvironment, ScenarioMember } from './member.ts';
 
-/** Rounds of deliveries and writes after which a scenario that goes on moving is taken to be caught in a loop. */
+/** `stabilize` assumes an infinite loop after this many rounds. */
 const maxRounds = 1_000;
 
 export interface Line {
@@ -10,24 +10,24 @@ export interface Line {
   readonly text: string;
 }
 
-/** `unreported`: it arrived, and nobody said so; `lost`: neither. */
+/** How a snapshot transfer ends. An `unreported` one arrives and a `lost` one does not, but neither is reported. */
 export type StreamEnd = 'sent' | 'failed' | 'unreported' | 'lost';
 
-/** Which of the messages under way. */
-export interface Selection {
+/** Selects in-flight messages. A null field matches any message. */
+export interface MessageFilter {
   readonly to: MemberId | null;
   readonly from: MemberId | null;
   readonly type: string | null;
   readonly count: number;
 }
 
-/** All members, the time, and what is under way between them. */
-export class World {
+/** The state of a scenario: its members, clock and network. */
+export class World implements ScenarioEnvironment {
   now = 0;
   readonly members: Map<MemberId, ScenarioMember> = new Map();
-  /** Sent, not delivered, in the order of sending. */
-  underWay: Message[] = [];
-  /** Taken out of `underWay` by the scenario, to arrive late. */
+  /** Undelivered messages, in the order they were sent. */
+  inFlight: Message[] = [];
+  /** Messages delayed by the `hold` command. */
   held: Message[] = [];
   readonly cuts: Set<string> = new Set();
   readonly #names = new Map<number, string>();
@@ -66,13 +66,13 @@ export class World {
   send(message: Message): void {
     const isLost = this.cuts.has(`${message.from}->${message.to}`);
     this.print('message', `${describeMessage(message)}${isLost ? ' (lost)' : ''}`);
-    if (!isLost) this.underWay.push(message);
+    if (!isLost) this.inFlight.push(message);
   }
 
-  /** Takes what is under way and fits. */
-  take(selection: Selection): Message[] {
-    const taken = this.underWay.filter((message) => fits(message, selection)).slice(0, selection.count);
-    this.underWay = this.underWay.filter((message) => !taken.includes(message));
+  /** Removes and returns the matching in-flight messages. */
+  take(filter: MessageFilter): Message[] {
+    const taken = this.inFlight.filter((message) => matches(message, filter)).slice(0, filter.count);
+    this.inFlight = this.inFlight.filter((message) => !taken.includes(message));
     return taken;
   }
 
@@ -80,12 +80,12 @@ export class World {
     this.members.get(message.to)?.step({ type: 'message', message });
   }
 
-  /** Delivers and writes, among `ids`, until nothing moves any more. No time passes. */
+  /** Delivers messages to `ids` and completes their I/O until there is nothing left to do. No time passes. */
   stabilize(ids: readonly MemberId[]): void {
     for (let round = 0; round < maxRounds; round++) {
       const members = ids.map((id) => this.member(id)).filter((member) => !member.isPaused);
       let moved = false;
-      for (const member of members) if (this.#serve(member)) moved = true;
+      for (const member of members) if (this.#completeIo(member)) moved = true;
       for (const { id } of members) {
         const arrived = this.take({ to: id, from: null, type: null, count: Number.POSITIVE_INFINITY });
         for (const message of arrived) this.deliver(message);
@@ -93,26 +93,26 @@ export class World {
       }
       if (!moved) return;
     }
-    throw new Error(`something still moves after ${maxRounds} rounds`);
+    throw new Error(`the cluster did not stabilize within ${maxRounds} rounds`);
   }
 
-  #serve(member: ScenarioMember): boolean {
-    const { isDiskStalled, loads, streams, writes } = member;
+  #completeIo(member: ScenarioMember): boolean {
+    const { isDiskStalled, loads, snapshotSends, writes } = member;
     if (writes.length > 0 && !isDiskStalled) member.persist(writes.length);
-    else if (loads.length > 0) member.load();
-    else if (streams.length > 0) this.stream(member, 'sent');
+    else if (loads.length > 0) member.completeOldestLoad();
+    else if (snapshotSends.length > 0) this.stream(member, 'sent');
     else return false;
     return true;
   }
 
-  /** The oldest snapshot that `sender` was asked for goes to its receiver, unless it failed; how it ended is reported, unless not. */
+  /** Completes the sender's oldest snapshot transfer. It also fails if the link is cut or the receiver is down. */
   stream(sender: ScenarioMember, end: StreamEnd): void {
-    const send = sender.streams.shift();
+    const send = sender.snapshotSends.shift();
     if (send === undefined) return;
     const receiver = this.members.get(send.member);
     const isLost = this.cuts.has(`${sender.id}->${send.member}`) || (receiver?.node ?? null) === null;
     const hasFailed = end === 'failed' || end === 'lost' || isLost;
-    const { configuration, position } = sender.image.checkpoint;
+    const { configuration, position } = sender.disk.checkpoint;
     const term = sender.node?.state.term ?? (0 as Term);
     if (!hasFailed) {
       this.print(
@@ -126,12 +126,12 @@ export class World {
   }
 
   #report(sender: ScenarioMember, { token }: SnapshotSend, hasFailed: boolean): void {
-    const { index } = sender.image.checkpoint.position;
+    const { index } = sender.disk.checkpoint.position;
     sender.step(hasFailed ? { type: 'snapshotFailed', token } : { type: 'snapshotSent', token, index });
   }
 
-  /** Time passes, with a tick at each member whenever one is due there; `afterwards` runs each time. */
-  advance(durationMs: number, afterwards: () => void): void {
+  /** Advances the clock, stepping each tick that falls due. Calls `afterTick` after each deadline. */
+  advance(durationMs: number, afterTick: () => void): void {
     const end = this.now + durationMs;
     for (;;) {
       const running = [...this.members.values()].filter((member) => member.node !== null && !member.isPaused);
@@ -139,30 +139,16 @@ export class World {
       if (due > end) break;
       this.now = Math.max(this.now, due);
       for (const member of running) if ((member.node?.nextDeadline() ?? end + 1) <= due) member.step({ type: 'tick' });
-      afterwards();
+      afterTick();
     }
     this.now = end;
   }
 }
 
-function fits(message: Message, { from, to, type }: Selection): boolean {
+function matches(message: Message, { from, to, type }: MessageFilter): boolean {
   return (
     (to === null || message.to === to) &&
     (from === null || message.from === from) &&
     (type === null || nameOf(message) === type)
   );
-}
-
-/** Adds a member that starts at once. */
-export function addMember(world: World, create: (its: Surroundings) => ScenarioMember): void {
-  const member = create({
-    get now(): number {
-      return world.now;
-    },
-    print: (kind, text) => world.print(kind, text),
-    send: (message) => world.send(message),
-    nameOf: (id) => world.nameOf(id),
-  });
-  world.members.set(member.id, member);
-  member.start();
 }

@@ -75,7 +75,7 @@ function isBuilt(): boolean {
     const outputs = join(folder, 'dist');
     if (!existsSync(outputs)) return false;
     return readdirSync(join(folder, 'src'), { recursive: true, encoding: 'utf8' })
-      .filter((path) => path.endsWith('.ts') && !path.endsWith('.test.ts') && !path.endsWith('.test-driver.ts'))
+      .filter((path) => path.endsWith('.ts') && !path.endsWith('.test.ts'))
       .every((path) => {
         const output = join(outputs, path.replace(/\.ts$/, '.js'));
         return !existsSync(output) || statSync(output).mtimeMs >= statSync(join(folder, 'src', path)).mtimeMs;

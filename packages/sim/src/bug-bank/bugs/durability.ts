@@ -77,7 +77,7 @@ export const durabilityBugs: readonly Bug[] = [
     edits: [
       {
         file: 'core/src/durability.ts',
-        find: '    this.#vouchOnlyTo((index - 1) as Index);',
+        find: '    this.#invalidateAfter((index - 1) as Index);',
         replace: '    if (this.#durableIndex >= index) this.#durableIndex = (index - 1) as Index;',
       },
     ],

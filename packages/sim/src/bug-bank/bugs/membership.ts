@@ -106,12 +106,12 @@ export const membershipBugs: readonly Bug[] = [
     edits: [
       {
         file: 'core/src/follower.ts',
-        find: '    raft.configurations.truncatedFrom(first.index);\n',
+        find: '    raft.configurations.truncateFrom(first.index);\n',
         replace: '',
       },
       {
         file: 'core/src/configuration-history.ts',
-        find: '    assert(entry.index > this.latestIndex, `a configuration at ${entry.index}, behind one at ${this.latestIndex}`);\n',
+        find: '    assert(entry.index > this.latestIndex, `configuration index ${entry.index} must exceed ${this.latestIndex}`);\n',
         replace: '',
       },
     ],

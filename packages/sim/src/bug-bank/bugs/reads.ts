@@ -31,9 +31,9 @@ export const readBugs: readonly Bug[] = [
     edits: [
       {
         file: 'core/src/read-index.ts',
-        find: '  else reads.unasked.push(id);',
+        find: '  else reads.unsent.push(id);',
         replace:
-          '  else if (reads.asked.size > 0) {\n    const [request, ids] = [...reads.asked][0] as [number, readonly ReadId[]];\n    reads.asked.set(request, [...ids, id]);\n  } else reads.unasked.push(id);',
+          '  else if (reads.inFlight.size > 0) {\n    const [request, ids] = [...reads.inFlight][0] as [number, readonly ReadId[]];\n    reads.inFlight.set(request, [...ids, id]);\n  } else reads.unsent.push(id);',
       },
     ],
   },
@@ -60,7 +60,7 @@ export const readBugs: readonly Bug[] = [
         file: 'core/src/lease.ts',
         find: '  return raft.now < lease.sentAt(confirmed) + leaseMs;',
         replace:
-          '  const heard = reachedByQuorum(configuration, (member) =>\n    member === options.id ? raft.now : (progress.get(member)?.lastContact ?? Number.NEGATIVE_INFINITY),\n  );\n  return confirmed > 0 && raft.now < heard + leaseMs;',
+          '  const contact = reachedByQuorum(configuration, (member) =>\n    member === options.id ? raft.now : (progress.get(member)?.lastContact ?? Number.NEGATIVE_INFINITY),\n  );\n  return confirmed > 0 && raft.now < contact + leaseMs;',
       },
     ],
   },

@@ -9,7 +9,7 @@ export const snapshotBugs: readonly Bug[] = [
     edits: [
       {
         file: 'core/src/snapshot.ts',
-        find: "  promise(raft, { type: 'appendAccepted', from: options.id, to, term, match: index, hasWaiters });",
+        find: "  sendWhenDurable(raft, { type: 'appendAccepted', from: options.id, to, term, match: index, hasWaiters });",
         replace:
           "  raft.outbox.messages.push({ type: 'appendAccepted', from: options.id, to, term, match: index, hasWaiters });",
       },
@@ -22,8 +22,8 @@ export const snapshotBugs: readonly Bug[] = [
     edits: [
       {
         file: 'core/src/snapshot.ts',
-        find: 'raft.configurations.replaced(index, snapshot.configuration);',
-        replace: 'raft.configurations.replaced(index, raft.configuration);',
+        find: 'raft.configurations.resetTo(index, snapshot.configuration);',
+        replace: 'raft.configurations.resetTo(index, raft.configuration);',
       },
     ],
   },

@@ -1,0 +1,97 @@
+// The worker process that runs inside a patched copy of the sources and searches for failing seeds.
+import { setImmediate as turn } from 'node:timers/promises';
+import { simulateMembers } from '../members/run.ts';
+import { type MemberRunSettings, memberSettingsFor } from '../members/settings.ts';
+import { simulate } from '../run.ts';
+import { type Settings, settingsFor } from '../swarm.ts';
+import type { Precondition } from './bug.ts';
+import type { Replay, SearchPlan, SearchResult } from './search.ts';
+
+const ofCore = (holds: (settings: Settings) => boolean) => (seed: number, safetyMs: number) =>
+  holds(settingsFor(seed, null, safetyMs));
+const ofMembers = (holds: (settings: MemberRunSettings) => boolean) => (seed: number, safetyMs: number) =>
+  holds(memberSettingsFor(seed, null, safetyMs));
+
+/** Decides from a seed's settings, without running it, whether it meets a precondition. */
+const preconditions: Readonly<Record<Precondition, (seed: number, safetyMs: number) => boolean>> = {
+  'stale leaders with leases': ofCore(
+    ({ faults, membership }) => membership.leaseReads && faults.leaderFaults.includes('deaf'),
+  ),
+  'hunted leaders': ofCore(({ faults }) => faults.leaderEveryMs <= 300),
+  'busy clients': ofCore(({ load }) => load.operationsPerSecond >= 400),
+  'severed leaders': ofMembers(
+    ({ electionMs, members, operator, staleLeaderEveryMs }) =>
+      members >= 3 && !operator.leaseReads && electionMs >= 400 && staleLeaderEveryMs < Number.POSITIVE_INFINITY,
+  ),
+};
+
+const task = JSON.parse(process.argv[2] ?? '') as SearchPlan | Replay;
+// Exit if the parent process dies.
+const orphaned = (): never => process.exit(1);
+process.once('disconnect', orphaned);
+if ('seed' in task) await replay(task);
+else await search(task);
+process.off('disconnect', orphaned);
+process.disconnect();
+
+async function search(plan: SearchPlan): Promise<void> {
+  for (const start of plan.starts) {
+    const found = await searchFrom(start, plan);
+    if (found === null) return;
+    process.send?.(found);
+  }
+}
+
+/** Runs seeds from `start` until one fails. Returns null if the budget runs out first. */
+async function searchFrom(
+  start: number,
+  { budgetMs, level, maxSeeds, onlyWith, safetyMs }: SearchPlan,
+): Promise<SearchResult | null> {
+  for (let seeds = 1; seeds <= maxSeeds; seeds++) {
+    if (cpuMs() > budgetMs) return null;
+    const seed = start + seeds - 1;
+    if (onlyWith !== undefined && !preconditions[onlyWith](seed, safetyMs)) continue;
+    await turn();
+    const caught = await attempt({ seed, level, safetyMs });
+    if (caught !== null) return { start, seeds, caught: { seed, ...caught } };
+  }
+  return { start, seeds: maxSeeds, caught: null };
+}
+
+/** The budget is in CPU time, so that results do not depend on machine load. */
+function cpuMs(): number {
+  const { system, user } = process.cpuUsage();
+  return (system + user) / 1_000;
+}
+
+type Attempt = Pick<SearchPlan, 'safetyMs'> & {
+  readonly seed: number;
+  readonly level: SearchPlan['level'] | undefined;
+};
+
+async function attempt(options: Attempt): Promise<{ readonly by: string; readonly message: string } | null> {
+  try {
+    await run(options, null);
+    return null;
+  } catch (error) {
+    if (!(error instanceof Error)) throw error;
+    return { by: invariantOf(error), message: error.message };
+  }
+}
+
+async function run({ level, safetyMs, seed }: Attempt, print: ((line: string) => void) | null): Promise<object> {
+  if (level === undefined) return simulate(seed, settingsFor(seed, null, safetyMs), print);
+  return simulateMembers(seed, memberSettingsFor(seed, null, safetyMs), print);
+}
+
+/** Returns the name of the violated invariant. Rethrows other errors, which indicate a broken patch. */
+function invariantOf(error: Error): string {
+  if ('invariant' in error && typeof error.invariant === 'string') return error.invariant;
+  if (error.name === 'RaftAssertionError') return "core's assertions";
+  throw error;
+}
+
+async function replay({ level, safetyMs, seed, trace }: Replay): Promise<void> {
+  const print = trace ? (line: string): void => console.log(line) : null;
+  console.log(JSON.stringify(await run({ seed, level, safetyMs }, print), null, 2));
+}

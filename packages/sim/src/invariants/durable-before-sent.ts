@@ -1,0 +1,101 @@
+import type { AppendAccepted, Message, Vote, VoteResponse } from '@conclave/core';
+import type { Host } from '../host.ts';
+import type { Ledger } from '../ledger.ts';
+import type { Observer } from '../observer.ts';
+import { demand } from '../violation.ts';
+
+interface Reported {
+  term: number;
+  acknowledgedTerm: number;
+  acknowledgedIndex: number;
+}
+
+/**
+ * A vote or acknowledgement is on the sender's disk when it is sent, and is still there after a crash. Modeled on
+ * TigerBeetle's simulator.
+ */
+export class DurableBeforeSent implements Observer {
+  readonly name = 'durable before sent';
+  readonly #ledger: Ledger;
+  readonly #reported = new Map<number, Reported>();
+
+  constructor(ledger: Ledger) {
+    this.#ledger = ledger;
+  }
+
+  onStart(host: Host): void {
+    const reported = this.#reportedBy(host);
+    const { acknowledged, hardState } = host.disk;
+    demand(hardState.term >= reported.term, this.name, () => `${host.id} restarted in a term before ${reported.term}`);
+    const kept =
+      acknowledged.term > reported.acknowledgedTerm ||
+      (acknowledged.term === reported.acknowledgedTerm && acknowledged.index >= reported.acknowledgedIndex);
+    demand(kept, this.name, () => `${host.id} lost acknowledged state in a crash: ${JSON.stringify(reported)}`);
+  }
+
+  onSend(host: Host, message: Message): void {
+    if (message.type === 'vote' || message.type === 'voteResponse') this.#checkVote(host, message);
+    else if (message.type === 'appendAccepted') this.#checkAcknowledgement(host, message);
+    else if (message.type === 'appendRejected' || message.type === 'preVoteResponse') this.#checkTerm(host, message);
+  }
+
+  #checkVote(host: Host, message: Vote | VoteResponse): void {
+    this.#checkTerm(host, message);
+    const { hardState } = host.disk;
+    const candidate = message.type === 'vote' ? host.id : message.to;
+    const castsVote = message.type === 'vote' || message.granted;
+    const durable = hardState.term === message.term && hardState.vote === candidate;
+    demand(
+      !castsVote || durable,
+      this.name,
+      () => `${host.id} sent an unsynced vote for ${candidate} in term ${message.term}`,
+    );
+    if (message.type === 'vote') this.#checkLastEntry(host, message);
+  }
+
+  #checkAcknowledgement(host: Host, message: AppendAccepted): void {
+    this.#checkTerm(host, message);
+    this.#checkMatch(host, message);
+    const reported = this.#reportedBy(host);
+    if (message.term > reported.acknowledgedTerm || message.match > reported.acknowledgedIndex) {
+      reported.acknowledgedTerm = message.term;
+      reported.acknowledgedIndex = message.match;
+    }
+  }
+
+  #checkTerm(host: Host, message: Message): void {
+    const { term } = host.disk.hardState;
+    demand(
+      term >= message.term,
+      this.name,
+      () => `${host.id} sent ${message.type} in term ${message.term}, but its disk has term ${term}`,
+    );
+    const reported = this.#reportedBy(host);
+    reported.term = Math.max(reported.term, message.term);
+  }
+
+  #checkLastEntry(host: Host, { lastIndex, lastTerm }: Vote): void {
+    const { base, entries } = host.disk;
+    const term = lastIndex === base.index ? base.term : entries[lastIndex - base.index - 1]?.term;
+    demand(
+      term === lastTerm,
+      this.name,
+      () => `${host.id} requested votes before its last entry ${lastIndex} was durable`,
+    );
+  }
+
+  #checkMatch(host: Host, { match, term }: AppendAccepted): void {
+    const disk = this.#ledger.diskOf(host.id)[match];
+    // A newer leader may have overwritten the entry in memory later in the same batch.
+    const expected = host.node?.state.term === term ? this.#ledger.memoryOf(host.id)[match] : disk;
+    demand(disk !== undefined && disk === expected, this.name, () => `${host.id} acknowledged unsynced entry ${match}`);
+  }
+
+  #reportedBy(host: Host): Reported {
+    const known = this.#reported.get(host.id);
+    if (known !== undefined) return known;
+    const none = { term: 0, acknowledgedTerm: 0, acknowledgedIndex: 0 };
+    this.#reported.set(host.id, none);
+    return none;
+  }
+}
