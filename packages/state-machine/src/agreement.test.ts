@@ -1,8 +1,10 @@
-// The state machine against a naive second implementation, and against itself under other checkpoints, sweeps and restarts.
+// Property tests over random logs. They compare the state machine with a naive model, and with a second instance that
+// checkpoints, sweeps and restarts at random times.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   decodeCommand,
+  decodeOperation,
   type Identity,
   type LockDescription,
   type LockName,
@@ -27,7 +29,7 @@ const runs = Number(process.env['CONCLAVE_PROPERTY_RUNS'] ?? 300);
 
 const refusedUnseen: ReadonlySet<string> = new Set(['SESSION_EXPIRED', 'STALE_SEQUENCE', 'FENCED']);
 
-/** What a member does between two entries. */
+/** Background work that a member does between two entries. */
 const chore = fc.record({
   checkpoint: fc.constantFrom('none', 'begin', 'finish', 'both'),
   sweep: fc.nat({ max: 4 }),
@@ -36,7 +38,7 @@ const chore = fc.record({
 });
 const chores = fc.array(chore, { minLength: 1, maxLength: 10 });
 
-test('answers, events and pushes are those of the naive implementation', () => {
+test('responses, events and notifications match the model', () => {
   fc.assert(
     fc.property(fc.oneof(intents, contention), (log) => {
       const model = new Model();
@@ -50,8 +52,8 @@ test('answers, events and pushes are those of the naive implementation', () => {
   );
 });
 
-test('whoever would wait for ever is refused, also over permits, and nobody else', () => {
-  const seen = { refused: 0, overPermits: 0, waits: 0 };
+test('a request gets DEADLOCK exactly when the model finds a deadlock among locks', () => {
+  const seen = { deadlocks: 0, upgradeDeadlocks: 0, waits: 0 };
   fc.assert(
     fc.property(entanglement, (log) => {
       const model = new Model();
@@ -60,17 +62,17 @@ test('whoever would wait for ever is refused, also over permits, and nobody else
         const { response } = compareOutcome(member.apply(entry), outcome, model);
         if (response?.type === 'lockAcquire' && response.state === 'queued') seen.waits += 1;
         if (response?.type !== 'error' || response.code !== 'DEADLOCK') continue;
-        seen.refused += 1;
-        if (String(response.details['cycle']).includes('semaphore')) seen.overPermits += 1;
+        seen.deadlocks += 1;
+        if (decodeOperation(decodeCommand(entry.command!).operation).type === 'lockConvert') seen.upgradeDeadlocks += 1;
       }
     }),
     { numRuns: runs },
   );
-  assert.ok(seen.overPermits > runs / 10 && seen.refused > seen.overPermits, JSON.stringify(seen));
+  assert.ok(seen.upgradeDeadlocks > runs / 10 && seen.deadlocks > seen.upgradeDeadlocks, JSON.stringify(seen));
   assert.ok(seen.waits > runs, JSON.stringify(seen));
 });
 
-test('reads at every readable revision are those of the naive implementation', () => {
+test('reads match the model at every readable revision', () => {
   fc.assert(
     fc.property(intents, fc.array(rangeQuery, { minLength: 1, maxLength: 4 }), chores, (log, queries, between) => {
       const model = new Model();
@@ -93,7 +95,7 @@ test('reads at every readable revision are those of the naive implementation', (
   );
 });
 
-test('history from any readable revision is what was emitted, whatever was checkpointed, swept or restarted', () => {
+test('history matches the emitted events across checkpoints, sweeps and restarts', () => {
   fc.assert(
     fc.property(intents, chores, fc.nat({ max: 400 }), (log, between, maxBytes) => {
       const model = new Model();
@@ -114,7 +116,7 @@ test('history from any readable revision is what was emitted, whatever was check
   );
 });
 
-test('one log gives one state, one digest and the same records, in any split between replay and load', () => {
+test('replaying the log and loading a checkpoint give the same state, digest and records', () => {
   fc.assert(
     fc.property(fc.oneof(intents, contention, entanglement), chores, (log, between) => {
       const model = new Model();
@@ -141,7 +143,7 @@ test('one log gives one state, one digest and the same records, in any split bet
   );
 });
 
-test('a command takes effect at most once, whichever commands come again at whatever time', () => {
+test('a command takes effect at most once, however it is retried', () => {
   fc.assert(
     fc.property(intents, fc.array(fc.nat({ max: 59 }), { minLength: 1, maxLength: 40 }), (log, again) => {
       const model = new Model();
@@ -153,7 +155,7 @@ test('a command takes effect at most once, whichever commands come again at what
         const applied = member.apply({ ...entry, term: Math.max(term, entry.term) });
         const identity = identityOf(entry);
         if (identity?.by !== 'session' || applied.repeated || applied.response === null) return;
-        // What was refused before it was looked at has another chance.
+        // These errors are not cached, so a retry may still execute.
         if (refusedUnseen.has(codeOf(applied.response) ?? '')) return;
         const name = `${identity.session}/${identity.sequence}`;
         effects.set(name, (effects.get(name) ?? 0) + 1);
@@ -172,7 +174,7 @@ test('a command takes effect at most once, whichever commands come again at what
   );
 });
 
-test('revisions and fences only grow, and a lock never has more holders than it has room for', () => {
+test('revisions and fences only grow, and a lock never has conflicting holders', () => {
   fc.assert(
     fc.property(fc.oneof(intents, contention), (log) => {
       const model = new Model();
@@ -237,7 +239,7 @@ function compareOutcome(applied: Applied, outcome: ModelOutcome, model: Model): 
   return applied;
 }
 
-/** Codes and outcomes are compared; the words are for people. */
+/** Drops error messages and details, which the model does not produce. */
 function comparable(response: Applied['response']): unknown {
   if (response === null || response.type !== 'error') return response;
   const { type, code, outcome } = response;
@@ -265,7 +267,7 @@ function readHistory(member: Member, from: number, maxBytes: number): RevisionEv
     const page = member.machine.history(next, maxBytes);
     revisions.push(...page.revisions);
     if (page.done) return revisions;
-    assert.ok(page.revisions.length > 0 && page.next > next, 'a page gets on');
+    assert.ok(page.revisions.length > 0 && page.next > next, 'each page makes progress');
     next = page.next;
   }
 }
@@ -344,7 +346,7 @@ function plainApplied(applied: Applied): unknown {
   return plain({ ...applied, events: applied.events === null ? null : plainEvents([applied.events]) });
 }
 
-/** Everything swept and checkpointed: what must be the same on every member. */
+/** Returns the records after a full sweep and checkpoint. They must be the same on every member. */
 function settled(member: Member): unknown {
   member.checkpoint();
   while (!member.machine.sweep(3).done);

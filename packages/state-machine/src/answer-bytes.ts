@@ -5,18 +5,18 @@ import { type KeyNode, versionAt } from './keys/key-version.ts';
 import { type Lock, lockKey } from './locks/lock.ts';
 import type { State } from './state.ts';
 
-/** A range with more entries is not added up: it counts as a full answer. */
+/** Ranges with more entries are not summed. They count as a maximum-size response. */
 const maxEntries = 64;
 
-/** The count in the answer of a range takes as long as reading so many bytes. */
+/** Cost of counting the keys in a range, expressed as bytes read. */
 const countBytes = 1_024;
 
-/** One lease or lock in a list: its name or metadata, and numbers. */
+/** Upper bound on the size of one lease or lock in a list. */
 const maxListedBytes = 1_280;
 
 /**
- * Estimates how large the answer to `operation` is, from the index alone. The estimate is not too low for the present
- * state, and it is `limits.maxRangeBytes` or more for everything that may take long to read, or to apply.
+ * Estimates the size of the response from the index alone. The estimate is an upper bound for the current state.
+ * Operations that may be slow to read or apply count as at least `limits.maxRangeBytes`.
  */
 export function answerBytes(state: State, operation: Operation): number {
   const { type } = operation;
@@ -32,7 +32,7 @@ export function answerBytes(state: State, operation: Operation): number {
   return overheadBytes;
 }
 
-/** Without previous entries the answer is small, but to delete many keys takes long as well. */
+/** A range delete is charged per key even if it returns nothing, because deleting many keys is slow. */
 function deleteBytes(state: State, { range, returnPrevious }: Delete): number {
   if (range.end === null && !returnPrevious) return overheadBytes;
   return rangeBytes(state, { ...allOf(range), keysOnly: !returnPrevious });
@@ -60,7 +60,7 @@ function rangeBytes({ counters, keys }: State, { countOnly, keysOnly, limit, ord
     if (node !== undefined && !countOnly) add(node);
     return bytes;
   }
-  // The keys of an older revision must be looked for, even to count them.
+  // At an old revision, even a count may need a scan.
   if (at < counters.revision) return limits.maxRangeBytes;
   if (countOnly) return countBytes;
   const span = spanOf(range);

@@ -1,55 +1,58 @@
-// The bounds of the state that are not already in the protocol's `limits`. They decide what is applied: changing one is a new command
-// version. (What a client may send is checked by the protocol when it decodes the operation.)
+// Limits and per-client quotas of the replicated state, in addition to the protocol's `limits`. They affect the result
+// of applying an entry, so changing one requires a new command version.
 import { limits } from '@conclave/protocol';
 
-/** What an entry, an event or a result weighs beside its key and values: numbers, lengths, tags; generous. */
+/** Upper bound on the encoded size of an entry, event or result, excluding keys and values. */
 export const overheadBytes = 64;
 
 /**
- * A value that an election publishes. Small, because the end of a session writes the successor's value of each election that it led,
- * and all of them must fit into one entry's events.
+ * Maximum size of an election value. When a session ends, one entry publishes the successor's value for every election
+ * that the session led, so these values must be small.
  */
 export const maxElectionValueBytes = 4_096;
 
-/** Of an answer, beside the keys and values in it. */
+/** Space reserved in a response for everything except keys and values. */
 const resultOverheadBytes = 65_536;
 
-/** Previous entries in one answer; above it the command is refused and nothing is changed. */
+/** Maximum total size of the previous entries in one response. */
 export const maxPreviousBytes: number = limits.maxRangeBytes + resultOverheadBytes;
 
-/** All ranges of one transaction together, when no previous entries take room. A range that finds none left says `more`. */
+/** Budget for the ranges and previous entries of one transaction. A range that exceeds it reports `more`. */
 export const maxTxnAnswerBytes: number = limits.maxResponseBytes - resultOverheadBytes;
 
-/** Values that the compares of one transaction may read, together. Reading a value of 1 MiB takes some milliseconds. */
+/** Maximum value bytes that one transaction's compares may read. Reading 1 MiB takes a few milliseconds. */
 export const maxComparedBytes = 8_388_608;
 
-/** Answers above it are counted against what a session may have remembered; smaller ones are bounded by the window. */
+/** Responses up to this size are always cached. The session window bounds their number. */
 export const smallResponseBytes = 256;
 
-/** Answers remembered whole for one session, together. Beyond it only outcome and revision are. */
+/** Response cache budget per session. Beyond it, only a command's revision is cached. */
 export const maxRememberedBytesPerSession = 1_048_576;
 
-/** The same for all sessions. Clients share it. */
+/** Response cache budget for all sessions, shared fairly among hosts. */
 export const maxRememberedBytes = 268_435_456;
 
-/** An answer remembered whole for an idempotency key: there may be `limits.maxIdempotencyKeys` of them. */
+/** Largest response that is cached in full for an idempotency key. */
 export const maxKeyedResponseBytes = 4_096;
 
-/** Expired idempotency keys that one entry removes. Takes about a millisecond. */
+/** Maximum number of expired idempotency keys that one entry evicts. This takes about a millisecond. */
 export const maxEvictionsPerEntry = 512;
 
 /**
- * What a request for a lock counts towards `limits.maxChangesPerEntry` of its session, whose end is one entry. The end
- * of a hold takes twice as long as that of a key, and an election also publishes one.
+ * Cost of a lock claim against its session's `limits.maxChangesPerEntry`. Ending a hold takes twice as long as deleting
+ * a key, and an election also writes a key.
  */
 export const lockWeight = 2;
 export const electionWeight = 3;
 
-/** Holders that are told when somebody begins to wait; if there are more, none is. */
+/** A lock with more holders than this sends no `contended` notifications. */
 export const maxContendedTold = 64;
 
-/** Requests looked at in search of a deadlock, by the entry that may close one. Beyond it the request waits like any other. */
+/** Maximum number of claims, holders and edges that the deadlock detector examines for one entry. */
 export const maxDeadlockSteps = 10_000;
 
-/** Revisions that an incarnation has for itself: more than the lost part of the old cluster's life can have used. A safe integer has room for 8,000. */
+/**
+ * How far a restore advances the revision. It exceeds what the old cluster can have used after the backup, and a safe
+ * integer has room for about 8,000 restores.
+ */
 export const revisionsPerIncarnation: number = 2 ** 40;

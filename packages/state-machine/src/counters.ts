@@ -1,16 +1,15 @@
 import type { LeaseId, Revision } from '@conclave/protocol';
 
-/** The numbers of the state; one record. */
 export class Counters {
   readonly table = 'counters';
   revision: Revision = 0;
-  /** Everything readable at or after it is kept; what only earlier reads would see is not. 0: all of history. */
+  /** Oldest readable revision, or 0 if nothing has been compacted. */
   compacted: Revision = 0;
   /** The last revision that changed a key. */
   lastChange: Revision = 0;
   clusterTimeMs = 0;
   nextLease: LeaseId = 1;
-  /** Counts restores from a backup: revisions of different incarnations have nothing to do with each other. */
+  /** Increases with each restore from a backup. History does not continue across incarnations. */
   incarnation = 1;
 
   high = 0;

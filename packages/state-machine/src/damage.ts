@@ -4,19 +4,19 @@ export class UnknownCommandError extends Error {
 }
 
 /**
- * Stored records are missing, damaged or contradict each other. The member must stop serving from this state: it sets `state/` aside
- * and fetches it from a peer.
+ * Stored records are missing, corrupt or inconsistent. The member must stop serving from this state, quarantine it, and
+ * fetch a snapshot from a peer.
  */
 export class DamagedStateError extends Error {
   override readonly name = 'DamagedStateError';
 }
 
-/** A promise of this package or of its caller was broken. A defect: going on would spread it. */
-export function invariant(holds: boolean, message: string): asserts holds {
-  if (!holds) broken(message);
+/** Throws on a bug in this package or its caller. Stays enabled in production. */
+export function invariant(condition: boolean, message: string): asserts condition {
+  if (!condition) broken(message);
 }
 
-/** For what is checked once an entry: there the message is put together only when it is needed. */
+/** Replaces `invariant` on hot paths, where the message should be built only on failure. */
 export function broken(message: string): never {
   throw new Error(`state machine: ${message}`);
 }

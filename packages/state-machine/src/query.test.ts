@@ -10,7 +10,7 @@ import { visitsPerStep } from './keys/steps.ts';
 const keys = 2 * visitsPerStep + 100;
 const keyOf = (at: number): string => `k${String(at).padStart(5, '0')}`;
 
-/** A member with so many keys that a range over them takes several steps. */
+/** Returns a member with enough keys that a full range takes several steps. */
 function filled(count = keys): Member {
   const member = new Member();
   for (let at = 0; at < count; at++) member.do(put(keyOf((at * 7) % count), `${at}`));
@@ -25,7 +25,7 @@ const reads: readonly (Query | Txn)[] = [
   range(everything, { limit: 10 }),
 ];
 
-/** What happens between two steps. */
+/** Activity between two steps of a query. */
 const event = fc.record({
   type: fc.constantFrom('put', 'put', 'delete', 'create', 'checkpoint', 'sweep'),
   at: fc.nat({ max: keys - 1 }),
@@ -50,7 +50,7 @@ function answerOf(member: Member, query: Query | Txn, meanwhile: () => void): { 
   }
 }
 
-test('a query in steps answers as of its first step, or of the revision that it names, whatever is written meanwhile', () => {
+test('an incremental query reads one revision despite concurrent writes', () => {
   let most = 0;
   fc.assert(
     fc.property(fc.array(event, { minLength: 1, maxLength: 12 }), (events) => {
@@ -60,7 +60,7 @@ test('a query in steps answers as of its first step, or of the revision that it 
       const next = (): void => happen(member, events[happened++ % events.length]!);
       const expected = reads.map((query) => plain(member.machine.query(query)));
       for (const [at, query] of reads.entries()) {
-        // Now it is an older revision, and each read changes more behind it.
+        // `revision` gets older with each query, because the writes accumulate.
         const { answer, steps } = answerOf(member, { ...query, revision } as Query, next);
         assert.deepEqual(answer, expected[at]);
         most = Math.max(most, steps);
@@ -74,7 +74,7 @@ test('a query in steps answers as of its first step, or of the revision that it 
   assert.equal(most > 3, true, `${most} steps`);
 });
 
-test('a query in steps begins anew when a compaction overtakes it, and one of an older revision is refused', () => {
+test('a compaction restarts an incremental query, or fails it if its revision was compacted', () => {
   const member = filled();
   const { revision } = member.machine;
   const compacting = (): void => {
@@ -90,14 +90,14 @@ test('a query in steps begins anew when a compaction overtakes it, and one of an
     if (compactions++ < 2) compacting();
   });
   assert.deepEqual(answer, plain(member.machine.query(range(everything))));
-  // However often it is overtaken, it ends.
+  // The query finishes even if every step is followed by a compaction.
   assert.deepEqual(
     answerOf(member, range(everything), compacting).answer,
     plain(member.machine.query(range(everything))),
   );
 });
 
-test('a revision of very many changes is read in steps, also when a compaction overtakes it', () => {
+test('a large revision is read incrementally, even during a compaction', () => {
   const member = filled();
   const { revision } = member.do(remove(everything)).events!;
   member.checkpoint();
@@ -130,7 +130,7 @@ test('a range over deleted keys does not visit them', () => {
   }
 });
 
-test('the estimate of an answer is not too low, and what takes long counts as a full answer', () => {
+test('the response size estimate is an upper bound, and slow operations count as maximum size', () => {
   const member = filled();
   const { machine } = member;
   member.do(put('large', 'x'.repeat(100_000)));

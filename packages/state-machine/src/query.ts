@@ -8,13 +8,13 @@ import { listLocks, queryLock, queryLockRequest } from './locks/lock-query.ts';
 import { listMembers } from './members/member-query.ts';
 import type { State } from './state.ts';
 
-/** Answers from the present state. Throws `ProtocolError`. */
+/** Runs a query against the current state. Throws `ProtocolError`. */
 export function runQuery(state: State, query: Query | Txn): Result {
-  // Most queries read one key. They do without the generator.
+  // Most queries read one key, so avoid the generator for ranges.
   return query.type === 'range' ? queryRange(state, query) : complete(runQueryInSteps(state, query));
 }
 
-/** Does the same in steps. Entries may be applied between them until `overtakenSince` says so. */
+/** Incremental `runQuery`. Entries may be applied between steps, subject to `createCompactionCheck`. */
 export function* runQueryInSteps(state: State, query: Query | Txn): Steps<Result> {
   switch (query.type) {
     case 'range':
@@ -42,12 +42,12 @@ export function* runQueryInSteps(state: State, query: Query | Txn): Steps<Result
 
 /** Returns the oldest revision whose versions `query` reads. */
 export function oldestRead({ counters }: State, query: Query | Txn): Revision {
-  // The history of a key reaches back as far as there is any.
+  // A history query may read every retained version.
   if (query.type === 'history') return 0;
   return (query.type === 'range' ? query.revision : null) ?? counters.revision;
 }
 
-/** Returns a function that says whether a compaction since now may have removed versions from `oldest` on. */
+/** Returns a function that reports whether a later compaction may have removed versions from `oldest` on. */
 export function overtakenSince({ counters, retention }: State, oldest: Revision): () => boolean {
   const { compacted } = counters;
   const { longerFrom, prefixes } = retention;

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 
 const folder = join(import.meta.dirname, '..');
 
-test('the example of the README runs and prints what the README says', () => {
+test('the README example prints the documented output', () => {
   const readme = readFileSync(join(folder, 'README.md'), 'utf8');
   const example = /```ts\n([\s\S]*?)```/.exec(readme)?.[1];
   const output = /```text\n([\s\S]*?)```/.exec(readme)?.[1];

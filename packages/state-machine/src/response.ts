@@ -1,6 +1,6 @@
 import { type ErrorBody, fromErrorBody, type ProtocolError, type Result, toErrorBody } from '@conclave/protocol';
 
-/** A `ProtocolError` as plain data, cut to what an answer may hold: it is remembered, stored and compared like a result. */
+/** A `ProtocolError` as plain data, so that it can be returned and cached like a result. */
 export interface Refusal extends ErrorBody {
   readonly type: 'error';
 }
@@ -11,7 +11,6 @@ export function refusal(error: ProtocolError): Refusal {
   return { type: 'error', ...toErrorBody(error) };
 }
 
-/** For callers that throw. */
 export function protocolError(refused: Refusal): ProtocolError {
   return fromErrorBody(refused);
 }

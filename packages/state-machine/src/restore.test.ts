@@ -14,7 +14,7 @@ import {
 } from '../testing/operations.ts';
 import { text } from '../testing/plain.ts';
 
-test('a restored state is a new incarnation: no session, no hold, later fences, no history to resume', () => {
+test('a restore ends all sessions and holds, advances fences, and compacts history', () => {
   const member = new Member();
   member.do(sessionOpen(1));
   member.do(sessionOpen(2));
@@ -46,12 +46,12 @@ test('a restored state is a new incarnation: no session, no hold, later fences, 
     ['kept', 'keyed'],
   );
   assert.equal(member.store.records.size, 3, 'the counters and the two keys');
-  // What was seen before the restore may be what the backup did not have: it is no reason to leave the value out.
+  // The client may have cached a write that the backup lacks, so `modifiedSince` is ignored.
   const known = machine.query(range(everything, { modifiedSince: before + 5 }));
   assert.ok(known.type === 'range' && known.entries.every(({ value }) => value !== null));
   const opened = member.do(sessionOpen(1)).response;
-  // Nor those that the old cluster gave out behind the backup.
-  assert.ok(opened?.type === 'sessionOpen' && opened.session > 2 ** 40, 'ids are not given again');
+  // New IDs must also exceed those that the old cluster issued after the backup.
+  assert.ok(opened?.type === 'sessionOpen' && opened.session > 2 ** 40, 'session IDs are not reused');
   const granted = member.do(acquire(lock('a')), session(opened.session, 1)).response;
   assert.ok(granted?.type === 'lockAcquire' && granted.state === 'held' && granted.fence > before + 2 ** 40);
 });

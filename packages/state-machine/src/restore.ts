@@ -9,8 +9,9 @@ import { unknownClient } from './shares.ts';
 import type { State } from './state.ts';
 
 /**
- * A backup becomes a new cluster: sessions and leases end, with what hangs on them; the revision, and with it every fence, jumps beyond
- * whatever the old cluster gave out after the backup, and whatever another restore of the same backup did, if it was of a lower incarnation; earlier history counts as compacted, so that no watch goes on across the restore.
+ * Turns a restored backup into the state of a new cluster. All sessions and leases end. The revision, and therefore
+ * every new fence, jumps past anything that an earlier incarnation can have issued. Old history becomes compacted, so
+ * that no watch resumes across the restore.
  */
 export function reincarnate(state: State, wallTimeMs: number, incarnation: number): void {
   const { counters } = state;
@@ -19,7 +20,7 @@ export function reincarnate(state: State, wallTimeMs: number, incarnation: numbe
     [...(session?.requests.values() ?? [])].filter(({ isWaiting }) => isWaiting),
   );
   for (const request of waiting) leaveQueue(state, request);
-  // Nobody waits any more: this only ends the locks that nobody holds either.
+  // The queues are empty, so this only removes locks without holders.
   grantWaiting(state, draftOf(state, wallTimeMs), waiting.flatMap(locksOf));
   for (const lease of state.leases.values()) {
     const draft = draftOf(state, wallTimeMs);
@@ -35,18 +36,18 @@ export function reincarnate(state: State, wallTimeMs: number, incarnation: numbe
     state.ledger.drop(past);
   }
   forgetMembers(state);
-  // The rules go with the other settings of the cluster; and the new one may be of a release that does not know them.
+  // Retention rules are reset like the other cluster settings.
   state.ledger.drop(state.retention);
   Object.assign(state.retention, new RetentionRecord());
   state.timeline.prepend(state.longerTimeline);
   counters.revision += revisionsPerIncarnation * (incarnation - counters.incarnation);
-  // A client of the old cluster that names a lease by its id must not meet another's.
+  // A lease ID that a client got from the old cluster must not match a new lease.
   counters.nextLease += revisionsPerIncarnation * (incarnation - counters.incarnation);
   counters.compacted = counters.revision;
   counters.incarnation = incarnation;
 }
 
-/** Their identities stay with the old cluster: the new one's founders are put on record by its first leader. */
+/** The new cluster's first leader records its own founding members. */
 function forgetMembers({ cluster, ledger, members }: State): void {
   for (const record of members.values()) ledger.drop(record);
   members.clear();

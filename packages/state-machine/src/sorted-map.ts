@@ -1,9 +1,9 @@
 import sorted from 'sorted-btree';
 
-// A CommonJS module with a default export: Node wraps it once more than bundlers do.
+// sorted-btree is CommonJS, and Node.js wraps its default export once more than bundlers do.
 const BTree: typeof sorted.default = 'default' in sorted ? sorted.default : sorted;
 
-/** By latin1 strings, in their order. A tree, not a `Map`: a million keys grow it without a pause for rehashing. */
+/** A map sorted by its Latin-1 string keys. */
 export type SortedMap<V> = sorted.default<string, V>;
 
 export function sortedMap<V>(): SortedMap<V> {

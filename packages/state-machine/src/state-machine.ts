@@ -27,19 +27,19 @@ import { reincarnate } from './restore.ts';
 import { isRetentionDue } from './retention/retention.ts';
 import { emptyState, type State } from './state.ts';
 
-/** The last entry that is in the state. */
+/** Position of the last applied entry. */
 export interface AppliedPosition {
   readonly index: number;
   readonly term: number;
 }
 
-/** What the member writes into its state store in one synced batch. */
+/** The changes that the member must write to its state store in one atomic, synced batch. */
 export interface Checkpoint {
   readonly applied: AppliedPosition;
   readonly digest: Digest;
-  /** In this order: a key may be removed and written in one checkpoint. */
+  /** Order matters, because one checkpoint may delete a record and then write it again. */
   readonly changes: readonly Change[];
-  /** To be given back when the batch is durable. */
+  /** Pass this to `checkpointDurable` once the batch is on disk. */
   readonly token: CheckpointToken;
 }
 
@@ -47,10 +47,10 @@ export interface CheckpointToken {
   readonly revision: Revision;
 }
 
-/** What a member needs to know of a session to tell whose connection it is on. */
+/** Identifies the connection that currently owns a session. */
 export interface SessionIdentity {
   readonly session: LeaseId;
-  /** Of its last resumption; 0 before the first. */
+  /** Epoch of the last resumption, initially 0. */
   readonly epoch: number;
 }
 
@@ -58,28 +58,27 @@ export interface LeaseDeadline {
   readonly lease: LeaseId;
   readonly generation: number;
   readonly ttlMs: number;
-  /** Of a checkpoint; null: the whole ttl. */
+  /** Checkpointed time left, or `null` for the full TTL. */
   readonly remainingMs: number | null;
 }
 
-/** What a new leader keeps time for. It begins anew when that takes office, except what was noted of a lease's time. */
+/** The timers that a new leader must start. Each runs in full, unless a lease has a checkpointed `remainingMs`. */
 export interface Deadlines {
   readonly leases: readonly LeaseDeadline[];
   readonly delays: readonly { readonly session: LeaseId; readonly sequence: number; readonly delayMs: number }[];
 }
 
-/** What was begun so often, because compactions overtook it, is then done in one step. */
+/** After this many attempts are interrupted by compactions or snapshots, an incremental read runs in one step. */
 const maxStarts = 4;
 
-/** A state that records were loaded into. */
 export interface LoadedState {
   readonly state: State;
   readonly applied: AppliedPosition;
 }
 
 /**
- * What the log means. The same entries give the same state, the same answers and the same records on every member, whether they were
- * replayed or loaded. Synchronous and pure; whatever it throws but for misuse means that the member must stop.
+ * The replicated state machine. It is synchronous and deterministic: the same entries produce the same state, responses
+ * and records on every member. If `apply` or `query` throws, the member must stop.
  */
 export class StateMachine {
   #state: State;
@@ -107,17 +106,17 @@ export class StateMachine {
     return this.#state.counters.compacted;
   }
 
-  /** Of the last command: a new leader's clock goes on from here. */
+  /** Cluster time of the last command. A new leader's clock continues from here. */
   get clusterTimeMs(): number {
     return this.#state.counters.clusterTimeMs;
   }
 
-  /** Nothing newer than this command version is proposed. */
+  /** Highest command version that may be proposed. */
   get level(): number {
     return this.#state.cluster.level;
   }
 
-  /** `keys`: those of clients. */
+  /** Object counts for metrics. `keys` excludes reserved keys. */
   get counts(): { readonly keys: number; readonly leases: number; readonly sessions: number; readonly holds: number } {
     const { keys, leases, locks } = this.#state;
     let [holds, sessions] = [0, 0];
@@ -130,16 +129,16 @@ export class StateMachine {
     return this.#state.counters.incarnation;
   }
 
-  /** Revisions whose values are kept in memory until a checkpoint that holds them is durable. */
+  /** Number of revisions that are held in memory until their checkpoint is durable. */
   get pinnedRevisions(): number {
     return this.#state.pinned.length;
   }
 
-  /** Goes on from the state of `loaded`, which is further along and must not be used any more: everybody who knows this one keeps it. */
+  /** Takes over the newer state of `loaded`, so that references to this machine stay valid. Discard `loaded`. */
   replaceBy(loaded: StateMachine): void {
     invariant(
       loaded.applied.index > this.#applied.index,
-      `a state at ${loaded.applied.index} after ${this.#applied.index}`,
+      `cannot replace the state at index ${this.#applied.index} with one at ${loaded.applied.index}`,
     );
     loaded.#mustBeSound();
     this.#state = loaded.#state;
@@ -147,7 +146,7 @@ export class StateMachine {
     this.#encoded = [];
   }
 
-  /** The next committed entry: its command, or null when it carries none (no-op, configuration). */
+  /** Applies the next committed entry. `command` is `null` for a no-op or a configuration change. */
   apply(index: number, term: number, command: Uint8Array | null): Applied {
     this.#mustBeSound();
     if (index !== this.#applied.index + 1) broken(`entry ${index} after ${this.#applied.index}`);
@@ -159,7 +158,7 @@ export class StateMachine {
     return applied;
   }
 
-  /** Answers from the present state. A transaction must only read. */
+  /** Runs a query or read-only transaction against the current state. */
   query(query: Query | Txn): Result | Refusal {
     this.#mustBeSound();
     try {
@@ -170,8 +169,8 @@ export class StateMachine {
   }
 
   /**
-   * Answers in steps of about 0.1 ms, for queries that may read much. Entries may be applied between the steps. The
-   * answer is the one that `query` would have given at one moment since the first step.
+   * Runs a large query in steps of about 0.1 ms. Entries may be applied between steps. The result equals what `query`
+   * would have returned at some moment since the first step.
    */
   *queryInSteps(query: Query | Txn): Steps<Result | Refusal> {
     try {
@@ -182,17 +181,14 @@ export class StateMachine {
     }
   }
 
-  /**
-   * Estimates how large an answer will be. Everything that may take long to read counts as `limits.maxRangeBytes` or
-   * more.
-   */
+  /** Estimates the response size. Operations that may be slow count as at least `limits.maxRangeBytes`. */
   answerBytes(operation: Operation): number {
     this.#mustBeSound();
     return answerBytes(this.#state, operation);
   }
 
-  /** Runs the steps that `begin` returns. Begins anew when what they still have to read may be gone. */
-  *#inSteps<Answer>(begin: (state: State) => Steps<Answer>, oldest: (state: State) => Revision): Steps<Answer> {
+  /** Runs an incremental read, and restarts it if the versions it needs may have been removed. */
+  *#inSteps<T>(begin: (state: State) => Steps<T>, oldest: (state: State) => Revision): Steps<T> {
     for (let start = 1; ; start++) {
       this.#mustBeSound();
       const state = this.#state;
@@ -209,16 +205,13 @@ export class StateMachine {
     }
   }
 
-  /** For a watch that is behind. Throws `ProtocolError` COMPACTED below `compacted`. */
+  /** Reads past events for a watch that is catching up. Throws `ProtocolError` COMPACTED below `compacted`. */
   history(from: Revision, maxBytes: number): HistoryPage {
     this.#mustBeSound();
     return historyPage(this.#state, from, maxBytes);
   }
 
-  /**
-   * Does the same in steps of about 0.1 ms: one revision may have ten thousand changes. Entries may be applied between
-   * the steps.
-   */
+  /** Incremental `history`, since one revision may have 10,000 changes. Entries may be applied between steps. */
   *historyInSteps(from: Revision, maxBytes: number): Steps<HistoryPage> {
     // Events read their previous entries later, which any compaction may remove.
     return yield* this.#inSteps(
@@ -227,7 +220,7 @@ export class StateMachine {
     );
   }
 
-  /** Whether the rules of retention have something to say at this cluster time: then `retentionApply` belongs into the log. */
+  /** Returns whether the leader should propose `retentionApply` at this cluster time. */
   isRetentionDue(clusterTimeMs: number): boolean {
     return isRetentionDue(this.#state, clusterTimeMs);
   }
@@ -238,13 +231,13 @@ export class StateMachine {
     return { session: id, epoch: lease.session.epoch };
   }
 
-  /** Null: it is no session. */
+  /** Returns `null` if there is no such session. */
   sessionTtlMs(id: LeaseId): number | null {
     const lease = this.#state.leases.get(id);
     return isSession(lease) ? lease.ttlMs : null;
   }
 
-  /** Whether the request that is meant holds: under this fence, or a later one of the same hold. */
+  /** Returns whether the hold is active, with this fence or with a later one from an upgrade or downgrade. */
   isHeld({ fence, sequence, session }: HoldRef): boolean {
     const lease = this.#state.leases.get(session);
     const request = isSession(lease) ? lease.session.requests.get(sequence) : undefined;
@@ -264,31 +257,30 @@ export class StateMachine {
     };
   }
 
-  /** Who is to be in the cluster, and where. */
   membership(): Membership {
     return membershipOf(this.#state);
   }
 
   /**
-   * Makes a new cluster's state out of a restored backup, before its first entry: all sessions and leases end, the members are
-   * forgotten, revisions and fences jump by 2^40 for each incarnation, earlier history counts as compacted. Not part of any log: to be done once, and then checkpointed.
+   * Turns a restored backup into the state of a new cluster (see `restore.ts`). This bypasses the log, so call it once,
+   * before the first entry, and then take a checkpoint.
    */
   reincarnate(wallTimeMs: number, incarnation: number): void {
     reincarnate(this.#state, wallTimeMs, incarnation);
   }
 
-  /** Removes some of what was compacted; the next checkpoint deletes the records. To be called again until `done`. */
+  /** Removes a batch of compacted history, which the next checkpoint deletes from disk. Repeat until `done`. */
   sweep(maxRecords: number): Sweep {
     return sweep(this.#state, maxRecords);
   }
 
-  /** Encodes what changed since the last digest or checkpoint, and answers with the digest of all. */
+  /** Returns the digest of the whole state. This encodes all pending changes. */
   digest(): Digest {
     this.#flush();
     return this.#state.ledger.digest;
   }
 
-  /** Everything that changed since the last one, as of now. */
+  /** Returns the changes since the previous checkpoint. */
   takeCheckpoint(): Checkpoint {
     this.#flush();
     const changes = this.#encoded;
@@ -301,12 +293,12 @@ export class StateMachine {
     };
   }
 
-  /** The checkpoint's records can be read from `values` now: what was pinned for them is let go. */
+  /** Unpins the checkpoint's values. Its records must now be readable from `values`. */
   checkpointDurable({ revision }: CheckpointToken): void {
     this.#state.pinned.releaseUpTo(revision);
   }
 
-  /** An entry that failed half way leaves a state that nobody may see, save or go on with. */
+  /** An entry that throws may be half applied. Such a state must never be read, saved or changed. */
   #mustBeSound(): void {
     invariant(!this.#failed, 'an entry failed, and the member must stop');
   }
@@ -319,7 +311,7 @@ export class StateMachine {
   }
 }
 
-/** Throws what is no `ProtocolError`. */
+/** Rethrows anything other than a `ProtocolError`. */
 function asRefusal(error: unknown): Refusal {
   if (error instanceof ProtocolError) return refusal(error);
   throw error;

@@ -15,6 +15,7 @@ import { IdempotencyKeys } from './sessions/idempotency-keys.ts';
 import { Shares } from './shares.ts';
 import { type SortedMap, sortedMap } from './sorted-map.ts';
 
+/** The in-memory state that all operations work on. */
 export interface State {
   readonly counters: Counters;
   readonly values: Values;
@@ -22,21 +23,21 @@ export interface State {
   readonly timeline: Timeline;
   readonly sweepCursor: SweepCursor;
   readonly retention: RetentionRecord;
-  /** What was passed by in `timeline` because its key is kept longer. */
+  /** Changes to long-retention keys that the sweep moved out of `timeline`. */
   readonly longerTimeline: Timeline;
   readonly longerCursor: SweepCursor;
   readonly pinned: PinnedHistory;
-  /** In the order of their ids. */
+  /** In ID order. */
   readonly leases: Map<LeaseId, Lease>;
-  /** Sessions by the hash of their secret, latin1. */
+  /** Sessions by secret hash, as a Latin-1 string. */
   readonly secrets: Map<string, SessionLease>;
   readonly locks: SortedMap<Lock>;
-  /** Holds that have ended and whose place is kept, by `requestName`. */
+  /** Ended holds with a running lock delay, by `requestName`. */
   readonly delayed: Map<string, LockRequest>;
   readonly past: PastLocks;
-  readonly keyed: IdempotencyKeys;
+  readonly idempotencyKeys: IdempotencyKeys;
   readonly cluster: ClusterRecord;
-  /** In the order of their ids. */
+  /** In ID order. */
   readonly members: Map<number, MemberRecord>;
   readonly shares: Shares;
   readonly ledger: Ledger;
@@ -58,7 +59,7 @@ export function emptyState(source: ValueSource): State {
     locks: sortedMap(),
     delayed: new Map(),
     past: new PastLocks(),
-    keyed: new IdempotencyKeys(),
+    idempotencyKeys: new IdempotencyKeys(),
     cluster: new ClusterRecord(),
     members: new Map(),
     shares: new Shares(),

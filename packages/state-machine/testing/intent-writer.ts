@@ -9,7 +9,7 @@ interface Sent {
   readonly identity: Extract<CommandHeader['identity'], { by: 'session' }>;
 }
 
-/** Turns intents into entries, one after the other, each against the model behind the last. */
+/** Turns intents into log entries. The caller applies each entry to the model before requesting the next. */
 export class Writer {
   readonly #model: Model;
   readonly #sequences: Map<number, number> = new Map();
@@ -49,7 +49,7 @@ export class Writer {
   #ofSession(of: Intent, session: number, header: Header): Uint8Array {
     const sent = this.#sent.get(session) ?? [];
     this.#sent.set(session, sent);
-    // Some come over a connection that the session has left, and some of those once more over the present one.
+    // Late commands carry the previous epoch. Their retries may carry the current one.
     const present = this.#model.session(session)?.epoch ?? 0;
     const epoch = of.isLate ? Math.max(0, present - 1) : present;
     const again = of.back === 0 ? undefined : sent[sent.length - of.back];
@@ -63,7 +63,7 @@ export class Writer {
     return command(encoded, { ...header, identity });
   }
 
-  /** Mostly it is the holder who releases and proclaims. */
+  /** Usually picks the session that owns the hold in question, so that the operation has an effect. */
   #owner(of: Intent, session: number): number | null {
     const wanted = of.operation(this.#model);
     if (wanted instanceof Uint8Array || of.slot === 3) return null;
@@ -72,7 +72,7 @@ export class Writer {
     }
     if (wanted.type === 'proclaim') return this.#model.holders(wanted.name)[0]?.session ?? null;
     if (wanted.type === 'lockConvert') {
-      // Of those that share, so that two of them want the same.
+      // Skip holds that are already upgrading, to provoke competing upgrades.
       const isMeant = ({ fence, sequence, upgrading }: ModelRequest): boolean =>
         fence > 0 && sequence === wanted.sequence && !upgrading;
       const meant = this.#model.requests.filter(isMeant);
@@ -83,7 +83,7 @@ export class Writer {
     return (holds.find((hold) => hold.session === session) ?? holds[0])?.session ?? null;
   }
 
-  /** What the codec refuses to write stands in the log as garbage. */
+  /** An operation that the codec rejects becomes a malformed entry. */
   #operation(of: Intent): Uint8Array {
     const wanted = of.operation(this.#model);
     if (wanted instanceof Uint8Array) return wanted;

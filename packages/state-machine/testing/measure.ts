@@ -1,4 +1,4 @@
-// What an apply, a checkpoint and a load cost. From the root:
+// Measures apply, checkpoint and load times. Run from the repository root:
 //   node --import tsx --conditions=conclave-source --expose-gc packages/state-machine/testing/measure.ts [keys]
 import { StateLoader, StateMachine, type StateRecord } from '../src/index.ts';
 import { command, Store } from './member.ts';
@@ -40,8 +40,8 @@ function puts(keys: number, count: number): void {
   const perPut = ((total - checkpoints) * 1_000) / count;
   const perRecord = (checkpoints * 1_000) / count;
   console.log(
-    `put 256 B over ${keys} keys, session: ${perPut.toFixed(2)} us apply, ${perRecord.toFixed(2)} us checkpoint a put` +
-      ` (${checkpointEvery} puts: ${longest.toFixed(1)} ms at most); ${perCpu.toFixed(2)} us of processor for both`,
+    `put 256 B over ${keys} keys, session: ${perPut.toFixed(2)} us apply, ${perRecord.toFixed(2)} us checkpoint per put` +
+      ` (longest checkpoint of ${checkpointEvery} puts: ${longest.toFixed(1)} ms); ${perCpu.toFixed(2)} us CPU in total`,
   );
 }
 

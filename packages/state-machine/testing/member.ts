@@ -1,4 +1,4 @@
-// What a member is to the state machine: a log in front of it, a store of records behind it.
+// A minimal member for tests. It feeds entries to a state machine and stores its checkpoints in memory.
 import { type CommandHeader, commandVersion, encodeCommand, encodeOperation, type Operation } from '@conclave/protocol';
 import type { Applied } from '../src/apply/apply.ts';
 import type { Change } from '../src/checkpoint/ledger.ts';
@@ -7,7 +7,6 @@ import type { ValueSource } from '../src/keys/values.ts';
 import { type Checkpoint, StateMachine } from '../src/state-machine.ts';
 import { hex } from './plain.ts';
 
-/** The state store: records in the order of their keys. */
 export class Store implements ValueSource {
   readonly records: Map<string, StateRecord> = new Map();
   reads = 0;
@@ -72,7 +71,7 @@ export class Member {
     return this.apply({ term: this.term, command: command(operation, header) });
   }
 
-  /** Taken, and on its way to the disk. */
+  /** Takes a checkpoint that becomes durable only with `finishCheckpoint`. */
   beginCheckpoint(): void {
     this.finishCheckpoint();
     this.#inFlight = this.machine.takeCheckpoint();
@@ -93,7 +92,7 @@ export class Member {
     return this.saved!;
   }
 
-  /** What a crash leaves: the records of the last durable checkpoint. Answers the index from which the log is replayed. */
+  /** Simulates a crash by loading the last durable checkpoint. Returns that checkpoint's log index. */
   restart(batch = 7): number {
     const { saved } = this;
     this.#inFlight = null;

@@ -1,4 +1,4 @@
-// What the operations on locks do to the model: after each, whoever can be granted is searched for among all that wait.
+// Lock operations of the model. After each change, it scans all waiters for one that can be granted.
 import {
   electionKey,
   type HoldEnd,
@@ -43,7 +43,7 @@ export function runOnLocks(model: Model, operation: LockOperation): Result | nul
     case 'lockBreak': {
       const holds = holdsOf(model, operation.name, operation.fence, operation.holder);
       const kept = operation.now ? keptPlaces(model, operation.name, operation.fence, operation.holder) : [];
-      // Nobody is granted on the way what this takes from him: one that waits to have the lock alone would be, when the others are gone.
+      // Revoke an upgrading hold first. Otherwise, ending the other holds would grant its upgrade.
       const inTurn = holds.toSorted((a, b) => Number(b.upgrading) - Number(a.upgrading));
       const delays = inTurn.map((hold) => breakHold(model, hold, operation.now));
       for (const place of kept) {
@@ -170,7 +170,7 @@ function acquire(model: Model, operation: LockAcquire): LockState {
   return model.standing(request);
 }
 
-/** Of a semaphore that somebody holds or awaits. */
+/** Returns the permit limit of a semaphore that is in use, or `null`. */
 function limitOf(model: Model, name: LockName): number | null {
   for (const request of model.requests) {
     const claim = claimOf(request, name);
@@ -191,7 +191,7 @@ function upgraderOf(model: Model, name: LockName): ModelRequest | null {
   return model.occupants(name).find(({ upgrading }) => upgrading) ?? null;
 }
 
-/** Tried out, and taken back if nothing comes of it. */
+/** Applies the conversion tentatively and rolls it back if it deadlocks. */
 function convert(
   model: Model,
   hold: ModelRequest,
@@ -247,7 +247,7 @@ function isNext(model: Model, request: ModelRequest): boolean {
   return request.claims.every((claim) => model.queue(claim.name)[0] === request && fits(model, claim));
 }
 
-/** Those who are granted are told when all of them are. */
+/** Notifies only after all grants, so that `contended` reflects the final queues. */
 function grantWaiting(model: Model): void {
   const granted: ModelRequest[] = [];
   for (;;) {
@@ -281,10 +281,15 @@ function grant(model: Model, request: ModelRequest): void {
   if (request.value !== null) model.write(electionKey(name.name), request.value, request.session, true);
 }
 
-/** Played to its end: every hold ends that nobody keeps, every delay is over, and whoever comes next has what it wants. */
+/**
+ * Finds deadlocks without a graph, as an independent check of the detector. It ignores semaphores, then repeatedly
+ * releases every hold that no waiter keeps and grants the next request. Any request left over is deadlocked.
+ */
 function somebodyWaitsForEver(model: Model): boolean {
   const { requests } = model;
-  for (let present = requests; ; present = model.requests) {
+  model.requests = requests.map((one) => ({ ...one, claims: one.claims.filter(({ mode }) => mode !== 'permits') }));
+  for (;;) {
+    const present = model.requests;
     model.requests = present.filter(
       (one) => one.delayMs === 0 && (isWaiting(one) || keepersOf(model, [one]).length > 0),
     );
@@ -298,7 +303,7 @@ function somebodyWaitsForEver(model: Model): boolean {
   }
 }
 
-/** Somebody else may keep what was upgraded. */
+/** A granted request is released immediately. An upgraded hold stays, because another waiter may keep it. */
 function afterGrant(request: ModelRequest): ModelRequest[] {
   const alone = request.claims.map(({ name }) => ({ mode: 'exclusive' as const, name }));
   return request.upgrading ? [{ ...request, upgrading: false, claims: alone }] : [];
@@ -308,7 +313,7 @@ function isWaiting({ fence, upgrading }: ModelRequest): boolean {
   return fence === 0 || upgrading;
 }
 
-/** Who waits while one of these holds is kept. */
+/** Returns the waiting requests that keep one of these holds. */
 function keepersOf(model: Model, holds: readonly ModelRequest[]): ModelRequest[] {
   return model.requests.filter(({ fence, heldLocks, sequence, session, upgrading }) =>
     holds.some((hold) => {

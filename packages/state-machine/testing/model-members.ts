@@ -1,4 +1,4 @@
-// What the operations on the cluster's members do to the model.
+// Membership operations of the model.
 import { type Mutation, ProtocolError, type Result } from '@conclave/protocol';
 import type { Model, ModelMember } from './model.ts';
 

@@ -1,4 +1,4 @@
-// What each operation does to the model.
+// Operation dispatch of the model, with the key and lease operations.
 import { type Compare, type Operation, ProtocolError, type Result, type Txn } from '@conclave/protocol';
 import type { Model } from './model.ts';
 import { endRequests, holdsOf, mine, runOnLocks } from './model-locks.ts';
@@ -91,7 +91,7 @@ export function runInModel(model: Model, operation: Operation): Result | null {
       return runOnMembers(model, operation);
     case 'retentionSet':
     case 'retentionApply':
-      throw new Error(`${operation.type}: retention.test.ts looks at it alone`);
+      throw new Error(`${operation.type} is not modeled; see retention.test.ts`);
     case 'history':
     case 'members':
     case 'range':

@@ -1,4 +1,4 @@
-// The keys of the naive second implementation: the whole store is copied at each revision. Obviously right, and slow.
+// The model's key store: a sorted array that is copied on every write.
 import type { Compare, DeleteCause, KeyRange, KeyValue, Range, RangeResult } from '@conclave/protocol';
 import { hex } from './plain.ts';
 
@@ -31,7 +31,7 @@ export function withEntry(entries: Entries, entry: KeyValue): Entries {
   return [...without(entries, entry.key), entry].toSorted((a, b) => (hex(a.key) < hex(b.key) ? -1 : 1));
 }
 
-/** Small entries only: the bound of bytes has tests of its own. */
+/** Ignores the response size limit, which has its own tests. */
 export function readModel(entries: Entries, query: Range, revision: number): RangeResult {
   const found = entries.filter(({ key }) => inRange(query.range, key));
   const ordered = query.order === 'ascending' ? found : found.toReversed();

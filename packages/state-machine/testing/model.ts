@@ -1,5 +1,5 @@
-// A second implementation of the whole state machine, to compare with: arrays, copies and loops, nothing kept that can be found out, no
-// limit but those that a short log can reach. It shares the vocabulary with the first and not a line of its logic.
+// A naive second implementation of the state machine, used as a test oracle. It shares no logic with the real one, has
+// no indexes, and enforces only the limits that a short log can reach.
 import {
   type ActiveLockState,
   type CommandHeader,
@@ -28,7 +28,7 @@ export interface ModelSession {
   readonly answers: Map<number, ModelAnswer>;
 }
 
-/** The result or error that was given; of an acquire, what it has come to when it neither waits nor holds any more. */
+/** A cached response. For an acquire, `ended` is its final state, or `null` while it waits or holds. */
 export type ModelAnswer = Result | ModelError | { type: 'acquire'; ended: LockState | null };
 
 export interface ModelError {
@@ -53,12 +53,12 @@ export interface ModelRequest {
   readonly value: Uint8Array | null;
   readonly lockDelayMs: number;
   heldLocks: readonly number[];
-  /** It shares its only lock, and wants it alone. */
+  /** Whether this shared hold is waiting to become exclusive. */
   upgrading: boolean;
-  /** 0 while it waits. */
+  /** 0 until the request is granted. */
   fence: number;
   sinceWallMs: number;
-  /** Above 0: it has ended, and keeps its place. */
+  /** Length of the running lock delay, or 0. */
   delayMs: number;
 }
 
@@ -98,7 +98,7 @@ export class Model {
   entries: Entries = [];
   leases: ModelLease[] = [];
   requests: ModelRequest[] = [];
-  /** The lock used last stands last. */
+  /** Least recently used first. */
   past: ModelPast[] = [];
   keyed: { key: string; expiresAtMs: number; asked: string; answer: ModelAnswer }[] = [];
   members: readonly ModelMember[] = [];
@@ -108,21 +108,21 @@ export class Model {
   membersChangedAt = 0;
   readonly revisions: ModelRevision[] = [];
 
-  // Of the entry that is being applied.
+  // State of the entry being applied.
   index = 0;
   term = 0;
   header: CommandHeader | null = null;
   events: ModelEvent[] = [];
   notifications: object[] = [];
   granted = false;
-  /** Of an open that finds its session. */
+  /** Set by a duplicate `sessionOpen`. */
   isRepeat = false;
 
   get revision(): number {
     return this.revisions.at(-1)?.revision ?? 0;
   }
 
-  /** As of what the entry has done. */
+  /** The revision, including the current entry's effects so far. */
   get reached(): number {
     return this.granted || this.events.length > 0 ? this.revision + 1 : this.revision;
   }
@@ -154,7 +154,7 @@ export class Model {
     return this.leases.find((lease) => lease.id === id)?.session ?? null;
   }
 
-  /** Those whose place is only kept are left out. */
+  /** Like `occupants`, without delayed holds. */
   holders(name: LockName): ModelRequest[] {
     return this.occupants(name).filter(({ delayMs }) => delayMs === 0);
   }
@@ -171,7 +171,7 @@ export class Model {
       .toSorted((a, b) => b.priority - a.priority || a.order - b.order);
   }
 
-  /** One that waits or holds. */
+  /** Returns a waiting or granted request. */
   request(session: number, sequence: number): ModelRequest | null {
     const found = this.requests.find((one) => one.session === session && one.sequence === sequence);
     return found === undefined || found.delayMs > 0 ? null : found;
@@ -282,7 +282,6 @@ export class Model {
     }
   }
 
-  /** What an idempotency key stands for. */
   #asked(operation: Uint8Array): string {
     return JSON.stringify([this.header!.author, hex(operation)]);
   }

@@ -1,4 +1,4 @@
-// Short forms, so that a test shows what it is about.
+// Operation builders with defaults, for tests.
 import type {
   Compact,
   Delete,
@@ -54,12 +54,12 @@ export function txn(then: Txn['then'], more: Partial<Txn> = {}): Txn {
   return { type: 'txn', compares: [], then, else: [], ...more };
 }
 
-/** `secret`: two sessions have two. */
+/** Each session needs a different `secret`. */
 export function sessionOpen(secret = 1, ttlMs = 10_000): SessionOpen {
   return { type: 'sessionOpen', ttlMs, secretHash: new Uint8Array(32).fill(secret), metadata: { name: 'test' } };
 }
 
-/** `secret`: as in `sessionOpen`. */
+/** `secret` must match the one passed to `sessionOpen`. */
 export function sessionAttach(...sessions: { session: number; epoch: number; secret?: number }[]): SessionAttach {
   return {
     type: 'sessionAttach',
@@ -81,7 +81,7 @@ export function semaphore(name: string): LockName {
   return { kind: 'semaphore', name: bytes(name) };
 }
 
-/** Exclusive; of an election as a candidate. */
+/** Requests an exclusive lock, or campaigns in an election. */
 export function acquire(name: LockName, more: Partial<LockAcquire> = {}): LockAcquire {
   const value = name.kind === 'election' ? bytes('candidate') : null;
   return acquireAll([{ mode: 'exclusive', name }], { value, ...more });

@@ -1,4 +1,4 @@
-// Results and events as values that compare: bytes as hex, entries without getters.
+// Converts results and events to plain data for `deepEqual`.
 import type { KeyEvent, RevisionEvents } from '@conclave/protocol';
 
 export function hex(of: Uint8Array): string {
@@ -29,7 +29,7 @@ export function plainEvents(revisions: readonly RevisionEvents[]): unknown {
   return revisions.map((revision) => plain({ ...revision, events: revision.events.map(plainEvent) }));
 }
 
-/** With the previous entry, which an event reads when it is asked. */
+/** Includes the lazy `previous` entry. */
 export function plainEvent(event: KeyEvent): unknown {
   const { previous } = event;
   if (event.type === 'put') return { type: 'put', entry: event.entry, previous };

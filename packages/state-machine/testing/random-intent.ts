@@ -1,5 +1,5 @@
-// What a random log is made of: an intent says "release whatever is held", and is resolved against the model's present state, so that a short log
-// reaches the corners.
+// Random logs are built from intents such as "release a lock that is held". Each intent is resolved against the model's
+// current state, so even a short log reaches edge cases.
 import type { LockName, Operation } from '@conclave/protocol';
 import * as fc from 'fast-check';
 import type { Model, ModelRequest } from './model.ts';
@@ -10,15 +10,15 @@ export type Resolve<T> = (model: Model) => T;
 export interface Intent {
   readonly operation: Resolve<Operation | Uint8Array>;
   readonly identity: 'none' | 'key' | 'session';
-  /** Which of the living sessions. */
+  /** Selects one of the live sessions. */
   readonly slot: number;
-  /** 0: the next sequence. Otherwise so many back. Beyond what there is: some unused one. */
+  /** If positive, retries the session's nth most recent command instead, provided there is one. */
   readonly back: number;
   readonly acknowledge: boolean;
   readonly key: number;
   readonly passesMs: number;
   readonly newTerm: boolean;
-  /** With the epoch of an earlier connection, if there was one. */
+  /** Whether to send the command with the session's previous epoch. */
   readonly isLate: boolean;
   readonly author: string | null;
 }
@@ -30,7 +30,7 @@ export const value: fc.Arbitrary<string> = fc.constantFrom('', '1', '22', 'longe
 export const slot: fc.Arbitrary<number> = fc.nat({ max: 5 });
 export const rarely: fc.Arbitrary<boolean> = fc.nat({ max: 4 }).map((at) => at === 4);
 
-/** Without sessions little can happen. */
+/** Opens a new session. */
 export const opening: Intent = {
   operation: (model) => sessionOpen(100 + model.nextLease, 9_000),
   identity: 'none',
@@ -44,14 +44,14 @@ export const opening: Intent = {
   author: null,
 };
 
-/** A present lease, none, or one that there may not be. */
+/** Picks no lease (`at` 0), a possibly unknown ID (`at` 5), or an existing lease. */
 export function leaseIn(model: Model, at: number): number | null {
   const { leases } = model;
   if (at === 0) return null;
   return leases.length === 0 || at === 5 ? at : leases[at % leases.length]!.id;
 }
 
-/** Of a present holder, or one that fits nothing. */
+/** Picks a current hold. Returns an arbitrary one if `miss` is set or the lock is free. */
 export function holdOf(
   model: Model,
   of: LockName,

@@ -1,4 +1,4 @@
-// Random intents of sessions that want the same locks.
+// Generators for lock workloads.
 import type { LockClaim, Operation } from '@conclave/protocol';
 import * as fc from 'fast-check';
 import type { Model } from './model.ts';
@@ -6,7 +6,7 @@ import { acquireAll, election, lock, proclaim, release, semaphore, withPriority 
 import { bytes } from './plain.ts';
 import { holdOf, type Intent, leaseIn, name, opening, type Resolve, rarely, slot, value } from './random-intent.ts';
 
-/** Nothing keeps a semaphore from being asked for under two limits. */
+/** Deliberately requests one semaphore with two different limits. */
 const claimTable: readonly (readonly LockClaim[])[] = [
   [{ mode: 'exclusive', name: lock('x') }],
   [{ mode: 'exclusive', name: lock('y') }],
@@ -29,10 +29,9 @@ const claimTable: readonly (readonly LockClaim[])[] = [
   ],
 ];
 
-/** Most have none. */
 const priority = fc.constantFrom(0, 0, 0, 0, 1, 2, 255);
 
-/** The holds that one of the holders keeps while it waits. */
+/** Picks a `heldLocks` list: either empty or all holds of one session. */
 function keptIn(model: Model, at: number, wait: boolean): readonly number[] {
   const holds = model.requests.filter(({ delayMs, fence }) => fence > 0 && delayMs === 0);
   const hold = holds[at % Math.max(1, holds.length)];
@@ -115,7 +114,7 @@ export const onLocks: readonly { weight: number; arbitrary: fc.Arbitrary<Resolve
     }),
   },
 ];
-/** Sessions that live, and want the same few locks. */
+/** Six sessions that compete for a few locks. */
 export const contention: fc.Arbitrary<Intent[]> = fc
   .array(
     fc.record({
@@ -142,11 +141,18 @@ export const contention: fc.Arbitrary<Intent[]> = fc
   .map((rest) => Array.from({ length: 6 }, () => opening).concat(rest));
 
 const tangleTable: readonly (readonly LockClaim[])[] = [
-  ...[1, 1, 1, 2, 3].map((count) => [{ mode: 'permits' as const, name: semaphore('s'), limit: 4, count }]),
-  ...[1, 1, 2].map((count) => [{ mode: 'permits' as const, name: semaphore('t'), limit: 2, count }]),
-  [{ mode: 'exclusive', name: lock('x') }],
-  [{ mode: 'shared', name: lock('x') }],
-  [{ mode: 'shared', name: lock('y') }],
+  ...['x', 'y', 'z'].flatMap((one) =>
+    (['shared', 'shared', 'shared', 'exclusive'] as const).map((mode) => [{ mode, name: lock(one) }]),
+  ),
+  ...[1, 3].map((count) => [{ mode: 'permits' as const, name: semaphore('s'), limit: 4, count }]),
+  [
+    { mode: 'shared', name: lock('x') },
+    { mode: 'exclusive', name: lock('y') },
+  ],
+  [
+    { mode: 'shared', name: lock('x') },
+    { mode: 'shared', name: lock('z') },
+  ],
   [
     { mode: 'shared', name: lock('y') },
     { mode: 'permits', name: semaphore('t'), limit: 2, count: 1 },
@@ -157,7 +163,7 @@ const tangleTable: readonly (readonly LockClaim[])[] = [
   ],
 ];
 
-/** All that the session has, or all but one. */
+/** Returns the session's holds, except the one at index `skipped`. */
 function keptBy(model: Model, session: number, sparing: number): readonly number[] {
   const holds = model.requests.filter(
     (request) => request.session === session && request.fence > 0 && request.delayMs === 0,
@@ -165,7 +171,7 @@ function keptBy(model: Model, session: number, sparing: number): readonly number
   return holds.filter((_, at) => at !== sparing).map(({ sequence }) => sequence);
 }
 
-/** Sessions that hold and keep, and want more: they come to wait for each other sooner or later, mostly over permits. */
+/** Five sessions that request more locks while keeping their holds, which often deadlocks. */
 export const entanglement: fc.Arbitrary<Intent[]> = fc
   .array(
     fc

@@ -1,4 +1,4 @@
-// Random logs of everything. Some entries are garbage, some come twice, some carry numbers that fit nothing.
+// Generates random logs with all modeled operations, including malformed entries, duplicates and unknown IDs.
 import {
   type Compare,
   electionKey,
@@ -26,7 +26,7 @@ const keyRange = fc.oneof(
   fc.constant({ key: bytes('\u0000'), end: bytes('\u0001') }),
   fc.constant({ key: electionKey(bytes('x')), end: null }),
 );
-/** What a client may name in a delete. */
+/** Ranges without reserved keys. */
 const deletable = fc.oneof(
   key.map((k) => one(k)),
   fc.constant(everything),
@@ -73,7 +73,7 @@ const compare: fc.Arbitrary<Resolve<Compare>> = fc
     return { target: of.target as 'mod', key: bytes(of.key), relation, operand: of.operand };
   });
 
-/** Few, so that some are taken. */
+/** A small pool, so that addresses collide. */
 const url = fc.nat({ max: 7 }).map((at) => `ws://h:${at + 1}`);
 const someMember = fc.nat({ max: 9 });
 const joiningRole = fc.constantFrom('voter' as const, 'voter' as const, 'learner' as const);
@@ -151,7 +151,7 @@ const operation: fc.Arbitrary<Resolve<Operation | Uint8Array>> = fc.oneof(
   { weight: 1, arbitrary: fc.constant((): Operation => ({ type: 'leaseGrant', ttlMs: 5_000 })) },
   {
     weight: 2,
-    // Some secrets come again.
+    // A small pool of secrets produces duplicate opens.
     arbitrary: fc.tuple(fc.nat({ max: 9 }), fc.constantFrom(7_000, 8_000)).map(
       ([secret, ttlMs]) =>
         (): Operation =>
@@ -232,7 +232,7 @@ const intent: fc.Arbitrary<Intent> = fc.record({
   author: fc.option(fc.constantFrom('ann', 'bob')),
 });
 
-/** A log that begins with some sessions, without which little can happen. */
+/** A random log that starts by opening up to three sessions. */
 export const intents: fc.Arbitrary<Intent[]> = fc
   .tuple(fc.nat({ max: 3 }), fc.array(intent, { minLength: 5, maxLength: 80, size: 'large' }))
   .map(([sessions, rest]) => Array.from({ length: sessions }, () => opening).concat(rest));

@@ -1,4 +1,4 @@
-// The time that the most expensive entries take in apply. From the root:
+// Measures how long the most expensive entries take to apply. Run from the repository root:
 //   node --import tsx --conditions=conclave-source packages/state-machine/testing/worst-entries.ts [part of a name]
 import { readFileSync } from 'node:fs';
 import type { LockClaim, Operation, TxnOperation } from '@conclave/protocol';
@@ -24,7 +24,7 @@ import { bytes } from './plain.ts';
 
 const only = process.argv[2] ?? '';
 
-/** Sends commands of sessions that never run out of their windows. */
+/** Opens sessions and sends their commands, acknowledging responses to stay within the session window. */
 class Sessions {
   readonly member = new Member();
   #opened = 0;
@@ -36,7 +36,7 @@ class Sessions {
       this.#opened += 1;
       const secretHash = new Uint8Array(32);
       new DataView(secretHash.buffer).setUint32(0, this.#opened);
-      // One host each: what is measured here is time, not shares.
+      // One host per session keeps quotas out of the measurement.
       this.#host += 1;
       this.member.do({ ...sessionOpen(), secretHash }, { client: { host: `h${this.#host}`, port: 1 } });
     }
@@ -52,7 +52,7 @@ class Sessions {
   }
 }
 
-/** Processor time of the main thread, which other processes do not lengthen. Linux only. */
+/** Returns the main thread's CPU time, which does not depend on system load. Linux only. */
 function mainThreadMs(): number {
   const [ns] = readFileSync(`/proc/self/task/${process.pid}/schedstat`, 'utf8').split(' ');
   return Number(ns) / 1e6;
@@ -62,7 +62,7 @@ function timed(name: string, prepare: () => () => ReturnType<Member['do']> | und
   if (!name.includes(only)) return;
   let applied: ReturnType<Member['do']> | undefined;
   let took = Number.POSITIVE_INFINITY;
-  // The best of three, because the code of the first is not compiled yet.
+  // Best of three, because the first run includes JIT warm-up.
   for (let run = 0; run < 3; run++) {
     const act = prepare();
     const began = mainThreadMs();
@@ -74,7 +74,7 @@ function timed(name: string, prepare: () => () => ReturnType<Member['do']> | und
   console.log(`${took.toFixed(1).padStart(8)} ms  ${name} (${granted} granted${code})`);
 }
 
-/** Every session has a host of its own, and so few requests that no host uses up its share. */
+/** Few enough requests that no host uses up its share. */
 const perSession = 20;
 const longest = 9_500;
 
@@ -88,7 +88,7 @@ for (const count of [1_000, longest]) {
   });
 }
 
-timed('acquire behind 9,998 others', () => {
+timed('acquire behind 9,500 waiters', () => {
   const all = new Sessions();
   const first = all.open(2 + longest / perSession);
   all.do(first, acquire(lock('a')));
@@ -96,7 +96,7 @@ timed('acquire behind 9,998 others', () => {
   return () => all.do(first + 1, acquire(lock('a')));
 });
 
-timed('break 10,000 shared holds', () => {
+timed('revoke 9,500 shared holds', () => {
   const all = new Sessions();
   const first = all.open(2 + longest / perSession);
   all.do(first, acquire(lock('a')));
@@ -107,7 +107,6 @@ timed('break 10,000 shared holds', () => {
 
 for (const [locks, waiters] of [
   [4_990, 0],
-
   [4_990, 8],
   [5, 8_000],
 ] as const) {
@@ -131,7 +130,7 @@ timed('end of a session with 2,200 waits for one lock', () => {
   return () => all.do(first + 1, { type: 'sessionClose', session: first + 1 });
 });
 
-timed('end of a session with 75 waits for 64 locks each, behind each 300 waiters', () => {
+timed('end of a session with 75 waits for 64 locks each, ahead of 300 waiters', () => {
   const all = new Sessions();
   const names = Array.from({ length: 64 }, (_, at): LockClaim => ({ mode: 'exclusive', name: lock(`${at}`) }));
   const shared = names.map(({ name }): LockClaim => ({ mode: 'shared', name }));
@@ -142,7 +141,7 @@ timed('end of a session with 75 waits for 64 locks each, behind each 300 waiters
   return () => all.do(first + 1, { type: 'sessionClose', session: first + 1 });
 });
 
-timed('release of a semaphore with 9,999 waiters', () => {
+timed('release of a semaphore with 9,500 waiters', () => {
   const all = new Sessions();
   const first = all.open(2 + longest / perSession);
   const limit = limits.maxPermits;
@@ -152,7 +151,7 @@ timed('release of a semaphore with 9,999 waiters', () => {
   return () => all.do(first, { type: 'lockRelease', sequence: 1, fence: 1, successor: null });
 });
 
-timed('1,024 compares with a lock that 10,000 share', () => {
+timed('1,024 compares on a lock with 9,500 holders', () => {
   const all = new Sessions();
   const first = all.open(2 + longest / perSession);
   for (let at = 0; at < longest; at++) all.do(first + Math.floor(at / perSession), share(lock('a')));
@@ -169,7 +168,7 @@ timed('deadlock search', () => {
   all.do(first + 1, acquire(lock('kept')));
   all.do(first, acquire(lock('a')));
   for (let at = 0; at < longest; at++) all.do(first + 1 + Math.floor(at / perSession), acquire(lock('a')));
-  return () => all.do(first + 5, acquire(lock('a'), { heldLocks: [1] }));
+  return () => all.do(first + 1, acquire(lock('a'), { heldLocks: [1] }));
 });
 
 timed('end of a lease with 10,000 keys', () => {

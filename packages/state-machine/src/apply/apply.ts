@@ -1,3 +1,4 @@
+// Applies one log entry: decode, deduplicate, execute, advance the revision, cache the response.
 import {
   type Command,
   type CommandHeader,
@@ -18,25 +19,25 @@ import { commit } from './commit.ts';
 import { type DeadlineChange, Draft, type Notification } from './draft.ts';
 import { mutate } from './mutation.ts';
 
-/** What applying one entry means for those who wait. */
+/** The effects of one log entry. */
 export interface Applied {
-  /** Null: nobody waits for an answer (an entry without a command, or the leader's own). */
+  /** `null` for entries without a command and for the leader's internal commands. */
   readonly response: Response | null;
-  /** The answer comes from memory: the command had been applied before, and had no effect now. */
+  /** Whether the command was a duplicate, which has no effect. */
   readonly repeated: boolean;
-  /** Of the store, behind the entry. */
+  /** Store revision after the entry. */
   readonly revision: Revision;
-  /** Null: no key changed. */
+  /** `null` if no key changed. */
   readonly events: RevisionEvents | null;
   readonly notifications: readonly Notification[];
   readonly deadlines: readonly DeadlineChange[];
-  /** The table of the cluster's members, or a setting of the cluster, is another. */
+  /** Whether the member table or a cluster setting changed. */
   readonly membersChanged: boolean;
 }
 
 const none: readonly never[] = [];
 
-/** An entry that only moves `applied` on. */
+/** Applies an entry without a command: a Raft no-op or a configuration change. */
 export function nothingApplied(state: State): Applied {
   return answered(state, null, false);
 }
@@ -44,7 +45,7 @@ export function nothingApplied(state: State): Applied {
 export function applyCommand(state: State, index: number, term: number, data: Uint8Array): Applied {
   const { header, operation } = readCommand(index, data);
   const { counters } = state;
-  // A leader's clock may lag behind its predecessor's: cluster time never goes back.
+  // A new leader's clock may lag behind its predecessor's, but cluster time must not go backward.
   counters.clusterTimeMs = Math.max(counters.clusterTimeMs, header.clusterTimeMs);
   evictExpired(state);
   const { identity } = header;

@@ -5,7 +5,7 @@ import { isKeptLonger } from '../retention/retention.ts';
 import type { State } from '../state.ts';
 import type { Draft } from './draft.ts';
 
-/** Advances the revision by one if a key changed or a lock was granted, and pins what the next checkpoint has to write. */
+/** Advances the revision if a key changed or a lock was granted, and pins the changes until they are checkpointed. */
 export function commit(state: State, draft: Draft): RevisionEvents | null {
   const { counters } = state;
   if (!draft.advances) return null;
@@ -29,7 +29,7 @@ export function commit(state: State, draft: Draft): RevisionEvents | null {
   return pinnedEvents(state.values, pinned, counters.compacted);
 }
 
-/** Of keys that are kept longer there may be so many. */
+/** Counts changes to long-retention keys toward the `longerChanges` limit. */
 function count({ ledger, retention }: State, changes: readonly PinnedChange[]): void {
   if (retention.prefixes.length === 0) return;
   const counted = changes.filter(({ node }) => isKeptLonger(retention, node.key)).length;

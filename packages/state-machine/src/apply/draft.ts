@@ -2,9 +2,9 @@ import type { ClientAddress, Fence, LeaseId, Revision, SessionEndCause } from '@
 import type { PinnedChange } from '../checkpoint/pinned-history.ts';
 import type { SessionLease } from '../leases/lease.ts';
 
-/** What a member must push to a client that waits for it, beyond the answer to the command itself. */
+/** An update that the member pushes to a session's client, in addition to the command's response. */
 export type Notification =
-  /** The request waited and holds now. */
+  /** A waiting request was granted. */
   | {
       readonly type: 'granted';
       readonly session: LeaseId;
@@ -12,11 +12,11 @@ export type Notification =
       readonly fence: Fence;
       readonly contended: boolean;
     }
-  /** The first request has begun to wait for what this one holds. */
+  /** Another request is now waiting for a lock that this request holds. */
   | { readonly type: 'contended'; readonly session: LeaseId; readonly sequence: number }
-  /** The hold ended, other than with its session, and by the session itself: released, or taken back. */
+  /** The session released or canceled its own hold. */
   | { readonly type: 'released'; readonly session: LeaseId; readonly sequence: number; readonly fence: Fence }
-  /** Somebody broke the hold, and nobody is granted for `delayMs`. */
+  /** The hold was revoked. The lock stays occupied for `delayMs`. */
   | {
       readonly type: 'broken';
       readonly session: LeaseId;
@@ -26,21 +26,21 @@ export type Notification =
       readonly author: string | null;
       readonly reason: string | null;
     }
-  /** The request waits no more. */
+  /** A waiting request left the queue. */
   | { readonly type: 'cancelled'; readonly session: LeaseId; readonly sequence: number }
-  /** It is used over the connection that resumed it with this epoch, and over none that has an older one. */
+  /** The session was resumed with this epoch. Connections with an older epoch can no longer use it. */
   | { readonly type: 'sessionMoved'; readonly session: LeaseId; readonly epoch: number }
   | { readonly type: 'sessionEnded'; readonly session: LeaseId; readonly cause: SessionEnd };
 
 export type SessionEnd = Exclude<SessionEndCause, 'fenced'>;
 
-/** For the leader's deadlines. */
+/** A change to the timers that the leader runs for leases and lock delays. */
 export type DeadlineChange =
   | { readonly type: 'leaseGranted'; readonly lease: LeaseId; readonly generation: number; readonly ttlMs: number }
   | { readonly type: 'leaseEnded'; readonly lease: LeaseId }
-  /** A checkpoint of this term is in the state. */
+  /** A lease checkpoint from the current term was applied. */
   | { readonly type: 'leasesCheckpointed' }
-  /** A command of the session made void what was noted of its time: it has its whole ttl again. */
+  /** A command from the session cleared its checkpointed remaining time, so it has its full TTL again. */
   | { readonly type: 'leaseLivesAnew'; readonly lease: LeaseId }
   | {
       readonly type: 'delayBegun';
@@ -52,26 +52,25 @@ export type DeadlineChange =
 
 const noChanges: readonly PinnedChange[] = [];
 
-/** One entry while it is applied: where it stands, who sent it, and what it has changed so far. */
+/** The entry being applied: its log position, its sender, and its effects so far. */
 export class Draft {
   readonly index: number;
   readonly term: number;
   readonly wallTimeMs: number;
   readonly author: string | null;
   readonly reason: string | null;
-  /** The revision that the entry gets, should it change a key or grant. */
+  /** The revision that the entry gets if it changes a key or grants a lock. */
   readonly revision: Revision;
-  /** Whose command it is, when it is a session's. */
+  /** `null` if the command was not sent by a session. */
   readonly session: SessionLease | null;
   readonly sequence: number;
-  /** Whose share of the shared tables it uses. */
+  /** The client whose quotas the command is charged to. */
   readonly client: ClientAddress;
 
-  /** It had its effect before, under whatever identity. */
+  /** Set by operations that recognize their own duplicates, such as `sessionOpen`. */
   isRepeat = false;
   changes: readonly PinnedChange[] = noChanges;
   grants = 0;
-  /** Of holds. */
   ends = 0;
   membersChanged = false;
   notifications: Notification[] | null = null;
@@ -99,17 +98,20 @@ export class Draft {
     this.client = client;
   }
 
-  /** Whether the entry advances the revision: it changed a key or granted. */
+  /** Whether the entry advances the revision. */
   get advances(): boolean {
     return this.changes.length > 0 || this.grants > 0;
   }
 
-  /** The store's revision as of what the entry has done so far. */
+  /** The store revision, including the entry's effects so far. */
   get reached(): Revision {
     return this.advances ? this.revision : this.revision - 1;
   }
 
-  /** Most entries change one key: an array that grows by `push` reserves room for seventeen, until the next checkpoint is durable. */
+  /**
+   * Most entries change one key, and the array lives until the next checkpoint. It starts as a literal because the
+   * first `push` would make V8 reserve 17 slots.
+   */
   change(change: PinnedChange): void {
     if (this.changes === noChanges) this.changes = [change];
     else (this.changes as PinnedChange[]).push(change);

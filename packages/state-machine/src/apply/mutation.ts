@@ -29,15 +29,15 @@ import type { State } from '../state.ts';
 import type { Draft } from './draft.ts';
 
 /**
- * Null for what the leader proposes by itself: nobody waits for an answer. What cannot be decoded or is over a limit gets an error
- * for an answer, the same on every member, and changes nothing; only damage of our own is thrown.
+ * Executes the operation. An invalid operation changes nothing and yields the same error response on every member.
+ * Returns `null` for the leader's internal commands. Throws only on corruption or a bug.
  */
 export function mutate(state: State, draft: Draft, bytes: Uint8Array): Response | null {
   try {
     return run(state, draft, decodeOperation(bytes));
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
-    invariant(!draft.advances && !draft.membersChanged, `refused after it had changed something: ${error.message}`);
+    invariant(!draft.advances && !draft.membersChanged, `command was rejected after it changed the state: ${error.message}`);
     return refusal(error);
   }
 }
@@ -110,6 +110,6 @@ function run(state: State, draft: Draft, operation: Operation): Result | null {
     case 'lockRequest':
     case 'locks':
     case 'members':
-      throw new ProtocolError('INVALID_ARGUMENT', `${operation.type} is a query: it has no place in the log`);
+      throw new ProtocolError('INVALID_ARGUMENT', `${operation.type} is a query and cannot be applied as a command`);
   }
 }

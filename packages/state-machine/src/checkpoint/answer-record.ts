@@ -1,10 +1,10 @@
-// The part of a record that holds an answer: to a session's command or to one with an idempotency key.
+// Encoding of a cached response, shared by session response records and idempotency records.
 import { type ErrorCode, encodeResult, errorCodes } from '@conclave/protocol';
 import type { RecordReader } from '../records/record-reader.ts';
 import type { RecordWriter } from '../records/record-writer.ts';
 import type { Answer } from '../sessions/remembered.ts';
 
-/** Written to disk: never renumber. */
+/** Stored on disk. Never renumber. */
 const form = { result: 0, error: 1, forgotten: 2, request: 3, refused: 4, cancelled: 5, released: 6 } as const;
 
 const codes = new Map(Object.entries(errorCodes).map(([code, { number }]) => [number as number, code as ErrorCode]));
@@ -54,7 +54,7 @@ export function readAnswer(reader: RecordReader): Answer {
     case form.cancelled:
       return { form: 'cancelled' };
     default:
-      reader.expect(found === form.released, 'unknown form of an answer');
+      reader.expect(found === form.released, 'unknown response form');
       return { form: 'released', fence: reader.u64() };
   }
 }

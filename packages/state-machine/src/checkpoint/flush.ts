@@ -11,8 +11,8 @@ import { keyOfRecord } from './record-key.ts';
 const noValue = new Uint8Array(0);
 
 /**
- * Encodes every record that changed since the last time, once, and brings the digest up to date. Removals come first: an
- * idempotency key may have expired and been used anew.
+ * Encodes each record that changed since the last flush and updates the digest. Deletions come first, because an
+ * idempotency key may have expired and been reused.
  */
 export function flush(state: State, writer: RecordWriter): Change[] {
   const { ledger } = state;
@@ -29,7 +29,7 @@ export function flush(state: State, writer: RecordWriter): Change[] {
   return changes;
 }
 
-/** Of history, the digest holds the present values: a version leaves it when the next one of its key enters. */
+/** The digest covers only current values, so each version replaces its predecessor in the digest. */
 function encodeRevision(state: State, writer: RecordWriter, pinned: PinnedRevision, changes: Change[]): void {
   for (const { node, version, previous } of pinned.changes) {
     const key = historyKey(version.revision, version.sub);

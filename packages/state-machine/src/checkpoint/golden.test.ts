@@ -1,4 +1,4 @@
-// The bytes of format 1, one record of each table. They are on disks: a change here is a new format, and this one stays readable.
+// Golden bytes of record format 1, covering every table. After a release, any change needs a new format number.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Member } from '../../testing/member.ts';
@@ -39,7 +39,7 @@ const [clientUrl, peerUrl] = ['ws://a:1', 'ws://a:2'];
 const client = { host: '10.0.0.7', port: 40_312 };
 const second = { name: 'b', clientUrl: 'ws://b:1', peerUrl: 'ws://b:2' };
 
-test('records are written byte by byte as docs/state-format.md says', () => {
+test('records are encoded as specified in docs/state-format.md', () => {
   const member = lived();
   const found = Object.fromEntries([...member.store.records].map(([key, { value }]) => [key, hex(value)]));
   assert.deepEqual(found, golden);

@@ -1,22 +1,22 @@
-// Which records of the live state changed since they were last encoded, and the digest of all of them.
 import type { Lanes } from '../records/hash.ts';
 import { keyOfRecord, type LiveRecord } from './record-key.ts';
 
-/** Equal on two members at equal index, or their states differ. */
+/** Order-independent hash of the state. Members at the same log index must have the same digest. */
 export interface Digest {
-  /** Live records. */
+  /** Number of live records. */
   readonly count: number;
-  /** Sum of their seals, lane by lane, modulo 2^32. */
+  /** Sums of the high and low halves of the record checksums, modulo 2^32. */
   readonly high: number;
   readonly low: number;
 }
 
-/** What a checkpoint writes; null: the record is removed. */
+/** One write in a checkpoint. A `null` value deletes the record. */
 export interface Change {
   readonly key: Uint8Array;
   readonly value: Uint8Array | null;
 }
 
+/** Tracks the records that the next checkpoint must write or delete, and maintains the digest. */
 export class Ledger {
   #dirty = new Set<LiveRecord>();
   #removed: Change[] = [];
@@ -28,13 +28,12 @@ export class Ledger {
     return { count: this.#count, high: this.#high >>> 0, low: this.#low >>> 0 };
   }
 
-  /** It is new, or another than it was. */
   touch(record: LiveRecord): void {
     this.#dirty.add(record);
   }
 
-  /** It is no more. One that came and went between two checkpoints leaves no trace. */
-  drop(record: LiveRecord): void {
+  /** A record that is created and deleted between two flushes is never written. */
+  markDeleted(record: LiveRecord): void {
     this.#dirty.delete(record);
     if (!record.stored) return;
     this.subtract(record);
@@ -42,8 +41,8 @@ export class Ledger {
     this.#removed.push({ key: keyOfRecord(record), value: null });
   }
 
-  /** The record of something that is not live, such as old history: the digest never held it. */
-  remove(key: Uint8Array): void {
+  /** Deletes a record of compacted history, which the digest does not cover. */
+  deleteHistory(key: Uint8Array): void {
     this.#removed.push({ key, value: null });
   }
 
@@ -55,7 +54,7 @@ export class Ledger {
 
   takeDirty(): LiveRecord[] {
     const dirty = [...this.#dirty];
-    // Not cleared: see `IdMap`.
+    // A long-lived set that is cleared repeatedly burdens the garbage collector. See `IdMap`.
     this.#dirty = new Set();
     return dirty;
   }

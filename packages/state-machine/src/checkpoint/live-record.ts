@@ -1,4 +1,3 @@
-// The bytes of each record of the live state but history. docs/state-format.md describes them; `read-records.ts` reads them.
 import type { ClientAddress } from '@conclave/protocol';
 import type { Counters } from '../counters.ts';
 import type { Lease } from '../leases/lease.ts';
@@ -13,9 +12,9 @@ import type { RetentionRecord } from '../retention/retention-record.ts';
 import { writeAnswer } from './answer-record.ts';
 import type { LiveRecord } from './record-key.ts';
 
-/** Leaves the seal in the record. */
+/** Also stores the new checksum in `record`. */
 export function encodeRecord(writer: RecordWriter, key: Uint8Array, record: LiveRecord): Uint8Array {
-  writer.begin().u8(record.table === 'request' && record.priority > 0 ? priorityFormat : recordFormat);
+  writer.begin().u8(recordFormat);
   switch (record.table) {
     case 'counters':
       writeCounters(writer, record);
@@ -89,7 +88,7 @@ function writeRequest(writer: RecordWriter, request: LockRequest): void {
     writer.u8(request.endedBy === null ? 0 : 1);
     if (request.endedBy !== null) writeClient(writer, request.endedBy);
   }
-  if (request.priority > 0) writer.u8(request.priority);
+  writer.u8(request.priority);
 }
 
 function writeClient(writer: RecordWriter, { host, port }: ClientAddress): RecordWriter {

@@ -22,7 +22,7 @@ import { DamagedStateError, UnknownCommandError } from '../damage.ts';
 import { StateMachine } from '../state-machine.ts';
 import { StateLoader } from './load.ts';
 
-test('every flipped bit, every missing record and every record of another place is found while loading', () => {
+test('loading detects flipped bits and missing, truncated or misplaced records', () => {
   const member = lived();
   const records = member.store.sorted();
   const loads = (changed: typeof records): void => {
@@ -46,7 +46,7 @@ test('every flipped bit, every missing record and every record of another place 
   }
 });
 
-test('old history that is missing is found, although the digest is of the present', () => {
+test('loading detects missing history, which the digest does not cover', () => {
   const member = new Member();
   for (const value of ['1', '2', '3', '4', '5']) member.do(put('a', value));
   member.do(compact(2));
@@ -75,14 +75,14 @@ test('a stored value that is damaged or missing is never served', () => {
   assert.throws(() => member.machine.query(range(one('k'))), DamagedStateError);
   member.store.records.delete(key);
   assert.throws(() => member.machine.query(range(one('k'))), DamagedStateError);
-  // Inside apply the member stops, and stays stopped: another entry would be applied to half a state.
+  // A failure inside apply is permanent, because the entry may be half applied.
   assert.throws(() => member.do(put('k', 'x', { returnPrevious: true })), DamagedStateError);
   assert.throws(() => member.do(put('z', 'x')), /must stop/);
   assert.throws(() => member.machine.takeCheckpoint(), /must stop/);
   assert.throws(() => member.machine.query(range(everything)), /must stop/);
 });
 
-test('records out of order are refused', () => {
+test('loading rejects records that are out of order', () => {
   const member = lived();
   const { applied, digest } = member.saved!;
   const loader = new StateLoader({ values: member.store, applied, digest });
@@ -108,7 +108,7 @@ test('entries are applied in order and once', () => {
   assert.equal(member.machine.apply(2, 1, null).response, null);
 });
 
-test('a checkpoint encodes each changed record once, and nothing of what came and went', () => {
+test('a checkpoint encodes each changed record once and skips short-lived records', () => {
   const member = new Member();
   member.do(sessionOpen());
   member.checkpoint();
@@ -121,7 +121,7 @@ test('a checkpoint encodes each changed record once, and nothing of what came an
   }
   assert.equal(fence, 1_000);
   const { changes } = member.checkpoint();
-  // The session, who held the lock before, its two last answers and the counters.
+  // The counters, the session, the lock's past holds, and the last two cached responses.
   const found = changes.map(({ key }) => key[0]!).toSorted((a, b) => a - b);
   assert.deepEqual(found, [0x01, 0x02, 0x05, 0x06, 0x06]);
 });
@@ -140,7 +140,7 @@ test('values stay in memory until a durable checkpoint holds them', () => {
   assert.equal(member.store.reads, 1);
 });
 
-/** A state with a record in each table. */
+/** Returns a checkpointed member with keys, sessions, locks and cached responses. */
 function lived(): Member {
   const member = new Member();
   member.do(sessionOpen(1));

@@ -1,5 +1,5 @@
-// Records to state, a batch at a time, so that a member can answer its peers in between. Nothing is believed: each record's seal, the
-// chain of revisions, the chain of each key, and in the end the digest of the whole.
+// Rebuilds the state from records, in batches so that the member can serve its peers in between. The loader verifies
+// each record's checksum, the chain of revisions, each key's chain of versions, and finally the digest.
 import { compareBytes, type Revision } from '@conclave/protocol';
 import { DamagedStateError } from '../damage.ts';
 import { KeyNode, living, pushVersion, VersionKind } from '../keys/key-version.ts';
@@ -42,12 +42,12 @@ export interface StateRecord {
 
 export interface LoadOptions {
   readonly values: ValueSource;
-  /** What was written with the checkpoint. */
+  /** The position and digest that were saved with the checkpoint. */
   readonly applied: AppliedPosition;
   readonly digest: Digest;
 }
 
-/** Throws `DamagedStateError` as soon as something does not fit. */
+/** Throws `DamagedStateError` at the first inconsistency. */
 export class StateLoader {
   readonly #state: State;
   readonly #options: LoadOptions;
@@ -63,7 +63,7 @@ export class StateLoader {
     this.#chain = new RevisionChain(this.#state);
   }
 
-  /** The next records, in the order of their keys. */
+  /** Adds the next batch. Records must arrive in key order. */
   add(records: Iterable<StateRecord>): void {
     for (const { key, value } of records) {
       if (compareBytes(key, this.#lastKey) <= 0) throw new DamagedStateError('records are not in order');
@@ -74,7 +74,7 @@ export class StateLoader {
 
   finish(): StateMachine {
     const state = this.#state;
-    if (!state.counters.stored) throw new DamagedStateError('there is no record of the counters');
+    if (!state.counters.stored) throw new DamagedStateError('the counters record is missing');
     this.#chain.end();
     state.keys.loaded();
     for (const request of this.#requests.toSorted(holdersFirst)) place(state, request);
@@ -86,7 +86,7 @@ export class StateLoader {
     const found = state.ledger.digest;
     if (found.count !== digest.count || found.high !== digest.high || found.low !== digest.low) {
       throw new DamagedStateError(
-        `the digest of ${found.count} records is not that of the ${digest.count} of the checkpoint`,
+        `digest mismatch: loaded ${found.count} records, the checkpoint has ${digest.count}`,
       );
     }
     return new StateMachine({ values: this.#options.values }, { state, applied });
@@ -95,7 +95,7 @@ export class StateLoader {
   #one(key: Uint8Array, value: Uint8Array): void {
     const state = this.#state;
     if (key[0] !== tables.counters && !state.counters.stored) {
-      throw new DamagedStateError('there is no record of the counters');
+      throw new DamagedStateError('the counters record is missing');
     }
     const table = key[0] ?? 0;
     switch (table) {
@@ -142,7 +142,7 @@ export class StateLoader {
         state.ledger.add(state.retention);
         return;
       default:
-        throw new DamagedStateError(`there is no table ${table}`);
+        throw new DamagedStateError(`unknown table ${table}`);
     }
   }
 
@@ -169,20 +169,23 @@ export class StateLoader {
   }
 
   /**
-   * The record names the put that it replaces. That one is there if any version of the key is, because the oldest go first; only
-   * the first that is left, at or before the compacted revision, may name one that is gone.
+   * Checks that the put this record replaces was loaded. Compaction removes the oldest versions first, so only a key's
+   * first remaining version, at or before the compacted revision, may refer to a missing put.
    */
   #checkReplaces({ version, replaces }: HistoryRecord, known: KeyNode | undefined): void {
     if (known === undefined && version.revision <= this.#state.counters.compacted) return;
     const previous = known === undefined ? null : living(known);
     if (replaces === (previous === null ? 0 : previous.revision)) return;
     throw new DamagedStateError(
-      `history ${version.revision}.${version.sub} replaces revision ${replaces}, which is not the one before it`,
+      `history ${version.revision}.${version.sub} replaces revision ${replaces}, which is not its predecessor`,
     );
   }
 }
 
-/** Every revision names the one before it and the number of its changes. From the compacted revision on, none may be missing. */
+/**
+ * Detects missing history from the compacted revision on. Each revision records its predecessor and its number of
+ * changes.
+ */
 class RevisionChain {
   readonly #state: State;
   #revision: Revision = 0;
@@ -220,7 +223,7 @@ class RevisionChain {
   #checkBefore(revision: Revision, named: Revision): void {
     const found = this.#revision;
     if (named === found || (named < this.#compacted && found < this.#compacted)) return;
-    throw new DamagedStateError(`revision ${revision} follows ${named}, and ${found} was found`);
+    throw new DamagedStateError(`expected revision ${named} before revision ${revision}, found ${found}`);
   }
 
   #close(): void {
@@ -236,7 +239,7 @@ class RevisionChain {
   }
 }
 
-/** Holders by their grants, then those who wait by their turns. */
+/** Sorts holders in grant order, followed by waiters in log order. */
 function holdersFirst(a: LockRequest, b: LockRequest): number {
   return a.isWaiting === b.isWaiting ? byTurn(a, b) : Number(a.isWaiting) - Number(b.isWaiting);
 }
@@ -246,11 +249,11 @@ function place(state: State, request: LockRequest): void {
   if (request.isWaiting) {
     for (const { lock } of claims) lock.queue.add(request);
   } else {
-    if (!claims.every(fits)) throw new DamagedStateError('a lock is held by more than have room');
+    if (!claims.every(fits)) throw new DamagedStateError('a lock has conflicting holders');
     occupy(request);
   }
   if (request.isUpgrading) {
-    if (request.lock.upgrading !== null) throw new DamagedStateError('two wait to have one lock alone');
+    if (request.lock.upgrading !== null) throw new DamagedStateError('a lock has two pending upgrades');
     request.lock.upgrading = request;
   }
   if (session === null) {
@@ -269,9 +272,9 @@ function keep(request: LockRequest): void {
   for (const sequence of request.heldLocks) requests.get(sequence)?.keptBy.add(request);
 }
 
-/** Somebody holds it or a delay runs, or it would have been granted to the first that waits. */
+/** A lock can be without holders only if its first waiter also needs other locks. */
 function checkLock({ holders, queue }: Lock): void {
   const [first] = queue;
   if (holders.size > 0) return;
-  if (first === undefined || first.claims.length === 1) throw new DamagedStateError('a lock is free, and is there');
+  if (first === undefined || first.claims.length === 1) throw new DamagedStateError('a free lock was not granted');
 }

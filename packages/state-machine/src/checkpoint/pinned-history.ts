@@ -5,7 +5,7 @@ import type { RevisionOrigin } from '../records/history-record.ts';
 export interface PinnedChange {
   readonly node: KeyNode;
   readonly version: KeyVersion;
-  /** The put that it replaced or deleted. */
+  /** The put that this change replaced or deleted. */
   readonly previous: KeyVersion | null;
 }
 
@@ -15,10 +15,10 @@ export interface PinnedRevision {
   readonly changes: readonly PinnedChange[];
 }
 
-/** Revisions whose records no durable checkpoint holds yet, oldest first. Bounded by how often the member takes checkpoints. */
+/** Revisions that are not in a durable checkpoint yet, oldest first. The checkpoint interval bounds their number. */
 export class PinnedHistory {
   #revisions: PinnedRevision[] = [];
-  /** So many of them are encoded. */
+  /** Number of leading revisions that have been encoded. */
   #encoded = 0;
 
   get length(): number {
@@ -42,14 +42,14 @@ export class PinnedHistory {
     return found?.revision === revision ? found : undefined;
   }
 
-  /** Those not encoded yet; the caller encodes them now. */
+  /** Returns the revisions that still need encoding and marks them as encoded. */
   takeUnencoded(): readonly PinnedRevision[] {
     const fresh = this.#revisions.slice(this.#encoded);
     this.#encoded = this.#revisions.length;
     return fresh;
   }
 
-  /** Their records are durable: the values need not stay in memory. */
+  /** Frees the in-memory values of revisions that are now durable. */
   releaseUpTo(revision: Revision): void {
     let count = 0;
     for (const pinned of this.#revisions) {
@@ -62,7 +62,7 @@ export class PinnedHistory {
     this.#encoded -= count;
   }
 
-  /** Everything at or before it is durable. */
+  /** Returns the newest durable revision, or `last` if nothing is pinned. */
   durableBefore(last: Revision): Revision {
     const first = this.#revisions[0];
     return first === undefined ? last : first.revision - 1;

@@ -1,4 +1,4 @@
-// From the bytes of a record to what it stands for. `live-record.ts` writes them.
+// Decodes the live records that `encode.ts` writes. See docs/state-format.md.
 import type { ClientAddress, LeaseId, PastHold } from '@conclave/protocol';
 import type { Counters } from '../counters.ts';
 import { DamagedStateError } from '../damage.ts';
@@ -57,10 +57,9 @@ function readSession(reader: RecordReader): Session {
   return new Session(secretHash, Object.fromEntries(names), acknowledgedBelow, epoch);
 }
 
-/** Not yet in its locks: the order of the table is not that of the queues. */
+/** The caller adds the request to its locks later, because table order differs from queue order. */
 export function loadRequest(state: State, key: Uint8Array, value: Uint8Array): LockRequest {
-  const hasPriority = value[0] === priorityFormat;
-  const reader: RecordReader = open(key, value, hasPriority ? priorityFormat : recordFormat);
+  const reader: RecordReader = open(key, value);
   const owner = read64(key, 1);
   const claims: Claim[] = [];
   let isUpgrading = false;
@@ -69,7 +68,7 @@ export function loadRequest(state: State, key: Uint8Array, value: Uint8Array): L
     isUpgrading ||= number === upgradingNumber;
     claims.push(readClaim(state, reader, number === upgradingNumber ? 'shared' : modeOfNumber(number)));
   }
-  reader.expect(claims.length > 0, 'a request that claims nothing');
+  reader.expect(claims.length > 0, 'lock request has no claims');
   const order = reader.u64();
   const fence = reader.u64();
   const sinceWallMs = reader.u64();
@@ -79,9 +78,8 @@ export function loadRequest(state: State, key: Uint8Array, value: Uint8Array): L
   const heldLocks: number[] = [];
   for (let left = reader.u16(); left > 0; left--) heldLocks.push(reader.u64());
   const endedBy = delayMs === 0 || reader.u8() === 0 ? null : readClient(reader);
-  const priority = hasPriority ? reader.u8() : 0;
-  reader.expect(priority > 0 === hasPriority, 'a priority that is none');
-  const session = delayMs > 0 ? null : sessionOf(state, owner, 'a request for a lock');
+  const priority = reader.u8();
+  const session = delayMs > 0 ? null : sessionOf(state, owner, 'lock request');
   const sequence = read64(key, 9);
   const request = new LockRequest(
     claims,
@@ -101,20 +99,20 @@ export function loadRequest(state: State, key: Uint8Array, value: Uint8Array): L
   request.endedBy = endedBy;
   if (endedBy !== null) state.shares.delayed.take(endedBy);
   const mayUpgrade = fence > 0 && delayMs === 0 && claims.length === 1;
-  reader.expect(!isUpgrading || mayUpgrade, 'an upgrade of what is no hold of one lock');
-  reader.expect(fence > 0 || delayMs === 0, 'a delay behind no hold');
+  reader.expect(!isUpgrading || mayUpgrade, 'upgrading request does not hold exactly one lock');
+  reader.expect(fence > 0 || delayMs === 0, 'waiting request has a running lock delay');
   close(reader, request);
   return request;
 }
 
 function readClaim(state: State, reader: RecordReader, mode: Claim['mode'] | undefined): Claim {
-  reader.expect(mode !== undefined, 'unknown mode of a claim');
+  reader.expect(mode !== undefined, 'unknown claim mode');
   const key = reader.latin1();
   const limit = reader.u32();
   return { lock: lockOf(state, key, limit), mode, count: reader.u32() };
 }
 
-/** Not yet in its place: the order of the table is not that of use. */
+/** The caller sorts the records by last use before adding them to the state. */
 export function loadPast(key: Uint8Array, value: Uint8Array): PastHolds {
   const reader: RecordReader = open(key, value);
   const past = new PastHolds(latin1Of(key.subarray(1)));
@@ -126,7 +124,7 @@ export function loadPast(key: Uint8Array, value: Uint8Array): PastHolds {
     const [session, sequence, fence] = [reader.u64(), reader.u64(), reader.u64()];
     const [sinceWallMs, endedWallMs] = [reader.u64(), reader.u64()];
     const end = endOfNumber(reader.u8());
-    reader.expect(end !== undefined, 'unknown end of a hold');
+    reader.expect(end !== undefined, 'unknown end reason in a past hold');
     holds.push({ session, sequence, fence, sinceWallMs, endedWallMs, end });
   }
   past.holds = holds;
@@ -136,7 +134,7 @@ export function loadPast(key: Uint8Array, value: Uint8Array): PastHolds {
 
 export function loadRemembered(state: State, key: Uint8Array, value: Uint8Array): Remembered {
   const reader = open(key, value);
-  const session = sessionOf(state, read64(key, 1), 'an answer');
+  const session = sessionOf(state, read64(key, 1), 'cached response');
   const bytes = reader.u32();
   const remembered = new Remembered(session.id, read64(key, 9), readAnswer(reader), bytes);
   close(reader, remembered);
@@ -146,7 +144,7 @@ export function loadRemembered(state: State, key: Uint8Array, value: Uint8Array)
   return remembered;
 }
 
-/** The order of the table is not that of expiry: the caller sorts. */
+/** The caller sorts the records by expiry before adding them to the state. */
 export function loadKeyed(key: Uint8Array, value: Uint8Array): Keyed {
   const reader = open(key, value);
   const order = reader.u64();
@@ -201,7 +199,7 @@ export function loadMember(state: State, key: Uint8Array, value: Uint8Array): Me
   const [name, clientUrl, peerUrl] = [reader.text(), reader.text(), reader.text()];
   const hash = reader.nullableBlob()?.slice() ?? null;
   const member = new MemberRecord(read32(key, 1), role, name, clientUrl, peerUrl, hash);
-  reader.expect(member.id < state.cluster.nextMember, 'a member whose id was not given out');
+  reader.expect(member.id < state.cluster.nextMember, 'member ID was never assigned');
   close(reader, member);
   state.members.set(member.id, member);
   return member;
@@ -209,13 +207,13 @@ export function loadMember(state: State, key: Uint8Array, value: Uint8Array): Me
 
 function sessionOf(state: State, id: LeaseId, what: string): SessionLease {
   const session = state.leases.get(id);
-  if (!isSession(session)) throw new DamagedStateError(`${what} of session ${id}, which is none`);
+  if (!isSession(session)) throw new DamagedStateError(`${what} refers to unknown session ${id}`);
   return session;
 }
 
 function lockOf(state: State, key: string, limit: number): Lock {
   const name = lockNameOf(key);
-  if (name === null || lockKey(name) !== key) throw new DamagedStateError(`no lock is named ${JSON.stringify(key)}`);
+  if (name === null || lockKey(name) !== key) throw new DamagedStateError(`invalid lock key ${JSON.stringify(key)}`);
   const known = state.locks.get(key);
   if (known !== undefined && known.limit !== limit) throw new DamagedStateError('a semaphore has two limits');
   if (known !== undefined) return known;
@@ -224,9 +222,9 @@ function lockOf(state: State, key: string, limit: number): Lock {
   return lock;
 }
 
-function open(key: Uint8Array, value: Uint8Array, format: number = recordFormat): RecordReader {
+function open(key: Uint8Array, value: Uint8Array): RecordReader {
   const reader: RecordReader = new RecordReader(key, value);
-  reader.expect(reader.u8() === format, 'unknown format');
+  reader.expect(reader.u8() === recordFormat, 'unknown format');
   return reader;
 }
 

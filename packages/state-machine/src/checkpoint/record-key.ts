@@ -17,7 +17,7 @@ import {
 import type { RetentionRecord } from '../retention/retention-record.ts';
 import type { Keyed, Remembered } from '../sessions/remembered.ts';
 
-/** Whatever has exactly one record while it lives. `high`, `low`: the seal of that record; `stored`: it was handed out. */
+/** A state object that is stored as exactly one record. */
 export type LiveRecord =
   | Counters
   | Lease

@@ -1,5 +1,5 @@
-// Compaction is logical at once: no read and no watch sees below the compacted revision from that entry on. The records go later, a
-// few at a time, and nobody can tell which are gone.
+// Compaction has two phases. `compact` immediately hides history below a revision from reads and watches. Each member
+// then deletes the records at its own pace with `sweep`, which clients must not be able to observe.
 import type { Compact, CompactResult, Revision } from '@conclave/protocol';
 import { historyKey } from '../records/tables.ts';
 import { isKeptLonger } from '../retention/retention.ts';
@@ -9,7 +9,7 @@ import { checkReadable } from './range.ts';
 import type { SweepCursor } from './sweep-cursor.ts';
 import type { Timeline } from './timeline.ts';
 
-/** Compacting again at or below what is compacted already is no error: what was asked for is so. Of keys that are kept longer no more is kept. */
+/** Compacts all keys, including long-retention keys. An already compacted revision is not an error. */
 export function compact(state: State, operation: Compact): CompactResult {
   const { counters, ledger, retention } = state;
   if (operation.revision > counters.compacted) {
@@ -24,23 +24,24 @@ export function compact(state: State, operation: Compact): CompactResult {
 }
 
 export interface Sweep {
-  /** Records that the next checkpoint deletes. */
+  /** Number of records that the next checkpoint deletes. */
   readonly removed: number;
   /** Nothing is left until the next compaction or durable checkpoint. */
   readonly done: boolean;
 }
 
 /**
- * Removes records that no read at or after the compacted revision can see: versions replaced at or before it, and deletions
- * before it. A deletion *at* it stays: a watch may resume there, and must see it (etcd#18089). Looks at no more than
- * `maxRecords` changes, removes no more than that and leaves alone what no durable checkpoint holds yet. What is kept longer is passed by, and looked
- * at again by its own measure.
+ * Removes versions that were replaced at or before the compacted revision, and deletions before it. A deletion exactly
+ * at that revision stays, because a watch that resumes there must see it (etcd#18089).
+ *
+ * `maxRecords` bounds the work per call. Changes that are not durable yet are left alone. Changes to long-retention
+ * keys move to a second timeline, which is swept up to its own floor.
  */
 export function sweep(state: State, maxRecords: number): Sweep {
   const { counters, longerCursor, longerTimeline, retention, sweepCursor, timeline } = state;
   const { compacted } = counters;
   const longer = Math.min(compacted, retention.longerFrom);
-  // What changed at the compacted revision was left alone if it was kept longer: perhaps it is not any more.
+  // Long-retention changes at the compacted revision were skipped. Revisit them when their floor moves.
   if (longerCursor.revision !== longer) sweepCursor.revision = -1;
   sweepCursor.moveTo(compacted);
   longerCursor.moveTo(longer);
@@ -50,7 +51,7 @@ export function sweep(state: State, maxRecords: number): Sweep {
   return { removed: all.removed + others.removed, done: others.done };
 }
 
-/** Up to the revision of the cursor. */
+/** Sweeps `timeline` up to the cursor's revision. */
 function sweepChanges(state: State, timeline: Timeline, cursor: SweepCursor, maxRecords: number): Sweep {
   const { longerTimeline, retention } = state;
   const floor = cursor.revision;
@@ -77,7 +78,7 @@ function sweepChanges(state: State, timeline: Timeline, cursor: SweepCursor, max
         continue;
       }
     }
-    // All at once: a key with a hundred thousand versions would be moved up a hundred thousand times.
+    // Remove a key's old versions in one splice. Removing them one by one would take quadratic time.
     const garbage = countUpTo(node, versionAt(node, limit)!.revision - 1);
     const count = Math.min(garbage, maxRecords - removed);
     removed += dropOldest(state, node, count);
@@ -103,7 +104,7 @@ function dropOldest(state: State, node: KeyNode, count: number): number {
   return count;
 }
 
-/** The key did not exist at the compacted revision: that needs no record. */
+/** Removes a tombstone that is the key's oldest version, and the key itself if no version remains. */
 function dropDeletion(state: State, node: KeyNode, revision: Revision): number {
   const oldest = node.older === null ? node.latest : node.older[0]!;
   if (oldest.revision !== revision || oldest.kind === VersionKind.Put) return 0;

@@ -21,7 +21,7 @@ export function allHold(state: State, compares: readonly Compare[]): boolean {
     if (isEquality && version.valueBytes !== compare.operand.length) return compare.relation === '!=';
     comparedBytes += version.valueBytes;
     if (comparedBytes > maxComparedBytes)
-      throw tooLarge('compares with more bytes of values than it may', maxComparedBytes);
+      throw tooLarge('compares too many value bytes', maxComparedBytes);
     return related(compareBytes(state.values.of(node, version), compare.operand), compare.relation);
   });
 }

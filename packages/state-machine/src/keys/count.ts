@@ -27,7 +27,7 @@ function* countBack({ keys, timeline }: State, span: Span, at: Revision): Steps<
     // Compaction between the steps moves the positions.
     const first = timeline.find(from);
     let position = first;
-    // A step ends between two revisions: `from` cannot name a place within one.
+    // A step must end on a revision boundary, because the next step resumes by revision.
     while (position < timeline.length && (position - first < visitsPerStep || timeline.revision(position) === from)) {
       from = timeline.revision(position);
       if (from > last) return count;

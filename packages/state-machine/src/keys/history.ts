@@ -12,25 +12,25 @@ import { eventBytes } from './write.ts';
 /** Records that one step reads from the store. */
 const recordsPerStep = 16;
 
-/** A piece of history, as a watch that resumes reads it. */
+/** A page of history for a watch that is catching up. */
 export interface HistoryPage {
-  /** In order, none left out: exactly what was emitted when they were applied. */
+  /** The events that were emitted when these revisions were applied, in order and without gaps. */
   readonly revisions: readonly RevisionEvents[];
   /** Where the next page begins. */
   readonly next: Revision;
-  /** Nothing further is known: `next` is yet to be written. */
+  /** Whether the page reaches the current revision. */
   readonly done: boolean;
 }
 
 /**
- * Reads the revisions from `from` on, as many as weigh at most `maxBytes`, but at least one. Throws COMPACTED below the
- * compacted revision. At that revision itself, the previous entries of the events are null: they were compacted.
+ * Reads up to `maxBytes` of history starting at `from`, but at least one revision. Throws COMPACTED below the compacted
+ * revision. Events at exactly that revision have no previous entries.
  */
 export function historyPage(state: State, from: Revision, maxBytes: number): HistoryPage {
   return complete(historyPageInSteps(state, from, maxBytes));
 }
 
-/** Does the same in steps. Entries may be applied between them, as long as `from` is not compacted. */
+/** Incremental `historyPage`. Entries may be applied between steps, as long as `from` is not compacted. */
 export function* historyPageInSteps(state: State, from: Revision, maxBytes: number): Steps<HistoryPage> {
   const { timeline, counters } = state;
   const first = Math.max(from, 1);
@@ -52,7 +52,7 @@ export function* historyPageInSteps(state: State, from: Revision, maxBytes: numb
   }
 }
 
-/** The changes of the revision that begins at `at` in the timeline. */
+/** Returns the changes of the revision that starts at timeline position `at`. */
 function versionsOf({ timeline }: State, at: number): KeyVersion[] {
   const revision = timeline.revision(at);
   const versions: KeyVersion[] = [];
@@ -63,7 +63,7 @@ function versionsOf({ timeline }: State, at: number): KeyVersion[] {
     }
     versions.push(version);
   }
-  if (versions.length > limits.maxChangesPerEntry) throw new DamagedStateError(`revision ${revision} changes too much`);
+  if (versions.length > limits.maxChangesPerEntry) throw new DamagedStateError(`revision ${revision} has too many changes`);
   return versions;
 }
 
@@ -75,7 +75,7 @@ function weightOf(state: State, at: number, versions: readonly KeyVersion[]): nu
   }, 0);
 }
 
-/** Returns null also for what was compacted, whether its record was removed yet or not: that must not show. */
+/** Returns `null` for a compacted version even if it has not been swept, so that all members agree. */
 function previousOf({ counters }: State, node: KeyNode, version: KeyVersion): KeyVersion | null {
   return version.revision <= counters.compacted ? null : livingBefore(node, version.revision);
 }
@@ -104,7 +104,7 @@ function* eventsOf(
 
 function checkedOrigin(origin: RevisionOrigin | null, revision: Revision, changes: number): RevisionOrigin {
   if (origin === null || origin.changes !== changes) {
-    throw new DamagedStateError(`revision ${revision} does not hold the ${changes} changes of the index`);
+    throw new DamagedStateError(`stored revision ${revision} does not match the ${changes} changes in the index`);
   }
   return origin;
 }

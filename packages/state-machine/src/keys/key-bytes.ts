@@ -1,15 +1,15 @@
-// Keys are bytes outside and strings of one character a byte inside: such strings compare as their bytes do (code units below 256),
-// five times as fast as byte arrays (measured: 25 ns against 121 ns for `Buffer.compare`).
+// Keys are byte arrays in the API and Latin-1 strings internally. The strings sort like the bytes and compare five
+// times faster (25 ns versus 121 ns for `Buffer.compare`).
 import type { KeyRange } from '@conclave/protocol';
 
-/** Above every key. */
+/** Sorts after every key. */
 export const behindLastKey = '\u0100';
 
 /** The first key that is not reserved. */
 const behindReserved = '\u0001';
 
 export function latin1Of(bytes: Uint8Array): string {
-  // Not `fromCharCode(...bytes)`, which walks an iterator: 441 ns against 131 for 20 bytes. No key comes near the limit of arguments.
+  // Spreading would go through an iterator: 441 ns instead of 131 ns for 20 bytes.
   return bytes.length <= maxArguments ? (Reflect.apply(String.fromCharCode, null, bytes) as string) : inParts(bytes);
 }
 
@@ -31,16 +31,16 @@ export function isReserved(key: string): boolean {
   return key.length > 0 && key.charCodeAt(0) === 0;
 }
 
-/** `low` <= k < `high`. */
+/** The half-open key interval [low, high). */
 export interface Span {
   readonly low: string;
   readonly high: string;
 }
 
-/** All that are not reserved. */
+/** All keys except the reserved ones. */
 export const everyKey: Span = { low: behindReserved, high: behindLastKey };
 
-/** A range that begins at the empty key begins behind the reserved ones: those are reached only by naming them. */
+/** A range that starts at the empty key skips the reserved keys, which must be requested explicitly. */
 export function spanOf(range: KeyRange): Span {
   const key = latin1Of(range.key);
   if (range.end === null) return { low: key, high: `${key}\u0000` };

@@ -11,9 +11,7 @@ import { entryOf } from './values.ts';
 /** Changes that one step reads: each takes up to two records from the store. */
 const changesPerStep = 8;
 
-/**
- * Returns the changes of one key, in steps. Finds them by the index of the key, so changes of other keys cost nothing.
- */
+/** Returns the changes of one key. The cost does not depend on changes to other keys. */
 export function* queryHistoryInSteps(state: State, { before, key, limit }: HistoryQuery): Steps<HistoryResult> {
   const { revision } = state.counters;
   const span = key === null ? everyKey : spanOf({ key, end: null });
@@ -49,7 +47,7 @@ function pageOf(
   return { versions, more: false };
 }
 
-/** The newest first: what happened from `oldest` on, and the value that was there then. */
+/** Yields, newest first, the changes since `oldest` and the value that was current at `oldest`. */
 function* visible(node: KeyNode, oldest: number, before: number): Generator<KeyVersion> {
   const older = node.older ?? [];
   const first = node.latest.revision < before ? older.length : countUpTo(node, before - 1) - 1;
@@ -74,13 +72,13 @@ function changeOf(state: State, node: KeyNode, version: KeyVersion, isTold: bool
   return { revision: version.revision, entry, author, reason, wallTimeMs };
 }
 
-/** It stands in the first record of the revision, which may be that of a key whose history is kept for less long. */
+/** The origin is stored in the revision's first record, which may belong to a key with shorter retention. */
 function originOf({ counters, pinned, retention, values }: State, { revision }: KeyVersion): RevisionOrigin | null {
   const known = pinned.find(revision);
   if (known !== undefined) return known.origin;
   const record = values.stored(revision, 0);
   if (record === null) return null;
   const { key, origin } = record;
-  // Whether it was swept already must not show.
+  // The result must not depend on whether this member has swept the record.
   return revision >= counters.compacted || isKeptLonger(retention, key) ? origin : null;
 }

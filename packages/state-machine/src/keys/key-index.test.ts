@@ -8,7 +8,7 @@ function version(revision: number, kind: VersionKind): KeyVersion {
   return new KeyVersion(revision, 0, kind, 0, 0, 0, 0, null);
 }
 
-/** As the state machine writes, deletes and compacts, beside a plain map from keys to whether they exist. */
+/** Applies each change to a `KeyIndex` and to a plain map that records whether the key is live. */
 class Written {
   readonly index = new KeyIndex();
   readonly model = new Map<string, boolean>();
@@ -40,7 +40,7 @@ class Written {
     this.model.delete(key);
   }
 
-  /** The same keys, read from a checkpoint. */
+  /** Rebuilds the index with the bulk loader. */
   reloaded(): KeyIndex {
     const loaded = new KeyIndex();
     for (const key of this.model.keys()) loaded.load(this.index.get(key) as KeyNode);
@@ -68,7 +68,7 @@ class Written {
   }
 }
 
-test('ranges and counts are those of a walk over all keys, written one by one or loaded', () => {
+test('ranges and counts match a full scan, after inserts and after a bulk load', () => {
   const key = fc.string({ maxLength: 3, unit: fc.constantFrom('a', 'b', 'c', '\u00ff') });
   const step = fc.tuple(fc.constantFrom('put', 'delete', 'compact'), key);
   fc.assert(
@@ -82,7 +82,7 @@ test('ranges and counts are those of a walk over all keys, written one by one or
   );
 });
 
-test('buckets are split, and emptied ones go, in any order of keys', () => {
+test('buckets are split and removed correctly in any insertion order', () => {
   for (const stride of [1, 7_919, 40_000 - 1]) {
     const keys = Array.from({ length: 40_000 }, (_, i) => `${(i * stride) % 40_000}`.padStart(6, '0'));
     const written = new Written();
@@ -105,7 +105,7 @@ test('buckets are split, and emptied ones go, in any order of keys', () => {
   }
 });
 
-test('a visit ends a walk', () => {
+test('iteration stops when the callback returns false', () => {
   const written = new Written();
   for (const key of ['a', 'b', 'c']) written.put(key);
   const seen: string[] = [];

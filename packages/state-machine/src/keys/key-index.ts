@@ -4,13 +4,13 @@ import { OrderedKeys } from './ordered-keys.ts';
 import { SortedRuns } from './sorted-runs.ts';
 
 /**
- * Every key that history still knows, deleted ones included: by hash for a single one, which is what most commands and reads name, and in the
- * order of their bytes for ranges. A lookup in the order alone was a fifteenth of what a follower does for a put.
+ * All keys that have history, including deleted keys. A hash map serves single-key lookups and a sorted structure
+ * serves ranges. Without the hash map, lookups took about 7% of a follower's time per put.
  */
 export class KeyIndex {
   readonly #nodes = new Map<string, KeyNode>();
   readonly #ordered = new OrderedKeys();
-  /** Loaded, and not in the order yet. */
+  /** Keys that are waiting for `finishLoading`. */
   #loading = new SortedRuns();
 
   get size(): number {
@@ -26,34 +26,33 @@ export class KeyIndex {
     this.#ordered.insert(node);
   }
 
-  /** Faster than `insert` for many: they are found by their key at once, and in ranges after `loaded`. */
+  /** Bulk `insert`. The key is visible to `get` immediately, and to ranges after `finishLoading`. */
   load(node: KeyNode): void {
     this.#nodes.set(node.key, node);
     this.#loading.add(node);
   }
 
-  /** Whether each exists is what it is now. */
-  loaded(): void {
+  /** Builds the sorted index. Call it after all versions have been loaded. */
+  finishLoading(): void {
     this.#ordered.fill(this.#loading.take());
     this.#loading = new SortedRuns();
   }
 
-  /** Only one that was deleted. */
+  /** Removes a key whose latest version is a deletion. */
   remove(key: string): void {
     this.#nodes.delete(key);
     this.#ordered.remove(key);
   }
 
-  /** A key that was deleted is there again. */
   revived(key: string): void {
     this.#ordered.count(key, 1);
   }
 
-  deleted(key: string): void {
+  markDeleted(key: string): void {
     this.#ordered.count(key, -1);
   }
 
-  /** How many exist now. */
+  /** Returns the number of live keys in `span`. */
   count(span: Span): number {
     return this.#ordered.countIn(span);
   }
@@ -66,7 +65,7 @@ export class KeyIndex {
     return this.#ordered.forEach(span, visit, existing);
   }
 
-  /** Does the same in descending order. */
+  /** Like `forEach`, in descending order. */
   forEachDescending(span: Span, visit: (node: KeyNode) => boolean, existing = false): boolean {
     return this.#ordered.forEachDescending(span, visit, existing);
   }

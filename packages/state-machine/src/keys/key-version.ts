@@ -1,7 +1,7 @@
 import type { DeleteCause, LeaseId, Revision } from '@conclave/protocol';
 import type { Lanes } from '../records/hash.ts';
 
-/** What a history record says about its key. Written to disk: never renumber. */
+/** A put, or the cause of a deletion. Stored on disk. Never renumber. */
 export const VersionKind = { Put: 0, Delete: 1, Lease: 2, Release: 3 } as const;
 export type VersionKind = (typeof VersionKind)[keyof typeof VersionKind];
 
@@ -15,21 +15,21 @@ export function causeOf(kind: VersionKind): DeleteCause {
   return causes[kind - 1]!;
 }
 
-/** One write or deletion of one key: everything but the value, which is in memory only until a checkpoint made it durable. */
+/** One put or deletion of a key. */
 export class KeyVersion implements Lanes {
   readonly revision: Revision;
   /** Position among the changes of its revision. */
   readonly sub: number;
   readonly kind: VersionKind;
-  /** 0 for a deletion; so are `version` and `lease`. */
+  /** The key's create revision. For a deletion, `create`, `version` and `lease` are 0. */
   readonly create: Revision;
   readonly version: number;
-  /** 0: none. */
+  /** 0 if the key has no lease. */
   readonly lease: LeaseId;
   readonly valueBytes: number;
-  /** Pinned while it can be read nowhere else. Null: in the state store, or a deletion. */
+  /** Set while the value is pinned or cached. `null` for a deletion or a value that is only on disk. */
   value: Uint8Array | null;
-  /** Seal of its record, once that was encoded. What is read back must have it. */
+  /** Checksum of the encoded record, used to verify reads from disk. */
   high = 0;
   low = 0;
 
@@ -54,11 +54,11 @@ export class KeyVersion implements Lanes {
   }
 }
 
-/** A key and its versions that history still holds. */
+/** A key and its retained versions. */
 export class KeyNode {
   readonly key: string;
   latest: KeyVersion;
-  /** Oldest first, `latest` not among them. Null instead of empty: most keys have one version, and a million of them count. */
+  /** Versions before `latest`, oldest first. `null` if there are none, which saves an array for most keys. */
   older: KeyVersion[] | null = null;
 
   constructor(key: string, latest: KeyVersion) {
@@ -67,7 +67,7 @@ export class KeyNode {
   }
 }
 
-/** The present version, unless the key is deleted. */
+/** Returns the current version, or `null` if the key is deleted. */
 export function living(node: KeyNode): KeyVersion | null {
   return node.latest.kind === VersionKind.Put ? node.latest : null;
 }
@@ -78,20 +78,20 @@ export function pushVersion(node: KeyNode, version: KeyVersion): void {
   node.latest = version;
 }
 
-/** The newest version at or below `revision`; null when the key had none yet. A deletion is a version. */
+/** Returns the newest put or deletion at or below `revision`, or `null` if there is none. */
 export function versionAt(node: KeyNode, revision: Revision): KeyVersion | null {
   if (node.latest.revision <= revision) return node.latest;
   const count = countUpTo(node, revision);
   return count === 0 ? null : node.older![count - 1]!;
 }
 
-/** The newest put strictly below `revision`, if that is what the key was then. */
+/** Returns the put that was current just before `revision`, or `null` if the key did not exist. */
 export function livingBefore(node: KeyNode, revision: Revision): KeyVersion | null {
   const before = versionAt(node, revision - 1);
   return before !== null && before.kind === VersionKind.Put ? before : null;
 }
 
-/** How many of the older versions are at or below `revision`. */
+/** Counts the versions in `node.older` at or below `revision`. */
 export function countUpTo(node: KeyNode, revision: Revision): number {
   const older = node.older;
   if (older === null) return 0;

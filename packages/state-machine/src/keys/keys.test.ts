@@ -8,7 +8,7 @@ import { maxComparedBytes } from '../bounds.ts';
 
 const kib = 1_024;
 
-test('a range delete over the limit of changes is refused whole', () => {
+test('a range delete over the change limit deletes nothing', () => {
   const member = new Member();
   for (let i = 0; i <= limits.maxChangesPerEntry; i++) member.do(put(`k${i}`, 'v'));
   const before = member.machine.revision;
@@ -25,7 +25,7 @@ test('a range delete over the limit of changes is refused whole', () => {
   });
 });
 
-test('a delete whose events would be over the limit of bytes is refused whole', () => {
+test('a delete over the event size limit deletes nothing', () => {
   const member = new Member();
   const large = 'x'.repeat(1_000 * kib);
   for (let i = 0; i < 17; i++) member.do(put(`k${i}`, large));
@@ -33,7 +33,7 @@ test('a delete whose events would be over the limit of bytes is refused whole', 
   assert.equal(read(member, { countOnly: true }).count, 17);
 });
 
-test('a delete that would answer with more than an answer holds is refused, and without the answer it is not', () => {
+test('a delete is rejected if the previous entries it returns are too large', () => {
   const member = new Member();
   const large = 'x'.repeat(600 * kib);
   for (const key of ['a', 'b']) member.do(put(key, large));
@@ -41,7 +41,7 @@ test('a delete that would answer with more than an answer holds is refused, and 
   assert.equal(typeOf(member.do(remove(everything)).response), 'delete');
 });
 
-test('a command that writes reads no more entries than its limit, so that applying it takes no long time', () => {
+test('a writing command reads at most maxReadsPerEntry entries', () => {
   const member = new Member();
   for (let i = 0; i < limits.maxReadsPerEntry + 10; i++) member.do(put(`k${i}`, 'v'));
   const { response } = member.do(txn([put('a', '1'), range(between('k', 'l'), { limit: 300 }), range(everything)]));
@@ -70,11 +70,11 @@ test('the compares of a transaction read a bounded number of bytes', () => {
   assert.equal(compared('>', maxComparedBytes / limits.maxValueBytes), null);
   assert.equal(compared('>', keys.length), 'TOO_LARGE');
   const { reads } = member.store;
-  assert.equal(compared('=', keys.length), null, 'a value of another length is not equal');
+  assert.equal(compared('values of different lengths are compared without a read', keys.length), null, 'a value of another length is not equal');
   assert.equal(member.store.reads, reads);
 });
 
-test('a transaction of which one step is over a limit changes nothing', () => {
+test('a transaction with one invalid step changes nothing', () => {
   const member = new Member();
   const lease = member.do({ type: 'leaseGrant', ttlMs: 5_000 }).response;
   assert.ok(lease?.type === 'leaseGrant');
@@ -84,9 +84,9 @@ test('a transaction of which one step is over a limit changes nothing', () => {
   assert.equal(read(member).count, 0);
 });
 
-test('keys that begin with 0x00 cannot be written, and are listed only by naming them', () => {
+test('keys that begin with 0x00 cannot be written', () => {
   const member = new Member();
-  // The codec of the client refuses to write it: these are the bytes of a put of 0x00 0x01.
+  // A put of the key 0x00 0x01, encoded by hand because the codec rejects it.
   const put00 = Uint8Array.of(0x95, 0x01, 0xc4, 0x02, 0x00, 0x01, 0xc4, 0x00, 0xc0, 0xc2);
   const { response } = member.do(put00);
   assert.equal(codeOf(response), 'INVALID_ARGUMENT');
@@ -94,7 +94,7 @@ test('keys that begin with 0x00 cannot be written, and are listed only by naming
   assert.equal(member.machine.revision, 0);
 });
 
-test('a range answers as many bytes as fit, at least one entry, and says whether there is more', () => {
+test('a range returns the entries that fit, at least one, and reports whether there are more', () => {
   const member = new Member();
   for (const key of ['a', 'b', 'c']) member.do(put(key, 'x'.repeat(700 * kib)));
   const first = read(member);
@@ -114,7 +114,7 @@ test('keys are ordered as bytes', () => {
   );
 });
 
-test('a read in a transaction sees what the transaction wrote before, and the answer names its revision', () => {
+test('a read in a transaction sees earlier writes and reports their revision', () => {
   const member = new Member();
   member.do(put('a', '1'));
   const { response } = member.do(txn([range(everything), put('b', '2'), remove(one('a')), range(everything)]));
@@ -134,7 +134,7 @@ test('a read-only transaction and a delete of nothing do not advance the revisio
   }
 });
 
-test('a value that was read back is read once, but for those of a range of very many keys', () => {
+test('values read from disk are cached, except in large scans', () => {
   const member = new Member();
   for (let i = 0; i < 1_001; i++) member.do(put(`many/${1_000 + i}`, 'v'));
   member.do(put('few', 'v'));
@@ -178,37 +178,18 @@ test('a delete at the compacted revision is still delivered to a watch from ther
   assert.throws(() => member.machine.history(1, 1e6), { code: 'COMPACTED' });
 });
 
-test('a compacted revision cannot be read inside a transaction: a read there is of now (etcd#18667)', () => {
+test('a read inside a transaction cannot specify a revision (etcd#18667)', () => {
   const member = new Member();
   member.do(put('a', '1'));
-  // Neither does the codec write a read at revision 1 into a transaction, nor does apply take one.
+  // The encoder rejects such a transaction, and apply rejects a hand-encoded one.
   assert.throws(() => command(txn([range(one('a'), { revision: 1 })])), { code: 'INVALID_ARGUMENT' });
-  const bytesOfRange = Uint8Array.of(
-    0x94,
-    0x03,
-    0x90,
-    0x91,
-    0x98,
-    0x20,
-    0x92,
-    0xc4,
-    0x01,
-    0x61,
-    0xc0,
-    0x01,
-    0x00,
-    0x00,
-    0xc2,
-    0xc2,
-    0xc0,
-    0x90,
-  );
+  const bytesOfRange = ofHex('94039091982092c40161c0010000c2c2c090');
   const { response } = member.do(bytesOfRange);
   assert.equal(codeOf(response), 'INVALID_ARGUMENT');
   assert.match(response?.type === 'error' ? response.message : '', /transaction/);
 });
 
-test('a revision is readable at the compacted one, and not below', () => {
+test('the compacted revision is the oldest readable one', () => {
   const member = new Member();
   for (const value of ['1', '2', '3', '4']) member.do(put('a', value));
   member.do(compact(3));
@@ -237,7 +218,7 @@ test('sweeping removes what was compacted, a bounded number of records at a time
   assert.equal(member.store.records.size, 2, 'the counters and the one key');
 });
 
-test('what changed at a revision carries who did it and why', () => {
+test('history keeps the author, reason and time of each revision', () => {
   const member = new Member();
   const author = { author: 'ann', reason: 'rollout 7 \u{1f680}', wallTimeMs: 1_790_000_000_000 };
   member.do(put('a', '1'), author);
@@ -247,7 +228,7 @@ test('what changed at a revision carries who did it and why', () => {
   assert.deepEqual(found, author);
 });
 
-test('modifiedSince leaves out values that the caller has', () => {
+test('modifiedSince omits unchanged values', () => {
   const member = new Member();
   member.do(put('a', '1'));
   member.do(put('b', '2'));

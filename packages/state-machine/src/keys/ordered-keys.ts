@@ -1,29 +1,28 @@
 import type { Span } from './key-bytes.ts';
 import { type KeyNode, living } from './key-version.ts';
 
-/** A bucket is split in two when it gets longer. A million keys make two to four thousand buckets. */
+/** Larger buckets are split. A million keys need 2,000 to 4,000 buckets. */
 const maxBucket = 512;
-/** Of buckets that are made full at once: there is room for more before the first is split. */
+/** Bucket size after a bulk load. It leaves room for inserts before the first split. */
 const loadedBucket = 384;
 
 interface Bucket {
-  /** Its keys are not below this, those of the buckets before it are. Of the first bucket it says nothing. */
+  /** Inclusive lower bound of the bucket's keys. Ignored for the first bucket. */
   readonly from: string;
   /** Ascending, never empty. */
   readonly nodes: KeyNode[];
-  /** How many of them exist now. Of the others only history knows. */
-  living: number;
+  /** Number of nodes that are not deleted. */
+  liveCount: number;
 }
 
 /**
- * Every key that history still knows, in the order of their bytes, and how many of those that exist now lie in a range, without visiting them. An answer names the count of the whole
- * range, also one that gives the first ten of a million keys, and walking over the million would stop the member for half a second.
- * Sorted buckets of sorted keys: a count adds up those of the buckets between its ends.
+ * Keys in byte order, stored as sorted buckets. Every range response includes the total count, and visiting a million
+ * keys would block the member for half a second, so each bucket keeps a count of its live keys.
  */
 export class OrderedKeys {
   #buckets: Bucket[] = [];
 
-  /** In place of all that it has. `sorted`: ascending, no key twice. */
+  /** Replaces the contents. `sorted` must be ascending and free of duplicates. */
   fill(sorted: readonly KeyNode[]): void {
     this.#buckets = [];
     for (let at = 0; at < sorted.length; at += loadedBucket) {
@@ -31,7 +30,7 @@ export class OrderedKeys {
     }
   }
 
-  /** It must not be there. */
+  /** The key must not be in the index yet. */
   insert(node: KeyNode): void {
     const buckets = this.#buckets;
     if (buckets.length === 0) {
@@ -45,14 +44,14 @@ export class OrderedKeys {
     nodes.splice(position, 0, node);
     if (living(node) !== null) bucket.living += 1;
     if (nodes.length <= maxBucket) return;
-    // Keys that come in order leave full buckets behind, not half empty ones.
+    // Split at the end for sequential inserts, so that they leave full buckets.
     const cut = position === nodes.length - 1 ? position : nodes.length >>> 1;
     const behind = bucketOf(nodes.splice(cut));
     bucket.living -= behind.living;
     buckets.splice(at + 1, 0, behind);
   }
 
-  /** It must be there, and no key any more. */
+  /** The key must be in the index and already counted as deleted. */
   remove(key: string): void {
     const at = this.#find(key);
     const { nodes } = this.#buckets[at]!;
@@ -60,27 +59,21 @@ export class OrderedKeys {
     if (nodes.length === 0) this.#buckets.splice(at, 1);
   }
 
-  /** A key that is there exists again (1), or does not any more (-1). */
-  count(key: string, change: 1 | -1): void {
+  adjustLiveCount(key: string, change: 1 | -1): void {
     this.#buckets[this.#find(key)]!.living += change;
   }
 
-  /** How many exist now. */
+  /** Returns the number of live keys in the span. */
   countIn({ low, high }: Span): number {
     if (low >= high || this.#buckets.length === 0) return 0;
     const first = this.#find(low);
     const last = this.#find(high);
-    // What lies below the range in its first bucket is taken off again.
     let count = livingBelow(this.#buckets[last]!, high) - livingBelow(this.#buckets[first]!, low);
     for (let at = first; at < last; at++) count += this.#buckets[at]!.living;
     return count;
   }
 
-  /**
-   * Visits the keys of `span` in ascending order until `visit` returns false, and returns whether it reached the end.
-   * `existing` leaves out keys that do not exist now: a range over a million deleted keys costs one look per bucket.
-   * `visit` must not insert or remove keys.
-   */
+  /** See `KeyIndex.forEach`. With `existing`, buckets that contain only deleted keys are skipped. */
   forEach({ high, low }: Span, visit: (node: KeyNode) => boolean, existing = false): boolean {
     if (low >= high || this.#buckets.length === 0) return true;
     const last = this.#find(high);
@@ -98,7 +91,6 @@ export class OrderedKeys {
     return true;
   }
 
-  /** Does the same in descending order. */
   forEachDescending({ high, low }: Span, visit: (node: KeyNode) => boolean, existing = false): boolean {
     if (low >= high || this.#buckets.length === 0) return true;
     const first = this.#find(low);
@@ -116,7 +108,7 @@ export class OrderedKeys {
     return true;
   }
 
-  /** The bucket in which `key` is, or would be. There must be one. */
+  /** Returns the index of the bucket that `key` belongs in. Requires at least one bucket. */
   #find(key: string): number {
     const buckets = this.#buckets;
     let low = 1;
@@ -131,10 +123,10 @@ export class OrderedKeys {
 }
 
 function bucketOf(nodes: KeyNode[]): Bucket {
-  return { from: nodes[0]!.key, nodes, living: livingIn(nodes, 0, nodes.length) };
+  return { from: nodes[0]!.key, nodes, liveCount: livingIn(nodes, 0, nodes.length) };
 }
 
-function livingBelow({ living: all, nodes }: Bucket, key: string): number {
+function livingBelow({ liveCount: all, nodes }: Bucket, key: string): number {
   const position = lowerBound(nodes, key);
   if (all === nodes.length) return position;
   if (position === nodes.length) return all;
@@ -147,7 +139,7 @@ function livingIn(nodes: readonly KeyNode[], from: number, to: number): number {
   return count;
 }
 
-/** Position of the first whose key is not below `key`. */
+/** Returns the position of the first node at or after `key`. */
 function lowerBound(sorted: readonly KeyNode[], key: string): number {
   let low = 0;
   let high = sorted.length;

@@ -1,4 +1,5 @@
-// What a command will change, worked out and checked against every limit before anything is changed: all or nothing.
+// Apply has no rollback. A command is atomic because all its writes are checked against the limits before the first one
+// is made.
 import { type Delete, type LeaseId, limits, ProtocolError, type Put } from '@conclave/protocol';
 import { maxPreviousBytes, overheadBytes } from '../bounds.ts';
 import type { Lease } from '../leases/lease.ts';
@@ -9,11 +10,11 @@ import { deletionBytes, eventBytes } from './write.ts';
 
 export interface PlannedPut {
   readonly key: string;
-  /** The key as it is known; no other write of the same transaction touches it. */
+  /** The key's index node, if it has one. No other write in the transaction touches it. */
   readonly node: KeyNode | undefined;
 }
 
-/** The keys that a delete will find. No other write of the same transaction touches them: the protocol refuses such a one. */
+/** The keys that a delete will remove. They cannot change first, because the protocol rejects overlapping writes. */
 export interface PlannedDelete {
   readonly nodes: readonly KeyNode[];
 }
@@ -29,19 +30,19 @@ export class Plan {
   #eventBytes = 0;
   #previousBytes = 0;
   #previousEntries = 0;
-  /** What this command adds to each lease; keys that it takes from one are not credited. */
+  /** Growth of each lease. Keys that the command detaches are not subtracted. */
   #growth: Map<LeaseId, LeaseGrowth> | null = null;
 
   constructor(state: State) {
     this.#state = state;
   }
 
-  /** Weight of the previous entries in the answer. */
+  /** Total size of the previous entries in the response. */
   get previousBytes(): number {
     return this.#previousBytes;
   }
 
-  /** Number of previous entries in the answer. */
+  /** Number of previous entries in the response. */
   get previousEntries(): number {
     return this.#previousEntries;
   }
@@ -61,7 +62,7 @@ export class Plan {
     const nodes: KeyNode[] = [];
     let bytes = 0;
     const span = spanOf(operation.range);
-    // Refused by the count alone, before a million keys are visited.
+    // Check the count first, so that a huge range is rejected without a scan.
     this.#count(operation.range.end === null ? 0 : this.#state.keys.count(span));
     const visit = (node: KeyNode): boolean => {
       const version = living(node);
@@ -97,24 +98,24 @@ export class Plan {
   #weigh(bytes: number): void {
     this.#eventBytes += bytes;
     if (this.#eventBytes > limits.maxEventBytesPerEntry) {
-      throw tooLarge(`makes ${this.#eventBytes} bytes of events`, limits.maxEventBytesPerEntry);
+      throw tooLarge(`produces ${this.#eventBytes} bytes of events`, limits.maxEventBytesPerEntry);
     }
   }
 
   #answer(keyBytes: number, valueBytes: number): void {
     this.#previousEntries += 1;
     if (this.#previousEntries > limits.maxReadsPerEntry) {
-      throw tooLarge(`answers with ${this.#previousEntries} previous entries`, limits.maxReadsPerEntry);
+      throw tooLarge(`returns ${this.#previousEntries} previous entries`, limits.maxReadsPerEntry);
     }
     this.#previousBytes += overheadBytes + keyBytes + valueBytes;
     if (this.#previousBytes > maxPreviousBytes) {
-      throw tooLarge('answers with more bytes of previous entries than one answer holds', maxPreviousBytes);
+      throw tooLarge(`returns ${this.#previousBytes} bytes of previous entries`, maxPreviousBytes);
     }
   }
 
   #attach({ key, value }: Put, id: LeaseId, node: KeyNode | undefined, previous: KeyVersion | null): void {
     const lease = this.#state.leases.get(id);
-    if (lease === undefined) throw new ProtocolError('NOT_FOUND', `there is no lease ${id}`);
+    if (lease === undefined) throw new ProtocolError(`lease ${id} does not exist`, `there is no lease ${id}`);
     this.#growth ??= new Map();
     const growth = this.#growth.get(id) ?? { keys: 0, eventBytes: 0 };
     this.#growth.set(id, growth);
@@ -128,16 +129,19 @@ export class Plan {
   }
 }
 
-/** The end of a lease is one entry, which nothing may refuse: so what hangs on it is bounded where it is hung on it. */
+/**
+ * Throws LIMIT_EXCEEDED if the lease would grow too large to end in one entry. Expiry cannot be rejected, so the limit
+ * is enforced when keys and lock requests are attached.
+ */
 export function checkLease(lease: Lease, moreChanges: number, moreEventBytes: number): void {
   const { session } = lease;
   const changes = lease.keys.size + (session === null ? 0 : session.requestWeight) + moreChanges;
   if (changes > limits.maxChangesPerEntry) {
-    throw limitExceeded(`lease ${lease.id} would end with ${changes} changes`, limits.maxChangesPerEntry);
+    throw limitExceeded(`lease ${lease.id} has too many keys and locks: ending it would take ${changes} changes`, limits.maxChangesPerEntry);
   }
   const bytes = lease.keyEventBytes + (session === null ? 0 : session.requestEventBytes) + moreEventBytes;
   if (bytes > limits.maxEventBytesPerEntry) {
-    throw limitExceeded(`lease ${lease.id} would end with ${bytes} bytes of events`, limits.maxEventBytesPerEntry);
+    throw limitExceeded(`lease ${lease.id} is too large: ending it would produce ${bytes} bytes of events`, limits.maxEventBytesPerEntry);
   }
 }
 

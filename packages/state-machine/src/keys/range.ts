@@ -8,44 +8,43 @@ import { type KeyNode, type KeyVersion, VersionKind, versionAt } from './key-ver
 import { complete, type Steps, visitsPerStep, visitsPerValue } from './steps.ts';
 import { entryOf } from './values.ts';
 
-/** A range with more entries is assumed to be read once: by a backup, an export, a program that starts. */
+/** Larger ranges bypass the value cache. They are usually one-time scans, such as exports. */
 const readOftenEntries = 1_000;
 
-/** Reads the state as it was at `operation.revision`, or as it is. Throws FUTURE_REVISION and COMPACTED. */
+/** Reads a range at `operation.revision`, by default the current one. Throws FUTURE_REVISION or COMPACTED. */
 export function queryRange(state: State, operation: Range): RangeResult {
   const at = readableRevision(state, operation);
   return readRange(state, sinceRestored(state, operation), at, at, limits.maxRangeBytes, true).result;
 }
 
-/** Does the same in steps. Entries may be applied between them, as long as the revision is not compacted. */
+/** Incremental `queryRange`. Entries may be applied between steps, as long as the revision is not compacted. */
 export function* queryRangeInSteps(state: State, operation: Range): Steps<RangeResult> {
   const at = readableRevision(state, operation);
   return (yield* readRangeInSteps(state, sinceRestored(state, operation), at, at, limits.maxRangeBytes, true)).result;
 }
 
 function readableRevision(state: State, { range, revision }: Range): Revision {
-  // The present state can always be read.
   if (revision === null) return state.counters.revision;
   checkReadable(state, revision, oldestOf(state, spanOf(range)));
   return revision;
 }
 
 /**
- * Whoever names a revision from before a restore may have seen what the backup did not have: he is sent the values. Not in the log, where transactions
- * of earlier releases stand that were answered without this.
+ * Ignores a `modifiedSince` from before the last restore. The client may have cached writes that the backup lacks, so
+ * it needs all values again.
  */
 function sinceRestored({ counters }: State, operation: Range): Range {
   const first = (counters.incarnation - 1) * revisionsPerIncarnation;
   return (operation.modifiedSince ?? first) >= first ? operation : { ...operation, modifiedSince: null };
 }
 
-/** `oldest`: of the keys that are read. */
+/** Throws FUTURE_REVISION or COMPACTED unless `revision` lies between `oldest` and the current revision. */
 export function checkReadable(state: State, revision: Revision, oldest: Revision = state.counters.compacted): void {
   const { counters } = state;
   if (revision > counters.revision) {
     throw new ProtocolError(
       'FUTURE_REVISION',
-      `revision ${revision} is not written yet; the store is at ${counters.revision}`,
+      `revision ${revision} does not exist yet; the current revision is ${counters.revision}`,
       'not-applied',
       { revision: counters.revision },
     );
@@ -53,7 +52,7 @@ export function checkReadable(state: State, revision: Revision, oldest: Revision
   if (revision < oldest) {
     throw new ProtocolError(
       'COMPACTED',
-      `revision ${revision} was compacted; ${oldest} is the oldest that can be read`,
+      `revision ${revision} was compacted; the oldest readable revision is ${oldest}`,
       'not-applied',
       { oldest, revision },
     );
@@ -62,13 +61,13 @@ export function checkReadable(state: State, revision: Revision, oldest: Revision
 
 export interface RangeRead {
   readonly result: RangeResult;
-  /** Weight of the entries given. */
+  /** Total size of the returned entries. */
   readonly bytes: number;
 }
 
 /**
- * Reads a range as of revision `at`. The answer names `label` as its revision. It has entries of at most `maxBytes`
- * together, but with `atLeastOne` the first one may be larger, so that a caller who pages always makes progress.
+ * Reads up to `maxBytes` of a range as of revision `at`. With `atLeastOne`, the first entry may exceed the limit, so
+ * that paging always makes progress.
  */
 export function readRange(
   state: State,
@@ -80,14 +79,14 @@ export function readRange(
 ): RangeRead {
   const { end, key } = operation.range;
   if (end !== null) return complete(readRangeInSteps(state, operation, at, label, maxBytes, atLeastOne));
-  // Most reads are of one key, and need neither steps nor the order of the keys.
+  // Fast path: a single key needs neither a generator nor the sorted index.
   const node = state.keys.get(latin1Of(key));
   const page = new Page(state, operation, at, existence(node, at), maxBytes, atLeastOne);
   if (node !== undefined) page.offer(node);
   return page.read(label);
 }
 
-/** Does the same in steps. Entries may be applied between them, as long as `at` is not compacted. */
+/** Incremental `readRange`. Entries may be applied between steps, as long as `at` is not compacted. */
 export function* readRangeInSteps(
   state: State,
   operation: Range,
@@ -125,11 +124,10 @@ function* fill(page: Page, { counters, keys }: State, span: Span, at: Revision, 
   }
 }
 
-/** Collects the entries of an answer until it has all of them, or as many as it may have. */
+/** Collects the entries of a range response, up to its count and size limits. */
 class Page {
   readonly entries: KeyValue[] = [];
   isFull: boolean;
-  /** Weight of the entries. */
   #bytes = 0;
   readonly #state: State;
   readonly #operation: Range;
@@ -155,7 +153,7 @@ class Page {
     this.isFull = this.#maxEntries === 0;
   }
 
-  /** Adds the key as it was, if it existed and there is room. Returns whether that read a value. */
+  /** Adds the key if it existed at the page's revision and fits. Returns whether a value was read. */
   offer(node: KeyNode): boolean {
     if (this.isFull) return false;
     const version = versionAt(node, this.#at);
@@ -174,7 +172,6 @@ class Page {
     return withValue;
   }
 
-  /** Returns the answer. */
   read(revision: Revision): RangeRead {
     const { entries } = this;
     const more = !this.#operation.countOnly && this.#count > entries.length;

@@ -1,4 +1,4 @@
-// What a revision did, as watchers see it: from memory while its records are not durable, from the records after that.
+// Watch events, built lazily from key versions.
 import {
   compareBytes,
   type DeleteCause,
@@ -15,9 +15,9 @@ import { causeOf, VersionKind } from './key-version.ts';
 import { entryOf, keyValue, type Values } from './values.ts';
 
 /**
- * The previous entry of an event is read when it is first asked for: a store that read it for each put would read its disk for each
- * put, and most watchers never ask. Ask before the next entry is applied: compaction may remove it later. A value that is in
- * memory is held from the start, because its pin may be released before.
+ * Reads an event's previous entry. This is lazy because it may hit the disk and most watchers do not need it. It must
+ * happen before the next entry is applied, since that entry may compact the value. `pinned` is the value if it was in
+ * memory when the event was created.
  */
 function readPrevious(
   values: Values,
@@ -49,7 +49,7 @@ class PutEvent {
     return readPrevious(this.#values, this.#node, this.#previous, this.#pinned);
   }
 
-  /** Most values that changed have another length, and nothing is read then. */
+  /** Compares lengths first, which usually avoids reading the previous value. */
   get isRewrite(): boolean {
     const isAsLong = this.#previous?.valueBytes === this.entry.value?.length;
     this.#isRewrite ??= isAsLong && wroteTheSame(this);
@@ -62,7 +62,10 @@ function wroteTheSame({ entry, previous }: KeyEvent & { readonly type: 'put' }):
   return before !== null && now !== null && compareBytes(before, now) === 0;
 }
 
-/** A put that wrote the value that was there already. False where history has lost what was there. Like `previous`, ask before the next entry is applied. */
+/**
+ * Returns whether a put left the value unchanged, or false if the previous value was compacted. Call it before the next
+ * entry is applied.
+ */
 export function isRewrite(event: KeyEvent): boolean {
   if (event.type !== 'put') return false;
   return event instanceof PutEvent ? event.isRewrite : wroteTheSame(event);
@@ -103,12 +106,12 @@ export function keyEvent(
   return new PutEvent(values, node, previous, keyValue(key, version, value));
 }
 
-/** `compacted`: what was replaced at or before it cannot be read any more, and is not shown, whether it was removed yet or not. */
+/** Returns the events of an in-memory revision. At or below `compacted`, previous entries are hidden. */
 export function pinnedEvents(values: Values, pinned: PinnedRevision, compacted: Revision): RevisionEvents {
   return new PinnedEvents(values, pinned, pinned.revision > compacted);
 }
 
-/** The events are made when somebody first asks: most revisions are watched by nobody. */
+/** Builds the events on first access, because most revisions have no watchers. */
 class PinnedEvents implements RevisionEvents {
   readonly revision: Revision;
   readonly author: string | null;

@@ -3,20 +3,20 @@ import type { KeyNode } from './key-version.ts';
 const runLength = 16_384;
 
 /**
- * Puts keys in order that come in any, all of them at once for the half of what it costs to insert each in its place. The work is done while they come:
- * two runs that are about as long become one, so that a million keys never take more than a fraction of a second at a time.
+ * Incremental merge sort for bulk loading, at half the cost of inserting each key. Runs are merged as keys arrive, so
+ * even a million keys cause no long pause.
  */
 export class SortedRuns {
   #unsorted: KeyNode[] = [];
-  /** Each longer than the next. */
+  /** Longest first. */
   readonly #runs: (readonly KeyNode[])[] = [];
 
-  /** No key may come twice. */
+  /** Keys must be unique. */
   add(node: KeyNode): void {
     if (this.#unsorted.push(node) === runLength) this.#close();
   }
 
-  /** Everything that came, ascending. */
+  /** Returns all keys in ascending order. */
   take(): readonly KeyNode[] {
     this.#close();
     while (this.#runs.length > 1) this.#mergeLast();
@@ -39,7 +39,7 @@ export class SortedRuns {
 }
 
 function merge(a: readonly KeyNode[], b: readonly KeyNode[]): readonly KeyNode[] {
-  // Keys that were written in their order are in order already.
+  // Fast path for keys that were written sequentially.
   if (a.at(-1)!.key < b[0]!.key) return a.concat(b);
   const merged: KeyNode[] = [];
   let [i, j] = [0, 0];

@@ -1,13 +1,10 @@
-/**
- * A computation in steps. It yields about every tenth of a millisecond, so that the caller can do other work, or give
- * up.
- */
+/** An incremental computation. It yields about every 0.1 ms, so that the caller can do other work or cancel. */
 export type Steps<Result> = Generator<undefined, Result, undefined>;
 
 /** Index entries that one step visits. */
 export const visitsPerStep = 1_024;
 
-/** What reading one value counts, in index entries: it may come from the disk. */
+/** Cost of reading one value, possibly from disk, in index visits. */
 export const visitsPerValue = 64;
 
 /** Runs all steps at once. */

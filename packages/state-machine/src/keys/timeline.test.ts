@@ -34,8 +34,8 @@ function agree(timeline: Timeline, model: readonly Change[]): void {
   }
 }
 
-test('changes are found in their order, however many came, went, and were put in front', () => {
-  // About as long as a segment, and up to some of them.
+test('the timeline matches an array under appends, drops and prepends', () => {
+  // Cover tiny counts, the segment boundary, and several segments.
   const many = fc.oneof(fc.nat({ max: 10 }), fc.integer({ min: 4_090, max: 4_100 }), fc.nat({ max: 12_000 }));
   const step = fc.record({ what: fc.constantFrom('append', 'drop', 'prepend'), count: many });
   fc.assert(

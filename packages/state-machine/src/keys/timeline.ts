@@ -1,7 +1,7 @@
 import type { Revision } from '@conclave/protocol';
 import type { KeyNode } from './key-version.ts';
 
-/** A power of two: which segment a position is in, and where, are two operations on bits. */
+/** The segment length is a power of two, so that indexing is a shift and a mask. */
 const segmentBits = 12;
 const segmentLength = 2 ** segmentBits;
 const withinSegment = segmentLength - 1;
@@ -13,13 +13,13 @@ interface Segment {
 }
 
 /**
- * Which keys changed at which revision, in order: what a watch needs to resume, and compaction to find what it may remove without
- * walking over all keys. 16 bytes a change. In segments, because one array of a million changes is copied whenever it grows or loses its front, and
- * a member stands still for some tens of milliseconds each time.
+ * Key changes in revision order, at 16 bytes each. Watches use it to resume, and compaction uses it to find garbage
+ * without scanning all keys. It is segmented because copying one large array would pause the member for tens of
+ * milliseconds.
  */
 export class Timeline {
   #segments: Segment[] = [];
-  /** Changes of the first segment that were dropped. */
+  /** Number of changes dropped from the first segment. */
   #start = 0;
   #length = 0;
 
@@ -61,7 +61,7 @@ export class Timeline {
     return low;
   }
 
-  /** Takes over all of `earlier`, which must lie before everything here. */
+  /** Moves all changes from `earlier` to the front. They must precede this timeline's changes. */
   prepend(earlier: Timeline): void {
     if (earlier.length === 0) return;
     const own = new Timeline();
@@ -73,7 +73,7 @@ export class Timeline {
     earlier.drop(earlier.length);
   }
 
-  /** Forgets the first `count` changes. */
+  /** Removes the first `count` changes. */
   drop(count: number): void {
     this.#start += count;
     this.#length -= count;

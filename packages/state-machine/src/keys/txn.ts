@@ -18,7 +18,7 @@ import type { Steps } from './steps.ts';
 /** Ranges of a read-only transaction that one step reads: each may count many keys. */
 const rangesPerStep = 16;
 
-/** Compares, plans all of one branch, and only then runs it: reads see what earlier operations of the branch wrote. */
+/** Validates the whole chosen branch before running it. Reads see the branch's earlier writes. */
 export function txn(state: State, draft: Draft, operation: Txn): TxnResult {
   const succeeded = allHold(state, operation.compares);
   const branch = succeeded ? operation.then : operation.else;
@@ -33,7 +33,7 @@ export function txn(state: State, draft: Draft, operation: Txn): TxnResult {
       case 'delete':
         return runDelete(state, draft, step, planned[i] as PlannedDelete);
       case 'range': {
-        // Without an entry left it still counts.
+        // When the read budget is used up, the range still returns its count.
         const maxBytes = reads === 0 ? 0 : Math.min(room, limits.maxRangeBytes);
         const limited = { ...step, limit: step.limit === 0 ? reads : Math.min(step.limit, reads) };
         const read = readRange(state, limited, draft.revision, draft.reached, maxBytes, false);
@@ -46,7 +46,7 @@ export function txn(state: State, draft: Draft, operation: Txn): TxnResult {
   return { type: 'txn', revision: draft.reached, succeeded, results };
 }
 
-/** Evaluates a transaction that only reads, in steps. All its reads are of the revision at the first step. */
+/** Evaluates a read-only transaction. All reads see the revision that was current at the first step. */
 export function* queryTxnInSteps(state: State, operation: Txn): Steps<TxnResult> {
   const succeeded = allHold(state, operation.compares);
   const { revision } = state.counters;
@@ -54,7 +54,7 @@ export function* queryTxnInSteps(state: State, operation: Txn): Steps<TxnResult>
   const results: RangeResult[] = [];
   for (const step of succeeded ? operation.then : operation.else) {
     if (step.type !== 'range') {
-      throw new ProtocolError('INVALID_ARGUMENT', `a transaction with a ${step.type} changes keys: it is no query`);
+      throw new ProtocolError('INVALID_ARGUMENT', `a read-only transaction cannot contain a ${step.type}`);
     }
     const maxBytes = Math.min(room, limits.maxRangeBytes);
     const read = yield* readRangeInSteps(state, step, revision, revision, maxBytes, false);
@@ -72,8 +72,8 @@ function planStep(plan: Plan, step: TxnOperation): PlannedPut | PlannedDelete | 
     case 'delete':
       return plan.delete(step);
     case 'range':
-      // Members could disagree about what is compacted (etcd#18667): the protocol refuses it, and so do we.
+      // Historical reads during apply made etcd members diverge (etcd#18667). The protocol rejects them too.
       if (step.revision === null) return null;
-      throw new ProtocolError('INVALID_ARGUMENT', 'a read inside a transaction is of now');
+      throw new ProtocolError('INVALID_ARGUMENT', 'a read inside a transaction cannot specify a revision');
   }
 }

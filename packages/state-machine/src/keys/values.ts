@@ -6,22 +6,19 @@ import { historyKey } from '../records/tables.ts';
 import { bytesOf } from './key-bytes.ts';
 import type { KeyNode, KeyVersion } from './key-version.ts';
 
-/** Of values that were read back, and what each counts beside its bytes. */
+/** Size of the value cache, and the overhead charged per cached value. */
 const maxKeptBytes = 67_108_864;
 const versionBytes = 192;
-/** Of eight uses, two to the power of this, one counts for the order in which they go, on average: it tells what is read often as well, without a look-up for each read. */
+/** Only one in 2^3 cache hits updates the LRU order. That finds the hot values without a lookup on every read. */
 const notedBits = 3;
 
-/** Where checkpointed history records are read from, synchronously: the member's state store. */
+/** Synchronous access to checkpointed records. The member's state store implements it. */
 export interface ValueSource {
-  /** The value of one record, by its key. Undefined: there is none, which counts as damage. May throw: the member stops. */
+  /** Returns `undefined` if the record is missing. An exception stops the member. */
   read(recordKey: Uint8Array): Uint8Array | undefined;
 }
 
-/**
- * The values of a state. Those that were read back from the store stay with their version, within a bound: whoever reads them next finds them where the
- * index has led him anyway, verified and taken apart.
- */
+/** Reads values from the store and caches them on their `KeyVersion`, so that a cache hit needs no second lookup. */
 export class Values {
   readonly #source: ValueSource;
   readonly #kept = new LRUCache<KeyVersion, true>({
@@ -38,10 +35,10 @@ export class Values {
     this.#source = source;
   }
 
-  /** `isOnce`: it is one of very many, for which nothing that is read often should go. */
-  of(node: KeyNode, version: KeyVersion, isOnce = false): Uint8Array {
+  /** Returns the version's value. Large scans set `bypassCache` to avoid evicting hot values. */
+  get(node: KeyNode, version: KeyVersion, isOnce = false): Uint8Array {
     if (version.value !== null) {
-      // Drawn, not counted: whoever reads eight keys again and again would have seven of them forgotten.
+      // Sample pseudo-randomly. With a counter, a loop over eight keys would always refresh the same one.
       this.#draw = (Math.imul(this.#draw, 1_664_525) + 1_013_904_223) | 0;
       if (this.#draw >>> (32 - notedBits) === 0) this.#kept.get(version);
       return version.value;
@@ -54,12 +51,11 @@ export class Values {
     return value;
   }
 
-  /** Its record is about to be removed. */
   forget(version: KeyVersion): void {
     if (version.value !== null) this.#kept.delete(version);
   }
 
-  /** The stored record of `version`, verified against the seal that the index knows. */
+  /** Reads the record of `version` and verifies it against the checksum in the index. */
   record(node: KeyNode, version: KeyVersion): HistoryRecord {
     const { high, low, revision, sub } = version;
     const record = this.stored(revision, sub);
@@ -70,7 +66,7 @@ export class Values {
     return record;
   }
 
-  /** The stored record at a position, its own seal verified. Null: there is none. */
+  /** Reads a history record and verifies its own checksum. Returns `null` if it is missing. */
   stored(revision: Revision, sub: number): HistoryRecord | null {
     const recordKey = historyKey(revision, sub);
     const bytes = this.#source.read(recordKey);

@@ -1,4 +1,4 @@
-// The only two ways in which a key changes. Every limit was checked before: from here on nothing is refused.
+// Every key change goes through `writeKey` or `deleteKey`. Neither can reject a command, so callers check limits first.
 import { type DeleteCause, type LeaseId, limits } from '@conclave/protocol';
 import type { Draft } from '../apply/draft.ts';
 import { overheadBytes } from '../bounds.ts';
@@ -7,7 +7,10 @@ import type { State } from '../state.ts';
 import { isReserved } from './key-bytes.ts';
 import { KeyNode, KeyVersion, kindOfCause, living, pushVersion, VersionKind } from './key-version.ts';
 
-/** `known`: what the index has under `key`. `fresh`: the key begins anew, with the create revision of this write: a new leader's value in place of the last one's. */
+/**
+ * Adds a version to a key. `known` is the key's index node, if it has one. `recreate` resets the create revision and
+ * the version counter.
+ */
 export function writeKey(
   state: State,
   draft: Draft,
@@ -43,10 +46,9 @@ export function writeKey(
   assertBound(draft);
 }
 
-/** The key must be there. */
 export function deleteKey(state: State, draft: Draft, node: KeyNode, cause: DeleteCause): void {
   const previous = living(node);
-  invariant(previous !== null, 'a key is deleted that is not there');
+  invariant(previous !== null, 'cannot delete a key that does not exist');
   const version = new KeyVersion(draft.revision, draft.changes.length, kindOfCause(cause), 0, 0, 0, 0, null);
   detach(state, node, previous);
   pushNext(node, version);
@@ -56,17 +58,17 @@ export function deleteKey(state: State, draft: Draft, node: KeyNode, cause: Dele
   assertBound(draft);
 }
 
-/** Weight of the event of a change, for `limits.maxEventBytesPerEntry`. */
+/** Returns the size of an event, as counted against `limits.maxEventBytesPerEntry`. */
 export function eventBytes(keyBytes: number, valueBytes: number, previousBytes: number): number {
   return overheadBytes + keyBytes + valueBytes + previousBytes;
 }
 
-/** What deleting the key with its lease will weigh. */
+/** Returns the size of the event that deleting this version would produce. */
 export function deletionBytes(node: KeyNode, version: KeyVersion): number {
   return eventBytes(node.key.length, 0, version.valueBytes);
 }
 
-/** Also while loading, where versions come in the same order. A key of a lease that ended since hangs on nothing. */
+/** The lease can be missing during loading, because old versions may refer to leases that have ended. */
 export function attach(state: State, node: KeyNode, version: KeyVersion): void {
   if (version.lease === 0 || isReserved(node.key)) return;
   const lease = state.leases.get(version.lease);
@@ -83,10 +85,10 @@ export function detach(state: State, node: KeyNode, version: KeyVersion): void {
 }
 
 function pushNext(node: KeyNode, version: KeyVersion): void {
-  invariant(node.latest.revision < version.revision, 'a key is written twice in one revision');
+  invariant(node.latest.revision < version.revision, 'key was written twice in one revision');
   pushVersion(node, version);
 }
 
 function assertBound(draft: Draft): void {
-  invariant(draft.changes.length <= limits.maxChangesPerEntry, 'an entry changes more than was checked');
+  invariant(draft.changes.length <= limits.maxChangesPerEntry, 'entry exceeded maxChangesPerEntry');
 }

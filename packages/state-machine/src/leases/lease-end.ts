@@ -1,5 +1,5 @@
-// The end of a lease or session: one entry and one revision, whatever hangs on it. What may hang on it is bounded where it is hung on
-// (`checkLease`), because an end cannot be refused.
+// What happens to locks and keys when a session or lease expires, is closed, or is revoked. All of it takes one entry
+// and at most one revision. `checkLeaseCapacity` bounds the work in advance.
 import type { Draft, SessionEnd } from '../apply/draft.ts';
 import { latin1Of } from '../keys/key-bytes.ts';
 import { deleteKey } from '../keys/write.ts';
@@ -9,9 +9,8 @@ import type { State } from '../state.ts';
 import { isSession, type Lease, type SessionLease } from './lease.ts';
 
 /**
- * First the queues are left, so that nothing is granted to the session that ends; then the holds end in the order in which they were
- * granted, each handing on to its successor; then the keys are deleted in their order. Memory order decides nothing: it
- * differs between a member that replayed and one that loaded.
+ * Releases the lease's locks, deletes its keys, and removes it. Holds and keys are sorted first, because their order in
+ * memory differs between a member that replayed the log and one that loaded a checkpoint.
  */
 export function endLease(state: State, draft: Draft, lease: Lease, end: SessionEnd): void {
   if (isSession(lease)) endRequests(state, draft, lease, end);
@@ -28,13 +27,14 @@ export function endLease(state: State, draft: Draft, lease: Lease, end: SessionE
   draft.notify({ type: 'sessionEnded', session: lease.id, cause: end });
 }
 
+/** Cancels the session's waiting requests before ending its holds, so that it cannot be granted its own locks. */
 function endRequests(state: State, draft: Draft, { session, ttlMs }: SessionLease, end: SessionEnd): void {
   const requests = [...session.requests.values()];
   const waiting = requests.filter(({ isWaiting }) => isWaiting);
   for (const request of waiting) leaveQueue(state, request);
   const upgrading = requests.filter(({ isUpgrading }) => isUpgrading);
   for (const request of upgrading) stopUpgrading(state, request);
-  // Whoever stood behind one that has left may fit where that did not.
+  // The canceled requests may have been blocking others.
   grantWaiting(state, draft, [...waiting, ...upgrading].flatMap(locksOf));
   const holds = requests.filter(({ isWaiting }) => !isWaiting).toSorted(byTurn);
   for (const hold of holds) {
@@ -43,8 +43,8 @@ function endRequests(state: State, draft: Draft, { session, ttlMs }: SessionLeas
 }
 
 /**
- * In good order: none. Expired: what the holder asked for. Revoked by somebody else, it does not know yet: its TTL, after which
- * its signal has aborted by itself.
+ * Returns how long the lock stays occupied. A revoked holder may not know about the revocation, so the delay is at
+ * least its TTL. By then its signal has aborted.
  */
 function delayAfter(hold: LockRequest, ttlMs: number, end: SessionEnd): number {
   switch (end) {

@@ -23,7 +23,7 @@ import { endLease } from './lease-end.ts';
 
 const firstGeneration = 1;
 const firstSequence = 1;
-/** Of the connection that opened it. */
+/** Epoch of the connection that opens a session. */
 const firstEpoch = 0;
 
 export function leaseGrant(state: State, draft: Draft, { ttlMs }: LeaseGrant): LeaseGrantResult {
@@ -31,7 +31,7 @@ export function leaseGrant(state: State, draft: Draft, { ttlMs }: LeaseGrant): L
   return { type: 'leaseGrant', lease: lease.id, ttlMs };
 }
 
-/** The secret names the session until the client knows its id: an open that comes again finds the session that it made. */
+/** The client has no session ID yet, so a duplicate open is recognized by its secret. */
 export function sessionOpen(state: State, draft: Draft, operation: SessionOpen): SessionOpenResult {
   const secret = latin1Of(operation.secretHash);
   const known = state.secrets.get(secret);
@@ -47,14 +47,14 @@ function beginSession(state: State, draft: Draft, operation: SessionOpen, secret
   return lease;
 }
 
-/** All that one connection claims. A claim that is not taken changes nothing for the others. */
+/** Resumes sessions on a new connection. Each session is accepted or rejected independently. */
 export function sessionAttach(state: State, draft: Draft, { sessions }: SessionAttach): SessionAttachResult {
   return { type: 'sessionAttach', sessions: sessions.map((proof) => attach(state, draft, proof)) };
 }
 
 function attach(state: State, draft: Draft, { epoch, secretHash, session: id }: SessionProof): SessionTtl {
   const lease = state.secrets.get(latin1Of(secretHash));
-  // An equal epoch is somebody else's, or an earlier sending of this one: nobody could tell their connections apart.
+  // An equal epoch is rejected too, because two connections with one epoch could not be told apart.
   if (lease === undefined || lease.id !== id || lease.session.epoch >= epoch) return { session: id, ttlMs: null };
   lease.session.epoch = epoch;
   state.ledger.touch(lease);
@@ -62,7 +62,10 @@ function attach(state: State, draft: Draft, { epoch, secretHash, session: id }: 
   return { session: id, ttlMs: lease.ttlMs };
 }
 
-/** Of a session, too; also of the one that asks, whose holder may be somebody else of the same client, and does not know of it yet. */
+/**
+ * Revokes a lease or session. The lock delay applies even if a session revokes itself, because another task in the same
+ * client may still be using its locks.
+ */
 export function leaseRevoke(state: State, draft: Draft, operation: LeaseRevoke): LeaseRevokeResult {
   const lease = state.leases.get(operation.lease);
   if (lease !== undefined) revoke(state, draft, lease);
@@ -72,7 +75,7 @@ export function leaseRevoke(state: State, draft: Draft, operation: LeaseRevoke):
 export function sessionClose(state: State, draft: Draft, operation: SessionClose): LeaseRevokeResult {
   const lease = state.leases.get(operation.session);
   const existed = isSession(lease);
-  // By the session itself it is an orderly end; by anybody else its holder does not know of it.
+  // A close from outside the session counts as a revocation, because the holder does not know about it.
   if (existed && lease === draft.session) endLease(state, draft, lease, 'closed');
   else if (existed) revoke(state, draft, lease);
   return { type: 'leaseRevoke', revision: draft.reached, existed };
@@ -83,14 +86,17 @@ function revoke(state: State, draft: Draft, lease: Lease): void {
   endLease(state, draft, lease, 'revoked');
 }
 
-/** A leader that was deposed, or stalled, may not expire what a later one renewed (etcd#15247, #12528): the term must be the entry's. */
+/**
+ * Ignores an expiry that was decided in another term. A deposed leader must not expire a lease that its successor
+ * renewed (etcd#15247, etcd#12528).
+ */
 export function leaseExpire(state: State, draft: Draft, operation: LeaseExpire): void {
   const lease = state.leases.get(operation.lease);
   if (lease === undefined || lease.generation !== operation.generation || operation.term !== draft.term) return;
   endLease(state, draft, lease, 'expired');
 }
 
-/** In the leader's own term only: a later one has begun from what it found. */
+/** Records the remaining TTLs for the next leader. A checkpoint from another term is stale and is ignored. */
 export function leaseCheckpoint(state: State, draft: Draft, { leases, term }: LeaseCheckpoint): void {
   if (term !== draft.term) return;
   for (const { lease: id, remainingMs } of leases) {
@@ -103,8 +109,8 @@ export function leaseCheckpoint(state: State, draft: Draft, { leases, term }: Le
 }
 
 /**
- * A command of the session is in the log, so its client was alive when it was proposed, and is told so by the answer: what had been noted of its time is
- * void. True: something was.
+ * Restores a session's full TTL, because a command proves that its client is alive. Returns whether there was a
+ * checkpointed remaining time to clear.
  */
 export function livesAnew(state: State, lease: Lease): boolean {
   if (lease.remainingMs === null) return false;
@@ -115,7 +121,7 @@ export function livesAnew(state: State, lease: Lease): boolean {
 
 function begin(state: State, draft: Draft, ttlMs: number, session: Session | null): Lease {
   const { counters } = state;
-  // Plain leases count too: they cost the same, and the leader keeps a deadline for each.
+  // Plain leases share the session quota, because the leader runs a timer for each.
   checkShare(state.shares.leases, draft.client, 'sessions and leases');
   const lease = new Lease(counters.nextLease, ttlMs, firstGeneration, null, draft.client, session);
   state.shares.leases.take(lease.client);

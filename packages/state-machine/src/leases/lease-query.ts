@@ -20,7 +20,7 @@ export function queryLease(state: State, { lease: id }: LeaseQuery): LeaseQueryR
   return { type: 'lease', lease: lease === undefined ? null : describeLease(lease) };
 }
 
-/** What it publishes as a leader included. Stops early where the keys are so long that they would not fit into one answer. */
+/** Returns a page of the lease's keys, including the keys of elections that it leads. */
 export function queryLeaseKeys(state: State, { after, lease: id, limit }: LeaseKeysQuery): LeaseKeysResult {
   const max = limit === 0 ? limits.maxListEntries : Math.min(limit, limits.maxListEntries);
   const behind = after === null ? '' : latin1Of(after);
@@ -35,7 +35,7 @@ export function queryLeaseKeys(state: State, { after, lease: id, limit }: LeaseK
   return { type: 'leaseKeys', keys, more: false };
 }
 
-/** At most `limits.maxChangesPerEntry`: all of them end in one entry. */
+/** Returns at most `limits.maxChangesPerEntry` keys. */
 function keysOf(lease: Lease | undefined): string[] {
   const keys = [...(lease?.keys ?? [])].map(({ key }) => key);
   for (const request of lease?.session?.requests.values() ?? []) {
@@ -45,7 +45,7 @@ function keysOf(lease: Lease | undefined): string[] {
   return keys;
 }
 
-/** Lists leases in the order of their ids. The steps look for the first one; the page itself is read in one of them. */
+/** Lists leases by ID. Yields only while seeking to the start, so the page itself is consistent. */
 export function* listLeasesInSteps(state: State, { after, limit }: LeaseList): Steps<LeaseListResult> {
   const max = limit === 0 ? limits.maxListEntries : Math.min(limit, limits.maxListEntries);
   const leases: LeaseDescription[] = [];
@@ -74,7 +74,6 @@ function describeLease({ id, ttlMs, session, keys }: Lease): LeaseDescription {
     ttlMs,
     isSession: session !== null,
     metadata: session === null ? {} : session.metadata,
-    // What it publishes as a leader hangs on it like any other key.
     keys: keys.size + published,
     holds,
   };

@@ -3,26 +3,26 @@ import type { KeyNode } from '../keys/key-version.ts';
 import type { LockRequest } from '../locks/lock.ts';
 import type { Remembered } from '../sessions/remembered.ts';
 
-/** A replicated time-to-live that keys hang on. A session is a lease with an identity, requests for locks and a memory. */
+/** A replicated TTL that keys can be attached to. A session is a lease with lock requests and cached responses. */
 export class Lease {
   readonly table = 'lease';
   readonly id: LeaseId;
   readonly ttlMs: number;
-  /** What an expiry must name. Nothing moves it yet; the first change of what a lease is will. */
+  /** `leaseExpire` must match this number. Currently always 1. */
   readonly generation: number;
   /**
-   * What a new leader gives it from when it takes office: less than `ttlMs` once a leader has taken note that nobody renewed it. Null: the whole.
-   * Whoever confirms a renewal of it has let it be null again first (docs/decisions/lease-checkpoints.md).
+   * Checkpointed time left, from which a new leader starts its timer. `null` means the full TTL. The leader resets it
+   * to `null` before confirming a renewal (docs/decisions/lease-checkpoints.md).
    */
   remainingMs: number | null;
-  /** The client that opened it, whose share of the shared tables it and its requests use. */
+  /** The client that created the lease. The lease and its lock requests count against this client's quotas. */
   readonly client: ClientAddress;
-  /** Null: a plain lease. */
+  /** `null` for a plain lease. */
   readonly session: Session | null;
 
-  /** Ordinary keys that hang on it; what an election publishes hangs on the hold instead. */
+  /** Attached keys. Election keys are not included, because they belong to the leader's hold. */
   readonly keys: Set<KeyNode> = new Set();
-  /** Bytes of the events that deleting all of `keys` would make. */
+  /** Total size of the events that deleting `keys` would produce. */
   keyEventBytes = 0;
 
   high = 0;
@@ -49,21 +49,21 @@ export class Lease {
 export class Session {
   readonly secretHash: Uint8Array;
   readonly metadata: Readonly<Record<string, string>>;
-  /** Every sequence below it was answered, and its answer given up. */
+  /** The client will not retry lower sequence numbers, so their responses are no longer cached. */
   acknowledgedBelow: number;
-  /** Of the last resumption, 0 before the first: commands that came over an older connection are not applied any more. */
+  /** Epoch of the last resumption, initially 0. New commands with an older epoch are rejected. */
   epoch: number;
 
-  /** By sequence: requests for locks that wait or hold. */
+  /** Waiting and granted lock requests, by sequence number. */
   readonly requests: IdMap<LockRequest> = new IdMap();
-  /** Changes and event bytes that the end of `requests` may cost at most. */
+  /** Upper bounds on the changes and event bytes needed to end all `requests`. */
   requestWeight = 0;
   requestEventBytes = 0;
-  /** How many of `requests` wait. */
+  /** Number of queued or upgrading requests. */
   waiting = 0;
 
-  /** By sequence: the answers that the client may still ask for again. */
-  readonly remembered: IdMap<Remembered> = new IdMap();
+  /** Cached responses to commands that the client may still retry, by sequence number. */
+  readonly responses: IdMap<Remembered> = new IdMap();
   rememberedBytes = 0;
 
   constructor(

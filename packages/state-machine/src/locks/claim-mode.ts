@@ -2,10 +2,10 @@ import type { LockClaim } from '@conclave/protocol';
 
 type Mode = LockClaim['mode'];
 
-/** On disk: never renumbered. */
+/** Stored on disk. Never renumber. */
 export const modeNumbers: Readonly<Record<Mode, number>> = { exclusive: 0, shared: 1, permits: 2 };
 
-/** On disk, in the place of the mode: it shares the lock, and waits to have it alone. */
+/** Stored instead of the mode for a shared hold with a pending upgrade. */
 export const upgradingNumber = 3;
 
 export function modeOfNumber(number: number): Mode | undefined {

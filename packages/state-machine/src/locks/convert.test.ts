@@ -1,4 +1,4 @@
-// From sharing to having alone and back, in place: who gets it when, and who would wait for ever.
+// Upgrades and downgrades between shared and exclusive mode.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type LockClaim, type LockConvert, type LockConvertResult, type LockDescription } from '@conclave/protocol';
@@ -19,7 +19,7 @@ import type { Applied } from '../apply/apply.ts';
 
 const a = lock('a');
 
-test('who shares a lock with nobody has it alone at once, and a new fence; so has who shares it again', () => {
+test('a sole holder upgrades and downgrades immediately, with a new fence each time', () => {
   const member = withSessions(3);
   member.do(share(a), session(1, 1));
   assert.deepEqual(answerOf(member.do(up(1), session(1, 2))), { revision: 2, outcome: 'held', fence: 2 });
@@ -30,19 +30,19 @@ test('who shares a lock with nobody has it alone at once, and a new fence; so ha
   assert.deepEqual(
     granted(shared),
     ['2:1 under 3'],
-    'the reader at the head comes in with it, the writer behind does not',
+    'the downgrade admits the first reader but not the writer behind it',
   );
   assert.deepEqual(modes(member), ['shared', 'shared']);
-  // What changes nothing is no grant.
+  // A repeated downgrade issues no new fence.
   assert.deepEqual(answerOf(member.do(down(1), session(1, 4))), { revision: 3, outcome: 'held', fence: 3 });
 });
 
-test('an upgrade waits for those who share it, before everybody in the queue, and nobody new comes in meanwhile', () => {
+test('an upgrade waits for the other readers and blocks new ones', () => {
   const member = withSessions(5);
   for (const id of [1, 2, 3]) member.do(share(a), session(id, 1));
   const waits = member.do(up(1), session(1, 2));
   assert.deepEqual(answerOf(waits), { revision: 3, outcome: 'queued', fence: 1 });
-  assert.deepEqual(told(waits, 'contended'), ['2:1', '3:1'], 'not the one that asks');
+  assert.deepEqual(told(waits, 'contended'), ['2:1', '3:1'], 'only the other holders are notified');
   assert.equal(stateOf(member.do(share(a), session(4, 1))), 'queued', 'a stream of readers would starve it');
   assert.equal(stateOf(member.do(share(a, { wait: false }), session(5, 1))), 'refused');
   assert.deepEqual(
@@ -54,7 +54,7 @@ test('an upgrade waits for those who share it, before everybody in the queue, an
   assert.deepEqual(granted(member.do(release(1, 2), session(2, 2))), []);
   assert.deepEqual(granted(member.do(release(1, 3), session(3, 2))), ['1:1 under 4']);
   assert.deepEqual(modes(member), ['exclusive']);
-  // Its old fence ends and guards nothing any more.
+  // The old fence can no longer guard a write or release the lock.
   assert.equal(isGuarded(member, 1), false);
   assert.equal(isGuarded(member, 4), true);
   member.do(release(1, 1), session(1, 3));
@@ -62,7 +62,7 @@ test('an upgrade waits for those who share it, before everybody in the queue, an
   assert.deepEqual(granted(member.do(release(1, 4), session(1, 4))), ['4:1 under 5']);
 });
 
-test('while it waits it shares on, and what takes the wait back lets the queue in', () => {
+test('a pending upgrade keeps its shared hold, and abandoning it unblocks the queue', () => {
   const ways: readonly ((member: Member) => Applied)[] = [
     (member) => member.do(down(1), session(1, 3)),
     (member) => member.do(release(1, 1), session(1, 3)),
@@ -70,7 +70,7 @@ test('while it waits it shares on, and what takes the wait back lets the queue i
     (member) => member.do({ type: 'sessionClose', session: 1 }),
     (member) => member.do(expire(1, member.term)),
     (member) => member.do({ type: 'lockBreak', name: a, fence: 1, holder: null, now: true }),
-    // Its place is kept against writers, and not against the reader.
+    // The delayed hold blocks writers but not readers.
     (member) => member.do({ type: 'lockBreak', name: a, fence: 1, holder: null, now: false }),
   ];
   for (const [at, way] of ways.entries()) {
@@ -81,16 +81,16 @@ test('while it waits it shares on, and what takes the wait back lets the queue i
     member.do(share(a), session(3, 1));
     assert.equal(isGuarded(member, 1), true);
     assert.deepEqual(granted(way(member)), ['3:1 under 3'], `way ${at}`);
-    // Nothing of the wait is left: the next one may.
+    // The abandoned upgrade does not block a new one.
     assert.equal(answerOf(member.do(up(1), session(2, 2)))?.outcome, 'queued', `way ${at}`);
   }
 });
 
-test('broken with everything beside it, an upgrade is not granted on the way: nobody is told of a hold that is gone', () => {
+test('revoking all holders does not grant a pending upgrade midway', () => {
   const everything = { type: 'lockBreak', name: a, fence: 2, holder: null } as const;
   const others: readonly ((member: Member) => void)[] = [
     () => {},
-    // All that stands in its way is a place that is kept, and that is given up with the rest.
+    // Only a delayed hold blocks the upgrade, and the final revocation removes it too.
     (member) => member.do({ ...everything, holder: { session: 1, sequence: 1 }, now: false }),
   ];
   for (const [at, other] of others.entries()) {
@@ -106,7 +106,7 @@ test('broken with everything beside it, an upgrade is not granted on the way: no
   }
 });
 
-test('nothing is granted to a session that ends, also not when its own other hold was all that stood in the way', () => {
+test('a closing session is not granted an upgrade that only its own hold blocked', () => {
   const member = withSessions(2);
   for (const sequence of [1, 2]) member.do(share(a), session(1, sequence));
   member.do(up(2), session(1, 3));
@@ -115,7 +115,7 @@ test('nothing is granted to a session that ends, also not when its own other hol
   assert.deepEqual(granted(closed), ['2:1 under 3']);
 });
 
-test('two that would wait for each other: the second is refused, and told the circle', () => {
+test('the second of two upgrades gets DEADLOCK with the cycle', () => {
   const member = withSessions(2);
   for (const id of [1, 2]) member.do(share(a), session(id, 1));
   member.do(up(1), session(1, 2));
@@ -127,12 +127,12 @@ test('two that would wait for each other: the second is refused, and told the ci
   assert.deepEqual(granted(member.do(release(1, 2), session(2, 3))), ['1:1 under 3']);
 });
 
-test('a circle through an upgrade and kept holds is found, whoever closes it, also behind a load', () => {
+test('a cycle through an upgrade is detected in either order, even after a restart', () => {
   for (const upgradesLast of [true, false]) {
     const member = withSessions(2);
     member.do(acquire(lock('b')), session(1, 1));
     for (const id of [1, 2]) member.do(share(a), session(id, 2));
-    // 2 waits for b and keeps a; 1 has b, and wants a alone.
+    // Session 2 keeps a and waits for b. Session 1 keeps b and upgrades a.
     const wanting = (): Applied => member.do(acquire(lock('b'), { heldLocks: [2] }), session(2, 3));
     const upgrading = (): Applied => member.do(up(2, { heldLocks: [1] }), session(1, 3));
     const [first, second] = upgradesLast ? [wanting, upgrading] : [upgrading, wanting];
@@ -140,27 +140,27 @@ test('a circle through an upgrade and kept holds is found, whoever closes it, al
     member.checkpoint();
     member.restart();
     assert.equal(codeOf(second()), 'DEADLOCK');
-    // Who does not say that he keeps b may give it back.
+    // Without `heldLocks`, session 1 might release b, so there is no cycle.
     if (upgradesLast) assert.equal(answerOf(member.do(up(2), session(1, 4)))?.outcome, 'queued');
   }
 });
 
-test('an upgrade that goes before somebody who keeps his share of the lock while he waits for it closes a circle itself', () => {
+test('an upgrade deadlocks if it overtakes a waiter that keeps a hold on the same lock', () => {
   const member = withSessions(3);
   for (const id of [1, 2]) member.do(share(a), session(id, 1));
   member.do(acquire(lock('b')), session(3, 1));
-  // 2 keeps its share of a, and waits for b and for another share of a: behind the upgrade it would not get that one.
+  // Session 2 keeps its hold on a while it waits for b and a second hold on a, which the upgrade would block.
   const both: readonly LockClaim[] = [
     { mode: 'shared', name: a },
     { mode: 'exclusive', name: lock('b') },
   ];
   assert.equal(stateOf(member.do(acquireAll(both, { heldLocks: [1] }), session(2, 2))), 'queued');
   assert.equal(codeOf(member.do(up(1), session(1, 2))), 'DEADLOCK');
-  // Refused, it stands in nobody's way.
+  // The rejected upgrade blocks nothing.
   assert.deepEqual(granted(member.do(release(1, 3), session(3, 2))), ['2:2 under 4']);
 });
 
-test('two that would wait for each other are found among any number who share it', () => {
+test('two upgrades deadlock however many readers the lock has', () => {
   const member = withSessions(9);
   for (const id of [1, 2]) member.do(share(a), session(id, 1));
   for (let at = 0; at < 7_000; at++) {
@@ -175,11 +175,11 @@ test('two that would wait for each other are found among any number who share it
   );
 });
 
-test('a share that is kept is not to be had alone, also where nobody else has one, if somebody waits for a share in front of what it is kept for', () => {
+test('an immediate upgrade is rejected if blocking a queued reader would close a cycle', () => {
   const member = withSessions(3);
   member.do(share(a), session(1, 1));
   member.do(acquire(lock('b')), session(3, 1));
-  // 2 could share a, and waits for b; 1 waits behind it, and keeps its share meanwhile.
+  // Session 2 is blocked only by b. Session 1 queues behind it for b and keeps a.
   const both: readonly LockClaim[] = [
     { mode: 'shared', name: a },
     { mode: 'exclusive', name: lock('b') },
@@ -191,17 +191,17 @@ test('a share that is kept is not to be had alone, also where nobody else has on
   assert.deepEqual(granted(member.do(release(1, 2), session(3, 2))), ['2:1 under 3']);
 });
 
-test('who waits in the queue waits for an upgrade, too: the circle goes through it', () => {
+test('a cycle through a reader that is queued behind an upgrade is detected', () => {
   const member = withSessions(3);
   for (const id of [1, 2]) member.do(share(a), session(id, 1));
   member.do(acquire(lock('b')), session(3, 1));
   member.do(up(1), session(1, 2));
-  // 3 stands behind the upgrade of 1, which waits for 2, which wants what 3 keeps.
+  // Session 3 waits for the upgrade of 1, which waits for 2, which requests the lock that 3 keeps.
   assert.equal(stateOf(member.do(share(a, { heldLocks: [1] }), session(3, 2))), 'queued');
   assert.equal(codeOf(member.do(acquire(lock('b'), { heldLocks: [1] }), session(2, 2))), 'DEADLOCK');
 });
 
-test('what is no hold of one lock has no mode that changes, and who does not want to wait is told so', () => {
+test("conversion requires a session's hold on a single lock and honors wait: false", () => {
   const member = withSessions(2);
   member.do(acquire(election('e')), session(1, 1));
   const claims = [
@@ -228,12 +228,6 @@ function up(sequence: number, more: Partial<LockConvert> = {}): LockConvert {
 
 function down(sequence: number): LockConvert {
   return { type: 'lockConvert', sequence, mode: 'shared', wait: false, heldLocks: [] };
-}
-
-function withSessions(count: number): Member {
-  const member = new Member();
-  for (let at = 0; at < count; at++) member.do(sessionOpen(at));
-  return member;
 }
 
 function describe(member: Member): LockDescription {
@@ -270,8 +264,4 @@ function granted({ notifications }: Applied): string[] {
 
 function told({ notifications }: Applied, type: 'contended'): string[] {
   return notifications.flatMap((one) => (one.type === type ? `${one.session}:${one.sequence}` : []));
-}
-
-function codeOf({ response }: Applied): string | null {
-  return response?.type === 'error' ? response.code : null;
 }

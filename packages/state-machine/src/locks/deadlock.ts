@@ -1,36 +1,129 @@
-// A request that would wait for ever is refused. Nothing closes a circle but an acquire that keeps something or stands before others, and a hold that is to
-// be had alone: they alone look.
+// Deadlock detection with a wait-for graph. The nodes are waiting requests, either queued or upgrading. At each of its
+// locks, a request waits for:
+//
+// 1. the requests ahead of it in the queue, including a pending upgrade;
+// 2. the requests that keep a conflicting hold, that is, list it in `heldLocks`.
+//
+// Sessions are not nodes, because one session can serve many independent tasks. A request needs all its blockers to
+// finish, so every cycle is a real deadlock. That is not true for semaphores, where any holder can free permits, so
+// semaphore claims have no edges.
 import { ProtocolError } from '@conclave/protocol';
-import { type LockRequest, requestName } from './lock.ts';
-import { type Circle, Prospect } from './prospect.ts';
+import { maxDeadlockSteps } from '../bounds.ts';
+import { invariant } from '../damage.ts';
+import { type Claim, inTurn, type Lock, type LockRequest, requestName } from './lock.ts';
 
-/** As things stand now. Throws DEADLOCK if one of these would wait for ever, and `undo` was called then. */
-export function refuseDeadlock(waiting: readonly LockRequest[], undo: () => void): void {
-  const circle = new Prospect().circleThrough(waiting);
-  if (circle === null) return;
-  undo();
-  throw deadlock(circle);
+/** One link of a cycle: `request` waits at `lock` for the request in the next link. */
+interface Wait {
+  readonly request: LockRequest;
+  readonly lock: Lock;
 }
 
-export function deadlock(circle: Circle): ProtocolError {
-  const text = circleText(circle);
-  return new ProtocolError('DEADLOCK', `it would wait for itself: ${text}`, 'not-applied', { cycle: text });
+/**
+ * Returns a cycle through one of `requests`, or `null` if none is found within `maxDeadlockSteps`. Every member follows
+ * the edges in the same order, so all members agree even when the search is cut off.
+ */
+export function findDeadlock(requests: readonly LockRequest[]): Wait[] | null {
+  const detector = new DeadlockDetector();
+  for (const request of requests) {
+    const cycle = detector.findCycle(request);
+    if (cycle !== null) return cycle;
+  }
+  return null;
 }
 
-/** For people: `lock "a" (7:3) → lock "b" (9:1) → lock "a" (7:3)`, with what each waits for, and the session and sequence of its request. */
-function circleText(circle: Circle): string {
-  const named = circle.map(({ lock, request: { owner, sequence } }) => {
-    return `${lock.name.kind} "${printable(lock.name.name)}" (${requestName(owner, sequence)})`;
+class DeadlockDetector {
+  #stepsLeft = maxDeadlockSteps;
+
+  /** Searches breadth first for the shortest path from `start` back to itself. */
+  findCycle(start: LockRequest): Wait[] | null {
+    const scans = new Map<Lock, LockScan>();
+    const reachedFrom = new Map<LockRequest, Wait>();
+    const frontier = [start];
+    for (const request of frontier) {
+      for (const claim of request.claims) {
+        if (--this.#stepsLeft < 0) return null;
+        const wait = { request, lock: claim.lock };
+        for (const blocker of this.#blockers(request, claim, scans)) {
+          if (blocker === start) return tracePath(wait, reachedFrom);
+          if (--this.#stepsLeft < 0) return null;
+          if (reachedFrom.has(blocker)) continue;
+          reachedFrom.set(blocker, wait);
+          frontier.push(blocker);
+        }
+      }
+    }
+    return null;
+  }
+
+  /** Yields the requests that `request` waits for at one lock. */
+  *#blockers(request: LockRequest, { lock, mode }: Claim, scans: Map<Lock, LockScan>): Generator<LockRequest, void> {
+    if (mode === 'permits') return;
+    if (request.isUpgrading) return yield* this.#keepers(lock, request);
+    const scan = scans.get(lock) ?? new LockScan(lock);
+    scans.set(lock, scan);
+    // A pending upgrade makes the lock exclusive before any queued request is granted.
+    const conflicts = mode === 'exclusive' || lock.isExclusive || lock.upgrading !== null;
+    if (conflicts && !scan.visitedHolders) {
+      scan.visitedHolders = true;
+      yield* this.#keepers(lock, request);
+    }
+    yield* scan.advanceTo(request);
+  }
+
+  /** Yields the requests that keep a hold on `lock`. An upgrading `waiter` does not conflict with its own hold. */
+  *#keepers(lock: Lock, waiter: LockRequest): Generator<LockRequest, void> {
+    this.#stepsLeft -= lock.holders.size;
+    for (const hold of inTurn(lock.holders)) {
+      if (hold !== waiter) yield* inTurn(hold.keptBy);
+    }
+  }
+}
+
+/** One search's progress through a lock. Its waiters have most blockers in common, so each is visited only once. */
+class LockScan {
+  visitedHolders = false;
+  readonly #queue: Iterator<LockRequest, undefined>;
+  readonly #seen = new Set<LockRequest>();
+  /** The first waiter that has not been yielded. */
+  #current: LockRequest | null;
+
+  constructor(lock: Lock) {
+    this.#queue = lock.queue[Symbol.iterator]();
+    this.#current = lock.upgrading;
+  }
+
+  /** Yields the waiters ahead of `request` that no earlier call has yielded. */
+  *advanceTo(request: LockRequest): Generator<LockRequest, void> {
+    while (!this.#seen.has(request)) {
+      if (this.#current !== null) yield this.#current;
+      const next = this.#queue.next().value;
+      invariant(next !== undefined, 'request is missing from its queue');
+      this.#seen.add(next);
+      this.#current = next;
+    }
+  }
+}
+
+function tracePath(last: Wait, reachedFrom: ReadonlyMap<LockRequest, Wait>): Wait[] {
+  const path: Wait[] = [];
+  for (let wait: Wait | undefined = last; wait !== undefined; wait = reachedFrom.get(wait.request)) path.push(wait);
+  return path.toReversed();
+}
+
+/** Shows each awaited lock with its waiter's session and sequence: `lock "a" (7:3) → lock "b" (9:1) → …`. */
+export function deadlockError(waits: readonly Wait[]): ProtocolError {
+  const links = waits.map(({ lock: { name }, request }) => {
+    return `${name.kind} "${escapeBytes(name.name)}" (${requestName(request.owner, request.sequence)})`;
   });
-  return [...named, named[0]].join(' → ');
+  const cycle = [...links, links[0]].join(' → ');
+  return new ProtocolError('DEADLOCK', `the request would deadlock: ${cycle}`, 'not-applied', { cycle });
 }
 
-const [space, tilde] = [0x20, 0x7e];
-
-function printable(bytes: Uint8Array): string {
+function escapeBytes(bytes: Uint8Array): string {
   let text = '';
   for (const byte of bytes) {
-    text += byte >= space && byte <= tilde ? String.fromCharCode(byte) : `\\x${byte.toString(16).padStart(2, '0')}`;
+    const isPrintable = byte >= 0x20 && byte <= 0x7e;
+    text += isPrintable ? String.fromCharCode(byte) : `\\x${byte.toString(16).padStart(2, '0')}`;
   }
   return text;
 }

@@ -4,7 +4,7 @@ import { maxElectionValueBytes } from '../bounds.ts';
 import type { SessionLease } from '../leases/lease.ts';
 
 export function sessionOfDraft(draft: Draft, operation: string): SessionLease {
-  if (draft.session === null) throw new ProtocolError('INVALID_ARGUMENT', `${operation} needs a session`);
+  if (draft.session === null) throw new ProtocolError('INVALID_ARGUMENT', `${operation} requires a session`);
   return draft.session;
 }
 
@@ -12,7 +12,7 @@ export function checkElectionValue(value: Uint8Array | null): void {
   if (value === null || value.length <= maxElectionValueBytes) return;
   throw new ProtocolError(
     'TOO_LARGE',
-    `value: ${value.length} bytes; an election publishes at most ${maxElectionValueBytes}`,
+    `election value is ${value.length} bytes; the limit is ${maxElectionValueBytes}`,
     'not-applied',
     { limit: maxElectionValueBytes },
   );

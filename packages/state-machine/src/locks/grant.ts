@@ -1,5 +1,5 @@
-// How a lock changes hands. A grant happens while an entry is applied, to requests at the head of their queues, and only to a session
-// that is alive then: one whose end the log brought first has left the queue (etcd#11456: granted after waiting, to a lease long gone).
+// State transitions of a lock request: waiting, held, delayed, removed. The entry that frees a lock also grants it to
+// the next waiter. A session leaves all queues when it ends, so an expired session never gets a lock (etcd#11456).
 import { type DeleteCause, type HoldEnd, type LeaseId } from '@conclave/protocol';
 import type { Draft } from '../apply/draft.ts';
 import { invariant } from '../damage.ts';
@@ -24,15 +24,15 @@ import {
 import { notePast } from './past.ts';
 import { removeWaiter } from './waiter-quota.ts';
 
-/** Nobody is before it, and there is room. `request` is in no queue. */
+/** Returns whether a new request would be first in all its queues and is compatible with the holders. */
 export function mayHoldAtOnce({ claims, priority }: LockRequest): boolean {
   return claims.every((claim) => claim.lock.queue.isFirst(priority) && fits(claim)) && nobodyUpgrades(claims);
 }
 
-/** There is room, and it is in no queue. The fence is the revision of this entry. */
+/** Makes the request a holder, with this entry's revision as its fence. The request must not be in a queue. */
 export function grant(state: State, draft: Draft, request: LockRequest): void {
   const session = sessionOf(request);
-  invariant(request.claims.every(fits), 'granted without room');
+  invariant(request.claims.every(fits), 'grant conflicts with a holder');
   invariant(state.leases.get(session.id) === session, 'granted to a session that has ended');
   occupy(request);
   keepNothing(request);
@@ -41,16 +41,16 @@ export function grant(state: State, draft: Draft, request: LockRequest): void {
   draft.grants += 1;
   state.ledger.touch(request);
   if (request.value === null) return;
-  // A new leader's value begins the key anew, so its create revision is the fence for as long as this leader leads.
+  // Recreate the election key, so that its create revision equals the leader's fence.
   publish(state, draft, request.lock, request.value, session.id, true);
 }
 
 /**
- * Grants whatever these locks have room for, in the order of their turns. Readers that stand together are granted together; whoever does not
- * fit holds up everybody behind him, so that nobody starves among equals. Locks that nobody wants any more are gone.
+ * Grants these locks to their waiters in queue order, and removes locks that are no longer in use. A waiter that cannot
+ * be granted blocks the rest of its queue, which prevents starvation within a priority.
  *
- * Two requests that may be granted have no lock in common, because both are the first in the queues of theirs: it does not matter which comes first,
- * and each grant makes others possible in its own locks only.
+ * The order of `locks` does not matter. Two grantable requests never have a lock in common, because each is first in
+ * all its queues.
  */
 export function grantWaiting(state: State, draft: Draft, locks: readonly Lock[]): void {
   const granted: LockRequest[] = [];
@@ -75,22 +75,22 @@ export function grantWaiting(state: State, draft: Draft, locks: readonly Lock[])
   for (const lock of locks) if (lock.holders.size === 0 && lock.queue.size === 0) state.locks.delete(lock.key);
 }
 
-/** In place, under a new fence: whoever acts under the old one may not have heard. The caller grants to those whom it makes room for. */
+/** Changes a hold's mode and issues a new fence. After a downgrade, the caller must call `grantWaiting`. */
 export function convert(state: State, draft: Draft, hold: LockRequest, mode: LockMode): void {
   const [claim] = hold.claims;
-  invariant(claim !== undefined && !hold.isUpgrading && !hold.isDelayed, 'converted what is no hold');
+  invariant(claim !== undefined && !hold.isUpgrading && !hold.isDelayed, 'cannot convert an upgrading or delayed hold');
   vacate(hold);
   claim.mode = mode;
-  invariant(fits(claim), 'converted without room');
+  invariant(fits(claim), 'conversion conflicts with a holder');
   occupy(hold);
   hold.fence = draft.revision;
   draft.grants += 1;
   state.ledger.touch(hold);
 }
 
-/** It goes on sharing, or ends, or is about to have it alone. */
+/** Clears a pending upgrade, whether it is being granted or abandoned. */
 export function stopUpgrading(state: State, hold: LockRequest): void {
-  invariant(hold.lock.upgrading === hold, 'an upgrade ends that is none');
+  invariant(hold.lock.upgrading === hold, 'hold has no pending upgrade');
   hold.lock.upgrading = null;
   hold.isUpgrading = false;
   removeWaiter(state, sessionOf(hold));
@@ -99,27 +99,29 @@ export function stopUpgrading(state: State, hold: LockRequest): void {
   state.ledger.touch(hold);
 }
 
-/** Hands an exclusive hold that has just ended to this one, before its turn. */
+/** Grants a just-released exclusive lock to the chosen waiter, regardless of its queue position. */
 export function grantHeir(state: State, draft: Draft, successor: LockRequest): void {
   leaveQueues(state, successor);
   grant(state, draft, successor);
   notifyGranted(draft, successor);
 }
 
-/** What a hold ends with. */
 export interface Ending {
   readonly end: HoldEnd;
-  /** Of what the election published, when nobody succeeds. */
+  /** Cause reported to watchers if the election key is deleted. */
   readonly cause: DeleteCause;
-  /** Nobody is granted what it held until the leader's `lockDelayEnd`. */
+  /** If positive, the hold keeps occupying its locks until the leader proposes `lockDelayEnd`. */
   readonly delayMs: number;
   readonly successor: LockRequest | null;
 }
 
-/** Ends the hold and grants the next. What the election published is replaced by the successor's value, or deleted: one revision either way. */
+/**
+ * Ends a hold and either grants its locks to the next waiters or starts the lock delay. An election's key is replaced
+ * or deleted in the same revision.
+ */
 export function endHold(state: State, draft: Draft, request: LockRequest, ending: Ending): void {
   const { lock } = request;
-  invariant(lock.holders.has(request) && !request.isDelayed, 'a hold ends that is none');
+  invariant(lock.holders.has(request) && !request.isDelayed, 'request is not an active hold');
   const { isUpgrading } = request;
   if (isUpgrading) stopUpgrading(state, request);
   notePast(state, draft, request, sessionOf(request).client.host, ending.end);
@@ -127,7 +129,7 @@ export function endHold(state: State, draft: Draft, request: LockRequest, ending
   detachFromSession(request);
   if (ending.delayMs > 0) {
     beginDelay(state, draft, request, ending);
-    // Its place keeps writers out, and no readers, who had waited behind it.
+    // The delayed hold is still shared, so readers that queued behind its upgrade can proceed.
     if (isUpgrading) grantWaiting(state, draft, [lock]);
   } else {
     vacate(request);
@@ -140,9 +142,9 @@ export function endHold(state: State, draft: Draft, request: LockRequest, ending
   deleteKey(state, draft, node, ending.cause);
 }
 
-/** The request waits no more. What it held up is for the caller to grant: `grantWaiting`. */
+/** Removes a waiting request. The caller must then call `grantWaiting` for its locks. */
 export function leaveQueue(state: State, request: LockRequest): void {
-  invariant(request.isWaiting, 'a request leaves a queue and does not wait');
+  invariant(request.isWaiting, 'request is not waiting');
   leaveQueues(state, request);
   keepNothing(request);
   detachFromSession(request);
@@ -150,7 +152,7 @@ export function leaveQueue(state: State, request: LockRequest): void {
 }
 
 export function endDelay(state: State, draft: Draft, request: LockRequest): void {
-  invariant(request.isDelayed, 'a delay ends that is none');
+  invariant(request.isDelayed, 'request has no running lock delay');
   vacate(request);
   state.delayed.delete(requestName(request.owner, request.sequence));
   if (request.endedBy !== null) state.shares.delayed.release(request.endedBy);
@@ -171,15 +173,15 @@ export function publish(
   writeKey(state, draft, key, state.keys.get(key), value, session, fresh);
 }
 
-/** The key that the leader of an election publishes under, which exists as long as one leads. */
+/** Returns the election's key, which exists as long as the election has a leader. */
 export function publishedNode(state: State, lock: Lock): KeyNode {
   const node = state.keys.get(publishedKey(lock.name));
-  invariant(node !== undefined && living(node) !== null, 'a leader leads and publishes nothing');
+  invariant(node !== undefined && living(node) !== null, 'election has a leader but no key');
   return node;
 }
 
 export function sessionOf({ session }: LockRequest): SessionLease {
-  invariant(session !== null, 'a request of a session that has ended');
+  invariant(session !== null, 'request is detached from its session');
   return session;
 }
 
@@ -206,7 +208,7 @@ function leaveQueues(state: State, request: LockRequest): void {
   removeWaiter(state, sessionOf(request));
   for (const { lock } of request.claims) {
     const waited = lock.queue.delete(request);
-    invariant(waited, 'a request leaves a queue that it is not in');
+    invariant(waited, 'request is missing from its queue');
   }
 }
 
@@ -243,7 +245,7 @@ function notifyGranted(draft: Draft, request: LockRequest): void {
   draft.notify({ type: 'granted', session, sequence, fence, contended });
 }
 
-/** An acquire that comes again is told what became of its hold, until the client has acknowledged it. */
+/** Updates the cached response, so that a retried acquire reports that the hold has ended. */
 function answerReleased(state: State, request: LockRequest): void {
   const remembered = sessionOf(request).session.remembered.get(request.sequence);
   if (remembered === undefined) return;

@@ -35,28 +35,27 @@ export function lockAcquire(state: State, draft: Draft, operation: LockAcquire):
     return answer(draft, requestState(request));
   }
   grant(state, draft, request);
-  // Who stands behind it was there before it, and told nobody that it waits for this one.
+  // The request overtook waiters with a lower priority, so the lock is already contended.
   if (request.claims.some(({ lock }) => lock.queue.size > 0)) {
     draft.notify({ type: 'contended', session: session.id, sequence: request.sequence });
   }
   return answer(draft, { state: 'held', fence: request.fence });
 }
 
-/** The state of a request that waits or holds: what a resent acquire is told. */
 export function requestState(request: LockRequest): ActiveLockState {
   if (!request.isWaiting) return { state: 'held', fence: request.fence };
   return { state: 'queued', ahead: Math.max(...request.claims.map(({ lock }) => ahead(lock, request))) };
 }
 
-/** Changes nothing yet: what it names may be refused. */
+/** Builds the request without changing the state, because it may still be rejected. */
 function requestFor(state: State, draft: Draft, session: SessionLease, operation: LockAcquire): LockRequest {
   const { heldLocks, lockDelayMs, priority, value } = operation;
   const claims = operation.claims.map((claim) => claimOn(state, session.client, claim));
-  const kept = value === null ? null : value.slice();
+  const ownValue = value === null ? null : value.slice();
   const { sequence, index, wallTimeMs } = draft;
-  // What is no hold now never counts as kept, also not when a later acquire takes that sequence.
+  // Ignore sequence numbers that are not holds now. They must not add wait-for edges if they are granted later.
   const held = heldLocks.filter((one) => session.session.requests.get(one)?.isWaiting === false);
-  return new LockRequest(claims, session.id, session, sequence, priority, index, lockDelayMs, kept, held, wallTimeMs);
+  return new LockRequest(claims, session.id, session, sequence, priority, index, lockDelayMs, ownValue, held, wallTimeMs);
 }
 
 function claimOn(state: State, client: ClientAddress, claim: LockClaim): Claim {
@@ -65,26 +64,26 @@ function claimOn(state: State, client: ClientAddress, claim: LockClaim): Claim {
   const [count, limit] = claim.mode === 'permits' ? [claim.count, claim.limit] : [1, 1];
   const lock = state.locks.get(key) ?? new Lock(key, { kind: name.kind, name: name.name.slice() }, limit);
   if (lock.limit !== limit) {
-    const message = `limit: the semaphore has ${lock.limit} permits while it is in use, not ${limit}`;
+    const message = `the semaphore is in use with ${lock.limit} permits, but the request specifies ${limit}`;
     throw new ProtocolError('INVALID_ARGUMENT', message, 'not-applied', { limit: lock.limit });
   }
   checkLockPlaces(lock, client);
   return { lock, mode, count };
 }
 
-/** Throws DEADLOCK, and has changed nothing then. */
-function lineUp({ session }: SessionLease, request: LockRequest): void {
+/** Adds the request to its queues, or throws DEADLOCK and changes nothing. */
+function enqueue({ session }: SessionLease, request: LockRequest): void {
   const { claims, heldLocks, priority } = request;
-  const kept = heldLocks.flatMap((sequence) => session.requests.get(sequence) ?? []);
-  // Whoever stands behind it waits for it from now on, and may keep what it needs.
-  const mayCloseCircle = kept.length > 0 || claims.some(({ lock }) => lock.queue.hasBehind(priority));
+  const held = heldLocks.flatMap((sequence) => session.requests.get(sequence) ?? []);
   for (const { lock } of claims) lock.queue.add(request);
-  for (const hold of kept) hold.keptBy.add(request);
-  if (!mayCloseCircle) return;
-  refuseDeadlock([request], () => {
-    for (const { lock } of claims) lock.queue.delete(request);
-    for (const hold of kept) hold.keptBy.delete(request);
-  });
+  for (const hold of held) hold.keptBy.add(request);
+  // A request can be part of a cycle only if it blocks others, by keeping a hold or by overtaking them.
+  const mayBlockOthers = held.length > 0 || claims.some(({ lock }) => lock.queue.hasBehind(priority));
+  const cycle = mayBlockOthers ? findDeadlock([request]) : null;
+  if (cycle === null) return;
+  for (const { lock } of claims) lock.queue.delete(request);
+  for (const hold of held) hold.keptBy.delete(request);
+  throw deadlockError(cycle);
 }
 
 function enter(state: State, { client, session }: SessionLease, request: LockRequest): void {
@@ -98,7 +97,7 @@ function enter(state: State, { client, session }: SessionLease, request: LockReq
   state.ledger.touch(request);
 }
 
-/** Where many share, no single one of them can make way. */
+/** Notifies the holders that a request is waiting, unless there are too many for one release to matter. */
 export function notifyContended(draft: Draft, { holders }: Lock, by: LockRequest): void {
   if (holders.size > maxContendedTold) return;
   for (const holder of inTurn(holders)) {

@@ -2,14 +2,17 @@ import { type LockConvert, type LockConvertResult, ProtocolError } from '@concla
 import type { Draft } from '../apply/draft.ts';
 import type { SessionLease } from '../leases/lease.ts';
 import type { State } from '../state.ts';
-import { deadlock, refuseDeadlock } from './deadlock.ts';
+import { deadlockError, findDeadlock } from './deadlock.ts';
 import { sessionOfDraft } from './draft-rules.ts';
 import { convert, grantWaiting, stopUpgrading } from './grant.ts';
 import { type Claim, inTurn, type Lock, type LockRequest } from './lock.ts';
 import { notifyContended } from './lock-acquire.ts';
 import { addWaiter, checkWaiterQuota } from './waiter-quota.ts';
 
-/** Answered as of its first coming: a repeat that is told `queued` asks where the hold stands, whose fence has grown when it was granted. */
+/**
+ * Upgrades or downgrades a hold. A retry gets the original response, so a client that receives `queued` must query the
+ * hold. A larger fence means that the upgrade was granted.
+ */
 export function lockConvert(state: State, draft: Draft, operation: LockConvert): LockConvertResult {
   const session = sessionOfDraft(draft, 'lockConvert');
   const hold = session.session.requests.get(operation.sequence);
@@ -22,7 +25,6 @@ export function lockConvert(state: State, draft: Draft, operation: LockConvert):
 function toShared(state: State, draft: Draft, hold: LockRequest, claim: Claim): LockConvertResult {
   if (hold.isUpgrading) stopUpgrading(state, hold);
   else if (claim.mode === 'exclusive') convert(state, draft, hold, 'shared');
-  // Those who could not share it before.
   grantWaiting(state, draft, [claim.lock]);
   return answer(draft, 'held', hold.fence);
 }
@@ -39,7 +41,7 @@ function toExclusive(
   if (mode === 'exclusive') return answer(draft, 'held', hold.fence);
   if (hold.isUpgrading) return answer(draft, 'queued', hold.fence);
   if (lock.holders.size === 1) {
-    refuseIfKept(hold, claim);
+    checkImmediateUpgrade(hold);
     convert(state, draft, hold, 'exclusive');
     return answer(draft, 'held', hold.fence);
   }
@@ -52,44 +54,40 @@ function toExclusive(
   return answer(draft, 'queued', hold.fence);
 }
 
-/** Throws DEADLOCK: it is kept while something is waited for that waits for a share of the lock. */
-function refuseIfKept(hold: LockRequest, claim: Claim): void {
-  if (hold.keptBy.size === 0) return;
-  claim.mode = 'exclusive';
-  claim.lock.isExclusive = true;
-  const asBefore = (): void => {
-    claim.mode = 'shared';
-    claim.lock.isExclusive = false;
-  };
-  refuseDeadlock(inTurn(hold.keptBy), asBefore);
-  asBefore();
+/** Throws DEADLOCK if upgrading the only holder would close a cycle by blocking queued readers. */
+function checkImmediateUpgrade({ keptBy, lock }: LockRequest): void {
+  if (keptBy.size === 0) return;
+  lock.isExclusive = true;
+  const cycle = findDeadlock(inTurn(keptBy));
+  lock.isExclusive = false;
+  if (cycle !== null) throw deadlockError(cycle);
 }
 
-/** Throws DEADLOCK, also when somebody else waits for the same, and changes nothing then. */
+/** Registers a pending upgrade, or throws DEADLOCK and changes nothing. */
 function beginUpgrading({ session }: SessionLease, hold: LockRequest, lock: Lock, heldLocks: readonly number[]): void {
-  const kept = heldLocks.flatMap((sequence) => {
-    const one = session.requests.get(sequence);
-    return one === undefined || one.isWaiting || one === hold ? [] : one;
-  });
-  const { upgrading } = lock;
-  // Not left to the search, which may give up: there is one place only.
-  if (upgrading !== null) throw deadlock([hold, upgrading].map((request) => ({ request, lock })));
-  // In its place before it is looked: whoever waits in the queue waits for it from now on, too.
+  // Two upgrades always deadlock. The bounded search could miss that, and a lock can store only one.
+  if (lock.upgrading !== null) throw deadlockError([hold, lock.upgrading].map((request) => ({ request, lock })));
+  const held = heldLocks
+    .flatMap((sequence) => session.requests.get(sequence) ?? [])
+    .filter((other) => !other.isWaiting && other !== hold);
   hold.isUpgrading = true;
   lock.upgrading = hold;
-  for (const one of kept) one.keptBy.add(hold);
-  refuseDeadlock([hold, ...inTurn(hold.keptBy)], () => {
+  for (const other of held) other.keptBy.add(hold);
+  // Queued readers now conflict with this hold, so a new cycle may also run through a request that keeps it.
+  const cycle = findDeadlock([hold, ...inTurn(hold.keptBy)]);
+  if (cycle !== null) {
     hold.isUpgrading = false;
     lock.upgrading = null;
-    for (const one of kept) one.keptBy.delete(hold);
-  });
-  hold.heldLocks = kept.map(({ sequence }) => sequence);
+    for (const other of held) other.keptBy.delete(hold);
+    throw deadlockError(cycle);
+  }
+  hold.heldLocks = held.map(({ sequence }) => sequence);
 }
 
 function onlyClaim({ claims }: LockRequest): Claim {
   const [claim, ...others] = claims;
   if (claim === undefined || others.length > 0 || claim.lock.name.kind !== 'lock') {
-    throw new ProtocolError('INVALID_ARGUMENT', 'sequence: only a hold of one lock has a mode that changes');
+    throw new ProtocolError('INVALID_ARGUMENT', 'only a hold on a single lock can be upgraded or downgraded');
   }
   return claim;
 }

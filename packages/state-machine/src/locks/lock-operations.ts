@@ -24,7 +24,7 @@ import { checkElectionValue, sessionOfDraft } from './draft-rules.ts';
 import { endDelay, endHold, grantWaiting, leaveQueue, locksOf, publish, sessionOf } from './grant.ts';
 import { inTurn, type LockRequest, lockKey, requestName } from './lock.ts';
 
-/** Releases by request and fence, not by name: a repeated release cannot end a later hold, also not of the same session (etcd#22082). */
+/** Identifies the hold by sequence number and fence, so that a retry cannot release a later hold (etcd#22082). */
 export function lockRelease(state: State, draft: Draft, operation: LockRelease): LockReleaseResult {
   const { session } = sessionOfDraft(draft, 'lockRelease');
   const hold = session.requests.get(operation.sequence);
@@ -39,14 +39,14 @@ export function lockRelease(state: State, draft: Draft, operation: LockRelease):
 export function lockBreak(state: State, draft: Draft, operation: LockBreak): LockBreakResult {
   const { fence, holder, name, now } = operation;
   if (!now) checkDelayed(state, draft);
-  // The one that waits to have the lock alone goes first, and before any place that is kept: or the end of the others would grant it what it is about to lose.
+  // Revoke an upgrading hold first. Otherwise, ending the other holds would grant its upgrade.
   const broken = holdsOf(state, name, fence, holder).toSorted((a, b) => Number(b.isUpgrading) - Number(a.isUpgrading));
   const delayed = now ? delayedOf(state, name, fence, holder) : [];
   let longestMs = 0;
   for (const hold of broken) {
     const delayMs = now ? 0 : Math.max(sessionOf(hold).ttlMs, hold.lockDelayMs);
     longestMs = Math.max(longestMs, delayMs);
-    // Its holder is told first: what hands the lock on is behind it for every member.
+    // The old holder's notification must precede the next holder's grant.
     notifyBroken(draft, hold, delayMs);
     endHold(state, draft, hold, { end: 'broken', cause: 'release', delayMs, successor: null });
   }
@@ -56,21 +56,21 @@ export function lockBreak(state: State, draft: Draft, operation: LockBreak): Loc
 }
 
 /**
- * A cancel may overtake its acquire on the way to the log. Then the acquire is answered here, before it comes: `cancelled`, and it
- * will take no effect. Otherwise nobody would release what it acquires.
+ * Cancels an acquire, whether it is waiting or already granted. A cancel can reach the log before its acquire. It then
+ * caches a `cancelled` response, so that the acquire is treated as a duplicate and takes no lock.
  */
 export function lockCancel(state: State, draft: Draft, operation: LockCancel): LockCancelResult {
   const lease = sessionOfDraft(draft, 'lockCancel');
   const { session } = lease;
   const { sequence } = operation;
   if (sequence === draft.sequence) {
-    throw new ProtocolError('INVALID_ARGUMENT', 'sequence: a cancel names the acquire, not itself');
+    throw new ProtocolError('INVALID_ARGUMENT', `lockCancel cannot cancel its own sequence number ${sequence}`);
   }
   const request = session.requests.get(sequence);
   if (request === undefined) {
     if (sequence >= session.acknowledgedBelow && session.remembered.get(sequence) === undefined) {
       if (sequence >= session.acknowledgedBelow + limits.maxSessionWindow) {
-        throw limitExceeded('the sequence lies beyond the window of the session', limits.maxSessionWindow);
+        throw limitExceeded(`sequence ${sequence} is beyond the session window`, limits.maxSessionWindow);
       }
       remember(state, lease, sequence);
     }
@@ -88,7 +88,7 @@ export function lockCancel(state: State, draft: Draft, operation: LockCancel): L
     state.ledger.touch(remembered);
   }
   draft.notify({ type: 'cancelled', session: lease.id, sequence });
-  // Whoever stood behind it may fit where it did not.
+  // The canceled request may have been blocking others.
   grantWaiting(state, draft, locksOf(request));
   return { type: 'lockCancel', revision: draft.reached, was: 'queued' };
 }
@@ -104,14 +104,14 @@ export function proclaim(state: State, draft: Draft, operation: Proclaim): Procl
   return { type: 'proclaim', revision: draft.reached, written: true };
 }
 
-/** Only in the term of the leader that waited. */
+/** Ends a lock delay. Ignored unless the entry has the term of the leader that timed the delay. */
 export function lockDelayEnd(state: State, draft: Draft, { sequence, session, term }: LockDelayEnd): void {
   const request = state.delayed.get(requestName(session, sequence));
   if (term !== draft.term || request === undefined) return;
   endDelay(state, draft, request);
 }
 
-/** The holds of a lock under this fence: of one request, or of all. */
+/** Returns the lock's active holds with this fence. A non-null `holder` selects one request. */
 export function holdsOf(state: State, name: LockName, fence: Fence, holder: LockRequestId | null): LockRequest[] {
   const lock = state.locks.get(lockKey(name));
   if (lock === undefined) return [];
@@ -121,25 +121,22 @@ export function holdsOf(state: State, name: LockName, fence: Fence, holder: Lock
   return request !== undefined && lock.holders.has(request) && isMeant(request) ? [request] : [];
 }
 
-/** Returns whether the lock has a hold under this fence: that of one request, or any. */
+/** Returns whether `findHolds` would find a hold. */
 export function isHeld(state: State, name: LockName, fence: Fence, holder: LockRequestId | null): boolean {
   if (holder !== null) return holdsOf(state, name, fence, holder).length > 0;
-  // Without sorting them: a transaction may compare a thousand times with a lock that thousands share.
+  // Avoid sorting: a transaction may have a thousand compares on a lock with thousands of holders.
   for (const hold of state.locks.get(lockKey(name))?.holders ?? []) {
     if (hold.fence === fence && !hold.isDelayed) return true;
   }
   return false;
 }
 
-/**
- * Throws LIMIT_EXCEEDED if the client may not end holds whose locks then stay taken for a while. Expiry is not limited:
- * it cannot be refused.
- */
+/** Throws LIMIT_EXCEEDED if the client's revocations have caused too many running lock delays. */
 export function checkDelayed({ shares }: State, { client }: Draft): void {
-  checkShare(shares.delayed, client, 'locks that stay taken after their holds were broken or revoked');
+  checkShare(shares.delayed, client, 'revoked holds that are waiting for their lock delay');
 }
 
-/** Places that are kept after holds under this fence. */
+/** Like `findHolds`, for ended holds whose lock delay is running. */
 function delayedOf(state: State, name: LockName, fence: Fence, holder: LockRequestId | null): LockRequest[] {
   const isMeant = (request: LockRequest): boolean =>
     request.isDelayed &&
@@ -148,17 +145,17 @@ function delayedOf(state: State, name: LockName, fence: Fence, holder: LockReque
   return inTurn(state.locks.get(lockKey(name))?.holders ?? []).filter(isMeant);
 }
 
-/** One that waits or holds. */
+/** Returns a waiting or granted request. */
 export function requestOf(state: State, { sequence, session }: LockRequestId): LockRequest | undefined {
   const lease = state.leases.get(session);
   return isSession(lease) ? lease.session.requests.get(sequence) : undefined;
 }
 
-/** Null: it does not wait for what the hold gives back. */
+/** Returns `null` unless the request `id` is waiting for exactly the lock being released. */
 function heirOf(state: State, hold: LockRequest, id: LockRequestId): LockRequest | null {
   const [claim, ...others] = hold.claims;
   if (claim?.mode !== 'exclusive' || others.length > 0) {
-    throw new ProtocolError('INVALID_ARGUMENT', 'successor: only an exclusive hold of one lock is handed over');
+    throw new ProtocolError('INVALID_ARGUMENT', 'a successor requires an exclusive hold on a single lock');
   }
   const successor = requestOf(state, id);
   const waits = successor !== undefined && successor.claims.length === 1 && claim.lock.queue.has(successor);

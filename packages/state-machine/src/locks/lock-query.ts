@@ -66,7 +66,7 @@ function summaryOf(lock: Lock): LockSummary {
   };
 }
 
-/** Whoever waits to have it alone stands before all others. */
+/** Lists the waiters, starting with a pending upgrade. */
 function queueOf(lock: Lock): LockWaiter[] {
   const { queue, upgrading } = lock;
   const waiters = firstOf(queue).map((request) => ({ ...describeClaim(lock, request), priority: request.priority }));
@@ -95,7 +95,6 @@ function holdingOf({ holders }: Lock): number {
   return holding;
 }
 
-/** No more than an answer may hold. */
 function firstOf(requests: Iterable<LockRequest>): LockRequest[] {
   const listed: LockRequest[] = [];
   for (const request of requests) {

@@ -13,23 +13,23 @@ import { bytesOf, latin1Of } from '../keys/key-bytes.ts';
 import type { SessionLease } from '../leases/lease.ts';
 import { Queue } from './queue.ts';
 
-/** Exists while it is held, awaited or delayed. It has no record: its requests have. */
+/** A lock, election or semaphore. It exists only while it has requests, and only the requests are stored. */
 export class Lock {
   /** Kind and name as one string: see `lockKey`. */
   readonly key: string;
   readonly name: LockName;
-  /** Of a semaphore: its permits, as long as it exists. */
+  /** A semaphore's total permits, or 1 for other kinds. */
   readonly limit: number;
-  /** Those whose delay runs keep their place. In no order that all members have in common: see `inTurn`. */
+  /** Includes delayed holds. Iteration order differs between members, so use `inGrantOrder` where order matters. */
   readonly holders: Set<LockRequest> = new Set();
   readonly queue: Queue = new Queue();
-  /** One of the holders has it alone. */
+  /** Whether the lock is held exclusively. */
   isExclusive = false;
-  /** Permits of the holders together. */
+  /** Permits in use. */
   taken = 0;
-  /** The one of those who share it that waits to have it alone. Before everybody in the queue. */
+  /** The shared holder that is waiting to upgrade. It takes precedence over the queue. */
   upgrading: LockRequest | null = null;
-  /** Requests of each client, from the moment when there are so many that it matters. */
+  /** Request counts per client. `null` until the lock is busy enough to need them. */
   places: ConnectionShare | null = null;
 
   constructor(key: string, name: LockName, limit: number) {
@@ -41,48 +41,48 @@ export class Lock {
 
 export type LockMode = Exclude<LockClaim['mode'], 'permits'>;
 
-/** What a request wants of one lock, and has of it when it holds. */
+/** The part of a request that concerns one lock. */
 export interface Claim {
   readonly lock: Lock;
-  /** Of a hold of one lock it changes. */
+  /** Changes on upgrade and downgrade. */
   mode: LockClaim['mode'];
-  /** Permits; 1 of a lock. */
+  /** Number of permits, or 1 for other modes. */
   readonly count: number;
 }
 
-/** One acquire, by the session and sequence that sent it; while it waits, while it holds, and while the delay behind its hold runs. */
+/**
+ * One acquire, identified by its session and sequence number. A granted request is called a hold. An ended hold that
+ * still occupies its locks during a lock delay is called delayed.
+ */
 export class LockRequest {
   readonly table = 'request';
-  /** At least one. They are granted, and end, together. */
+  /** Never empty. All claims are granted and released together. */
   readonly claims: readonly Claim[];
   readonly owner: LeaseId;
   readonly sequence: number;
-  /** Null: the hold has ended, and only its delay is left. */
+  /** `null` once the request has ended. A delayed hold can outlive its session. */
   session: SessionLease | null;
-  /** While it waits: who has a higher one is before it. */
+  /** Higher priorities are granted first. */
   readonly priority: number;
-  /** Log index of the acquire: its place in the queues, among those of its priority. */
+  /** Log index of the acquire. Orders requests of equal priority. */
   readonly order: number;
-  /** After a disorderly end. */
+  /** Requested lock delay, used if the hold expires or is revoked. */
   readonly lockDelayMs: number;
-  /** What an election publishes at the grant. */
+  /** The value that an election candidate publishes when it becomes leader. */
   readonly value: Uint8Array | null;
-  /** Sequences of the holds that its session keeps while this one waits, last for what it waited. */
+  /** Sequence numbers of the session's holds that it will not release while this request waits. */
   heldLocks: readonly number[];
-  /** Requests that wait while their session keeps this hold. */
+  /** Waiting requests that list this hold in `heldLocks`. */
   readonly keptBy: Set<LockRequest> = new Set();
-  /** 0 while it waits. */
+  /** 0 until the request is granted. */
   fence: Fence = 0;
-  /** Wall time of the acquire; from the grant on, of the grant; of a delayed one, of the end. */
+  /** Wall-clock time at which the request was queued, granted or delayed, whichever came last. */
   sinceWallMs: number;
-  /** It shares its only lock, and waits to have it alone. */
+  /** Whether this shared hold is waiting to become exclusive. */
   isUpgrading = false;
-  /** 0 until the hold has ended in disorder. */
+  /** Length of the running lock delay, or 0. */
   delayMs = 0;
-  /**
-   * The client that broke or revoked the hold: the delay uses its share. `null` if there is no delay, or if the session
-   * expired.
-   */
+  /** The client that revoked the hold and is charged for the delay. `null` without a delay or after expiry. */
   endedBy: ClientAddress | null = null;
 
   high = 0;
@@ -121,13 +121,13 @@ export class LockRequest {
     return this.delayMs > 0;
   }
 
-  /** The first claim: the only one that an election has, and what a request is called after. */
+  /** The first claim's lock. Elections and upgrading holds have no other. */
   get lock(): Lock {
     return this.claims[0]!.lock;
   }
 }
 
-/** Whether there is room, whoever else waits. */
+/** Returns whether the claim is compatible with the current holders, ignoring the queue. */
 export function fits({ count, lock, mode }: Claim): boolean {
   switch (mode) {
     case 'exclusive':
@@ -156,8 +156,8 @@ export function vacate(request: LockRequest): void {
 }
 
 /**
- * By fence; of those granted at one revision by their place in the log. The order of a set will not do: it differs between a member that replayed
- * and one that loaded.
+ * Sorts by fence, then by log index. Set order is not deterministic: it differs between a member that replayed the log
+ * and one that loaded a checkpoint.
  */
 export function inTurn(requests: Iterable<LockRequest>): LockRequest[] {
   return [...requests].toSorted(byTurn);
@@ -167,7 +167,7 @@ export function byTurn(a: LockRequest, b: LockRequest): number {
   return a.fence - b.fence || a.order - b.order;
 }
 
-/** Names a request among those of all sessions. */
+/** Returns a cluster-wide unique name for a request. */
 export function requestName(session: LeaseId, sequence: number): string {
   return `${session}:${sequence}`;
 }
@@ -178,7 +178,7 @@ export function lockKey(name: LockName): string {
   return kinds[name.kind] + latin1Of(name.name);
 }
 
-/** Null: the key is that of no kind. */
+/** Inverse of `lockKey`. Returns `null` if the kind prefix is unknown. */
 export function lockNameOf(key: string): LockName | null {
   for (const kind of ['lock', 'election', 'semaphore'] as const) {
     if (key.startsWith(kinds[kind])) return { kind, name: bytesOf(key.slice(1)) };
@@ -186,7 +186,6 @@ export function lockNameOf(key: string): LockName | null {
   return null;
 }
 
-/** First character of the keys of all locks of a kind. */
 export function kindPrefix(kind: LockKind): string {
   return kinds[kind];
 }
@@ -195,12 +194,12 @@ export function publishedKey(name: LockName): string {
   return latin1Of(electionKey(name.name));
 }
 
-/** What one request may cost the entry that ends its session, at most: counted when it is made, so that the end never is refused. */
+/** Returns the worst-case cost of ending the request. See `checkLeaseCapacity`. */
 export function requestWeight(claims: readonly { readonly lock: { readonly name: LockName } }[]): number {
   return claims.reduce((sum, { lock }) => sum + (lock.name.kind === 'election' ? electionWeight : lockWeight), 0);
 }
 
-/** The successor's value replaces the leader's: one event with both. */
+/** Returns the worst-case event size of ending the request. An election event has the old and the new value. */
 export function requestEventBytes(claims: readonly { readonly lock: { readonly name: LockName } }[]): number {
   const { name } = claims[0]!.lock;
   return name.kind === 'election' ? overheadBytes + 2 + name.name.length + 2 * maxElectionValueBytes : 0;

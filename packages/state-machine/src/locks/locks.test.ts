@@ -22,7 +22,7 @@ import type { Refusal } from '../response.ts';
 
 const a = lock('a');
 
-test('a lock is granted in the order of the log, each grant with a larger fence that is its revision', () => {
+test('a lock is granted in log order, with the grant revision as its fence', () => {
   const member = withSessions(3);
   assert.deepEqual(ask(member, 1, 1, a), { state: 'held', fence: 1 });
   assert.deepEqual(ask(member, 2, 1, a), { state: 'queued', ahead: 1 });
@@ -37,7 +37,7 @@ test('a lock is granted in the order of the log, each grant with a larger fence 
   assert.equal(second.revision, 3);
 });
 
-test('nothing is granted to a session whose end the log brought first (etcd#11456)', () => {
+test('a lock is never granted to an expired session (etcd#11456)', () => {
   const member = withSessions(3);
   for (const id of [1, 2, 3]) ask(member, id, 1, a);
   member.do(expire(2, member.term));
@@ -57,7 +57,7 @@ test('a session that ends is not granted its own second request', () => {
   ]);
 });
 
-test('a release sent again never ends a later hold, of the same session neither (etcd#22082)', () => {
+test('a retried release never ends a later hold, even in the same session (etcd#22082)', () => {
   const member = withSessions(1);
   ask(member, 1, 1, a);
   ask(member, 1, 2, a);
@@ -72,7 +72,7 @@ test('a release sent again never ends a later hold, of the same session neither 
   assert.deepEqual(ask(member, 1, 2, a), { state: 'held', fence: 2 });
 });
 
-test('a resent acquire answers with the present state of its hold', () => {
+test('a retried acquire reports the current state of its request', () => {
   const member = withSessions(2);
   ask(member, 1, 1, a);
   assert.deepEqual(ask(member, 2, 1, a), { state: 'queued', ahead: 1 });
@@ -82,7 +82,7 @@ test('a resent acquire answers with the present state of its hold', () => {
   assert.deepEqual(ask(member, 2, 1, a), { state: 'released', fence: 2 });
 });
 
-test('only the session that holds may release; anybody may break, and then the next grant waits', () => {
+test('only the holder can release a lock, and a revocation delays the next grant', () => {
   const member = withSessions(2);
   ask(member, 1, 1, a);
   ask(member, 2, 1, a);
@@ -101,7 +101,7 @@ test('only the session that holds may release; anybody may break, and then the n
   assert.deepEqual(ended.notifications, [{ type: 'granted', session: 2, sequence: 1, fence: 2, contended: false }]);
 });
 
-test('broken at once, a hold ends before the next is granted, and its holder is told first', () => {
+test('an immediate revocation notifies the holder before the next grant', () => {
   const member = withSessions(2);
   ask(member, 1, 1, a);
   ask(member, 2, 1, a);
@@ -113,7 +113,7 @@ test('broken at once, a hold ends before the next is granted, and its holder is 
   assert.deepEqual(broken.deadlines, []);
 });
 
-test('a session that somebody else closes does not know it yet either', () => {
+test('closing a session from another session counts as a revocation', () => {
   const member = withSessions(2);
   ask(member, 1, 1, a);
   ask(member, 2, 1, a);
@@ -121,7 +121,7 @@ test('a session that somebody else closes does not know it yet either', () => {
   assert.deepEqual(notifications, [{ type: 'sessionEnded', session: 1, cause: 'revoked' }]);
 });
 
-test('a revoked session does not know it yet: its locks are granted again only after its ttl', () => {
+test("a revoked session's locks are delayed by its TTL", () => {
   const member = withSessions(2);
   ask(member, 1, 1, a);
   ask(member, 2, 1, a);
@@ -130,7 +130,7 @@ test('a revoked session does not know it yet: its locks are granted again only a
   assert.deepEqual(plain(deadlines[0]), plain({ type: 'delayBegun', session: 1, sequence: 1, delayMs: 10_000 }));
 });
 
-test('a session that is revoked under its own name does not know it either: one part of a program revokes what another holds by', () => {
+test('the lock delay also applies when a session revokes itself', () => {
   const member = withSessions(2);
   ask(member, 1, 1, a);
   ask(member, 2, 1, a);
@@ -139,7 +139,7 @@ test('a session that is revoked under its own name does not know it either: one 
   assert.deepEqual(plain(deadlines[0]), plain({ type: 'delayBegun', session: 1, sequence: 1, delayMs: 10_000 }));
 });
 
-test('a lock-delay counts after an expiry, and not after an orderly end', () => {
+test('lockDelayMs applies when a session expires but not when it closes', () => {
   for (const orderly of [true, false]) {
     const member = withSessions(1);
     member.do(acquire(a, { lockDelayMs: 700 }), session(1, 1));
@@ -159,7 +159,7 @@ test('a cancel that overtakes its acquire prevents it', () => {
   assert.equal(member.machine.revision, 0);
 });
 
-test('wait: false is refused while it is held, and the refusal is remembered', () => {
+test('an acquire with wait: false fails on a held lock, and so does its retry', () => {
   const member = withSessions(2);
   ask(member, 1, 1, a);
   const impatient = acquire(a, { wait: false });
@@ -168,7 +168,7 @@ test('wait: false is refused while it is held, and the refusal is remembered', (
   assert.deepEqual(stateOf(member.do(impatient, session(2, 1)).response), { state: 'refused' });
 });
 
-test('a transaction can be guarded by a lock: the fence decides', () => {
+test('a guarded transaction succeeds only while its fence is held', () => {
   const member = withSessions(2);
   ask(member, 1, 1, a);
   const guarded = txn([put('k', 'v')], { compares: [{ target: 'lock', name: a, fence: 1, holder: null }] });
@@ -182,7 +182,7 @@ test('a transaction can be guarded by a lock: the fence decides', () => {
   assert.equal(succeeded(), false);
 });
 
-test('a change of leader is one revision in which the value is replaced, and its create revision is the fence', () => {
+test('a new election leader replaces the value in one revision, with its fence as the create revision', () => {
   const member = withSessions(2);
   const name = election('e');
   member.do(acquire(name, { value: bytes('one') }), session(1, 1));
@@ -214,7 +214,7 @@ test('a change of leader is one revision in which the value is replaced, and its
   );
 });
 
-test('the end of a session is one revision: holds handed on, queues left, keys deleted', () => {
+test('session expiry releases locks, leaves queues and deletes keys in one revision', () => {
   const member = withSessions(2);
   ask(member, 1, 1, a);
   ask(member, 2, 1, a);
@@ -236,7 +236,7 @@ test('the end of a session is one revision: holds handed on, queues left, keys d
   assert.deepEqual(ask(member, 2, 1, a), { state: 'held', fence: before + 1 });
 });
 
-test('an expiry decided in another term, or of another generation, does nothing (etcd#15247, #12528)', () => {
+test('an expiry from another term or generation is ignored (etcd#15247, etcd#12528)', () => {
   const member = withSessions(1);
   member.term = 5;
   for (const stale of [expire(1, 4), expire(1, 6), expire(1, 5, 2)]) {
@@ -248,7 +248,7 @@ test('an expiry decided in another term, or of another generation, does nothing 
   assert.equal(member.machine.session(1), null);
 });
 
-test('holds and keys of a session are bounded where they are made, so that its end never is too large', () => {
+test('a session cannot have more holds and keys than one entry can remove', () => {
   const member = withSessions(1);
   let sequence = 0;
   const next = (): ReturnType<typeof session> => {
@@ -260,13 +260,13 @@ test('holds and keys of a session are bounded where they are made, so that its e
   assert.equal(stateOf(member.do(acquire(lock('last')), next()).response).state, 'held');
   assert.equal(codeOf(member.do(acquire(lock('one too many')), next()).response), 'LIMIT_EXCEEDED');
   assert.equal(codeOf(member.do(put('k', 'v', { lease: 1 }), next()).response), 'LIMIT_EXCEEDED');
-  // What was released makes room again.
+  // A release frees capacity.
   assert.deepEqual(member.do(release(1, 1), next()).response?.type, 'lockRelease');
   assert.equal(stateOf(member.do(acquire(lock('again')), next()).response).state, 'held');
   assert.equal(member.do({ type: 'sessionClose', session: 1 }).notifications.length, 1);
 });
 
-test('the keys of a lease are bounded in bytes of events', () => {
+test("a lease's keys are limited by the size of their delete events", () => {
   const member = new Member();
   member.do({ type: 'leaseGrant', ttlMs: 5_000 });
   const large = 'x'.repeat(1_000_000);
@@ -277,7 +277,7 @@ test('the keys of a lease are bounded in bytes of events', () => {
   assert.equal(codeOf(member.do(put('more', large, { lease: 1 })).response), null);
 });
 
-test('a key that moves to another lease counts there', () => {
+test('a key that moves to another lease counts against that lease', () => {
   const member = new Member();
   for (let i = 0; i < 2; i++) member.do({ type: 'leaseGrant', ttlMs: 5_000 });
   const large = 'x'.repeat(1_000_000);
@@ -288,17 +288,11 @@ test('a key that moves to another lease counts there', () => {
   assert.equal(codeOf(member.do(put('mover', large, { lease: 1 })).response), null);
 });
 
-test('an election publishes small values only', () => {
+test('an oversized election value is rejected', () => {
   const member = withSessions(1);
   const value = new Uint8Array(maxElectionValueBytes + 1);
   assert.equal(codeOf(member.do(acquire(election('e'), { value }), session(1, 1)).response), 'TOO_LARGE');
 });
-
-function withSessions(count: number): Member {
-  const member = new Member();
-  for (let i = 0; i < count; i++) member.do(sessionOpen(i));
-  return member;
-}
 
 function ask(member: Member, id: number, sequence: number, name: LockName): object {
   return stateOf(member.do(acquire(name), session(id, sequence)).response);
@@ -339,7 +333,7 @@ test('locks are listed in the order of their names, page by page', () => {
   assert.deepEqual(page('c'), [[], false]);
 });
 
-test('an ordinary key and a published value do not meet', () => {
+test('election keys are visible only when requested explicitly', () => {
   const member = withSessions(1);
   member.do(acquire(election('e')), session(1, 1));
   const all = member.machine.query(range({ key: bytes(''), end: bytes('') }));

@@ -1,4 +1,4 @@
-// Sharing, permits, several locks at once, hand-over, deadlocks: what more than one may hold, and who gets it next.
+// Shared locks, semaphores, multi-lock requests, successors and past holds.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type LockClaim, type LockDescription, type LockName, limits } from '@conclave/protocol';
@@ -34,7 +34,7 @@ test('readers share, a writer waits for all of them, and a reader behind a waiti
   assert.deepEqual(granted(member.do(release(1, 3), session(3, 2))), ['4:1']);
 });
 
-test('readers that stand together are granted at one revision, up to the next writer', () => {
+test('adjacent readers are granted in one revision, up to the next writer', () => {
   const member = withSessions(6);
   member.do(acquire(a), session(1, 1));
   for (const id of [2, 3, 4]) member.do(share(a), session(id, 1));
@@ -51,7 +51,7 @@ test('readers that stand together are granted at one revision, up to the next wr
   );
 });
 
-test('a writer that gives up lets the readers behind it in', () => {
+test('a writer that leaves the queue unblocks the readers behind it', () => {
   for (const leaves of [
     (member: Member) => member.do({ type: 'lockCancel', sequence: 1 }, session(2, 2)),
     (member: Member) => member.do({ type: 'sessionClose', session: 2 }),
@@ -65,7 +65,7 @@ test('a writer that gives up lets the readers behind it in', () => {
   }
 });
 
-test('of holds that began at one revision each has its own guard and release', () => {
+test('holds that share a fence are guarded and released separately', () => {
   const member = withSessions(3);
   member.do(acquire(a), session(1, 1));
   for (const id of [2, 3]) member.do(share(a), session(id, 1));
@@ -81,7 +81,7 @@ test('of holds that began at one revision each has its own guard and release', (
   assert.equal(isGuarded(null), true);
 });
 
-test('a break ends all holds of the fence, or the one that is named', () => {
+test('lockBreak revokes all holds with the fence, or only the specified one', () => {
   for (const named of [true, false]) {
     const member = withSessions(4);
     member.do(acquire(a), session(1, 1));
@@ -95,7 +95,7 @@ test('a break ends all holds of the fence, or the one that is named', () => {
   }
 });
 
-test('a delayed reader keeps its place against writers, and not against readers', () => {
+test('a delayed shared hold blocks writers but not readers', () => {
   const member = withSessions(3);
   member.do(share(a, { lockDelayMs: 500 }), session(1, 1));
   assert.deepEqual(member.do(expire(1, member.term)).deadlines[0], {
@@ -114,7 +114,7 @@ test('a delayed reader keeps its place against writers, and not against readers'
   assert.deepEqual(granted(ended), ['3:1']);
 });
 
-test('permits are given out until the next in the queue does not fit, and nobody slips past it', () => {
+test('permits are granted in queue order, even if a later request would fit', () => {
   const member = withSessions(4);
   assert.equal(stateOf(member.do(permits(s, 2, 3), session(1, 1))).state, 'held');
   assert.deepEqual(stateOf(member.do(permits(s, 2, 3), session(2, 1))), { state: 'queued', ahead: 1 });
@@ -130,7 +130,7 @@ test('a semaphore in use has one limit', () => {
   const { response } = member.do(permits(s, 1, 4), session(2, 1));
   assert.ok(response?.type === 'error');
   assert.deepEqual([response.code, response.details], ['INVALID_ARGUMENT', { limit: 3 }]);
-  assert.match(response.message, /the semaphore has 3 permits while it is in use, not 4/);
+  assert.match(response.message, /the semaphore is in use with 3 permits, but the request specifies 4/);
   member.do(release(1, 1), session(1, 2));
   assert.equal(stateOf(member.do(permits(s, 1, 4), session(2, 2))).state, 'held');
 });
@@ -141,7 +141,7 @@ test('several locks are granted together or not at all, and none is held while t
   assert.deepEqual(stateOf(member.do(both({ wait: false }), session(2, 1))), { state: 'refused' });
   assert.deepEqual(stateOf(member.do(both(), session(2, 2))), { state: 'queued', ahead: 1 });
   assert.equal(describe(member, a).holding, 0);
-  // First come first served: whoever comes later for `a` alone stands behind it.
+  // A later request for `a` queues behind it, even though `a` is free.
   assert.equal(stateOf(member.do(acquire(a), session(3, 1))).state, 'queued');
   assert.deepEqual(granted(member.do(release(1, 1), session(1, 2))), ['2:2']);
   assert.deepEqual(
@@ -152,7 +152,7 @@ test('several locks are granted together or not at all, and none is held while t
   assert.equal(describe(member, b).holding, 0);
 });
 
-test('who waits for several locks leaves all their queues at once', () => {
+test('a canceled multi-lock request leaves all its queues', () => {
   const member = withSessions(4);
   member.do(acquire(b), session(1, 1));
   member.do(both(), session(2, 1));
@@ -161,7 +161,7 @@ test('who waits for several locks leaves all their queues at once', () => {
   assert.equal(describe(member, b).waiting, 0);
 });
 
-test('an exclusive hold is handed to the one that is named, before its turn', () => {
+test('a release can pass an exclusive lock to a chosen successor', () => {
   const member = withSessions(4);
   const name = election('e');
   for (const id of [1, 2, 3]) member.do(acquire(name, { value: bytes(`${id}`) }), session(id, 1));
@@ -177,7 +177,7 @@ test('an exclusive hold is handed to the one that is named, before its turn', ()
   );
 });
 
-test('a place that is kept after a break can be given up, under its fence', () => {
+test('an immediate revocation with the right fence ends a running lock delay', () => {
   const member = withSessions(2);
   member.do(acquire(a), session(1, 1));
   member.do(acquire(a), session(2, 1));
@@ -190,7 +190,7 @@ test('a place that is kept after a break can be given up, under its fence', () =
   assert.deepEqual(ended.deadlines, [{ type: 'delayEnded', session: 1, sequence: 1 }]);
 });
 
-test('where many share, nobody is told that a writer waits', () => {
+test('a lock with more than 64 holders sends no contended notifications', () => {
   for (const [readers, told] of [
     [64, 64],
     [65, 0],
@@ -201,7 +201,7 @@ test('where many share, nobody is told that a writer waits', () => {
   }
 });
 
-test('the holder is told when somebody begins to wait, and the next holder that somebody does', () => {
+test('the first waiter triggers a contended notification, and a grant reports remaining waiters', () => {
   const member = withSessions(3);
   member.do(acquire(a), session(1, 1));
   const first = member.do(acquire(a), session(2, 1));
@@ -211,7 +211,7 @@ test('the holder is told when somebody begins to wait, and the next holder that 
   assert.deepEqual(next[0], { type: 'granted', session: 2, sequence: 1, fence: 2, contended: true });
 });
 
-test('a request that would wait for itself is refused, and the cycle is named', () => {
+test('a request that would close a cycle gets DEADLOCK with the cycle', () => {
   const member = withSessions(3);
   member.do(acquire(a), session(1, 1));
   member.do(acquire(b), session(2, 1));
@@ -221,36 +221,31 @@ test('a request that would wait for itself is refused, and the cycle is named', 
   assert.equal(response.code, 'DEADLOCK');
   assert.equal(response.outcome, 'not-applied');
   assert.equal(response.details['cycle'], 'lock "a" (2:2) → lock "b" (1:2) → lock "a" (2:2)');
-  // Nothing of it stays.
+  // The rejected request is not queued.
   assert.equal(describe(member, a).waiting, 0);
   assert.deepEqual(granted(member.do(release(1, 2), session(2, 3))), ['1:2']);
 });
 
-test('holders of permits that all wait for another one wait for ever, and no sooner', () => {
+test('a cycle through a semaphore is not reported, because another holder may free permits', () => {
   const member = withSessions(3);
-  for (const id of [1, 2, 3]) member.do(permits(s, 1, 3), session(id, 1));
-  assert.equal(stateOf(member.do(permits(s, 1, 3, { heldLocks: [1] }), session(1, 2))).state, 'queued');
-  // 3 may give its own back: then 1 has two, ends, and 2 has what it wants.
-  assert.equal(stateOf(member.do(permits(s, 1, 3, { heldLocks: [1] }), session(2, 2))).state, 'queued');
-  const { response } = member.do(permits(s, 1, 3, { heldLocks: [1] }), session(3, 2));
-  assert.ok(response?.type === 'error');
-  assert.equal(response.code, 'DEADLOCK');
-  assert.match(String(response.details['cycle']), /^semaphore "s" \(3:2\) → .*semaphore "s" \(3:2\)$/);
-  assert.deepEqual(granted(member.do(release(1, 3), session(3, 3))), ['1:2']);
-});
-
-test('permits that are kept count for as many as they are', () => {
-  const member = withSessions(3);
-  member.do(permits(s, 2, 4), session(1, 1));
-  member.do(permits(s, 1, 4), session(2, 1));
+  for (const id of [1, 2]) member.do(permits(s, 1, 2), session(id, 1));
   member.do(acquire(a), session(3, 1));
-  // 1 keeps two of four, and waits for a; 3 has a, and wants three: one more than there can be.
   member.do(acquire(a, { heldLocks: [1] }), session(1, 2));
-  assert.equal(codeOf(member.do(permits(s, 3, 4, { heldLocks: [1] }), session(3, 2))), 'DEADLOCK');
-  assert.equal(stateOf(member.do(permits(s, 2, 4, { heldLocks: [1] }), session(3, 3))).state, 'queued');
+  assert.equal(stateOf(member.do(permits(s, 1, 2, { heldLocks: [1] }), session(3, 2))).state, 'queued');
+  assert.deepEqual(granted(member.do(release(1, 2), session(2, 2))), ['3:2']);
 });
 
-test('the circle of a request for several names what it waits for, and not what is free', () => {
+test('a real deadlock over permits is left to timeouts', () => {
+  const member = withSessions(2);
+  for (const id of [1, 2]) member.do(permits(s, 1, 2), session(id, 1));
+  for (const id of [1, 2]) {
+    assert.equal(stateOf(member.do(permits(s, 1, 2, { heldLocks: [1] }), session(id, 2))).state, 'queued');
+  }
+  member.do({ type: 'lockCancel', sequence: 2 }, session(2, 3));
+  assert.deepEqual(granted(member.do(release(1, 2), session(2, 4))), ['1:2']);
+});
+
+test('the reported cycle omits the free locks of a multi-lock request', () => {
   const member = withSessions(2);
   member.do(acquire(a), session(1, 1));
   member.do(acquire(b), session(2, 1));
@@ -264,7 +259,7 @@ test('the circle of a request for several names what it waits for, and not what 
   assert.equal(response.details['cycle'], 'lock "a" (2:2) → lock "b" (1:2) → lock "a" (2:2)');
 });
 
-test('who keeps nothing while it waits is in no cycle: another task of the session may give the lock back', () => {
+test('a hold that is not listed in heldLocks forms no cycle, because another task may release it', () => {
   const member = withSessions(2);
   member.do(acquire(a), session(1, 1));
   member.do(acquire(b), session(2, 1));
@@ -272,11 +267,11 @@ test('who keeps nothing while it waits is in no cycle: another task of the sessi
   assert.equal(stateOf(member.do(acquire(a, { heldLocks: [1] }), session(2, 2))).state, 'queued');
 });
 
-test('a cycle is found through queues and after a load, and gone with the hold that made it', () => {
+test('a cycle is detected after a restart and disappears when a hold is released', () => {
   const member = withSessions(4);
   member.do(acquire(a), session(1, 1));
   member.do(acquire(b), session(2, 1));
-  // 3 waits for a behind nobody, 4 for b while it keeps nothing; 1 stands behind 4.
+  // Session 1 keeps a and queues for b behind session 4.
   member.do(acquire(b), session(4, 1));
   member.do(acquire(b, { heldLocks: [1] }), session(1, 2));
   member.checkpoint();
@@ -286,7 +281,7 @@ test('a cycle is found through queues and after a load, and gone with the hold t
   assert.equal(stateOf(member.do(acquire(a, { heldLocks: [1] }), session(2, 3))).state, 'held');
 });
 
-test('a circle is found through long queues', () => {
+test('a cycle is detected behind a long queue', () => {
   const member = withSessions(4);
   member.do(acquire(a), session(1, 1));
   member.do(acquire(b), session(2, 1));
@@ -295,28 +290,22 @@ test('a circle is found through long queues', () => {
   assert.equal(codeOf(member.do(acquire(a, { heldLocks: [1] }), session(2, 2))), 'DEADLOCK');
 });
 
-test('a chain of waiting that is longer than is looked through is no deadlock', () => {
-  const count = 10_100;
-  const member = withSessions(2);
-  member.do(acquire(a), session(1, 1));
-  let sequence = 1;
-  const next = (): ReturnType<typeof session> => {
-    sequence += 1;
-    return session(2, sequence, Math.max(1, sequence - 500));
-  };
-  // Long queues in several locks: the search ends, and says nothing.
-  for (let at = 0; at < count; at++) {
-    const claims: LockClaim[] = [{ mode: 'exclusive', name: lock(`l${at % 64}`) }];
-    const { response } = member.do(acquireAll(claims), next());
-    if (response?.type === 'error') break;
+test('the search stops after maxDeadlockSteps, and the request then waits', () => {
+  // Each link of the ring costs three steps: a claim, a holder and an edge.
+  const longest = Math.floor(maxDeadlockSteps / 3);
+  for (const length of [longest, longest + 2]) {
+    const member = new Member();
+    for (let id = 1; id <= length; id++) {
+      member.do({ ...sessionOpen(), secretHash: bytes(`${id}`.padStart(32)) });
+      member.do(acquire(lock(`${id}`)), session(id, 1));
+    }
+    for (let id = 1; id < length; id++) member.do(acquire(lock(`${id + 1}`), { heldLocks: [1] }), session(id, 2));
+    const closing = member.do(acquire(lock('1'), { heldLocks: [1] }), session(length, 2));
+    assert.equal(codeOf(closing), length === longest ? 'DEADLOCK' : null);
   }
-  const all = Array.from({ length: limits.maxLockClaims }, (_, at): LockClaim => {
-    return { mode: 'exclusive', name: lock(`l${at}`) };
-  });
-  assert.equal(stateOf(member.do(acquireAll(all, { heldLocks: [1] }), session(1, 2))).state, 'queued');
 });
 
-test('who held a lock before is remembered, for the locks used last, also after a restart', () => {
+test('past holds survive a restart', () => {
   const member = withSessions(3);
   member.do(acquire(a), session(1, 1));
   member.do(release(1, 1), session(1, 2));
@@ -336,7 +325,7 @@ test('who held a lock before is remembered, for the locks used last, also after 
   );
 });
 
-test('a client that uses very many locks displaces the past holds of its own host only', () => {
+test('a host that uses many locks evicts only its own past holds', () => {
   const member = withSessions(1);
   member.do(sessionOpen(9), { client: { host: '10.0.0.2', port: 1 } });
   for (const id of [1, 2]) {
@@ -358,7 +347,7 @@ test('a client that uses very many locks displaces the past holds of its own hos
   assert.equal(pastOf(`${limits.maxPastLocks - 1_000}`), 1);
 });
 
-test('what is claimed makes sense, or is refused', () => {
+test('invalid claims are rejected', () => {
   const member = withSessions(1);
   const exclusive = (name: LockName): LockClaim => ({ mode: 'exclusive', name });
   const nonsense: readonly (readonly LockClaim[])[] = [
@@ -397,12 +386,12 @@ function describe(member: Member, name: LockName): LockDescription {
 }
 
 function stateOf({ response }: Applied): { readonly state: string } {
-  assert.ok(response?.type === 'lockAcquire', response?.type === 'error' ? response.message : 'no answer');
+  assert.ok(response?.type === 'lockAcquire', response?.type === 'error' ? response.message : 'expected an acquire result');
   const { type: _, revision: __, ...state } = response;
   return state;
 }
 
-/** `session:sequence`, in the order in which they are told. */
+/** Returns the granted requests as `session:sequence`, in notification order. */
 function granted({ notifications }: Applied): string[] {
   return notifications.flatMap((one) => (one.type === 'granted' ? `${one.session}:${one.sequence}` : []));
 }

@@ -1,11 +1,10 @@
-// Who held a lock before, for people who investigate an incident. The table is bounded: the lock that was used longest
-// ago is forgotten first.
+// Recent holders of each lock, for investigating incidents. The least recently used locks are evicted first.
 import { FairShare, type HoldEnd, limits, type PastHold } from '@conclave/protocol';
 import type { Draft } from '../apply/draft.ts';
 import type { State } from '../state.ts';
 import type { LockRequest } from './lock.ts';
 
-/** On disk: never renumbered. */
+/** Stored on disk. Never renumber. */
 export const endNumbers: Readonly<Record<HoldEnd, number>> = {
   released: 0,
   broken: 1,
@@ -22,12 +21,12 @@ export class PastHolds {
   readonly table = 'past';
   /** Kind and name of the lock: see `lockKey`. */
   readonly key: string;
-  /** Host of the client that had the latest of them. */
+  /** Host of the most recent holder. */
   host = '';
-  /** When the latest of them ended: log index, and which end of that entry it was. */
+  /** Log index at which the most recent hold ended, and its position within that entry. */
   index = 0;
   sub = 0;
-  /** The latest first; at most `limits.maxPastHolds`. */
+  /** Newest first, at most `limits.maxPastHolds`. */
   holds: readonly PastHold[] = [];
 
   high = 0;
@@ -39,13 +38,10 @@ export class PastHolds {
   }
 }
 
-/**
- * The past holds of the locks that were used last. Hosts share the places: a client that uses very many locks displaces
- * its own records, not those of others.
- */
+/** LRU table of past holds. Each host has a share, so a host that uses many locks evicts only its own records. */
 export class PastLocks {
   readonly #byLock = new Map<string, PastHolds>();
-  /** By host, in the order of use. */
+  /** Each set is ordered from least to most recently used. */
   readonly #byHost = new Map<string, Set<PastHolds>>();
   readonly #shares = new FairShare(limits.maxPastLocks);
 
@@ -57,7 +53,7 @@ export class PastLocks {
     return this.#byLock.values();
   }
 
-  /** Adds the record as the one that was used last. */
+  /** Adds the record as the most recently used. */
   add(past: PastHolds): void {
     const ofHost = this.#byHost.get(past.host);
     if (ofHost === undefined) this.#byHost.set(past.host, new Set([past]));
@@ -74,7 +70,7 @@ export class PastLocks {
     this.#shares.release(past.host);
   }
 
-  /** Returns the record that must go before `host` can add one. `null` if there is room. */
+  /** Returns the record to evict before `host` can add one, or `null` if there is room. */
   displacedBy(host: string): PastHolds | null {
     if (this.#shares.hasRoom(host)) return null;
     const [own] = this.#byHost.get(host) ?? [];
@@ -84,7 +80,7 @@ export class PastLocks {
   }
 }
 
-/** `host`: of the client whose hold has ended. */
+/** Adds an ended hold to the history of each of its locks, charged to the holder's `host`. */
 export function notePast(
   state: State,
   draft: Draft,

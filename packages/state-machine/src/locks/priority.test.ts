@@ -1,4 +1,3 @@
-// Whose turn comes first.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Member } from '../../testing/member.ts';
@@ -20,7 +19,7 @@ import type { Applied } from '../apply/apply.ts';
 
 const [a, b, s] = [lock('a'), lock('b'), semaphore('s')];
 
-test('the highest priority is granted first, equals as they came, also behind a restart', () => {
+test('waiters are granted by priority and then in arrival order, even after a restart', () => {
   for (const restarts of [false, true]) {
     const member = withSessions(7);
     member.do(acquire(a), session(1, 1));
@@ -46,7 +45,7 @@ test('the highest priority is granted first, equals as they came, also behind a 
   }
 });
 
-test('whoever stands before all that wait has at once what there is room for, and hears that they wait', () => {
+test('a compatible request that outranks all waiters is granted immediately and notified of contention', () => {
   const member = withSessions(4);
   member.do(share(a), session(1, 1));
   member.do(acquire(a), session(2, 1));
@@ -54,13 +53,13 @@ test('whoever stands before all that wait has at once what there is room for, an
   const before = member.do(withPriority(share(a, { wait: false }), 1), session(4, 1));
   assert.deepEqual(stateOf(before), { state: 'held', fence: 2 });
   assert.deepEqual(before.notifications, [{ type: 'contended', session: 4, sequence: 1 }]);
-  // And no more than there is room for.
+  // Priority never preempts a holder.
   assert.deepEqual(stateOf(member.do(withPriority(acquire(a, { wait: false }), 9), session(4, 2))), {
     state: 'refused',
   });
 });
 
-test('who does not fit holds up those with a lower priority, and nobody with a higher one', () => {
+test('a blocked waiter blocks equal and lower priorities but not higher ones', () => {
   const member = withSessions(4);
   member.do(permits(s, 2, 3), session(1, 1));
   member.do(withPriority(permits(s, 2, 3), 5), session(2, 1));
@@ -77,22 +76,22 @@ test('a candidate with a higher priority leads next', () => {
   assert.deepEqual(granted(member.do(release(1, 1), session(1, 2))), ['3:1']);
 });
 
-test('whoever would stand before one that keeps what it needs is refused, although it keeps nothing itself', () => {
+test('a request that holds nothing can close a cycle by overtaking a waiter', () => {
   const member = withSessions(4);
   member.do(acquire(a), session(1, 1));
   member.do(acquire(b), session(2, 1));
-  // It waits for a, and keeps b meanwhile.
+  // Session 2 keeps b and waits for a.
   member.do(acquire(a, { heldLocks: [1] }), session(2, 2));
   const both = acquireAll([a, b].map((name) => ({ mode: 'exclusive' as const, name })));
   const refused = member.do(withPriority(both, 1), session(3, 1));
   assert.ok(refused.response?.type === 'error' && refused.response.code === 'DEADLOCK');
   assert.equal(refused.response.details['cycle'], 'lock "b" (3:1) → lock "a" (2:2) → lock "b" (3:1)');
-  // Nothing of it is left in the queues; behind the other it waits like anybody.
+  // Without the priority, the same request waits normally.
   assert.equal(stateOf(member.do(both, session(4, 1))).state, 'queued');
   assert.deepEqual(granted(member.do(release(1, 1), session(1, 2))), ['2:2']);
 });
 
-test('a request with a priority has a record of format 2, which loads, and the others keep theirs', () => {
+test('the priority is stored in the request record', () => {
   const member = withSessions(1);
   member.do(acquire(a), session(1, 1));
   member.do(withPriority(acquire(a), 7), session(1, 2));
@@ -106,19 +105,3 @@ test('a request with a priority has a record of format 2, which loads, and the o
   member.restart();
   assert.deepEqual(member.machine.digest(), before);
 });
-
-function withSessions(count: number): Member {
-  const member = new Member();
-  for (let at = 0; at < count; at++) member.do(sessionOpen(at));
-  return member;
-}
-
-function stateOf({ response }: Applied): { readonly state: string } {
-  assert.ok(response?.type === 'lockAcquire', response?.type === 'error' ? response.message : 'no answer');
-  const { type: _, revision: __, ...state } = response;
-  return state;
-}
-
-function granted({ notifications }: Applied): string[] {
-  return notifications.flatMap((one) => (one.type === 'granted' ? `${one.session}:${one.sequence}` : []));
-}

@@ -1,11 +1,8 @@
 import type { LockRequest } from './lock.ts';
 
-/**
- * The requests that wait for one lock, in the order of their turns: the highest priority first, and equal priorities in
- * the order of the log.
- */
+/** The waiters of one lock, ordered by descending priority and then by log index. */
 export class Queue {
-  /** The highest priority first. No lane is empty. */
+  /** Highest priority first. No level is empty. */
   readonly #lanes: Lane[] = [];
 
   get size(): number {
@@ -43,7 +40,7 @@ export class Queue {
     return this.#laneOf(request)?.requests.has(request) ?? false;
   }
 
-  /** Returns whether the request was there. */
+  /** Returns whether the request was in the queue. */
   delete(request: LockRequest): boolean {
     const lane = this.#laneOf(request);
     if (lane === undefined || !lane.delete(request)) return false;
@@ -59,7 +56,7 @@ export class Queue {
         count += requests.size;
         continue;
       }
-      // This is asked for each new request: no need to count the others one by one.
+      // Fast path for a request that was just added.
       if (newest === request) return count + requests.size - 1;
       for (const one of requests) {
         if (one === request) return count;
@@ -79,15 +76,15 @@ export class Queue {
   }
 }
 
-/** The requests with one priority. */
+/** FIFO queue of the requests with one priority. */
 class Lane {
   readonly priority: number;
-  /** A set, because the requests of a session that ends leave from the middle. */
+  /** A set, because canceled requests leave from the middle. */
   readonly requests: Set<LockRequest>;
   first: LockRequest;
-  /** The last that was added. It may have left. */
+  /** The most recently added request, which may have been removed since. */
   newest: LockRequest;
-  /** Stands behind `first`. A new iterator would step over everything that was deleted at the front, each time. */
+  /** Positioned after `first`. A fresh iterator would have to skip the deleted slots at the front every time. */
   readonly #ahead: Iterator<LockRequest, undefined>;
 
   constructor(request: LockRequest) {
@@ -104,7 +101,7 @@ class Lane {
     this.newest = request;
   }
 
-  /** Returns whether the request was there. A lane that is empty then must not be used any more. */
+  /** Returns whether the request was present. A level that becomes empty must be discarded. */
   delete(request: LockRequest): boolean {
     if (!this.requests.delete(request)) return false;
     if (request === this.first) this.first = this.#ahead.next().value ?? request;

@@ -1,4 +1,4 @@
-// How many requests may wait for locks: of one session, of one client, for one lock, in the whole cluster.
+// Limits on waiting lock requests: per session, per client, per lock and per cluster.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ClientAddress, limits, type Operation } from '@conclave/protocol';
@@ -36,7 +36,7 @@ class Waiters {
     return this.member.do(operation, session(id, sequence, Math.max(1, sequence - 500)));
   }
 
-  /** Lets the session wait `max` times at most. Returns how often it could. */
+  /** Sends up to `max` lock requests and returns how many were accepted. */
   wait(id: number, max: number, name?: string): number {
     for (let count = 0; count < max; count++) {
       if (codeOf(this.ask(id, share(lock(name ?? `${count % 20}`)))) !== null) return count;
@@ -44,7 +44,7 @@ class Waiters {
     return max;
   }
 
-  /** Opens sessions of the client that wait as often as they can, until a session cannot wait at all. */
+  /** Queues requests from new sessions until the client's quota is used up. Returns their number. */
   floodFrom(client: ClientAddress): number {
     let waiting = 0;
     for (let more = -1; more !== 0; waiting += more) more = this.wait(this.open(client), perSession);
@@ -59,8 +59,8 @@ test('one session cannot use up the share of its client, and the error names the
   const { response } = waiters.ask(id, acquire(lock('0')));
   assert.ok(response?.type === 'error');
   assert.deepEqual([response.code, response.details], ['LIMIT_EXCEEDED', { limit: perSession }]);
-  assert.match(response.message, /of this session wait/);
-  assert.equal(codeOf(waiters.ask(id, acquire(lock('free')))), null, 'a free lock needs no place');
+  assert.match(response.message, /session has too many waiting/);
+  assert.equal(codeOf(waiters.ask(id, acquire(lock('free')))), null, 'an immediate grant needs no waiter quota');
   assert.equal(waiters.wait(waiters.open(flood), 1), 1, 'another session of the same client');
   waiters.member.checkpoint();
   waiters.member.restart();
@@ -69,7 +69,7 @@ test('one session cannot use up the share of its client, and the error names the
   assert.equal(waiters.wait(id, 2), 1);
 });
 
-test('a client with many sessions leaves places for others of its host, and for other hosts', () => {
+test('a client with many sessions leaves quota for other connections and hosts', () => {
   const waiters = new Waiters();
   const waiting = waiters.floodFrom(flood);
   assert.ok(waiting > limits.maxWaitingRequests / 3 && waiting < limits.maxWaitingRequests / 2, `${waiting} wait`);
@@ -79,12 +79,12 @@ test('a client with many sessions leaves places for others of its host, and for 
   waiters.member.checkpoint();
   waiters.member.restart();
   assert.deepEqual([hasRoom(flood), hasRoom(neighbor), hasRoom(other)], [false, true, true]);
-  // An upgrade waits, too.
+  // A pending upgrade counts as a waiter.
   const id = waiters.open(flood);
   for (const holder of [id, waiters.open(flood)]) waiters.ask(holder, share(lock('shared')));
   const upgrade = { type: 'lockConvert', sequence: 1, mode: 'exclusive', wait: true, heldLocks: [] } as const;
   assert.equal(codeOf(waiters.ask(id, upgrade)), 'LIMIT_EXCEEDED');
-  // The end of a session gives back its places.
+  // Ending a session frees its quota.
   waiters.member.do(expire(first, waiters.member.term));
   assert.equal(codeOf(waiters.ask(id, upgrade)), null);
   assert.equal(hasRoom(flood), true);
@@ -106,10 +106,10 @@ test('one client cannot fill the queue of a lock', () => {
   waiters.member.restart();
   assert.deepEqual([...others(), waiters.wait(waiters.open(flood), 1, 'popular')], [1, 1, 0]);
   waiters.member.do(expire(2, waiters.member.term));
-  assert.equal(waiters.wait(waiters.open(flood), 1, 'popular'), 1, 'the end of a session gives back its places');
+  assert.equal(waiters.wait(waiters.open(flood), 1, 'popular'), 1, 'ending a session frees its quota');
 });
 
-test('the requests for one lock are bounded, from however many clients', () => {
+test('a lock has at most maxLockQueue requests across all clients', () => {
   const waiters = new Waiters();
   let count = 0;
   for (let host = 0; count <= limits.maxLockQueue; host++) {
@@ -119,7 +119,3 @@ test('the requests for one lock are bounded, from however many clients', () => {
   }
   assert.equal(count, limits.maxLockQueue);
 });
-
-function codeOf({ response }: Applied): string | null {
-  return response?.type === 'error' ? response.code : null;
-}

@@ -1,20 +1,18 @@
-// How many requests may wait for locks: each client has a share of the places in the cluster, and one session cannot
-// use all of it.
 import { limits } from '@conclave/protocol';
 import { limitExceeded } from '../keys/plan.ts';
 import type { SessionLease } from '../leases/lease.ts';
 import { checkShare } from '../shares.ts';
 import type { State } from '../state.ts';
 
-/** Throws LIMIT_EXCEEDED if no further request of the session may wait. */
+/** Throws LIMIT_EXCEEDED if the session or its client has too many waiting requests. */
 export function checkWaiterQuota({ shares }: State, { client, session }: SessionLease): void {
   if (session.waiting >= limits.maxWaitingRequestsPerSession) {
     throw limitExceeded(
-      'as many requests of this session wait for locks as may of one',
+      'the session has too many waiting lock requests',
       limits.maxWaitingRequestsPerSession,
     );
   }
-  checkShare(shares.waiting, client, 'requests that wait for locks');
+  checkShare(shares.waiting, client, 'waiting lock requests');
 }
 
 export function addWaiter({ shares }: State, { client, session }: SessionLease): void {

@@ -17,10 +17,10 @@ import { limitExceeded } from '../keys/plan.ts';
 import type { State } from '../state.ts';
 import { MemberRecord, type Role } from './member-record.ts';
 
-/** Ids are unsigned 32-bit integers, and never used twice. */
+/** Member IDs are unsigned 32-bit integers and are never reused. */
 const maxMemberId = 0xffff_ffff;
 
-/** Only the first of all seeds counts: a leader that was deposed before its own was committed may have a successor with another. */
+/** Records the founding members. Successive leaders may each propose a seed, and only the first one counts. */
 export function memberSeed(state: State, draft: Draft, { members }: MemberSeed): void {
   const ids = new Set(members.map(({ member }) => member));
   const isSound = ids.size === members.length && members.some(({ role }) => role === 'voter');
@@ -38,7 +38,7 @@ export function memberAdd(state: State, draft: Draft, operation: MemberAdd): Mem
   mustHaveRoom(state, role);
   mustBeFree(state, null, clientUrl, peerUrl);
   const id = state.cluster.nextMember;
-  if (id > maxMemberId) throw limitExceeded('as many members were added as there are ids', maxMemberId);
+  if (id > maxMemberId) throw limitExceeded('all member IDs have been used', maxMemberId);
   put(state, new MemberRecord(id, role, name ?? `member-${id}`, clientUrl, peerUrl, joinSecretHash.slice()));
   state.cluster.nextMember = id + 1;
   changed(state, draft);
@@ -62,14 +62,14 @@ export function memberUpdate(state: State, draft: Draft, operation: MemberUpdate
 export function memberRole(state: State, draft: Draft, { member, role }: MemberRoleChange): MemberRoleResult {
   mustBeSeeded(state);
   const known = state.members.get(member);
-  // Removed by an earlier sending, or by somebody else: it is what was asked for.
+  // Removal is idempotent.
   if (role === 'removed' && (known?.role === 'removed' || wasGiven(state, member, known))) {
     return { type: 'memberRole', changed: false };
   }
   const record = present(state, member);
   if (record.role === role) return { type: 'memberRole', changed: false };
   if (record.role === 'voter' && count(state, 'voter') === 1) {
-    throw new ProtocolError('INVALID_ARGUMENT', `member ${member} is the last voter: nobody would vote any more`);
+    throw new ProtocolError('INVALID_ARGUMENT', `member ${member} is the last voter and cannot be removed or demoted`);
   }
   if (role !== 'removed') mustHaveRoom(state, role);
   record.role = role;
@@ -88,7 +88,7 @@ export function clusterSet(state: State, draft: Draft, { leaseReads }: ClusterSe
   return { type: 'clusterSet', changed: true };
 }
 
-/** All members know the commands of this level: from now on they may stand in the log. */
+/** Raises the cluster's command version. The leader proposes this once all members support it. */
 export function clusterLevel(state: State, draft: Draft, { level }: ClusterLevel): void {
   if (!state.cluster.isSeeded || level <= state.cluster.level) return;
   state.cluster.level = level;
@@ -106,7 +106,7 @@ function changed(state: State, draft: Draft): void {
   draft.membersChanged = true;
 }
 
-/** The lowest ids go first: so on every member it is the same ones. */
+/** Evicts surplus records of removed members, lowest ID first. */
 function forgetOldest(state: State): void {
   let surplus = count(state, 'removed') - limits.maxRemovedMembers;
   for (const record of state.members.values()) {
@@ -131,13 +131,13 @@ function present(state: State, member: number): MemberRecord {
 
 function mustBeSeeded(state: State): void {
   if (state.cluster.isSeeded) return;
-  // Not UNAVAILABLE: an answer of apply is remembered, and asking again under the same identity would bring it again.
-  throw new ProtocolError('NOT_FOUND', 'the founding members are not on record yet: ask again in a moment');
+  // Not UNAVAILABLE: the client would retry under the same identity and keep getting this cached response.
+  throw new ProtocolError('NOT_FOUND', 'the founding members are not recorded yet; try again shortly');
 }
 
 function mustHaveRoom(state: State, role: 'voter' | 'learner'): void {
   const max = role === 'voter' ? limits.maxVoters : limits.maxLearners;
-  if (count(state, role) >= max) throw limitExceeded(`the cluster has as many ${role}s as it may`, max);
+  if (count(state, role) >= max) throw limitExceeded(`the cluster already has the maximum number of ${role}s`, max);
 }
 
 function mustBeFree(state: State, own: MemberRecord | null, clientUrl: string, peerUrl: string): void {
@@ -147,7 +147,7 @@ function mustBeFree(state: State, own: MemberRecord | null, clientUrl: string, p
     if (taken !== undefined) throw new ProtocolError('INVALID_ARGUMENT', `${taken} is the address of member ${id}`);
   }
   if (clientUrl !== peerUrl) return;
-  throw new ProtocolError('INVALID_ARGUMENT', `${clientUrl}: clients and peers need an address each`);
+  throw new ProtocolError('INVALID_ARGUMENT', `the client URL and peer URL must differ, got ${clientUrl} for both`);
 }
 
 function count(state: State, wanted: Role): number {

@@ -1,16 +1,16 @@
 import type { MemberDescription, MemberListResult } from '@conclave/protocol';
 import type { State } from '../state.ts';
 
-/** What a member has to know of the others. */
+/** A copy of the member table and the cluster settings. */
 export interface Membership {
-  /** 0: no members are on record yet. Otherwise every id below it was given out. */
+  /** Next member ID to assign, or 0 until the founding members are recorded. */
   readonly nextMember: number;
   /** Log index of the last change. */
   readonly changedAt: number;
   readonly leaseReads: boolean;
-  /** Nothing newer than this command version is proposed. */
+  /** Highest command version that may be proposed. */
   readonly level: number;
-  /** In the order of their ids; removed ones too. */
+  /** Sorted by ID. Includes recently removed members. */
   readonly members: readonly (MemberDescription & { readonly joinSecretHash: Uint8Array | null })[];
 }
 
@@ -27,7 +27,7 @@ export function membershipOf(state: State): Membership {
   return { nextMember, changedAt, leaseReads, level, members };
 }
 
-/** In the order of their ids: only a seed puts several in, and sorts them. */
+/** The result is sorted by ID, because members are inserted in that order. */
 function describe({ members }: State): MemberDescription[] {
   return [...members.values()].map(({ clientUrl, id: member, name, peerUrl, role }) => ({
     member,

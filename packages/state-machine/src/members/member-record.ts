@@ -2,7 +2,7 @@ import type { MemberDescription } from '@conclave/protocol';
 
 export type Role = MemberDescription['role'];
 
-/** What a member of the cluster is to be, and where it is found. One that was removed stays on record, so that its id means it for ever. */
+/** A member's desired role and its addresses. */
 export class MemberRecord {
   readonly table = 'member';
   readonly id: number;
@@ -10,7 +10,7 @@ export class MemberRecord {
   name: string;
   clientUrl: string;
   peerUrl: string;
-  /** Of the secret that it must show to whoever meets it for the first time. Null: a founding member, or removed. */
+  /** Hash of the secret that a joining member presents to its peers. `null` for founding and removed members. */
   joinSecretHash: Uint8Array | null;
 
   high = 0;
@@ -34,15 +34,15 @@ export class MemberRecord {
   }
 }
 
-/** What concerns the cluster as a whole; one record, as soon as there are members. */
+/** Cluster-wide settings. The record is first stored with the founding members. */
 export class ClusterRecord {
   readonly table = 'cluster';
-  /** Every id below it was given out, or is none. 0: no members are on record yet. */
+  /** Next member ID to assign, or 0 until the founding members are recorded. */
   nextMember = 0;
   leaseReads = false;
-  /** Nothing newer than this command version is proposed. */
+  /** Highest command version that may be proposed. */
   level = 1;
-  /** Log index of the last change of a member: of two members with different tables the one with the larger index knows better. */
+  /** Log index of the last change. Peers compare it to decide which member table is newer. */
   changedAt = 0;
 
   high = 0;

@@ -32,7 +32,7 @@ function refused(member: Member, operation: Mutation, code: string, message: Reg
   assert.equal(membersChanged, false);
 }
 
-test('the id of a removed member is never given again, also after a restart', () => {
+test("a removed member's ID is never reused, even after a restart", () => {
   const member = seeded(1, 2, 3);
   assert.deepEqual(member.do(add('d')).response, { type: 'memberAdd', member: 4 });
   assert.deepEqual(member.do(role(4, 'removed')).response, { type: 'memberRole', changed: true });
@@ -41,7 +41,7 @@ test('the id of a removed member is never given again, also after a restart', ()
   assert.deepEqual(member.do(add('d')).response, { type: 'memberAdd', member: 5 });
 });
 
-test('the addresses of a removed member are free, those of any other are not', () => {
+test("a member's addresses can be reused only after it is removed", () => {
   const member = seeded(1, 2);
   refused(member, add('m2'), 'INVALID_ARGUMENT', /ws:\/\/m2:1 is the address of member 2/);
   const swapped = { clientUrl: 'ws://m2:2', peerUrl: 'ws://m2:1' };
@@ -59,7 +59,7 @@ test('the last voter is neither removed nor demoted', () => {
   refused(member, role(1, 'learner'), 'INVALID_ARGUMENT', /member 1 is the last voter/);
 });
 
-test('a member that is not there is told apart from one that was removed', () => {
+test('the error distinguishes an unknown member from a removed one', () => {
   const member = seeded(1, 2);
   member.do(role(2, 'removed'));
   refused(member, role(2, 'voter'), 'NOT_FOUND', /member 2 was removed/);
@@ -67,7 +67,7 @@ test('a member that is not there is told apart from one that was removed', () =>
   assert.deepEqual(member.do(role(2, 'removed')).response, { type: 'memberRole', changed: false });
 });
 
-test('there are as many voters and learners as core counts, and not one more', () => {
+test('the numbers of voters and learners are limited', () => {
   const member = seeded(1);
   for (let id = 2; id <= limits.maxVoters; id++) member.do(add(`v${id}`));
   refused(member, add('v0'), 'LIMIT_EXCEEDED', /as many voters/);
@@ -76,7 +76,7 @@ test('there are as many voters and learners as core counts, and not one more', (
   refused(member, role(limits.maxVoters + 1, 'voter'), 'LIMIT_EXCEEDED', /as many voters/);
 });
 
-test('of removed members the last ones are remembered, and the table stays small however many there were', () => {
+test('only a bounded number of removed members is kept', () => {
   const member = seeded(1);
   const removals = limits.maxRemovedMembers + 5;
   for (let id = 2; id < 2 + removals; id++) {
@@ -95,7 +95,7 @@ test('of removed members the last ones are remembered, and the table stays small
   );
 });
 
-test('only the first seed counts, and nobody is added before it', () => {
+test('only the first seed counts, and membership changes before it are rejected', () => {
   const member = new Member();
   refused(member, add('d'), 'NOT_FOUND', /not on record yet/);
   refused(member, role(1, 'removed'), 'NOT_FOUND', /not on record yet/);
@@ -109,7 +109,7 @@ test('only the first seed counts, and nobody is added before it', () => {
   assert.equal(nextMember, 4);
 });
 
-test('a restored backup knows none of the old members', () => {
+test('a restore clears the member table', () => {
   const member = seeded(1, 2, 3);
   member.do(role(3, 'removed'));
   member.machine.reincarnate(1, 2);

@@ -1,6 +1,5 @@
-// The hash of a record: two 32-bit lanes, because a JavaScript number holds no 64-bit integer and a BigInt costs ten times as much.
-// Each lane is MurmurHash3's 32-bit mixer with constants of its own; the lanes meet in the end. It finds damage and divergence;
-// it does not stand against somebody who forges records on purpose.
+// A 64-bit checksum made of two 32-bit halves, because BigInt is ten times slower. Each half uses the MurmurHash3 mixer
+// with its own constants. It detects corruption and divergence but is not cryptographic.
 
 /** Two signed 32-bit integers. */
 export interface Lanes {
@@ -8,7 +7,7 @@ export interface Lanes {
   low: number;
 }
 
-/** Continues `lanes` over `bytes` from `start` to `end`, so that a record's key and value are hashed as one without a copy. */
+/** Updates `hash` with `bytes[start, end)`, so that a record's key and value can be hashed without a copy. */
 export function hashInto(lanes: Lanes, bytes: Uint8Array, start: number, end: number): void {
   let high = lanes.high;
   let low = lanes.low;
@@ -20,7 +19,7 @@ export function hashInto(lanes: Lanes, bytes: Uint8Array, start: number, end: nu
   }
   let tail = 0;
   for (let shift = 0; at < end; at++, shift += 8) tail |= bytes[at]! << shift;
-  // The length is hashed too, so that trailing zeros and the border between key and value count.
+  // Hash the length too, so that trailing zeros and the boundary between key and value matter.
   high = stepHigh(stepHigh(high, tail), end - start);
   low = stepLow(stepLow(low, tail), end - start);
   const mixedHigh = finish(high + low);

@@ -4,9 +4,9 @@ import { RecordReader } from './record-reader.ts';
 import type { RecordWriter } from './record-writer.ts';
 import { read32, read64, recordFormat } from './tables.ts';
 
-/** Who made a revision and why; stands in its first record, with what lets a reader see that no revision and no record is missing. */
+/** Metadata stored in a revision's first record. The first two fields let the loader detect missing records. */
 export interface RevisionOrigin {
-  /** The revision before it that changed a key; 0 for the first. */
+  /** The previous revision that changed a key, or 0. */
   readonly previousRevision: Revision;
   /** Number of records of this revision. */
   readonly changes: number;
@@ -18,17 +18,17 @@ export interface RevisionOrigin {
 export interface HistoryRecord {
   readonly version: KeyVersion;
   readonly key: string;
-  /** The revision of the put that this record replaces or deletes; 0: the key did not exist. */
+  /** Revision of the put that this record replaces or deletes, or 0 if the key did not exist. */
   readonly replaces: Revision;
-  /** Null but for the first record of a revision. */
+  /** Set only in the first record of a revision. */
   readonly origin: RevisionOrigin | null;
-  /** Empty for a deletion. A view of the record. */
+  /** A view into the record's bytes. Empty for a deletion. */
   readonly value: Uint8Array;
 }
 
 const originFlag = 0x80;
 
-/** Seals the record and leaves the seal in `version`. */
+/** Encodes the record and stores its checksum in `version`. */
 export function writeHistory(
   writer: RecordWriter,
   recordKey: Uint8Array,
@@ -74,7 +74,7 @@ export function readHistory(recordKey: Uint8Array, bytes: Uint8Array): HistoryRe
   const value = isPut ? reader.blob() : nothing;
   reader.end();
   const sub = read32(recordKey, 9);
-  reader.expect((sub === 0) === (origin !== null), 'the origin belongs to the first record of a revision');
+  reader.expect((sub === 0) === (origin !== null), 'exactly the first record of a revision must have an origin');
   const version = new KeyVersion(read64(recordKey, 1), sub, kind, create, count, lease, value.length, null);
   version.high = reader.lanes.high;
   version.low = reader.lanes.low;

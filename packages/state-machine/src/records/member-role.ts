@@ -2,7 +2,7 @@ import type { MemberDescription } from '@conclave/protocol';
 
 type Role = MemberDescription['role'];
 
-/** On disk: never renumbered. */
+/** Stored on disk. Never renumber. */
 export const roleNumbers: Readonly<Record<Role, number>> = { learner: 0, voter: 1, removed: 2 };
 
 export function roleOfNumber(number: number): Role | undefined {

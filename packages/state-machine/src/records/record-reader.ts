@@ -1,30 +1,28 @@
 import { DamagedStateError } from '../damage.ts';
 import { latin1Of } from '../keys/key-bytes.ts';
 import { hashInto, type Lanes } from './hash.ts';
-import { sealBytes } from './record-writer.ts';
+import { high32, read32 } from './tables.ts';
 
-const high32 = 0x1_0000_0000;
-
-/** Takes one record apart. Whatever does not fit is damage. */
+/** Decodes the fields of one record. Throws `DamagedStateError` if it is malformed. */
 export class RecordReader {
   readonly key: Uint8Array;
-  /** The seal that was found, and was right. */
+  /** The verified checksum. */
   readonly lanes: Lanes = { high: 0, low: 0 };
   readonly #bytes: Uint8Array;
   readonly #end: number;
   #at = 0;
 
-  /** Verifies the seal first: nothing is read out of a damaged record. */
+  /** Verifies the checksum before any field can be read. */
   constructor(key: Uint8Array, bytes: Uint8Array) {
     this.key = key;
     this.#bytes = bytes;
     this.#end = bytes.length - sealBytes;
-    if (this.#end < 1) this.#damaged('shorter than a seal');
+    if (this.#end < 1) this.#damaged('too short for a checksum');
     hashInto(this.lanes, key, 0, key.length);
     hashInto(this.lanes, bytes, 0, this.#end);
     const high = read32(bytes, this.#end) | 0;
     const low = read32(bytes, this.#end + 4) | 0;
-    if (high !== this.lanes.high || low !== this.lanes.low) this.#damaged('its seal does not match');
+    if (high !== this.lanes.high || low !== this.lanes.low) this.#damaged('checksum mismatch');
   }
 
   u8(): number {
@@ -42,11 +40,11 @@ export class RecordReader {
   u64(): number {
     const at = this.#advance(8);
     const value = read32(this.#bytes, at) * high32 + read32(this.#bytes, at + 4);
-    if (!Number.isSafeInteger(value)) this.#damaged('a counter beyond 2^53');
+    if (!Number.isSafeInteger(value)) this.#damaged('integer exceeds 2^53 - 1');
     return value;
   }
 
-  /** A view of the record. */
+  /** Returns a view into the record's bytes. */
   blob(): Uint8Array {
     const length = this.u32();
     const at = this.#advance(length);
@@ -76,14 +74,14 @@ export class RecordReader {
     if (!condition) this.#damaged(problem);
   }
 
-  /** To be called behind the last field. */
+  /** Verifies that the whole record has been read. */
   end(): void {
-    if (this.#at !== this.#end) this.#damaged(`${this.#end - this.#at} bytes too many`);
+    if (this.#at !== this.#end) this.#damaged(`${this.#end - this.#at} trailing bytes`);
   }
 
   #advance(bytes: number): number {
     const at = this.#at;
-    if (at + bytes > this.#end) this.#damaged('ends too early');
+    if (at + bytes > this.#end) this.#damaged('truncated');
     this.#at = at + bytes;
     return at;
   }
@@ -91,10 +89,6 @@ export class RecordReader {
   #damaged(problem: string): never {
     throw new DamagedStateError(`record ${hex(this.key)}: ${problem}`);
   }
-}
-
-function read32(bytes: Uint8Array, at: number): number {
-  return ((bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!) >>> 0;
 }
 
 function hex(bytes: Uint8Array): string {

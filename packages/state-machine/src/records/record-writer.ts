@@ -1,22 +1,21 @@
 import { hashInto, type Lanes } from './hash.ts';
 
 const initialBytes = 4_096;
-const high32 = 0x1_0000_0000;
 
-/** Every text of the state is far shorter: the protocol's limits see to it. */
+/** The protocol's limits keep all strings far below this. */
 const maxTextLength = 0xffff;
 
-/** Bytes of the seal at the end of each record. */
+/** Size of the checksum that ends each record. */
 export const sealBytes = 8;
 
 /**
- * A typed array of its own costs V8 a microsecond, more than building the record does. All records of a checkpoint are let go together, so
- * they may share what lies behind them; longer ones do not.
+ * Small records share a slab, because allocating a buffer (about 1 µs) costs more than encoding a record. All records
+ * of a checkpoint are freed together.
  */
 const slabBytes = 65_536;
 const maxSliceBytes = 4_096;
 
-/** Builds one record at a time in a buffer that it keeps, and hands out exact copies. Integers are big-endian. */
+/** Encodes one record at a time into a reusable buffer. Integers are big-endian. */
 export class RecordWriter {
   #slab: Uint8Array = new Uint8Array(slabBytes);
   #slabUsed = 0;
@@ -44,9 +43,8 @@ export class RecordWriter {
     return this;
   }
 
-  /** A safe integer, not negative. */
   u64(value: number): this {
-    if (!Number.isSafeInteger(value) || value < 0) throw new Error(`record: ${value} is no counter`);
+    if (!Number.isSafeInteger(value) || value < 0) throw new Error(`record field must be a non-negative safe integer, got ${value}`);
     this.#room(8);
     this.#put32(Math.floor(value / high32));
     this.#put32(value >>> 0);
@@ -62,7 +60,7 @@ export class RecordWriter {
     return this;
   }
 
-  /** As `blob`, of a string whose characters stand for one byte each. */
+  /** Like `blob`, for a string with one byte per character. */
   latin1(value: string): this {
     this.u32(value.length);
     return this.rawLatin1(value);
@@ -77,9 +75,9 @@ export class RecordWriter {
     return this;
   }
 
-  /** Number of UTF-16 code units as u16, then each as u16: keeps every string as it is, without an encoder. */
+  /** Length as u16, then the UTF-16 code units. Any string round-trips, even with lone surrogates. */
   text(value: string): this {
-    if (value.length > maxTextLength) throw new Error(`record: a text of ${value.length} characters`);
+    if (value.length > maxTextLength) throw new Error(`record string is too long: ${value.length} characters`);
     this.u16(value.length);
     for (let i = 0; i < value.length; i++) this.u16(value.charCodeAt(i));
     return this;
@@ -93,8 +91,8 @@ export class RecordWriter {
     return value === null ? this.u8(0) : this.u8(1).blob(value);
   }
 
-  /** Appends the hash of `key` and all that was written, and leaves it in `lanes`. */
-  seal(key: Uint8Array, lanes: Lanes): this {
+  /** Appends the checksum of `key` and the fields written so far, and stores it in `hash`. */
+  appendChecksum(key: Uint8Array, lanes: Lanes): this {
     lanes.high = 0;
     lanes.low = 0;
     hashInto(lanes, key, 0, key.length);

@@ -1,5 +1,5 @@
-// The keys of the records. One prefix byte a table; numbers big-endian, so that the order of the bytes is the order of the numbers.
-// The order of the tables is the order of loading: leases before the history whose keys hang on them. docs/state-format.md.
+// Record keys and stored enum values (docs/state-format.md). A key is a table byte followed by big-endian numbers, so
+// byte order equals numeric order. Tables load in this order, and leases must precede the records that refer to them.
 import { bytesOf } from '../keys/key-bytes.ts';
 
 export const tables = {
@@ -18,10 +18,16 @@ export const tables = {
 /** First byte of every record's value. */
 export const recordFormat = 1;
 
-/** Of a request with a priority. Others keep their format, so that members of level 2 have the same bytes, and the same digest. */
-export const priorityFormat = 2;
+/** Base class of the state objects that are stored as one record each. */
+export abstract class StoredRecord {
+  /** The two halves of the checksum from the last time the record was encoded. */
+  high = 0;
+  low = 0;
+  /** Whether the record has been encoded or loaded, and so is part of the digest. */
+  stored = false;
+}
 
-const high32 = 0x1_0000_0000;
+export const high32 = 0x1_0000_0000;
 const historyKeyBytes = 13;
 
 export const countersKey: Uint8Array = Uint8Array.of(tables.counters);
@@ -60,7 +66,7 @@ export function responseKey(session: number, sequence: number): Uint8Array {
   return pairKey(tables.responses, session, sequence);
 }
 
-/** `name`: kind and name of the lock as one latin1 string. */
+/** `name` is the result of `lockKey`. */
 export function pastKey(name: string): Uint8Array {
   return namedKey(tables.past, name);
 }

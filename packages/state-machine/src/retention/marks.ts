@@ -1,32 +1,32 @@
 import type { Revision } from '@conclave/protocol';
 
-/** Where history stood at a moment of cluster time. By such marks the state itself knows what is old. */
+/** The revision at a point in cluster time. Samples translate an age or a change count into a revision. */
 export interface Mark {
   readonly atMs: number;
   readonly revision: Revision;
-  /** Changes until then, of those that are counted. */
+  /** Cumulative number of changes that count toward the limit. */
   readonly changes: number;
 }
 
-/** What may be behind. 0: no limit. */
+/** How much history to keep. 0 means unlimited. */
 export interface Allowance {
   readonly ageMs: number;
   readonly changes: number;
 }
 
-/** Marks are set in steps of so small a part of what is allowed: so much later than it might something is forgotten. */
+/** Samples per retention window. History can outlive its limit by one such fraction of the window. */
 export const steps = 16;
 
-/** More than a rule needs; after many changes of the rules every second one goes. */
+/** Only repeated rule changes can exceed this. Every second sample is then dropped. */
 const maxMarks = 64;
 
 export interface Passed {
   readonly marks: readonly Mark[];
-  /** What was replaced before this revision has had its time. */
+  /** Versions that were replaced before this revision can be compacted. */
   readonly floor: Revision;
 }
 
-/** Null: nothing has passed since the last time. `floor`: what came out of it then. */
+/** Raises `floor` past expired samples and takes a new sample if one is due. Returns `null` if nothing changes. */
 export function pass(marks: readonly Mark[], now: Mark, { ageMs, changes }: Allowance, floor: Revision): Passed | null {
   const isOver = (mark: Mark): boolean =>
     (ageMs > 0 && now.atMs - mark.atMs >= ageMs) || (changes > 0 && now.changes - mark.changes >= changes);

@@ -1,21 +1,21 @@
 import type { Revision } from '@conclave/protocol';
 import type { Mark } from './marks.ts';
 
-/** Keys that begin with it are kept longer. */
+/** A key prefix with long retention. */
 export interface LongerPrefix {
   /** Latin-1. */
   readonly text: string;
-  /** Before it the versions of these keys may be gone, because the prefix was named later. */
+  /** The compacted revision when the prefix was added. Earlier versions may already have been swept. */
   readonly from: Revision;
 }
 
 const dayMs = 86_400_000;
 
-/** How long history is kept, and how old it is. One record, from the first command about it on; before that, history is kept until somebody compacts it. */
+/** Retention rules and their progress. Inactive and not stored until the first retention command. */
 export class RetentionRecord {
   readonly table = 'retention';
   isActive = false;
-  /** 0, here and below: no limit. */
+  /** For all four limits, 0 means unlimited. */
   ageMs: number = dayMs;
   revisions = 500_000;
   longerAgeMs: number = 90 * dayMs;
@@ -23,9 +23,9 @@ export class RetentionRecord {
   prefixes: readonly LongerPrefix[] = [];
   marks: readonly Mark[] = [];
   longerMarks: readonly Mark[] = [];
-  /** Changes of keys that are kept longer, since the record began. */
+  /** Number of changes to long-retention keys since activation. */
   counted = 0;
-  /** What was replaced before it is forgotten, of keys that are kept longer. */
+  /** The compacted revision for long-retention keys. */
   longerFrom: Revision = 0;
 
   high = 0;
@@ -33,5 +33,5 @@ export class RetentionRecord {
   stored = false;
 }
 
-/** What is kept longer until somebody says otherwise: the documents of `client.config`. */
+/** By default, the documents of `client.config` have long retention. */
 export const firstPrefix = 'config/';

@@ -32,7 +32,7 @@ function readAt(member: Member, key: string, revision: number): string {
   return found.type === 'range' && found.entries[0] !== undefined ? text(found.entries[0].value!) : 'none';
 }
 
-test('what was replaced is forgotten after its time, and not before; a quiet cluster has nothing more to do', () => {
+test('replaced values are compacted after ageMs, and an idle cluster stops compacting', () => {
   const member = new Member();
   member.do(rules({ ageMs: 16 * hourMs, revisions: 0 }), { clusterTimeMs: 0 });
   let appliedAt = 0;
@@ -42,7 +42,7 @@ test('what was replaced is forgotten after its time, and not before; a quiet clu
     if (!member.machine.isRetentionDue(clusterTimeMs)) continue;
     member.do(apply, { clusterTimeMs });
     appliedAt++;
-    // The value of sixteen hours ago can be read, that of eighteen hours ago cannot.
+    // The value from 16 hours ago is readable. The one from 18 hours ago is not.
     assert.equal(readAt(member, 'k', Math.max(1, hour - 16)), `${Math.max(1, hour - 16)}`);
     if (hour > 18) assert.equal(readAt(member, 'k', hour - 18), 'COMPACTED');
   }
@@ -52,11 +52,11 @@ test('what was replaced is forgotten after its time, and not before; a quiet clu
   }
   assert.equal(member.machine.compacted, member.machine.revision);
   assert.equal(readAt(member, 'k', 40), '40');
-  // Only the keys that are kept longer have their time still before them.
+  // Only the 90-day long-retention window is still running.
   assert.equal(member.machine.isRetentionDue(81 * hourMs), false);
 });
 
-test('of many revisions so many are kept, whatever their age', () => {
+test('the revision limit applies regardless of age', () => {
   const member = new Member();
   member.do(rules({ ageMs: 0, revisions: 160 }));
   for (let n = 1; n <= 1_000; n++) {
@@ -67,7 +67,7 @@ test('of many revisions so many are kept, whatever their age', () => {
   }
 });
 
-test('nothing is forgotten before somebody asks for it, and the first rules are those that the documentation names', () => {
+test('nothing is compacted before the first retention command, and the defaults are as documented', () => {
   const member = new Member();
   for (let n = 1; n <= 10; n++) member.do(put('k', `${n}`), { clusterTimeMs: n * 1e12 });
   assert.equal(member.machine.compacted, 0);
@@ -82,7 +82,7 @@ test('nothing is forgotten before somebody asks for it, and the first rules are 
   });
 });
 
-test('old values under a prefix are read, and told with who and why, when those of other keys are forgotten', () => {
+test('long-retention keys keep their values and authors after other keys are compacted', () => {
   const member = new Member();
   member.do(rules({ ageMs: 0, revisions: 16, longerAgeMs: 0, longerChanges: 16 }));
   const by = { author: 'ann', reason: 'why', wallTimeMs: 7 };
@@ -98,7 +98,7 @@ test('old values under a prefix are read, and told with who and why, when those 
     assert.deepEqual([readAt(member, 'other', 2), readAt(member, 'config/a', 2)], ['COMPACTED', '2']);
     const found = historyOf(member, 'config/a');
     assert.equal(shown(found), '4=4 3- 2=2 1=1');
-    // Who wrote the first one stood in the record of another key.
+    // The author of revision 1 was stored with `other`, which has been compacted.
     assert.deepEqual(
       found.changes.map(({ author }) => author),
       ['ann', 'ann', 'ann', null],
@@ -123,12 +123,12 @@ test('old values under a prefix are read, and told with who and why, when those 
     if (member.machine.isRetentionDue(0)) member.do(apply);
   }
   assert.equal(shown(historyOf(member, 'config/a')), '4=4');
-  // Whoever compacts by hand means everything.
+  // Manual compaction also applies to long-retention keys.
   member.do(compact(member.machine.revision));
   assert.equal(historyOf(member, 'config/b').changes.length, 1);
 });
 
-test('what is compacted by hand leaves the disk, also of a key that was kept longer and was written at that very revision', () => {
+test('manual compaction sweeps a long-retention key that was written at the compacted revision', () => {
   const member = new Member();
   member.do(rules({ longerPrefixes: [bytes('l/')] }));
   const sweep = (): void => {
@@ -156,7 +156,7 @@ const step = fc.oneof(
   { weight: 3, arbitrary: fc.record({ do: fc.constantFrom('checkpoint', 'sweep', 'restart') }) },
 );
 
-test('whatever can be read is what was there, on members that sweep and restart at different times', () => {
+test('historical reads are correct on members that sweep and restart at different times', () => {
   fc.assert(
     fc.property(fc.array(step, { minLength: 20, maxLength: 120, size: 'max' }), (steps) => {
       const [idle, busy] = [new Member(), new Member()];
@@ -194,7 +194,7 @@ test('whatever can be read is what was there, on members that sweep and restart 
         }
       }
       assert.deepEqual(busy.machine.digest(), idle.machine.digest());
-      // Who swept while a prefix was not named has less left under it, until that is forgotten, too.
+      // Members may have swept different records before a prefix was added. A full compaction evens that out.
       run(compact(idle.machine.revision));
       for (const member of members) {
         member.checkpoint();

@@ -1,5 +1,3 @@
-// Rules by which history is compacted without anybody asking for it. They are applied by an entry of the log, and by nothing but the state: so every
-// member forgets the same, and a new leader goes on where the last one was.
 import type { Retention, RetentionApplyResult, RetentionSet, RetentionSetResult, Revision } from '@conclave/protocol';
 import { behindLastKey, bytesOf, latin1Of, type Span } from '../keys/key-bytes.ts';
 import type { State } from '../state.ts';
@@ -39,7 +37,7 @@ export function retentionApply(state: State): RetentionApplyResult {
   return { type: 'retentionApply', oldest: counters.compacted };
 }
 
-/** Whether `retentionApply` would do something at this cluster time. */
+/** Returns whether `retentionApply` would change anything at this cluster time. */
 export function isRetentionDue(state: State, clusterTimeMs: number): boolean {
   const { all, longer } = due(state, Math.max(clusterTimeMs, state.counters.clusterTimeMs));
   return all !== null || longer !== null;
@@ -52,7 +50,7 @@ function due(
   const { ageMs, counted, longerAgeMs, longerChanges, longerFrom, longerMarks, marks, revisions } = retention;
   const now: Mark = { atMs, revision, changes: revision };
   const kept = { ageMs: longerAgeMs, changes: longerChanges };
-  // Of revisions it is known without a mark how many lie behind.
+  // The revision limit needs no samples, because the floor follows by subtraction.
   const isOver = revisions > 0 && revision - compacted > revisions + Math.floor(revisions / steps);
   const floor = isOver ? revision - revisions : compacted;
   const aged = pass(marks, now, { ageMs, changes: 0 }, floor);
@@ -70,12 +68,11 @@ function activate({ counters, ledger, retention }: State): void {
   retention.prefixes = [{ text: firstPrefix, from: counters.compacted }];
 }
 
-/** Of those that are new, everything is there from the compacted revision on, and nobody knows what is before it. */
 function namePrefixes(state: State, names: ReadonlySet<string>): void {
   const { counters, longerTimeline, retention, sweepCursor, timeline } = state;
   const known = new Map(retention.prefixes.map((prefix) => [prefix.text, prefix]));
   retention.prefixes = [...names].toSorted().map((text) => known.get(text) ?? { text, from: counters.compacted });
-  // Who is not kept longer any more is swept with the others.
+  // Sweep the long-retention changes again, because their prefix may have been removed.
   timeline.prepend(longerTimeline);
   sweepCursor.revision = -1;
 }
@@ -84,7 +81,7 @@ export function isKeptLonger({ prefixes }: RetentionRecord, key: string): boolea
   return prefixes.some(({ text }) => key.startsWith(text));
 }
 
-/** The oldest revision at which the keys of `span` can be read. */
+/** Returns the oldest revision at which all keys in the span can be read. */
 export function oldestOf({ counters: { compacted }, retention }: State, { high, low }: Span): Revision {
   let oldest = compacted;
   for (const { from, text } of retention.prefixes) {
@@ -94,7 +91,7 @@ export function oldestOf({ counters: { compacted }, retention }: State, { high, 
   return oldest;
 }
 
-/** The first text behind all keys that begin with `prefix`. */
+/** Returns the exclusive upper bound of the keys that start with `prefix`. */
 function behindPrefix(prefix: string): string {
   const end = prefix.replace(/\u00ff+$/, '');
   if (end === '') return behindLastKey;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { keepForSession } from './answer.ts';
 
-test('an answer that is kept keeps no larger buffer', () => {
+test('a cached response does not retain a larger buffer', () => {
   const { answer } = keepForSession({ type: 'txn', revision: 1, succeeded: true, results: [] }, 1, 0);
   assert.ok(answer.form === 'bytes');
   assert.equal(answer.bytes.buffer.byteLength, answer.bytes.length);

@@ -15,11 +15,11 @@ import type { Answer } from './remembered.ts';
 
 export interface Kept {
   readonly answer: Answer;
-  /** Counted against what the session may have remembered. */
+  /** Size charged against the session's cache budget. */
   readonly bytes: number;
 }
 
-/** `room`: bytes that the session may still use. */
+/** `room` is the session's remaining cache budget in bytes. */
 export function keepForSession(response: Response, revision: Revision, room: number): Kept {
   if (response.type === 'lockAcquire') {
     return { answer: response.state === 'refused' ? { form: 'refused' } : { form: 'request' }, bytes: 0 };
@@ -34,9 +34,9 @@ export function keepForKey(response: Response, revision: Revision): Answer {
 function keep(response: Response, revision: Revision, room: number): Kept {
   if (response.type === 'error') return { answer: withoutWords(response), bytes: 0 };
   if (isSmall(response)) return { answer: { form: 'result', result: response }, bytes: 0 };
-  // A copy: encoded bytes may be a slice of a buffer that is much larger than they are.
+  // Copy, so that the cache does not retain the encoder's much larger buffer.
   const bytes = encodeResult(response).slice();
-  // Small ones are kept whatever the room: the window bounds them.
+  // Small responses are free, because their number is bounded.
   if (bytes.length <= smallResponseBytes) return { answer: { form: 'bytes', bytes }, bytes: 0 };
   if (bytes.length > room) return { answer: { form: 'forgotten', revision }, bytes: 0 };
   return { answer: { form: 'bytes', bytes }, bytes: bytes.length };
@@ -47,17 +47,17 @@ function withoutWords({ code, outcome, details }: Refusal): Answer {
   return { form: 'error', code, outcome, number: typeof number === 'number' ? number : null };
 }
 
-/** The detail that is kept of a refusal. Of all other codes it is `limit`. */
+/** Name of the one error detail that is cached, for codes where it is not `limit`. */
 const numberNames: Partial<Record<ErrorCode, string>> = { FUTURE_REVISION: 'revision' };
 
-/** Whether keys or values may stand in it; if not, it is some numbers. */
+/** Returns whether the result cannot contain keys or values. */
 function isSmall(response: Result): boolean {
   if (response.type === 'put') return response.previous === null;
   if (response.type === 'delete') return response.previous.length === 0;
   return response.type !== 'txn';
 }
 
-/** What the command is told when it comes again. `request`: that of the sequence, while it waits or holds. */
+/** Builds the response to a duplicate command. For an acquire, `request` is its waiting or granted request. */
 export function recall(answer: Answer, request: LockRequest | undefined, revision: Revision): Response {
   switch (answer.form) {
     case 'result':
@@ -66,7 +66,7 @@ export function recall(answer: Answer, request: LockRequest | undefined, revisio
       return {
         type: 'error',
         code: answer.code,
-        message: `refused when it came first: ${errorMeanings[answer.code]}`,
+        message: `the original request was rejected: ${errorMeanings[answer.code]}`,
         outcome: answer.outcome,
         details: answer.number === null ? {} : { [numberNames[answer.code] ?? 'limit']: answer.number },
       };
@@ -76,14 +76,14 @@ export function recall(answer: Answer, request: LockRequest | undefined, revisio
       return {
         type: 'error',
         code: 'RESPONSE_FORGOTTEN',
-        message: `the command was applied, at revision ${answer.revision}; its answer was too large to keep`,
-        // It was applied: whoever sends it again under a new identity would do it twice.
+        message: `the command was applied at revision ${answer.revision}, but its response was too large to cache`,
+        // Not `not-applied`: a retry under a new identity would apply the command twice.
         outcome: 'unknown',
         details: { revision: answer.revision },
       };
     case 'request':
       if (request === undefined)
-        throw new Error('state machine: an acquire is remembered as waiting and does not wait');
+        throw new Error('state machine: cached acquire has no lock request');
       return { type: 'lockAcquire', revision, ...requestState(request) };
     case 'released':
       return { type: 'lockAcquire', revision, state: 'released', fence: answer.fence };

@@ -1,5 +1,5 @@
-// Exactly once for the commands of sessions (Raft dissertation §6.3): a command that arrives again gets its first
-// answer and has no effect.
+// Recognizes duplicate requests by session and sequence number (Raft dissertation §6.3). A duplicate gets the cached
+// response and has no effect. Commands without a session use `idempotency-keys.ts`.
 import { type Identity, limits, ProtocolError } from '@conclave/protocol';
 import { maxRememberedBytesPerSession } from '../bounds.ts';
 import { limitExceeded } from '../keys/plan.ts';
@@ -11,17 +11,18 @@ import { Remembered } from './remembered.ts';
 
 type SessionIdentity = Extract<Identity, { by: 'session' }>;
 
-/** The session that the command belongs to. Throws SESSION_EXPIRED: nothing is applied for a session that is not there. */
+/** Returns the command's session, or throws SESSION_EXPIRED. */
 export function sessionOfCommand(state: State, { session: id }: SessionIdentity): SessionLease {
   const lease = state.leases.get(id);
   if (isSession(lease)) return lease;
-  // A copy of the command may have been applied before the session ended; this one was not.
-  throw new ProtocolError('SESSION_EXPIRED', `session ${id} has ended or never was`, 'unknown');
+  // The outcome is unknown, because an earlier copy of the command may have been applied.
+  throw new ProtocolError('SESSION_EXPIRED', `session ${id} has ended or does not exist`, 'unknown');
 }
 
 /**
- * Takes note of what the client gave up, then looks whether the command was answered before. Null: it is new. Throws
- * STALE_SEQUENCE for one whose answer was given up, and LIMIT_EXCEEDED beyond the window, which is not remembered.
+ * Returns the cached response if the command is a duplicate, or `null` if it is new. First evicts the responses that
+ * the client has acknowledged. Throws STALE_SEQUENCE below the session window and LIMIT_EXCEEDED above it. Neither
+ * error is cached.
  */
 export function recallForSession(state: State, lease: SessionLease, identity: SessionIdentity): Response | null {
   acknowledge(state, lease, identity.acknowledgedBelow);
@@ -30,7 +31,7 @@ export function recallForSession(state: State, lease: SessionLease, identity: Se
   if (sequence < session.acknowledgedBelow) {
     throw new ProtocolError(
       'STALE_SEQUENCE',
-      `sequence ${sequence} was answered; the client gave up answers below ${session.acknowledgedBelow}`,
+      `sequence ${sequence} is stale; the client acknowledged all responses below ${session.acknowledgedBelow}`,
       'unknown',
     );
   }
@@ -40,7 +41,7 @@ export function recallForSession(state: State, lease: SessionLease, identity: Se
   }
   if (sequence >= session.acknowledgedBelow + limits.maxSessionWindow) {
     throw limitExceeded(
-      `sequence ${sequence} lies too far above ${session.acknowledgedBelow}, the first not acknowledged`,
+      `sequence ${sequence} is beyond the session window, which starts at ${session.acknowledgedBelow}`,
       limits.maxSessionWindow,
     );
   }
@@ -48,19 +49,19 @@ export function recallForSession(state: State, lease: SessionLease, identity: Se
 }
 
 /**
- * Throws FENCED for a command that came over a connection from which the session has moved on. Only for one that is new: what was answered before
- * is answered so again, whichever way it comes. Not remembered, for the same sequence may come over the present connection.
+ * Throws FENCED if a new command came from a connection that the session has left. The error is not cached, because the
+ * client may retry the same sequence number on its current connection.
  */
 export function checkEpoch({ session }: SessionLease, { epoch, session: id }: SessionIdentity): void {
   if (epoch >= session.epoch) return;
   throw new ProtocolError(
     'FENCED',
-    `session ${id} goes on over a connection with epoch ${session.epoch}; this command came with epoch ${epoch}`,
+    `session ${id} moved to a connection with epoch ${session.epoch}; this command has epoch ${epoch}`,
     'not-applied',
   );
 }
 
-/** Not if the command ended its own session: then there is nobody to ask again. */
+/** Caches the response, unless the command ended its own session. */
 export function rememberForSession(state: State, lease: SessionLease, sequence: number, response: Response): void {
   if (state.leases.get(lease.id) !== lease) return;
   const { client, session } = lease;

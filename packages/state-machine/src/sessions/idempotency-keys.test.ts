@@ -10,7 +10,7 @@ import { maxEvictionsPerEntry } from '../bounds.ts';
 const write = put('a', '1');
 const flood = { host: '10.0.0.1', port: 1 };
 
-test('an idempotency key counts for its time, and then is free again', () => {
+test('an idempotency key can be reused after its TTL', () => {
   const member = new Member();
   assert.equal(member.do(write, keyed('once', { clusterTimeMs: 1_000 })).repeated, false);
   const expiresAtMs = 1_000 + limits.idempotencyTtlMs;
@@ -19,7 +19,7 @@ test('an idempotency key counts for its time, and then is free again', () => {
   assert.equal(member.machine.revision, 2);
 });
 
-test('an expired key counts as new before it is removed, and is remembered anew', () => {
+test('an expired key can be reused before it is evicted', () => {
   const member = new Member();
   const count = maxEvictionsPerEntry * 3;
   for (let at = 0; at < count; at++) member.do(write, keyed(`${at}`));
@@ -27,10 +27,10 @@ test('an expired key counts as new before it is removed, and is remembered anew'
   assert.equal(member.do(write, keyed(`${count - 1}`, later)).repeated, false);
   assert.equal(member.do(write, keyed(`${count - 1}`, later)).repeated, true);
   for (let at = 0; at < 3; at++) member.do(write, later);
-  assert.equal(member.do(write, keyed(`${count - 1}`, later)).repeated, true, 'the eviction of its past use leaves it');
+  assert.equal(member.do(write, keyed(`${count - 1}`, later)).repeated, true, 'eviction keeps the new record');
 });
 
-test('a key that was used for something else is refused, and nothing of the first answer is revealed', () => {
+test('reusing a key for another command is rejected without revealing the cached response', () => {
   const member = new Member();
   member.do(put('a', 'secret'));
   const first = keyed('deploy', { author: 'ann' });
@@ -54,12 +54,12 @@ test('a key that was used for something else is refused, and nothing of the firs
   member.checkpoint();
   member.restart();
   refused();
-  assert.equal(member.do(readAndRemove, first).repeated, true, 'the first caller still gets the answer');
-  // From another address, too: a client that reconnects sends the command again.
+  assert.equal(member.do(readAndRemove, first).repeated, true, 'the original caller still gets the cached response');
+  // A client that reconnects retries from another address.
   assert.equal(member.do(readAndRemove, { ...first, client: { host: '10.9.9.9', port: 9 } }).repeated, true);
 });
 
-test('a flood of keys leaves room for other connections and hosts, and forgets no key', () => {
+test('a flood of keys leaves room for other connections and hosts and evicts no key', () => {
   const member = new Member();
   let taken = 0;
   while (isTaken(member.do(write, keyed(`${taken}`, { client: flood })))) taken += 1;
@@ -74,12 +74,12 @@ test('a flood of keys leaves room for other connections and hosts, and forgets n
   member.checkpoint();
   member.restart();
   others('after a restart');
-  // One entry later the flood may go on as well.
+  // The flooding client recovers as soon as its keys start to expire.
   member.do(write, { clusterTimeMs: limits.idempotencyTtlMs });
   assert.equal(isTaken(member.do(write, keyed('more', { client: flood }))), true);
 });
 
-test('administrative commands have places of their own when a client has used up its share', () => {
+test('operator commands use a reserved quota when the client has used up its share', () => {
   const member = new Member();
   const client = flood;
   for (let at = 0; isTaken(member.do(write, keyed(`${at}`, { client }))); at++);
@@ -94,7 +94,7 @@ test('administrative commands have places of their own when a client has used up
     assert.equal(isTaken(member.do(command, keyed(command.type, { client }))), true, command.type);
     assert.equal(member.do(command, keyed(command.type, { client })).repeated, true, command.type);
   }
-  // They are shared, too.
+  // One client cannot use up the reserved quota either.
   let more = 0;
   while (isTaken(member.do({ type: 'compact', revision: 1 }, keyed(`compact ${more}`, { client })))) more += 1;
   assert.ok(more < limits.reservedIdempotencyKeys / 2, `${more} keys`);
@@ -114,7 +114,7 @@ function keyed(name: string, header: Header = {}): Header {
   return { ...header, identity: { by: 'key', key: bytes(name) } };
 }
 
-/** Whether the command was run, and not refused for want of a place for its key. */
+/** Returns whether the command passed the idempotency key quota. */
 function isTaken({ response }: Applied): boolean {
   return response?.type !== 'error' || response.code !== 'LIMIT_EXCEEDED';
 }

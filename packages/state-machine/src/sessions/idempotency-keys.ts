@@ -1,4 +1,4 @@
-// Exactly once for commands without a session: the answer to each idempotency key is kept for
+// Deduplicates commands that have no session. The response for each idempotency key is cached for
 // `limits.idempotencyTtlMs`.
 import {
   type ClientAddress,
@@ -20,10 +20,9 @@ import { keepForKey, recall } from './answer.ts';
 import { Keyed } from './remembered.ts';
 
 type KeyIdentity = Extract<Identity, { by: 'key' }>;
-/** Who sent the command. */
 type Sender = Pick<CommandHeader, 'author' | 'client'>;
 
-/** Commands by which an operator helps when clients have used up the shared tables. They have places of their own. */
+/** Operator commands have a reserved quota, so that they still work when clients have filled the table. */
 const administrative: ReadonlySet<Operation['type']> = new Set<Operation['type']>([
   'lockBreak',
   'leaseRevoke',
@@ -36,12 +35,12 @@ const administrative: ReadonlySet<Operation['type']> = new Set<Operation['type']
   'retentionSet',
 ]);
 
-/** All idempotency keys, and which client has how many. */
+/** The idempotency records, with their expiry order and per-client quotas. */
 export class IdempotencyKeys {
   readonly #byKey = new Map<string, Keyed>();
   /**
-   * In the order of expiry, which is that of the log. What lies before `#start` has expired. This is an array because a
-   * `Map` would step over everything that was deleted at its front, for every command.
+   * Records in expiry order, starting at `#start`. Iterating the map instead would have to skip its deleted slots on
+   * every command.
    */
   #queue: Keyed[] = [];
   #start = 0;
@@ -52,7 +51,7 @@ export class IdempotencyKeys {
     return this.#byKey.get(key);
   }
 
-  /** Returns whether a new key takes one of the reserved places. Throws LIMIT_EXCEEDED if there is no place for it. */
+  /** Returns whether a new key must use the reserved quota. Throws LIMIT_EXCEEDED if no quota has room. */
   needsReserved(client: ClientAddress, operation: Uint8Array): boolean {
     if (this.#shared.hasRoom(client)) return false;
     const isAdministrative = administrative.has(decodeOperation(operation).type);
@@ -72,7 +71,7 @@ export class IdempotencyKeys {
     this.#sharesOf(keyed).release(keyed.client);
   }
 
-  /** Removes and returns a key whose time is over, or returns null. */
+  /** Removes and returns the oldest expired record, or returns `null`. */
   takeExpired(clusterTimeMs: number): Keyed | null {
     for (;;) {
       const oldest = this.#queue[this.#start];
@@ -95,8 +94,8 @@ export class IdempotencyKeys {
 }
 
 /**
- * Returns the answer to the command that came first with this key, or null if the key is new or has expired. Throws
- * INVALID_ARGUMENT if that was another command, or another author's: the answer is none of this caller's business.
+ * Returns the cached response, or `null` if the key is new or has expired. Throws INVALID_ARGUMENT if the key was used
+ * for another operation or by another author, so that the response does not leak.
  */
 export function recallForKey(
   state: State,
@@ -107,7 +106,7 @@ export function recallForKey(
   const { clusterTimeMs, revision } = state.counters;
   const keyed = state.keyed.get(latin1Of(key));
   if (keyed === undefined || keyed.expiresAtMs <= clusterTimeMs) {
-    // Not the oldest key makes room for a new one: a client relies on it.
+    // Check the quota before executing. Evicting an unexpired key instead would break deduplication.
     state.keyed.needsReserved(sender.client ?? unknownClient, operation);
     return null;
   }
@@ -149,9 +148,7 @@ export function rememberForKey(
   ledger.touch(added);
 }
 
-/**
- * Removes some of the expired keys. Called for every entry, so that no single entry has to remove a hundred thousand.
- */
+/** Evicts a bounded number of expired keys. Every command calls it, which spreads out the work. */
 export function evictExpired({ counters, keyed, ledger }: State): void {
   for (let left = maxEvictionsPerEntry; left > 0; left--) {
     const expired = keyed.takeExpired(counters.clusterTimeMs);
@@ -160,9 +157,7 @@ export function evictExpired({ counters, keyed, ledger }: State): void {
   }
 }
 
-/**
- * Identifies the command that a key stands for. Every copy of a command that its client sends again has the same bytes.
- */
+/** Hashes the operation and its author. A retry always has the same bytes. */
 function fingerprintOf({ author }: Sender, operation: Uint8Array): Lanes {
   const lanes: Lanes = { high: 0, low: 0 };
   hashInto(lanes, operation, 0, operation.length);

@@ -1,31 +1,28 @@
-// What is kept of an answered command, so that the same command coming again gets the same answer and has no effect.
+// The form in which responses are cached for duplicate commands.
 import type { ClientAddress, ErrorCode, Fence, LeaseId, Outcome, Result, Revision } from '@conclave/protocol';
 import type { Lanes } from '../records/hash.ts';
 
 export type Answer =
-  /** Small: kept as it is. After a load `bytes` stands in its place. */
+  /** A small result, kept decoded. Loading a checkpoint turns it into `bytes`. */
   | { readonly form: 'result'; readonly result: Result }
   | { readonly form: 'bytes'; readonly bytes: Uint8Array }
-  /**
-   * Without the message, because it changes from release to release and all members must have the same state. `number`
-   * is the one detail that is kept.
-   */
+  /** Omits the message, which may differ between releases. `number` is the only detail that is cached. */
   | { readonly form: 'error'; readonly code: ErrorCode; readonly outcome: Outcome; readonly number: number | null }
-  /** Too large to keep: it was applied, at this revision. */
+  /** The command was applied at this revision, but its response was too large to cache. */
   | { readonly form: 'forgotten'; readonly revision: Revision }
-  /** An acquire that waits or holds: the answer is the present state of its request. */
+  /** A waiting or granted acquire. The response is built from the request's current state. */
   | { readonly form: 'request' }
   | { readonly form: 'refused' }
   | { readonly form: 'cancelled' }
   | { readonly form: 'released'; readonly fence: Fence };
 
-/** The answer to one sequence of one session. */
+/** The cached response to one command of a session. */
 export class Remembered {
   readonly table = 'response';
   readonly session: LeaseId;
   readonly sequence: number;
   answer: Answer;
-  /** Counted against `maxRememberedBytesPerSession`. */
+  /** Size charged against `maxCachedBytesPerSession`. */
   readonly bytes: number;
 
   high = 0;
@@ -40,19 +37,19 @@ export class Remembered {
   }
 }
 
-/** The answer to a command that carried an idempotency key instead of a session. */
+/** The cached response to a command with an idempotency key. */
 export class Keyed {
   readonly table = 'idempotency';
-  /** The key, latin1. */
+  /** The idempotency key as a Latin-1 string. */
   readonly key: string;
-  /** Log index of the command: the order in which keys expire. */
+  /** Log index of the command. Keys expire in this order. */
   readonly order: number;
   readonly expiresAtMs: number;
   /** Hash of the operation and its author. */
   readonly fingerprint: Lanes;
-  /** The client whose share it uses. */
+  /** The client whose quota the record counts against. */
   readonly client: ClientAddress;
-  /** Whether it has one of the places that are reserved for administrative commands. */
+  /** Whether the record uses the quota reserved for operator commands. */
   readonly isReserved: boolean;
   readonly answer: Answer;
 

@@ -19,19 +19,19 @@ import { bytes, hex } from '../../testing/plain.ts';
 import { maxRememberedBytes, maxRememberedBytesPerSession } from '../bounds.ts';
 import type { Response } from '../response.ts';
 
-test('a command of a session that has ended, or never was, is not applied', () => {
+test('a command from an ended or unknown session is not applied', () => {
   const member = withSession();
   member.do({ type: 'sessionClose', session: 1 });
   for (const id of [1, 77]) {
     const { response } = member.do(put('a', '1'), session(id, 1));
     assert.ok(response?.type === 'error');
-    // A copy may have been applied before the session ended: whoever repeats it under a new identity may do it twice.
+    // The outcome is unknown, because an earlier copy may have been applied before the session ended.
     assert.deepEqual([response.code, response.outcome], ['SESSION_EXPIRED', 'unknown']);
   }
   assert.equal(member.machine.revision, 0);
 });
 
-test('a command that comes again gets the same answer and has no effect, in whatever order', () => {
+test('a duplicate command gets the same response and has no effect, in any order', () => {
   const member = withSession();
   const second = member.do(put('a', '2'), session(1, 2));
   const first = member.do(put('a', '1'), session(1, 1));
@@ -47,7 +47,7 @@ test('a command that comes again gets the same answer and has no effect, in what
   assert.equal(member.machine.revision, 2);
 });
 
-test('a refusal that comes again has the revision in its details, as the first time', () => {
+test('a cached FUTURE_REVISION error keeps its revision detail', () => {
   const member = withSession();
   member.do(put('a', '1'));
   for (const isRepeated of [false, true]) {
@@ -58,7 +58,7 @@ test('a refusal that comes again has the revision in its details, as the first t
   }
 });
 
-test('a resumption is taken when the session lives, the secret is its own, and the epoch is larger than any before', () => {
+test('resuming requires a live session, its secret, and a higher epoch', () => {
   const member = withSession();
   const claim = (epoch: number, more: { session?: number; secret?: number } = {}): unknown => {
     const { notifications, response } = member.do(sessionAttach({ session: 1, epoch, ...more }));
@@ -73,13 +73,13 @@ test('a resumption is taken when the session lives, the secret is its own, and t
   assert.deepEqual(claim(1), [[null], []]);
   member.checkpoint();
   member.restart();
-  assert.deepEqual(claim(2), [[null], []], 'it is part of the state');
+  assert.deepEqual(claim(2), [[null], []], 'the epoch survives a restart');
   assert.deepEqual(claim(7), [[10_000], [7]]);
   member.do({ type: 'sessionClose', session: 1 });
   assert.deepEqual(claim(8), [[null], []]);
 });
 
-test('a command that came over a connection which the session has left is not applied, unless it was before', () => {
+test('a new command with an old epoch is fenced, but a duplicate gets its cached response', () => {
   const member = withSession();
   const first = member.do(put('a', '1'), session(1, 1));
   member.do(sessionAttach({ session: 1, epoch: 1 }));
@@ -88,13 +88,13 @@ test('a command that came over a connection which the session has left is not ap
   assert.deepEqual([late.response.code, late.response.outcome], ['FENCED', 'not-applied']);
   assert.equal(member.machine.revision, 1);
   const again = member.do(put('a', '1'), session(1, 1));
-  assert.deepEqual([again.repeated, again.response], [true, first.response], 'what was answered is answered so again');
-  // Refused is not answered: the same command over the present connection has its turn.
+  assert.deepEqual([again.repeated, again.response], [true, first.response]);
+  // FENCED is not cached, so a retry on the current connection executes.
   const present = member.do(put('b', '2'), session(1, 2, 1, 1));
   assert.deepEqual([present.repeated, present.response?.type], [false, 'put']);
 });
 
-test('a refusal is remembered like any answer', () => {
+test('errors are cached like results', () => {
   const member = withSession();
   const orphan = put('a', '1', { lease: 2 });
   assert.equal(codeOf(member.do(orphan, session(1, 1)).response), 'NOT_FOUND');
@@ -105,7 +105,7 @@ test('a refusal is remembered like any answer', () => {
   assert.equal(member.do(orphan, session(1, 2)).response?.type, 'put');
 });
 
-test('the words of an error are not part of the state: members of different releases must agree', () => {
+test('error messages are not stored, so that members of different releases agree', () => {
   const member = withSession();
   member.do(put('a', '1', { lease: 2 }), session(1, 1));
   for (const { value } of member.checkpoint().changes) {
@@ -113,7 +113,7 @@ test('the words of an error are not part of the state: members of different rele
   }
 });
 
-test('garbage is refused, the same on every member, and remembered', () => {
+test('a malformed operation is rejected, and the error is cached', () => {
   const member = withSession();
   for (const garbage of [new Uint8Array(0), Uint8Array.of(0xc1), bytes('hello'), new Uint8Array(400).fill(0x91)]) {
     const { response, events } = member.do(garbage);
@@ -126,7 +126,7 @@ test('garbage is refused, the same on every member, and remembered', () => {
   assert.equal(codeOf(member.do(put('a', '1'), session(1, 1)).response), 'INVALID_ARGUMENT');
 });
 
-test('what the client gave up is stale, and takes no memory', () => {
+test('acknowledged responses are evicted, and their sequence numbers become stale', () => {
   const member = withSession();
   for (let sequence = 1; sequence <= 5; sequence++) member.do(put('a', '1'), session(1, sequence));
   member.do(put('a', '1'), session(1, 6, 5));
@@ -140,14 +140,14 @@ test('what the client gave up is stale, and takes no memory', () => {
   );
 });
 
-test('a sequence beyond the window is refused, and may come again when the window has moved', () => {
+test('a sequence number beyond the window is rejected until the window advances', () => {
   const member = withSession();
   const far = limits.maxSessionWindow + 1;
   assert.equal(codeOf(member.do(put('a', '1'), session(1, far)).response), 'LIMIT_EXCEEDED');
   assert.equal(member.do(put('a', '1'), session(1, far, 2)).response?.type, 'put');
 });
 
-test('of an answer too large to keep, that and when it was applied is remembered', () => {
+test('a response that is too large to cache leaves only its revision', () => {
   const member = withSession();
   member.do(put('a', 'x'.repeat(limits.maxRememberedResponseBytes)));
   const large = remove(everything, true);
@@ -160,7 +160,7 @@ test('of an answer too large to keep, that and when it was applied is remembered
   );
 });
 
-test('the answers remembered for one session are bounded together', () => {
+test('the response cache of one session is bounded', () => {
   const member = withSession();
   member.do(put('a', 'x'.repeat(60_000)));
   const read = txn([range(everything)]);
@@ -168,7 +168,7 @@ test('the answers remembered for one session are bounded together', () => {
   for (let sequence = 1; sequence <= count + 1; sequence++) member.do(read, session(1, sequence));
   assert.equal(member.do(read, session(1, count)).response?.type, 'txn');
   assert.equal(codeOf(member.do(read, session(1, count + 1)).response), 'RESPONSE_FORGOTTEN');
-  // The same after a load: what is counted is stored.
+  // The accounting survives a restart.
   member.checkpoint();
   member.restart();
   assert.equal(codeOf(member.do(read, session(1, count + 2)).response), 'txn');
@@ -177,7 +177,7 @@ test('the answers remembered for one session are bounded together', () => {
   assert.equal(codeOf(member.do(read, session(1, count + 3)).response), 'txn');
 });
 
-test('one host has a share of the memory for answers, beyond which only their revisions are remembered', () => {
+test('one host cannot use more than its share of the response cache', () => {
   const member = new Member();
   const flood = { client: { host: '10.0.0.1', port: 1 } };
   member.do(put('a', 'x'.repeat(60_000)));
@@ -195,7 +195,7 @@ test('one host has a share of the memory for answers, beyond which only their re
   const other = member.machine.counts.sessions;
   member.do(read, session(other, 1));
   assert.equal(codeOf(member.do(read, session(other, 1)).response), 'txn');
-  // The end of a session gives its memory back.
+  // Ending a session frees its share.
   member.do({ type: 'leaseRevoke', lease: 1 });
   member.do(read, session(2, perSession + 1, 2));
   assert.equal(codeOf(member.do(read, session(2, perSession + 1, 2)).response), 'txn');
@@ -208,14 +208,14 @@ test('cluster time never goes back', () => {
   assert.equal(member.machine.clusterTimeMs, 5_000);
 });
 
-test('the end of its own session is answered, and remembered by nobody', () => {
+test('the response to closing a session is not cached', () => {
   const member = withSession();
   const close = { type: 'sessionClose', session: 1 } as const;
   assert.equal(member.do(close, session(1, 1)).response?.type, 'leaseRevoke');
   assert.equal(codeOf(member.do(close, session(1, 1)).response), 'SESSION_EXPIRED');
 });
 
-test('an open that comes again finds the session that it made, until that has ended', () => {
+test('a duplicate sessionOpen returns the same session until it ends', () => {
   const member = withSession();
   const again = (): unknown => {
     const { response } = member.do(sessionOpen());
@@ -233,7 +233,7 @@ test('a lock needs a session', () => {
   assert.equal(codeOf(new Member().do(acquire(lock('a'))).response), 'INVALID_ARGUMENT');
 });
 
-test('a query has no place in the log', () => {
+test('a query in the log is rejected', () => {
   assert.equal(codeOf(new Member().do(range(everything)).response), 'INVALID_ARGUMENT');
 });
 
