@@ -12,38 +12,37 @@ import {
   type RevisionEvents,
 } from '@conclave/protocol';
 import * as fc from 'fast-check';
-import { Writer } from '../testing/intent-writer.ts';
 import { type LogEntry, Member } from '../testing/member.ts';
 import { Model, type ModelOutcome, type ModelRequest, type ModelRevision } from '../testing/model.ts';
-import { claimOf, nameText } from '../testing/model-claims.ts';
+import { claimOf, nameText } from '../testing/model-locks.ts';
 import { readModel } from '../testing/model-store.ts';
 import { everything, range } from '../testing/operations.ts';
 import { plain, plainEvents } from '../testing/plain.ts';
-import { type Intent, names } from '../testing/random-intent.ts';
-import { contention, entanglement } from '../testing/random-locks.ts';
+import { type Intent, IntentWriter, names } from '../testing/random-intent.ts';
+import { contention, nestedLocking } from '../testing/random-locks.ts';
 import { intents, rangeQuery } from '../testing/random-log.ts';
-import type { Applied } from './apply/apply.ts';
-import type { Refusal } from './response.ts';
+import type { Applied } from './apply.ts';
+import type { ErrorResponse } from './errors.ts';
 
 const runs = Number(process.env['CONCLAVE_PROPERTY_RUNS'] ?? 300);
 
-const refusedUnseen: ReadonlySet<string> = new Set(['SESSION_EXPIRED', 'STALE_SEQUENCE', 'FENCED']);
+const uncachedErrors: ReadonlySet<string> = new Set(['SESSION_EXPIRED', 'STALE_SEQUENCE', 'FENCED']);
 
 /** Background work that a member does between two entries. */
-const chore = fc.record({
+const maintenance = fc.record({
   checkpoint: fc.constantFrom('none', 'begin', 'finish', 'both'),
   sweep: fc.nat({ max: 4 }),
   restart: fc.constantFrom(false, false, true),
   digest: fc.boolean(),
 });
-const chores = fc.array(chore, { minLength: 1, maxLength: 10 });
+const maintenancePlan = fc.array(maintenance, { minLength: 1, maxLength: 10 });
 
 test('responses, events and notifications match the model', () => {
   fc.assert(
     fc.property(fc.oneof(intents, contention), (log) => {
       const model = new Model();
       const member = new Member();
-      for (const { entry, outcome } of written(log, model)) {
+      for (const { entry, outcome } of generateEntries(log, model)) {
         const applied = member.apply(entry);
         compareOutcome(applied, outcome, model);
       }
@@ -55,10 +54,10 @@ test('responses, events and notifications match the model', () => {
 test('a request gets DEADLOCK exactly when the model finds a deadlock among locks', () => {
   const seen = { deadlocks: 0, upgradeDeadlocks: 0, waits: 0 };
   fc.assert(
-    fc.property(entanglement, (log) => {
+    fc.property(nestedLocking, (log) => {
       const model = new Model();
       const member = new Member();
-      for (const { entry, outcome } of written(log, model)) {
+      for (const { entry, outcome } of generateEntries(log, model)) {
         const { response } = compareOutcome(member.apply(entry), outcome, model);
         if (response?.type === 'lockAcquire' && response.state === 'queued') seen.waits += 1;
         if (response?.type !== 'error' || response.code !== 'DEADLOCK') continue;
@@ -74,37 +73,42 @@ test('a request gets DEADLOCK exactly when the model finds a deadlock among lock
 
 test('reads match the model at every readable revision', () => {
   fc.assert(
-    fc.property(intents, fc.array(rangeQuery, { minLength: 1, maxLength: 4 }), chores, (log, queries, between) => {
-      const model = new Model();
-      const member = new Member();
-      for (const { entry } of written(log, model)) {
-        member.apply(entry);
-        doChore(member, between[member.machine.applied.index % between.length]!, []);
-      }
-      for (let revision = 0; revision <= model.revision + 1; revision++) {
-        for (const query of queries) {
-          const found = member.machine.query({ ...query, revision });
-          if (revision < model.compacted) assert.equal(codeOf(found), 'COMPACTED');
-          else if (revision > model.revision) assert.equal(codeOf(found), 'FUTURE_REVISION');
-          else assert.deepEqual(plain(found), plain(readModel(model.entriesAt(revision), query, revision)));
+    fc.property(
+      intents,
+      fc.array(rangeQuery, { minLength: 1, maxLength: 4 }),
+      maintenancePlan,
+      (log, queries, between) => {
+        const model = new Model();
+        const member = new Member();
+        for (const { entry } of generateEntries(log, model)) {
+          member.apply(entry);
+          runMaintenance(member, between[member.machine.applied.index % between.length]!, []);
         }
-      }
-      compareLists(member, model);
-    }),
+        for (let revision = 0; revision <= model.revision + 1; revision++) {
+          for (const query of queries) {
+            const found = member.machine.query({ ...query, revision });
+            if (revision < model.compacted) assert.equal(codeOf(found), 'COMPACTED');
+            else if (revision > model.revision) assert.equal(codeOf(found), 'FUTURE_REVISION');
+            else assert.deepEqual(plain(found), plain(readModel(model.entriesAt(revision), query, revision)));
+          }
+        }
+        compareLists(member, model);
+      },
+    ),
     { numRuns: runs },
   );
 });
 
 test('history matches the emitted events across checkpoints, sweeps and restarts', () => {
   fc.assert(
-    fc.property(intents, chores, fc.nat({ max: 400 }), (log, between, maxBytes) => {
+    fc.property(intents, maintenancePlan, fc.nat({ max: 400 }), (log, between, maxBytes) => {
       const model = new Model();
       const member = new Member();
       const entries: LogEntry[] = [];
-      for (const { entry } of written(log, model)) {
+      for (const { entry } of generateEntries(log, model)) {
         entries.push(entry);
         member.apply(entry);
-        doChore(member, between[entries.length % between.length]!, entries);
+        runMaintenance(member, between[entries.length % between.length]!, entries);
       }
       for (let from = model.compacted; from <= model.revision + 1; from++) {
         assert.deepEqual(plainEvents(readHistory(member, from, maxBytes)), expectedHistory(model, from));
@@ -118,24 +122,24 @@ test('history matches the emitted events across checkpoints, sweeps and restarts
 
 test('replaying the log and loading a checkpoint give the same state, digest and records', () => {
   fc.assert(
-    fc.property(fc.oneof(intents, contention, entanglement), chores, (log, between) => {
+    fc.property(fc.oneof(intents, contention, nestedLocking), maintenancePlan, (log, between) => {
       const model = new Model();
       const steady = new Member();
-      const restless = new Member();
+      const restarting = new Member();
       const entries: LogEntry[] = [];
-      for (const { entry } of written(log, model)) {
+      for (const { entry } of generateEntries(log, model)) {
         entries.push(entry);
         const one = steady.apply(entry);
-        const other = restless.apply(entry);
+        const other = restarting.apply(entry);
         assert.deepEqual(plainApplied(other), plainApplied(one));
-        doChore(restless, between[entries.length % between.length]!, entries);
+        runMaintenance(restarting, between[entries.length % between.length]!, entries);
       }
-      assert.deepEqual(restless.machine.digest(), steady.machine.digest());
-      assert.deepEqual(settled(restless), settled(steady));
-      assert.deepEqual(restless.machine.digest(), steady.machine.digest());
-      assert.deepEqual(sortedDeadlines(restless), sortedDeadlines(steady));
+      assert.deepEqual(restarting.machine.digest(), steady.machine.digest());
+      assert.deepEqual(finalRecords(restarting), finalRecords(steady));
+      assert.deepEqual(restarting.machine.digest(), steady.machine.digest());
+      assert.deepEqual(sortedDeadlines(restarting), sortedDeadlines(steady));
       assert.deepEqual(
-        restless.machine.deadlines().leases.map(({ lease, remainingMs }) => [lease, remainingMs]),
+        restarting.machine.deadlines().leases.map(({ lease, remainingMs }) => [lease, remainingMs]),
         model.leases.map(({ id, remainingMs }) => [id, remainingMs]),
       );
     }),
@@ -156,11 +160,11 @@ test('a command takes effect at most once, however it is retried', () => {
         const identity = identityOf(entry);
         if (identity?.by !== 'session' || applied.repeated || applied.response === null) return;
         // These errors are not cached, so a retry may still execute.
-        if (refusedUnseen.has(codeOf(applied.response) ?? '')) return;
+        if (uncachedErrors.has(codeOf(applied.response) ?? '')) return;
         const name = `${identity.session}/${identity.sequence}`;
         effects.set(name, (effects.get(name) ?? 0) + 1);
       };
-      for (const { entry } of written(log, model)) {
+      for (const { entry } of generateEntries(log, model)) {
         entries.push(entry);
         apply(entry);
       }
@@ -180,7 +184,7 @@ test('revisions and fences only grow, and a lock never has conflicting holders',
       const model = new Model();
       const member = new Member();
       let fence = 0;
-      for (const { entry } of written(log, model)) {
+      for (const { entry } of generateEntries(log, model)) {
         const before = member.machine.revision;
         const applied = member.apply(entry);
         assert.ok(applied.revision === before || applied.revision === before + 1);
@@ -188,7 +192,7 @@ test('revisions and fences only grow, and a lock never has conflicting holders',
           const found = member.machine.query({ type: 'lock', name });
           assert.ok(found.type === 'lock');
           const { holders, limit } = found.lock;
-          checkRoom(holders, limit);
+          assertCompatible(holders, limit);
           const newest = Math.max(0, ...holders.map((holder) => holder.fence));
           if (newest > fence) assert.equal(newest, applied.revision, 'a fence is the revision of its grant');
           fence = Math.max(fence, newest);
@@ -199,14 +203,14 @@ test('revisions and fences only grow, and a lock never has conflicting holders',
   );
 });
 
-function checkRoom(holders: LockDescription['holders'], limit: number | null): void {
-  const alone = holders.filter(({ mode }) => mode === 'exclusive').length;
-  assert.ok(alone === 0 || holders.length === 1);
+function assertCompatible(holders: LockDescription['holders'], limit: number | null): void {
+  const exclusive = holders.filter(({ mode }) => mode === 'exclusive').length;
+  assert.ok(exclusive === 0 || holders.length === 1);
   assert.ok(limit === null || holders.reduce((sum, { count }) => sum + count, 0) <= limit);
 }
 
-function* written(log: readonly Intent[], model: Model): Iterable<{ entry: LogEntry; outcome: ModelOutcome }> {
-  const writer = new Writer(model);
+function* generateEntries(log: readonly Intent[], model: Model): Iterable<{ entry: LogEntry; outcome: ModelOutcome }> {
+  const writer = new IntentWriter(model);
   let index = 0;
   for (const one of log) {
     const entry = writer.entry(one);
@@ -215,9 +219,9 @@ function* written(log: readonly Intent[], model: Model): Iterable<{ entry: LogEn
   }
 }
 
-function doChore(
+function runMaintenance(
   member: Member,
-  what: typeof chore extends fc.Arbitrary<infer C> ? C : never,
+  what: typeof maintenance extends fc.Arbitrary<infer C> ? C : never,
   entries: LogEntry[],
 ): void {
   if (what.sweep > 0) member.machine.sweep(what.sweep);
@@ -310,7 +314,7 @@ function keysByPage(machine: Member['machine'], lease: number): Uint8Array[] {
   }
 }
 
-function compareLock(found: Result | Refusal, model: Model, name: LockName): void {
+function compareLock(found: Result | ErrorResponse, model: Model, name: LockName): void {
   const waiter = (request: ModelRequest): object => {
     const claim = claimOf(request, name)!;
     const { session, sequence, sinceWallMs } = request;
@@ -347,7 +351,7 @@ function plainApplied(applied: Applied): unknown {
 }
 
 /** Returns the records after a full sweep and checkpoint. They must be the same on every member. */
-function settled(member: Member): unknown {
+function finalRecords(member: Member): unknown {
   member.checkpoint();
   while (!member.machine.sweep(3).done);
   member.checkpoint();

@@ -1,6 +1,6 @@
 // Limits and per-client quotas of the replicated state, in addition to the protocol's `limits`. They affect the result
 // of applying an entry, so changing one requires a new command version.
-import { limits } from '@conclave/protocol';
+import { type ClientAddress, ConnectionShare, FairShare, limits, ProtocolError } from '@conclave/protocol';
 
 /** Upper bound on the encoded size of an entry, event or result, excluding keys and values. */
 export const overheadBytes = 64;
@@ -18,7 +18,7 @@ const resultOverheadBytes = 65_536;
 export const maxPreviousBytes: number = limits.maxRangeBytes + resultOverheadBytes;
 
 /** Budget for the ranges and previous entries of one transaction. A range that exceeds it reports `more`. */
-export const maxTxnAnswerBytes: number = limits.maxResponseBytes - resultOverheadBytes;
+export const maxTxnResponseBytes: number = limits.maxResponseBytes - resultOverheadBytes;
 
 /** Maximum value bytes that one transaction's compares may read. Reading 1 MiB takes a few milliseconds. */
 export const maxComparedBytes = 8_388_608;
@@ -27,13 +27,13 @@ export const maxComparedBytes = 8_388_608;
 export const smallResponseBytes = 256;
 
 /** Response cache budget per session. Beyond it, only a command's revision is cached. */
-export const maxRememberedBytesPerSession = 1_048_576;
+export const maxCachedBytesPerSession = 1_048_576;
 
 /** Response cache budget for all sessions, shared fairly among hosts. */
-export const maxRememberedBytes = 268_435_456;
+export const maxCachedBytes = 268_435_456;
 
 /** Largest response that is cached in full for an idempotency key. */
-export const maxKeyedResponseBytes = 4_096;
+export const maxIdempotentResponseBytes = 4_096;
 
 /** Maximum number of expired idempotency keys that one entry evicts. This takes about a millisecond. */
 export const maxEvictionsPerEntry = 512;
@@ -46,7 +46,7 @@ export const lockWeight = 2;
 export const electionWeight = 3;
 
 /** A lock with more holders than this sends no `contended` notifications. */
-export const maxContendedTold = 64;
+export const maxContendedNotifications = 64;
 
 /** Maximum number of claims, holders and edges that the deadlock detector examines for one entry. */
 export const maxDeadlockSteps = 10_000;
@@ -56,3 +56,25 @@ export const maxDeadlockSteps = 10_000;
  * integer has room for about 8,000 restores.
  */
 export const revisionsPerIncarnation: number = 2 ** 40;
+
+/** Per-client usage of the shared tables. It is derived from the records, so it is the same on every member. */
+export class Shares {
+  readonly leases: ConnectionShare = new ConnectionShare(limits.maxSessions);
+  /** Requests that wait for locks. */
+  readonly waiting: ConnectionShare = new ConnectionShare(limits.maxWaitingRequests);
+  /** Revoked holds with a running lock delay, charged to the client that revoked them. */
+  readonly delayed: ConnectionShare = new ConnectionShare(limits.maxDelayedHolds);
+  /** Bytes of cached responses, by host. */
+  readonly responses: FairShare = new FairShare(maxCachedBytes);
+}
+
+/** Placeholder for commands without a client. Members always set the client on commands that use a quota. */
+export const unknownClient: ClientAddress = { host: '', port: 0 };
+
+/** Throws LIMIT_EXCEEDED if the client has used up its share. `what` is a plural noun for the error message. */
+export function checkShare(share: ConnectionShare, client: ClientAddress, what: string): void {
+  if (share.hasRoom(client)) return;
+  const { limit } = share;
+  const message = `client ${client.host} has used up its share of the ${limit} ${what}`;
+  throw new ProtocolError('LIMIT_EXCEEDED', message, 'not-applied', { limit });
+}

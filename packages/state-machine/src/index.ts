@@ -1,14 +1,13 @@
-export type { Applied } from './apply/apply.ts';
-export type { DeadlineChange, Notification, SessionEnd } from './apply/draft.ts';
-export type { Change, Digest } from './checkpoint/ledger.ts';
+export type { Applied } from './apply.ts';
+export type { DeadlineChange, Notification, SessionEnd } from './apply-context.ts';
+export type { Change, Digest } from './checkpoint/change-tracker.ts';
 export { type LoadOptions, StateLoader, type StateRecord } from './checkpoint/load.ts';
-export { DamagedStateError, UnknownCommandError } from './damage.ts';
+export { DamagedStateError, type ErrorResponse, protocolError, type Response, UnknownCommandError } from './errors.ts';
 export type { Sweep } from './keys/compaction.ts';
+export { isRewrite } from './keys/events.ts';
 export type { HistoryPage } from './keys/history.ts';
-export { isRewrite } from './keys/revision-events.ts';
-export type { ValueSource } from './keys/values.ts';
-export type { Membership } from './members/member-query.ts';
-export { protocolError, type Refusal, type Response } from './response.ts';
+export type { Membership } from './members.ts';
+export type { ValueSource } from './mvcc/value-cache.ts';
 export {
   type AppliedPosition,
   type Checkpoint,

@@ -5,13 +5,13 @@ import * as fc from 'fast-check';
 import { Member } from '../testing/member.ts';
 import { between, compact, everything, one, put, range, remove, txn } from '../testing/operations.ts';
 import { bytes, plain, plainEvents } from '../testing/plain.ts';
-import { visitsPerStep } from './keys/steps.ts';
+import { visitsPerStep } from './steps.ts';
 
 const keys = 2 * visitsPerStep + 100;
 const keyOf = (at: number): string => `k${String(at).padStart(5, '0')}`;
 
 /** Returns a member with enough keys that a full range takes several steps. */
-function filled(count = keys): Member {
+function populatedMember(count = keys): Member {
   const member = new Member();
   for (let at = 0; at < count; at++) member.do(put(keyOf((at * 7) % count), `${at}`));
   return member;
@@ -33,7 +33,7 @@ const event = fc.record({
 });
 type Event = typeof event extends fc.Arbitrary<infer Value> ? Value : never;
 
-function happen(member: Member, { at, count, type }: Event): void {
+function applyEvent(member: Member, { at, count, type }: Event): void {
   if (type === 'checkpoint') member.checkpoint();
   else if (type === 'sweep') member.machine.sweep(count);
   else if (type === 'delete') member.do(remove(between(keyOf(at), keyOf(at + count))));
@@ -41,12 +41,12 @@ function happen(member: Member, { at, count, type }: Event): void {
   else for (let next = 0; next < count; next++) member.do(put(`${keyOf(at)}/${next}`, 'new'));
 }
 
-function answerOf(member: Member, query: Query | Txn, meanwhile: () => void): { answer: unknown; steps: number } {
+function runInSteps(member: Member, query: Query | Txn, betweenSteps: () => void): { result: unknown; steps: number } {
   const steps = member.machine.queryInSteps(query);
   for (let count = 1; ; count++) {
     const { done, value } = steps.next();
-    if (done === true) return { answer: plain(value), steps: count };
-    meanwhile();
+    if (done === true) return { result: plain(value), steps: count };
+    betweenSteps();
   }
 }
 
@@ -54,19 +54,19 @@ test('an incremental query reads one revision despite concurrent writes', () => 
   let most = 0;
   fc.assert(
     fc.property(fc.array(event, { minLength: 1, maxLength: 12 }), (events) => {
-      const member = filled();
+      const member = populatedMember();
       const { revision } = member.machine;
-      let happened = 0;
-      const next = (): void => happen(member, events[happened++ % events.length]!);
+      let eventCount = 0;
+      const next = (): void => applyEvent(member, events[eventCount++ % events.length]!);
       const expected = reads.map((query) => plain(member.machine.query(query)));
       for (const [at, query] of reads.entries()) {
         // `revision` gets older with each query, because the writes accumulate.
-        const { answer, steps } = answerOf(member, { ...query, revision } as Query, next);
-        assert.deepEqual(answer, expected[at]);
+        const { result, steps } = runInSteps(member, { ...query, revision } as Query, next);
+        assert.deepEqual(result, expected[at]);
         most = Math.max(most, steps);
         const present = txn([range(everything, { limit: 5 }), range(everything, { countOnly: true })]);
         const now = plain(member.machine.query(present));
-        assert.deepEqual(answerOf(member, present, next).answer, now);
+        assert.deepEqual(runInSteps(member, present, next).result, now);
       }
     }),
     { numRuns: 6 },
@@ -75,7 +75,7 @@ test('an incremental query reads one revision despite concurrent writes', () => 
 });
 
 test('a compaction restarts an incremental query, or fails it if its revision was compacted', () => {
-  const member = filled();
+  const member = populatedMember();
   const { revision } = member.machine;
   const compacting = (): void => {
     member.do(put('new', ''));
@@ -83,22 +83,22 @@ test('a compaction restarts an incremental query, or fails it if its revision wa
     member.checkpoint();
     member.machine.sweep(keys);
   };
-  const old = answerOf(member, range(everything, { revision }), compacting).answer;
+  const old = runInSteps(member, range(everything, { revision }), compacting).result;
   assert.equal((old as { code?: string }).code, 'COMPACTED');
   let compactions = 0;
-  const { answer } = answerOf(member, range(everything), () => {
+  const { result } = runInSteps(member, range(everything), () => {
     if (compactions++ < 2) compacting();
   });
-  assert.deepEqual(answer, plain(member.machine.query(range(everything))));
+  assert.deepEqual(result, plain(member.machine.query(range(everything))));
   // The query finishes even if every step is followed by a compaction.
   assert.deepEqual(
-    answerOf(member, range(everything), compacting).answer,
+    runInSteps(member, range(everything), compacting).result,
     plain(member.machine.query(range(everything))),
   );
 });
 
 test('a large revision is read incrementally, even during a compaction', () => {
-  const member = filled();
+  const member = populatedMember();
   const { revision } = member.do(remove(everything)).events!;
   member.checkpoint();
   const expected = plainEvents(member.machine.history(revision, 1).revisions);
@@ -121,17 +121,17 @@ test('a large revision is read incrementally, even during a compaction', () => {
 });
 
 test('a range over deleted keys does not visit them', () => {
-  const member = filled();
+  const member = populatedMember();
   member.do(remove(everything));
   member.do(put(keyOf(keys), 'last'));
   const many = txn(Array.from({ length: 8 }, () => range(everything)));
   for (const query of [range(everything), range(everything, { order: 'descending' }), many]) {
-    assert.equal(answerOf(member, query, () => {}).steps, 1);
+    assert.equal(runInSteps(member, query, () => {}).steps, 1);
   }
 });
 
 test('the response size estimate is an upper bound, and slow operations count as maximum size', () => {
-  const member = filled();
+  const member = populatedMember();
   const { machine } = member;
   member.do(put('large', 'x'.repeat(100_000)));
   const small: readonly (Query | Txn)[] = [

@@ -1,17 +1,17 @@
 import type { Query, Result, Revision, Txn } from '@conclave/protocol';
-import { queryHistoryInSteps } from './keys/key-history.ts';
+import { queryHistoryInSteps } from './keys/history.ts';
+import { queryTxnInSteps } from './keys/operations.ts';
 import { queryRange, queryRangeInSteps } from './keys/range.ts';
-import { complete, type Steps } from './keys/steps.ts';
-import { queryTxnInSteps } from './keys/txn.ts';
-import { listLeasesInSteps, queryLease, queryLeaseKeys } from './leases/lease-query.ts';
-import { listLocks, queryLock, queryLockRequest } from './locks/lock-query.ts';
-import { listMembers } from './members/member-query.ts';
+import { listLocks, queryLock, queryLockRequest } from './locks/queries.ts';
+import { listMembers } from './members.ts';
+import { listLeasesInSteps, queryLease, queryLeaseKeys } from './sessions/operations.ts';
 import type { State } from './state.ts';
+import { runToCompletion, type Steps } from './steps.ts';
 
 /** Runs a query against the current state. Throws `ProtocolError`. */
 export function runQuery(state: State, query: Query | Txn): Result {
   // Most queries read one key, so avoid the generator for ranges.
-  return query.type === 'range' ? queryRange(state, query) : complete(runQueryInSteps(state, query));
+  return query.type === 'range' ? queryRange(state, query) : runToCompletion(runQueryInSteps(state, query));
 }
 
 /** Incremental `runQuery`. Entries may be applied between steps, subject to `createCompactionCheck`. */
@@ -48,7 +48,7 @@ export function oldestRead({ counters }: State, query: Query | Txn): Revision {
 }
 
 /** Returns a function that reports whether a later compaction may have removed versions from `oldest` on. */
-export function overtakenSince({ counters, retention }: State, oldest: Revision): () => boolean {
+export function createCompactionCheck({ counters, retention }: State, oldest: Revision): () => boolean {
   const { compacted } = counters;
   const { longerFrom, prefixes } = retention;
   const passed = (floor: Revision, before: Revision): boolean => floor !== before && floor > oldest;

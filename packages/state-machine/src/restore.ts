@@ -1,11 +1,10 @@
-import { commit } from './apply/commit.ts';
-import { Draft } from './apply/draft.ts';
-import { revisionsPerIncarnation } from './bounds.ts';
-import { invariant } from './damage.ts';
-import { endLease } from './leases/lease-end.ts';
-import { endDelay, grantWaiting, leaveQueue, locksOf } from './locks/grant.ts';
-import { RetentionRecord } from './retention/retention-record.ts';
-import { unknownClient } from './shares.ts';
+import { commitRevision } from './apply.ts';
+import { ApplyContext } from './apply-context.ts';
+import { revisionsPerIncarnation, unknownClient } from './bounds.ts';
+import { invariant } from './errors.ts';
+import { RetentionRecord } from './keys/retention.ts';
+import { cancelWaiting, endDelay, grantWaiting, locksOf } from './locks/grant.ts';
+import { endLease } from './sessions/session-expiry.ts';
 import type { State } from './state.ts';
 
 /**
@@ -19,25 +18,29 @@ export function reincarnate(state: State, wallTimeMs: number, incarnation: numbe
   const waiting = [...state.leases.values()].flatMap(({ session }) =>
     [...(session?.requests.values() ?? [])].filter(({ isWaiting }) => isWaiting),
   );
-  for (const request of waiting) leaveQueue(state, request);
+  for (const request of waiting) cancelWaiting(state, request);
   // The queues are empty, so this only removes locks without holders.
-  grantWaiting(state, draftOf(state, wallTimeMs), waiting.flatMap(locksOf));
+  grantWaiting(state, createContext(state, wallTimeMs), waiting.flatMap(locksOf));
   for (const lease of state.leases.values()) {
-    const draft = draftOf(state, wallTimeMs);
-    endLease(state, draft, lease, 'closed');
-    commit(state, draft);
+    const context = createContext(state, wallTimeMs);
+    endLease(state, context, lease, 'closed');
+    commitRevision(state, context);
   }
-  for (const request of state.delayed.values()) endDelay(state, draftOf(state, wallTimeMs), request);
-  const never = Number.POSITIVE_INFINITY;
-  for (let key = state.keyed.takeExpired(never); key !== null; key = state.keyed.takeExpired(never))
-    state.ledger.drop(key);
+  for (const request of state.delayed.values()) endDelay(state, createContext(state, wallTimeMs), request);
+  const endOfTime = Number.POSITIVE_INFINITY;
+  for (
+    let key = state.idempotencyKeys.takeExpired(endOfTime);
+    key !== null;
+    key = state.idempotencyKeys.takeExpired(endOfTime)
+  )
+    state.tracker.markDeleted(key);
   for (const past of state.past.values()) {
     state.past.remove(past);
-    state.ledger.drop(past);
+    state.tracker.markDeleted(past);
   }
-  forgetMembers(state);
+  clearMembers(state);
   // Retention rules are reset like the other cluster settings.
-  state.ledger.drop(state.retention);
+  state.tracker.markDeleted(state.retention);
   Object.assign(state.retention, new RetentionRecord());
   state.timeline.prepend(state.longerTimeline);
   counters.revision += revisionsPerIncarnation * (incarnation - counters.incarnation);
@@ -48,13 +51,13 @@ export function reincarnate(state: State, wallTimeMs: number, incarnation: numbe
 }
 
 /** The new cluster's first leader records its own founding members. */
-function forgetMembers({ cluster, ledger, members }: State): void {
-  for (const record of members.values()) ledger.drop(record);
+function clearMembers({ cluster, tracker, members }: State): void {
+  for (const record of members.values()) tracker.markDeleted(record);
   members.clear();
-  ledger.drop(cluster);
+  tracker.markDeleted(cluster);
   Object.assign(cluster, { nextMember: 0, leaseReads: false, level: 1, changedAt: 0 });
 }
 
-function draftOf(state: State, wallTimeMs: number): Draft {
-  return new Draft(0, 0, wallTimeMs, null, 'restore', state.counters.revision + 1, null, 0, unknownClient);
+function createContext(state: State, wallTimeMs: number): ApplyContext {
+  return new ApplyContext(0, 0, wallTimeMs, null, 'restore', state.counters.revision + 1, null, 0, unknownClient);
 }

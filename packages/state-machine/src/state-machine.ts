@@ -8,24 +8,23 @@ import {
   type Revision,
   type Txn,
 } from '@conclave/protocol';
-import { answerBytes } from './answer-bytes.ts';
-import { type Applied, applyCommand, nothingApplied } from './apply/apply.ts';
-import { flush } from './checkpoint/flush.ts';
-import type { Change, Digest } from './checkpoint/ledger.ts';
-import { broken, invariant } from './damage.ts';
+import { type Applied, applyCommand, applyEmptyEntry } from './apply.ts';
+import type { Change, Digest } from './checkpoint/change-tracker.ts';
+import { flush } from './checkpoint/encode.ts';
+import { RecordWriter } from './checkpoint/record-codec.ts';
+import { type ErrorResponse, fail, invariant, toErrorResponse } from './errors.ts';
 import { type Sweep, sweep } from './keys/compaction.ts';
 import { type HistoryPage, historyPage, historyPageInSteps } from './keys/history.ts';
-import { everyKey } from './keys/key-bytes.ts';
-import { complete, type Steps } from './keys/steps.ts';
-import type { ValueSource } from './keys/values.ts';
-import { isSession } from './leases/lease.ts';
-import { type Membership, membershipOf } from './members/member-query.ts';
-import { oldestRead, overtakenSince, runQuery, runQueryInSteps } from './query.ts';
-import { RecordWriter } from './records/record-writer.ts';
-import { type Refusal, refusal } from './response.ts';
+import { isRetentionDue } from './keys/retention.ts';
+import { describeMembership, type Membership } from './members.ts';
+import { everyKey } from './mvcc/key-bytes.ts';
+import type { ValueSource } from './mvcc/value-cache.ts';
+import { createCompactionCheck, oldestRead, runQuery, runQueryInSteps } from './query.ts';
+import { estimateResponseBytes } from './response-size.ts';
 import { reincarnate } from './restore.ts';
-import { isRetentionDue } from './retention/retention.ts';
+import { isSession } from './sessions/lease.ts';
 import { emptyState, type State } from './state.ts';
+import { runToCompletion, type Steps } from './steps.ts';
 
 /** Position of the last applied entry. */
 export interface AppliedPosition {
@@ -69,7 +68,7 @@ export interface Deadlines {
 }
 
 /** After this many attempts are interrupted by compactions or snapshots, an incremental read runs in one step. */
-const maxStarts = 4;
+const maxAttempts = 4;
 
 export interface LoadedState {
   readonly state: State;
@@ -140,7 +139,7 @@ export class StateMachine {
       loaded.applied.index > this.#applied.index,
       `cannot replace the state at index ${this.#applied.index} with one at ${loaded.applied.index}`,
     );
-    loaded.#mustBeSound();
+    loaded.#assertHealthy();
     this.#state = loaded.#state;
     this.#applied = loaded.#applied;
     this.#encoded = [];
@@ -148,23 +147,23 @@ export class StateMachine {
 
   /** Applies the next committed entry. `command` is `null` for a no-op or a configuration change. */
   apply(index: number, term: number, command: Uint8Array | null): Applied {
-    this.#mustBeSound();
-    if (index !== this.#applied.index + 1) broken(`entry ${index} after ${this.#applied.index}`);
-    if (!(term >= this.#applied.term)) broken(`term ${term} after ${this.#applied.term}`);
+    this.#assertHealthy();
+    if (index !== this.#applied.index + 1) fail(`entry ${index} after ${this.#applied.index}`);
+    if (!(term >= this.#applied.term)) fail(`term ${term} after ${this.#applied.term}`);
     this.#failed = true;
-    const applied = command === null ? nothingApplied(this.#state) : applyCommand(this.#state, index, term, command);
+    const applied = command === null ? applyEmptyEntry(this.#state) : applyCommand(this.#state, index, term, command);
     this.#failed = false;
     this.#applied = { index, term };
     return applied;
   }
 
   /** Runs a query or read-only transaction against the current state. */
-  query(query: Query | Txn): Result | Refusal {
-    this.#mustBeSound();
+  query(query: Query | Txn): Result | ErrorResponse {
+    this.#assertHealthy();
     try {
       return runQuery(this.#state, query);
     } catch (error) {
-      return asRefusal(error);
+      return catchProtocolError(error);
     }
   }
 
@@ -172,42 +171,42 @@ export class StateMachine {
    * Runs a large query in steps of about 0.1 ms. Entries may be applied between steps. The result equals what `query`
    * would have returned at some moment since the first step.
    */
-  *queryInSteps(query: Query | Txn): Steps<Result | Refusal> {
+  *queryInSteps(query: Query | Txn): Steps<Result | ErrorResponse> {
     try {
       const begin = (state: State): Steps<Result> => runQueryInSteps(state, query);
       return yield* this.#inSteps(begin, (state) => oldestRead(state, query));
     } catch (error) {
-      return asRefusal(error);
+      return catchProtocolError(error);
     }
   }
 
   /** Estimates the response size. Operations that may be slow count as at least `limits.maxRangeBytes`. */
   answerBytes(operation: Operation): number {
-    this.#mustBeSound();
-    return answerBytes(this.#state, operation);
+    this.#assertHealthy();
+    return estimateResponseBytes(this.#state, operation);
   }
 
   /** Runs an incremental read, and restarts it if the versions it needs may have been removed. */
   *#inSteps<T>(begin: (state: State) => Steps<T>, oldest: (state: State) => Revision): Steps<T> {
-    for (let start = 1; ; start++) {
-      this.#mustBeSound();
+    for (let attempt = 1; ; attempt++) {
+      this.#assertHealthy();
       const state = this.#state;
-      if (start > maxStarts) return complete(begin(state));
-      const isOvertaken = overtakenSince(state, oldest(state));
+      if (attempt > maxAttempts) return runToCompletion(begin(state));
+      const wasCompacted = createCompactionCheck(state, oldest(state));
       const steps = begin(state);
       // A compaction removes old versions, and a snapshot replaces the state.
-      while (state === this.#state && !isOvertaken()) {
+      while (state === this.#state && !wasCompacted()) {
         const { done, value } = steps.next();
         if (done === true) return value;
         yield;
-        this.#mustBeSound();
+        this.#assertHealthy();
       }
     }
   }
 
   /** Reads past events for a watch that is catching up. Throws `ProtocolError` COMPACTED below `compacted`. */
   history(from: Revision, maxBytes: number): HistoryPage {
-    this.#mustBeSound();
+    this.#assertHealthy();
     return historyPage(this.#state, from, maxBytes);
   }
 
@@ -258,7 +257,7 @@ export class StateMachine {
   }
 
   membership(): Membership {
-    return membershipOf(this.#state);
+    return describeMembership(this.#state);
   }
 
   /**
@@ -277,7 +276,7 @@ export class StateMachine {
   /** Returns the digest of the whole state. This encodes all pending changes. */
   digest(): Digest {
     this.#flush();
-    return this.#state.ledger.digest;
+    return this.#state.tracker.digest;
   }
 
   /** Returns the changes since the previous checkpoint. */
@@ -287,7 +286,7 @@ export class StateMachine {
     this.#encoded = [];
     return {
       applied: this.#applied,
-      digest: this.#state.ledger.digest,
+      digest: this.#state.tracker.digest,
       changes,
       token: { revision: this.#state.counters.revision },
     };
@@ -299,12 +298,12 @@ export class StateMachine {
   }
 
   /** An entry that throws may be half applied. Such a state must never be read, saved or changed. */
-  #mustBeSound(): void {
+  #assertHealthy(): void {
     invariant(!this.#failed, 'an entry failed, and the member must stop');
   }
 
   #flush(): void {
-    this.#mustBeSound();
+    this.#assertHealthy();
     const changes = flush(this.#state, this.#writer);
     if (this.#encoded.length === 0) this.#encoded = changes;
     else for (const change of changes) this.#encoded.push(change);
@@ -312,7 +311,7 @@ export class StateMachine {
 }
 
 /** Rethrows anything other than a `ProtocolError`. */
-function asRefusal(error: unknown): Refusal {
-  if (error instanceof ProtocolError) return refusal(error);
+function catchProtocolError(error: unknown): ErrorResponse {
+  if (error instanceof ProtocolError) return toErrorResponse(error);
   throw error;
 }

@@ -1,24 +1,23 @@
-import type { LeaseId } from '@conclave/protocol';
-import { Ledger } from './checkpoint/ledger.ts';
-import { PinnedHistory } from './checkpoint/pinned-history.ts';
-import { Counters } from './counters.ts';
-import { KeyIndex } from './keys/key-index.ts';
-import { SweepCursor } from './keys/sweep-cursor.ts';
-import { Timeline } from './keys/timeline.ts';
-import { type ValueSource, Values } from './keys/values.ts';
-import type { Lease, SessionLease } from './leases/lease.ts';
+import type { LeaseId, Revision } from '@conclave/protocol';
+import sorted from 'sorted-btree';
+import { Shares } from './bounds.ts';
+import { ChangeTracker } from './checkpoint/change-tracker.ts';
+import type { StoredRecord } from './checkpoint/tables.ts';
+import { RetentionRecord } from './keys/retention.ts';
 import type { Lock, LockRequest } from './locks/lock.ts';
-import { PastLocks } from './locks/past.ts';
-import { ClusterRecord, type MemberRecord } from './members/member-record.ts';
-import { RetentionRecord } from './retention/retention-record.ts';
+import { PastLocks } from './locks/past-holds.ts';
+import { ClusterRecord, type MemberRecord } from './members.ts';
+import { KeyIndex } from './mvcc/key-index.ts';
+import { PinnedHistory } from './mvcc/pinned-history.ts';
+import { SweepCursor, Timeline } from './mvcc/timeline.ts';
+import { ValueCache, type ValueSource } from './mvcc/value-cache.ts';
 import { IdempotencyKeys } from './sessions/idempotency-keys.ts';
-import { Shares } from './shares.ts';
-import { type SortedMap, sortedMap } from './sorted-map.ts';
+import type { Lease, SessionLease } from './sessions/lease.ts';
 
 /** The in-memory state that all operations work on. */
 export interface State {
   readonly counters: Counters;
-  readonly values: Values;
+  readonly values: ValueCache;
   readonly keys: KeyIndex;
   readonly timeline: Timeline;
   readonly sweepCursor: SweepCursor;
@@ -40,13 +39,13 @@ export interface State {
   /** In ID order. */
   readonly members: Map<number, MemberRecord>;
   readonly shares: Shares;
-  readonly ledger: Ledger;
+  readonly tracker: ChangeTracker;
 }
 
 export function emptyState(source: ValueSource): State {
   return {
     counters: new Counters(),
-    values: new Values(source),
+    values: new ValueCache(source),
     keys: new KeyIndex(),
     timeline: new Timeline(),
     sweepCursor: new SweepCursor(),
@@ -63,6 +62,38 @@ export function emptyState(source: ValueSource): State {
     cluster: new ClusterRecord(),
     members: new Map(),
     shares: new Shares(),
-    ledger: new Ledger(),
+    tracker: new ChangeTracker(),
   };
+}
+
+export class Counters implements StoredRecord {
+  readonly table = 'counters';
+  revision: Revision = 0;
+  /** Oldest readable revision, or 0 if nothing has been compacted. */
+  compacted: Revision = 0;
+  /** The last revision that changed a key. */
+  lastChange: Revision = 0;
+  clusterTimeMs = 0;
+  nextLease: LeaseId = 1;
+  /** Increases with each restore from a backup. History does not continue across incarnations. */
+  incarnation = 1;
+
+  high = 0;
+  low = 0;
+  stored = false;
+}
+
+// sorted-btree is CommonJS, and Node.js wraps its default export once more than bundlers do.
+const BTree: typeof sorted.default = 'default' in sorted ? sorted.default : sorted;
+
+/** A map sorted by its Latin-1 string keys. */
+export type SortedMap<V> = sorted.default<string, V>;
+
+export function sortedMap<V>(): SortedMap<V> {
+  return new BTree<string, V>(undefined, compareKeys);
+}
+
+function compareKeys(a: string, b: string): number {
+  if (a < b) return -1;
+  return a === b ? 0 : 1;
 }

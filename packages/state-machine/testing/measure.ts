@@ -1,6 +1,7 @@
 // Measures apply, checkpoint and load times. Run from the repository root:
 //   node --import tsx --conditions=conclave-source --expose-gc packages/state-machine/testing/measure.ts [keys]
-import { StateLoader, StateMachine, type StateRecord } from '../src/index.ts';
+import { StateLoader, type StateRecord } from '../src/checkpoint/load.ts';
+import { StateMachine } from '../src/state-machine.ts';
 import { command, Store } from './member.ts';
 import { acquire, lock, put, release, session, sessionOpen } from './operations.ts';
 
@@ -12,7 +13,7 @@ function keyName(i: number): string {
   return `bench/key/${String(i).padStart(8, '0')}`;
 }
 
-function puts(keys: number, count: number): void {
+function measurePuts(keys: number, count: number): void {
   const store = new Store();
   const machine = new StateMachine({ values: store });
   machine.apply(1, 1, command(sessionOpen()));
@@ -45,7 +46,7 @@ function puts(keys: number, count: number): void {
   );
 }
 
-function locks(count: number): void {
+function measureLocks(count: number): void {
   const machine = new StateMachine({ values: new Store() });
   machine.apply(1, 1, command(sessionOpen()));
   const name = lock('bench');
@@ -61,10 +62,10 @@ function locks(count: number): void {
     if (i % checkpointEvery === 0) machine.checkpointDurable(machine.takeCheckpoint().token);
   }
   const perPair = ((performance.now() - began) * 1_000) / count;
-  console.log(`lock and unlock, session: ${perPair.toFixed(2)} us a pair, checkpoints included`);
+  console.log(`lock and unlock, session: ${perPair.toFixed(2)} us per pair, checkpoints included`);
 }
 
-function load(keys: number): void {
+function measureLoad(keys: number): void {
   const batch: StateRecord[] = [];
   let machine = new StateMachine({ values: { read: () => undefined } });
   for (let i = 0; i < keys; i++) {
@@ -97,7 +98,7 @@ function load(keys: number): void {
   const perKey = (after - before) / keys;
   console.log(
     `load of ${keys} keys of 256 B: ${(took / 1_000).toFixed(2)} s, 1,000 records ${longest.toFixed(1)} ms at most;` +
-      ` index ${perKey.toFixed(0)} B a key (${loaded.revision} revisions)`,
+      ` index ${perKey.toFixed(0)} B per key (${loaded.revision} revisions)`,
   );
   const from = performance.now();
   while (!loaded.sweep(10_000).done);
@@ -116,7 +117,7 @@ function load(keys: number): void {
   console.log(`count of all keys: ${(performance.now() - all).toFixed(0)} ms`);
 }
 
-puts(10_000, 200_000);
-puts(10_000, 300_000);
-locks(100_000);
-load(manyKeys);
+measurePuts(10_000, 200_000);
+measurePuts(10_000, 300_000);
+measureLocks(100_000);
+measureLoad(manyKeys);

@@ -1,9 +1,9 @@
 // A minimal member for tests. It feeds entries to a state machine and stores its checkpoints in memory.
 import { type CommandHeader, commandVersion, encodeCommand, encodeOperation, type Operation } from '@conclave/protocol';
-import type { Applied } from '../src/apply/apply.ts';
-import type { Change } from '../src/checkpoint/ledger.ts';
+import type { Applied } from '../src/apply.ts';
+import type { Change } from '../src/checkpoint/change-tracker.ts';
 import { StateLoader, type StateRecord } from '../src/checkpoint/load.ts';
-import type { ValueSource } from '../src/keys/values.ts';
+import type { ValueSource } from '../src/mvcc/value-cache.ts';
 import { type Checkpoint, StateMachine } from '../src/state-machine.ts';
 import { hex } from './plain.ts';
 

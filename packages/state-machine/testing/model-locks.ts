@@ -14,7 +14,6 @@ import {
   type Result,
 } from '@conclave/protocol';
 import type { Model, ModelLease, ModelRequest, ModelSession } from './model.ts';
-import { claimOf, nameText, sameLock } from './model-claims.ts';
 
 type LockOperation = Extract<
   Operation,
@@ -26,70 +25,70 @@ type LockOperation = Extract<
 export function runOnLocks(model: Model, operation: LockOperation): Result | null {
   switch (operation.type) {
     case 'lockAcquire':
-      return { type: 'lockAcquire', ...acquire(model, operation), revision: model.reached };
+      return { type: 'lockAcquire', ...acquire(model, operation), revision: model.currentRevision };
     case 'lockRelease': {
-      const hold = model.request(mustHaveSession(model), operation.sequence);
+      const hold = model.request(requireSession(model), operation.sequence);
       if (hold === null || hold.fence === 0 || hold.fence !== operation.fence) {
-        return { type: 'lockRelease', revision: model.reached, outcome: 'ended' };
+        return { type: 'lockRelease', revision: model.currentRevision, outcome: 'ended' };
       }
-      const successor = operation.successor && heirIn(model, hold, operation.successor);
+      const successor = operation.successor && findSuccessor(model, hold, operation.successor);
       if (operation.successor !== null && successor === null) {
-        return { type: 'lockRelease', revision: model.reached, outcome: 'kept' };
+        return { type: 'lockRelease', revision: model.currentRevision, outcome: 'kept' };
       }
       endHold(model, hold, 0, 'release', 'released', successor);
       model.notifications.push(released(hold));
-      return { type: 'lockRelease', revision: model.reached, outcome: 'released' };
+      return { type: 'lockRelease', revision: model.currentRevision, outcome: 'released' };
     }
     case 'lockBreak': {
-      const holds = holdsOf(model, operation.name, operation.fence, operation.holder);
-      const kept = operation.now ? keptPlaces(model, operation.name, operation.fence, operation.holder) : [];
+      const holds = findHolds(model, operation.name, operation.fence, operation.holder);
+      const kept = operation.now ? findDelayedHolds(model, operation.name, operation.fence, operation.holder) : [];
       // Revoke an upgrading hold first. Otherwise, ending the other holds would grant its upgrade.
-      const inTurn = holds.toSorted((a, b) => Number(b.upgrading) - Number(a.upgrading));
-      const delays = inTurn.map((hold) => breakHold(model, hold, operation.now));
-      for (const place of kept) {
-        model.requests = model.requests.filter((request) => request !== place);
+      const ordered = holds.toSorted((a, b) => Number(b.upgrading) - Number(a.upgrading));
+      const delays = ordered.map((hold) => breakHold(model, hold, operation.now));
+      for (const delayed of kept) {
+        model.requests = model.requests.filter((request) => request !== delayed);
         grantWaiting(model);
       }
       const broken = holds.length + kept.length > 0;
-      return { type: 'lockBreak', revision: model.reached, broken, delayMs: Math.max(0, ...delays) };
+      return { type: 'lockBreak', revision: model.currentRevision, broken, delayMs: Math.max(0, ...delays) };
     }
     case 'lockCancel':
-      return { type: 'lockCancel', was: cancel(model, operation.sequence), revision: model.reached };
+      return { type: 'lockCancel', was: cancel(model, operation.sequence), revision: model.currentRevision };
     case 'lockConvert': {
-      const hold = model.request(mustHaveSession(model), operation.sequence);
+      const hold = model.request(requireSession(model), operation.sequence);
       if (hold === null || hold.fence === 0) {
-        return { type: 'lockConvert', revision: model.reached, outcome: 'ended', fence: null };
+        return { type: 'lockConvert', revision: model.currentRevision, outcome: 'ended', fence: null };
       }
       const outcome = convert(model, hold, operation);
-      return { type: 'lockConvert', revision: model.reached, outcome, fence: hold.fence };
+      return { type: 'lockConvert', revision: model.currentRevision, outcome, fence: hold.fence };
     }
     case 'lockDelayEnd': {
       const { session, sequence } = operation;
-      const isMeant = (one: ModelRequest): boolean => one.session === session && one.sequence === sequence;
-      const delayed = model.requests.find((one) => isMeant(one) && one.delayMs > 0);
+      const matches = (one: ModelRequest): boolean => one.session === session && one.sequence === sequence;
+      const delayed = model.requests.find((one) => matches(one) && one.delayMs > 0);
       if (delayed === undefined || operation.term !== model.term) return null;
       model.requests = model.requests.filter((one) => one !== delayed);
       grantWaiting(model);
       return null;
     }
     case 'proclaim': {
-      const [hold] = holdsOf(model, operation.name, operation.fence, null);
-      if (hold === undefined) return { type: 'proclaim', revision: model.reached, written: false };
-      if (mine(model) !== hold.session) throw new ProtocolError('INVALID_ARGUMENT', '');
+      const [hold] = findHolds(model, operation.name, operation.fence, null);
+      if (hold === undefined) return { type: 'proclaim', revision: model.currentRevision, written: false };
+      if (currentSession(model) !== hold.session) throw new ProtocolError('INVALID_ARGUMENT', '');
       model.write(electionKey(operation.name.name), operation.value, hold.session, false);
-      return { type: 'proclaim', revision: model.reached, written: true };
+      return { type: 'proclaim', revision: model.currentRevision, written: true };
     }
   }
 }
 
-export function holdsOf(model: Model, name: LockName, fence: number, holder: LockRequestId | null): ModelRequest[] {
+export function findHolds(model: Model, name: LockName, fence: number, holder: LockRequestId | null): ModelRequest[] {
   return model
     .holders(name)
     .filter((hold) => hold.fence === fence)
     .filter((hold) => holder === null || (hold.session === holder.session && hold.sequence === holder.sequence));
 }
 
-function keptPlaces(model: Model, name: LockName, fence: number, holder: LockRequestId | null): ModelRequest[] {
+function findDelayedHolds(model: Model, name: LockName, fence: number, holder: LockRequestId | null): ModelRequest[] {
   return model
     .occupants(name)
     .filter((request) => request.delayMs > 0 && request.fence === fence)
@@ -110,19 +109,19 @@ export function endRequests(model: Model, { id, ttlMs }: ModelLease, cause: 'clo
   }
 }
 
-export function mine(model: Model): number | null {
+export function currentSession(model: Model): number | null {
   const { identity } = model.header!;
   return identity.by === 'session' ? identity.session : null;
 }
 
-function mustHaveSession(model: Model): number {
-  const session = mine(model);
+function requireSession(model: Model): number {
+  const session = currentSession(model);
   if (session === null) throw new ProtocolError('INVALID_ARGUMENT', '');
   return session;
 }
 
 function acquire(model: Model, operation: LockAcquire): LockState {
-  const session = mustHaveSession(model);
+  const session = requireSession(model);
   const { claims, heldLocks, lockDelayMs, value, wait } = operation;
   for (const claim of claims) {
     const limit = limitOf(model, claim.name);
@@ -157,7 +156,7 @@ function acquire(model: Model, operation: LockAcquire): LockState {
   model.requests = before;
   if (!wait) return { state: 'refused' };
   model.requests = [...before, request];
-  if (somebodyWaitsForEver(model)) {
+  if (hasDeadlock(model)) {
     model.requests = before;
     throw new ProtocolError('DEADLOCK', '');
   }
@@ -167,7 +166,7 @@ function acquire(model: Model, operation: LockAcquire): LockState {
       model.notifications.push({ type: 'contended', session: hold.session, sequence: hold.sequence });
     }
   }
-  return model.standing(request);
+  return model.requestState(request);
 }
 
 /** Returns the permit limit of a semaphore that is in use, or `null`. */
@@ -202,7 +201,7 @@ function convert(
   const { name } = claim;
   if (mode === 'shared') {
     hold.upgrading = false;
-    if (claim.mode === 'exclusive') become(model, hold, { mode, name });
+    if (claim.mode === 'exclusive') changeMode(model, hold, { mode, name });
     grantWaiting(model);
     return 'held';
   }
@@ -211,11 +210,11 @@ function convert(
   const sharing = model.occupants(name).filter((one) => one !== hold);
   if (sharing.length === 0) {
     hold.claims = [{ mode, name }];
-    if (somebodyWaitsForEver(model)) {
+    if (hasDeadlock(model)) {
       hold.claims = [claim];
       throw new ProtocolError('DEADLOCK', '');
     }
-    become(model, hold, { mode, name });
+    changeMode(model, hold, { mode, name });
     return 'held';
   }
   if (!wait) return 'refused';
@@ -224,7 +223,7 @@ function convert(
   hold.heldLocks = heldLocks.filter(
     (one) => one !== hold.sequence && (model.request(hold.session, one)?.fence ?? 0) > 0,
   );
-  if (somebodyWaitsForEver(model)) {
+  if (hasDeadlock(model)) {
     Object.assign(hold, { upgrading: false, heldLocks: before });
     throw new ProtocolError('DEADLOCK', '');
   }
@@ -235,7 +234,7 @@ function convert(
   return 'queued';
 }
 
-function become(model: Model, hold: ModelRequest, claim: LockClaim): void {
+function changeMode(model: Model, hold: ModelRequest, claim: LockClaim): void {
   model.granted = true;
   hold.upgrading = false;
   hold.claims = [claim];
@@ -255,7 +254,7 @@ function grantWaiting(model: Model): void {
       ({ claims, upgrading }) => upgrading && model.occupants(claims[0]!.name).length === 1,
     );
     if (upgraded !== undefined) {
-      become(model, upgraded, { mode: 'exclusive', name: upgraded.claims[0]!.name });
+      changeMode(model, upgraded, { mode: 'exclusive', name: upgraded.claims[0]!.name });
       granted.push(upgraded);
       continue;
     }
@@ -285,7 +284,7 @@ function grant(model: Model, request: ModelRequest): void {
  * Finds deadlocks without a graph, as an independent check of the detector. It ignores semaphores, then repeatedly
  * releases every hold that no waiter keeps and grants the next request. Any request left over is deadlocked.
  */
-function somebodyWaitsForEver(model: Model): boolean {
+function hasDeadlock(model: Model): boolean {
   const { requests } = model;
   model.requests = requests.map((one) => ({ ...one, claims: one.claims.filter(({ mode }) => mode !== 'permits') }));
   for (;;) {
@@ -305,8 +304,8 @@ function somebodyWaitsForEver(model: Model): boolean {
 
 /** A granted request is released immediately. An upgraded hold stays, because another waiter may keep it. */
 function afterGrant(request: ModelRequest): ModelRequest[] {
-  const alone = request.claims.map(({ name }) => ({ mode: 'exclusive' as const, name }));
-  return request.upgrading ? [{ ...request, upgrading: false, claims: alone }] : [];
+  const exclusive = request.claims.map(({ name }) => ({ mode: 'exclusive' as const, name }));
+  return request.upgrading ? [{ ...request, upgrading: false, claims: exclusive }] : [];
 }
 
 function isWaiting({ fence, upgrading }: ModelRequest): boolean {
@@ -331,8 +330,8 @@ function endHold(
   end: HoldEnd,
   successor: ModelRequest | null,
 ): void {
-  notePast(model, hold, end);
-  conclude(model, hold, { state: 'released', fence: hold.fence });
+  recordPastHold(model, hold, end);
+  cacheFinalState(model, hold, { state: 'released', fence: hold.fence });
   hold.upgrading = false;
   if (delayMs > 0) {
     hold.delayMs = delayMs;
@@ -349,7 +348,11 @@ function endHold(
   if (name.kind === 'election' && model.holders(name).length === 0) model.remove(electionKey(name.name), cause);
 }
 
-function notePast(model: Model, { claims, fence, sequence, session, sinceWallMs }: ModelRequest, end: HoldEnd): void {
+function recordPastHold(
+  model: Model,
+  { claims, fence, sequence, session, sinceWallMs }: ModelRequest,
+  end: HoldEnd,
+): void {
   const hold = { session, sequence, fence, sinceWallMs, endedWallMs: model.header!.wallTimeMs, end };
   for (const { name } of claims) {
     const lock = nameText(name);
@@ -369,7 +372,7 @@ function breakHold(model: Model, hold: ModelRequest, now: boolean): number {
   return delayMs;
 }
 
-function heirIn(model: Model, hold: ModelRequest, { sequence, session }: LockRequestId): ModelRequest | null {
+function findSuccessor(model: Model, hold: ModelRequest, { sequence, session }: LockRequestId): ModelRequest | null {
   const [claim, ...others] = hold.claims;
   if (claim?.mode !== 'exclusive' || others.length > 0) throw new ProtocolError('INVALID_ARGUMENT', '');
   const successor = model.request(session, sequence);
@@ -378,14 +381,14 @@ function heirIn(model: Model, hold: ModelRequest, { sequence, session }: LockReq
 }
 
 function cancel(model: Model, sequence: number): 'queued' | 'held' | 'ended' {
-  const session = mustHaveSession(model);
+  const session = requireSession(model);
   if (sequence === sequenceOf(model)) throw new ProtocolError('INVALID_ARGUMENT', '');
   const request = model.request(session, sequence);
   if (request === null) {
-    const { answers, acknowledgedBelow } = model.session(session) as ModelSession;
-    if (sequence >= acknowledgedBelow && !answers.has(sequence)) {
+    const { responses, acknowledgedBelow } = model.session(session) as ModelSession;
+    if (sequence >= acknowledgedBelow && !responses.has(sequence)) {
       if (sequence >= acknowledgedBelow + limits.maxSessionWindow) throw new ProtocolError('LIMIT_EXCEEDED', '');
-      answers.set(sequence, { type: 'acquire', ended: { state: 'cancelled' } });
+      responses.set(sequence, { type: 'acquire', ended: { state: 'cancelled' } });
     }
     return 'ended';
   }
@@ -395,15 +398,15 @@ function cancel(model: Model, sequence: number): 'queued' | 'held' | 'ended' {
     return 'held';
   }
   model.requests = model.requests.filter((one) => one !== request);
-  conclude(model, request, { state: 'cancelled' });
+  cacheFinalState(model, request, { state: 'cancelled' });
   model.notifications.push({ type: 'cancelled', session, sequence });
   grantWaiting(model);
   return 'queued';
 }
 
-function conclude(model: Model, { session, sequence }: ModelRequest, ended: LockState): void {
-  const answers = model.session(session)?.answers;
-  if (answers?.has(sequence) === true) answers.set(sequence, { type: 'acquire', ended });
+function cacheFinalState(model: Model, { session, sequence }: ModelRequest, ended: LockState): void {
+  const responses = model.session(session)?.responses;
+  if (responses?.has(sequence) === true) responses.set(sequence, { type: 'acquire', ended });
 }
 
 function sequenceOf(model: Model): number {
@@ -413,4 +416,16 @@ function sequenceOf(model: Model): number {
 
 function released({ session, sequence, fence }: ModelRequest): object {
   return { type: 'released', session, sequence, fence };
+}
+
+export function claimOf({ claims }: { readonly claims: readonly LockClaim[] }, name: LockName): LockClaim | null {
+  return claims.find((claim) => sameLock(claim.name, name)) ?? null;
+}
+
+export function sameLock(a: LockName, b: LockName): boolean {
+  return nameText(a) === nameText(b);
+}
+
+export function nameText({ kind, name }: LockName): string {
+  return `${kind} ${name.join()}`;
 }

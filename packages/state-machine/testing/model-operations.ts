@@ -1,24 +1,24 @@
 // Operation dispatch of the model, with the key and lease operations.
 import { type Compare, type Operation, ProtocolError, type Result, type Txn } from '@conclave/protocol';
 import type { Model } from './model.ts';
-import { endRequests, holdsOf, mine, runOnLocks } from './model-locks.ts';
+import { currentSession, endRequests, findHolds, runOnLocks } from './model-locks.ts';
 import { runOnMembers } from './model-members.ts';
-import { find, holdsInModel, inRange, readModel } from './model-store.ts';
+import { compareKey, find, inRange, readModel } from './model-store.ts';
 import { hex } from './plain.ts';
 
 export function runInModel(model: Model, operation: Operation): Result | null {
   switch (operation.type) {
     case 'put': {
-      mustExist(model, operation.lease);
+      checkLeaseExists(model, operation.lease);
       const previous = operation.returnPrevious ? find(model.entries, operation.key) : null;
       model.write(operation.key, operation.value, operation.lease, false);
-      return { type: 'put', revision: model.reached, previous };
+      return { type: 'put', revision: model.currentRevision, previous };
     }
     case 'delete': {
-      const doomed = model.entries.filter(({ key }) => inRange(operation.range, key));
-      for (const { key } of doomed) model.remove(key, 'delete');
-      const previous = operation.returnPrevious ? doomed : [];
-      return { type: 'delete', revision: model.reached, deleted: doomed.length, previous };
+      const matching = model.entries.filter(({ key }) => inRange(operation.range, key));
+      for (const { key } of matching) model.remove(key, 'delete');
+      const previous = operation.returnPrevious ? matching : [];
+      return { type: 'delete', revision: model.currentRevision, deleted: matching.length, previous };
     }
     case 'txn':
       return runTxn(model, operation);
@@ -31,9 +31,9 @@ export function runInModel(model: Model, operation: Operation): Result | null {
     case 'sessionOpen': {
       const secret = hex(operation.secretHash);
       const known = model.leases.find((lease) => lease.session?.secret === secret);
-      model.isRepeat = known !== undefined;
+      model.isDuplicate = known !== undefined;
       if (known !== undefined) return { type: 'sessionOpen', session: known.id, ttlMs: known.ttlMs };
-      const session = { secret, acknowledgedBelow: 1, epoch: 0, metadata: operation.metadata, answers: new Map() };
+      const session = { secret, acknowledgedBelow: 1, epoch: 0, metadata: operation.metadata, responses: new Map() };
       model.leases = [...model.leases, { id: model.nextLease, ttlMs: operation.ttlMs, remainingMs: null, session }];
       return { type: 'sessionOpen', session: model.nextLease++, ttlMs: operation.ttlMs };
     }
@@ -51,12 +51,13 @@ export function runInModel(model: Model, operation: Operation): Result | null {
     case 'leaseRevoke': {
       const existed = model.leases.some(({ id }) => id === operation.lease);
       if (existed) endLease(model, operation.lease, 'revoked');
-      return { type: 'leaseRevoke', revision: model.reached, existed };
+      return { type: 'leaseRevoke', revision: model.currentRevision, existed };
     }
     case 'sessionClose': {
       const existed = model.session(operation.session) !== null;
-      if (existed) endLease(model, operation.session, mine(model) === operation.session ? 'closed' : 'revoked');
-      return { type: 'leaseRevoke', revision: model.reached, existed };
+      if (existed)
+        endLease(model, operation.session, currentSession(model) === operation.session ? 'closed' : 'revoked');
+      return { type: 'leaseRevoke', revision: model.currentRevision, existed };
     }
     case 'leaseExpire': {
       const exists = model.leases.some(({ id }) => id === operation.lease);
@@ -106,18 +107,18 @@ export function runInModel(model: Model, operation: Operation): Result | null {
 }
 
 function runTxn(model: Model, { compares, then, else: otherwise }: Txn): Result {
-  const succeeded = compares.every((compare) => holds(model, compare));
+  const succeeded = compares.every((compare) => evaluateCompare(model, compare));
   const branch = succeeded ? then : otherwise;
-  for (const step of branch) if (step.type === 'put') mustExist(model, step.lease);
+  for (const step of branch) if (step.type === 'put') checkLeaseExists(model, step.lease);
   const results = branch.map((step) =>
-    step.type === 'range' ? readModel(model.entries, step, model.reached) : runInModel(model, step),
+    step.type === 'range' ? readModel(model.entries, step, model.currentRevision) : runInModel(model, step),
   );
-  return { type: 'txn', revision: model.reached, succeeded, results: results as never };
+  return { type: 'txn', revision: model.currentRevision, succeeded, results: results as never };
 }
 
-export function holds(model: Model, compare: Compare): boolean {
-  if (compare.target === 'lock') return holdsOf(model, compare.name, compare.fence, compare.holder).length > 0;
-  return holdsInModel(model.entries, compare);
+export function evaluateCompare(model: Model, compare: Compare): boolean {
+  if (compare.target === 'lock') return findHolds(model, compare.name, compare.fence, compare.holder).length > 0;
+  return compareKey(model.entries, compare);
 }
 
 function endLease(model: Model, id: number, cause: 'closed' | 'revoked' | 'expired'): void {
@@ -128,6 +129,6 @@ function endLease(model: Model, id: number, cause: 'closed' | 'revoked' | 'expir
   if (lease.session !== null) model.notifications.push({ type: 'sessionEnded', session: id, cause });
 }
 
-function mustExist(model: Model, lease: number | null): void {
+function checkLeaseExists(model: Model, lease: number | null): void {
   if (lease !== null && !model.leases.some(({ id }) => id === lease)) throw new ProtocolError('NOT_FOUND', '');
 }

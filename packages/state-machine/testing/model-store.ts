@@ -49,7 +49,7 @@ function sendsValue({ keysOnly, modifiedSince }: Range, entry: KeyValue): boolea
   return !keysOnly && (modifiedSince === null || entry.modRevision > modifiedSince);
 }
 
-export function holdsInModel(entries: Entries, compare: Exclude<Compare, { target: 'lock' }>): boolean {
+export function compareKey(entries: Entries, compare: Exclude<Compare, { target: 'lock' }>): boolean {
   const entry = find(entries, compare.key);
   let order = 0;
   if (compare.target === 'value') {

@@ -15,7 +15,7 @@ import {
   ProtocolError,
   type Result,
 } from '@conclave/protocol';
-import { claimOf } from './model-claims.ts';
+import { claimOf } from './model-locks.ts';
 import { runInModel } from './model-operations.ts';
 import { type Entries, find, type ModelEvent, withEntry, without } from './model-store.ts';
 import { hex } from './plain.ts';
@@ -25,11 +25,11 @@ export interface ModelSession {
   acknowledgedBelow: number;
   epoch: number;
   readonly metadata: Readonly<Record<string, string>>;
-  readonly answers: Map<number, ModelAnswer>;
+  readonly responses: Map<number, ModelResponse>;
 }
 
 /** A cached response. For an acquire, `ended` is its final state, or `null` while it waits or holds. */
-export type ModelAnswer = Result | ModelError | { type: 'acquire'; ended: LockState | null };
+export type ModelResponse = Result | ModelError | { type: 'acquire'; ended: LockState | null };
 
 export interface ModelError {
   readonly type: 'error';
@@ -100,7 +100,7 @@ export class Model {
   requests: ModelRequest[] = [];
   /** Least recently used first. */
   past: ModelPast[] = [];
-  keyed: { key: string; expiresAtMs: number; asked: string; answer: ModelAnswer }[] = [];
+  idempotencyKeys: { key: string; expiresAtMs: number; fingerprint: string; cached: ModelResponse }[] = [];
   members: readonly ModelMember[] = [];
   nextMember = 0;
   leaseReads = false;
@@ -116,14 +116,14 @@ export class Model {
   notifications: object[] = [];
   granted = false;
   /** Set by a duplicate `sessionOpen`. */
-  isRepeat = false;
+  isDuplicate = false;
 
   get revision(): number {
     return this.revisions.at(-1)?.revision ?? 0;
   }
 
   /** The revision, including the current entry's effects so far. */
-  get reached(): number {
+  get currentRevision(): number {
     return this.granted || this.events.length > 0 ? this.revision + 1 : this.revision;
   }
 
@@ -137,17 +137,17 @@ export class Model {
     this.events = [];
     this.notifications = [];
     this.granted = false;
-    this.isRepeat = false;
+    this.isDuplicate = false;
     if (data === null) return this.#outcome(null, false);
     const { header, operation } = decodeCommand(data);
     this.header = header;
     this.clusterTimeMs = Math.max(this.clusterTimeMs, header.clusterTimeMs);
-    const early = this.#recall(header.identity, operation);
+    const early = this.#findDuplicate(header.identity, operation);
     if (early !== null) return this.#outcome(early.response, early.repeated);
     const response = this.#run(operation);
-    if (this.reached > this.revision) this.#commit(header);
-    if (response !== null) this.#remember(header.identity, operation, response);
-    return this.#outcome(response, this.isRepeat);
+    if (this.currentRevision > this.revision) this.#commit(header);
+    if (response !== null) this.#cacheResponse(header.identity, operation, response);
+    return this.#outcome(response, this.isDuplicate);
   }
 
   session(id: number): ModelSession | null {
@@ -177,21 +177,21 @@ export class Model {
     return found === undefined || found.delayMs > 0 ? null : found;
   }
 
-  standing(request: ModelRequest): ActiveLockState {
+  requestState(request: ModelRequest): ActiveLockState {
     if (request.fence > 0) return { state: 'held', fence: request.fence };
     const before = request.claims.map(({ name }) => this.holders(name).length + this.queue(name).indexOf(request));
     return { state: 'queued', ahead: Math.max(...before) };
   }
 
-  write(key: Uint8Array, value: Uint8Array, lease: number | null, anew: boolean): void {
+  write(key: Uint8Array, value: Uint8Array, lease: number | null, recreate: boolean): void {
     const previous = find(this.entries, key);
-    const goesOn = previous !== null && !anew;
+    const isUpdate = previous !== null && !recreate;
     const entry = {
       key,
       value,
-      createRevision: goesOn ? previous.createRevision : this.revision + 1,
+      createRevision: isUpdate ? previous.createRevision : this.revision + 1,
       modRevision: this.revision + 1,
-      version: goesOn ? previous.version + 1 : 1,
+      version: isUpdate ? previous.version + 1 : 1,
       lease,
     };
     this.entries = withEntry(this.entries, entry);
@@ -203,48 +203,51 @@ export class Model {
     this.entries = without(this.entries, key);
   }
 
-  #recall(identity: Identity, operation: Uint8Array): { response: Result | ModelError; repeated: boolean } | null {
+  #findDuplicate(
+    identity: Identity,
+    operation: Uint8Array,
+  ): { response: Result | ModelError; repeated: boolean } | null {
     if (identity.by === 'none') return null;
     if (identity.by === 'key') {
-      const known = this.keyed.find(
+      const known = this.idempotencyKeys.find(
         ({ key, expiresAtMs }) => key === hex(identity.key) && expiresAtMs > this.clusterTimeMs,
       );
       if (known === undefined) return null;
-      if (known.asked !== this.#asked(operation)) {
+      if (known.fingerprint !== this.#fingerprint(operation)) {
         return { response: error('INVALID_ARGUMENT', 'not-applied'), repeated: false };
       }
-      return { response: known.answer as Result, repeated: true };
+      return { response: known.cached as Result, repeated: true };
     }
     const session = this.session(identity.session);
     if (session === null) return { response: error('SESSION_EXPIRED', 'unknown'), repeated: false };
     session.acknowledgedBelow = Math.max(session.acknowledgedBelow, identity.acknowledgedBelow);
-    for (const sequence of session.answers.keys()) {
-      if (sequence < session.acknowledgedBelow) session.answers.delete(sequence);
+    for (const sequence of session.responses.keys()) {
+      if (sequence < session.acknowledgedBelow) session.responses.delete(sequence);
     }
     const { sequence } = identity;
     if (sequence < session.acknowledgedBelow) return { response: error('STALE_SEQUENCE', 'unknown'), repeated: false };
-    const answer = session.answers.get(sequence);
-    if (answer !== undefined) {
-      this.#livesAnew(identity.session);
-      return { response: this.#present(identity.session, sequence, answer), repeated: true };
+    const cached = session.responses.get(sequence);
+    if (cached !== undefined) {
+      this.#restoreFullTtl(identity.session);
+      return { response: this.#replay(identity.session, sequence, cached), repeated: true };
     }
     if (sequence >= session.acknowledgedBelow + limits.maxSessionWindow) {
       return { response: error('LIMIT_EXCEEDED', 'not-applied'), repeated: false };
     }
     if (identity.epoch < session.epoch) return { response: error('FENCED', 'not-applied'), repeated: false };
-    this.#livesAnew(identity.session);
+    this.#restoreFullTtl(identity.session);
     return null;
   }
 
-  #livesAnew(session: number): void {
+  #restoreFullTtl(session: number): void {
     this.leases = this.leases.map((lease) => (lease.id === session ? { ...lease, remainingMs: null } : lease));
   }
 
-  #present(session: number, sequence: number, answer: ModelAnswer): Result | ModelError {
-    if (answer.type !== 'acquire') return answer;
+  #replay(session: number, sequence: number, cached: ModelResponse): Result | ModelError {
+    if (cached.type !== 'acquire') return cached;
     const { revision } = this;
-    if (answer.ended !== null) return { type: 'lockAcquire', revision, ...answer.ended };
-    return { type: 'lockAcquire', revision, ...this.standing(this.request(session, sequence)!) };
+    if (cached.ended !== null) return { type: 'lockAcquire', revision, ...cached.ended };
+    return { type: 'lockAcquire', revision, ...this.requestState(this.request(session, sequence)!) };
   }
 
   #run(operation: Uint8Array): Result | ModelError | null {
@@ -268,21 +271,26 @@ export class Model {
     this.revisions.push({ revision, entries, events, author, reason, wallTimeMs });
   }
 
-  #remember(identity: Identity, operation: Uint8Array, response: Result | ModelError): void {
+  #cacheResponse(identity: Identity, operation: Uint8Array, response: Result | ModelError): void {
     if (identity.by === 'session') {
       const ended = response.type === 'lockAcquire' && response.state === 'refused' ? response : null;
-      const answer: ModelAnswer =
+      const cached: ModelResponse =
         response.type === 'lockAcquire' ? { type: 'acquire', ended: ended && { state: 'refused' } } : response;
-      this.session(identity.session)?.answers.set(identity.sequence, answer);
+      this.session(identity.session)?.responses.set(identity.sequence, cached);
     }
     if (identity.by === 'key') {
-      this.keyed = this.keyed.filter(({ key }) => key !== hex(identity.key));
+      this.idempotencyKeys = this.idempotencyKeys.filter(({ key }) => key !== hex(identity.key));
       const expiresAtMs = this.clusterTimeMs + limits.idempotencyTtlMs;
-      this.keyed.push({ key: hex(identity.key), expiresAtMs, asked: this.#asked(operation), answer: response });
+      this.idempotencyKeys.push({
+        key: hex(identity.key),
+        expiresAtMs,
+        fingerprint: this.#fingerprint(operation),
+        cached: response,
+      });
     }
   }
 
-  #asked(operation: Uint8Array): string {
+  #fingerprint(operation: Uint8Array): string {
     return JSON.stringify([this.header!.author, hex(operation)]);
   }
 

@@ -32,14 +32,14 @@ export function between(key: string, end: string): KeyRange {
 
 export const everything: KeyRange = between('', '');
 
-export function remove(of: KeyRange, returnPrevious = false): Delete {
-  return { type: 'delete', range: of, returnPrevious };
+export function remove(keys: KeyRange, returnPrevious = false): Delete {
+  return { type: 'delete', range: keys, returnPrevious };
 }
 
-export function range(of: KeyRange, more: Partial<Range> = {}): Range {
+export function range(keys: KeyRange, more: Partial<Range> = {}): Range {
   return {
     type: 'range',
-    range: of,
+    range: keys,
     revision: null,
     limit: 0,
     order: 'ascending',
@@ -87,8 +87,8 @@ export function acquire(name: LockName, more: Partial<LockAcquire> = {}): LockAc
   return acquireAll([{ mode: 'exclusive', name }], { value, ...more });
 }
 
-export function withPriority(asked: LockAcquire, priority: number): LockAcquire {
-  return { ...asked, priority };
+export function withPriority(operation: LockAcquire, priority: number): LockAcquire {
+  return { ...operation, priority };
 }
 
 export function acquireAll(claims: readonly LockClaim[], more: Partial<LockAcquire> = {}): LockAcquire {

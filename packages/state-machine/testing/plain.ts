@@ -1,16 +1,16 @@
 // Converts results and events to plain data for `deepEqual`.
 import type { KeyEvent, RevisionEvents } from '@conclave/protocol';
 
-export function hex(of: Uint8Array): string {
-  return Array.from(of, (byte) => byte.toString(16).padStart(2, '0')).join('');
+export function hex(input: Uint8Array): string {
+  return Array.from(input, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
-export function ofHex(of: string): Uint8Array {
-  return Uint8Array.from(of.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
+export function fromHex(input: string): Uint8Array {
+  return Uint8Array.from(input.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
 }
 
-export function bytes(of: string): Uint8Array {
-  return Uint8Array.from(of, (char) => char.charCodeAt(0));
+export function bytes(input: string): Uint8Array {
+  return Uint8Array.from(input, (char) => char.charCodeAt(0));
 }
 
 export function text(value: Uint8Array): string {

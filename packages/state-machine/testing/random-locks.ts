@@ -4,7 +4,17 @@ import * as fc from 'fast-check';
 import type { Model } from './model.ts';
 import { acquireAll, election, lock, proclaim, release, semaphore, withPriority } from './operations.ts';
 import { bytes } from './plain.ts';
-import { holdOf, type Intent, leaseIn, name, opening, type Resolve, rarely, slot, value } from './random-intent.ts';
+import {
+  type Intent,
+  name,
+  openSession,
+  pickHold,
+  pickLease,
+  type Resolve,
+  rarely,
+  slot,
+  value,
+} from './random-intent.ts';
 
 /** Deliberately requests one semaphore with two different limits. */
 const claimTable: readonly (readonly LockClaim[])[] = [
@@ -32,36 +42,41 @@ const claimTable: readonly (readonly LockClaim[])[] = [
 const priority = fc.constantFrom(0, 0, 0, 0, 1, 2, 255);
 
 /** Picks a `heldLocks` list: either empty or all holds of one session. */
-function keptIn(model: Model, at: number, wait: boolean): readonly number[] {
+function pickHeldLocks(model: Model, at: number, wait: boolean): readonly number[] {
   const holds = model.requests.filter(({ delayMs, fence }) => fence > 0 && delayMs === 0);
   const hold = holds[at % Math.max(1, holds.length)];
   if (!wait || at > 5 || hold === undefined) return [];
   return holds.filter(({ session }) => session === hold.session).map(({ sequence }) => sequence);
 }
-export const onLocks: readonly { weight: number; arbitrary: fc.Arbitrary<Resolve<Operation>> }[] = [
+export const lockOperations: readonly { weight: number; arbitrary: fc.Arbitrary<Resolve<Operation>> }[] = [
   {
     weight: 14,
     arbitrary: fc
       .record({
         claims: fc.constantFrom(...claimTable),
-        wait: rarely.map((refuses) => !refuses),
+        wait: rarely.map((isTry) => !isTry),
         delay: fc.constantFrom(0, 0, 900),
         keep: fc.nat({ max: 9 }),
         value,
         priority,
       })
-      .map((of) => (model: Model): Operation => {
-        const published = of.claims[0]!.name.kind === 'election' ? bytes(of.value) : null;
-        const heldLocks = keptIn(model, of.keep, of.wait);
-        const asked = acquireAll(of.claims, { wait: of.wait, lockDelayMs: of.delay, value: published, heldLocks });
-        return withPriority(asked, of.priority);
+      .map((drawn) => (model: Model): Operation => {
+        const published = drawn.claims[0]!.name.kind === 'election' ? bytes(drawn.value) : null;
+        const heldLocks = pickHeldLocks(model, drawn.keep, drawn.wait);
+        const request = acquireAll(drawn.claims, {
+          wait: drawn.wait,
+          lockDelayMs: drawn.delay,
+          value: published,
+          heldLocks,
+        });
+        return withPriority(request, drawn.priority);
       }),
   },
   {
     weight: 4,
-    arbitrary: fc.tuple(name, rarely, fc.nat({ max: 5 })).map(([of, miss, inherits]) => (model: Model) => {
-      const { fence, sequence } = holdOf(model, of, miss);
-      const successor = model.queue(of)[inherits];
+    arbitrary: fc.tuple(name, rarely, fc.nat({ max: 5 })).map(([drawn, miss, successorIndex]) => (model: Model) => {
+      const { fence, sequence } = pickHold(model, drawn, miss);
+      const successor = model.queue(drawn)[successorIndex];
       return release(
         sequence,
         fence,
@@ -73,9 +88,9 @@ export const onLocks: readonly { weight: number; arbitrary: fc.Arbitrary<Resolve
     weight: 2,
     arbitrary: fc
       .tuple(name, rarely, fc.boolean(), fc.boolean())
-      .map(([of, miss, now, all]) => (model: Model): Operation => {
-        const { fence, sequence, session } = holdOf(model, of, miss);
-        return { type: 'lockBreak', name: of, fence, holder: all ? null : { session, sequence }, now };
+      .map(([drawn, miss, now, all]) => (model: Model): Operation => {
+        const { fence, sequence, session } = pickHold(model, drawn, miss);
+        return { type: 'lockBreak', name: drawn, fence, holder: all ? null : { session, sequence }, now };
       }),
   },
   {
@@ -89,20 +104,20 @@ export const onLocks: readonly { weight: number; arbitrary: fc.Arbitrary<Resolve
     weight: 5,
     arbitrary: fc
       .tuple(name, fc.nat({ max: 9 }), fc.boolean(), rarely, fc.nat({ max: 9 }))
-      .map(([of, at, down, tries, keep]) => (model: Model): Operation => {
-        const holders = model.holders(of);
+      .map(([drawn, at, down, tries, keep]) => (model: Model): Operation => {
+        const holders = model.holders(drawn);
         const sequence = holders[at % Math.max(1, holders.length)]?.sequence ?? at + 1;
         const wait = !down && !tries;
-        const heldLocks = keptIn(model, keep, wait).filter((kept) => kept !== sequence);
+        const heldLocks = pickHeldLocks(model, keep, wait).filter((kept) => kept !== sequence);
         return { type: 'lockConvert', sequence, mode: down ? 'shared' : 'exclusive', wait, heldLocks };
       }),
   },
   {
     weight: 2,
     arbitrary: fc.tuple(value, rarely).map(
-      ([of, miss]) =>
+      ([drawn, miss]) =>
         (model: Model) =>
-          proclaim(election('x'), holdOf(model, election('x'), miss).fence, of),
+          proclaim(election('x'), pickHold(model, election('x'), miss).fence, drawn),
     ),
   },
   {
@@ -118,29 +133,29 @@ export const onLocks: readonly { weight: number; arbitrary: fc.Arbitrary<Resolve
 export const contention: fc.Arbitrary<Intent[]> = fc
   .array(
     fc.record({
-      operation: fc.oneof(...onLocks, {
+      operation: fc.oneof(...lockOperations, {
         weight: 1,
         arbitrary: fc.tuple(slot, fc.boolean()).map(([at, expires]) => (model: Model): Operation => {
-          const lease = leaseIn(model, at) ?? 1;
+          const lease = pickLease(model, at) ?? 1;
           if (!expires) return { type: 'leaseRevoke', lease };
           return { type: 'leaseExpire', lease, generation: 1, term: Math.max(1, model.term) };
         }),
       }),
       identity: fc.constant('session' as const),
       slot: fc.nat({ max: 4 }),
-      back: fc.constantFrom(0, 0, 0, 0, 0, 0, 0, 1),
+      retryOffset: fc.constantFrom(0, 0, 0, 0, 0, 0, 0, 1),
       acknowledge: fc.boolean(),
       key: fc.constant(0),
-      passesMs: fc.constant(1),
+      elapsedMs: fc.constant(1),
       newTerm: fc.constant(false),
       isLate: fc.constant(false),
       author: fc.constant(null),
     }),
     { minLength: 20, maxLength: 80, size: 'large' },
   )
-  .map((rest) => Array.from({ length: 6 }, () => opening).concat(rest));
+  .map((rest) => Array.from({ length: 6 }, () => openSession).concat(rest));
 
-const tangleTable: readonly (readonly LockClaim[])[] = [
+const nestedClaims: readonly (readonly LockClaim[])[] = [
   ...['x', 'y', 'z'].flatMap((one) =>
     (['shared', 'shared', 'shared', 'exclusive'] as const).map((mode) => [{ mode, name: lock(one) }]),
   ),
@@ -164,32 +179,32 @@ const tangleTable: readonly (readonly LockClaim[])[] = [
 ];
 
 /** Returns the session's holds, except the one at index `skipped`. */
-function keptBy(model: Model, session: number, sparing: number): readonly number[] {
+function listHolds(model: Model, session: number, skipped: number): readonly number[] {
   const holds = model.requests.filter(
     (request) => request.session === session && request.fence > 0 && request.delayMs === 0,
   );
-  return holds.filter((_, at) => at !== sparing).map(({ sequence }) => sequence);
+  return holds.filter((_, at) => at !== skipped).map(({ sequence }) => sequence);
 }
 
 /** Five sessions that request more locks while keeping their holds, which often deadlocks. */
-export const entanglement: fc.Arbitrary<Intent[]> = fc
+export const nestedLocking: fc.Arbitrary<Intent[]> = fc
   .array(
     fc
       .record({
-        claims: fc.constantFrom(...tangleTable),
-        what: fc.constantFrom('take', 'take', 'take', 'give', 'upgrade'),
+        claims: fc.constantFrom(...nestedClaims),
+        what: fc.constantFrom('acquire', 'acquire', 'acquire', 'release', 'upgrade'),
         slot: fc.nat({ max: 4 }),
-        sparing: fc.nat({ max: 9 }),
+        skipped: fc.nat({ max: 9 }),
         priority,
       })
-      .map(({ claims, priority: before, slot: at, sparing, what }): Intent => {
+      .map(({ claims, priority: drawnPriority, slot: at, skipped, what }): Intent => {
         const wanted = (model: Model): Operation => {
           const session = (at % 5) + 1;
-          const kept = keptBy(model, session, sparing);
+          const kept = listHolds(model, session, skipped);
           const hold = model.requests.find((request) => request.session === session && request.sequence === kept[0]);
-          if (what === 'take' || hold === undefined)
-            return withPriority(acquireAll(claims, { heldLocks: kept }), before);
-          if (what === 'give') return release(hold.sequence, hold.fence);
+          if (what === 'acquire' || hold === undefined)
+            return withPriority(acquireAll(claims, { heldLocks: kept }), drawnPriority);
+          if (what === 'release') return release(hold.sequence, hold.fence);
           return {
             type: 'lockConvert',
             sequence: hold.sequence,
@@ -198,8 +213,8 @@ export const entanglement: fc.Arbitrary<Intent[]> = fc
             heldLocks: kept.slice(1),
           };
         };
-        return { ...opening, operation: wanted, identity: 'session', slot: at };
+        return { ...openSession, operation: wanted, identity: 'session', slot: at };
       }),
     { minLength: 10, maxLength: 40, size: 'large' },
   )
-  .map((rest) => Array.from({ length: 5 }, () => opening).concat(rest));
+  .map((rest) => Array.from({ length: 5 }, () => openSession).concat(rest));

@@ -10,9 +10,19 @@ import {
 import * as fc from 'fast-check';
 import type { Model } from './model.ts';
 import { between, compact, everything, one, put, range, remove, sessionOpen } from './operations.ts';
-import { bytes, ofHex } from './plain.ts';
-import { holdOf, type Intent, leaseIn, name, opening, type Resolve, rarely, slot, value } from './random-intent.ts';
-import { onLocks } from './random-locks.ts';
+import { bytes, fromHex } from './plain.ts';
+import {
+  type Intent,
+  name,
+  openSession,
+  pickHold,
+  pickLease,
+  type Resolve,
+  rarely,
+  slot,
+  value,
+} from './random-intent.ts';
+import { lockOperations } from './random-locks.ts';
 
 const keys = ['a', 'ab', 'b', 'c\u00ff', '\u00ff'];
 const relations: readonly Relation[] = ['=', '!=', '<', '>'];
@@ -42,13 +52,13 @@ const query = fc
     countOnly: fc.boolean(),
     modifiedSince: fc.option(small),
   })
-  .map(({ range: of, ...more }) => range(of, more));
+  .map(({ range: drawn, ...more }) => range(drawn, more));
 
 export const rangeQuery: fc.Arbitrary<Range> = query;
 
 const txnStep: fc.Arbitrary<TxnOperation> = fc.oneof(
-  fc.tuple(key, value, fc.boolean()).map(([of, to, returnPrevious]) => put(of, to, { returnPrevious })),
-  fc.tuple(deletable, fc.boolean()).map(([of, previous]) => remove(of, previous)),
+  fc.tuple(key, value, fc.boolean()).map(([drawn, to, returnPrevious]) => put(drawn, to, { returnPrevious })),
+  fc.tuple(deletable, fc.boolean()).map(([drawn, previous]) => remove(drawn, previous)),
   query,
 );
 
@@ -62,15 +72,16 @@ const compare: fc.Arbitrary<Resolve<Compare>> = fc
     value,
     miss: rarely,
   })
-  .map((of) => (model: Model): Compare => {
-    if (of.target === 'lock') {
-      const { fence, sequence, session } = holdOf(model, of.name, of.miss);
-      const holder = of.operand % 2 === 0 ? null : { session, sequence };
-      return { target: 'lock', name: of.name, fence, holder };
+  .map((drawn) => (model: Model): Compare => {
+    if (drawn.target === 'lock') {
+      const { fence, sequence, session } = pickHold(model, drawn.name, drawn.miss);
+      const holder = drawn.operand % 2 === 0 ? null : { session, sequence };
+      return { target: 'lock', name: drawn.name, fence, holder };
     }
-    const { relation } = of;
-    if (of.target === 'value') return { target: 'value', key: bytes(of.key), relation, operand: bytes(of.value) };
-    return { target: of.target as 'mod', key: bytes(of.key), relation, operand: of.operand };
+    const { relation } = drawn;
+    if (drawn.target === 'value')
+      return { target: 'value', key: bytes(drawn.key), relation, operand: bytes(drawn.value) };
+    return { target: drawn.target as 'mod', key: bytes(drawn.key), relation, operand: drawn.operand };
   });
 
 /** A small pool, so that addresses collide. */
@@ -78,29 +89,29 @@ const url = fc.nat({ max: 7 }).map((at) => `ws://h:${at + 1}`);
 const someMember = fc.nat({ max: 9 });
 const joiningRole = fc.constantFrom('voter' as const, 'voter' as const, 'learner' as const);
 
-function memberIn(model: Model, at: number): number {
+function pickMember(model: Model, at: number): number {
   const { members, nextMember } = model;
   return at > 6 || members.length === 0 ? Math.max(1, nextMember - at + 7) : members[at % members.length]!.member;
 }
 
-const onMembers: fc.Arbitrary<Resolve<Operation>> = fc.oneof(
+const memberOperations: fc.Arbitrary<Resolve<Operation>> = fc.oneof(
   fc
     .record({ clientUrl: url, peerUrl: url, role: joiningRole, name: fc.option(value) })
-    .map((of) => (): Operation => ({ type: 'memberAdd', ...of, joinSecretHash: new Uint8Array(32).fill(6) })),
+    .map((drawn) => (): Operation => ({ type: 'memberAdd', ...drawn, joinSecretHash: new Uint8Array(32).fill(6) })),
   fc.record({ at: someMember, clientUrl: fc.option(url), peerUrl: fc.option(url), name: fc.option(value) }).map(
-    ({ at, ...of }) =>
-      (model: Model): Operation => ({ type: 'memberUpdate', member: memberIn(model, at), ...of }),
+    ({ at, ...drawn }) =>
+      (model: Model): Operation => ({ type: 'memberUpdate', member: pickMember(model, at), ...drawn }),
   ),
   fc.tuple(someMember, fc.constantFrom('voter' as const, 'learner' as const, 'removed' as const)).map(
     ([at, role]) =>
-      (model: Model): Operation => ({ type: 'memberRole', member: memberIn(model, at), role }),
+      (model: Model): Operation => ({ type: 'memberRole', member: pickMember(model, at), role }),
   ),
   fc.option(fc.boolean()).map((leaseReads) => (): Operation => ({ type: 'clusterSet', leaseReads })),
   fc.integer({ min: 1, max: 4 }).map((level) => (): Operation => ({ type: 'clusterLevel', level })),
   fc.array(fc.tuple(fc.integer({ min: 1, max: 4 }), joiningRole), { maxLength: 3 }).map(
-    (of) => (): Operation => ({
+    (drawn) => (): Operation => ({
       type: 'memberSeed',
-      members: of.map(([member, role]) => ({
+      members: drawn.map(([member, role]) => ({
         member,
         name: `m${member}`,
         clientUrl: `ws://h:${member * 2}`,
@@ -112,22 +123,22 @@ const onMembers: fc.Arbitrary<Resolve<Operation>> = fc.oneof(
 );
 
 const operation: fc.Arbitrary<Resolve<Operation | Uint8Array>> = fc.oneof(
-  { weight: 5, arbitrary: onMembers },
+  { weight: 5, arbitrary: memberOperations },
   {
     weight: 6,
     arbitrary: fc
       .record({ key, value, slot, returnPrevious: fc.boolean() })
       .map(
-        (of) => (model: Model) =>
-          put(of.key, of.value, { lease: leaseIn(model, of.slot), returnPrevious: of.returnPrevious }),
+        (drawn) => (model: Model) =>
+          put(drawn.key, drawn.value, { lease: pickLease(model, drawn.slot), returnPrevious: drawn.returnPrevious }),
       ),
   },
   {
     weight: 3,
     arbitrary: fc.tuple(deletable, fc.boolean()).map(
-      ([of, previous]) =>
+      ([drawn, previous]) =>
         () =>
-          remove(of, previous),
+          remove(drawn, previous),
     ),
   },
   {
@@ -139,12 +150,12 @@ const operation: fc.Arbitrary<Resolve<Operation | Uint8Array>> = fc.oneof(
         else: fc.array(txnStep, { maxLength: 2 }),
       })
       .map(
-        (of) =>
+        (drawn) =>
           (model: Model): Operation => ({
             type: 'txn',
-            compares: of.compares.map((resolve) => resolve(model)),
-            then: of.then,
-            else: of.else,
+            compares: drawn.compares.map((resolve) => resolve(model)),
+            then: drawn.then,
+            else: drawn.else,
           }),
       ),
   },
@@ -162,14 +173,14 @@ const operation: fc.Arbitrary<Resolve<Operation | Uint8Array>> = fc.oneof(
     weight: 1,
     arbitrary: slot.map(
       (at) =>
-        (model: Model): Operation => ({ type: 'leaseRevoke', lease: leaseIn(model, at) ?? 1 }),
+        (model: Model): Operation => ({ type: 'leaseRevoke', lease: pickLease(model, at) ?? 1 }),
     ),
   },
   {
     weight: 1,
     arbitrary: slot.map(
       (at) =>
-        (model: Model): Operation => ({ type: 'sessionClose', session: leaseIn(model, at) ?? 1 }),
+        (model: Model): Operation => ({ type: 'sessionClose', session: pickLease(model, at) ?? 1 }),
     ),
   },
   {
@@ -178,7 +189,7 @@ const operation: fc.Arbitrary<Resolve<Operation | Uint8Array>> = fc.oneof(
       ([at, stale]) =>
         (model: Model): Operation => ({
           type: 'leaseExpire',
-          lease: leaseIn(model, at) ?? 1,
+          lease: pickLease(model, at) ?? 1,
           generation: 1,
           term: Math.max(1, stale ? model.term - 1 : model.term),
         }),
@@ -191,7 +202,7 @@ const operation: fc.Arbitrary<Resolve<Operation | Uint8Array>> = fc.oneof(
         (model: Model): Operation => ({
           type: 'leaseCheckpoint',
           term: Math.max(1, stale ? model.term - 1 : model.term),
-          leases: leases.map(([at, remainingMs]) => ({ lease: leaseIn(model, at) ?? 1, remainingMs })),
+          leases: leases.map(([at, remainingMs]) => ({ lease: pickLease(model, at) ?? 1, remainingMs })),
         }),
     ),
   },
@@ -202,15 +213,15 @@ const operation: fc.Arbitrary<Resolve<Operation | Uint8Array>> = fc.oneof(
         (model: Model): Operation => ({
           type: 'sessionAttach',
           sessions: claims.map(([at, by, guessed]) => {
-            const id = leaseIn(model, at) ?? 1;
+            const id = pickLease(model, at) ?? 1;
             const known = model.session(id);
-            const secretHash = guessed || known === null ? new Uint8Array(32).fill(99) : ofHex(known.secret);
+            const secretHash = guessed || known === null ? new Uint8Array(32).fill(99) : fromHex(known.secret);
             return { session: id, secretHash, epoch: Math.max(1, (known?.epoch ?? 0) + by) };
           }),
         }),
     ),
   },
-  ...onLocks,
+  ...lockOperations,
   {
     weight: 2,
     arbitrary: fc.nat({ max: 6 }).map((below) => (model: Model) => compact(Math.max(1, model.revision + 1 - below))),
@@ -223,10 +234,10 @@ const intent: fc.Arbitrary<Intent> = fc.record({
   operation,
   identity: fc.constantFrom('none', 'key', 'session', 'session', 'session', 'session'),
   slot: fc.nat({ max: 3 }),
-  back: fc.constantFrom(0, 0, 0, 0, 0, 1, 2, 5),
+  retryOffset: fc.constantFrom(0, 0, 0, 0, 0, 1, 2, 5),
   acknowledge: fc.boolean(),
   key: fc.nat({ max: 3 }),
-  passesMs: fc.constantFrom(0, 1, -50, 400_000),
+  elapsedMs: fc.constantFrom(0, 1, -50, 400_000),
   newTerm: fc.nat({ max: 19 }).map((at) => at === 19),
   isLate: rarely,
   author: fc.option(fc.constantFrom('ann', 'bob')),
@@ -235,4 +246,4 @@ const intent: fc.Arbitrary<Intent> = fc.record({
 /** A random log that starts by opening up to three sessions. */
 export const intents: fc.Arbitrary<Intent[]> = fc
   .tuple(fc.nat({ max: 3 }), fc.array(intent, { minLength: 5, maxLength: 80, size: 'large' }))
-  .map(([sessions, rest]) => Array.from({ length: sessions }, () => opening).concat(rest));
+  .map(([sessions, rest]) => Array.from({ length: sessions }, () => openSession).concat(rest));

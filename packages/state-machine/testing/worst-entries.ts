@@ -1,8 +1,7 @@
 // Measures how long the most expensive entries take to apply. Run from the repository root:
 //   node --import tsx --conditions=conclave-source packages/state-machine/testing/worst-entries.ts [part of a name]
 import { readFileSync } from 'node:fs';
-import type { LockClaim, Operation, TxnOperation } from '@conclave/protocol';
-import { limits } from '@conclave/protocol';
+import { type LockClaim, limits, type Operation, type TxnOperation } from '@conclave/protocol';
 import { maxComparedBytes } from '../src/bounds.ts';
 import { Member } from './member.ts';
 import {
@@ -58,7 +57,7 @@ function mainThreadMs(): number {
   return Number(ns) / 1e6;
 }
 
-function timed(name: string, prepare: () => () => ReturnType<Member['do']> | undefined): void {
+function measure(name: string, prepare: () => () => ReturnType<Member['do']> | undefined): void {
   if (!name.includes(only)) return;
   let applied: ReturnType<Member['do']> | undefined;
   let took = Number.POSITIVE_INFINITY;
@@ -79,7 +78,7 @@ const perSession = 20;
 const longest = 9_500;
 
 for (const count of [1_000, longest]) {
-  timed(`release with ${count} shared waiters`, () => {
+  measure(`release with ${count} shared waiters`, () => {
     const all = new Sessions();
     const first = all.open(1 + Math.ceil(count / perSession));
     all.do(first, acquire(lock('a')));
@@ -88,7 +87,7 @@ for (const count of [1_000, longest]) {
   });
 }
 
-timed('acquire behind 9,500 waiters', () => {
+measure('acquire behind 9,500 waiters', () => {
   const all = new Sessions();
   const first = all.open(2 + longest / perSession);
   all.do(first, acquire(lock('a')));
@@ -96,7 +95,7 @@ timed('acquire behind 9,500 waiters', () => {
   return () => all.do(first + 1, acquire(lock('a')));
 });
 
-timed('revoke 9,500 shared holds', () => {
+measure('revoke 9,500 shared holds', () => {
   const all = new Sessions();
   const first = all.open(2 + longest / perSession);
   all.do(first, acquire(lock('a')));
@@ -110,19 +109,19 @@ for (const [locks, waiters] of [
   [4_990, 8],
   [5, 8_000],
 ] as const) {
-  timed(`end of a session with ${locks} holds, ${waiters} shared waiters for each`, () => {
+  measure(`end of a session with ${locks} holds, ${waiters} shared waiters for each`, () => {
     const all = new Sessions();
     const first = all.open(2 + Math.ceil((locks * waiters) / perSession));
     for (let at = 0; at < locks; at++) all.do(first, acquire(lock(`${at}`)));
-    let asked = 0;
+    let sent = 0;
     for (let each = 0; each < waiters; each++) {
-      for (let at = 0; at < locks; at++) all.do(first + 1 + Math.floor(asked++ / perSession), share(lock(`${at}`)));
+      for (let at = 0; at < locks; at++) all.do(first + 1 + Math.floor(sent++ / perSession), share(lock(`${at}`)));
     }
     return () => all.do(first, { type: 'sessionClose', session: first });
   });
 }
 
-timed('end of a session with 2,200 waits for one lock', () => {
+measure('end of a session with 2,200 waits for one lock', () => {
   const all = new Sessions();
   const first = all.open(3);
   all.do(first, acquire(lock('a')));
@@ -130,7 +129,7 @@ timed('end of a session with 2,200 waits for one lock', () => {
   return () => all.do(first + 1, { type: 'sessionClose', session: first + 1 });
 });
 
-timed('end of a session with 75 waits for 64 locks each, ahead of 300 waiters', () => {
+measure('end of a session with 75 waits for 64 locks each, ahead of 300 waiters', () => {
   const all = new Sessions();
   const names = Array.from({ length: 64 }, (_, at): LockClaim => ({ mode: 'exclusive', name: lock(`${at}`) }));
   const shared = names.map(({ name }): LockClaim => ({ mode: 'shared', name }));
@@ -141,7 +140,7 @@ timed('end of a session with 75 waits for 64 locks each, ahead of 300 waiters', 
   return () => all.do(first + 1, { type: 'sessionClose', session: first + 1 });
 });
 
-timed('release of a semaphore with 9,500 waiters', () => {
+measure('release of a semaphore with 9,500 waiters', () => {
   const all = new Sessions();
   const first = all.open(2 + longest / perSession);
   const limit = limits.maxPermits;
@@ -151,7 +150,7 @@ timed('release of a semaphore with 9,500 waiters', () => {
   return () => all.do(first, { type: 'lockRelease', sequence: 1, fence: 1, successor: null });
 });
 
-timed('1,024 compares on a lock with 9,500 holders', () => {
+measure('1,024 compares on a lock with 9,500 holders', () => {
   const all = new Sessions();
   const first = all.open(2 + longest / perSession);
   for (let at = 0; at < longest; at++) all.do(first + Math.floor(at / perSession), share(lock('a')));
@@ -162,7 +161,7 @@ timed('1,024 compares on a lock with 9,500 holders', () => {
   return () => all.member.do(txn([], { compares }));
 });
 
-timed('deadlock search', () => {
+measure('deadlock search', () => {
   const all = new Sessions();
   const first = all.open(2 + longest / perSession);
   all.do(first + 1, acquire(lock('kept')));
@@ -171,20 +170,20 @@ timed('deadlock search', () => {
   return () => all.do(first + 1, acquire(lock('a'), { heldLocks: [1] }));
 });
 
-timed('end of a lease with 10,000 keys', () => {
+measure('end of a lease with 10,000 keys', () => {
   const { member } = new Sessions();
   member.do({ type: 'leaseGrant', ttlMs: 1_000 });
   for (let at = 0; at < limits.maxChangesPerEntry; at++) member.do(put(`${at}`, 'v'.repeat(100), { lease: 1 }));
   return () => member.do({ type: 'leaseRevoke', lease: 1 });
 });
 
-timed('delete of 10,000 keys', () => {
+measure('delete of 10,000 keys', () => {
   const { member } = new Sessions();
   for (let at = 0; at < limits.maxChangesPerEntry; at++) member.do(put(`${at}`, 'v'.repeat(100)));
   return () => member.do(remove(everything));
 });
 
-timed('1,024 ranges over 300,000 deleted keys', () => {
+measure('1,024 ranges over 300,000 deleted keys', () => {
   const { member } = new Sessions();
   for (let at = 0; at < 300_000; at++) member.do(put(String(at).padStart(9, '0'), ''));
   for (let at = 0; at < 300_000; at += 10_000)
@@ -194,7 +193,7 @@ timed('1,024 ranges over 300,000 deleted keys', () => {
   return () => member.do(txn([put('2', ''), ...reads]));
 });
 
-timed('compares that read 8 values of 1 MiB', () => {
+measure('compares that read 8 values of 1 MiB', () => {
   const { member } = new Sessions();
   const keys = Array.from({ length: maxComparedBytes / limits.maxValueBytes }, (_, at) => bytes(`${at}`));
   for (const key of keys) member.do({ ...put('', ''), key, value: new Uint8Array(limits.maxValueBytes).fill(9) });
@@ -203,7 +202,7 @@ timed('compares that read 8 values of 1 MiB', () => {
   return () => member.do(txn([put('x', '')], { compares }));
 });
 
-timed('the first entry after 100,000 idempotency keys have expired', () => {
+measure('the first entry after 100,000 idempotency keys have expired', () => {
   const { member } = new Sessions();
   for (let at = 0; at < 100_000; at++)
     member.do(put('a', ''), {

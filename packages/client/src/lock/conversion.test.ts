@@ -117,9 +117,7 @@ test('of two that want it alone the second is told that they would wait for each
   await until(async () => (await described(client)).waiting === 1);
   await assert.rejects(two.upgrade(), (error) => {
     return (
-      ConclaveError.is(error, 'DEADLOCK') &&
-      error.outcome === 'not-applied' &&
-      /would wait for itself/.test(error.message)
+      ConclaveError.is(error, 'DEADLOCK') && error.outcome === 'not-applied' && /would deadlock/.test(error.message)
     );
   });
   two.assertHeld();

@@ -93,7 +93,7 @@ class Changing {
         const answer = await Promise.race([client.ask(operation), gone]);
         if (answer !== null) return answer;
       } catch (error) {
-        if (!/UNAVAILABLE|OUTCOME_UNKNOWN|not on record yet/.test(String(error))) throw error;
+        if (!/UNAVAILABLE|OUTCOME_UNKNOWN|not recorded yet/.test(String(error))) throw error;
       }
     }
   }

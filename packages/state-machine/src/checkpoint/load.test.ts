@@ -18,12 +18,12 @@ import {
   sessionOpen,
 } from '../../testing/operations.ts';
 import { bytes, hex } from '../../testing/plain.ts';
-import { DamagedStateError, UnknownCommandError } from '../damage.ts';
+import { DamagedStateError, UnknownCommandError } from '../errors.ts';
 import { StateMachine } from '../state-machine.ts';
 import { StateLoader } from './load.ts';
 
 test('loading detects flipped bits and missing, truncated or misplaced records', () => {
-  const member = lived();
+  const member = populatedMember();
   const records = member.store.sorted();
   const loads = (changed: typeof records): void => {
     const { applied, digest } = member.saved!;
@@ -67,7 +67,7 @@ test('loading detects missing history, which the digest does not cover', () => {
 });
 
 test('a stored value that is damaged or missing is never served', () => {
-  const member = lived();
+  const member = populatedMember();
   const [key, record] = [...member.store.records].find(([, { value }]) => hex(value).includes(hex(bytes('kept'))))!;
   const value = record.value.slice();
   value[value.length - 10]! ^= 1;
@@ -83,7 +83,7 @@ test('a stored value that is damaged or missing is never served', () => {
 });
 
 test('loading rejects records that are out of order', () => {
-  const member = lived();
+  const member = populatedMember();
   const { applied, digest } = member.saved!;
   const loader = new StateLoader({ values: member.store, applied, digest });
   assert.throws(() => loader.add(member.store.sorted().toReversed()), DamagedStateError);
@@ -141,7 +141,7 @@ test('values stay in memory until a durable checkpoint holds them', () => {
 });
 
 /** Returns a checkpointed member with keys, sessions, locks and cached responses. */
-function lived(): Member {
+function populatedMember(): Member {
   const member = new Member();
   member.do(sessionOpen(1));
   member.do(sessionOpen(2));

@@ -1,12 +1,9 @@
 // Rebuilds the state from records, in batches so that the member can serve its peers in between. The loader verifies
 // each record's checksum, the chain of revisions, each key's chain of versions, and finally the digest.
 import { compareBytes, type Revision } from '@conclave/protocol';
-import { DamagedStateError } from '../damage.ts';
-import { KeyNode, living, pushVersion, VersionKind } from '../keys/key-version.ts';
-import type { ValueSource } from '../keys/values.ts';
-import { attach, detach } from '../keys/write.ts';
+import { DamagedStateError } from '../errors.ts';
 import {
-  byTurn,
+  byGrantOrder,
   fits,
   type Lock,
   type LockRequest,
@@ -15,25 +12,28 @@ import {
   requestName,
   requestWeight,
 } from '../locks/lock.ts';
-import type { PastHolds } from '../locks/past.ts';
-import { addWaiter } from '../locks/waiter-quota.ts';
-import { type HistoryRecord, type RevisionOrigin, readHistory } from '../records/history-record.ts';
-import { tables } from '../records/tables.ts';
-import type { Keyed } from '../sessions/remembered.ts';
+import type { PastHolds } from '../locks/past-holds.ts';
+import { addWaiter } from '../locks/quotas.ts';
+import { KeyNode, liveVersion, pushVersion, VersionKind } from '../mvcc/key-version.ts';
+import type { ValueSource } from '../mvcc/value-cache.ts';
+import { attachToLease, detachFromLease } from '../mvcc/write.ts';
+import type { IdempotencyRecord } from '../sessions/cached-response.ts';
 import { emptyState, type State } from '../state.ts';
 import { type AppliedPosition, StateMachine } from '../state-machine.ts';
-import type { Digest } from './ledger.ts';
+import type { Digest } from './change-tracker.ts';
 import {
   loadCluster,
   loadCounters,
-  loadKeyed,
+  loadIdempotencyRecord,
   loadLease,
   loadMember,
   loadPast,
-  loadRemembered,
   loadRequest,
+  loadResponse,
   loadRetention,
-} from './read-records.ts';
+} from './decode.ts';
+import { type HistoryRecord, type RevisionOrigin, readHistory } from './history-record.ts';
+import { tables } from './tables.ts';
 
 export interface StateRecord {
   readonly key: Uint8Array;
@@ -53,7 +53,7 @@ export class StateLoader {
   readonly #options: LoadOptions;
   readonly #chain: RevisionChain;
   readonly #requests: LockRequest[] = [];
-  readonly #keyed: Keyed[] = [];
+  readonly #idempotencyRecords: IdempotencyRecord[] = [];
   readonly #past: PastHolds[] = [];
   #lastKey: Uint8Array = new Uint8Array(0);
 
@@ -68,7 +68,7 @@ export class StateLoader {
     for (const { key, value } of records) {
       if (compareBytes(key, this.#lastKey) <= 0) throw new DamagedStateError('records are not in order');
       this.#lastKey = key;
-      this.#one(key, value);
+      this.#addRecord(key, value);
     }
   }
 
@@ -76,23 +76,22 @@ export class StateLoader {
     const state = this.#state;
     if (!state.counters.stored) throw new DamagedStateError('the counters record is missing');
     this.#chain.end();
-    state.keys.loaded();
-    for (const request of this.#requests.toSorted(holdersFirst)) place(state, request);
-    for (const request of this.#requests) keep(request);
-    for (const keyed of this.#keyed.toSorted((a, b) => a.order - b.order)) state.keyed.add(keyed);
+    state.keys.finishLoading();
+    for (const request of this.#requests.toSorted(holdersFirst)) restoreRequest(state, request);
+    for (const request of this.#requests) linkHeldLocks(request);
+    const byExpiry = this.#idempotencyRecords.toSorted((a, b) => a.order - b.order);
+    for (const record of byExpiry) state.idempotencyKeys.add(record);
     for (const past of this.#past.toSorted((a, b) => a.index - b.index || a.sub - b.sub)) state.past.add(past);
     for (const lock of state.locks.values()) checkLock(lock);
     const { digest, applied } = this.#options;
-    const found = state.ledger.digest;
+    const found = state.tracker.digest;
     if (found.count !== digest.count || found.high !== digest.high || found.low !== digest.low) {
-      throw new DamagedStateError(
-        `digest mismatch: loaded ${found.count} records, the checkpoint has ${digest.count}`,
-      );
+      throw new DamagedStateError(`digest mismatch: loaded ${found.count} records, the checkpoint has ${digest.count}`);
     }
     return new StateMachine({ values: this.#options.values }, { state, applied });
   }
 
-  #one(key: Uint8Array, value: Uint8Array): void {
+  #addRecord(key: Uint8Array, value: Uint8Array): void {
     const state = this.#state;
     if (key[0] !== tables.counters && !state.counters.stored) {
       throw new DamagedStateError('the counters record is missing');
@@ -101,70 +100,70 @@ export class StateLoader {
     switch (table) {
       case tables.counters:
         loadCounters(state.counters, key, value);
-        state.ledger.add(state.counters);
+        state.tracker.add(state.counters);
         return;
       case tables.leases:
-        state.ledger.add(loadLease(state, key, value));
+        state.tracker.add(loadLease(state, key, value));
         return;
       case tables.history:
-        this.#history(readHistory(key, value));
+        this.#addHistory(readHistory(key, value));
         return;
       case tables.requests: {
         const request = loadRequest(state, key, value);
         this.#requests.push(request);
-        state.ledger.add(request);
+        state.tracker.add(request);
         return;
       }
       case tables.past: {
         const past = loadPast(key, value);
         this.#past.push(past);
-        state.ledger.add(past);
+        state.tracker.add(past);
         return;
       }
       case tables.responses:
-        state.ledger.add(loadRemembered(state, key, value));
+        state.tracker.add(loadResponse(state, key, value));
         return;
       case tables.idempotency: {
-        const keyed = loadKeyed(key, value);
-        this.#keyed.push(keyed);
-        state.ledger.add(keyed);
+        const record = loadIdempotencyRecord(key, value);
+        this.#idempotencyRecords.push(record);
+        state.tracker.add(record);
         return;
       }
       case tables.cluster:
         loadCluster(state.cluster, key, value);
-        state.ledger.add(state.cluster);
+        state.tracker.add(state.cluster);
         return;
       case tables.members:
-        state.ledger.add(loadMember(state, key, value));
+        state.tracker.add(loadMember(state, key, value));
         return;
       case tables.retention:
         loadRetention(state.retention, key, value);
-        state.ledger.add(state.retention);
+        state.tracker.add(state.retention);
         return;
       default:
         throw new DamagedStateError(`unknown table ${table}`);
     }
   }
 
-  #history(record: HistoryRecord): void {
+  #addHistory(record: HistoryRecord): void {
     const state = this.#state;
     const { version, key } = record;
     this.#chain.add(version.revision, version.sub, record.origin);
     const known = state.keys.get(key);
     this.#checkReplaces(record, known);
-    const previous = known === undefined ? null : living(known);
+    const previous = known === undefined ? null : liveVersion(known);
     const node = known ?? new KeyNode(key, version);
     if (known === undefined) {
       state.keys.load(node);
     } else {
       if (previous !== null) {
-        detach(state, node, previous);
-        state.ledger.subtract(previous);
+        detachFromLease(state, node, previous);
+        state.tracker.subtract(previous);
       }
       pushVersion(node, version);
     }
-    attach(state, node, version);
-    if (version.kind === VersionKind.Put) state.ledger.add(version);
+    attachToLease(state, node, version);
+    if (version.kind === VersionKind.Put) state.tracker.add(version);
     state.timeline.append(version.revision, node);
   }
 
@@ -174,7 +173,7 @@ export class StateLoader {
    */
   #checkReplaces({ version, replaces }: HistoryRecord, known: KeyNode | undefined): void {
     if (known === undefined && version.revision <= this.#state.counters.compacted) return;
-    const previous = known === undefined ? null : living(known);
+    const previous = known === undefined ? null : liveVersion(known);
     if (replaces === (previous === null ? 0 : previous.revision)) return;
     throw new DamagedStateError(
       `history ${version.revision}.${version.sub} replaces revision ${replaces}, which is not its predecessor`,
@@ -220,10 +219,10 @@ class RevisionChain {
     }
   }
 
-  #checkBefore(revision: Revision, named: Revision): void {
+  #checkBefore(revision: Revision, expected: Revision): void {
     const found = this.#revision;
-    if (named === found || (named < this.#compacted && found < this.#compacted)) return;
-    throw new DamagedStateError(`expected revision ${named} before revision ${revision}, found ${found}`);
+    if (expected === found || (expected < this.#compacted && found < this.#compacted)) return;
+    throw new DamagedStateError(`expected revision ${expected} before revision ${revision}, found ${found}`);
   }
 
   #close(): void {
@@ -241,10 +240,10 @@ class RevisionChain {
 
 /** Sorts holders in grant order, followed by waiters in log order. */
 function holdersFirst(a: LockRequest, b: LockRequest): number {
-  return a.isWaiting === b.isWaiting ? byTurn(a, b) : Number(a.isWaiting) - Number(b.isWaiting);
+  return a.isWaiting === b.isWaiting ? byGrantOrder(a, b) : Number(a.isWaiting) - Number(b.isWaiting);
 }
 
-function place(state: State, request: LockRequest): void {
+function restoreRequest(state: State, request: LockRequest): void {
   const { claims, owner, sequence, session } = request;
   if (request.isWaiting) {
     for (const { lock } of claims) lock.queue.add(request);
@@ -266,7 +265,7 @@ function place(state: State, request: LockRequest): void {
   session.session.requestEventBytes += requestEventBytes(claims);
 }
 
-function keep(request: LockRequest): void {
+function linkHeldLocks(request: LockRequest): void {
   if (!(request.isWaiting || request.isUpgrading) || request.session === null) return;
   const { requests } = request.session.session;
   for (const sequence of request.heldLocks) requests.get(sequence)?.keptBy.add(request);

@@ -1,24 +1,23 @@
 // Compaction has two phases. `compact` immediately hides history below a revision from reads and watches. Each member
 // then deletes the records at its own pace with `sweep`, which clients must not be able to observe.
 import type { Compact, CompactResult, Revision } from '@conclave/protocol';
-import { historyKey } from '../records/tables.ts';
-import { isKeptLonger } from '../retention/retention.ts';
+import { historyKey } from '../checkpoint/tables.ts';
+import { countUpTo, type KeyNode, VersionKind, versionAt } from '../mvcc/key-version.ts';
+import type { SweepCursor, Timeline } from '../mvcc/timeline.ts';
 import type { State } from '../state.ts';
-import { countUpTo, type KeyNode, VersionKind, versionAt } from './key-version.ts';
 import { checkReadable } from './range.ts';
-import type { SweepCursor } from './sweep-cursor.ts';
-import type { Timeline } from './timeline.ts';
+import { hasLongRetention } from './retention.ts';
 
 /** Compacts all keys, including long-retention keys. An already compacted revision is not an error. */
 export function compact(state: State, operation: Compact): CompactResult {
-  const { counters, ledger, retention } = state;
+  const { counters, tracker, retention } = state;
   if (operation.revision > counters.compacted) {
     checkReadable(state, operation.revision);
     counters.compacted = operation.revision;
   }
   if (retention.isActive && operation.revision > retention.longerFrom) {
     retention.longerFrom = operation.revision;
-    ledger.touch(retention);
+    tracker.markDirty(retention);
   }
   return { type: 'compact', revision: counters.revision };
 }
@@ -57,20 +56,20 @@ function sweepChanges(state: State, timeline: Timeline, cursor: SweepCursor, max
   const floor = cursor.revision;
   const limit = Math.min(floor, state.pinned.durableBefore(state.counters.revision));
   let removed = 0;
-  let past = 0;
+  let finished = 0;
   let done = false;
-  for (let looked = 0; looked < maxRecords && removed < maxRecords; looked++) {
-    const at = past + cursor.handled;
+  for (let visited = 0; visited < maxRecords && removed < maxRecords; visited++) {
+    const at = finished + cursor.handled;
     if (at >= timeline.length || timeline.revision(at) > limit) {
       done = true;
       break;
     }
     const node = timeline.node(at);
     const changedAt = timeline.revision(at);
-    if (timeline !== longerTimeline && isKeptLonger(retention, node.key)) {
+    if (timeline !== longerTimeline && hasLongRetention(retention, node.key)) {
       if (changedAt < floor) {
         longerTimeline.append(changedAt, node);
-        past += 1;
+        finished += 1;
         continue;
       }
       if (retention.longerFrom < floor) {
@@ -88,17 +87,17 @@ function sweepChanges(state: State, timeline: Timeline, cursor: SweepCursor, max
       continue;
     }
     removed += dropDeletion(state, node, changedAt);
-    past += 1;
+    finished += 1;
   }
-  timeline.drop(past);
+  timeline.drop(finished);
   return { removed, done };
 }
 
 function dropOldest(state: State, node: KeyNode, count: number): number {
   if (count === 0 || node.older === null) return 0;
   for (const version of node.older.splice(0, count)) {
-    state.values.forget(version);
-    state.ledger.remove(historyKey(version.revision, version.sub));
+    state.values.evict(version);
+    state.tracker.deleteHistory(historyKey(version.revision, version.sub));
   }
   if (node.older.length === 0) node.older = null;
   return count;
@@ -110,6 +109,6 @@ function dropDeletion(state: State, node: KeyNode, revision: Revision): number {
   if (oldest.revision !== revision || oldest.kind === VersionKind.Put) return 0;
   if (node.older !== null) return dropOldest(state, node, 1);
   state.keys.remove(node.key);
-  state.ledger.remove(historyKey(oldest.revision, oldest.sub));
+  state.tracker.deleteHistory(historyKey(oldest.revision, oldest.sub));
   return 1;
 }

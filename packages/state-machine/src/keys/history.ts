@@ -1,13 +1,32 @@
-import { type KeyEvent, limits, type Revision, type RevisionEvents } from '@conclave/protocol';
-import { DamagedStateError } from '../damage.ts';
-import type { RevisionOrigin } from '../records/history-record.ts';
+// Reads past changes: by revision for watches, and by key for the `history` query.
+import {
+  type HistoryQuery,
+  type HistoryResult,
+  type KeyChange,
+  type KeyEvent,
+  limits,
+  type Revision,
+  type RevisionEvents,
+} from '@conclave/protocol';
+import { overheadBytes } from '../bounds.ts';
+import type { RevisionOrigin } from '../checkpoint/history-record.ts';
+import { DamagedStateError } from '../errors.ts';
+import { everyKey, fromLatin1, spanOf } from '../mvcc/key-bytes.ts';
+import {
+  countUpTo,
+  type KeyNode,
+  type KeyVersion,
+  liveVersionBefore,
+  VersionKind,
+  versionAt,
+} from '../mvcc/key-version.ts';
+import { entryOf } from '../mvcc/value-cache.ts';
+import { eventBytes } from '../mvcc/write.ts';
 import type { State } from '../state.ts';
-import { bytesOf } from './key-bytes.ts';
-import { type KeyNode, type KeyVersion, livingBefore, versionAt } from './key-version.ts';
+import { runToCompletion, type Steps } from '../steps.ts';
+import { keyEvent, pinnedEvents } from './events.ts';
 import { checkReadable } from './range.ts';
-import { keyEvent, pinnedEvents } from './revision-events.ts';
-import { complete, type Steps } from './steps.ts';
-import { eventBytes } from './write.ts';
+import { describeRetention, hasLongRetention, oldestReadable } from './retention.ts';
 
 /** Records that one step reads from the store. */
 const recordsPerStep = 16;
@@ -27,7 +46,7 @@ export interface HistoryPage {
  * revision. Events at exactly that revision have no previous entries.
  */
 export function historyPage(state: State, from: Revision, maxBytes: number): HistoryPage {
-  return complete(historyPageInSteps(state, from, maxBytes));
+  return runToCompletion(historyPageInSteps(state, from, maxBytes));
 }
 
 /** Incremental `historyPage`. Entries may be applied between steps, as long as `from` is not compacted. */
@@ -44,10 +63,10 @@ export function* historyPageInSteps(state: State, from: Revision, maxBytes: numb
     if (at === timeline.length) return { revisions, next: counters.revision + 1, done: true };
     const revision = timeline.revision(at);
     const versions = versionsOf(state, at);
-    bytes += weightOf(state, at, versions);
+    bytes += sumEventBytes(state, at, versions);
     if (bytes > maxBytes && revisions.length > 0) return { revisions, next: revision, done: false };
     const nodes = versions.map((_, i) => timeline.node(at + i));
-    revisions.push(yield* eventsOf(state, revision, nodes, versions));
+    revisions.push(yield* readEvents(state, revision, nodes, versions));
     next = revision + 1;
   }
 }
@@ -63,11 +82,12 @@ function versionsOf({ timeline }: State, at: number): KeyVersion[] {
     }
     versions.push(version);
   }
-  if (versions.length > limits.maxChangesPerEntry) throw new DamagedStateError(`revision ${revision} has too many changes`);
+  if (versions.length > limits.maxChangesPerEntry)
+    throw new DamagedStateError(`revision ${revision} has too many changes`);
   return versions;
 }
 
-function weightOf(state: State, at: number, versions: readonly KeyVersion[]): number {
+function sumEventBytes(state: State, at: number, versions: readonly KeyVersion[]): number {
   return versions.reduce((bytes, version, i) => {
     const node = state.timeline.node(at + i);
     const previous = previousOf(state, node, version);
@@ -77,10 +97,10 @@ function weightOf(state: State, at: number, versions: readonly KeyVersion[]): nu
 
 /** Returns `null` for a compacted version even if it has not been swept, so that all members agree. */
 function previousOf({ counters }: State, node: KeyNode, version: KeyVersion): KeyVersion | null {
-  return version.revision <= counters.compacted ? null : livingBefore(node, version.revision);
+  return version.revision <= counters.compacted ? null : liveVersionBefore(node, version.revision);
 }
 
-function* eventsOf(
+function* readEvents(
   state: State,
   revision: Revision,
   nodes: readonly KeyNode[],
@@ -95,16 +115,96 @@ function* eventsOf(
     const node = nodes[i]!;
     const record = values.record(node, version);
     origin ??= record.origin;
-    events.push(keyEvent(values, node, bytesOf(node.key), version, record.value, previousOf(state, node, version)));
+    events.push(keyEvent(values, node, fromLatin1(node.key), version, record.value, previousOf(state, node, version)));
     if (events.length % recordsPerStep === 0) yield;
   }
-  const { author, reason, wallTimeMs } = checkedOrigin(origin, revision, versions.length);
+  const { author, reason, wallTimeMs } = checkOrigin(origin, revision, versions.length);
   return { revision, events, author, reason, wallTimeMs };
 }
 
-function checkedOrigin(origin: RevisionOrigin | null, revision: Revision, changes: number): RevisionOrigin {
+function checkOrigin(origin: RevisionOrigin | null, revision: Revision, changes: number): RevisionOrigin {
   if (origin === null || origin.changes !== changes) {
     throw new DamagedStateError(`stored revision ${revision} does not match the ${changes} changes in the index`);
   }
   return origin;
+}
+
+/** Changes that one step reads: each takes up to two records from the store. */
+const changesPerStep = 8;
+
+/** Returns the changes of one key. The cost does not depend on changes to other keys. */
+export function* queryHistoryInSteps(state: State, { before, key, limit }: HistoryQuery): Steps<HistoryResult> {
+  const { revision } = state.counters;
+  const span = key === null ? everyKey : spanOf({ key, end: null });
+  const oldest = oldestReadable(state, span);
+  const node = key === null ? undefined : state.keys.get(span.low);
+  const { more, versions } = collectPage(
+    node,
+    oldest,
+    before ?? revision + 1,
+    limit === 0 ? limits.maxListEntries : limit,
+  );
+  const changes: KeyChange[] = [];
+  for (const version of versions) {
+    changes.push(readChange(state, node as KeyNode, version, version.revision >= oldest));
+    if (changes.length % changesPerStep === 0) yield;
+  }
+  return { type: 'history', revision, retention: describeRetention(state), oldest, changes, more };
+}
+
+/**
+ * Collects the versions of one page before any of them is read: sweeps between the steps move the positions in the
+ * index.
+ */
+function collectPage(
+  node: KeyNode | undefined,
+  oldest: number,
+  before: number,
+  limit: number,
+): { readonly versions: readonly KeyVersion[]; readonly more: boolean } {
+  const versions: KeyVersion[] = [];
+  let bytes = 0;
+  for (const version of node === undefined ? [] : retainedVersions(node, oldest, before)) {
+    bytes += overheadBytes + (node?.key.length ?? 0) + version.valueBytes;
+    const isFull = versions.length > 0 && bytes > limits.maxRangeBytes;
+    if (isFull || versions.length === limit) return { versions, more: true };
+    versions.push(version);
+  }
+  return { versions, more: false };
+}
+
+/** Yields, newest first, the changes since `oldest` and the value that was current at `oldest`. */
+function* retainedVersions(node: KeyNode, oldest: number, before: number): Generator<KeyVersion> {
+  const older = node.older ?? [];
+  const first = node.latest.revision < before ? older.length : countUpTo(node, before - 1) - 1;
+  for (let at = first; at >= 0; at--) {
+    const version = older[at] ?? node.latest;
+    if (version.revision > oldest) {
+      yield version;
+      continue;
+    }
+    const next = at === older.length ? null : (older[at + 1] ?? node.latest);
+    const wasCurrent = next === null || next.revision > oldest;
+    if (wasCurrent && (version.revision === oldest || version.kind === VersionKind.Put)) yield version;
+    return;
+  }
+}
+
+function readChange(state: State, node: KeyNode, version: KeyVersion, withOrigin: boolean): KeyChange {
+  const isPut = version.kind === VersionKind.Put;
+  const entry = isPut ? entryOf(node, version, state.values.get(node, version)) : null;
+  const origin = withOrigin ? readOrigin(state, version) : null;
+  const { author = null, reason = null, wallTimeMs = null } = origin ?? {};
+  return { revision: version.revision, entry, author, reason, wallTimeMs };
+}
+
+/** The origin is stored in the revision's first record, which may belong to a key with shorter retention. */
+function readOrigin({ counters, pinned, retention, values }: State, { revision }: KeyVersion): RevisionOrigin | null {
+  const known = pinned.find(revision);
+  if (known !== undefined) return known.origin;
+  const record = values.readRecord(revision, 0);
+  if (record === null) return null;
+  const { key, origin } = record;
+  // The result must not depend on whether this member has swept the record.
+  return revision >= counters.compacted || hasLongRetention(retention, key) ? origin : null;
 }

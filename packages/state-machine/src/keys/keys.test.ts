@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { limits, type RangeResult } from '@conclave/protocol';
 import { command, Member } from '../../testing/member.ts';
 import { between, compact, everything, one, put, range, remove, txn } from '../../testing/operations.ts';
-import { bytes, plain, plainEvents, text } from '../../testing/plain.ts';
+import { bytes, fromHex, plain, plainEvents, text } from '../../testing/plain.ts';
 import { maxComparedBytes } from '../bounds.ts';
 
 const kib = 1_024;
@@ -50,9 +50,9 @@ test('a writing command reads at most maxReadsPerEntry entries', () => {
     result.type === 'range' ? [result.entries.length, result.more] : [],
   );
   assert.deepEqual(ranges, [[], [300, true], [limits.maxReadsPerEntry - 300, true]]);
-  const refused = member.do(remove(between('k', 'l'), true)).response;
-  assert.equal(codeOf(refused), 'TOO_LARGE');
-  assert.match(refused?.type === 'error' ? refused.message : '', /1001 previous entries; the limit is 1000/);
+  const rejected = member.do(remove(between('k', 'l'), true)).response;
+  assert.equal(codeOf(rejected), 'TOO_LARGE');
+  assert.match(rejected?.type === 'error' ? rejected.message : '', /1001 previous entries; the limit is 1000/);
 });
 
 test('the compares of a transaction read a bounded number of bytes', () => {
@@ -61,16 +61,16 @@ test('the compares of a transaction read a bounded number of bytes', () => {
   const keys = Array.from({ length: 12 }, (_, at) => `large ${at}`);
   for (const key of keys) member.do(put(key, large));
   member.checkpoint();
-  const compared = (relation: '=' | '<' | '>', count: number): string | null => {
+  const runCompares = (relation: '=' | '<' | '>', count: number): string | null => {
     const compares = keys
       .slice(0, count)
       .map((key) => ({ target: 'value', key: bytes(key), relation, operand: bytes('a') }) as const);
     return codeOf(member.do(txn([put('done', '')], { compares })).response);
   };
-  assert.equal(compared('>', maxComparedBytes / limits.maxValueBytes), null);
-  assert.equal(compared('>', keys.length), 'TOO_LARGE');
+  assert.equal(runCompares('>', maxComparedBytes / limits.maxValueBytes), null);
+  assert.equal(runCompares('>', keys.length), 'TOO_LARGE');
   const { reads } = member.store;
-  assert.equal(compared('values of different lengths are compared without a read', keys.length), null, 'a value of another length is not equal');
+  assert.equal(runCompares('=', keys.length), null, 'different lengths need no read');
   assert.equal(member.store.reads, reads);
 });
 
@@ -183,8 +183,8 @@ test('a read inside a transaction cannot specify a revision (etcd#18667)', () =>
   member.do(put('a', '1'));
   // The encoder rejects such a transaction, and apply rejects a hand-encoded one.
   assert.throws(() => command(txn([range(one('a'), { revision: 1 })])), { code: 'INVALID_ARGUMENT' });
-  const bytesOfRange = ofHex('94039091982092c40161c0010000c2c2c090');
-  const { response } = member.do(bytesOfRange);
+  const encoded = fromHex('94039091982092c40161c0010000c2c2c090');
+  const { response } = member.do(encoded);
   assert.equal(codeOf(response), 'INVALID_ARGUMENT');
   assert.match(response?.type === 'error' ? response.message : '', /transaction/);
 });

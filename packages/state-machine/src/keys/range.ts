@@ -1,31 +1,31 @@
 import { type KeyValue, limits, ProtocolError, type Range, type RangeResult, type Revision } from '@conclave/protocol';
 import { overheadBytes, revisionsPerIncarnation } from '../bounds.ts';
-import { oldestOf } from '../retention/retention.ts';
+import { type Span, spanOf, toLatin1 } from '../mvcc/key-bytes.ts';
+import { countUpTo, type KeyNode, type KeyVersion, VersionKind, versionAt } from '../mvcc/key-version.ts';
+import { entryOf } from '../mvcc/value-cache.ts';
 import type { State } from '../state.ts';
-import { countAt, existence } from './count.ts';
-import { latin1Of, type Span, spanOf } from './key-bytes.ts';
-import { type KeyNode, type KeyVersion, VersionKind, versionAt } from './key-version.ts';
-import { complete, type Steps, visitsPerStep, visitsPerValue } from './steps.ts';
-import { entryOf } from './values.ts';
+import { runToCompletion, type Steps, visitsPerStep, visitsPerValue } from '../steps.ts';
+import { oldestReadable } from './retention.ts';
 
 /** Larger ranges bypass the value cache. They are usually one-time scans, such as exports. */
-const readOftenEntries = 1_000;
+const maxCachedRangeEntries = 1_000;
 
 /** Reads a range at `operation.revision`, by default the current one. Throws FUTURE_REVISION or COMPACTED. */
 export function queryRange(state: State, operation: Range): RangeResult {
   const at = readableRevision(state, operation);
-  return readRange(state, sinceRestored(state, operation), at, at, limits.maxRangeBytes, true).result;
+  return readRange(state, dropStaleModifiedSince(state, operation), at, at, limits.maxRangeBytes, true).result;
 }
 
 /** Incremental `queryRange`. Entries may be applied between steps, as long as the revision is not compacted. */
 export function* queryRangeInSteps(state: State, operation: Range): Steps<RangeResult> {
   const at = readableRevision(state, operation);
-  return (yield* readRangeInSteps(state, sinceRestored(state, operation), at, at, limits.maxRangeBytes, true)).result;
+  return (yield* readRangeInSteps(state, dropStaleModifiedSince(state, operation), at, at, limits.maxRangeBytes, true))
+    .result;
 }
 
 function readableRevision(state: State, { range, revision }: Range): Revision {
   if (revision === null) return state.counters.revision;
-  checkReadable(state, revision, oldestOf(state, spanOf(range)));
+  checkReadable(state, revision, oldestReadable(state, spanOf(range)));
   return revision;
 }
 
@@ -33,7 +33,7 @@ function readableRevision(state: State, { range, revision }: Range): Revision {
  * Ignores a `modifiedSince` from before the last restore. The client may have cached writes that the backup lacks, so
  * it needs all values again.
  */
-function sinceRestored({ counters }: State, operation: Range): Range {
+function dropStaleModifiedSince({ counters }: State, operation: Range): Range {
   const first = (counters.incarnation - 1) * revisionsPerIncarnation;
   return (operation.modifiedSince ?? first) >= first ? operation : { ...operation, modifiedSince: null };
 }
@@ -73,17 +73,18 @@ export function readRange(
   state: State,
   operation: Range,
   at: Revision,
-  label: Revision,
+  reportedRevision: Revision,
   maxBytes: number,
   atLeastOne: boolean,
 ): RangeRead {
   const { end, key } = operation.range;
-  if (end !== null) return complete(readRangeInSteps(state, operation, at, label, maxBytes, atLeastOne));
+  if (end !== null)
+    return runToCompletion(readRangeInSteps(state, operation, at, reportedRevision, maxBytes, atLeastOne));
   // Fast path: a single key needs neither a generator nor the sorted index.
-  const node = state.keys.get(latin1Of(key));
+  const node = state.keys.get(toLatin1(key));
   const page = new Page(state, operation, at, existence(node, at), maxBytes, atLeastOne);
   if (node !== undefined) page.offer(node);
-  return page.read(label);
+  return page.finish(reportedRevision);
 }
 
 /** Incremental `readRange`. Entries may be applied between steps, as long as `at` is not compacted. */
@@ -91,22 +92,22 @@ export function* readRangeInSteps(
   state: State,
   operation: Range,
   at: Revision,
-  label: Revision,
+  reportedRevision: Revision,
   maxBytes: number,
   atLeastOne: boolean,
 ): Steps<RangeRead> {
-  if (operation.range.end === null) return readRange(state, operation, at, label, maxBytes, atLeastOne);
+  if (operation.range.end === null) return readRange(state, operation, at, reportedRevision, maxBytes, atLeastOne);
   const span = spanOf(operation.range);
   const page = new Page(state, operation, at, yield* countAt(state, span, at), maxBytes, atLeastOne);
   yield* fill(page, state, span, at, operation.order);
-  return page.read(label);
+  return page.finish(reportedRevision);
 }
 
 /** Offers the keys of `span` to `page` until it is full. */
 function* fill(page: Page, { counters, keys }: State, span: Span, at: Revision, order: Range['order']): Steps<void> {
   let rest = span;
   while (!page.isFull) {
-    const isPresent = at >= counters.revision;
+    const isCurrent = at >= counters.revision;
     let visits = 0;
     let last = '';
     const visit = (node: KeyNode): boolean => {
@@ -116,8 +117,8 @@ function* fill(page: Page, { counters, keys }: State, span: Span, at: Revision, 
     };
     const isAscending = order === 'ascending';
     const isComplete = isAscending
-      ? keys.forEach(rest, visit, isPresent)
-      : keys.forEachDescending(rest, visit, isPresent);
+      ? keys.forEach(rest, visit, isCurrent)
+      : keys.forEachDescending(rest, visit, isCurrent);
     if (isComplete || page.isFull) return;
     rest = isAscending ? { low: `${last}\u0000`, high: rest.high } : { low: rest.low, high: last };
     yield;
@@ -138,7 +139,7 @@ class Page {
   readonly #maxBytes: number;
   readonly #atLeastOne: boolean;
   /** The range is too large for a cache, so its values should not displace others. */
-  readonly #isReadOnce: boolean;
+  readonly #bypassCache: boolean;
 
   constructor(state: State, operation: Range, at: Revision, count: number, maxBytes: number, atLeastOne: boolean) {
     this.#state = state;
@@ -149,7 +150,7 @@ class Page {
     this.#maxEntries = operation.countOnly ? 0 : Math.min(limit, count);
     this.#maxBytes = maxBytes;
     this.#atLeastOne = atLeastOne;
-    this.#isReadOnce = count > readOftenEntries;
+    this.#bypassCache = count > maxCachedRangeEntries;
     this.isFull = this.#maxEntries === 0;
   }
 
@@ -166,13 +167,13 @@ class Page {
       return false;
     }
     this.#bytes += bytes;
-    const value = withValue ? this.#state.values.of(node, version, this.#isReadOnce) : null;
+    const value = withValue ? this.#state.values.get(node, version, this.#bypassCache) : null;
     this.entries.push(entryOf(node, version, value));
     this.isFull = this.entries.length === this.#maxEntries;
     return withValue;
   }
 
-  read(revision: Revision): RangeRead {
+  finish(revision: Revision): RangeRead {
     const { entries } = this;
     const more = !this.#operation.countOnly && this.#count > entries.length;
     return { result: { type: 'range', revision, entries, more, count: this.#count }, bytes: this.#bytes };
@@ -181,5 +182,73 @@ class Page {
   #sendsValue(version: KeyVersion): boolean {
     const { keysOnly, modifiedSince } = this.#operation;
     return !keysOnly && (modifiedSince === null || version.revision > modifiedSince);
+  }
+}
+
+/**
+ * Returns how many keys of `span` existed at revision `at`.
+ *
+ * The index knows how many exist now. For an older revision, the changes since then are subtracted, or all keys are
+ * visited if there are fewer of them.
+ */
+export function* countAt(state: State, span: Span, at: Revision): Steps<number> {
+  const { counters, keys, timeline } = state;
+  const changes = timeline.length - timeline.find(at + 1);
+  if (changes === 0) return keys.count(span);
+  // Below the compacted revision, only keys with a longer retention can be read, and the timeline has gaps.
+  if (at < counters.compacted || changes > keys.size) return yield* countByScan(state, span, at);
+  return yield* countBack(state, span, at);
+}
+
+/** Entries may be applied between the steps, so this counts back from the last revision at its start. */
+function* countBack({ keys, timeline }: State, span: Span, at: Revision): Steps<number> {
+  const last = timeline.revision(timeline.length - 1);
+  let count = keys.count(span);
+  for (let from = at + 1; ; ) {
+    // Compaction between the steps moves the positions.
+    const first = timeline.find(from);
+    let position = first;
+    // A step must end on a revision boundary, because the next step resumes by revision.
+    while (position < timeline.length && (position - first < visitsPerStep || timeline.revision(position) === from)) {
+      from = timeline.revision(position);
+      if (from > last) return count;
+      count -= growth(timeline.node(position++), span, at, from, last);
+    }
+    if (position === timeline.length) return count;
+    from = timeline.revision(position);
+    yield;
+  }
+}
+
+/**
+ * Returns 1 if `node` was created between `at` and `last`, -1 if it was deleted, and 0 otherwise. `changed` is the
+ * revision of one of its changes: only the first one after `at` counts.
+ */
+function growth(node: KeyNode, { high, low }: Span, at: Revision, changed: Revision, last: Revision): number {
+  if (node.key < low || node.key >= high) return 0;
+  const firstChange = node.older?.[countUpTo(node, at)] ?? node.latest;
+  if (firstChange.revision !== changed) return 0;
+  return existence(node, last) - existence(node, at);
+}
+
+/** Returns 1 if the key existed at revision `at`, and 0 if not. */
+export function existence(node: KeyNode | undefined, at: Revision): 0 | 1 {
+  const version = node === undefined ? null : versionAt(node, at);
+  return version !== null && version.kind === VersionKind.Put ? 1 : 0;
+}
+
+function* countByScan({ keys }: State, { high, low }: Span, at: Revision): Steps<number> {
+  let count = 0;
+  for (let from = low; ; ) {
+    let visits = 0;
+    let last = from;
+    const isComplete = keys.forEach({ low: from, high }, (node) => {
+      count += existence(node, at);
+      last = node.key;
+      return ++visits < visitsPerStep;
+    });
+    if (isComplete) return count;
+    from = `${last}\u0000`;
+    yield;
   }
 }

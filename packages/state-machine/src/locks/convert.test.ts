@@ -1,32 +1,22 @@
 // Upgrades and downgrades between shared and exclusive mode.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type LockClaim, type LockConvert, type LockConvertResult, type LockDescription } from '@conclave/protocol';
+import type { LockClaim, LockConvert, LockConvertResult, LockDescription } from '@conclave/protocol';
+import { codeOf, withSessions } from '../../testing/lock-scenarios.ts';
 import { Member } from '../../testing/member.ts';
-import {
-  acquire,
-  acquireAll,
-  election,
-  expire,
-  lock,
-  release,
-  session,
-  sessionOpen,
-  share,
-  txn,
-} from '../../testing/operations.ts';
-import type { Applied } from '../apply/apply.ts';
+import { acquire, acquireAll, election, expire, lock, release, session, share, txn } from '../../testing/operations.ts';
+import type { Applied } from '../apply.ts';
 
 const a = lock('a');
 
 test('a sole holder upgrades and downgrades immediately, with a new fence each time', () => {
   const member = withSessions(3);
   member.do(share(a), session(1, 1));
-  assert.deepEqual(answerOf(member.do(up(1), session(1, 2))), { revision: 2, outcome: 'held', fence: 2 });
+  assert.deepEqual(resultOf(member.do(upgrade(1), session(1, 2))), { revision: 2, outcome: 'held', fence: 2 });
   assert.equal(stateOf(member.do(share(a), session(2, 1))), 'queued');
   assert.equal(stateOf(member.do(acquire(a), session(3, 1))), 'queued');
-  const shared = member.do(down(1), session(1, 3));
-  assert.deepEqual(answerOf(shared), { revision: 3, outcome: 'held', fence: 3 });
+  const shared = member.do(downgrade(1), session(1, 3));
+  assert.deepEqual(resultOf(shared), { revision: 3, outcome: 'held', fence: 3 });
   assert.deepEqual(
     granted(shared),
     ['2:1 under 3'],
@@ -34,15 +24,15 @@ test('a sole holder upgrades and downgrades immediately, with a new fence each t
   );
   assert.deepEqual(modes(member), ['shared', 'shared']);
   // A repeated downgrade issues no new fence.
-  assert.deepEqual(answerOf(member.do(down(1), session(1, 4))), { revision: 3, outcome: 'held', fence: 3 });
+  assert.deepEqual(resultOf(member.do(downgrade(1), session(1, 4))), { revision: 3, outcome: 'held', fence: 3 });
 });
 
 test('an upgrade waits for the other readers and blocks new ones', () => {
   const member = withSessions(5);
   for (const id of [1, 2, 3]) member.do(share(a), session(id, 1));
-  const waits = member.do(up(1), session(1, 2));
-  assert.deepEqual(answerOf(waits), { revision: 3, outcome: 'queued', fence: 1 });
-  assert.deepEqual(told(waits, 'contended'), ['2:1', '3:1'], 'only the other holders are notified');
+  const waits = member.do(upgrade(1), session(1, 2));
+  assert.deepEqual(resultOf(waits), { revision: 3, outcome: 'queued', fence: 1 });
+  assert.deepEqual(notifiedRequests(waits, 'contended'), ['2:1', '3:1'], 'only the other holders are notified');
   assert.equal(stateOf(member.do(share(a), session(4, 1))), 'queued', 'a stream of readers would starve it');
   assert.equal(stateOf(member.do(share(a, { wait: false }), session(5, 1))), 'refused');
   assert.deepEqual(
@@ -64,7 +54,7 @@ test('an upgrade waits for the other readers and blocks new ones', () => {
 
 test('a pending upgrade keeps its shared hold, and abandoning it unblocks the queue', () => {
   const ways: readonly ((member: Member) => Applied)[] = [
-    (member) => member.do(down(1), session(1, 3)),
+    (member) => member.do(downgrade(1), session(1, 3)),
     (member) => member.do(release(1, 1), session(1, 3)),
     (member) => member.do({ type: 'lockCancel', sequence: 1 }, session(1, 3)),
     (member) => member.do({ type: 'sessionClose', session: 1 }),
@@ -77,12 +67,12 @@ test('a pending upgrade keeps its shared hold, and abandoning it unblocks the qu
     const member = withSessions(4);
     member.do(share(a, { lockDelayMs: 500 }), session(1, 1));
     member.do(share(a), session(2, 1));
-    member.do(up(1), session(1, 2));
+    member.do(upgrade(1), session(1, 2));
     member.do(share(a), session(3, 1));
     assert.equal(isGuarded(member, 1), true);
     assert.deepEqual(granted(way(member)), ['3:1 under 3'], `way ${at}`);
     // The abandoned upgrade does not block a new one.
-    assert.equal(answerOf(member.do(up(1), session(2, 2)))?.outcome, 'queued', `way ${at}`);
+    assert.equal(resultOf(member.do(upgrade(1), session(2, 2)))?.outcome, 'queued', `way ${at}`);
   }
 });
 
@@ -98,7 +88,7 @@ test('revoking all holders does not grant a pending upgrade midway', () => {
     member.do(acquire(a), session(3, 1));
     for (const id of [1, 2]) member.do(share(a), session(id, 1));
     member.do(release(1, 1), session(3, 2));
-    member.do(up(1), session(2, 2));
+    member.do(upgrade(1), session(2, 2));
     other(member);
     member.do(acquire(a), session(3, 3));
     const broken = member.do({ ...everything, now: true });
@@ -109,7 +99,7 @@ test('revoking all holders does not grant a pending upgrade midway', () => {
 test('a closing session is not granted an upgrade that only its own hold blocked', () => {
   const member = withSessions(2);
   for (const sequence of [1, 2]) member.do(share(a), session(1, sequence));
-  member.do(up(2), session(1, 3));
+  member.do(upgrade(2), session(1, 3));
   member.do(acquire(a), session(2, 1));
   const closed = member.do({ type: 'sessionClose', session: 1 }, session(1, 4));
   assert.deepEqual(granted(closed), ['2:1 under 3']);
@@ -118,8 +108,8 @@ test('a closing session is not granted an upgrade that only its own hold blocked
 test('the second of two upgrades gets DEADLOCK with the cycle', () => {
   const member = withSessions(2);
   for (const id of [1, 2]) member.do(share(a), session(id, 1));
-  member.do(up(1), session(1, 2));
-  const { response } = member.do(up(1), session(2, 2));
+  member.do(upgrade(1), session(1, 2));
+  const { response } = member.do(upgrade(1), session(2, 2));
   assert.ok(response?.type === 'error');
   assert.deepEqual([response.code, response.outcome], ['DEADLOCK', 'not-applied']);
   assert.equal(response.details['cycle'], 'lock "a" (2:1) → lock "a" (1:1) → lock "a" (2:1)');
@@ -133,15 +123,15 @@ test('a cycle through an upgrade is detected in either order, even after a resta
     member.do(acquire(lock('b')), session(1, 1));
     for (const id of [1, 2]) member.do(share(a), session(id, 2));
     // Session 2 keeps a and waits for b. Session 1 keeps b and upgrades a.
-    const wanting = (): Applied => member.do(acquire(lock('b'), { heldLocks: [2] }), session(2, 3));
-    const upgrading = (): Applied => member.do(up(2, { heldLocks: [1] }), session(1, 3));
-    const [first, second] = upgradesLast ? [wanting, upgrading] : [upgrading, wanting];
+    const acquiring = (): Applied => member.do(acquire(lock('b'), { heldLocks: [2] }), session(2, 3));
+    const upgrading = (): Applied => member.do(upgrade(2, { heldLocks: [1] }), session(1, 3));
+    const [first, second] = upgradesLast ? [acquiring, upgrading] : [upgrading, acquiring];
     assert.equal(codeOf(first()), null);
     member.checkpoint();
     member.restart();
     assert.equal(codeOf(second()), 'DEADLOCK');
     // Without `heldLocks`, session 1 might release b, so there is no cycle.
-    if (upgradesLast) assert.equal(answerOf(member.do(up(2), session(1, 4)))?.outcome, 'queued');
+    if (upgradesLast) assert.equal(resultOf(member.do(upgrade(2), session(1, 4)))?.outcome, 'queued');
   }
 });
 
@@ -155,7 +145,7 @@ test('an upgrade deadlocks if it overtakes a waiter that keeps a hold on the sam
     { mode: 'exclusive', name: lock('b') },
   ];
   assert.equal(stateOf(member.do(acquireAll(both, { heldLocks: [1] }), session(2, 2))), 'queued');
-  assert.equal(codeOf(member.do(up(1), session(1, 2))), 'DEADLOCK');
+  assert.equal(codeOf(member.do(upgrade(1), session(1, 2))), 'DEADLOCK');
   // The rejected upgrade blocks nothing.
   assert.deepEqual(granted(member.do(release(1, 3), session(3, 2))), ['2:2 under 4']);
 });
@@ -166,10 +156,10 @@ test('two upgrades deadlock however many readers the lock has', () => {
   for (let at = 0; at < 7_000; at++) {
     member.do(share(a), session(3 + (at % 7), Math.floor(at / 7) + 1));
   }
-  assert.equal(answerOf(member.do(up(1), session(1, 2)))?.outcome, 'queued');
-  assert.equal(codeOf(member.do(up(1), session(2, 2))), 'DEADLOCK');
+  assert.equal(resultOf(member.do(upgrade(1), session(1, 2)))?.outcome, 'queued');
+  assert.equal(codeOf(member.do(upgrade(1), session(2, 2))), 'DEADLOCK');
   assert.equal(
-    answerOf(member.do({ type: 'lockConvert', sequence: 1, mode: 'shared', wait: false, heldLocks: [] }, session(1, 3)))
+    resultOf(member.do({ type: 'lockConvert', sequence: 1, mode: 'shared', wait: false, heldLocks: [] }, session(1, 3)))
       ?.outcome,
     'held',
   );
@@ -186,7 +176,7 @@ test('an immediate upgrade is rejected if blocking a queued reader would close a
   ];
   member.do(acquireAll(both), session(2, 1));
   member.do(acquire(lock('b'), { heldLocks: [1] }), session(1, 2));
-  assert.equal(codeOf(member.do(up(1), session(1, 3))), 'DEADLOCK');
+  assert.equal(codeOf(member.do(upgrade(1), session(1, 3))), 'DEADLOCK');
   assert.deepEqual(modes(member), ['shared']);
   assert.deepEqual(granted(member.do(release(1, 2), session(3, 2))), ['2:1 under 3']);
 });
@@ -195,7 +185,7 @@ test('a cycle through a reader that is queued behind an upgrade is detected', ()
   const member = withSessions(3);
   for (const id of [1, 2]) member.do(share(a), session(id, 1));
   member.do(acquire(lock('b')), session(3, 1));
-  member.do(up(1), session(1, 2));
+  member.do(upgrade(1), session(1, 2));
   // Session 3 waits for the upgrade of 1, which waits for 2, which requests the lock that 3 keeps.
   assert.equal(stateOf(member.do(share(a, { heldLocks: [1] }), session(3, 2))), 'queued');
   assert.equal(codeOf(member.do(acquire(lock('b'), { heldLocks: [1] }), session(2, 2))), 'DEADLOCK');
@@ -210,23 +200,23 @@ test("conversion requires a session's hold on a single lock and honors wait: fal
   ] as const;
   member.do(acquireAll(claims), session(1, 2));
   for (const sequence of [1, 2])
-    assert.equal(codeOf(member.do(down(sequence), session(1, 2 + sequence))), 'INVALID_ARGUMENT');
-  assert.deepEqual(answerOf(member.do(down(9), session(1, 5))), { revision: 2, outcome: 'ended', fence: null });
+    assert.equal(codeOf(member.do(downgrade(sequence), session(1, 2 + sequence))), 'INVALID_ARGUMENT');
+  assert.deepEqual(resultOf(member.do(downgrade(9), session(1, 5))), { revision: 2, outcome: 'ended', fence: null });
   member.do(share(a), session(2, 1));
-  assert.deepEqual(answerOf(member.do(up(1, { wait: false }), session(2, 2))), {
+  assert.deepEqual(resultOf(member.do(upgrade(1, { wait: false }), session(2, 2))), {
     revision: 3,
     outcome: 'refused',
     fence: 3,
   });
-  assert.deepEqual(answerOf(member.do(up(1), session(2, 3)))?.outcome, 'queued');
-  assert.equal(codeOf(member.do(up(1), { identity: { by: 'none' } })), 'INVALID_ARGUMENT');
+  assert.deepEqual(resultOf(member.do(upgrade(1), session(2, 3)))?.outcome, 'queued');
+  assert.equal(codeOf(member.do(upgrade(1), { identity: { by: 'none' } })), 'INVALID_ARGUMENT');
 });
 
-function up(sequence: number, more: Partial<LockConvert> = {}): LockConvert {
+function upgrade(sequence: number, more: Partial<LockConvert> = {}): LockConvert {
   return { type: 'lockConvert', sequence, mode: 'exclusive', wait: true, heldLocks: [], ...more };
 }
 
-function down(sequence: number): LockConvert {
+function downgrade(sequence: number): LockConvert {
   return { type: 'lockConvert', sequence, mode: 'shared', wait: false, heldLocks: [] };
 }
 
@@ -246,7 +236,7 @@ function isGuarded(member: Member, fence: number): boolean {
   return response?.type === 'txn' && response.succeeded;
 }
 
-function answerOf({ response }: Applied): Omit<LockConvertResult, 'type'> | null {
+function resultOf({ response }: Applied): Omit<LockConvertResult, 'type'> | null {
   if (response?.type !== 'lockConvert') return null;
   const { fence, outcome, revision } = response;
   return { revision, outcome, fence };
@@ -262,6 +252,6 @@ function granted({ notifications }: Applied): string[] {
   });
 }
 
-function told({ notifications }: Applied, type: 'contended'): string[] {
+function notifiedRequests({ notifications }: Applied, type: 'contended'): string[] {
   return notifications.flatMap((one) => (one.type === type ? `${one.session}:${one.sequence}` : []));
 }

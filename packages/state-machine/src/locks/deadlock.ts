@@ -9,8 +9,8 @@
 // semaphore claims have no edges.
 import { ProtocolError } from '@conclave/protocol';
 import { maxDeadlockSteps } from '../bounds.ts';
-import { invariant } from '../damage.ts';
-import { type Claim, inTurn, type Lock, type LockRequest, requestName } from './lock.ts';
+import { invariant } from '../errors.ts';
+import { type Claim, inGrantOrder, type Lock, type LockRequest, requestName } from './lock.ts';
 
 /** One link of a cycle: `request` waits at `lock` for the request in the next link. */
 interface Wait {
@@ -73,8 +73,8 @@ class DeadlockDetector {
   /** Yields the requests that keep a hold on `lock`. An upgrading `waiter` does not conflict with its own hold. */
   *#keepers(lock: Lock, waiter: LockRequest): Generator<LockRequest, void> {
     this.#stepsLeft -= lock.holders.size;
-    for (const hold of inTurn(lock.holders)) {
-      if (hold !== waiter) yield* inTurn(hold.keptBy);
+    for (const hold of inGrantOrder(lock.holders)) {
+      if (hold !== waiter) yield* inGrantOrder(hold.keptBy);
     }
   }
 }

@@ -9,9 +9,10 @@ import {
   type LockName,
 } from '@conclave/protocol';
 import { electionWeight, lockWeight, maxElectionValueBytes, overheadBytes } from '../bounds.ts';
-import { bytesOf, latin1Of } from '../keys/key-bytes.ts';
-import type { SessionLease } from '../leases/lease.ts';
-import { Queue } from './queue.ts';
+import type { StoredRecord } from '../checkpoint/tables.ts';
+import { fromLatin1, toLatin1 } from '../mvcc/key-bytes.ts';
+import type { SessionLease } from '../sessions/lease.ts';
+import { WaitQueue } from './queue.ts';
 
 /** A lock, election or semaphore. It exists only while it has requests, and only the requests are stored. */
 export class Lock {
@@ -22,7 +23,7 @@ export class Lock {
   readonly limit: number;
   /** Includes delayed holds. Iteration order differs between members, so use `inGrantOrder` where order matters. */
   readonly holders: Set<LockRequest> = new Set();
-  readonly queue: Queue = new Queue();
+  readonly queue: WaitQueue = new WaitQueue();
   /** Whether the lock is held exclusively. */
   isExclusive = false;
   /** Permits in use. */
@@ -30,7 +31,7 @@ export class Lock {
   /** The shared holder that is waiting to upgrade. It takes precedence over the queue. */
   upgrading: LockRequest | null = null;
   /** Request counts per client. `null` until the lock is busy enough to need them. */
-  places: ConnectionShare | null = null;
+  requestCounts: ConnectionShare | null = null;
 
   constructor(key: string, name: LockName, limit: number) {
     this.key = key;
@@ -54,7 +55,7 @@ export interface Claim {
  * One acquire, identified by its session and sequence number. A granted request is called a hold. An ended hold that
  * still occupies its locks during a lock delay is called delayed.
  */
-export class LockRequest {
+export class LockRequest implements StoredRecord {
   readonly table = 'request';
   /** Never empty. All claims are granted and released together. */
   readonly claims: readonly Claim[];
@@ -159,11 +160,11 @@ export function vacate(request: LockRequest): void {
  * Sorts by fence, then by log index. Set order is not deterministic: it differs between a member that replayed the log
  * and one that loaded a checkpoint.
  */
-export function inTurn(requests: Iterable<LockRequest>): LockRequest[] {
-  return [...requests].toSorted(byTurn);
+export function inGrantOrder(requests: Iterable<LockRequest>): LockRequest[] {
+  return [...requests].toSorted(byGrantOrder);
 }
 
-export function byTurn(a: LockRequest, b: LockRequest): number {
+export function byGrantOrder(a: LockRequest, b: LockRequest): number {
   return a.fence - b.fence || a.order - b.order;
 }
 
@@ -175,13 +176,13 @@ export function requestName(session: LeaseId, sequence: number): string {
 const kinds: Readonly<Record<LockKind, string>> = { lock: 'l', election: 'e', semaphore: 's' };
 
 export function lockKey(name: LockName): string {
-  return kinds[name.kind] + latin1Of(name.name);
+  return kinds[name.kind] + toLatin1(name.name);
 }
 
 /** Inverse of `lockKey`. Returns `null` if the kind prefix is unknown. */
-export function lockNameOf(key: string): LockName | null {
+export function parseLockKey(key: string): LockName | null {
   for (const kind of ['lock', 'election', 'semaphore'] as const) {
-    if (key.startsWith(kinds[kind])) return { kind, name: bytesOf(key.slice(1)) };
+    if (key.startsWith(kinds[kind])) return { kind, name: fromLatin1(key.slice(1)) };
   }
   return null;
 }
@@ -191,7 +192,7 @@ export function kindPrefix(kind: LockKind): string {
 }
 
 export function publishedKey(name: LockName): string {
-  return latin1Of(electionKey(name.name));
+  return toLatin1(electionKey(name.name));
 }
 
 /** Returns the worst-case cost of ending the request. See `checkLeaseCapacity`. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { electionKey, type LockName, limits, type Result } from '@conclave/protocol';
+import { withSessions } from '../../testing/lock-scenarios.ts';
 import { Member } from '../../testing/member.ts';
 import {
   acquire,
@@ -18,15 +19,15 @@ import {
 } from '../../testing/operations.ts';
 import { bytes, plain, text } from '../../testing/plain.ts';
 import { lockWeight, maxElectionValueBytes } from '../bounds.ts';
-import type { Refusal } from '../response.ts';
+import type { ErrorResponse } from '../errors.ts';
 
 const a = lock('a');
 
 test('a lock is granted in log order, with the grant revision as its fence', () => {
   const member = withSessions(3);
-  assert.deepEqual(ask(member, 1, 1, a), { state: 'held', fence: 1 });
-  assert.deepEqual(ask(member, 2, 1, a), { state: 'queued', ahead: 1 });
-  assert.deepEqual(ask(member, 3, 1, a), { state: 'queued', ahead: 2 });
+  assert.deepEqual(requestLock(member, 1, 1, a), { state: 'held', fence: 1 });
+  assert.deepEqual(requestLock(member, 2, 1, a), { state: 'queued', ahead: 1 });
+  assert.deepEqual(requestLock(member, 3, 1, a), { state: 'queued', ahead: 2 });
   const first = member.do(release(1, 1), session(1, 2));
   assert.deepEqual(
     first.notifications.filter(({ type }) => type === 'granted'),
@@ -39,7 +40,7 @@ test('a lock is granted in log order, with the grant revision as its fence', () 
 
 test('a lock is never granted to an expired session (etcd#11456)', () => {
   const member = withSessions(3);
-  for (const id of [1, 2, 3]) ask(member, id, 1, a);
+  for (const id of [1, 2, 3]) requestLock(member, id, 1, a);
   member.do(expire(2, member.term));
   const { notifications } = member.do(release(1, 1), session(1, 2));
   assert.deepEqual(notifications[0], { type: 'granted', session: 3, sequence: 1, fence: 2, contended: false });
@@ -47,9 +48,9 @@ test('a lock is never granted to an expired session (etcd#11456)', () => {
 
 test('a session that ends is not granted its own second request', () => {
   const member = withSessions(2);
-  ask(member, 1, 1, a);
-  ask(member, 1, 2, a);
-  ask(member, 2, 1, a);
+  requestLock(member, 1, 1, a);
+  requestLock(member, 1, 2, a);
+  requestLock(member, 2, 1, a);
   const { notifications } = member.do({ type: 'sessionClose', session: 1 }, session(1, 3));
   assert.deepEqual(notifications, [
     { type: 'granted', session: 2, sequence: 1, fence: 2, contended: false },
@@ -59,8 +60,8 @@ test('a session that ends is not granted its own second request', () => {
 
 test('a retried release never ends a later hold, even in the same session (etcd#22082)', () => {
   const member = withSessions(1);
-  ask(member, 1, 1, a);
-  ask(member, 1, 2, a);
+  requestLock(member, 1, 1, a);
+  requestLock(member, 1, 2, a);
   member.do(release(1, 1), session(1, 3));
   // The same command again, and the same release under a new identity.
   assert.equal(member.do(release(1, 1), session(1, 3)).repeated, true);
@@ -69,30 +70,30 @@ test('a retried release never ends a later hold, even in the same session (etcd#
     revision: 2,
     outcome: 'ended',
   });
-  assert.deepEqual(ask(member, 1, 2, a), { state: 'held', fence: 2 });
+  assert.deepEqual(requestLock(member, 1, 2, a), { state: 'held', fence: 2 });
 });
 
 test('a retried acquire reports the current state of its request', () => {
   const member = withSessions(2);
-  ask(member, 1, 1, a);
-  assert.deepEqual(ask(member, 2, 1, a), { state: 'queued', ahead: 1 });
+  requestLock(member, 1, 1, a);
+  assert.deepEqual(requestLock(member, 2, 1, a), { state: 'queued', ahead: 1 });
   member.do(release(1, 1), session(1, 2));
-  assert.deepEqual(ask(member, 2, 1, a), { state: 'held', fence: 2 });
+  assert.deepEqual(requestLock(member, 2, 1, a), { state: 'held', fence: 2 });
   member.do(release(1, 2), session(2, 2));
-  assert.deepEqual(ask(member, 2, 1, a), { state: 'released', fence: 2 });
+  assert.deepEqual(requestLock(member, 2, 1, a), { state: 'released', fence: 2 });
 });
 
 test('only the holder can release a lock, and a revocation delays the next grant', () => {
   const member = withSessions(2);
-  ask(member, 1, 1, a);
-  ask(member, 2, 1, a);
+  requestLock(member, 1, 1, a);
+  requestLock(member, 2, 1, a);
   const others = member.do(release(1, 1), session(2, 2)).response;
   assert.equal(others?.type === 'lockRelease' && others.outcome, 'ended');
   const broken = member.do({ type: 'lockBreak', name: a, fence: 1, holder: null, now: false });
   assert.deepEqual(broken.response, { type: 'lockBreak', revision: 1, broken: true, delayMs: 10_000 });
   assert.deepEqual(plain(broken.deadlines), [plain({ type: 'delayBegun', session: 1, sequence: 1, delayMs: 10_000 })]);
-  const told = { type: 'broken', session: 1, sequence: 1, fence: 1, author: null, reason: null } as const;
-  assert.deepEqual(broken.notifications, [{ ...told, delayMs: 10_000 }]);
+  const notification = { type: 'broken', session: 1, sequence: 1, fence: 1, author: null, reason: null } as const;
+  assert.deepEqual(broken.notifications, [{ ...notification, delayMs: 10_000 }]);
   assert.equal(
     member.do({ type: 'lockDelayEnd', session: 1, sequence: 1, term: member.term + 1 }).notifications.length,
     0,
@@ -103,8 +104,8 @@ test('only the holder can release a lock, and a revocation delays the next grant
 
 test('an immediate revocation notifies the holder before the next grant', () => {
   const member = withSessions(2);
-  ask(member, 1, 1, a);
-  ask(member, 2, 1, a);
+  requestLock(member, 1, 1, a);
+  requestLock(member, 2, 1, a);
   const broken = member.do({ type: 'lockBreak', name: a, fence: 1, holder: null, now: true });
   assert.deepEqual(broken.notifications, [
     { type: 'broken', session: 1, sequence: 1, fence: 1, delayMs: 0, author: null, reason: null },
@@ -115,16 +116,16 @@ test('an immediate revocation notifies the holder before the next grant', () => 
 
 test('closing a session from another session counts as a revocation', () => {
   const member = withSessions(2);
-  ask(member, 1, 1, a);
-  ask(member, 2, 1, a);
+  requestLock(member, 1, 1, a);
+  requestLock(member, 2, 1, a);
   const { notifications } = member.do({ type: 'sessionClose', session: 1 }, session(2, 2));
   assert.deepEqual(notifications, [{ type: 'sessionEnded', session: 1, cause: 'revoked' }]);
 });
 
 test("a revoked session's locks are delayed by its TTL", () => {
   const member = withSessions(2);
-  ask(member, 1, 1, a);
-  ask(member, 2, 1, a);
+  requestLock(member, 1, 1, a);
+  requestLock(member, 2, 1, a);
   const { notifications, deadlines } = member.do({ type: 'leaseRevoke', lease: 1 });
   assert.deepEqual(notifications, [{ type: 'sessionEnded', session: 1, cause: 'revoked' }]);
   assert.deepEqual(plain(deadlines[0]), plain({ type: 'delayBegun', session: 1, sequence: 1, delayMs: 10_000 }));
@@ -132,8 +133,8 @@ test("a revoked session's locks are delayed by its TTL", () => {
 
 test('the lock delay also applies when a session revokes itself', () => {
   const member = withSessions(2);
-  ask(member, 1, 1, a);
-  ask(member, 2, 1, a);
+  requestLock(member, 1, 1, a);
+  requestLock(member, 2, 1, a);
   const { notifications, deadlines } = member.do({ type: 'leaseRevoke', lease: 1 }, session(1, 2));
   assert.deepEqual(notifications, [{ type: 'sessionEnded', session: 1, cause: 'revoked' }]);
   assert.deepEqual(plain(deadlines[0]), plain({ type: 'delayBegun', session: 1, sequence: 1, delayMs: 10_000 }));
@@ -146,7 +147,7 @@ test('lockDelayMs applies when a session expires but not when it closes', () => 
     if (orderly) member.do({ type: 'sessionClose', session: 1 }, session(1, 2));
     else member.do(expire(1, member.term));
     member.do(sessionOpen(9));
-    const state = ask(member, 2, 1, a);
+    const state = requestLock(member, 2, 1, a);
     assert.deepEqual(state, orderly ? { state: 'held', fence: 2 } : { state: 'queued', ahead: 0 });
   }
 });
@@ -155,22 +156,22 @@ test('a cancel that overtakes its acquire prevents it', () => {
   const member = withSessions(1);
   const cancelled = member.do({ type: 'lockCancel', sequence: 1 }, session(1, 2));
   assert.deepEqual(cancelled.response, { type: 'lockCancel', revision: 0, was: 'ended' });
-  assert.deepEqual(ask(member, 1, 1, a), { state: 'cancelled' });
+  assert.deepEqual(requestLock(member, 1, 1, a), { state: 'cancelled' });
   assert.equal(member.machine.revision, 0);
 });
 
 test('an acquire with wait: false fails on a held lock, and so does its retry', () => {
   const member = withSessions(2);
-  ask(member, 1, 1, a);
-  const impatient = acquire(a, { wait: false });
-  assert.deepEqual(stateOf(member.do(impatient, session(2, 1)).response), { state: 'refused' });
+  requestLock(member, 1, 1, a);
+  const tryAcquire = acquire(a, { wait: false });
+  assert.deepEqual(stateOf(member.do(tryAcquire, session(2, 1)).response), { state: 'refused' });
   member.do(release(1, 1), session(1, 2));
-  assert.deepEqual(stateOf(member.do(impatient, session(2, 1)).response), { state: 'refused' });
+  assert.deepEqual(stateOf(member.do(tryAcquire, session(2, 1)).response), { state: 'refused' });
 });
 
 test('a guarded transaction succeeds only while its fence is held', () => {
   const member = withSessions(2);
-  ask(member, 1, 1, a);
+  requestLock(member, 1, 1, a);
   const guarded = txn([put('k', 'v')], { compares: [{ target: 'lock', name: a, fence: 1, holder: null }] });
   const succeeded = (): unknown => {
     const { response } = member.do(guarded);
@@ -178,7 +179,7 @@ test('a guarded transaction succeeds only while its fence is held', () => {
   };
   assert.equal(succeeded(), true);
   member.do({ type: 'sessionClose', session: 1 });
-  ask(member, 2, 1, a);
+  requestLock(member, 2, 1, a);
   assert.equal(succeeded(), false);
 });
 
@@ -216,11 +217,11 @@ test('a new election leader replaces the value in one revision, with its fence a
 
 test('session expiry releases locks, leaves queues and deletes keys in one revision', () => {
   const member = withSessions(2);
-  ask(member, 1, 1, a);
-  ask(member, 2, 1, a);
+  requestLock(member, 1, 1, a);
+  requestLock(member, 2, 1, a);
   member.do(acquire(election('e')), session(1, 2));
-  ask(member, 2, 2, lock('b'));
-  ask(member, 1, 3, lock('b'));
+  requestLock(member, 2, 2, lock('b'));
+  requestLock(member, 1, 3, lock('b'));
   for (const key of ['z', 'y']) member.do(put(key, 'v', { lease: 1 }));
   const before = member.machine.revision;
   const { revision, events } = member.do(expire(1, member.term));
@@ -233,7 +234,7 @@ test('session expiry releases locks, leaves queues and deletes keys in one revis
       ['delete', 'z'],
     ],
   );
-  assert.deepEqual(ask(member, 2, 1, a), { state: 'held', fence: before + 1 });
+  assert.deepEqual(requestLock(member, 2, 1, a), { state: 'held', fence: before + 1 });
 });
 
 test('an expiry from another term or generation is ignored (etcd#15247, etcd#12528)', () => {
@@ -294,11 +295,11 @@ test('an oversized election value is rejected', () => {
   assert.equal(codeOf(member.do(acquire(election('e'), { value }), session(1, 1)).response), 'TOO_LARGE');
 });
 
-function ask(member: Member, id: number, sequence: number, name: LockName): object {
+function requestLock(member: Member, id: number, sequence: number, name: LockName): object {
   return stateOf(member.do(acquire(name), session(id, sequence)).response);
 }
 
-function stateOf(response: Result | Refusal | null): { readonly state: string } {
+function stateOf(response: Result | ErrorResponse | null): { readonly state: string } {
   assert.ok(response?.type === 'lockAcquire');
   const { type: _, revision: __, ...state } = response;
   return state;
@@ -311,13 +312,13 @@ function published(member: Member, name: string): object {
   return { value: text(value!), ...entry };
 }
 
-function codeOf(response: Result | Refusal | null): string | null {
+function codeOf(response: Result | ErrorResponse | null): string | null {
   return response?.type === 'error' ? response.code : null;
 }
 
 test('locks are listed in the order of their names, page by page', () => {
   const member = withSessions(1);
-  for (const [i, name] of ['b', 'a', 'c', 'ab'].entries()) ask(member, 1, i + 1, lock(name));
+  for (const [i, name] of ['b', 'a', 'c', 'ab'].entries()) requestLock(member, 1, i + 1, lock(name));
   member.do(acquire(election('a')), session(1, 5));
   const page = (after: string | null): unknown => {
     const found = member.machine.query({

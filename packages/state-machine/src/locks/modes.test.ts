@@ -1,7 +1,8 @@
 // Shared locks, semaphores, multi-lock requests, successors and past holds.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type LockClaim, type LockDescription, type LockName, limits } from '@conclave/protocol';
+import { type LockClaim, type LockName, limits } from '@conclave/protocol';
+import { describeLock, granted, stateOf, withSessions } from '../../testing/lock-scenarios.ts';
 import { Member } from '../../testing/member.ts';
 import {
   acquire,
@@ -19,7 +20,6 @@ import {
   txn,
 } from '../../testing/operations.ts';
 import { bytes } from '../../testing/plain.ts';
-import type { Applied } from '../apply/apply.ts';
 
 const [a, b, s] = [lock('a'), lock('b'), semaphore('s')];
 
@@ -42,7 +42,7 @@ test('adjacent readers are granted in one revision, up to the next writer', () =
   member.do(share(a), session(6, 1));
   assert.deepEqual(granted(member.do(release(1, 1), session(1, 2))), ['2:1', '3:1', '4:1']);
   assert.deepEqual(
-    describe(member, a).holders.map(({ fence, session: id }) => [id, fence]),
+    describeLock(member, a).holders.map(({ fence, session: id }) => [id, fence]),
     [
       [2, 2],
       [3, 2],
@@ -91,7 +91,7 @@ test('lockBreak revokes all holds with the fence, or only the specified one', ()
     const holder = named ? { session: 2, sequence: 1 } : null;
     const broken = member.do({ type: 'lockBreak', name: a, fence: 2, holder, now: true });
     assert.deepEqual(granted(broken), named ? [] : ['4:1']);
-    assert.equal(describe(member, a).holding, 1);
+    assert.equal(describeLock(member, a).holding, 1);
   }
 });
 
@@ -121,7 +121,7 @@ test('permits are granted in queue order, even if a later request would fit', ()
   assert.deepEqual(stateOf(member.do(permits(s, 1, 3), session(3, 1))), { state: 'queued', ahead: 2 });
   assert.deepEqual(stateOf(member.do(permits(s, 1, 3, { wait: false }), session(4, 1))), { state: 'refused' });
   assert.deepEqual(granted(member.do(release(1, 1), session(1, 2))), ['2:1', '3:1']);
-  assert.equal(describe(member, s).limit, 3);
+  assert.equal(describeLock(member, s).limit, 3);
 });
 
 test('a semaphore in use has one limit', () => {
@@ -140,16 +140,16 @@ test('several locks are granted together or not at all, and none is held while t
   member.do(acquire(b), session(1, 1));
   assert.deepEqual(stateOf(member.do(both({ wait: false }), session(2, 1))), { state: 'refused' });
   assert.deepEqual(stateOf(member.do(both(), session(2, 2))), { state: 'queued', ahead: 1 });
-  assert.equal(describe(member, a).holding, 0);
+  assert.equal(describeLock(member, a).holding, 0);
   // A later request for `a` queues behind it, even though `a` is free.
   assert.equal(stateOf(member.do(acquire(a), session(3, 1))).state, 'queued');
   assert.deepEqual(granted(member.do(release(1, 1), session(1, 2))), ['2:2']);
   assert.deepEqual(
-    [a, b].map((name) => describe(member, name).holders[0]?.session),
+    [a, b].map((name) => describeLock(member, name).holders[0]?.session),
     [2, 2],
   );
   assert.deepEqual(granted(member.do(release(2, 2), session(2, 3))), ['3:1']);
-  assert.equal(describe(member, b).holding, 0);
+  assert.equal(describeLock(member, b).holding, 0);
 });
 
 test('a canceled multi-lock request leaves all its queues', () => {
@@ -158,7 +158,7 @@ test('a canceled multi-lock request leaves all its queues', () => {
   member.do(both(), session(2, 1));
   member.do(acquire(a), session(3, 1));
   assert.deepEqual(granted(member.do({ type: 'lockCancel', sequence: 1 }, session(2, 2))), ['3:1']);
-  assert.equal(describe(member, b).waiting, 0);
+  assert.equal(describeLock(member, b).waiting, 0);
 });
 
 test('a release can pass an exclusive lock to a chosen successor', () => {
@@ -172,7 +172,7 @@ test('a release can pass an exclusive lock to a chosen successor', () => {
   assert.deepEqual(granted(handed), ['3:1']);
   assert.equal(handed.events?.events.length, 1);
   assert.deepEqual(
-    describe(member, name).queue.map((waiter) => waiter.session),
+    describeLock(member, name).queue.map((waiter) => waiter.session),
     [2],
   );
 });
@@ -191,13 +191,13 @@ test('an immediate revocation with the right fence ends a running lock delay', (
 });
 
 test('a lock with more than 64 holders sends no contended notifications', () => {
-  for (const [readers, told] of [
+  for (const [readers, notifications] of [
     [64, 64],
     [65, 0],
   ] as const) {
     const member = withSessions(2);
     for (let at = 1; at <= readers; at++) member.do(share(a), session(1, at));
-    assert.equal(member.do(acquire(a), session(2, 1)).notifications.length, told);
+    assert.equal(member.do(acquire(a), session(2, 1)).notifications.length, notifications);
   }
 });
 
@@ -211,100 +211,6 @@ test('the first waiter triggers a contended notification, and a grant reports re
   assert.deepEqual(next[0], { type: 'granted', session: 2, sequence: 1, fence: 2, contended: true });
 });
 
-test('a request that would close a cycle gets DEADLOCK with the cycle', () => {
-  const member = withSessions(3);
-  member.do(acquire(a), session(1, 1));
-  member.do(acquire(b), session(2, 1));
-  assert.equal(stateOf(member.do(acquire(b, { heldLocks: [1] }), session(1, 2))).state, 'queued');
-  const { response } = member.do(acquire(a, { heldLocks: [1] }), session(2, 2));
-  assert.ok(response?.type === 'error');
-  assert.equal(response.code, 'DEADLOCK');
-  assert.equal(response.outcome, 'not-applied');
-  assert.equal(response.details['cycle'], 'lock "a" (2:2) → lock "b" (1:2) → lock "a" (2:2)');
-  // The rejected request is not queued.
-  assert.equal(describe(member, a).waiting, 0);
-  assert.deepEqual(granted(member.do(release(1, 2), session(2, 3))), ['1:2']);
-});
-
-test('a cycle through a semaphore is not reported, because another holder may free permits', () => {
-  const member = withSessions(3);
-  for (const id of [1, 2]) member.do(permits(s, 1, 2), session(id, 1));
-  member.do(acquire(a), session(3, 1));
-  member.do(acquire(a, { heldLocks: [1] }), session(1, 2));
-  assert.equal(stateOf(member.do(permits(s, 1, 2, { heldLocks: [1] }), session(3, 2))).state, 'queued');
-  assert.deepEqual(granted(member.do(release(1, 2), session(2, 2))), ['3:2']);
-});
-
-test('a real deadlock over permits is left to timeouts', () => {
-  const member = withSessions(2);
-  for (const id of [1, 2]) member.do(permits(s, 1, 2), session(id, 1));
-  for (const id of [1, 2]) {
-    assert.equal(stateOf(member.do(permits(s, 1, 2, { heldLocks: [1] }), session(id, 2))).state, 'queued');
-  }
-  member.do({ type: 'lockCancel', sequence: 2 }, session(2, 3));
-  assert.deepEqual(granted(member.do(release(1, 2), session(2, 4))), ['1:2']);
-});
-
-test('the reported cycle omits the free locks of a multi-lock request', () => {
-  const member = withSessions(2);
-  member.do(acquire(a), session(1, 1));
-  member.do(acquire(b), session(2, 1));
-  const several: LockClaim[] = [
-    { mode: 'exclusive', name: lock('free') },
-    { mode: 'exclusive', name: b },
-  ];
-  member.do(acquireAll(several, { heldLocks: [1] }), session(1, 2));
-  const { response } = member.do(acquire(a, { heldLocks: [1] }), session(2, 2));
-  assert.ok(response?.type === 'error');
-  assert.equal(response.details['cycle'], 'lock "a" (2:2) → lock "b" (1:2) → lock "a" (2:2)');
-});
-
-test('a hold that is not listed in heldLocks forms no cycle, because another task may release it', () => {
-  const member = withSessions(2);
-  member.do(acquire(a), session(1, 1));
-  member.do(acquire(b), session(2, 1));
-  assert.equal(stateOf(member.do(acquire(b), session(1, 2))).state, 'queued');
-  assert.equal(stateOf(member.do(acquire(a, { heldLocks: [1] }), session(2, 2))).state, 'queued');
-});
-
-test('a cycle is detected after a restart and disappears when a hold is released', () => {
-  const member = withSessions(4);
-  member.do(acquire(a), session(1, 1));
-  member.do(acquire(b), session(2, 1));
-  // Session 1 keeps a and queues for b behind session 4.
-  member.do(acquire(b), session(4, 1));
-  member.do(acquire(b, { heldLocks: [1] }), session(1, 2));
-  member.checkpoint();
-  member.restart();
-  assert.equal(codeOf(member.do(acquire(a, { heldLocks: [1] }), session(2, 2))), 'DEADLOCK');
-  member.do(release(1, 1), session(1, 3));
-  assert.equal(stateOf(member.do(acquire(a, { heldLocks: [1] }), session(2, 3))).state, 'held');
-});
-
-test('a cycle is detected behind a long queue', () => {
-  const member = withSessions(4);
-  member.do(acquire(a), session(1, 1));
-  member.do(acquire(b), session(2, 1));
-  for (let sequence = 1; sequence <= 1_000; sequence++) member.do(acquire(b), session(3, sequence));
-  assert.equal(stateOf(member.do(acquire(b, { heldLocks: [1] }), session(1, 2))).state, 'queued');
-  assert.equal(codeOf(member.do(acquire(a, { heldLocks: [1] }), session(2, 2))), 'DEADLOCK');
-});
-
-test('the search stops after maxDeadlockSteps, and the request then waits', () => {
-  // Each link of the ring costs three steps: a claim, a holder and an edge.
-  const longest = Math.floor(maxDeadlockSteps / 3);
-  for (const length of [longest, longest + 2]) {
-    const member = new Member();
-    for (let id = 1; id <= length; id++) {
-      member.do({ ...sessionOpen(), secretHash: bytes(`${id}`.padStart(32)) });
-      member.do(acquire(lock(`${id}`)), session(id, 1));
-    }
-    for (let id = 1; id < length; id++) member.do(acquire(lock(`${id + 1}`), { heldLocks: [1] }), session(id, 2));
-    const closing = member.do(acquire(lock('1'), { heldLocks: [1] }), session(length, 2));
-    assert.equal(codeOf(closing), length === longest ? 'DEADLOCK' : null);
-  }
-});
-
 test('past holds survive a restart', () => {
   const member = withSessions(3);
   member.do(acquire(a), session(1, 1));
@@ -316,7 +222,7 @@ test('past holds survive a restart', () => {
   member.checkpoint();
   member.restart();
   assert.deepEqual(
-    describe(member, a).past.map(({ end, fence, session: id }) => [id, fence, end]),
+    describeLock(member, a).past.map(({ end, fence, session: id }) => [id, fence, end]),
     [
       [3, 3, 'broken'],
       [2, 2, 'expired'],
@@ -341,7 +247,7 @@ test('a host that uses many locks evicts only its own past holds', () => {
     member.checkpoint();
     member.restart();
   }
-  const pastOf = (name: string): number => describe(member, lock(name)).past.length;
+  const pastOf = (name: string): number => describeLock(member, lock(name)).past.length;
   assert.deepEqual([pastOf('of 1'), pastOf('0'), pastOf('of 2')], [0, 0, 1]);
   assert.equal(pastOf(`${limits.maxPastLocks - 1}`), 1);
   assert.equal(pastOf(`${limits.maxPastLocks - 1_000}`), 1);
@@ -350,7 +256,7 @@ test('a host that uses many locks evicts only its own past holds', () => {
 test('invalid claims are rejected', () => {
   const member = withSessions(1);
   const exclusive = (name: LockName): LockClaim => ({ mode: 'exclusive', name });
-  const nonsense: readonly (readonly LockClaim[])[] = [
+  const invalid: readonly (readonly LockClaim[])[] = [
     [],
     [exclusive(a), exclusive(a)],
     [exclusive(a), exclusive(election('e'))],
@@ -359,7 +265,7 @@ test('invalid claims are rejected', () => {
     [{ mode: 'permits', name: a, limit: 1, count: 1 }],
     [{ mode: 'permits', name: s, limit: 1, count: 2 }],
   ];
-  for (const claims of nonsense) {
+  for (const claims of invalid) {
     assert.throws(() => member.do(acquireAll(claims), session(1, 1)), { code: 'INVALID_ARGUMENT' });
   }
   assert.throws(() => member.do(acquire(a, { heldLocks: [1, 1] }), session(1, 1)), { code: 'INVALID_ARGUMENT' });
@@ -371,31 +277,4 @@ test('invalid claims are rejected', () => {
 function both(more: { readonly wait?: boolean } = {}): ReturnType<typeof acquireAll> {
   const claims = [a, b].map((name): LockClaim => ({ mode: 'exclusive', name }));
   return acquireAll(claims, more);
-}
-
-function withSessions(count: number): Member {
-  const member = new Member();
-  for (let at = 0; at < count; at++) member.do(sessionOpen(at));
-  return member;
-}
-
-function describe(member: Member, name: LockName): LockDescription {
-  const found = member.machine.query({ type: 'lock', name });
-  assert.ok(found.type === 'lock');
-  return found.lock;
-}
-
-function stateOf({ response }: Applied): { readonly state: string } {
-  assert.ok(response?.type === 'lockAcquire', response?.type === 'error' ? response.message : 'expected an acquire result');
-  const { type: _, revision: __, ...state } = response;
-  return state;
-}
-
-/** Returns the granted requests as `session:sequence`, in notification order. */
-function granted({ notifications }: Applied): string[] {
-  return notifications.flatMap((one) => (one.type === 'granted' ? `${one.session}:${one.sequence}` : []));
-}
-
-function codeOf({ response }: Applied): string | null {
-  return response?.type === 'error' ? response.code : null;
 }

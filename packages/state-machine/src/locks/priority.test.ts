@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Member } from '../../testing/member.ts';
+import { granted, stateOf, withSessions } from '../../testing/lock-scenarios.ts';
 import {
   acquire,
   acquireAll,
@@ -10,12 +10,10 @@ import {
   release,
   semaphore,
   session,
-  sessionOpen,
   share,
   withPriority,
 } from '../../testing/operations.ts';
 import { hex } from '../../testing/plain.ts';
-import type { Applied } from '../apply/apply.ts';
 
 const [a, b, s] = [lock('a'), lock('b'), semaphore('s')];
 
@@ -98,8 +96,8 @@ test('the priority is stored in the request record', () => {
   member.checkpoint();
   const records = [...member.store.records].filter(([key]) => key.startsWith('04')).map(([, { value }]) => hex(value));
   assert.deepEqual(records, [
-    '01000100000000026c6100000001000000010000000000000002000000000000000100000000000000000000000000000000000000ef1225def001f6a7',
-    '02000100000000026c610000000100000001000000000000000300000000000000000000000000000000000000000000000000000007a9290c0d29e1101f',
+    '01000100000000026c6100000001000000010000000000000002000000000000000100000000000000000000000000000000000000000a3a8134742043ab',
+    '01000100000000026c610000000100000001000000000000000300000000000000000000000000000000000000000000000000000007dbf061069f4d855d',
   ]);
   const before = member.machine.digest();
   member.restart();

@@ -4,7 +4,7 @@ import { limits, type Operation } from '@conclave/protocol';
 import { type Header, Member } from '../../testing/member.ts';
 import { one, put, remove } from '../../testing/operations.ts';
 import { bytes } from '../../testing/plain.ts';
-import type { Applied } from '../apply/apply.ts';
+import type { Applied } from '../apply.ts';
 import { maxEvictionsPerEntry } from '../bounds.ts';
 
 const write = put('a', '1');
@@ -12,37 +12,37 @@ const flood = { host: '10.0.0.1', port: 1 };
 
 test('an idempotency key can be reused after its TTL', () => {
   const member = new Member();
-  assert.equal(member.do(write, keyed('once', { clusterTimeMs: 1_000 })).repeated, false);
+  assert.equal(member.do(write, withKey('once', { clusterTimeMs: 1_000 })).repeated, false);
   const expiresAtMs = 1_000 + limits.idempotencyTtlMs;
-  assert.equal(member.do(write, keyed('once', { clusterTimeMs: expiresAtMs - 1 })).repeated, true);
-  assert.equal(member.do(write, keyed('once', { clusterTimeMs: expiresAtMs })).repeated, false);
+  assert.equal(member.do(write, withKey('once', { clusterTimeMs: expiresAtMs - 1 })).repeated, true);
+  assert.equal(member.do(write, withKey('once', { clusterTimeMs: expiresAtMs })).repeated, false);
   assert.equal(member.machine.revision, 2);
 });
 
 test('an expired key can be reused before it is evicted', () => {
   const member = new Member();
   const count = maxEvictionsPerEntry * 3;
-  for (let at = 0; at < count; at++) member.do(write, keyed(`${at}`));
+  for (let at = 0; at < count; at++) member.do(write, withKey(`${at}`));
   const later = { clusterTimeMs: limits.idempotencyTtlMs };
-  assert.equal(member.do(write, keyed(`${count - 1}`, later)).repeated, false);
-  assert.equal(member.do(write, keyed(`${count - 1}`, later)).repeated, true);
+  assert.equal(member.do(write, withKey(`${count - 1}`, later)).repeated, false);
+  assert.equal(member.do(write, withKey(`${count - 1}`, later)).repeated, true);
   for (let at = 0; at < 3; at++) member.do(write, later);
-  assert.equal(member.do(write, keyed(`${count - 1}`, later)).repeated, true, 'eviction keeps the new record');
+  assert.equal(member.do(write, withKey(`${count - 1}`, later)).repeated, true, 'eviction keeps the new record');
 });
 
 test('reusing a key for another command is rejected without revealing the cached response', () => {
   const member = new Member();
   member.do(put('a', 'secret'));
-  const first = keyed('deploy', { author: 'ann' });
+  const first = withKey('deploy', { author: 'ann' });
   const readAndRemove = remove(one('a'), true);
   assert.equal(member.do(readAndRemove, first).response?.type, 'delete');
   const others: readonly (readonly [string, Operation, Header])[] = [
-    ['another author', readAndRemove, keyed('deploy', { author: 'bob' })],
-    ['no author', readAndRemove, keyed('deploy')],
+    ['another author', readAndRemove, withKey('deploy', { author: 'bob' })],
+    ['no author', readAndRemove, withKey('deploy')],
     ['another operation', remove(one('b'), true), first],
     ['another type of operation', write, first],
   ];
-  const refused = (): void => {
+  const assertRejected = (): void => {
     for (const [what, operation, header] of others) {
       const { repeated, response } = member.do(operation, header);
       assert.ok(response?.type === 'error', what);
@@ -50,10 +50,10 @@ test('reusing a key for another command is rejected without revealing the cached
       assert.doesNotMatch(JSON.stringify(response), /secret|ann|delete/, what);
     }
   };
-  refused();
+  assertRejected();
   member.checkpoint();
   member.restart();
-  refused();
+  assertRejected();
   assert.equal(member.do(readAndRemove, first).repeated, true, 'the original caller still gets the cached response');
   // A client that reconnects retries from another address.
   assert.equal(member.do(readAndRemove, { ...first, client: { host: '10.9.9.9', port: 9 } }).repeated, true);
@@ -62,27 +62,31 @@ test('reusing a key for another command is rejected without revealing the cached
 test('a flood of keys leaves room for other connections and hosts and evicts no key', () => {
   const member = new Member();
   let taken = 0;
-  while (isTaken(member.do(write, keyed(`${taken}`, { client: flood })))) taken += 1;
+  while (isAccepted(member.do(write, withKey(`${taken}`, { client: flood })))) taken += 1;
   assert.ok(taken > limits.maxIdempotencyKeys / 3 && taken < limits.maxIdempotencyKeys / 2, `${taken} keys`);
   const others = (name: string): void => {
-    assert.equal(isTaken(member.do(write, keyed(`${name} 1`, { client: flood }))), false, 'the flood');
-    assert.equal(isTaken(member.do(write, keyed(`${name} 2`, { client: { ...flood, port: 2 } }))), true, 'its host');
-    assert.equal(isTaken(member.do(write, keyed(`${name} 3`, { client: { host: '10.0.0.2', port: 1 } }))), true);
+    assert.equal(isAccepted(member.do(write, withKey(`${name} 1`, { client: flood }))), false, 'the flood');
+    assert.equal(
+      isAccepted(member.do(write, withKey(`${name} 2`, { client: { ...flood, port: 2 } }))),
+      true,
+      'its host',
+    );
+    assert.equal(isAccepted(member.do(write, withKey(`${name} 3`, { client: { host: '10.0.0.2', port: 1 } }))), true);
   };
   others('before');
-  assert.equal(member.do(write, keyed('0', { client: flood })).repeated, true);
+  assert.equal(member.do(write, withKey('0', { client: flood })).repeated, true);
   member.checkpoint();
   member.restart();
   others('after a restart');
   // The flooding client recovers as soon as its keys start to expire.
   member.do(write, { clusterTimeMs: limits.idempotencyTtlMs });
-  assert.equal(isTaken(member.do(write, keyed('more', { client: flood }))), true);
+  assert.equal(isAccepted(member.do(write, withKey('more', { client: flood }))), true);
 });
 
 test('operator commands use a reserved quota when the client has used up its share', () => {
   const member = new Member();
   const client = flood;
-  for (let at = 0; isTaken(member.do(write, keyed(`${at}`, { client }))); at++);
+  for (let at = 0; isAccepted(member.do(write, withKey(`${at}`, { client }))); at++);
   const commands: readonly Operation[] = [
     { type: 'leaseRevoke', lease: 1 },
     { type: 'sessionClose', session: 1 },
@@ -91,30 +95,30 @@ test('operator commands use a reserved quota when the client has used up its sha
     { type: 'memberRole', member: 1, role: 'removed' },
   ];
   for (const command of commands) {
-    assert.equal(isTaken(member.do(command, keyed(command.type, { client }))), true, command.type);
-    assert.equal(member.do(command, keyed(command.type, { client })).repeated, true, command.type);
+    assert.equal(isAccepted(member.do(command, withKey(command.type, { client }))), true, command.type);
+    assert.equal(member.do(command, withKey(command.type, { client })).repeated, true, command.type);
   }
   // One client cannot use up the reserved quota either.
   let more = 0;
-  while (isTaken(member.do({ type: 'compact', revision: 1 }, keyed(`compact ${more}`, { client })))) more += 1;
+  while (isAccepted(member.do({ type: 'compact', revision: 1 }, withKey(`compact ${more}`, { client })))) more += 1;
   assert.ok(more < limits.reservedIdempotencyKeys / 2, `${more} keys`);
-  assert.equal(isTaken(member.do(commands[0]!, keyed('other', { client: { ...client, port: 2 } }))), true);
+  assert.equal(isAccepted(member.do(commands[0]!, withKey('other', { client: { ...client, port: 2 } }))), true);
 });
 
 test('one entry removes a bounded number of expired keys', () => {
   const member = new Member();
-  for (let at = 0; at < maxEvictionsPerEntry * 2; at++) member.do(write, keyed(`${at}`));
+  for (let at = 0; at < maxEvictionsPerEntry * 2; at++) member.do(write, withKey(`${at}`));
   member.checkpoint();
   member.do(write, { clusterTimeMs: limits.idempotencyTtlMs });
   const { changes } = member.machine.takeCheckpoint();
   assert.equal(changes.filter(({ value }) => value === null).length, maxEvictionsPerEntry);
 });
 
-function keyed(name: string, header: Header = {}): Header {
+function withKey(name: string, header: Header = {}): Header {
   return { ...header, identity: { by: 'key', key: bytes(name) } };
 }
 
 /** Returns whether the command passed the idempotency key quota. */
-function isTaken({ response }: Applied): boolean {
+function isAccepted({ response }: Applied): boolean {
   return response?.type !== 'error' || response.code !== 'LIMIT_EXCEEDED';
 }

@@ -10,14 +10,12 @@ import {
   type Operation,
   ProtocolError,
 } from '@conclave/protocol';
-import { maxEvictionsPerEntry } from '../bounds.ts';
-import { latin1Of } from '../keys/key-bytes.ts';
-import { hashInto, type Lanes } from '../records/hash.ts';
-import type { Response } from '../response.ts';
-import { checkShare, unknownClient } from '../shares.ts';
+import { checkShare, maxEvictionsPerEntry, unknownClient } from '../bounds.ts';
+import { type Hash64, hashInto } from '../checkpoint/hash.ts';
+import type { Response } from '../errors.ts';
+import { toLatin1 } from '../mvcc/key-bytes.ts';
 import type { State } from '../state.ts';
-import { keepForKey, recall } from './answer.ts';
-import { Keyed } from './remembered.ts';
+import { IdempotencyRecord, prepareForKey, replayResponse } from './cached-response.ts';
 
 type KeyIdentity = Extract<Identity, { by: 'key' }>;
 type Sender = Pick<CommandHeader, 'author' | 'client'>;
@@ -37,17 +35,17 @@ const administrative: ReadonlySet<Operation['type']> = new Set<Operation['type']
 
 /** The idempotency records, with their expiry order and per-client quotas. */
 export class IdempotencyKeys {
-  readonly #byKey = new Map<string, Keyed>();
+  readonly #byKey = new Map<string, IdempotencyRecord>();
   /**
    * Records in expiry order, starting at `#start`. Iterating the map instead would have to skip its deleted slots on
    * every command.
    */
-  #queue: Keyed[] = [];
+  #queue: IdempotencyRecord[] = [];
   #start = 0;
   readonly #shared = new ConnectionShare(limits.maxIdempotencyKeys);
   readonly #reserved = new ConnectionShare(limits.reservedIdempotencyKeys);
 
-  get(key: string): Keyed | undefined {
+  get(key: string): IdempotencyRecord | undefined {
     return this.#byKey.get(key);
   }
 
@@ -60,19 +58,19 @@ export class IdempotencyKeys {
   }
 
   /** Adds a key that expires after all others. */
-  add(keyed: Keyed): void {
-    this.#byKey.set(keyed.key, keyed);
-    this.#queue.push(keyed);
-    this.#sharesOf(keyed).take(keyed.client);
+  add(record: IdempotencyRecord): void {
+    this.#byKey.set(record.key, record);
+    this.#queue.push(record);
+    this.#sharesOf(record).take(record.client);
   }
 
-  remove(keyed: Keyed): void {
-    this.#byKey.delete(keyed.key);
-    this.#sharesOf(keyed).release(keyed.client);
+  remove(record: IdempotencyRecord): void {
+    this.#byKey.delete(record.key);
+    this.#sharesOf(record).release(record.client);
   }
 
   /** Removes and returns the oldest expired record, or returns `null`. */
-  takeExpired(clusterTimeMs: number): Keyed | null {
+  takeExpired(clusterTimeMs: number): IdempotencyRecord | null {
     for (;;) {
       const oldest = this.#queue[this.#start];
       if (oldest === undefined || oldest.expiresAtMs > clusterTimeMs) return null;
@@ -88,7 +86,7 @@ export class IdempotencyKeys {
     }
   }
 
-  #sharesOf({ isReserved }: Keyed): ConnectionShare {
+  #sharesOf({ isReserved }: IdempotencyRecord): ConnectionShare {
     return isReserved ? this.#reserved : this.#shared;
   }
 }
@@ -97,29 +95,29 @@ export class IdempotencyKeys {
  * Returns the cached response, or `null` if the key is new or has expired. Throws INVALID_ARGUMENT if the key was used
  * for another operation or by another author, so that the response does not leak.
  */
-export function recallForKey(
+export function findDuplicateByKey(
   state: State,
   { key }: KeyIdentity,
   sender: Sender,
   operation: Uint8Array,
 ): Response | null {
   const { clusterTimeMs, revision } = state.counters;
-  const keyed = state.keyed.get(latin1Of(key));
-  if (keyed === undefined || keyed.expiresAtMs <= clusterTimeMs) {
+  const record = state.idempotencyKeys.get(toLatin1(key));
+  if (record === undefined || record.expiresAtMs <= clusterTimeMs) {
     // Check the quota before executing. Evicting an unexpired key instead would break deduplication.
-    state.keyed.needsReserved(sender.client ?? unknownClient, operation);
+    state.idempotencyKeys.needsReserved(sender.client ?? unknownClient, operation);
     return null;
   }
   const { high, low } = fingerprintOf(sender, operation);
-  if (high === keyed.fingerprint.high && low === keyed.fingerprint.low)
-    return recall(keyed.answer, undefined, revision);
+  if (high === record.fingerprint.high && low === record.fingerprint.low)
+    return replayResponse(record.cached, undefined, revision);
   throw new ProtocolError(
     'INVALID_ARGUMENT',
     'the idempotency key was used before, for another operation or by another author; use a new key for each operation',
   );
 }
 
-export function rememberForKey(
+export function cacheResponseByKey(
   state: State,
   identity: KeyIdentity,
   sender: Sender,
@@ -127,47 +125,47 @@ export function rememberForKey(
   order: number,
   response: Response,
 ): void {
-  const { counters, keyed, ledger } = state;
-  const key = latin1Of(identity.key);
-  const expired = keyed.get(key);
+  const { counters, idempotencyKeys, tracker } = state;
+  const key = toLatin1(identity.key);
+  const expired = idempotencyKeys.get(key);
   if (expired !== undefined) {
-    keyed.remove(expired);
-    ledger.drop(expired);
+    idempotencyKeys.remove(expired);
+    tracker.markDeleted(expired);
   }
   const client = sender.client ?? unknownClient;
-  const added = new Keyed(
+  const added = new IdempotencyRecord(
     key,
     order,
     counters.clusterTimeMs + limits.idempotencyTtlMs,
     fingerprintOf(sender, operation),
     client,
-    keyed.needsReserved(client, operation),
-    keepForKey(response, counters.revision),
+    idempotencyKeys.needsReserved(client, operation),
+    prepareForKey(response, counters.revision),
   );
-  keyed.add(added);
-  ledger.touch(added);
+  idempotencyKeys.add(added);
+  tracker.markDirty(added);
 }
 
 /** Evicts a bounded number of expired keys. Every command calls it, which spreads out the work. */
-export function evictExpired({ counters, keyed, ledger }: State): void {
+export function evictExpired({ counters, idempotencyKeys, tracker }: State): void {
   for (let left = maxEvictionsPerEntry; left > 0; left--) {
-    const expired = keyed.takeExpired(counters.clusterTimeMs);
+    const expired = idempotencyKeys.takeExpired(counters.clusterTimeMs);
     if (expired === null) return;
-    ledger.drop(expired);
+    tracker.markDeleted(expired);
   }
 }
 
 /** Hashes the operation and its author. A retry always has the same bytes. */
-function fingerprintOf({ author }: Sender, operation: Uint8Array): Lanes {
-  const lanes: Lanes = { high: 0, low: 0 };
-  hashInto(lanes, operation, 0, operation.length);
-  if (author === null) return lanes;
+function fingerprintOf({ author }: Sender, operation: Uint8Array): Hash64 {
+  const hash: Hash64 = { high: 0, low: 0 };
+  hashInto(hash, operation, 0, operation.length);
+  if (author === null) return hash;
   const units = new Uint8Array(author.length * 2);
   for (let at = 0; at < author.length; at++) {
     const unit = author.charCodeAt(at);
     units[at * 2] = unit >>> 8;
     units[at * 2 + 1] = unit;
   }
-  hashInto(lanes, units, 0, units.length);
-  return lanes;
+  hashInto(hash, units, 0, units.length);
+  return hash;
 }

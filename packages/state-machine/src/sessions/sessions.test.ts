@@ -16,8 +16,9 @@ import {
   txn,
 } from '../../testing/operations.ts';
 import { bytes, hex } from '../../testing/plain.ts';
-import { maxRememberedBytes, maxRememberedBytesPerSession } from '../bounds.ts';
-import type { Response } from '../response.ts';
+import { maxCachedBytes, maxCachedBytesPerSession } from '../bounds.ts';
+import type { Response } from '../errors.ts';
+import { prepareForSession } from './cached-response.ts';
 
 test('a command from an ended or unknown session is not applied', () => {
   const member = withSession();
@@ -164,7 +165,7 @@ test('the response cache of one session is bounded', () => {
   const member = withSession();
   member.do(put('a', 'x'.repeat(60_000)));
   const read = txn([range(everything)]);
-  const count = Math.floor(maxRememberedBytesPerSession / 60_000);
+  const count = Math.floor(maxCachedBytesPerSession / 60_000);
   for (let sequence = 1; sequence <= count + 1; sequence++) member.do(read, session(1, sequence));
   assert.equal(member.do(read, session(1, count)).response?.type, 'txn');
   assert.equal(codeOf(member.do(read, session(1, count + 1)).response), 'RESPONSE_FORGOTTEN');
@@ -182,15 +183,15 @@ test('one host cannot use more than its share of the response cache', () => {
   const flood = { client: { host: '10.0.0.1', port: 1 } };
   member.do(put('a', 'x'.repeat(60_000)));
   const read = txn([range(everything)]);
-  const perSession = Math.floor(maxRememberedBytesPerSession / 60_000);
-  let remembered = 0;
+  const perSession = Math.floor(maxCachedBytesPerSession / 60_000);
+  let cachedBytes = 0;
   for (let id = 1; ; id++) {
     member.do(sessionOpen(id), flood);
     for (let sequence = 1; sequence <= perSession; sequence++) member.do(read, session(id, sequence));
     if (codeOf(member.do(read, session(id, perSession)).response) === 'RESPONSE_FORGOTTEN') break;
-    remembered += perSession * 60_000;
+    cachedBytes += perSession * 60_000;
   }
-  assert.ok(remembered > maxRememberedBytes * 0.4 && remembered <= maxRememberedBytes / 2, `${remembered} bytes`);
+  assert.ok(cachedBytes > maxCachedBytes * 0.4 && cachedBytes <= maxCachedBytes / 2, `${cachedBytes} bytes`);
   member.do(sessionOpen(250), { client: { host: '10.0.0.2', port: 1 } });
   const other = member.machine.counts.sessions;
   member.do(read, session(other, 1));
@@ -247,3 +248,9 @@ function codeOf(response: Response | null): string | null {
   if (response === null) return null;
   return response.type === 'error' ? response.code : response.type;
 }
+
+test('a cached response does not retain a larger buffer', () => {
+  const { cached } = prepareForSession({ type: 'txn', revision: 1, succeeded: true, results: [] }, 1, 0);
+  assert.ok(cached.form === 'bytes');
+  assert.equal(cached.bytes.buffer.byteLength, cached.bytes.length);
+});

@@ -8,7 +8,7 @@ const planted: readonly Bug[] = [
     seenIn: 'ZooKeeper, session moved (ZOOKEEPER-710)',
     edits: [
       {
-        file: 'state-machine/src/sessions/exactly-once.ts',
+        file: 'state-machine/src/sessions/deduplication.ts',
         find: '  if (epoch >= session.epoch) return;\n',
         replace: '  if (epoch >= 0) return;\n',
       },
@@ -44,7 +44,7 @@ const planted: readonly Bug[] = [
     seenIn: 'etcd #22082, unlock deleting a newer lock',
     edits: [
       {
-        file: 'state-machine/src/locks/lock-operations.ts',
+        file: 'state-machine/src/locks/release.ts',
         find: '  const hold = session.requests.get(operation.sequence);\n  if (hold === undefined || hold.isWaiting || hold.fence !== operation.fence) return',
         replace:
           '  const hold = session.requests.get(operation.sequence) ?? [...session.requests.values()].find((one) => !one.isWaiting);\n  if (hold === undefined || hold.isWaiting) return',
@@ -57,9 +57,9 @@ const planted: readonly Bug[] = [
     seenIn: 'Consul, ZooKeeper recipes: a cancelled acquire that holds',
     edits: [
       {
-        file: 'state-machine/src/locks/lock-operations.ts',
-        find: "    endHold(state, draft, request, { end: 'released', cause: 'release', delayMs: 0, successor: null });\n    notifyReleased(draft, request);\n    return { type: 'lockCancel', revision: draft.reached, was: 'held' };",
-        replace: "    return { type: 'lockCancel', revision: draft.reached, was: 'held' };",
+        file: 'state-machine/src/locks/release.ts',
+        find: "    endHold(state, context, request, { end: 'released', cause: 'release', delayMs: 0, successor: null });\n    notifyReleased(context, request);\n    return { type: 'lockCancel', revision: context.currentRevision, was: 'held' };",
+        replace: "    return { type: 'lockCancel', revision: context.currentRevision, was: 'held' };",
       },
     ],
   },
@@ -69,9 +69,9 @@ const planted: readonly Bug[] = [
     seenIn: 'etcd clientv3 concurrency, a key left behind by a cancelled lock',
     edits: [
       {
-        file: 'state-machine/src/locks/lock-operations.ts',
-        find: '      remember(state, lease, sequence);\n    }\n    return',
-        replace: '      if (sequence < 0) remember(state, lease, sequence);\n    }\n    return',
+        file: 'state-machine/src/locks/release.ts',
+        find: '      cacheCancellation(state, lease, sequence);\n    }\n    return',
+        replace: '      if (sequence < 0) cacheCancellation(state, lease, sequence);\n    }\n    return',
       },
     ],
   },
@@ -81,9 +81,9 @@ const planted: readonly Bug[] = [
     seenIn: 'etcd #11456, granted after waiting, to a lease long gone',
     edits: [
       {
-        file: 'state-machine/src/leases/lease-end.ts',
-        find: '  for (const request of waiting) leaveQueue(state, request);\n',
-        replace: '  if (waiting.length > 100) for (const request of waiting) leaveQueue(state, request);\n',
+        file: 'state-machine/src/sessions/session-expiry.ts',
+        find: '  for (const request of waiting) cancelWaiting(state, request);\n',
+        replace: '  if (waiting.length > 100) for (const request of waiting) cancelWaiting(state, request);\n',
       },
       {
         file: 'state-machine/src/locks/grant.ts',
@@ -112,7 +112,7 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'state-machine/src/locks/queue.ts',
-        find: 'findIndex((lane) => lane.priority <= priority)',
+        find: 'findIndex((level) => level.priority <= priority)',
         replace: 'findIndex(() => true)',
       },
     ],
@@ -135,8 +135,8 @@ const planted: readonly Bug[] = [
     seenIn: 'ZooKeeper recipes, a watch on a predecessor that left',
     edits: [
       {
-        file: 'state-machine/src/locks/lock-operations.ts',
-        find: '  // Whoever stood behind it may fit where it did not.\n  grantWaiting(state, draft, locksOf(request));\n',
+        file: 'state-machine/src/locks/release.ts',
+        find: '  // The canceled request may have been blocking others.\n  grantWaiting(state, context, locksOf(request));\n',
         replace: '',
       },
     ],
@@ -165,10 +165,10 @@ const planted: readonly Bug[] = [
     seenIn: 'Raft dissertation §6.3, sessions of bounded size',
     edits: [
       {
-        file: 'state-machine/src/sessions/exactly-once.ts',
-        find: '  session.remembered.set(sequence, remembered);\n',
+        file: 'state-machine/src/sessions/deduplication.ts',
+        find: '  session.responses.set(sequence, record);\n',
         replace:
-          '  session.remembered.set(sequence, remembered);\n  for (const [old, { answer }] of session.remembered.entries()) {\n    if (session.remembered.size <= 2) break;\n    if (answer.form !== "request") forget(state, lease, old);\n  }\n',
+          '  session.responses.set(sequence, record);\n  for (const [old, { cached }] of session.responses.entries()) {\n    if (session.responses.size <= 2) break;\n    if (cached.form !== "request") evictResponse(state, lease, old);\n  }\n',
       },
     ],
   },

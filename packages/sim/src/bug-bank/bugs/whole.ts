@@ -8,10 +8,10 @@ const planted: readonly Bug[] = [
     seenIn: 'Raft dissertation §6.3',
     edits: [
       {
-        file: 'state-machine/src/sessions/exactly-once.ts',
-        find: '  if (remembered !== undefined) {\n    return recall(remembered.answer, session.requests',
+        file: 'state-machine/src/sessions/deduplication.ts',
+        find: '  if (record !== undefined) {\n    return replayResponse(record.cached, session.requests',
         replace:
-          '  if (remembered !== undefined && sequence < 0) {\n    return recall(remembered.answer, session.requests',
+          '  if (record !== undefined && sequence < 0) {\n    return replayResponse(record.cached, session.requests',
       },
     ],
   },
@@ -21,13 +21,13 @@ const planted: readonly Bug[] = [
     seenIn: 'Raft dissertation §6.3: the table is part of the state',
     edits: [
       {
-        file: 'state-machine/src/checkpoint/read-records.ts',
-        find: '  session.session.remembered.set(remembered.sequence, remembered);\n  session.session.rememberedBytes += bytes;\n',
+        file: 'state-machine/src/checkpoint/decode.ts',
+        find: '  session.session.responses.set(record.sequence, record);\n  session.session.cachedBytes += bytes;\n',
         replace: '',
       },
       {
         file: 'state-machine/src/checkpoint/load.ts',
-        find: '    for (const keyed of this.#keyed.toSorted((a, b) => a.order - b.order)) state.keyed.add(keyed);\n',
+        find: '    const byExpiry = this.#idempotencyRecords.toSorted((a, b) => a.order - b.order);\n    for (const record of byExpiry) state.idempotencyKeys.add(record);\n',
         replace: '',
       },
     ],
@@ -68,7 +68,7 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'state-machine/src/locks/grant.ts',
-        find: '  request.fence = draft.revision;\n',
+        find: '  request.fence = context.revision;\n',
         replace: '  request.lock.grants += 1;\n  request.fence = request.lock.grants;\n',
       },
       {
@@ -133,8 +133,8 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'state-machine/src/locks/grant.ts',
-        find: '  if (ending.delayMs > 0) {',
-        replace: '  if (ending.delayMs > 60_000) {',
+        find: '  if (options.delayMs > 0) {',
+        replace: '  if (options.delayMs > 60_000) {',
       },
     ],
   },

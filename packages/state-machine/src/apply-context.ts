@@ -1,0 +1,141 @@
+import {
+  type ClientAddress,
+  type Fence,
+  type LeaseId,
+  ProtocolError,
+  type Revision,
+  type SessionEndCause,
+} from '@conclave/protocol';
+import type { PinnedChange } from './mvcc/pinned-history.ts';
+import type { SessionLease } from './sessions/lease.ts';
+
+/** An update that the member pushes to a session's client, in addition to the command's response. */
+export type Notification =
+  /** A waiting request was granted. */
+  | {
+      readonly type: 'granted';
+      readonly session: LeaseId;
+      readonly sequence: number;
+      readonly fence: Fence;
+      readonly contended: boolean;
+    }
+  /** Another request is now waiting for a lock that this request holds. */
+  | { readonly type: 'contended'; readonly session: LeaseId; readonly sequence: number }
+  /** The session released or canceled its own hold. */
+  | { readonly type: 'released'; readonly session: LeaseId; readonly sequence: number; readonly fence: Fence }
+  /** The hold was revoked. The lock stays occupied for `delayMs`. */
+  | {
+      readonly type: 'broken';
+      readonly session: LeaseId;
+      readonly sequence: number;
+      readonly fence: Fence;
+      readonly delayMs: number;
+      readonly author: string | null;
+      readonly reason: string | null;
+    }
+  /** A waiting request left the queue. */
+  | { readonly type: 'cancelled'; readonly session: LeaseId; readonly sequence: number }
+  /** The session was resumed with this epoch. Connections with an older epoch can no longer use it. */
+  | { readonly type: 'sessionMoved'; readonly session: LeaseId; readonly epoch: number }
+  | { readonly type: 'sessionEnded'; readonly session: LeaseId; readonly cause: SessionEnd };
+
+export type SessionEnd = Exclude<SessionEndCause, 'fenced'>;
+
+/** A change to the timers that the leader runs for leases and lock delays. */
+export type DeadlineChange =
+  | { readonly type: 'leaseGranted'; readonly lease: LeaseId; readonly generation: number; readonly ttlMs: number }
+  | { readonly type: 'leaseEnded'; readonly lease: LeaseId }
+  /** A lease checkpoint from the current term was applied. */
+  | { readonly type: 'leasesCheckpointed' }
+  /** A command from the session cleared its checkpointed remaining time, so it has its full TTL again. */
+  | { readonly type: 'leaseLivesAnew'; readonly lease: LeaseId }
+  | {
+      readonly type: 'delayBegun';
+      readonly session: LeaseId;
+      readonly sequence: number;
+      readonly delayMs: number;
+    }
+  | { readonly type: 'delayEnded'; readonly session: LeaseId; readonly sequence: number };
+
+const noChanges: readonly PinnedChange[] = [];
+
+/** The entry being applied: its log position, its sender, and its effects so far. */
+export class ApplyContext {
+  readonly index: number;
+  readonly term: number;
+  readonly wallTimeMs: number;
+  readonly author: string | null;
+  readonly reason: string | null;
+  /** The revision that the entry gets if it changes a key or grants a lock. */
+  readonly revision: Revision;
+  /** `null` if the command was not sent by a session. */
+  readonly session: SessionLease | null;
+  readonly sequence: number;
+  /** The client whose quotas the command is charged to. */
+  readonly client: ClientAddress;
+
+  /** Set by operations that recognize their own duplicates, such as `sessionOpen`. */
+  isDuplicate = false;
+  changes: readonly PinnedChange[] = noChanges;
+  grants = 0;
+  endedHolds = 0;
+  membersChanged = false;
+  notifications: Notification[] | null = null;
+  deadlines: DeadlineChange[] | null = null;
+
+  constructor(
+    index: number,
+    term: number,
+    wallTimeMs: number,
+    author: string | null,
+    reason: string | null,
+    revision: Revision,
+    session: SessionLease | null,
+    sequence: number,
+    client: ClientAddress,
+  ) {
+    this.index = index;
+    this.term = term;
+    this.wallTimeMs = wallTimeMs;
+    this.author = author;
+    this.reason = reason;
+    this.revision = revision;
+    this.session = session;
+    this.sequence = sequence;
+    this.client = client;
+  }
+
+  /** Whether the entry advances the revision. */
+  get advances(): boolean {
+    return this.changes.length > 0 || this.grants > 0;
+  }
+
+  /** The store revision, including the entry's effects so far. */
+  get currentRevision(): Revision {
+    return this.advances ? this.revision : this.revision - 1;
+  }
+
+  /**
+   * Most entries change one key, and the array lives until the next checkpoint. It starts as a literal because the
+   * first `push` would make V8 reserve 17 slots.
+   */
+  addChange(change: PinnedChange): void {
+    if (this.changes === noChanges) this.changes = [change];
+    else (this.changes as PinnedChange[]).push(change);
+  }
+
+  notify(notification: Notification): void {
+    if (this.notifications === null) this.notifications = [notification];
+    else this.notifications.push(notification);
+  }
+
+  changeDeadline(change: DeadlineChange): void {
+    if (this.deadlines === null) this.deadlines = [change];
+    else this.deadlines.push(change);
+  }
+}
+
+export function requireSession(context: ApplyContext, operation: string): SessionLease {
+  if (context.session === null) throw new ProtocolError('INVALID_ARGUMENT', `${operation} requires a session`);
+  return context.session;
+}

@@ -1,0 +1,255 @@
+// Applies one log entry: decode, deduplicate, execute, advance the revision, cache the response.
+import {
+  type Command,
+  type CommandHeader,
+  decodeCommand,
+  decodeOperation,
+  type Operation,
+  ProtocolError,
+  type Result,
+  type Revision,
+  type RevisionEvents,
+} from '@conclave/protocol';
+import { ApplyContext, type DeadlineChange, type Notification } from './apply-context.ts';
+import { unknownClient } from './bounds.ts';
+import { DamagedStateError, invariant, type Response, toErrorResponse, UnknownCommandError } from './errors.ts';
+import { compact } from './keys/compaction.ts';
+import { pinnedEvents } from './keys/events.ts';
+import { deleteKeys, put, txn } from './keys/operations.ts';
+import { hasLongRetention, retentionApply, retentionSet } from './keys/retention.ts';
+import { lockAcquire, lockConvert } from './locks/acquire.ts';
+import { proclaim } from './locks/election.ts';
+import { lockBreak, lockCancel, lockDelayEnd, lockRelease } from './locks/release.ts';
+import { clusterLevel, clusterSet, memberAdd, memberRole, memberSeed, memberUpdate } from './members.ts';
+import type { PinnedChange, PinnedRevision } from './mvcc/pinned-history.ts';
+import { cacheResponse, checkEpoch, findDuplicate, resolveSession } from './sessions/deduplication.ts';
+import { cacheResponseByKey, evictExpired, findDuplicateByKey } from './sessions/idempotency-keys.ts';
+import type { SessionLease } from './sessions/lease.ts';
+import { leaseCheckpoint, leaseGrant, restoreFullTtl, sessionAttach, sessionOpen } from './sessions/operations.ts';
+import { leaseExpire, leaseRevoke, sessionClose } from './sessions/session-expiry.ts';
+import type { State } from './state.ts';
+
+/** The effects of one log entry. */
+export interface Applied {
+  /** `null` for entries without a command and for the leader's internal commands. */
+  readonly response: Response | null;
+  /** Whether the command was a duplicate, which has no effect. */
+  readonly repeated: boolean;
+  /** Store revision after the entry. */
+  readonly revision: Revision;
+  /** `null` if no key changed. */
+  readonly events: RevisionEvents | null;
+  readonly notifications: readonly Notification[];
+  readonly deadlines: readonly DeadlineChange[];
+  /** Whether the member table or a cluster setting changed. */
+  readonly membersChanged: boolean;
+}
+
+const none: readonly never[] = [];
+
+/** Applies an entry without a command: a Raft no-op or a configuration change. */
+export function applyEmptyEntry(state: State): Applied {
+  return withoutEffects(state, null, false);
+}
+
+export function applyCommand(state: State, index: number, term: number, data: Uint8Array): Applied {
+  const { header, operation } = readCommand(index, data);
+  const { counters } = state;
+  // A new leader's clock may lag behind its predecessor's, but cluster time must not go backward.
+  counters.clusterTimeMs = Math.max(counters.clusterTimeMs, header.clusterTimeMs);
+  evictExpired(state);
+  const { identity } = header;
+  let session: SessionLease | null = null;
+  let sequence = 0;
+  let renewals: readonly DeadlineChange[] = none;
+  try {
+    let cached: Response | null = null;
+    if (identity.by === 'session') {
+      session = resolveSession(state, identity);
+      sequence = identity.sequence;
+      cached = findDuplicate(state, session, identity);
+      if (cached === null) checkEpoch(session, identity);
+      if (restoreFullTtl(state, session)) renewals = [{ type: 'leaseLivesAnew', lease: session.id }];
+    } else if (identity.by === 'key') {
+      cached = findDuplicateByKey(state, identity, header, operation);
+    }
+    if (cached !== null) return { ...withoutEffects(state, cached, true), deadlines: renewals };
+  } catch (error) {
+    if (!(error instanceof ProtocolError)) throw error;
+    return withoutEffects(state, toErrorResponse(error), false);
+  }
+  const context = createContext(state, index, term, header, session, sequence);
+  const response = execute(state, context, operation);
+  const events = commitRevision(state, context);
+  if (response !== null) {
+    if (session !== null) cacheResponse(state, session, sequence, response);
+    else if (identity.by === 'key') cacheResponseByKey(state, identity, header, operation, index, response);
+  }
+  return {
+    response,
+    repeated: context.isDuplicate,
+    revision: counters.revision,
+    events,
+    notifications: context.notifications ?? none,
+    deadlines: context.deadlines === null ? renewals : [...renewals, ...context.deadlines],
+    membersChanged: context.membersChanged,
+  };
+}
+
+function readCommand(index: number, data: Uint8Array): Command {
+  try {
+    return decodeCommand(data);
+  } catch (error) {
+    if (!(error instanceof ProtocolError)) throw error;
+    const message = `entry ${index}: ${error.message}`;
+    if (error.code === 'UNSUPPORTED_VERSION') throw new UnknownCommandError(message, { cause: error });
+    throw new DamagedStateError(message, { cause: error });
+  }
+}
+
+function createContext(
+  state: State,
+  index: number,
+  term: number,
+  { author, client, reason, wallTimeMs }: CommandHeader,
+  session: SessionLease | null,
+  sequence: number,
+): ApplyContext {
+  const revision = state.counters.revision + 1;
+  const chargedClient = session?.client ?? client ?? unknownClient;
+  return new ApplyContext(index, term, wallTimeMs, author, reason, revision, session, sequence, chargedClient);
+}
+
+function withoutEffects(state: State, response: Response | null, repeated: boolean): Applied {
+  return {
+    response,
+    repeated,
+    revision: state.counters.revision,
+    events: null,
+    notifications: none,
+    deadlines: none,
+    membersChanged: false,
+  };
+}
+
+/**
+ * Executes the operation. An invalid operation changes nothing and yields the same error response on every member.
+ * Returns `null` for the leader's internal commands. Throws only on corruption or a bug.
+ */
+export function execute(state: State, context: ApplyContext, bytes: Uint8Array): Response | null {
+  try {
+    return dispatch(state, context, decodeOperation(bytes));
+  } catch (error) {
+    if (!(error instanceof ProtocolError)) throw error;
+    invariant(
+      !context.advances && !context.membersChanged,
+      `command was rejected after it changed the state: ${error.message}`,
+    );
+    return toErrorResponse(error);
+  }
+}
+
+function dispatch(state: State, context: ApplyContext, operation: Operation): Result | null {
+  switch (operation.type) {
+    case 'put':
+      return put(state, context, operation);
+    case 'delete':
+      return deleteKeys(state, context, operation);
+    case 'txn':
+      return txn(state, context, operation);
+    case 'leaseGrant':
+      return leaseGrant(state, context, operation);
+    case 'leaseRevoke':
+      return leaseRevoke(state, context, operation);
+    case 'sessionOpen':
+      return sessionOpen(state, context, operation);
+    case 'sessionAttach':
+      return sessionAttach(state, context, operation);
+    case 'sessionClose':
+      return sessionClose(state, context, operation);
+    case 'lockAcquire':
+      return lockAcquire(state, context, operation);
+    case 'lockRelease':
+      return lockRelease(state, context, operation);
+    case 'lockBreak':
+      return lockBreak(state, context, operation);
+    case 'lockCancel':
+      return lockCancel(state, context, operation);
+    case 'lockConvert':
+      return lockConvert(state, context, operation);
+    case 'proclaim':
+      return proclaim(state, context, operation);
+    case 'compact':
+      return compact(state, operation);
+    case 'memberAdd':
+      return memberAdd(state, context, operation);
+    case 'memberUpdate':
+      return memberUpdate(state, context, operation);
+    case 'memberRole':
+      return memberRole(state, context, operation);
+    case 'clusterSet':
+      return clusterSet(state, context, operation);
+    case 'retentionSet':
+      return retentionSet(state, operation);
+    case 'retentionApply':
+      return retentionApply(state);
+    case 'memberSeed':
+      memberSeed(state, context, operation);
+      return null;
+    case 'clusterLevel':
+      clusterLevel(state, context, operation);
+      return null;
+    case 'leaseExpire':
+      leaseExpire(state, context, operation);
+      return null;
+    case 'leaseCheckpoint':
+      leaseCheckpoint(state, context, operation);
+      return null;
+    case 'lockDelayEnd':
+      lockDelayEnd(state, context, operation);
+      return null;
+    case 'range':
+    case 'history':
+    case 'lease':
+    case 'leaseKeys':
+    case 'leases':
+    case 'lock':
+    case 'lockRequest':
+    case 'locks':
+    case 'members':
+      throw new ProtocolError('INVALID_ARGUMENT', `${operation.type} is a query and cannot be applied as a command`);
+  }
+}
+
+/** Advances the revision if a key changed or a lock was granted, and pins the changes until they are checkpointed. */
+export function commitRevision(state: State, context: ApplyContext): RevisionEvents | null {
+  const { counters } = state;
+  if (!context.advances) return null;
+  counters.revision = context.revision;
+  const { changes } = context;
+  if (changes.length === 0) return null;
+  const pinned: PinnedRevision = {
+    revision: context.revision,
+    origin: {
+      previousRevision: counters.lastChange,
+      changes: changes.length,
+      wallTimeMs: context.wallTimeMs,
+      author: context.author,
+      reason: context.reason,
+    },
+    changes,
+  };
+  countLongRetentionChanges(state, changes);
+  counters.lastChange = context.revision;
+  state.pinned.push(pinned);
+  return pinnedEvents(state.values, pinned, counters.compacted);
+}
+
+/** Counts changes to long-retention keys toward the `longerChanges` limit. */
+function countLongRetentionChanges({ tracker, retention }: State, changes: readonly PinnedChange[]): void {
+  if (retention.prefixes.length === 0) return;
+  const counted = changes.filter(({ node }) => hasLongRetention(retention, node.key)).length;
+  if (counted === 0) return;
+  retention.counted += counted;
+  tracker.markDirty(retention);
+}

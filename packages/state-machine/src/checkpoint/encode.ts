@@ -1,0 +1,162 @@
+// Encodes the changed parts of the state as records. See docs/state-format.md.
+import type { ClientAddress } from '@conclave/protocol';
+import type { RetentionRecord } from '../keys/retention.ts';
+import type { LockRequest } from '../locks/lock.ts';
+import type { PastHolds } from '../locks/past-holds.ts';
+import type { ClusterRecord, MemberRecord } from '../members.ts';
+import { VersionKind } from '../mvcc/key-version.ts';
+import type { PinnedRevision } from '../mvcc/pinned-history.ts';
+import type { Lease } from '../sessions/lease.ts';
+import type { Counters, State } from '../state.ts';
+import { type Change, encodeRecordKey, type LiveRecord } from './change-tracker.ts';
+import { writeHistory } from './history-record.ts';
+import type { RecordWriter } from './record-codec.ts';
+import { writeResponse } from './response-record.ts';
+import { endNumbers, historyKey, modeNumbers, recordFormat, roleNumbers, upgradingNumber } from './tables.ts';
+
+const noValue = new Uint8Array(0);
+
+/**
+ * Encodes each record that changed since the last flush and updates the digest. Deletions come first, because an
+ * idempotency key may have expired and been reused.
+ */
+export function flush(state: State, writer: RecordWriter): Change[] {
+  const { tracker } = state;
+  tracker.markDirty(state.counters);
+  const changes = tracker.takeRemoved();
+  for (const revision of state.pinned.takeUnencoded()) encodeRevision(state, writer, revision, changes);
+  for (const record of tracker.takeDirty()) {
+    const key = encodeRecordKey(record);
+    if (record.stored) tracker.subtract(record);
+    changes.push({ key, value: encodeRecord(writer, key, record) });
+    tracker.add(record);
+    record.stored = true;
+  }
+  return changes;
+}
+
+/** The digest covers only current values, so each version replaces its predecessor in the digest. */
+function encodeRevision(state: State, writer: RecordWriter, pinned: PinnedRevision, changes: Change[]): void {
+  for (const { node, version, previous } of pinned.changes) {
+    const key = historyKey(version.revision, version.sub);
+    const origin = version.sub === 0 ? pinned.origin : null;
+    const replaces = previous === null ? 0 : previous.revision;
+    const value = writeHistory(writer, key, node.key, version, version.value ?? noValue, replaces, origin);
+    changes.push({ key, value });
+    if (previous !== null) state.tracker.subtract(previous);
+    if (version.kind === VersionKind.Put) state.tracker.add(version);
+  }
+}
+
+/** Also stores the new checksum in `record`. */
+export function encodeRecord(writer: RecordWriter, key: Uint8Array, record: LiveRecord): Uint8Array {
+  writer.begin().u8(recordFormat);
+  switch (record.table) {
+    case 'counters':
+      writeCounters(writer, record);
+      break;
+    case 'lease':
+      writeLease(writer, record);
+      break;
+    case 'request':
+      writeRequest(writer, record);
+      break;
+    case 'past':
+      writePast(writer, record);
+      break;
+    case 'response':
+      writer.u32(record.bytes);
+      writeResponse(writer, record.cached);
+      break;
+    case 'idempotency':
+      writer.u64(record.order).u64(record.expiresAtMs).u32(record.fingerprint.high).u32(record.fingerprint.low);
+      writeClient(writer, record.client).u8(record.isReserved ? 1 : 0);
+      writeResponse(writer, record.cached);
+      break;
+    case 'cluster':
+      writeCluster(writer, record);
+      break;
+    case 'member':
+      writeMember(writer, record);
+      break;
+    case 'retention':
+      writeRetention(writer, record);
+      break;
+  }
+  return writer.appendChecksum(key, record).take();
+}
+
+function writeCounters(writer: RecordWriter, counters: Counters): void {
+  writer.u64(counters.revision).u64(counters.compacted).u64(counters.lastChange);
+  writer.u64(counters.clusterTimeMs).u64(counters.nextLease).u64(counters.incarnation);
+}
+
+function writeLease(writer: RecordWriter, lease: Lease): void {
+  writer
+    .u32(lease.ttlMs)
+    .u64(lease.generation)
+    .u32(lease.remainingMs ?? 0);
+  writeClient(writer, lease.client);
+  const { session } = lease;
+  if (session === null) {
+    writer.u8(0);
+    return;
+  }
+  const names = Object.entries(session.metadata);
+  writer.u8(1).blob(session.secretHash).u64(session.acknowledgedBelow).u64(session.epoch);
+  writer.u16(names.length);
+  for (const [name, text] of names) writer.text(name).text(text);
+}
+
+function writeRequest(writer: RecordWriter, request: LockRequest): void {
+  writer.u16(request.claims.length);
+  for (const { count, lock, mode } of request.claims) {
+    writer
+      .u8(request.isUpgrading ? upgradingNumber : modeNumbers[mode])
+      .latin1(lock.key)
+      .u32(lock.limit)
+      .u32(count);
+  }
+  writer.u64(request.order).u64(request.fence).u64(request.sinceWallMs);
+  writer.u32(request.lockDelayMs).u32(request.delayMs).nullableBlob(request.value).u16(request.heldLocks.length);
+  for (const sequence of request.heldLocks) writer.u64(sequence);
+  if (request.isDelayed) {
+    writer.u8(request.endedBy === null ? 0 : 1);
+    if (request.endedBy !== null) writeClient(writer, request.endedBy);
+  }
+  writer.u8(request.priority);
+}
+
+function writeClient(writer: RecordWriter, { host, port }: ClientAddress): RecordWriter {
+  return writer.text(host).u16(port);
+}
+
+function writeCluster(writer: RecordWriter, { changedAt, leaseReads, level, nextMember }: ClusterRecord): void {
+  writer
+    .u64(nextMember)
+    .u64(changedAt)
+    .u8(leaseReads ? 1 : 0)
+    .u16(level);
+}
+
+function writeRetention(writer: RecordWriter, record: RetentionRecord): void {
+  writer.u64(record.ageMs).u64(record.revisions).u64(record.longerAgeMs).u64(record.longerChanges);
+  writer.u64(record.counted).u64(record.longerFrom).u16(record.prefixes.length);
+  for (const { from, text } of record.prefixes) writer.latin1(text).u64(from);
+  for (const samples of [record.samples, record.longerSamples]) {
+    writer.u16(samples.length);
+    for (const { atMs, changes, revision } of samples) writer.u64(atMs).u64(revision).u64(changes);
+  }
+}
+
+function writeMember(writer: RecordWriter, member: MemberRecord): void {
+  writer.u8(roleNumbers[member.role]).text(member.name).text(member.clientUrl).text(member.peerUrl);
+  writer.nullableBlob(member.joinSecretHash);
+}
+
+function writePast(writer: RecordWriter, { holds, host, index, sub }: PastHolds): void {
+  writer.text(host).u64(index).u32(sub).u16(holds.length);
+  for (const { end, endedWallMs, fence, sequence, session, sinceWallMs } of holds) {
+    writer.u64(session).u64(sequence).u64(fence).u64(sinceWallMs).u64(endedWallMs).u8(endNumbers[end]);
+  }
+}

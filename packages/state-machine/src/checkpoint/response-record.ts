@@ -1,0 +1,66 @@
+// Encoding of a cached response, shared by session response records and idempotency records.
+import { type ErrorCode, encodeResult, errorCodes } from '@conclave/protocol';
+import type { CachedResponse } from '../sessions/cached-response.ts';
+import type { RecordReader, RecordWriter } from './record-codec.ts';
+
+/** Stored on disk. Never renumber. */
+const form = { result: 0, error: 1, forgotten: 2, request: 3, refused: 4, cancelled: 5, released: 6 } as const;
+
+const codes = new Map(Object.entries(errorCodes).map(([code, { number }]) => [number as number, code as ErrorCode]));
+
+export function writeResponse(writer: RecordWriter, cached: CachedResponse): void {
+  switch (cached.form) {
+    case 'result':
+      writer.u8(form.result).blob(encodeResult(cached.result));
+      return;
+    case 'error':
+      writer
+        .u8(form.error)
+        .u16(errorCodes[cached.code].number)
+        .u8(cached.outcome === 'unknown' ? 1 : 0);
+      if (cached.number === null) writer.u8(0);
+      else writer.u8(1).u64(cached.number);
+      return;
+    case 'bytes':
+      writer.u8(form.result).blob(cached.bytes);
+      return;
+    case 'forgotten':
+      writer.u8(form.forgotten).u64(cached.revision);
+      return;
+    case 'released':
+      writer.u8(form.released).u64(cached.fence);
+      return;
+    case 'request':
+    case 'refused':
+    case 'cancelled':
+      writer.u8(form[cached.form]);
+  }
+}
+
+export function readResponse(reader: RecordReader): CachedResponse {
+  const found = reader.u8();
+  switch (found) {
+    case form.result:
+      return { form: 'bytes', bytes: reader.blob().slice() };
+    case form.error:
+      return readError(reader);
+    case form.forgotten:
+      return { form: 'forgotten', revision: reader.u64() };
+    case form.request:
+      return { form: 'request' };
+    case form.refused:
+      return { form: 'refused' };
+    case form.cancelled:
+      return { form: 'cancelled' };
+    default:
+      reader.expect(found === form.released, 'unknown response form');
+      return { form: 'released', fence: reader.u64() };
+  }
+}
+
+function readError(reader: RecordReader): CachedResponse {
+  const code = codes.get(reader.u16());
+  reader.expect(code !== undefined, 'unknown error code');
+  const outcome = reader.u8() === 0 ? 'not-applied' : 'unknown';
+  return { form: 'error', code, outcome, number: reader.u8() === 0 ? null : reader.u64() };
+}

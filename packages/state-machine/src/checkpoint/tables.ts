@@ -1,0 +1,146 @@
+// Record keys and stored enum values (docs/state-format.md). A key is a table byte followed by big-endian numbers, so
+// byte order equals numeric order. Tables load in this order, and leases must precede the records that refer to them.
+import type { HoldEnd, LockClaim, MemberDescription } from '@conclave/protocol';
+import { fromLatin1 } from '../mvcc/key-bytes.ts';
+
+export const tables = {
+  counters: 0x01,
+  leases: 0x02,
+  history: 0x03,
+  requests: 0x04,
+  past: 0x05,
+  responses: 0x06,
+  idempotency: 0x07,
+  cluster: 0x08,
+  members: 0x09,
+  retention: 0x0a,
+} as const;
+
+/** First byte of every record's value. */
+export const recordFormat = 1;
+
+/** Checkpoint bookkeeping for a state object that is stored as one record. */
+export interface StoredRecord {
+  /** The two halves of the checksum from the last time the record was encoded. */
+  high: number;
+  low: number;
+  /** Whether the record has been encoded or loaded, and so is part of the digest. */
+  stored: boolean;
+}
+
+export const high32 = 0x1_0000_0000;
+const historyKeyBytes = 13;
+
+export const countersKey: Uint8Array = Uint8Array.of(tables.counters);
+
+export const clusterKey: Uint8Array = Uint8Array.of(tables.cluster);
+
+export const retentionKey: Uint8Array = Uint8Array.of(tables.retention);
+
+export function historyKey(revision: number, sub: number): Uint8Array {
+  const key = new Uint8Array(historyKeyBytes);
+  key[0] = tables.history;
+  put64(key, 1, revision);
+  put32(key, 9, sub);
+  return key;
+}
+
+export function leaseKey(lease: number): Uint8Array {
+  const key = new Uint8Array(9);
+  key[0] = tables.leases;
+  put64(key, 1, lease);
+  return key;
+}
+
+export function memberKey(member: number): Uint8Array {
+  const key = new Uint8Array(5);
+  key[0] = tables.members;
+  put32(key, 1, member);
+  return key;
+}
+
+export function requestKey(session: number, sequence: number): Uint8Array {
+  return pairKey(tables.requests, session, sequence);
+}
+
+export function responseKey(session: number, sequence: number): Uint8Array {
+  return pairKey(tables.responses, session, sequence);
+}
+
+/** `name` is the result of `lockKey`. */
+export function pastKey(name: string): Uint8Array {
+  return namedKey(tables.past, name);
+}
+
+export function idempotencyKey(name: string): Uint8Array {
+  return namedKey(tables.idempotency, name);
+}
+
+export function read64(key: Uint8Array, at: number): number {
+  return read32(key, at) * high32 + read32(key, at + 4);
+}
+
+export function read32(key: Uint8Array, at: number): number {
+  return ((key[at]! << 24) | (key[at + 1]! << 16) | (key[at + 2]! << 8) | key[at + 3]!) >>> 0;
+}
+
+function pairKey(table: number, first: number, second: number): Uint8Array {
+  const key = new Uint8Array(17);
+  key[0] = table;
+  put64(key, 1, first);
+  put64(key, 9, second);
+  return key;
+}
+
+function namedKey(table: number, name: string): Uint8Array {
+  const key = new Uint8Array(1 + name.length);
+  key[0] = table;
+  key.set(fromLatin1(name), 1);
+  return key;
+}
+
+function put64(key: Uint8Array, at: number, value: number): void {
+  put32(key, at, Math.floor(value / high32));
+  put32(key, at + 4, value >>> 0);
+}
+
+function put32(key: Uint8Array, at: number, value: number): void {
+  key[at] = value >>> 24;
+  key[at + 1] = value >>> 16;
+  key[at + 2] = value >>> 8;
+  key[at + 3] = value;
+}
+
+type Mode = LockClaim['mode'];
+
+/** Stored on disk. Never renumber. */
+export const modeNumbers: Readonly<Record<Mode, number>> = { exclusive: 0, shared: 1, permits: 2 };
+
+/** Stored instead of the mode for a shared hold with a pending upgrade. */
+export const upgradingNumber = 3;
+
+export function decodeMode(number: number): Mode | undefined {
+  return (['exclusive', 'shared', 'permits'] as const).find((mode) => modeNumbers[mode] === number);
+}
+
+/** Stored on disk. Never renumber. */
+export const endNumbers: Readonly<Record<HoldEnd, number>> = {
+  released: 0,
+  broken: 1,
+  expired: 2,
+  closed: 3,
+  revoked: 4,
+};
+
+export function decodeHoldEnd(number: number): HoldEnd | undefined {
+  return (['released', 'broken', 'expired', 'closed', 'revoked'] as const).find((end) => endNumbers[end] === number);
+}
+
+type Role = MemberDescription['role'];
+
+/** Stored on disk. Never renumber. */
+export const roleNumbers: Readonly<Record<Role, number>> = { learner: 0, voter: 1, removed: 2 };
+
+export function decodeRole(number: number): Role | undefined {
+  return (['learner', 'voter', 'removed'] as const).find((role) => roleNumbers[role] === number);
+}

@@ -1,0 +1,209 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { HistoryResult, RetentionSet } from '@conclave/protocol';
+import * as fc from 'fast-check';
+import { Member } from '../../testing/member.ts';
+import { between, compact, everything, one, put, range, remove, txn } from '../../testing/operations.ts';
+import { bytes, text } from '../../testing/plain.ts';
+
+const apply = { type: 'retentionApply' } as const;
+const hourMs = 3_600_000;
+
+function rules(changes: Partial<RetentionSet>): RetentionSet {
+  const same = { ageMs: null, revisions: null, longerPrefixes: null, longerAgeMs: null, longerChanges: null };
+  return { type: 'retentionSet', ...same, ...changes };
+}
+
+function historyOf(member: Member, key: string | null, more: { before?: number; limit?: number } = {}): HistoryResult {
+  const { before = null, limit = 0 } = more;
+  const found = member.machine.query({ type: 'history', key: key === null ? null : bytes(key), before, limit });
+  assert.ok(found.type === 'history');
+  return found;
+}
+
+/** `3=v` for a put, `4-` for a deletion, the newest first. */
+function formatChanges({ changes }: HistoryResult): string {
+  return changes.map(({ entry, revision }) => (entry ? `${revision}=${text(entry.value!)}` : `${revision}-`)).join(' ');
+}
+
+function readAt(member: Member, key: string, revision: number): string {
+  const found = member.machine.query(range(one(key), { revision }));
+  if (found.type === 'error') return found.code;
+  return found.type === 'range' && found.entries[0] !== undefined ? text(found.entries[0].value!) : 'none';
+}
+
+test('replaced values are compacted after ageMs, and an idle cluster stops compacting', () => {
+  const member = new Member();
+  member.do(rules({ ageMs: 16 * hourMs, revisions: 0 }), { clusterTimeMs: 0 });
+  let appliedAt = 0;
+  for (let hour = 1; hour <= 40; hour++) {
+    const clusterTimeMs = hour * hourMs;
+    member.do(put('k', `${hour}`), { clusterTimeMs });
+    if (!member.machine.isRetentionDue(clusterTimeMs)) continue;
+    member.do(apply, { clusterTimeMs });
+    appliedAt++;
+    // The value from 16 hours ago is readable. The one from 18 hours ago is not.
+    assert.equal(readAt(member, 'k', Math.max(1, hour - 16)), `${Math.max(1, hour - 16)}`);
+    if (hour > 18) assert.equal(readAt(member, 'k', hour - 18), 'COMPACTED');
+  }
+  assert.ok(appliedAt > 30);
+  for (let hour = 41; hour <= 80; hour++) {
+    if (member.machine.isRetentionDue(hour * hourMs)) member.do(apply, { clusterTimeMs: hour * hourMs });
+  }
+  assert.equal(member.machine.compacted, member.machine.revision);
+  assert.equal(readAt(member, 'k', 40), '40');
+  // Only the 90-day long-retention window is still running.
+  assert.equal(member.machine.isRetentionDue(81 * hourMs), false);
+});
+
+test('the revision limit applies regardless of age', () => {
+  const member = new Member();
+  member.do(rules({ ageMs: 0, revisions: 160 }));
+  for (let n = 1; n <= 1_000; n++) {
+    member.do(put('k', `${n}`));
+    if (member.machine.isRetentionDue(0)) member.do(apply);
+    const kept = n - member.machine.compacted;
+    assert.ok(kept <= 170 && (n < 160 || kept >= 160), `${kept} behind ${n}`);
+  }
+});
+
+test('nothing is compacted before the first retention command, and the defaults are as documented', () => {
+  const member = new Member();
+  for (let n = 1; n <= 10; n++) member.do(put('k', `${n}`), { clusterTimeMs: n * 1e12 });
+  assert.equal(member.machine.compacted, 0);
+  const { retention } = historyOf(member, null);
+  const { longerPrefixes, ...numbers } = retention;
+  assert.deepEqual(longerPrefixes.map(text), ['config/']);
+  assert.deepEqual(numbers, {
+    ageMs: 86_400_000,
+    revisions: 500_000,
+    longerAgeMs: 7_776_000_000,
+    longerChanges: 50_000,
+  });
+});
+
+test('long-retention keys keep their values and authors after other keys are compacted', () => {
+  const member = new Member();
+  member.do(rules({ ageMs: 0, revisions: 16, longerAgeMs: 0, longerChanges: 16 }));
+  const by = { author: 'ann', reason: 'why', wallTimeMs: 7 };
+  member.do(txn([put('other', '1'), put('config/a', '1')]), by);
+  member.do(put('config/a', '2'), by);
+  member.do(remove(one('config/a')), by);
+  member.do(put('config/a', '4'), by);
+  for (let n = 5; n <= 40; n++) {
+    member.do(put('other', `${n}`));
+    if (member.machine.isRetentionDue(0)) member.do(apply);
+  }
+  const assertHistory = (): void => {
+    assert.deepEqual([readAt(member, 'other', 2), readAt(member, 'config/a', 2)], ['COMPACTED', '2']);
+    const found = historyOf(member, 'config/a');
+    assert.equal(formatChanges(found), '4=4 3- 2=2 1=1');
+    // The author of revision 1 was stored with `other`, which has been compacted.
+    assert.deepEqual(
+      found.changes.map(({ author }) => author),
+      ['ann', 'ann', 'ann', null],
+    );
+    assert.equal(formatChanges(historyOf(member, 'config/a', { before: 4, limit: 1 })), '3-');
+    assert.equal(historyOf(member, 'config/a', { before: 4, limit: 1 }).more, true);
+    const inside = member.machine.query(range(between('config/', 'config0'), { revision: 2 }));
+    assert.deepEqual(inside.type === 'range' && [inside.entries.length, inside.count], [1, 1]);
+    const beyond = member.machine.query(range(between('config/', 'config1'), { revision: 2 }));
+    assert.equal(beyond.type, 'error');
+    assert.throws(() => member.machine.history(2, 1_000), { code: 'COMPACTED' });
+  };
+  member.checkpoint();
+  while (!member.machine.sweep(3).done);
+  assertHistory();
+  member.checkpoint();
+  member.restart();
+  while (!member.machine.sweep(3).done);
+  assertHistory();
+  for (let n = 1; n <= 40; n++) {
+    member.do(put('config/b', `${n}`));
+    if (member.machine.isRetentionDue(0)) member.do(apply);
+  }
+  assert.equal(formatChanges(historyOf(member, 'config/a')), '4=4');
+  // Manual compaction also applies to long-retention keys.
+  member.do(compact(member.machine.revision));
+  assert.equal(historyOf(member, 'config/b').changes.length, 1);
+});
+
+test('manual compaction sweeps a long-retention key that was written at the compacted revision', () => {
+  const member = new Member();
+  member.do(rules({ longerPrefixes: [bytes('l/')] }));
+  const sweep = (): void => {
+    member.checkpoint();
+    while (!member.machine.sweep(3).done);
+    member.checkpoint();
+  };
+  member.do(put('l/a', '1'));
+  member.do(put('b', '2'));
+  member.do(compact(2));
+  sweep();
+  const before = member.store.records.size;
+  member.do(put('l/a', '3'));
+  member.do(compact(3));
+  sweep();
+  assert.equal(member.store.records.size, before);
+});
+
+const keys = ['a', 'b', 'l/a', 'l/b', 'm/a'];
+const step = fc.oneof(
+  { weight: 8, arbitrary: fc.record({ do: fc.constant('put' as const), key: fc.constantFrom(...keys) }) },
+  { weight: 3, arbitrary: fc.record({ do: fc.constant('remove' as const), key: fc.constantFrom(...keys) }) },
+  { weight: 1, arbitrary: fc.record({ do: fc.constantFrom('l/', 'm/', 'l/ m/', 'none') }) },
+  { weight: 1, arbitrary: fc.record({ do: fc.constant('compact' as const) }) },
+  { weight: 3, arbitrary: fc.record({ do: fc.constantFrom('checkpoint', 'sweep', 'restart') }) },
+);
+
+test('historical reads are correct on members that sweep and restart at different times', () => {
+  fc.assert(
+    fc.property(fc.array(step, { minLength: 20, maxLength: 120, size: 'max' }), (steps) => {
+      const [idle, busy] = [new Member(), new Member()];
+      const members = [idle, busy];
+      const log: Parameters<Member['do']>[0][] = [];
+      const run = (operation: Parameters<Member['do']>[0]): void => {
+        log.push(operation);
+        for (const member of members) member.do(operation);
+      };
+      run(rules({ ageMs: 0, revisions: 8, longerAgeMs: 0, longerChanges: 12, longerPrefixes: [bytes('l/')] }));
+      const past = new Map<string, string>();
+      const now = new Map<string, string>();
+      for (const [at, what] of steps.entries()) {
+        if (what.do === 'put') run(put(what.key, `${at}`));
+        else if (what.do === 'remove') run(remove(one(what.key)));
+        else if (what.do === 'compact') run(compact(Math.max(1, idle.machine.revision - 3)));
+        else if (what.do === 'checkpoint') busy.checkpoint();
+        else if (what.do === 'sweep') busy.machine.sweep(4);
+        else if (what.do === 'restart') {
+          const from = busy.restart();
+          for (const operation of log.slice(from)) busy.do(operation);
+        } else run(rules({ longerPrefixes: what.do === 'none' ? [] : what.do.split(' ').map(bytes) }));
+        if (idle.machine.isRetentionDue(0)) run(apply);
+        if (what.do === 'put') now.set(what.key, `${at}`);
+        if (what.do === 'remove') now.delete(what.key);
+        for (const key of keys) past.set(`${key} ${idle.machine.revision}`, now.get(key) ?? 'none');
+      }
+      for (const key of keys) {
+        const { oldest } = historyOf(idle, key);
+        const changes = formatChanges(historyOf(idle, key));
+        assert.equal(formatChanges(historyOf(busy, key)), changes);
+        for (let revision = 1; revision <= idle.machine.revision; revision++) {
+          const expected = revision < oldest ? 'COMPACTED' : past.get(`${key} ${revision}`);
+          for (const member of members) assert.equal(readAt(member, key, revision), expected, `${key} at ${revision}`);
+        }
+      }
+      assert.deepEqual(busy.machine.digest(), idle.machine.digest());
+      // Members may have swept different records before a prefix was added. A full compaction evens that out.
+      run(compact(idle.machine.revision));
+      for (const member of members) {
+        member.checkpoint();
+        while (!member.machine.sweep(3).done);
+        member.checkpoint();
+        assert.equal(member.machine.query(range(everything)).type, 'range');
+      }
+      assert.deepEqual([...busy.store.records.keys()].toSorted(), [...idle.store.records.keys()].toSorted());
+    }),
+    { numRuns: 60 },
+  );
+});

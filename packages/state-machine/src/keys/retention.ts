@@ -1,0 +1,192 @@
+// Automatic compaction. A log entry applies the rules using only replicated state, so all members compact the same
+// history and a new leader continues where the old one stopped. Keys under configured prefixes have long retention,
+// with separate limits (the `longer` fields).
+import type { Retention, RetentionApplyResult, RetentionSet, RetentionSetResult, Revision } from '@conclave/protocol';
+import type { StoredRecord } from '../checkpoint/tables.ts';
+import { afterLastKey, fromLatin1, type Span, toLatin1 } from '../mvcc/key-bytes.ts';
+import type { State } from '../state.ts';
+
+/** A key prefix with long retention. */
+export interface LongerPrefix {
+  /** Latin-1. */
+  readonly text: string;
+  /** The compacted revision when the prefix was added. Earlier versions may already have been swept. */
+  readonly from: Revision;
+}
+
+const dayMs = 86_400_000;
+
+/** Retention rules and their progress. Inactive and not stored until the first retention command. */
+export class RetentionRecord implements StoredRecord {
+  readonly table = 'retention';
+  isActive = false;
+  /** For all four limits, 0 means unlimited. */
+  ageMs: number = dayMs;
+  revisions = 500_000;
+  longerAgeMs: number = 90 * dayMs;
+  longerChanges = 50_000;
+  prefixes: readonly LongerPrefix[] = [];
+  samples: readonly RevisionSample[] = [];
+  longerSamples: readonly RevisionSample[] = [];
+  /** Number of changes to long-retention keys since activation. */
+  counted = 0;
+  /** The compacted revision for long-retention keys. */
+  longerFrom: Revision = 0;
+
+  high = 0;
+  low = 0;
+  stored = false;
+}
+
+/** By default, the documents of `client.config` have long retention. */
+export const defaultLongerPrefix = 'config/';
+
+export function describeRetention({ retention }: State): Retention {
+  const { ageMs, longerAgeMs, longerChanges, prefixes, revisions } = retention;
+  const named = retention.isActive ? prefixes.map(({ text }) => text) : [defaultLongerPrefix];
+  return { ageMs, revisions, longerPrefixes: named.map(fromLatin1), longerAgeMs, longerChanges };
+}
+
+export function retentionSet(state: State, operation: RetentionSet): RetentionSetResult {
+  activate(state);
+  const { retention } = state;
+  const before = JSON.stringify(describeRetention(state));
+  retention.ageMs = operation.ageMs ?? retention.ageMs;
+  retention.revisions = operation.revisions ?? retention.revisions;
+  retention.longerAgeMs = operation.longerAgeMs ?? retention.longerAgeMs;
+  retention.longerChanges = operation.longerChanges ?? retention.longerChanges;
+  if (operation.longerPrefixes !== null) setPrefixes(state, new Set(operation.longerPrefixes.map(toLatin1)));
+  return { type: 'retentionSet', changed: JSON.stringify(describeRetention(state)) !== before };
+}
+
+export function retentionApply(state: State): RetentionApplyResult {
+  activate(state);
+  const { counters, retention } = state;
+  const { all, longer } = planRetention(state, counters.clusterTimeMs);
+  if (all !== null) {
+    retention.samples = all.samples;
+    counters.compacted = all.floor;
+  }
+  if (longer !== null) {
+    retention.longerSamples = longer.samples;
+    retention.longerFrom = longer.floor;
+  }
+  return { type: 'retentionApply', oldest: counters.compacted };
+}
+
+/** Returns whether `retentionApply` would change anything at this cluster time. */
+export function isRetentionDue(state: State, clusterTimeMs: number): boolean {
+  const { all, longer } = planRetention(state, Math.max(clusterTimeMs, state.counters.clusterTimeMs));
+  return all !== null || longer !== null;
+}
+
+function planRetention(
+  { counters: { compacted, revision }, retention }: State,
+  atMs: number,
+): Record<'all' | 'longer', WindowProgress | null> {
+  const { ageMs, counted, longerAgeMs, longerChanges, longerFrom, longerSamples, samples, revisions } = retention;
+  const now: RevisionSample = { atMs, revision, changes: revision };
+  const kept = { ageMs: longerAgeMs, changes: longerChanges };
+  // The revision limit needs no samples, because the floor follows by subtraction.
+  const isExpired = revisions > 0 && revision - compacted > revisions + Math.floor(revisions / samplesPerWindow);
+  const floor = isExpired ? revision - revisions : compacted;
+  const aged = advanceWindow(samples, now, { ageMs, changes: 0 }, floor);
+  return {
+    all: aged ?? (isExpired ? { samples, floor } : null),
+    longer: advanceWindow(longerSamples, { ...now, changes: counted }, kept, longerFrom),
+  };
+}
+
+function activate({ counters, tracker, retention }: State): void {
+  tracker.markDirty(retention);
+  if (retention.isActive) return;
+  retention.isActive = true;
+  retention.longerFrom = counters.compacted;
+  retention.prefixes = [{ text: defaultLongerPrefix, from: counters.compacted }];
+}
+
+function setPrefixes(state: State, names: ReadonlySet<string>): void {
+  const { counters, longerTimeline, retention, sweepCursor, timeline } = state;
+  const known = new Map(retention.prefixes.map((prefix) => [prefix.text, prefix]));
+  retention.prefixes = [...names].toSorted().map((text) => known.get(text) ?? { text, from: counters.compacted });
+  // Sweep the long-retention changes again, because their prefix may have been removed.
+  timeline.prepend(longerTimeline);
+  sweepCursor.revision = -1;
+}
+
+export function hasLongRetention({ prefixes }: RetentionRecord, key: string): boolean {
+  return prefixes.some(({ text }) => key.startsWith(text));
+}
+
+/** Returns the oldest revision at which all keys in the span can be read. */
+export function oldestReadable({ counters: { compacted }, retention }: State, { high, low }: Span): Revision {
+  let oldest = compacted;
+  for (const { from, text } of retention.prefixes) {
+    if (low.startsWith(text) && high <= prefixEnd(text))
+      oldest = Math.min(oldest, Math.max(from, retention.longerFrom));
+  }
+  return oldest;
+}
+
+/** Returns the exclusive upper bound of the keys that start with `prefix`. */
+function prefixEnd(prefix: string): string {
+  const end = prefix.replace(/\u00ff+$/, '');
+  if (end === '') return afterLastKey;
+  return end.slice(0, -1) + String.fromCharCode(end.charCodeAt(end.length - 1) + 1);
+}
+
+/** The revision at a point in cluster time. Samples translate an age or a change count into a revision. */
+export interface RevisionSample {
+  readonly atMs: number;
+  readonly revision: Revision;
+  /** Cumulative number of changes that count toward the limit. */
+  readonly changes: number;
+}
+
+/** How much history to keep. 0 means unlimited. */
+export interface RetentionWindow {
+  readonly ageMs: number;
+  readonly changes: number;
+}
+
+/** Samples per retention window. History can outlive its limit by one such fraction of the window. */
+export const samplesPerWindow = 16;
+
+/** Only repeated rule changes can exceed this. Every second sample is then dropped. */
+const maxSamples = 64;
+
+export interface WindowProgress {
+  readonly samples: readonly RevisionSample[];
+  /** Versions that were replaced before this revision can be compacted. */
+  readonly floor: Revision;
+}
+
+/** Raises `floor` past expired samples and takes a new sample if one is due. Returns `null` if nothing changes. */
+export function advanceWindow(
+  samples: readonly RevisionSample[],
+  now: RevisionSample,
+  { ageMs, changes }: RetentionWindow,
+  floor: Revision,
+): WindowProgress | null {
+  const isExpired = (sample: RevisionSample): boolean =>
+    (ageMs > 0 && now.atMs - sample.atMs >= ageMs) || (changes > 0 && now.changes - sample.changes >= changes);
+  const lastExpired = samples.findLastIndex(isExpired);
+  const isDue = isSampleDue(samples.at(-1), now, { ageMs, changes }, floor);
+  if (lastExpired < 0 && !isDue) return null;
+  const left = samples.slice(lastExpired + 1);
+  if (isDue) left.push(now);
+  const kept = left.length > maxSamples ? left.filter((_, at) => at % 2 === 1) : left;
+  return { samples: kept, floor: Math.max(floor, samples[lastExpired]?.revision ?? 0) };
+}
+
+function isSampleDue(
+  last: RevisionSample | undefined,
+  now: RevisionSample,
+  { ageMs, changes }: RetentionWindow,
+  floor: Revision,
+): boolean {
+  if (now.revision === (last?.revision ?? floor) || (ageMs === 0 && changes === 0)) return false;
+  if (last === undefined) return true;
+  const isLater = ageMs > 0 && now.atMs - last.atMs >= ageMs / samplesPerWindow;
+  return isLater || (changes > 0 && now.changes - last.changes >= changes / samplesPerWindow);
+}

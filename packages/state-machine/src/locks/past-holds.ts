@@ -1,0 +1,97 @@
+// Recent holders of each lock, for investigating incidents. The least recently used locks are evicted first.
+import { FairShare, type HoldEnd, limits, type PastHold } from '@conclave/protocol';
+import type { ApplyContext } from '../apply-context.ts';
+import type { StoredRecord } from '../checkpoint/tables.ts';
+import type { State } from '../state.ts';
+import type { LockRequest } from './lock.ts';
+
+export class PastHolds implements StoredRecord {
+  readonly table = 'past';
+  /** Kind and name of the lock: see `lockKey`. */
+  readonly key: string;
+  /** Host of the most recent holder. */
+  host = '';
+  /** Log index at which the most recent hold ended, and its position within that entry. */
+  index = 0;
+  sub = 0;
+  /** Newest first, at most `limits.maxPastHolds`. */
+  holds: readonly PastHold[] = [];
+
+  high = 0;
+  low = 0;
+  stored = false;
+
+  constructor(key: string) {
+    this.key = key;
+  }
+}
+
+/** LRU table of past holds. Each host has a share, so a host that uses many locks evicts only its own records. */
+export class PastLocks {
+  readonly #byLock = new Map<string, PastHolds>();
+  /** Each set is ordered from least to most recently used. */
+  readonly #byHost = new Map<string, Set<PastHolds>>();
+  readonly #shares = new FairShare(limits.maxPastLocks);
+
+  get(key: string): PastHolds | undefined {
+    return this.#byLock.get(key);
+  }
+
+  values(): Iterable<PastHolds> {
+    return this.#byLock.values();
+  }
+
+  /** Adds the record as the most recently used. */
+  add(past: PastHolds): void {
+    const records = this.#byHost.get(past.host);
+    if (records === undefined) this.#byHost.set(past.host, new Set([past]));
+    else records.add(past);
+    this.#byLock.set(past.key, past);
+    this.#shares.take(past.host);
+  }
+
+  remove(past: PastHolds): void {
+    const records = this.#byHost.get(past.host);
+    records?.delete(past);
+    if (records?.size === 0) this.#byHost.delete(past.host);
+    this.#byLock.delete(past.key);
+    this.#shares.release(past.host);
+  }
+
+  /** Returns the record to evict before `host` can add one, or `null` if there is room. */
+  chooseEviction(host: string): PastHolds | null {
+    if (this.#shares.hasRoom(host)) return null;
+    const [own] = this.#byHost.get(host) ?? [];
+    if (own !== undefined) return own;
+    const oldest = [...this.#byHost.values()].flatMap(([first]) => first ?? []);
+    return oldest.toSorted((a, b) => a.index - b.index || a.sub - b.sub)[0] ?? null;
+  }
+}
+
+/** Adds an ended hold to the history of each of its locks, charged to the holder's `host`. */
+export function recordPastHold(
+  state: State,
+  context: ApplyContext,
+  { claims, fence, owner, sequence, sinceWallMs }: LockRequest,
+  host: string,
+  end: HoldEnd,
+): void {
+  const hold: PastHold = { session: owner, sequence, fence, sinceWallMs, endedWallMs: context.wallTimeMs, end };
+  for (const { lock } of claims) {
+    const known = state.past.get(lock.key);
+    if (known !== undefined) state.past.remove(known);
+    const past = known ?? new PastHolds(lock.key);
+    past.holds = [hold, ...past.holds.slice(0, limits.maxPastHolds - 1)];
+    past.host = host;
+    past.index = context.index;
+    past.sub = context.endedHolds;
+    context.endedHolds += 1;
+    const evicted = state.past.chooseEviction(host);
+    if (evicted !== null) {
+      state.past.remove(evicted);
+      state.tracker.markDeleted(evicted);
+    }
+    state.past.add(past);
+    state.tracker.markDirty(past);
+  }
+}

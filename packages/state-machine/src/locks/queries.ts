@@ -1,0 +1,159 @@
+import {
+  type ActiveLockState,
+  type Fence,
+  type LockDescription,
+  type LockHolder,
+  type LockList,
+  type LockListResult,
+  type LockName,
+  type LockQuery,
+  type LockQueryResult,
+  type LockRequestId,
+  type LockRequestQuery,
+  type LockRequestResult,
+  type LockSummary,
+  type LockWaiter,
+  limits,
+} from '@conclave/protocol';
+import { toLatin1 } from '../mvcc/key-bytes.ts';
+import { isSession } from '../sessions/lease.ts';
+import type { State } from '../state.ts';
+import { byGrantOrder, inGrantOrder, kindPrefix, Lock, LockRequest, lockKey } from './lock.ts';
+
+export function queryLock(state: State, { name }: LockQuery): LockQueryResult {
+  const key = lockKey(name);
+  const lock = state.locks.get(key);
+  const past = state.past.get(key)?.holds ?? [];
+  const description: LockDescription =
+    lock === undefined
+      ? { name, limit: null, holding: 0, holders: [], waiting: 0, queue: [], past }
+      : {
+          name,
+          limit: name.kind === 'semaphore' ? lock.limit : null,
+          holding: countActiveHolders(lock),
+          holders: truncateList(inGrantOrder(lock.holders)).map((request) => describeHolder(lock, request)),
+          waiting: countWaiters(lock),
+          queue: describeQueue(lock),
+          past,
+        };
+  return { type: 'lock', lock: description };
+}
+
+export function queryLockRequest(state: State, query: LockRequestQuery): LockRequestResult {
+  const request = findRequest(state, query);
+  return { type: 'lockRequest', request: request === undefined ? null : requestState(request) };
+}
+
+export function listLocks(state: State, { kind, after, limit }: LockList): LockListResult {
+  const max = limit === 0 ? limits.maxListEntries : Math.min(limit, limits.maxListEntries);
+  const prefix = kindPrefix(kind);
+  const locks: LockSummary[] = [];
+  const start = after === null ? prefix : `${prefix + toLatin1(after)}\u0000`;
+  for (const [key, lock] of state.locks.entries(start)) {
+    if (!key.startsWith(prefix)) break;
+    if (locks.length === max) return { type: 'locks', locks, more: true };
+    locks.push(summarizeLock(lock));
+  }
+  return { type: 'locks', locks, more: false };
+}
+
+function summarizeLock(lock: Lock): LockSummary {
+  const holding = countActiveHolders(lock);
+  const first = firstHolder(lock);
+  return {
+    name: lock.name,
+    holder: first === null ? null : describeHolder(lock, first),
+    holding,
+    waiting: countWaiters(lock),
+    delayed: holding < lock.holders.size,
+  };
+}
+
+/** Lists the waiters, starting with a pending upgrade. */
+function describeQueue(lock: Lock): LockWaiter[] {
+  const { queue, upgrading } = lock;
+  const waiters = truncateList(queue).map((request) => ({
+    ...describeClaim(lock, request),
+    priority: request.priority,
+  }));
+  if (upgrading === null) return waiters;
+  return [{ ...describeClaim(lock, upgrading), mode: 'exclusive' as const, priority: 0 }, ...waiters].slice(
+    0,
+    limits.maxListEntries,
+  );
+}
+
+function countWaiters({ queue, upgrading }: Lock): number {
+  return queue.size + (upgrading === null ? 0 : 1);
+}
+
+function firstHolder({ holders }: Lock): LockRequest | null {
+  let first: LockRequest | null = null;
+  for (const request of holders) {
+    if (!request.isDelayed && (first === null || byGrantOrder(request, first) < 0)) first = request;
+  }
+  return first;
+}
+
+function countActiveHolders({ holders }: Lock): number {
+  let holding = 0;
+  for (const { isDelayed } of holders) if (!isDelayed) holding += 1;
+  return holding;
+}
+
+function truncateList(requests: Iterable<LockRequest>): LockRequest[] {
+  const listed: LockRequest[] = [];
+  for (const request of requests) {
+    if (listed.length === limits.maxListEntries) break;
+    listed.push(request);
+  }
+  return listed;
+}
+
+function describeClaim(
+  lock: Lock,
+  { claims, owner, sequence, sinceWallMs }: LockRequest,
+): Omit<LockWaiter, 'priority'> {
+  const { count, mode } = claims.find((claim) => claim.lock === lock)!;
+  return { session: owner, sequence, mode, count, sinceWallMs };
+}
+
+function describeHolder(lock: Lock, request: LockRequest): LockHolder {
+  const { delayMs, fence, isDelayed } = request;
+  return { ...describeClaim(lock, request), fence, delayMs: isDelayed ? delayMs : null };
+}
+
+/** Returns a waiting or granted request. */
+export function findRequest(state: State, { sequence, session }: LockRequestId): LockRequest | undefined {
+  const lease = state.leases.get(session);
+  return isSession(lease) ? lease.session.requests.get(sequence) : undefined;
+}
+
+/** Returns the lock's active holds with this fence. A non-null `holder` selects one request. */
+export function findHolds(state: State, name: LockName, fence: Fence, holder: LockRequestId | null): LockRequest[] {
+  const lock = state.locks.get(lockKey(name));
+  if (lock === undefined) return [];
+  const matches = (request: LockRequest): boolean => request.fence === fence && !request.isDelayed;
+  if (holder === null) return inGrantOrder(lock.holders).filter(matches);
+  const request = findRequest(state, holder);
+  return request !== undefined && lock.holders.has(request) && matches(request) ? [request] : [];
+}
+
+/** Returns whether `findHolds` would find a hold. */
+export function isHeld(state: State, name: LockName, fence: Fence, holder: LockRequestId | null): boolean {
+  if (holder !== null) return findHolds(state, name, fence, holder).length > 0;
+  // Avoid sorting: a transaction may have a thousand compares on a lock with thousands of holders.
+  for (const hold of state.locks.get(lockKey(name))?.holders ?? []) {
+    if (hold.fence === fence && !hold.isDelayed) return true;
+  }
+  return false;
+}
+
+export function requestState(request: LockRequest): ActiveLockState {
+  if (!request.isWaiting) return { state: 'held', fence: request.fence };
+  return { state: 'queued', ahead: Math.max(...request.claims.map(({ lock }) => countAhead(lock, request))) };
+}
+
+function countAhead(lock: Lock, request: LockRequest): number {
+  return countActiveHolders(lock) + lock.queue.countBefore(request);
+}

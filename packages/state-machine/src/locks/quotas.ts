@@ -1,0 +1,53 @@
+// Quotas that keep one session or client from filling the lock queues.
+import { type ClientAddress, ConnectionShare, limits } from '@conclave/protocol';
+import type { ApplyContext } from '../apply-context.ts';
+import { checkShare } from '../bounds.ts';
+import { limitExceeded } from '../errors.ts';
+import type { SessionLease } from '../sessions/lease.ts';
+import type { State } from '../state.ts';
+import type { Lock } from './lock.ts';
+
+/** Throws LIMIT_EXCEEDED if the session or its client has too many waiting requests. */
+export function checkWaiterQuota({ shares }: State, { client, session }: SessionLease): void {
+  if (session.waiting >= limits.maxWaitingRequestsPerSession) {
+    throw limitExceeded('the session has too many waiting lock requests', limits.maxWaitingRequestsPerSession);
+  }
+  checkShare(shares.waiting, client, 'waiting lock requests');
+}
+
+export function addWaiter({ shares }: State, { client, session }: SessionLease): void {
+  shares.waiting.take(client);
+  session.waiting += 1;
+}
+
+export function removeWaiter({ shares }: State, { client, session }: SessionLease): void {
+  shares.waiting.release(client);
+  session.waiting -= 1;
+}
+
+/** Throws LIMIT_EXCEEDED if the client's revocations have caused too many running lock delays. */
+export function checkDelayQuota({ shares }: State, { client }: ApplyContext): void {
+  checkShare(shares.delayed, client, 'revoked holds that are waiting for their lock delay');
+}
+
+/** With fewer requests, no client can exceed its share, so most locks skip per-client counting. */
+const countingThreshold = limits.maxLockQueue / 4;
+
+/** Throws LIMIT_EXCEEDED if the lock has too many holders and waiters, in total or from this client. */
+export function checkLockQuota(lock: Lock, client: ClientAddress): void {
+  const taken = lock.holders.size + lock.queue.size;
+  if (taken < countingThreshold) return;
+  // Delayed holds are in no client's share, so the total needs its own check.
+  if (taken >= limits.maxLockQueue)
+    throw limitExceeded('the lock has too many holders and waiters', limits.maxLockQueue);
+  lock.requestCounts ??= countRequests(lock);
+  checkShare(lock.requestCounts, client, 'requests for this lock');
+}
+
+function countRequests({ holders, queue }: Lock): ConnectionShare {
+  const requestCounts = new ConnectionShare(limits.maxLockQueue);
+  for (const requests of [holders, queue]) {
+    for (const { session } of requests) if (session !== null) requestCounts.take(session.client);
+  }
+  return requestCounts;
+}

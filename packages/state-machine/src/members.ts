@@ -1,0 +1,264 @@
+// The replicated member table and cluster settings. The table holds the desired membership, and the leader changes the
+// Raft configuration to match it.
+import {
+  type ClusterLevel,
+  type ClusterSet,
+  type ClusterSetResult,
+  limits,
+  type MemberAdd,
+  type MemberAddResult,
+  type MemberDescription,
+  type MemberListResult,
+  type MemberRoleChange,
+  type MemberRoleResult,
+  type MemberSeed,
+  type MemberUpdate,
+  type MemberUpdateResult,
+  ProtocolError,
+} from '@conclave/protocol';
+import type { ApplyContext } from './apply-context.ts';
+import type { StoredRecord } from './checkpoint/tables.ts';
+import { limitExceeded } from './errors.ts';
+import type { State } from './state.ts';
+
+export type Role = MemberDescription['role'];
+
+/** A member's desired role and its addresses. */
+export class MemberRecord implements StoredRecord {
+  readonly table = 'member';
+  readonly id: number;
+  role: Role;
+  name: string;
+  clientUrl: string;
+  peerUrl: string;
+  /** Hash of the secret that a joining member presents to its peers. `null` for founding and removed members. */
+  joinSecretHash: Uint8Array | null;
+
+  high = 0;
+  low = 0;
+  stored = false;
+
+  constructor(
+    id: number,
+    role: Role,
+    name: string,
+    clientUrl: string,
+    peerUrl: string,
+    joinSecretHash: Uint8Array | null,
+  ) {
+    this.id = id;
+    this.role = role;
+    this.name = name;
+    this.clientUrl = clientUrl;
+    this.peerUrl = peerUrl;
+    this.joinSecretHash = joinSecretHash;
+  }
+}
+
+/** Cluster-wide settings. The record is first stored with the founding members. */
+export class ClusterRecord implements StoredRecord {
+  readonly table = 'cluster';
+  /** Next member ID to assign, or 0 until the founding members are recorded. */
+  nextMember = 0;
+  leaseReads = false;
+  /** Highest command version that may be proposed. */
+  level = 1;
+  /** Log index of the last change. Peers compare it to decide which member table is newer. */
+  changedAt = 0;
+
+  high = 0;
+  low = 0;
+  stored = false;
+
+  get isSeeded(): boolean {
+    return this.nextMember > 0;
+  }
+}
+
+/** Member IDs are unsigned 32-bit integers and are never reused. */
+const maxMemberId = 0xffff_ffff;
+
+/** Records the founding members. Successive leaders may each propose a seed, and only the first one counts. */
+export function memberSeed(state: State, context: ApplyContext, { members }: MemberSeed): void {
+  const ids = new Set(members.map(({ member }) => member));
+  const isValid = ids.size === members.length && members.some(({ role }) => role === 'voter');
+  if (state.cluster.isSeeded || !isValid) return;
+  for (const { clientUrl, member, name, peerUrl, role } of members.toSorted((a, b) => a.member - b.member)) {
+    addRecord(state, new MemberRecord(member, role, name, clientUrl, peerUrl, null));
+    state.cluster.nextMember = member + 1;
+  }
+  markChanged(state, context);
+}
+
+export function memberAdd(state: State, context: ApplyContext, operation: MemberAdd): MemberAddResult {
+  const { clientUrl, joinSecretHash, name, peerUrl, role } = operation;
+  checkSeeded(state);
+  checkRoleLimit(state, role);
+  checkAddresses(state, null, clientUrl, peerUrl);
+  const id = state.cluster.nextMember;
+  if (id > maxMemberId) throw limitExceeded('all member IDs have been used', maxMemberId);
+  addRecord(state, new MemberRecord(id, role, name ?? `member-${id}`, clientUrl, peerUrl, joinSecretHash.slice()));
+  state.cluster.nextMember = id + 1;
+  markChanged(state, context);
+  return { type: 'memberAdd', member: id };
+}
+
+export function memberUpdate(state: State, context: ApplyContext, operation: MemberUpdate): MemberUpdateResult {
+  checkSeeded(state);
+  const record = requireMember(state, operation.member);
+  const { clientUrl = record.clientUrl, name = record.name, peerUrl = record.peerUrl } = withoutNulls(operation);
+  checkAddresses(state, record, clientUrl, peerUrl);
+  if (clientUrl === record.clientUrl && name === record.name && peerUrl === record.peerUrl) {
+    return { type: 'memberUpdate', changed: false };
+  }
+  Object.assign(record, { clientUrl, name, peerUrl });
+  state.tracker.markDirty(record);
+  markChanged(state, context);
+  return { type: 'memberUpdate', changed: true };
+}
+
+export function memberRole(state: State, context: ApplyContext, { member, role }: MemberRoleChange): MemberRoleResult {
+  checkSeeded(state);
+  const known = state.members.get(member);
+  // Removal is idempotent.
+  if (role === 'removed' && (known?.role === 'removed' || wasEvicted(state, member, known))) {
+    return { type: 'memberRole', changed: false };
+  }
+  const record = requireMember(state, member);
+  if (record.role === role) return { type: 'memberRole', changed: false };
+  if (record.role === 'voter' && countRole(state, 'voter') === 1) {
+    throw new ProtocolError('INVALID_ARGUMENT', `member ${member} is the last voter and cannot be removed or demoted`);
+  }
+  if (role !== 'removed') checkRoleLimit(state, role);
+  record.role = role;
+  if (role === 'removed') record.joinSecretHash = null;
+  state.tracker.markDirty(record);
+  evictRemovedMembers(state);
+  markChanged(state, context);
+  return { type: 'memberRole', changed: true };
+}
+
+export function clusterSet(state: State, context: ApplyContext, { leaseReads }: ClusterSet): ClusterSetResult {
+  checkSeeded(state);
+  if (leaseReads === null || leaseReads === state.cluster.leaseReads) return { type: 'clusterSet', changed: false };
+  state.cluster.leaseReads = leaseReads;
+  markChanged(state, context);
+  return { type: 'clusterSet', changed: true };
+}
+
+/** Raises the cluster's command version. The leader proposes this once all members support it. */
+export function clusterLevel(state: State, context: ApplyContext, { level }: ClusterLevel): void {
+  if (!state.cluster.isSeeded || level <= state.cluster.level) return;
+  state.cluster.level = level;
+  markChanged(state, context);
+}
+
+function addRecord(state: State, record: MemberRecord): void {
+  state.members.set(record.id, record);
+  state.tracker.markDirty(record);
+}
+
+function markChanged(state: State, context: ApplyContext): void {
+  state.cluster.changedAt = context.index;
+  state.tracker.markDirty(state.cluster);
+  context.membersChanged = true;
+}
+
+/** Evicts surplus records of removed members, lowest ID first. */
+function evictRemovedMembers(state: State): void {
+  let surplus = countRole(state, 'removed') - limits.maxRemovedMembers;
+  for (const record of state.members.values()) {
+    if (surplus <= 0) return;
+    if (record.role !== 'removed') continue;
+    surplus -= 1;
+    state.members.delete(record.id);
+    state.tracker.markDeleted(record);
+  }
+}
+
+function wasEvicted(state: State, member: number, known: MemberRecord | undefined): boolean {
+  return known === undefined && member < state.cluster.nextMember;
+}
+
+function requireMember(state: State, member: number): MemberRecord {
+  const record = state.members.get(member);
+  if (record !== undefined && record.role !== 'removed') return record;
+  const wasRemoved = record !== undefined || wasEvicted(state, member, record);
+  throw new ProtocolError('NOT_FOUND', wasRemoved ? `member ${member} was removed` : `there is no member ${member}`);
+}
+
+function checkSeeded(state: State): void {
+  if (state.cluster.isSeeded) return;
+  // Not UNAVAILABLE: the client would retry under the same identity and keep getting this cached response.
+  throw new ProtocolError('NOT_FOUND', 'the founding members are not recorded yet; try again shortly');
+}
+
+function checkRoleLimit(state: State, role: 'voter' | 'learner'): void {
+  const max = role === 'voter' ? limits.maxVoters : limits.maxLearners;
+  if (countRole(state, role) >= max) throw limitExceeded(`the cluster already has the maximum number of ${role}s`, max);
+}
+
+function checkAddresses(state: State, own: MemberRecord | null, clientUrl: string, peerUrl: string): void {
+  for (const { clientUrl: client, id, peerUrl: peer, role } of state.members.values()) {
+    if (role === 'removed' || id === own?.id) continue;
+    const taken = [clientUrl, peerUrl].find((url) => url === client || url === peer);
+    if (taken !== undefined) throw new ProtocolError('INVALID_ARGUMENT', `${taken} is the address of member ${id}`);
+  }
+  if (clientUrl !== peerUrl) return;
+  throw new ProtocolError('INVALID_ARGUMENT', `the client URL and peer URL must differ, got ${clientUrl} for both`);
+}
+
+function countRole(state: State, wanted: Role): number {
+  let found = 0;
+  for (const { role } of state.members.values()) if (role === wanted) found += 1;
+  return found;
+}
+
+function withoutNulls({ clientUrl, name, peerUrl }: MemberUpdate): {
+  readonly clientUrl?: string;
+  readonly name?: string;
+  readonly peerUrl?: string;
+} {
+  return {
+    ...(clientUrl === null ? {} : { clientUrl }),
+    ...(name === null ? {} : { name }),
+    ...(peerUrl === null ? {} : { peerUrl }),
+  };
+}
+
+/** A copy of the member table and the cluster settings. */
+export interface Membership {
+  /** Next member ID to assign, or 0 until the founding members are recorded. */
+  readonly nextMember: number;
+  /** Log index of the last change. */
+  readonly changedAt: number;
+  readonly leaseReads: boolean;
+  /** Highest command version that may be proposed. */
+  readonly level: number;
+  /** Sorted by ID. Includes recently removed members. */
+  readonly members: readonly (MemberDescription & { readonly joinSecretHash: Uint8Array | null })[];
+}
+
+export function listMembers(state: State): MemberListResult {
+  return { type: 'members', leaseReads: state.cluster.leaseReads, members: describeMembers(state) };
+}
+
+export function describeMembership(state: State): Membership {
+  const { changedAt, leaseReads, level, nextMember } = state.cluster;
+  const members = describeMembers(state).map((one) => ({
+    ...one,
+    joinSecretHash: state.members.get(one.member)?.joinSecretHash ?? null,
+  }));
+  return { nextMember, changedAt, leaseReads, level, members };
+}
+
+/** The result is sorted by ID, because members are inserted in that order. */
+function describeMembers({ members }: State): MemberDescription[] {
+  return [...members.values()].map(({ clientUrl, id: member, name, peerUrl, role }) => ({
+    member,
+    name,
+    clientUrl,
+    peerUrl,
+    role,
+  }));
+}

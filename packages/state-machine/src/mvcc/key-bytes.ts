@@ -1,0 +1,50 @@
+// Keys are byte arrays in the API and Latin-1 strings internally. The strings sort like the bytes and compare five
+// times faster (25 ns versus 121 ns for `Buffer.compare`).
+import type { KeyRange } from '@conclave/protocol';
+
+/** Sorts after every key. */
+export const afterLastKey = '\u0100';
+
+/** The first key that is not reserved. */
+const firstUserKey = '\u0001';
+
+export function toLatin1(bytes: Uint8Array): string {
+  // Spreading would go through an iterator: 441 ns instead of 131 ns for 20 bytes.
+  return bytes.length <= maxArguments
+    ? (Reflect.apply(String.fromCharCode, null, bytes) as string)
+    : toLatin1InChunks(bytes);
+}
+
+const maxArguments = 8_192;
+
+function toLatin1InChunks(bytes: Uint8Array): string {
+  let text = '';
+  for (let at = 0; at < bytes.length; at += maxArguments) text += toLatin1(bytes.subarray(at, at + maxArguments));
+  return text;
+}
+
+export function fromLatin1(latin1: string): Uint8Array {
+  const bytes = new Uint8Array(latin1.length);
+  for (let i = 0; i < latin1.length; i++) bytes[i] = latin1.charCodeAt(i);
+  return bytes;
+}
+
+export function isReserved(key: string): boolean {
+  return key.length > 0 && key.charCodeAt(0) === 0;
+}
+
+/** The half-open key interval [low, high). */
+export interface Span {
+  readonly low: string;
+  readonly high: string;
+}
+
+/** All keys except the reserved ones. */
+export const everyKey: Span = { low: firstUserKey, high: afterLastKey };
+
+/** A range that starts at the empty key skips the reserved keys, which must be requested explicitly. */
+export function spanOf(range: KeyRange): Span {
+  const key = toLatin1(range.key);
+  if (range.end === null) return { low: key, high: `${key}\u0000` };
+  return { low: key === '' ? firstUserKey : key, high: range.end.length === 0 ? afterLastKey : toLatin1(range.end) };
+}

@@ -1,0 +1,97 @@
+import type { Revision } from '@conclave/protocol';
+import type { KeyNode } from './key-version.ts';
+
+/** The segment length is a power of two, so that indexing is a shift and a mask. */
+const segmentBits = 12;
+const segmentLength = 2 ** segmentBits;
+const withinSegment = segmentLength - 1;
+
+/** Up to `segmentLength` changes. */
+interface Segment {
+  readonly revisions: Revision[];
+  readonly nodes: KeyNode[];
+}
+
+/**
+ * Key changes in revision order, at 16 bytes each. Watches use it to resume, and compaction uses it to find garbage
+ * without scanning all keys. It is segmented because copying one large array would pause the member for tens of
+ * milliseconds.
+ */
+export class Timeline {
+  #segments: Segment[] = [];
+  /** Number of changes dropped from the first segment. */
+  #start = 0;
+  #length = 0;
+
+  /** Number of changes. */
+  get length(): number {
+    return this.#length;
+  }
+
+  append(revision: Revision, node: KeyNode): void {
+    let last = this.#segments.at(-1);
+    if (last === undefined || last.revisions.length === segmentLength) {
+      last = { revisions: [], nodes: [] };
+      this.#segments.push(last);
+    }
+    last.revisions.push(revision);
+    last.nodes.push(node);
+    this.#length += 1;
+  }
+
+  revision(at: number): Revision {
+    const position = this.#start + at;
+    return this.#segments[position >>> segmentBits]!.revisions[position & withinSegment]!;
+  }
+
+  node(at: number): KeyNode {
+    const position = this.#start + at;
+    return this.#segments[position >>> segmentBits]!.nodes[position & withinSegment]!;
+  }
+
+  /** Position of the first change at or after `revision`. */
+  find(revision: Revision): number {
+    let low = 0;
+    let high = this.#length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.revision(middle) < revision) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  /** Moves all changes from `earlier` to the front. They must precede this timeline's changes. */
+  prepend(earlier: Timeline): void {
+    if (earlier.length === 0) return;
+    const own = new Timeline();
+    for (const one of [earlier, this])
+      for (let at = 0; at < one.length; at++) own.append(one.revision(at), one.node(at));
+    this.#segments = own.#segments;
+    this.#start = 0;
+    this.#length = own.#length;
+    earlier.drop(earlier.length);
+  }
+
+  /** Removes the first `count` changes. */
+  drop(count: number): void {
+    this.#start += count;
+    this.#length -= count;
+    const gone = this.#start >>> segmentBits;
+    if (gone === 0) return;
+    this.#segments.splice(0, gone);
+    this.#start &= withinSegment;
+  }
+}
+
+/** Counts the swept changes at exactly the compacted revision. Those stay in the timeline for watches. */
+export class SweepCursor {
+  revision: Revision = 0;
+  handled = 0;
+
+  moveTo(revision: Revision): void {
+    if (revision === this.revision) return;
+    this.revision = revision;
+    this.handled = 0;
+  }
+}

@@ -1,0 +1,86 @@
+import { type Delete, limits, type Operation, type Range } from '@conclave/protocol';
+import { overheadBytes } from './bounds.ts';
+import { type Lock, lockKey } from './locks/lock.ts';
+import { spanOf, toLatin1 } from './mvcc/key-bytes.ts';
+import { type KeyNode, versionAt } from './mvcc/key-version.ts';
+import type { State } from './state.ts';
+
+/** Ranges with more entries are not summed. They count as a maximum-size response. */
+const maxEntries = 64;
+
+/** Cost of counting the keys in a range, expressed as bytes read. */
+const countBytes = 1_024;
+
+/** Upper bound on the size of one lease or lock in a list. */
+const maxListedBytes = 1_280;
+
+/**
+ * Estimates the size of the response from the index alone. The estimate is an upper bound for the current state.
+ * Operations that may be slow to read or apply count as at least `limits.maxRangeBytes`.
+ */
+export function estimateResponseBytes(state: State, operation: Operation): number {
+  const { type } = operation;
+  if (type === 'range') return rangeBytes(state, operation);
+  if (type === 'put' && operation.returnPrevious)
+    return rangeBytes(state, toRangeQuery({ key: operation.key, end: null }));
+  if (type === 'delete') return deleteBytes(state, operation);
+  if (type === 'txn') return Math.max(sumResponseBytes(state, operation.then), sumResponseBytes(state, operation.else));
+  if (type === 'history') return limits.maxRangeBytes;
+  if (type === 'leaseKeys') return listBytes(operation.limit, state.leases.get(operation.lease)?.keys.size ?? 0);
+  if (type === 'leases') return listBytes(operation.limit, state.leases.size);
+  if (type === 'locks') return listBytes(operation.limit, state.locks.size);
+  if (type === 'lock') return requestsBytes(state.locks.get(lockKey(operation.name)));
+  return overheadBytes;
+}
+
+/** A range delete is charged per key even if it returns nothing, because deleting many keys is slow. */
+function deleteBytes(state: State, { range, returnPrevious }: Delete): number {
+  if (range.end === null && !returnPrevious) return overheadBytes;
+  return rangeBytes(state, { ...toRangeQuery(range), keysOnly: !returnPrevious });
+}
+
+function sumResponseBytes(state: State, steps: readonly Operation[]): number {
+  let bytes = 0;
+  for (const step of steps) if (bytes < limits.maxRangeBytes) bytes += estimateResponseBytes(state, step);
+  return bytes;
+}
+
+function toRangeQuery(range: Range['range']): Range {
+  const all = { limit: 0, order: 'ascending', keysOnly: false, countOnly: false, modifiedSince: null } as const;
+  return { type: 'range', range, revision: null, ...all };
+}
+
+function rangeBytes({ counters, keys }: State, { countOnly, keysOnly, limit, order, range, revision }: Range): number {
+  const at = revision ?? counters.revision;
+  let bytes = overheadBytes;
+  const add = (node: KeyNode): void => {
+    bytes += overheadBytes + node.key.length + (keysOnly ? 0 : (versionAt(node, at)?.valueBytes ?? 0));
+  };
+  if (range.end === null) {
+    const node = keys.get(toLatin1(range.key));
+    if (node !== undefined && !countOnly) add(node);
+    return bytes;
+  }
+  // At an old revision, even a count may need a scan.
+  if (at < counters.revision) return limits.maxRangeBytes;
+  if (countOnly) return countBytes;
+  const span = spanOf(range);
+  let left = limit === 0 || limit > maxEntries ? keys.count(span) : limit;
+  if (left > maxEntries) return limits.maxRangeBytes;
+  const visit = (node: KeyNode): boolean => {
+    add(node);
+    return --left > 0;
+  };
+  if (order === 'ascending') keys.forEach(span, visit, true);
+  else keys.forEachDescending(span, visit, true);
+  return countBytes + bytes;
+}
+
+function listBytes(limit: number, count: number): number {
+  return overheadBytes + Math.min(limit === 0 ? limits.maxListEntries : limit, count) * maxListedBytes;
+}
+
+function requestsBytes(lock: Lock | undefined): number {
+  const requests = lock === undefined ? 0 : lock.holders.size + lock.queue.size;
+  return overheadBytes + requests * overheadBytes;
+}

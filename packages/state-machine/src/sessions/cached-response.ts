@@ -1,0 +1,173 @@
+// The form in which responses are cached for duplicate commands.
+import {
+  type ClientAddress,
+  decodeResult,
+  type ErrorCode,
+  encodeResult,
+  errorMeanings,
+  type Fence,
+  type LeaseId,
+  limits,
+  type Outcome,
+  type Result,
+  type Revision,
+} from '@conclave/protocol';
+import { maxIdempotentResponseBytes, smallResponseBytes } from '../bounds.ts';
+import type { Hash64 } from '../checkpoint/hash.ts';
+import type { StoredRecord } from '../checkpoint/tables.ts';
+import type { ErrorResponse, Response } from '../errors.ts';
+import type { LockRequest } from '../locks/lock.ts';
+import { requestState } from '../locks/queries.ts';
+
+export type CachedResponse =
+  /** A small result, kept decoded. Loading a checkpoint turns it into `bytes`. */
+  | { readonly form: 'result'; readonly result: Result }
+  | { readonly form: 'bytes'; readonly bytes: Uint8Array }
+  /** Omits the message, which may differ between releases. `number` is the only detail that is cached. */
+  | { readonly form: 'error'; readonly code: ErrorCode; readonly outcome: Outcome; readonly number: number | null }
+  /** The command was applied at this revision, but its response was too large to cache. */
+  | { readonly form: 'forgotten'; readonly revision: Revision }
+  /** A waiting or granted acquire. The response is built from the request's current state. */
+  | { readonly form: 'request' }
+  | { readonly form: 'refused' }
+  | { readonly form: 'cancelled' }
+  | { readonly form: 'released'; readonly fence: Fence };
+
+/** The cached response to one command of a session. */
+export class ResponseRecord implements StoredRecord {
+  readonly table = 'response';
+  readonly session: LeaseId;
+  readonly sequence: number;
+  cached: CachedResponse;
+  /** Size charged against `maxCachedBytesPerSession`. */
+  readonly bytes: number;
+
+  high = 0;
+  low = 0;
+  stored = false;
+
+  constructor(session: LeaseId, sequence: number, cached: CachedResponse, bytes: number) {
+    this.session = session;
+    this.sequence = sequence;
+    this.cached = cached;
+    this.bytes = bytes;
+  }
+}
+
+/** The cached response to a command with an idempotency key. */
+export class IdempotencyRecord implements StoredRecord {
+  readonly table = 'idempotency';
+  /** The idempotency key as a Latin-1 string. */
+  readonly key: string;
+  /** Log index of the command. Keys expire in this order. */
+  readonly order: number;
+  readonly expiresAtMs: number;
+  /** Hash of the operation and its author. */
+  readonly fingerprint: Hash64;
+  /** The client whose quota the record counts against. */
+  readonly client: ClientAddress;
+  /** Whether the record uses the quota reserved for operator commands. */
+  readonly isReserved: boolean;
+  readonly cached: CachedResponse;
+
+  high = 0;
+  low = 0;
+  stored = false;
+
+  constructor(
+    key: string,
+    order: number,
+    expiresAtMs: number,
+    fingerprint: Hash64,
+    client: ClientAddress,
+    isReserved: boolean,
+    cached: CachedResponse,
+  ) {
+    this.key = key;
+    this.order = order;
+    this.expiresAtMs = expiresAtMs;
+    this.fingerprint = fingerprint;
+    this.client = client;
+    this.isReserved = isReserved;
+    this.cached = cached;
+  }
+}
+
+export interface SizedResponse {
+  readonly cached: CachedResponse;
+  /** Size charged against the session's cache budget. */
+  readonly bytes: number;
+}
+
+/** `room` is the session's remaining cache budget in bytes. */
+export function prepareForSession(response: Response, revision: Revision, room: number): SizedResponse {
+  if (response.type === 'lockAcquire') {
+    return { cached: response.state === 'refused' ? { form: 'refused' } : { form: 'request' }, bytes: 0 };
+  }
+  return toCachedForm(response, revision, Math.min(limits.maxRememberedResponseBytes, room));
+}
+
+export function prepareForKey(response: Response, revision: Revision): CachedResponse {
+  return toCachedForm(response, revision, maxIdempotentResponseBytes).cached;
+}
+
+function toCachedForm(response: Response, revision: Revision, room: number): SizedResponse {
+  if (response.type === 'error') return { cached: toCachedError(response), bytes: 0 };
+  if (isSmall(response)) return { cached: { form: 'result', result: response }, bytes: 0 };
+  // Copy, so that the cache does not retain the encoder's much larger buffer.
+  const bytes = encodeResult(response).slice();
+  // Small responses are free, because their number is bounded.
+  if (bytes.length <= smallResponseBytes) return { cached: { form: 'bytes', bytes }, bytes: 0 };
+  if (bytes.length > room) return { cached: { form: 'forgotten', revision }, bytes: 0 };
+  return { cached: { form: 'bytes', bytes }, bytes: bytes.length };
+}
+
+function toCachedError({ code, outcome, details }: ErrorResponse): CachedResponse {
+  const number = details[cachedDetailNames[code] ?? 'limit'];
+  return { form: 'error', code, outcome, number: typeof number === 'number' ? number : null };
+}
+
+/** Name of the one error detail that is cached, for codes where it is not `limit`. */
+const cachedDetailNames: Partial<Record<ErrorCode, string>> = { FUTURE_REVISION: 'revision' };
+
+/** Returns whether the result cannot contain keys or values. */
+function isSmall(response: Result): boolean {
+  if (response.type === 'put') return response.previous === null;
+  if (response.type === 'delete') return response.previous.length === 0;
+  return response.type !== 'txn';
+}
+
+/** Builds the response to a duplicate command. For an acquire, `request` is its waiting or granted request. */
+export function replayResponse(cached: CachedResponse, request: LockRequest | undefined, revision: Revision): Response {
+  switch (cached.form) {
+    case 'result':
+      return cached.result;
+    case 'error':
+      return {
+        type: 'error',
+        code: cached.code,
+        message: `the original request was rejected: ${errorMeanings[cached.code]}`,
+        outcome: cached.outcome,
+        details: cached.number === null ? {} : { [cachedDetailNames[cached.code] ?? 'limit']: cached.number },
+      };
+    case 'bytes':
+      return decodeResult(cached.bytes);
+    case 'forgotten':
+      return {
+        type: 'error',
+        code: 'RESPONSE_FORGOTTEN',
+        message: `the command was applied at revision ${cached.revision}, but its response was too large to cache`,
+        // Not `not-applied`: a retry under a new identity would apply the command twice.
+        outcome: 'unknown',
+        details: { revision: cached.revision },
+      };
+    case 'request':
+      if (request === undefined) throw new Error('state machine: cached acquire has no lock request');
+      return { type: 'lockAcquire', revision, ...requestState(request) };
+    case 'released':
+      return { type: 'lockAcquire', revision, state: 'released', fence: cached.fence };
+    case 'refused':
+    case 'cancelled':
+      return { type: 'lockAcquire', revision, state: cached.form };
+  }
+}

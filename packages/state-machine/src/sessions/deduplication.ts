@@ -1,0 +1,95 @@
+// Recognizes duplicate requests by session and sequence number (Raft dissertation §6.3). A duplicate gets the cached
+// response and has no effect. Commands without a session use `idempotency-keys.ts`.
+import { type Identity, limits, ProtocolError } from '@conclave/protocol';
+import { maxCachedBytesPerSession } from '../bounds.ts';
+import { limitExceeded, type Response } from '../errors.ts';
+import type { State } from '../state.ts';
+import { prepareForSession, ResponseRecord, replayResponse } from './cached-response.ts';
+import { isSession, type SessionLease } from './lease.ts';
+
+type SessionIdentity = Extract<Identity, { by: 'session' }>;
+
+/** Returns the command's session, or throws SESSION_EXPIRED. */
+export function resolveSession(state: State, { session: id }: SessionIdentity): SessionLease {
+  const lease = state.leases.get(id);
+  if (isSession(lease)) return lease;
+  // The outcome is unknown, because an earlier copy of the command may have been applied.
+  throw new ProtocolError('SESSION_EXPIRED', `session ${id} has ended or does not exist`, 'unknown');
+}
+
+/**
+ * Returns the cached response if the command is a duplicate, or `null` if it is new. First evicts the responses that
+ * the client has acknowledged. Throws STALE_SEQUENCE below the session window and LIMIT_EXCEEDED above it. Neither
+ * error is cached.
+ */
+export function findDuplicate(state: State, lease: SessionLease, identity: SessionIdentity): Response | null {
+  acknowledge(state, lease, identity.acknowledgedBelow);
+  const { session } = lease;
+  const { sequence } = identity;
+  if (sequence < session.acknowledgedBelow) {
+    throw new ProtocolError(
+      'STALE_SEQUENCE',
+      `sequence ${sequence} is stale; the client acknowledged all responses below ${session.acknowledgedBelow}`,
+      'unknown',
+    );
+  }
+  const record = session.responses.get(sequence);
+  if (record !== undefined) {
+    return replayResponse(record.cached, session.requests.get(sequence), state.counters.revision);
+  }
+  if (sequence >= session.acknowledgedBelow + limits.maxSessionWindow) {
+    throw limitExceeded(
+      `sequence ${sequence} is beyond the session window, which starts at ${session.acknowledgedBelow}`,
+      limits.maxSessionWindow,
+    );
+  }
+  return null;
+}
+
+/**
+ * Throws FENCED if a new command came from a connection that the session has left. The error is not cached, because the
+ * client may retry the same sequence number on its current connection.
+ */
+export function checkEpoch({ session }: SessionLease, { epoch, session: id }: SessionIdentity): void {
+  if (epoch >= session.epoch) return;
+  throw new ProtocolError(
+    'FENCED',
+    `session ${id} moved to a connection with epoch ${session.epoch}; this command has epoch ${epoch}`,
+    'not-applied',
+  );
+}
+
+/** Caches the response, unless the command ended its own session. */
+export function cacheResponse(state: State, lease: SessionLease, sequence: number, response: Response): void {
+  if (state.leases.get(lease.id) !== lease) return;
+  const { client, session } = lease;
+  const { responses } = state.shares;
+  const room = Math.min(maxCachedBytesPerSession - session.cachedBytes, responses.roomFor(client.host));
+  const { cached, bytes } = prepareForSession(response, state.counters.revision, room);
+  const record = new ResponseRecord(lease.id, sequence, cached, bytes);
+  session.responses.set(sequence, record);
+  session.cachedBytes += bytes;
+  if (bytes > 0) responses.take(client.host, bytes);
+  state.tracker.markDirty(record);
+}
+
+function acknowledge(state: State, lease: SessionLease, below: number): void {
+  const { session } = lease;
+  const from = session.acknowledgedBelow;
+  if (below <= from) return;
+  session.acknowledgedBelow = below;
+  state.tracker.markDirty(lease);
+  if (below - from <= session.responses.size) {
+    for (let sequence = from; sequence < below; sequence++) evictResponse(state, lease, sequence);
+  } else {
+    for (const [sequence] of session.responses.entries()) if (sequence < below) evictResponse(state, lease, sequence);
+  }
+}
+
+function evictResponse(state: State, { client, session }: SessionLease, sequence: number): void {
+  const record = session.responses.delete(sequence);
+  if (record === undefined) return;
+  session.cachedBytes -= record.bytes;
+  if (record.bytes > 0) state.shares.responses.release(client.host, record.bytes);
+  state.tracker.markDeleted(record);
+}

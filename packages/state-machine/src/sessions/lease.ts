@@ -1,0 +1,88 @@
+import { type ClientAddress, IdMap, type LeaseId } from '@conclave/protocol';
+import type { StoredRecord } from '../checkpoint/tables.ts';
+import type { LockRequest } from '../locks/lock.ts';
+import type { KeyNode } from '../mvcc/key-version.ts';
+import type { ResponseRecord } from './cached-response.ts';
+
+/** A replicated TTL that keys can be attached to. A session is a lease with lock requests and cached responses. */
+export class Lease implements StoredRecord {
+  readonly table = 'lease';
+  readonly id: LeaseId;
+  readonly ttlMs: number;
+  /** `leaseExpire` must match this number. Currently always 1. */
+  readonly generation: number;
+  /**
+   * Checkpointed time left, from which a new leader starts its timer. `null` means the full TTL. The leader resets it
+   * to `null` before confirming a renewal (docs/decisions/lease-checkpoints.md).
+   */
+  remainingMs: number | null;
+  /** The client that created the lease. The lease and its lock requests count against this client's quotas. */
+  readonly client: ClientAddress;
+  /** `null` for a plain lease. */
+  readonly session: Session | null;
+
+  /** Attached keys. Election keys are not included, because they belong to the leader's hold. */
+  readonly keys: Set<KeyNode> = new Set();
+  /** Total size of the events that deleting `keys` would produce. */
+  keyEventBytes = 0;
+
+  high = 0;
+  low = 0;
+  stored = false;
+
+  constructor(
+    id: LeaseId,
+    ttlMs: number,
+    generation: number,
+    remainingMs: number | null,
+    client: ClientAddress,
+    session: Session | null,
+  ) {
+    this.id = id;
+    this.ttlMs = ttlMs;
+    this.generation = generation;
+    this.remainingMs = remainingMs;
+    this.client = client;
+    this.session = session;
+  }
+}
+
+export class Session {
+  readonly secretHash: Uint8Array;
+  readonly metadata: Readonly<Record<string, string>>;
+  /** The client will not retry lower sequence numbers, so their responses are no longer cached. */
+  acknowledgedBelow: number;
+  /** Epoch of the last resumption, initially 0. New commands with an older epoch are rejected. */
+  epoch: number;
+
+  /** Waiting and granted lock requests, by sequence number. */
+  readonly requests: IdMap<LockRequest> = new IdMap();
+  /** Upper bounds on the changes and event bytes needed to end all `requests`. */
+  requestWeight = 0;
+  requestEventBytes = 0;
+  /** Number of queued or upgrading requests. */
+  waiting = 0;
+
+  /** Cached responses to commands that the client may still retry, by sequence number. */
+  readonly responses: IdMap<ResponseRecord> = new IdMap();
+  cachedBytes = 0;
+
+  constructor(
+    secretHash: Uint8Array,
+    metadata: Readonly<Record<string, string>>,
+    acknowledgedBelow: number,
+    epoch: number,
+  ) {
+    this.secretHash = secretHash;
+    this.metadata = metadata;
+    this.acknowledgedBelow = acknowledgedBelow;
+    this.epoch = epoch;
+  }
+}
+
+/** A lease that is known to be a session. */
+export type SessionLease = Lease & { readonly session: Session };
+
+export function isSession(lease: Lease | undefined | null): lease is SessionLease {
+  return lease !== undefined && lease !== null && lease.session !== null;
+}

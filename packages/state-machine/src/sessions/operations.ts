@@ -1,0 +1,168 @@
+// Creating, resuming and querying sessions and leases. `session-expiry.ts` ends them.
+import {
+  type LeaseCheckpoint,
+  type LeaseDescription,
+  type LeaseGrant,
+  type LeaseGrantResult,
+  type LeaseKeysQuery,
+  type LeaseKeysResult,
+  type LeaseList,
+  type LeaseListResult,
+  type LeaseQuery,
+  type LeaseQueryResult,
+  limits,
+  type SessionAttach,
+  type SessionAttachResult,
+  type SessionOpen,
+  type SessionOpenResult,
+  type SessionProof,
+  type SessionTtl,
+} from '@conclave/protocol';
+import type { ApplyContext } from '../apply-context.ts';
+import { checkShare, overheadBytes } from '../bounds.ts';
+import { publishedKey } from '../locks/lock.ts';
+import { fromLatin1, toLatin1 } from '../mvcc/key-bytes.ts';
+import type { State } from '../state.ts';
+import { type Steps, visitsPerStep } from '../steps.ts';
+import { isSession, Lease, Session } from './lease.ts';
+
+const firstGeneration = 1;
+const firstSequence = 1;
+/** Epoch of the connection that opens a session. */
+const firstEpoch = 0;
+
+export function leaseGrant(state: State, context: ApplyContext, { ttlMs }: LeaseGrant): LeaseGrantResult {
+  const lease = createLease(state, context, ttlMs, null);
+  return { type: 'leaseGrant', lease: lease.id, ttlMs };
+}
+
+/** The client has no session ID yet, so a duplicate open is recognized by its secret. */
+export function sessionOpen(state: State, context: ApplyContext, operation: SessionOpen): SessionOpenResult {
+  const secret = toLatin1(operation.secretHash);
+  const known = state.secrets.get(secret);
+  context.isDuplicate = known !== undefined;
+  const lease = known ?? createSession(state, context, operation, secret);
+  return { type: 'sessionOpen', session: lease.id, ttlMs: lease.ttlMs };
+}
+
+function createSession(state: State, context: ApplyContext, operation: SessionOpen, secret: string): Lease {
+  const session = new Session(operation.secretHash.slice(), operation.metadata, firstSequence, firstEpoch);
+  const lease = createLease(state, context, operation.ttlMs, session);
+  if (isSession(lease)) state.secrets.set(secret, lease);
+  return lease;
+}
+
+/** Resumes sessions on a new connection. Each session is accepted or rejected independently. */
+export function sessionAttach(state: State, context: ApplyContext, { sessions }: SessionAttach): SessionAttachResult {
+  return { type: 'sessionAttach', sessions: sessions.map((proof) => attach(state, context, proof)) };
+}
+
+function attach(state: State, context: ApplyContext, { epoch, secretHash, session: id }: SessionProof): SessionTtl {
+  const lease = state.secrets.get(toLatin1(secretHash));
+  // An equal epoch is rejected too, because two connections with one epoch could not be told apart.
+  if (lease === undefined || lease.id !== id || lease.session.epoch >= epoch) return { session: id, ttlMs: null };
+  lease.session.epoch = epoch;
+  state.tracker.markDirty(lease);
+  context.notify({ type: 'sessionMoved', session: id, epoch });
+  return { session: id, ttlMs: lease.ttlMs };
+}
+
+/** Records the remaining TTLs for the next leader. A checkpoint from another term is stale and is ignored. */
+export function leaseCheckpoint(state: State, context: ApplyContext, { leases, term }: LeaseCheckpoint): void {
+  if (term !== context.term) return;
+  for (const { lease: id, remainingMs } of leases) {
+    const lease = state.leases.get(id);
+    if (lease === undefined) continue;
+    lease.remainingMs = remainingMs;
+    state.tracker.markDirty(lease);
+  }
+  context.changeDeadline({ type: 'leasesCheckpointed' });
+}
+
+/**
+ * Restores a session's full TTL, because a command proves that its client is alive. Returns whether there was a
+ * checkpointed remaining time to clear.
+ */
+export function restoreFullTtl(state: State, lease: Lease): boolean {
+  if (lease.remainingMs === null) return false;
+  lease.remainingMs = null;
+  state.tracker.markDirty(lease);
+  return true;
+}
+
+function createLease(state: State, context: ApplyContext, ttlMs: number, session: Session | null): Lease {
+  const { counters } = state;
+  // Plain leases share the session quota, because the leader runs a timer for each.
+  checkShare(state.shares.leases, context.client, 'sessions and leases');
+  const lease = new Lease(counters.nextLease, ttlMs, firstGeneration, null, context.client, session);
+  state.shares.leases.take(lease.client);
+  counters.nextLease += 1;
+  state.leases.set(lease.id, lease);
+  state.tracker.markDirty(lease);
+  context.changeDeadline({ type: 'leaseGranted', lease: lease.id, generation: lease.generation, ttlMs });
+  return lease;
+}
+
+export function queryLease(state: State, { lease: id }: LeaseQuery): LeaseQueryResult {
+  const lease = state.leases.get(id);
+  return { type: 'lease', lease: lease === undefined ? null : describeLease(lease) };
+}
+
+/** Returns a page of the lease's keys, including the keys of elections that it leads. */
+export function queryLeaseKeys(state: State, { after, lease: id, limit }: LeaseKeysQuery): LeaseKeysResult {
+  const max = limit === 0 ? limits.maxListEntries : Math.min(limit, limits.maxListEntries);
+  const start = after === null ? '' : toLatin1(after);
+  const keys: Uint8Array[] = [];
+  let bytes = 0;
+  for (const key of keysOf(state.leases.get(id)).toSorted()) {
+    if (after !== null && key <= start) continue;
+    bytes += key.length + overheadBytes;
+    if (keys.length === max || bytes > limits.maxRangeBytes) return { type: 'leaseKeys', keys, more: true };
+    keys.push(fromLatin1(key));
+  }
+  return { type: 'leaseKeys', keys, more: false };
+}
+
+/** Returns at most `limits.maxChangesPerEntry` keys. */
+function keysOf(lease: Lease | undefined): string[] {
+  const keys = [...(lease?.keys ?? [])].map(({ key }) => key);
+  for (const request of lease?.session?.requests.values() ?? []) {
+    const [claim] = request.claims;
+    if (!request.isWaiting && request.value !== null && claim !== undefined) keys.push(publishedKey(claim.lock.name));
+  }
+  return keys;
+}
+
+/** Lists leases by ID. Yields only while seeking to the start, so the page itself is consistent. */
+export function* listLeasesInSteps(state: State, { after, limit }: LeaseList): Steps<LeaseListResult> {
+  const max = limit === 0 ? limits.maxListEntries : Math.min(limit, limits.maxListEntries);
+  const leases: LeaseDescription[] = [];
+  let skipped = 0;
+  for (const lease of state.leases.values()) {
+    if (lease.id <= after) {
+      if (++skipped % visitsPerStep === 0) yield;
+      continue;
+    }
+    if (leases.length === max) return { type: 'leases', leases, more: true };
+    leases.push(describeLease(lease));
+  }
+  return { type: 'leases', leases, more: false };
+}
+
+function describeLease({ id, ttlMs, session, keys }: Lease): LeaseDescription {
+  let holds = 0;
+  let published = 0;
+  for (const request of session?.requests.values() ?? []) {
+    if (request.isWaiting) continue;
+    holds += 1;
+    if (request.value !== null) published += 1;
+  }
+  return {
+    lease: id,
+    ttlMs,
+    isSession: session !== null,
+    metadata: session === null ? {} : session.metadata,
+    keys: keys.size + published,
+    holds,
+  };
+}

@@ -1,0 +1,99 @@
+// What happens to locks and keys when a session or lease expires, is closed, or is revoked. All of it takes one entry
+// and at most one revision. `checkLeaseCapacity` bounds the work in advance.
+import type { LeaseExpire, LeaseRevoke, LeaseRevokeResult, SessionClose } from '@conclave/protocol';
+import type { ApplyContext, SessionEnd } from '../apply-context.ts';
+import { cancelWaiting, endHold, grantWaiting, locksOf, stopUpgrading } from '../locks/grant.ts';
+import { byGrantOrder, type LockRequest } from '../locks/lock.ts';
+import { checkDelayQuota } from '../locks/quotas.ts';
+import { toLatin1 } from '../mvcc/key-bytes.ts';
+import { deleteKey } from '../mvcc/write.ts';
+import type { State } from '../state.ts';
+import { isSession, Lease, type SessionLease } from './lease.ts';
+
+/**
+ * Ignores an expiry that was decided in another term. A deposed leader must not expire a lease that its successor
+ * renewed (etcd#15247, etcd#12528).
+ */
+export function leaseExpire(state: State, context: ApplyContext, operation: LeaseExpire): void {
+  const lease = state.leases.get(operation.lease);
+  if (lease === undefined || lease.generation !== operation.generation || operation.term !== context.term) return;
+  endLease(state, context, lease, 'expired');
+}
+
+export function sessionClose(state: State, context: ApplyContext, operation: SessionClose): LeaseRevokeResult {
+  const lease = state.leases.get(operation.session);
+  const existed = isSession(lease);
+  // A close from outside the session counts as a revocation, because the holder does not know about it.
+  if (existed && lease === context.session) endLease(state, context, lease, 'closed');
+  else if (existed) revoke(state, context, lease);
+  return { type: 'leaseRevoke', revision: context.currentRevision, existed };
+}
+
+/**
+ * Revokes a lease or session. The lock delay applies even if a session revokes itself, because another task in the same
+ * client may still be using its locks.
+ */
+export function leaseRevoke(state: State, context: ApplyContext, operation: LeaseRevoke): LeaseRevokeResult {
+  const lease = state.leases.get(operation.lease);
+  if (lease !== undefined) revoke(state, context, lease);
+  return { type: 'leaseRevoke', revision: context.currentRevision, existed: lease !== undefined };
+}
+
+function revoke(state: State, context: ApplyContext, lease: Lease): void {
+  if (isSession(lease)) checkDelayQuota(state, context);
+  endLease(state, context, lease, 'revoked');
+}
+
+/**
+ * Releases the lease's locks, deletes its keys, and removes it. Holds and keys are sorted first, because their order in
+ * memory differs between a member that replayed the log and one that loaded a checkpoint.
+ */
+export function endLease(state: State, context: ApplyContext, lease: Lease, end: SessionEnd): void {
+  if (isSession(lease)) releaseLocks(state, context, lease, end);
+  const nodes = [...lease.keys].toSorted((a, b) => (a.key < b.key ? -1 : 1));
+  for (const node of nodes) deleteKey(state, context, node, 'lease');
+  state.leases.delete(lease.id);
+  state.shares.leases.release(lease.client);
+  state.tracker.markDeleted(lease);
+  context.changeDeadline({ type: 'leaseEnded', lease: lease.id });
+  if (!isSession(lease)) return;
+  state.secrets.delete(toLatin1(lease.session.secretHash));
+  for (const record of lease.session.responses.values()) state.tracker.markDeleted(record);
+  if (lease.session.cachedBytes > 0) state.shares.responses.release(lease.client.host, lease.session.cachedBytes);
+  context.notify({ type: 'sessionEnded', session: lease.id, cause: end });
+}
+
+/** Cancels the session's waiting requests before ending its holds, so that it cannot be granted its own locks. */
+function releaseLocks(state: State, context: ApplyContext, { session, ttlMs }: SessionLease, end: SessionEnd): void {
+  const requests = [...session.requests.values()];
+  const waiting = requests.filter(({ isWaiting }) => isWaiting);
+  for (const request of waiting) cancelWaiting(state, request);
+  const upgrading = requests.filter(({ isUpgrading }) => isUpgrading);
+  for (const request of upgrading) stopUpgrading(state, request);
+  // The canceled requests may have been blocking others.
+  grantWaiting(state, context, [...waiting, ...upgrading].flatMap(locksOf));
+  const holds = requests.filter(({ isWaiting }) => !isWaiting).toSorted(byGrantOrder);
+  for (const hold of holds) {
+    endHold(state, context, hold, {
+      end,
+      cause: 'lease',
+      delayMs: chooseLockDelayMs(hold, ttlMs, end),
+      successor: null,
+    });
+  }
+}
+
+/**
+ * Returns how long the lock stays occupied. A revoked holder may not know about the revocation, so the delay is at
+ * least its TTL. By then its signal has aborted.
+ */
+function chooseLockDelayMs(hold: LockRequest, ttlMs: number, end: SessionEnd): number {
+  switch (end) {
+    case 'closed':
+      return 0;
+    case 'expired':
+      return hold.lockDelayMs;
+    case 'revoked':
+      return Math.max(hold.lockDelayMs, ttlMs);
+  }
+}
