@@ -50,6 +50,8 @@ export interface MemberAddress {
   readonly clientProxy?: Proxy;
 }
 
+export const defaultElectionMs = 500;
+
 /** Default timeout for waits in tests. Far longer than an election takes on a loaded machine. */
 export const waitTimeoutMs = 30_000;
 
@@ -76,7 +78,7 @@ export class TestCluster implements AsyncDisposable {
     specs: MemberSpec[],
     {
       allowOrigin,
-      electionMs = 500,
+      electionMs = defaultElectionMs,
       env = {},
       heartbeatMs = 50,
       logLevel = 'warn',
