@@ -129,7 +129,7 @@ function yieldToRival(raft: Raft): void {
 }
 
 /**
- * Breaks a tie between pre-candidates in favor of the more up-to-date log, then the lower id. The caller has checked
+ * Breaks a tie between pre-candidates in favor of the more up-to-date log, then the lower ID. The caller has checked
  * that the rival's log is not behind ours.
  *
  * When a leader crashes, all its followers campaign at once. Without a tie-break they would grant each other's

@@ -30,7 +30,7 @@ export interface Output {
   readonly loads: readonly LoadRequest[];
   /** Snapshots to send to peers that need compacted entries. */
   readonly snapshotSends: readonly SnapshotSend[];
-  /** Ids of received snapshots that will not be installed. Their staged data can be deleted. */
+  /** IDs of received snapshots that will not be installed. Their staged data can be deleted. */
   readonly discarded: readonly string[];
   /** Transfers that ended with this member stepping down. `leadership` reports the new leader once it is known. */
   readonly transferred: readonly TransferId[];

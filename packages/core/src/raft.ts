@@ -63,7 +63,7 @@ export interface Raft {
   votes: Map<MemberId, boolean>;
   /** While this follower runs a pre-vote as a transfer target, its last index when the timeoutNow arrived. */
   transferIndex: Index | null;
-  /** Id of the installed snapshot that the state machine has yet to load. */
+  /** ID of the installed snapshot that the state machine has yet to load. */
   restoring: string | null;
 
   /** Leader only: the replication progress of each peer. */

@@ -101,7 +101,7 @@ test('confirming a round releases its reads and those of all earlier rounds', ()
   );
 });
 
-test('a late response does not confirm a retried read with the same id (etcd #20418)', () => {
+test('a late response does not confirm a retried read with the same ID (etcd #20418)', () => {
   const member = leaderOf();
   member.read(7);
   confirm(member, 2, 1);

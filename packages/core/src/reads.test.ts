@@ -88,7 +88,7 @@ test('a leadership change fails each local read once and clears all queues', () 
   assert.deepEqual([subject.localCount, subject.hasWaiting, subject.rounds.length], [0, false, 0]);
 });
 
-test('request ids start at random and leave ample room below the largest safe integer', () => {
+test('request IDs start at random and leave ample room below the largest safe integer', () => {
   assert.notEqual(reads(0.1).nextRequest(), reads(0.2).nextRequest());
   assert.ok(Number.isSafeInteger(reads(1 - 2 ** -32).nextRequest() + 2 ** 40));
 });

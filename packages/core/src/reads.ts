@@ -23,7 +23,7 @@ export interface Round {
  *
  * On the leader, local reads (`waiting`) and forwarded batches (`requests`) join the next heartbeat round. They are
  * confirmed when a quorum acknowledges that round or a later one. The leader numbers the rounds itself: with a client's
- * id, a late response to an earlier attempt could confirm a retry (etcd #20418).
+ * ID, a late response to an earlier attempt could confirm a retry (etcd #20418).
  *
  * A follower forwards its reads to the leader in batches.
  */

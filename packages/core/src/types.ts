@@ -4,7 +4,7 @@ export type Index = number & { readonly __brand: 'Index' };
 /** A period with at most one leader (Raft §5.1). A safe integer; 0 before the first election. */
 export type Term = number & { readonly __brand: 'Term' };
 
-/** A member's id: a nonzero unsigned 32-bit integer that is never reused. */
+/** A member's ID: a nonzero unsigned 32-bit integer that is never reused. */
 export type MemberId = number & { readonly __brand: 'MemberId' };
 
 /** Milliseconds on the driver's monotonic clock, which may have any origin. */
@@ -72,14 +72,14 @@ export interface ConfigurationChange {
   readonly promote?: readonly MemberId[];
   /** Voters that become learners. */
   readonly demote?: readonly MemberId[];
-  /** Voters or learners to remove. The driver must never reuse their ids. */
+  /** Voters or learners to remove. The driver must never reuse their IDs. */
   readonly remove?: readonly MemberId[];
   readonly leaseReads?: boolean;
 }
 
 /** Describes a state machine snapshot that replaces the log up to `position`. */
 export interface SnapshotMeta {
-  /** Opaque id of the data that the driver has staged. */
+  /** Opaque ID of the data that the driver has staged. */
   readonly id: string;
   readonly position: LogPosition;
   /** The configuration in effect at `position`. */
@@ -132,7 +132,7 @@ export interface PersistJob {
   readonly tail: Index;
 }
 
-/** An opaque id chosen by the driver, unique among its pending proposals and configuration changes. */
+/** An opaque ID chosen by the driver, unique among its pending proposals and configuration changes. */
 export type ProposalId = number;
 export type ReadId = number;
 export type TransferId = number;

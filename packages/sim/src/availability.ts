@@ -2,7 +2,7 @@ import type { Random, Scheduler } from '@conclave/member/testing';
 import { agreedLeader, type Cluster, catchUpMs, currentMembers, currentVoters, isSettled } from './cluster.ts';
 import type { Host } from './host.ts';
 import type { Settings } from './swarm.ts';
-import { demand } from './violation.ts';
+import { assertInvariant } from './violation.ts';
 
 /** The cluster must commit a write within this many election timeouts. */
 const maxElections = 60;
@@ -38,7 +38,11 @@ export function surviveLastingPartition(
   // Check this before writing. While logs are equal, only stickiness stops a partitioned member from winning.
   if (leader !== null && majority.includes(leader) && hasLowLatency(settings)) {
     scheduler.runUntil(scheduler.now + stableElections * electionMs);
-    demand(highestTerm(hosts) === term, 'stable leadership', () => `${leader.id} led ${term}, now: ${describe(hosts)}`);
+    assertInvariant(
+      highestTerm(hosts) === term,
+      'stable leadership',
+      () => `${leader.id} led ${term}, now: ${describe(hosts)}`,
+    );
   }
 
   const deadline = scheduler.now + maxElections * electionMs + disk.maxStallMs + catchUpMs(cluster.hosts, settings);
@@ -50,7 +54,7 @@ export function surviveLastingPartition(
     return written;
   };
   while (!tryWrite())
-    demand(scheduler.now < deadline, 'availability', () => `no write was committed: ${describe(hosts)}`);
+    assertInvariant(scheduler.now < deadline, 'availability', () => `no write was committed: ${describe(hosts)}`);
   for (const host of hosts) if (!host.isUp) host.start();
   network.heal();
 }
@@ -60,7 +64,7 @@ function finishChanges({ hosts }: Cluster, scheduler: Scheduler, settings: Setti
   const { disk, electionMs } = settings;
   const deadline = scheduler.now + maxElections * electionMs + disk.maxStallMs + catchUpMs(hosts, settings);
   while (!isSettled(hosts)) {
-    demand(scheduler.now < deadline, 'liveness', () => `a membership change is stuck: ${describe(hosts)}`);
+    assertInvariant(scheduler.now < deadline, 'liveness', () => `a membership change is stuck: ${describe(hosts)}`);
     scheduler.runUntil(scheduler.now + settings.electionMs / 2);
   }
 }

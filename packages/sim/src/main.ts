@@ -36,7 +36,7 @@ const workerFlags = [
   '--enable-source-maps',
 ];
 
-type RunOptions = Pick<Share, 'members' | 'safetyMs' | 'level' | 'steady'>;
+type RunOptions = Pick<Share, 'members' | 'faultPhaseMs' | 'level' | 'steady'>;
 
 await main();
 
@@ -62,9 +62,9 @@ async function main(): Promise<void> {
   const seed = values.seed === undefined ? null : parseInteger('seed', values.seed);
   const from = values.from === undefined ? null : parseInteger('from', values.from);
   if (values['bug-bank']) {
-    const safetyMs = parseInteger('seconds', values.seconds ?? '10') * 1_000;
+    const faultPhaseMs = parseInteger('seconds', values.seconds ?? '10') * 1_000;
     const starts = parseInteger('starts', values.starts);
-    process.exitCode = await runBankCommand({ names, seed, from, starts, safetyMs, trace: values.trace, json });
+    process.exitCode = await runBankCommand({ names, seed, from, starts, faultPhaseMs, trace: values.trace, json });
     return;
   }
   const members = values.members === undefined ? null : parseInteger('members', values.members);
@@ -72,7 +72,7 @@ async function main(): Promise<void> {
   const level: Level = steady ? 'whole' : values.whole === values.core ? 'both' : values.whole ? 'whole' : 'core';
   const options: RunOptions = {
     members,
-    safetyMs: parseInteger('seconds', values.seconds ?? '60') * 1_000,
+    faultPhaseMs: parseInteger('seconds', values.seconds ?? '60') * 1_000,
     level,
     steady,
   };
@@ -89,15 +89,19 @@ function parseInteger(name: string, text: string): number {
   return value;
 }
 
-async function replay(seed: number, { members, level, safetyMs, steady }: RunOptions, trace: boolean): Promise<void> {
+async function replay(
+  seed: number,
+  { members, level, faultPhaseMs, steady }: RunOptions,
+  trace: boolean,
+): Promise<void> {
   const print = trace ? (line: string): void => console.log(line) : null;
   if (isWhole(seed, level)) {
-    const settings = steady ? steadySettings(safetyMs) : memberSettingsFor(seed, members, safetyMs);
+    const settings = steady ? steadySettings(faultPhaseMs) : memberSettingsFor(seed, members, faultPhaseMs);
     console.log(JSON.stringify(settings, null, 2));
     console.log(JSON.stringify(await simulateMembers(seed, settings, print), null, 2));
     return;
   }
-  const settings = settingsFor(seed, members, safetyMs);
+  const settings = settingsFor(seed, members, faultPhaseMs);
   console.log(JSON.stringify(settings, null, 2));
   console.log(JSON.stringify(simulate(seed, settings, print), null, 2));
 }
@@ -147,8 +151,8 @@ function summarizeLevel(name: string, outcomes: readonly Outcome[]): void {
   console.log(`${name}: ${(simulated / cpuSeconds).toFixed(0)} simulated seconds per CPU second`);
 }
 
-function commandFor(seed: number, { members, level, safetyMs, steady }: RunOptions): string {
+function commandFor(seed: number, { members, level, faultPhaseMs, steady }: RunOptions): string {
   const size = members === null ? '' : ` --members ${members}`;
   const what = steady ? '--steady' : isWhole(seed, level) ? '--whole' : '--core';
-  return `npm run sim -- ${what} --seed ${seed}${size} --seconds ${safetyMs / 1_000} --trace`;
+  return `npm run sim -- ${what} --seed ${seed}${size} --seconds ${faultPhaseMs / 1_000} --trace`;
 }

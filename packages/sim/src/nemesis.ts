@@ -4,7 +4,7 @@ import type { Observer } from './observer.ts';
 import type { FaultSettings } from './swarm.ts';
 
 export type FaultCounts = Record<
-  'crash' | 'crashAll' | 'telling' | 'leader' | 'pause' | 'halves' | 'isolate' | 'oneWay' | 'bridge',
+  'crash' | 'crashAll' | 'crashAfterSend' | 'leader' | 'pause' | 'halves' | 'isolate' | 'oneWay' | 'bridge',
   number
 >;
 
@@ -43,7 +43,7 @@ export class Nemesis implements Observer {
   readonly counts: FaultCounts = {
     crash: 0,
     crashAll: 0,
-    telling: 0,
+    crashAfterSend: 0,
     leader: 0,
     pause: 0,
     halves: 0,
@@ -81,9 +81,9 @@ export class Nemesis implements Observer {
   }
 
   onSend(host: Victim, message: Message): void {
-    const share = (crashRates.get(message.type) ?? 0) * this.#settings.tellingCrashRate;
+    const share = (crashRates.get(message.type) ?? 0) * this.#settings.crashAfterSendRate;
     if (this.#stopped || !this.#random.chance(share)) return;
-    this.counts.telling++;
+    this.counts.crashAfterSend++;
     this.#scheduler.after(0, () => {
       if (!this.#stopped && host.isUp) this.#crash(host, maxQuickRestartMs);
     });
@@ -128,8 +128,8 @@ export class Nemesis implements Observer {
     this.counts.leader++;
     if (kind === 'crash') this.#crash(leader);
     else if (kind === 'pause') leader.pause(this.#random.between(0, this.#settings.maxPauseMs));
-    else if (kind === 'deaf') this.#freeze(leader);
-    else if (kind === 'bereft') this.#freezeAndRestart(leader);
+    else if (kind === 'freeze') this.#freeze(leader);
+    else if (kind === 'freezeAndRestart') this.#freezeAndRestart(leader);
     else this.#isolate(kind, leader);
   }
 

@@ -27,7 +27,7 @@ import { Operator, type OperatorCounts } from './operator.ts';
 import type { SnapshotCounts } from './snapshots.ts';
 import type { Settings } from './swarm.ts';
 import { Trace } from './trace.ts';
-import { demand } from './violation.ts';
+import { assertInvariant } from './violation.ts';
 
 export interface RunReport {
   readonly hash: string;
@@ -62,7 +62,7 @@ export function simulate(seed: number, settings: Settings, print: ((line: string
   observers.push(nemesis);
   const operator = new Operator(cluster.hosts, scheduler, random.fork('operator'), settings.membership);
 
-  scheduler.runUntil(settings.safetyMs);
+  scheduler.runUntil(settings.faultPhaseMs);
   load.stop();
   operator.stop();
   nemesis.stop();
@@ -109,7 +109,7 @@ function heal(cluster: Cluster, scheduler: Scheduler, settings: Settings): void 
     return written && served && isSettled(hosts) && hosts.every((host) => host.appliedIndex === highestApplied(hosts));
   };
   while (!settled()) {
-    demand(
+    assertInvariant(
       scheduler.now < deadline,
       'liveness',
       () => `the cluster did not recover: ${cluster.hosts.map(describeHost).join('; ')}`,

@@ -2,7 +2,7 @@ import type { MemberId, SnapshotSend, Term } from '@conclave/core';
 import type { Random, Scheduler } from '@conclave/member/testing';
 import type { Host } from './host.ts';
 import type { SnapshotSettings } from './swarm.ts';
-import { demand } from './violation.ts';
+import { assertInvariant } from './violation.ts';
 
 export interface SnapshotCounts {
   begun: number;
@@ -37,7 +37,7 @@ export class Snapshots {
 
   send(from: Host, to: Host, term: Term, { atLeast, token }: SnapshotSend): void {
     const { configuration, position } = from.disk.checkpoint;
-    demand(
+    assertInvariant(
       position.index >= atLeast,
       'snapshots',
       () => `member ${from.id} must send a snapshot of ${atLeast}, but its checkpoint is at ${position.index}`,

@@ -18,7 +18,8 @@ export interface Settings {
   readonly load: LoadSettings;
   readonly membership: MembershipSettings;
   readonly snapshots: SnapshotSettings;
-  readonly safetyMs: number;
+  /** Simulated time during which faults are injected. */
+  readonly faultPhaseMs: number;
 }
 
 export interface NetworkSettings {
@@ -48,7 +49,7 @@ export interface DiskSettings {
 }
 
 /** Faults aimed at the leader. A freeze combines a pause with isolation. See nemesis.ts. */
-export type LeaderFault = 'crash' | 'pause' | 'isolate' | 'oneWay' | 'deaf' | 'bereft';
+export type LeaderFault = 'crash' | 'pause' | 'isolate' | 'oneWay' | 'freeze' | 'freezeAndRestart';
 
 export const leaderFaults: readonly LeaderFault[] = ['crash', 'pause', 'isolate', 'oneWay'];
 
@@ -61,7 +62,7 @@ export interface FaultSettings {
   readonly crashAllEveryMs: number;
   readonly maxDownMs: number;
   /** Scales the probability of a brief crash right after sending a vote, acknowledgement or read request. */
-  readonly tellingCrashRate: number;
+  readonly crashAfterSendRate: number;
   /** Fraction of restarts after which the member can receive but not send for a while. */
   readonly muteRestartRate: number;
   readonly pauseEveryMs: number;
@@ -103,7 +104,7 @@ export interface SnapshotSettings {
   readonly repeatRate: number;
 }
 
-export function settingsFor(seed: number, members: number | null, safetyMs: number): Settings {
+export function settingsFor(seed: number, members: number | null, faultPhaseMs: number): Settings {
   const random = new Random(seed).fork('swarm');
   const sometimes = (probability: number, low: number, high: number): number =>
     random.chance(probability) ? random.between(low, high) : Number.POSITIVE_INFINITY;
@@ -148,7 +149,7 @@ export function settingsFor(seed: number, members: number | null, safetyMs: numb
       crashEveryMs: calm ? Number.POSITIVE_INFINITY : sometimes(0.7, 300, 8_000),
       crashAllEveryMs: calm ? Number.POSITIVE_INFINITY : sometimes(0.3, 3_000, 20_000),
       maxDownMs: random.pick(churn ? [10, 100, 300] : [10, 500, 4_000]),
-      tellingCrashRate: calm ? 0 : random.pick([0, 0, 1]),
+      crashAfterSendRate: calm ? 0 : random.pick([0, 0, 1]),
       muteRestartRate: random.pick([0, 0, 0.5]),
       pauseEveryMs: calm ? Number.POSITIVE_INFINITY : sometimes(0.4, 1_000, 10_000),
       maxPauseMs: random.pick(churn ? [100, 300] : [100, 1_500, 6_000]),
@@ -163,7 +164,7 @@ export function settingsFor(seed: number, members: number | null, safetyMs: numb
       readAnywhereShare: random.pick([0.1, 0.5, 1]),
       maxValueBytes: random.pick([16, 300, 2_000]),
     },
-    safetyMs,
+    faultPhaseMs,
   };
   const isChanging = random.chance(0.6);
   const hasSnapshotFaults = !calm && random.chance(0.5);
@@ -210,7 +211,7 @@ function withStaleLeaders<Base extends BaseSettings>(settings: Base, random: Ran
     disk: { ...settings.disk, meanWriteMs: 0.3, meanStallEveryMs: Number.POSITIVE_INFINITY },
     faults: {
       ...settings.faults,
-      leaderFaults: ['deaf', 'deaf', 'bereft', 'bereft', 'crash'],
+      leaderFaults: ['freeze', 'freeze', 'freezeAndRestart', 'freezeAndRestart', 'crash'],
       leaderEveryMs: random.between(3, 8) * electionMs,
       crashEveryMs: random.pick([300, 3_000, Number.POSITIVE_INFINITY]),
       maxPartitionMs: 4 * electionMs,

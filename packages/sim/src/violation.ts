@@ -9,6 +9,6 @@ export class Violation extends Error {
   }
 }
 
-export function demand(condition: boolean, invariant: string, message: () => string): void {
+export function assertInvariant(condition: boolean, invariant: string, message: () => string): void {
   if (!condition) throw new Violation(invariant, message());
 }

@@ -13,7 +13,7 @@ export interface Share {
   readonly step: number;
   readonly level: Level;
   readonly members: number | null;
-  readonly safetyMs: number;
+  readonly faultPhaseMs: number;
   /** Runs whole members with a fixed load and no faults, to measure the simulator's speed. */
   readonly steady: boolean;
 }
@@ -49,8 +49,11 @@ async function attempt(seed: number, share: Share): Promise<Outcome> {
   return { seed, cpuMs: (user + system) / 1_000, ...result };
 }
 
-async function run(seed: number, { members, level, safetyMs, steady }: Share): Promise<RunReport | MemberRunReport> {
-  if (steady) return simulateMembers(seed, steadySettings(safetyMs));
-  if (isWhole(seed, level)) return simulateMembers(seed, memberSettingsFor(seed, members, safetyMs));
-  return simulate(seed, settingsFor(seed, members, safetyMs));
+async function run(
+  seed: number,
+  { members, level, faultPhaseMs, steady }: Share,
+): Promise<RunReport | MemberRunReport> {
+  if (steady) return simulateMembers(seed, steadySettings(faultPhaseMs));
+  if (isWhole(seed, level)) return simulateMembers(seed, memberSettingsFor(seed, members, faultPhaseMs));
+  return simulate(seed, settingsFor(seed, members, faultPhaseMs));
 }

@@ -264,7 +264,7 @@ export class Cluster {
 
   constructor(setups: readonly Setup[]) {
     const voters = setups.map((_, at) => at + 1);
-    // Fixed, distinct election timeouts make the member with the lowest id campaign first.
+    // Fixed, distinct election timeouts make the member with the lowest ID campaign first.
     this.members = setups.map((setup, at) => new Member({ voters, random: () => at / 10, ...setup, id: at + 1 }));
   }
 

@@ -10,7 +10,7 @@ export interface BankOptions {
   /** The first starting seed, or null to pick one at random. */
   readonly from: number | null;
   readonly maxSeeds: number;
-  readonly safetyMs: number;
+  readonly faultPhaseMs: number;
   readonly budgetMs: number;
 }
 
@@ -46,11 +46,11 @@ const control = { name: 'control', edits: [] };
 export async function runBank(options: BankOptions, onVerdict: (verdict: Verdict) => void): Promise<BankReport> {
   const began = performance.now();
   const from = options.from ?? randomInt(largestStart);
-  const { budgetMs, maxSeeds, safetyMs } = options;
+  const { budgetMs, maxSeeds, faultPhaseMs } = options;
   // Space the starting seeds so that even the longest searches do not overlap.
   const distance = maxSeeds * Math.max(1, ...options.bugs.map(({ patience = 1 }) => patience));
   const starts = Array.from({ length: options.starts }, (_, nth) => from + nth * distance);
-  const plan: SearchPlan = { starts, maxSeeds, safetyMs, budgetMs };
+  const plan: SearchPlan = { starts, maxSeeds, faultPhaseMs, budgetMs };
   const verdicts: Verdict[] = [];
   let controlResult: BankReport['control'] = { seeds: 0, failure: null };
   const work = [

@@ -12,7 +12,7 @@ export interface Edit {
  */
 export type Precondition =
   | 'stale leaders with leases'
-  | 'hunted leaders'
+  | 'leader churn'
   | 'busy clients'
   /** Whole members only: a leader loses its peer links but keeps serving clients for a long election timeout. */
   | 'severed leaders';

@@ -9,7 +9,7 @@ export interface BankCommand {
   readonly seed: number | null;
   readonly from: number | null;
   readonly starts: number;
-  readonly safetyMs: number;
+  readonly faultPhaseMs: number;
   readonly trace: boolean;
   readonly json: boolean;
 }
@@ -21,7 +21,7 @@ const budgetMs = 30_000;
 
 /** Runs `--bug-bank` and returns the exit code: 1 if a bug was missed, a patch is stale, or the control failed. */
 export async function runBankCommand(command: BankCommand): Promise<number> {
-  const { from, json, names, safetyMs, seed, starts, trace } = command;
+  const { from, json, names, faultPhaseMs, seed, starts, trace } = command;
   const unknown = names.find((name) => bugs.every((bug) => bug.name !== name));
   if (unknown !== undefined || (seed !== null && names.length === 0)) {
     const problem = unknown === undefined ? '--seed requires --bug NAME' : `unknown bug ${unknown}`;
@@ -30,11 +30,11 @@ export async function runBankCommand(command: BankCommand): Promise<number> {
   }
   const chosen = names.length === 0 ? bugs : bugs.filter(({ name }) => names.includes(name));
   const [only] = chosen;
-  if (only !== undefined && seed !== null) return replay(only, { seed, safetyMs, trace });
+  if (only !== undefined && seed !== null) return replay(only, { seed, faultPhaseMs, trace });
   // Exit normally on a signal, so that the exit handlers remove the temporary copies.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
   if (!json) console.log(formatRow('bug', 'median seeds', 'found from', 'caught by'));
-  const options = { bugs: chosen, starts, from, maxSeeds, safetyMs, budgetMs };
+  const options = { bugs: chosen, starts, from, maxSeeds, faultPhaseMs, budgetMs };
   const report = await runBank(options, (verdict) => {
     if (!json) printRow(verdict, command);
   });
@@ -46,7 +46,7 @@ export async function runBankCommand(command: BankCommand): Promise<number> {
 
 function printRow(
   { bug, caught, caughtBy, example, medianSeeds, missed }: Verdict,
-  { safetyMs, starts }: BankCommand,
+  { faultPhaseMs, starts }: BankCommand,
 ): void {
   if (missed !== null) {
     console.log(`${bug.padEnd(nameWidth)}MISSED: ${missed}`);
@@ -55,7 +55,7 @@ function printRow(
   const by = caughtBy.map(([name, count]) => (caughtBy.length === 1 ? name : `${name} ${count}`)).join(', ');
   console.log(formatRow(bug, String(medianSeeds), `${caught} of ${starts}`, by));
   console.log(
-    `    npm run sim -- --bug-bank --bug ${bug} --seed ${example?.seed} --seconds ${safetyMs / 1_000} --trace`,
+    `    npm run sim -- --bug-bank --bug ${bug} --seed ${example?.seed} --seconds ${faultPhaseMs / 1_000} --trace`,
   );
 }
 
@@ -65,11 +65,13 @@ function formatRow(bug: string, seeds: string, caught: string, by: string): stri
   return `${bug.padEnd(nameWidth)}${seeds.padStart(12)}  ${caught.padEnd(10)}  ${by}`;
 }
 
-function printSummary({ control, from, seconds, verdicts }: BankReport, { safetyMs, starts }: BankCommand): void {
+function printSummary({ control, from, seconds, verdicts }: BankReport, { faultPhaseMs, starts }: BankCommand): void {
   const { failure, seeds } = control;
   if (failure === null) console.log(`control: ${seeds} seeds passed without a planted bug`);
   else console.log(`CONTROL FAILED on seed ${failure.seed} without a planted bug: ${failure.message}`);
   const missed = verdicts.filter((verdict) => verdict.missed !== null).length;
   console.log(`${verdicts.length - missed} bugs caught, ${missed} missed, in ${seconds.toFixed(0)} s`);
-  console.log(`to repeat: npm run sim -- --bug-bank --from ${from} --starts ${starts} --seconds ${safetyMs / 1_000}`);
+  console.log(
+    `to repeat: npm run sim -- --bug-bank --from ${from} --starts ${starts} --seconds ${faultPhaseMs / 1_000}`,
+  );
 }

@@ -7,17 +7,17 @@ import { type Settings, settingsFor } from '../swarm.ts';
 import type { Precondition } from './bug.ts';
 import type { Replay, SearchPlan, SearchResult } from './search.ts';
 
-const ofCore = (holds: (settings: Settings) => boolean) => (seed: number, safetyMs: number) =>
-  holds(settingsFor(seed, null, safetyMs));
-const ofMembers = (holds: (settings: MemberRunSettings) => boolean) => (seed: number, safetyMs: number) =>
-  holds(memberSettingsFor(seed, null, safetyMs));
+const ofCore = (holds: (settings: Settings) => boolean) => (seed: number, faultPhaseMs: number) =>
+  holds(settingsFor(seed, null, faultPhaseMs));
+const ofMembers = (holds: (settings: MemberRunSettings) => boolean) => (seed: number, faultPhaseMs: number) =>
+  holds(memberSettingsFor(seed, null, faultPhaseMs));
 
 /** Decides from a seed's settings, without running it, whether it meets a precondition. */
-const preconditions: Readonly<Record<Precondition, (seed: number, safetyMs: number) => boolean>> = {
+const preconditions: Readonly<Record<Precondition, (seed: number, faultPhaseMs: number) => boolean>> = {
   'stale leaders with leases': ofCore(
-    ({ faults, membership }) => membership.leaseReads && faults.leaderFaults.includes('deaf'),
+    ({ faults, membership }) => membership.leaseReads && faults.leaderFaults.includes('freeze'),
   ),
-  'hunted leaders': ofCore(({ faults }) => faults.leaderEveryMs <= 300),
+  'leader churn': ofCore(({ faults }) => faults.leaderEveryMs <= 300),
   'busy clients': ofCore(({ load }) => load.operationsPerSecond >= 400),
   'severed leaders': ofMembers(
     ({ electionMs, members, operator, staleLeaderEveryMs }) =>
@@ -45,14 +45,14 @@ async function search(plan: SearchPlan): Promise<void> {
 /** Runs seeds from `start` until one fails. Returns null if the budget runs out first. */
 async function searchFrom(
   start: number,
-  { budgetMs, level, maxSeeds, onlyWith, safetyMs }: SearchPlan,
+  { budgetMs, level, maxSeeds, onlyWith, faultPhaseMs }: SearchPlan,
 ): Promise<SearchResult | null> {
   for (let seeds = 1; seeds <= maxSeeds; seeds++) {
     if (cpuMs() > budgetMs) return null;
     const seed = start + seeds - 1;
-    if (onlyWith !== undefined && !preconditions[onlyWith](seed, safetyMs)) continue;
+    if (onlyWith !== undefined && !preconditions[onlyWith](seed, faultPhaseMs)) continue;
     await turn();
-    const caught = await attempt({ seed, level, safetyMs });
+    const caught = await attempt({ seed, level, faultPhaseMs });
     if (caught !== null) return { start, seeds, caught: { seed, ...caught } };
   }
   return { start, seeds: maxSeeds, caught: null };
@@ -64,7 +64,7 @@ function cpuMs(): number {
   return (system + user) / 1_000;
 }
 
-type Attempt = Pick<SearchPlan, 'safetyMs'> & {
+type Attempt = Pick<SearchPlan, 'faultPhaseMs'> & {
   readonly seed: number;
   readonly level: SearchPlan['level'] | undefined;
 };
@@ -79,9 +79,9 @@ async function attempt(options: Attempt): Promise<{ readonly by: string; readonl
   }
 }
 
-async function run({ level, safetyMs, seed }: Attempt, print: ((line: string) => void) | null): Promise<object> {
-  if (level === undefined) return simulate(seed, settingsFor(seed, null, safetyMs), print);
-  return simulateMembers(seed, memberSettingsFor(seed, null, safetyMs), print);
+async function run({ level, faultPhaseMs, seed }: Attempt, print: ((line: string) => void) | null): Promise<object> {
+  if (level === undefined) return simulate(seed, settingsFor(seed, null, faultPhaseMs), print);
+  return simulateMembers(seed, memberSettingsFor(seed, null, faultPhaseMs), print);
 }
 
 /** Returns the name of the violated invariant. Rethrows other errors, which indicate a broken patch. */
@@ -91,7 +91,7 @@ function invariantOf(error: Error): string {
   throw error;
 }
 
-async function replay({ level, safetyMs, seed, trace }: Replay): Promise<void> {
+async function replay({ level, faultPhaseMs, seed, trace }: Replay): Promise<void> {
   const print = trace ? (line: string): void => console.log(line) : null;
-  console.log(JSON.stringify(await run({ seed, level, safetyMs }, print), null, 2));
+  console.log(JSON.stringify(await run({ seed, level, faultPhaseMs }, print), null, 2));
 }

@@ -8,14 +8,14 @@ export interface SearchPlan extends Pick<Bug, 'onlyWith' | 'level'> {
   /** Each search runs consecutive seeds from one of these. */
   readonly starts: readonly number[];
   readonly maxSeeds: number;
-  readonly safetyMs: number;
+  readonly faultPhaseMs: number;
   /** CPU time after which no further seed is started. */
   readonly budgetMs: number;
 }
 
 export interface Replay extends Pick<Bug, 'level'> {
   readonly seed: number;
-  readonly safetyMs: number;
+  readonly faultPhaseMs: number;
   readonly trace: boolean;
 }
 

@@ -2,7 +2,7 @@ import type { Configuration, Entry, Index, Output } from '@conclave/core';
 import type { Host } from '../host.ts';
 import type { Ledger } from '../ledger.ts';
 import type { Observer } from '../observer.ts';
-import { demand } from '../violation.ts';
+import { assertInvariant } from '../violation.ts';
 import { isQuorum } from './quorum.ts';
 
 /**
@@ -37,7 +37,11 @@ export class Commitment implements Observer {
     const { committed } = this.#ledger;
     for (let index = (this.#seen.get(host.id) ?? 0) + 1; index <= state.log.committed; index++) {
       const mine = chain[index];
-      demand(committed[index]?.chain === mine, this.name, () => `${host.id} committed a conflicting entry at ${index}`);
+      assertInvariant(
+        committed[index]?.chain === mine,
+        this.name,
+        () => `${host.id} committed a conflicting entry at ${index}`,
+      );
     }
     this.#seen.set(host.id, state.log.committed);
   }
@@ -47,7 +51,7 @@ export class Commitment implements Observer {
     const state = host.node?.state;
     const inTerm = state?.term ?? 0;
     const holders = [...this.#ledger.disk].filter(([, disk]) => disk[index] === chain).map(([member]) => member);
-    demand(
+    assertInvariant(
       chain !== undefined && isQuorum(configuration, new Set(holders)),
       'committed on a durable majority',
       () =>
@@ -73,7 +77,7 @@ export class LeaderCompleteness implements Observer {
     let index = committed.length - 1;
     while (index > 0 && (committed[index]?.inTerm ?? 0) >= leadership.term) index--;
     const chain = this.#ledger.memoryOf(host.id);
-    demand(
+    assertInvariant(
       chain[index] === committed[index]?.chain,
       this.name,
       () =>
@@ -93,10 +97,18 @@ export class AppliedInOrder implements Observer {
 
   onApply(host: Host, entry: Entry): void {
     const { index } = entry;
-    demand(index === host.appliedIndex + 1, this.name, () => `${host.id} applied ${index} after ${host.appliedIndex}`);
+    assertInvariant(
+      index === host.appliedIndex + 1,
+      this.name,
+      () => `${host.id} applied ${index} after ${host.appliedIndex}`,
+    );
     const chain = this.#ledger.memoryOf(host.id)[index];
-    demand(chain === this.#ledger.committed[index]?.chain, this.name, () => `${host.id} applied ${index}, uncommitted`);
+    assertInvariant(
+      chain === this.#ledger.committed[index]?.chain,
+      this.name,
+      () => `${host.id} applied ${index}, uncommitted`,
+    );
     const disk = this.#ledger.diskOf(host.id)[index];
-    demand(chain === disk, this.name, () => `${host.id} applied ${index} before it was durable there`);
+    assertInvariant(chain === disk, this.name, () => `${host.id} applied ${index} before it was durable there`);
   }
 }

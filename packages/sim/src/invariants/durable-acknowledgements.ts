@@ -2,7 +2,7 @@ import { currentMembers } from '../cluster.ts';
 import type { Host } from '../host.ts';
 import type { Ledger } from '../ledger.ts';
 import type { Observer } from '../observer.ts';
-import { demand } from '../violation.ts';
+import { assertInvariant } from '../violation.ts';
 
 /** After the cluster heals, every acknowledged write is on every member's disk. */
 export class DurableAcknowledgements implements Observer {
@@ -16,7 +16,7 @@ export class DurableAcknowledgements implements Observer {
 
   onWriteAcknowledged(index: number): void {
     const chain = this.#ledger.committed[index]?.chain;
-    demand(chain !== undefined, this.name, () => `${index} was acknowledged but never committed`);
+    assertInvariant(chain !== undefined, this.name, () => `${index} was acknowledged but never committed`);
     this.#acknowledged.set(index, chain as number);
   }
 
@@ -24,7 +24,7 @@ export class DurableAcknowledgements implements Observer {
     for (const [index, chain] of this.#acknowledged) {
       for (const host of currentMembers(hosts)) {
         const kept = this.#ledger.diskOf(host.id)[index] === chain;
-        demand(kept, this.name, () => `write ${index} is missing on the disk of ${host.id}`);
+        assertInvariant(kept, this.name, () => `write ${index} is missing on the disk of ${host.id}`);
       }
     }
   }

@@ -2,7 +2,7 @@ import type { AppendAccepted, Message, Vote, VoteResponse } from '@conclave/core
 import type { Host } from '../host.ts';
 import type { Ledger } from '../ledger.ts';
 import type { Observer } from '../observer.ts';
-import { demand } from '../violation.ts';
+import { assertInvariant } from '../violation.ts';
 
 interface Reported {
   term: number;
@@ -26,11 +26,19 @@ export class DurableBeforeSent implements Observer {
   onStart(host: Host): void {
     const reported = this.#reportedBy(host);
     const { acknowledged, hardState } = host.disk;
-    demand(hardState.term >= reported.term, this.name, () => `${host.id} restarted in a term before ${reported.term}`);
+    assertInvariant(
+      hardState.term >= reported.term,
+      this.name,
+      () => `${host.id} restarted in a term before ${reported.term}`,
+    );
     const kept =
       acknowledged.term > reported.acknowledgedTerm ||
       (acknowledged.term === reported.acknowledgedTerm && acknowledged.index >= reported.acknowledgedIndex);
-    demand(kept, this.name, () => `${host.id} lost acknowledged state in a crash: ${JSON.stringify(reported)}`);
+    assertInvariant(
+      kept,
+      this.name,
+      () => `${host.id} lost acknowledged state in a crash: ${JSON.stringify(reported)}`,
+    );
   }
 
   onSend(host: Host, message: Message): void {
@@ -45,7 +53,7 @@ export class DurableBeforeSent implements Observer {
     const candidate = message.type === 'vote' ? host.id : message.to;
     const castsVote = message.type === 'vote' || message.granted;
     const durable = hardState.term === message.term && hardState.vote === candidate;
-    demand(
+    assertInvariant(
       !castsVote || durable,
       this.name,
       () => `${host.id} sent an unsynced vote for ${candidate} in term ${message.term}`,
@@ -65,7 +73,7 @@ export class DurableBeforeSent implements Observer {
 
   #checkTerm(host: Host, message: Message): void {
     const { term } = host.disk.hardState;
-    demand(
+    assertInvariant(
       term >= message.term,
       this.name,
       () => `${host.id} sent ${message.type} in term ${message.term}, but its disk has term ${term}`,
@@ -77,7 +85,7 @@ export class DurableBeforeSent implements Observer {
   #checkLastEntry(host: Host, { lastIndex, lastTerm }: Vote): void {
     const { base, entries } = host.disk;
     const term = lastIndex === base.index ? base.term : entries[lastIndex - base.index - 1]?.term;
-    demand(
+    assertInvariant(
       term === lastTerm,
       this.name,
       () => `${host.id} requested votes before its last entry ${lastIndex} was durable`,
@@ -88,7 +96,11 @@ export class DurableBeforeSent implements Observer {
     const disk = this.#ledger.diskOf(host.id)[match];
     // A newer leader may have overwritten the entry in memory later in the same batch.
     const expected = host.node?.state.term === term ? this.#ledger.memoryOf(host.id)[match] : disk;
-    demand(disk !== undefined && disk === expected, this.name, () => `${host.id} acknowledged unsynced entry ${match}`);
+    assertInvariant(
+      disk !== undefined && disk === expected,
+      this.name,
+      () => `${host.id} acknowledged unsynced entry ${match}`,
+    );
   }
 
   #reportedBy(host: Host): Reported {

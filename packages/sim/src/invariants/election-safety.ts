@@ -1,7 +1,7 @@
 import type { Message, Output } from '@conclave/core';
 import type { Host } from '../host.ts';
 import type { Observer } from '../observer.ts';
-import { demand } from '../violation.ts';
+import { assertInvariant } from '../violation.ts';
 
 /** At most one leader in a term (Raft, figure 3). */
 export class ElectionSafety implements Observer {
@@ -11,7 +11,7 @@ export class ElectionSafety implements Observer {
   onOutput(host: Host, { leadership }: Output): void {
     if (leadership?.role !== 'leader') return;
     const other = this.#leaders.get(leadership.term) ?? host.id;
-    demand(other === host.id, this.name, () => `${other} and ${host.id} both led term ${leadership.term}`);
+    assertInvariant(other === host.id, this.name, () => `${other} and ${host.id} both led term ${leadership.term}`);
     this.#leaders.set(leadership.term, host.id);
   }
 }
@@ -29,7 +29,7 @@ export class OneVotePerTerm implements Observer {
   #cast(voter: number, term: number, candidate: number): void {
     const key = `${voter}@${term}`;
     const earlier = this.#votes.get(key) ?? candidate;
-    demand(
+    assertInvariant(
       earlier === candidate,
       this.name,
       () => `${voter} voted for ${earlier} and for ${candidate} in term ${term}`,

@@ -1,5 +1,5 @@
 import type { Observer } from '../observer.ts';
-import { demand } from '../violation.ts';
+import { assertInvariant } from '../violation.ts';
 
 /**
  * A read reflects every write and read that completed before it began. Since the log orders all writes, this amounts to
@@ -20,7 +20,7 @@ export class FreshReads implements Observer {
 
   onReadServed(read: number, appliedIndex: number): void {
     const floor = this.#floors.get(read) ?? 0;
-    demand(
+    assertInvariant(
       appliedIndex >= floor,
       this.name,
       () => `read ${read} saw index ${appliedIndex}, but a client had already seen ${floor}`,

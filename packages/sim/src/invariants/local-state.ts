@@ -1,6 +1,6 @@
 import type { Host } from '../host.ts';
 import type { Observer } from '../observer.ts';
-import { demand } from '../violation.ts';
+import { assertInvariant } from '../violation.ts';
 
 /** A member's internal state is consistent after every output. Modeled on LogCabin's invariants. */
 export class LocalState implements Observer {
@@ -17,7 +17,7 @@ export class LocalState implements Observer {
     if (raft === undefined || last === undefined) return;
     const { durability, log } = raft;
     const check = (condition: boolean, what: string): void =>
-      demand(condition, this.name, () => `member ${host.id} in term ${raft.term} violates: ${what}`);
+      assertInvariant(condition, this.name, () => `member ${host.id} in term ${raft.term} violates: ${what}`);
 
     check(raft.term >= last.term, 'the term never decreases');
     check(log.committed >= last.committed, 'the commit index never decreases');

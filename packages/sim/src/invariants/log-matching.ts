@@ -2,7 +2,7 @@ import type { Output } from '@conclave/core';
 import type { Host } from '../host.ts';
 import type { Ledger } from '../ledger.ts';
 import type { Observer } from '../observer.ts';
-import { demand } from '../violation.ts';
+import { assertInvariant } from '../violation.ts';
 
 /** Two logs with an entry of the same index and term are equal up to it (Raft, figure 3). */
 export class LogMatching implements Observer {
@@ -20,7 +20,7 @@ export class LogMatching implements Observer {
     for (const { index, term } of persist?.entries ?? []) {
       const byTerm = (this.#chains[index] ??= new Map<number, number>());
       const expected = byTerm.get(term) ?? chain[index];
-      demand(
+      assertInvariant(
         expected === chain[index],
         this.name,
         () => `entry ${index} of term ${term} has a different prefix on ${host.id}`,
@@ -45,7 +45,7 @@ export class LeaderAppendOnly implements Observer {
     const tail = this.#tails.get(host.id) ?? 0;
     const first = persist.entries[0]?.index ?? tail + 1;
     const leads = host.node?.state.role === 'leader';
-    demand(!leads || first > tail, this.name, () => `leader ${host.id} overwrote entries ${first}..${tail}`);
+    assertInvariant(!leads || first > tail, this.name, () => `leader ${host.id} overwrote entries ${first}..${tail}`);
     this.#tails.set(host.id, persist.tail);
   }
 }

@@ -9,7 +9,7 @@ import {
 } from '@conclave/core';
 import type { Host } from '../host.ts';
 import type { Observer } from '../observer.ts';
-import { demand } from '../violation.ts';
+import { assertInvariant } from '../violation.ts';
 import { disjointQuorums, isQuorum } from './quorum.ts';
 
 interface Step {
@@ -66,7 +66,7 @@ export class Configurations implements Observer {
     if (this.#compared.has(pair)) return;
     this.#compared.add(pair);
     const disjoint = disjointQuorums(before, after);
-    demand(
+    assertInvariant(
       disjoint === null,
       this.name,
       () => `the change at ${index} allows disjoint quorums ${JSON.stringify(disjoint)}: ${pair}`,
@@ -78,10 +78,10 @@ export class Configurations implements Observer {
     const last = steps.at(-1);
     if (raft === undefined || last === undefined) return;
     const [expected, found] = [last.configuration, raft.configuration].map((one) => JSON.stringify(one));
-    demand(expected === found, this.name, () => `${host.id} uses ${found}, but its log has ${expected}`);
+    assertInvariant(expected === found, this.name, () => `${host.id} uses ${found}, but its log has ${expected}`);
     if (raft.role !== 'leader') return;
     const open = steps.filter((step) => step.index > raft.log.committed).length;
-    demand(open <= 1, this.name, () => `leader ${host.id} has ${open} changes that are not committed`);
+    assertInvariant(open <= 1, this.name, () => `leader ${host.id} has ${open} changes that are not committed`);
   }
 }
 
@@ -102,7 +102,7 @@ export class ElectedByVoters implements Observer {
     if (leadership?.role !== 'leader') return;
     const granted = this.#granted.get(`${host.id}@${leadership.term}`) ?? new Set([host.id]);
     const configuration = host.node?.state.configuration;
-    demand(
+    assertInvariant(
       configuration !== undefined && isQuorum(configuration, granted),
       this.name,
       () =>
@@ -121,7 +121,15 @@ export class RestoredSnapshots implements Observer {
   }
 
   onRestore(host: Host, index: number, term: number): void {
-    demand(index > host.appliedIndex, this.name, () => `${host.id} went from ${host.appliedIndex} to ${index}`);
-    demand(this.#committedTerm(index) === term, this.name, () => `${host.id} restored ${index} of term ${term}`);
+    assertInvariant(
+      index > host.appliedIndex,
+      this.name,
+      () => `${host.id} went from ${host.appliedIndex} to ${index}`,
+    );
+    assertInvariant(
+      this.#committedTerm(index) === term,
+      this.name,
+      () => `${host.id} restored ${index} of term ${term}`,
+    );
   }
 }

@@ -3,25 +3,25 @@ import { ConclaveError } from '@conclave/client/internal';
 import type { Random } from '@conclave/member/testing';
 import { Violation } from '../violation.ts';
 import type { ClientProcess } from './client-process.ts';
-import type { Answer, Call, MemberObserver } from './observer.ts';
+import type { Call, CallResult, MemberObserver } from './observer.ts';
 
 export interface CallCounts {
   calls: number;
-  answered: number;
-  /** Errors that say: unknown, and: it had no effect. */
+  succeeded: number;
+  /** Calls that failed with an unknown outcome. */
   unknown: number;
-  refused: number;
+  rejected: number;
 }
 
-type Wanted = Pick<Call, 'action' | 'value'> & Partial<Pick<Call, 'consistency'>>;
+type CallSpec = Pick<Call, 'action' | 'value'> & Partial<Pick<Call, 'consistency'>>;
 
-/** Of calls whose application does not wait for ever: by a timeout, or a signal. */
+/** Fraction of calls that get a timeout. */
 const timeoutShare = 0.2;
 const maxTimeoutMs = 3_000;
 const abortShare = 0.05;
 const maxAbortMs = 300;
 
-/** What may be said to applications that make no mistakes, while members come and go. */
+/** Errors that a correct application can receive while faults are injected. */
 const expected: ReadonlySet<ConclaveErrorCode> = new Set<ConclaveErrorCode>([
   'CANCELLED',
   'CLIENT_CLOSED',
@@ -33,23 +33,26 @@ const expected: ReadonlySet<ConclaveErrorCode> = new Set<ConclaveErrorCode>([
   'SESSION_EXPIRED',
 ]);
 
-/** The error as one that the cluster's troubles explain, or what the caller did (`also`); anything else is a defect. */
+/** Returns `error` if faults can explain it or its code is in `also`. Throws a Violation otherwise. */
 export function expectedError(error: unknown, name: string, also: readonly ConclaveErrorCode[] = []): ConclaveError {
   if (ConclaveError.is(error) && (expected.has(error.code) || also.includes(error.code))) return error;
-  throw new Violation('no defect', `${name} was told ${error instanceof Error ? error.stack : String(error)}`);
+  throw new Violation(
+    'no unexpected errors',
+    `${name} failed with ${error instanceof Error ? error.stack : String(error)}`,
+  );
 }
 
-/** Calls of applications, from when they are made to when their fate is known, shown to all invariants. */
+/** Makes SDK calls on behalf of the workload and reports their outcomes to the invariants. */
 export class Calls {
-  readonly counts: CallCounts = { calls: 0, answered: 0, unknown: 0, refused: 0 };
+  readonly counts: CallCounts = { calls: 0, succeeded: 0, unknown: 0, rejected: 0 };
   readonly #observers: readonly MemberObserver[];
   readonly #random: Random;
-  /** Largest revision that an acknowledgement has told anybody of. */
+  /** The highest revision that any linearizable call has returned. */
   #floor = 0;
 
   readonly #index: () => number;
 
-  /** `index`: of the last entry that was applied anywhere. */
+  /** `index` returns the highest index applied on any member. */
   constructor(observers: readonly MemberObserver[], random: Random, index: () => number) {
     this.#observers = observers;
     this.#index = index;
@@ -61,29 +64,29 @@ export class Calls {
     return `v${this.counts.calls + 1}`;
   }
 
-  /** Null: it failed, as calls may. */
+  /** Runs one call. Returns null if it fails with an expected error. */
   async make(
     client: ClientProcess,
-    { action, consistency = 'linearizable', value }: Wanted,
-    ask: (sdk: Client, options: CallOptions) => Promise<Answer>,
-    options: CallOptions = this.#impatience(client),
-  ): Promise<Answer | null> {
+    { action, consistency = 'linearizable', value }: CallSpec,
+    invoke: (sdk: Client, options: CallOptions) => Promise<CallResult>,
+    options: CallOptions = this.#randomOptions(client),
+  ): Promise<CallResult | null> {
     const id = ++this.counts.calls;
     const index = this.#index();
     const call: Call = { id, client, action, consistency, value, index, floor: this.#floor, seen: client.seen };
     client.pending++;
     try {
-      const answer = await ask(await client.client(), options);
-      this.counts.answered++;
-      for (const observer of this.#observers) observer.answered?.(call, answer);
-      if (answer.revision !== null) {
-        client.seen = Math.max(client.seen, answer.revision);
-        if (consistency === 'linearizable') this.#floor = Math.max(this.#floor, answer.revision);
+      const result = await invoke(await client.client(), options);
+      this.counts.succeeded++;
+      for (const observer of this.#observers) observer.onResult?.(call, result);
+      if (result.revision !== null) {
+        client.seen = Math.max(client.seen, result.revision);
+        if (consistency === 'linearizable') this.#floor = Math.max(this.#floor, result.revision);
       }
-      return answer;
+      return result;
     } catch (error) {
       if (error instanceof Violation) throw error;
-      this.#failed(call, expectedError(error, `${client.name}, ${describe(call)},`));
+      this.#failed(call, expectedError(error, `${describe(call)},`));
       return null;
     } finally {
       client.pending--;
@@ -95,11 +98,11 @@ export class Calls {
       this.counts.unknown++;
       return;
     }
-    this.counts.refused++;
-    for (const observer of this.#observers) observer.refused?.(call);
+    this.counts.rejected++;
+    for (const observer of this.#observers) observer.onRejected?.(call);
   }
 
-  #impatience({ process }: ClientProcess): CallOptions {
+  #randomOptions({ process }: ClientProcess): CallOptions {
     const random = this.#random;
     const timeout = random.chance(timeoutShare) ? { timeoutMs: random.between(0, maxTimeoutMs) } : {};
     if (!random.chance(abortShare)) return timeout;
@@ -114,6 +117,6 @@ export function describe({ action, client, consistency, id }: Call): string {
 }
 
 /** Whether a value in the history was written by a call. */
-export function isOfCall(value: string): boolean {
+export function isCallValue(value: string): boolean {
   return value.startsWith('v');
 }

@@ -8,34 +8,33 @@ import type { MemberHost } from './host.ts';
 import type { Microtasks } from './microtasks.ts';
 import type { Claim } from './observer.ts';
 
-/** When a client stands still, as processes do at the worst moment. */
-export interface Suffering {
-  /** Of what it sends, that with which under way it stands still, goes on for a moment, and stands still again. */
-  readonly stumbleShare: number;
-  /** Of its connections, those after whose first answer it stands still. */
-  readonly welcomeShare: number;
+/** Client pauses timed to hit the moments when a client is most likely to overestimate its session's TTL. */
+export interface TargetedPauses {
+  /** Fraction of sent frames that are followed by a short pause and then a long one. */
+  readonly afterSendShare: number;
+  /** Fraction of connections whose welcome message is followed by a pause. */
+  readonly afterWelcomeShare: number;
 }
 
-/** What a client lives in. */
 export interface ClientWorld {
   readonly scheduler: Scheduler;
   readonly microtasks: Microtasks;
   readonly sockets: SocketWorld;
   readonly hosts: readonly MemberHost[];
-  /** Mean time between faults of its connection. */
+  /** Mean time between faults on the client's connection. */
   readonly breakEveryMs: number;
-  readonly suffering: Suffering;
+  readonly targetedPauses: TargetedPauses;
   readonly fail: (error: unknown) => void;
 }
 
 const wallBaseMs = 1_700_000_000_000;
 const maxStallMs = 4_000;
-/** So soon after the frame, and so long between two pauses. */
-const meanStumbleMs = 2;
+/** Mean delay between a trigger and its pause. */
+const meanPauseDelayMs = 2;
 /** How long a refused connection takes. */
 const refusedMs = 2;
 
-/** A process with an application and the real SDK in it. Its event loop can stand still, its connections can break, it can die. */
+/** A simulated process that runs the real SDK. It can pause, lose its connections, and be killed. */
 export class ClientProcess {
   readonly name: string;
   readonly ttlMs: number;
@@ -47,14 +46,14 @@ export class ClientProcess {
   readonly #connected: Promise<Client>;
   #session: Promise<Session> | null = null;
   #isReliable = false;
-  /** What it would act on, with the time until which it would by its own clock, for while it stands still. */
+  /** The sessions and holds this client believes it has. During a pause, each maps to its local expiry time. */
   readonly #claims = new Map<Claim, number>();
-  /** Largest revision that it was shown. */
+  /** The highest revision this client has seen. */
   seen = 0;
-  /** What it asked for and was not told the fate of. */
+  /** Number of calls in flight. */
   pending = 0;
-  /** Locks and elections that it waits for or holds. */
-  wishes = 0;
+  /** Number of lock, semaphore and election intents that are waiting or holding. */
+  intents = 0;
   readonly counts: { connections: number; sessions: number; sessionsLost: number } = {
     connections: 0,
     sessions: 0,
@@ -69,7 +68,7 @@ export class ClientProcess {
     this.process = new VirtualProcess(world.scheduler, () => world.microtasks.touch(), clock, world.fail);
     this.identity = random.pick(['session', 'session', 'idempotency-key'] as const);
     this.#connected = this.#connect();
-    if (world.breakEveryMs < Number.POSITIVE_INFINITY) this.#breakNowAndThen();
+    if (world.breakEveryMs < Number.POSITIVE_INFINITY) this.#scheduleBreak();
   }
 
   async #connect(): Promise<Client> {
@@ -78,12 +77,12 @@ export class ClientProcess {
     for (;;) {
       try {
         const client = await createClient(this.#environment(), { endpoints, author: this.name, identity });
-        client.on('state', (_state, why) => {
-          if (why?.code === 'PROTOCOL') this.#fail(`its connection ended: ${why.message}`);
+        client.on('state', (_state, cause) => {
+          if (cause?.code === 'PROTOCOL') this.#fail(`its connection ended: ${cause.message}`);
         });
         return client;
       } catch (error) {
-        // Nobody could be reached for so long.
+        // Retry until a member is reachable.
         if (!ConclaveError.is(error, 'DEADLINE_EXCEEDED')) throw error;
       }
     }
@@ -105,7 +104,6 @@ export class ClientProcess {
         this.counts.connections++;
         const host = this.#world.hosts.find(({ clientUrl }) => clientUrl === url);
         for (const old of this.#sockets) if (!old.isOpen) this.#sockets.delete(old);
-        // Nothing runs there, or not yet.
         if (host?.isUp !== true) {
           const cancel = this.process.after(refusedMs, () => events.closed('refused'));
           return { send: () => {}, close: cancel };
@@ -115,7 +113,7 @@ export class ClientProcess {
           ...events,
           received: (frame) => {
             events.received(frame);
-            if (isNew) this.#mayStandStill();
+            if (isNew) this.#maybePauseAfterWelcome();
             isNew = false;
           },
         });
@@ -123,7 +121,7 @@ export class ClientProcess {
         return {
           send: (frame) => {
             socket.send(frame);
-            this.#mayStumble();
+            this.#maybePauseAfterSend();
           },
           close: () => socket.close(),
         };
@@ -133,15 +131,15 @@ export class ClientProcess {
   }
 
   #fail(what: string): void {
-    this.#world.fail(new Violation('no defect', `${this.name}: ${what}`));
+    this.#world.fail(new Violation('no unexpected errors', `${this.name}: ${what}`));
   }
 
-  /** Once a member has answered for the first time. */
+  /** Resolves once the client has connected for the first time. */
   async client(): Promise<Client> {
     return this.#connected;
   }
 
-  /** One that has not ended as far as this client knows: another one when the last was lost. */
+  /** Returns the current session, opening a new one if the previous one was lost. */
   async session(): Promise<Session> {
     this.#session ??= this.#openSession();
     return this.#session;
@@ -152,8 +150,8 @@ export class ClientProcess {
     const session = await client.session({ ttlMs: this.ttlMs, timeoutMs: Number.MAX_SAFE_INTEGER });
     this.counts.sessions++;
     session.on('state', (state) => {
-      // The newest connection has the session, and a client has but one.
-      if (state === 'fenced') this.#fail(`session ${session.id} is said to be somebody else's`);
+      // Only another connection can fence a session, and this client has just one.
+      if (state === 'fenced') this.#fail(`session ${session.id} was fenced`);
     });
     session.signal.addEventListener('abort', () => {
       this.counts.sessionsLost++;
@@ -176,8 +174,8 @@ export class ClientProcess {
   }
 
   /**
-   * What it would act on at this moment. While it runs, everything whose signal has not aborted, however late; while it stands still, what its
-   * clock would still let pass, were it asked.
+   * Yields the claims that the application would act on now. A running client trusts a claim until its signal aborts.
+   * Signals cannot abort during a pause, so a paused client trusts a claim until its local expiry time.
    */
   *claims(): Iterable<Claim> {
     if (!this.process.isAlive) return;
@@ -185,7 +183,7 @@ export class ClientProcess {
     for (const [claim, untilMs] of this.#claims) if (!this.process.isPaused || nowMs < untilMs) yield claim;
   }
 
-  /** Of its holds, those that have not aborted. */
+  /** Yields the session of each claim whose signal has not aborted. */
   *sessionsClaimed(): Iterable<number> {
     for (const { session } of this.#claims.keys()) yield session;
   }
@@ -197,7 +195,7 @@ export class ClientProcess {
   pause(durationMs: number): void {
     if (!this.isReady) return;
     const nowMs = this.process.clock.now();
-    // A look at the clock may end some.
+    // `remainingMs` can itself abort an expired claim.
     for (const claim of this.#claims.keys()) {
       const untilMs = nowMs + claim.remainingMs();
       if (this.#claims.has(claim)) this.#claims.set(claim, untilMs);
@@ -213,14 +211,14 @@ export class ClientProcess {
     await (await this.#connected).close();
   }
 
-  /** Its machine closes its connections. */
+  /** Kills the process. Its operating system closes the sockets. */
   kill(): void {
     this.process.kill();
     for (const socket of this.#sockets) socket.close();
   }
 
-  hostDied(host: MemberHost): void {
-    for (const socket of this.#sockets) socket.hostDied(host);
+  onHostCrash(host: MemberHost): void {
+    for (const socket of this.#sockets) socket.onHostCrash(host);
   }
 
   becomeReliable(): void {
@@ -228,31 +226,31 @@ export class ClientProcess {
     this.process.resume();
   }
 
-  /** What it was welcomed with is all that it knows. */
-  #mayStandStill(): void {
-    const { scheduler, suffering } = this.#world;
-    if (this.#isReliable || !this.#random.chance(suffering.welcomeShare)) return;
-    scheduler.after(this.#random.exponential(meanStumbleMs), () => this.#standStill(0.4, 1.3));
+  /** Sometimes pauses for about one TTL, so that the client relies on the welcome message alone. */
+  #maybePauseAfterWelcome(): void {
+    const { scheduler, targetedPauses } = this.#world;
+    if (this.#isReliable || !this.#random.chance(targetedPauses.afterWelcomeShare)) return;
+    scheduler.after(this.#random.exponential(meanPauseDelayMs), () => this.#pauseForTtlFraction(0.4, 1.3));
   }
 
-  /** The answer is read late, and nothing else for long. */
-  #mayStumble(): void {
-    const { scheduler, suffering } = this.#world;
-    if (this.#isReliable || !this.#random.chance(suffering.stumbleShare)) return;
-    scheduler.after(this.#random.exponential(meanStumbleMs), () => {
-      const pauseMs = this.#standStill(0.05, 0.4);
-      scheduler.after(pauseMs + this.#random.exponential(meanStumbleMs), () => this.#standStill(0.8, 1.3));
+  /** Sometimes pauses twice: briefly, so that the response is read late, and then for about one TTL. */
+  #maybePauseAfterSend(): void {
+    const { scheduler, targetedPauses } = this.#world;
+    if (this.#isReliable || !this.#random.chance(targetedPauses.afterSendShare)) return;
+    scheduler.after(this.#random.exponential(meanPauseDelayMs), () => {
+      const pauseMs = this.#pauseForTtlFraction(0.05, 0.4);
+      scheduler.after(pauseMs + this.#random.exponential(meanPauseDelayMs), () => this.#pauseForTtlFraction(0.8, 1.3));
     });
   }
 
-  /** For so much of its time to live. */
-  #standStill(least: number, most: number): number {
-    const pauseMs = this.#random.between(least, most) * this.ttlMs;
+  /** Pauses for a random fraction of the TTL and returns the duration. */
+  #pauseForTtlFraction(min: number, max: number): number {
+    const pauseMs = this.#random.between(min, max) * this.ttlMs;
     if (!this.#isReliable) this.pause(pauseMs);
     return pauseMs;
   }
 
-  #breakNowAndThen(): void {
+  #scheduleBreak(): void {
     const { breakEveryMs, scheduler } = this.#world;
     scheduler.after(this.#random.exponential(breakEveryMs), () => {
       if (this.#isReliable || !this.process.isAlive) return;
@@ -261,7 +259,7 @@ export class ClientProcess {
         if (this.#random.chance(0.7)) socket.lose();
         else socket.stall(this.#random.between(0, maxStallMs));
       }
-      this.#breakNowAndThen();
+      this.#scheduleBreak();
     });
   }
 }

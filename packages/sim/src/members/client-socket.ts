@@ -2,7 +2,7 @@ import type { Socket, SocketEvents } from '@conclave/client/internal';
 import type { ClientConnection, ClientSocket } from '@conclave/member';
 import type { Random, Scheduler, VirtualProcess } from '@conclave/member/testing';
 import type { Trace } from '../trace.ts';
-import { demand } from '../violation.ts';
+import { assertInvariant } from '../violation.ts';
 import type { MemberHost } from './host.ts';
 
 export interface SocketWorld {
@@ -13,28 +13,27 @@ export interface SocketWorld {
   readonly meanDelayMs: number;
 }
 
-/** A side notices within this time that the network has lost the connection; of clients only some do, the others must find out. */
+/** A member notices a lost connection within this time. */
 const maxNoticeMs = 600;
+/** Probability that a client sees a reset. Otherwise it must detect the loss itself. */
 const noticeShare = 0.6;
 
-/** One connection of a client to a member: in order, until a side closes it or the network loses it. */
+/** An ordered connection between a client and a member, which the network can stall or lose. */
 export class SimulatedSocket implements Socket {
   readonly #host: MemberHost;
   readonly #process: VirtualProcess;
   readonly #world: SocketWorld;
   readonly #events: SocketEvents;
-  readonly #life: number;
+  readonly #incarnation: number;
   #connection: ClientConnection | null = null;
-  /** The client closed it, or was told that it is over: it is told nothing more. */
-  #isOver = false;
-  /** The network lost it: nothing passes any more. */
+  #isClientClosed = false;
+  /** Set once the network drops all traffic on this connection. */
   #isLost = false;
-  /** The member closed it, or was told that it is gone. */
-  #isDone = false;
+  #isMemberClosed = false;
   #memberReads = true;
-  #upAt = 0;
-  #downAt = 0;
-  /** What reached the member's machine while it did not read. */
+  #toMemberAt = 0;
+  #toClientAt = 0;
+  /** Deliveries queued while the member has paused reading. */
   #unread: (() => void)[] = [];
   #bufferedBytes = 0;
 
@@ -43,94 +42,93 @@ export class SimulatedSocket implements Socket {
     this.#process = process;
     this.#world = world;
     this.#events = events;
-    this.#life = host.life;
-    this.#up(() => {
+    this.#incarnation = host.incarnation;
+    this.#toMember(() => {
       const { member } = host;
-      if (member === null) return this.#endSoon();
+      if (member === null) return this.#scheduleReset();
       this.#connection = member.connectClient(this.#memberSide());
-      this.#down(() => this.#events.opened());
+      this.#toClient(() => this.#events.opened());
     });
   }
 
   get isOpen(): boolean {
-    return !this.#isOver && !this.#isLost;
+    return !this.#isClientClosed && !this.#isLost;
   }
 
   send(frame: Uint8Array): void {
-    if (!this.#isOver) this.#up(() => this.#receive(frame));
+    if (!this.#isClientClosed) this.#toMember(() => this.#receive(frame));
   }
 
   close(): void {
-    this.#isOver = true;
-    this.#up(() => this.#closedByClient());
+    this.#isClientClosed = true;
+    this.#toMember(() => this.#closedByClient());
   }
 
   #closedByClient(): void {
-    if (this.#isDone) return;
-    this.#isDone = true;
+    if (this.#isMemberClosed) return;
+    this.#isMemberClosed = true;
     this.#connection?.closed();
   }
 
-  /** The network loses it: each side notices some time later, or never. */
+  /** Drops all further traffic. The member notices after a delay, and the client may never notice. */
   lose(): void {
     const { random, scheduler } = this.#world;
     this.#isLost = true;
-    if (random.chance(noticeShare)) this.#endSoon();
+    if (random.chance(noticeShare)) this.#scheduleReset();
     scheduler.after(random.between(0, maxNoticeMs), () => this.#inMember(() => this.#closedByClient()));
   }
 
-  /** Nothing passes for a while, and then everything does, as over a path that loses packets. */
+  /** Delays all traffic, as TCP retransmissions would. */
   stall(durationMs: number): void {
     const until = this.#world.scheduler.now + durationMs;
-    this.#upAt = Math.max(this.#upAt, until);
-    this.#downAt = Math.max(this.#downAt, until);
+    this.#toMemberAt = Math.max(this.#toMemberAt, until);
+    this.#toClientAt = Math.max(this.#toClientAt, until);
   }
 
-  /** The process on the other side is gone; of some machines nobody says so. */
-  hostDied(host: MemberHost): void {
-    if (this.#host !== host || !this.isOpen || host.life === this.#life) return;
-    if (this.#world.random.chance(noticeShare)) this.#endSoon();
+  /** Handles a member's crash, which either resets the connection or leaves it silent. */
+  onHostCrash(host: MemberHost): void {
+    if (this.#host !== host || !this.isOpen || host.incarnation === this.#incarnation) return;
+    if (this.#world.random.chance(noticeShare)) this.#scheduleReset();
     else this.#isLost = true;
   }
 
-  #up(act: () => void): void {
+  #toMember(action: () => void): void {
     const { meanDelayMs, minDelayMs, random, scheduler } = this.#world;
-    this.#upAt = Math.max(this.#upAt, scheduler.now + minDelayMs + random.exponential(meanDelayMs));
-    scheduler.at(this.#upAt, () => {
+    this.#toMemberAt = Math.max(this.#toMemberAt, scheduler.now + minDelayMs + random.exponential(meanDelayMs));
+    scheduler.at(this.#toMemberAt, () => {
       if (this.#isLost) return;
-      if (this.#host.life !== this.#life || !this.#host.isUp) return this.#endSoon();
+      if (this.#host.incarnation !== this.#incarnation || !this.#host.isUp) return this.#scheduleReset();
       this.#inMember(() => {
-        if (this.#memberReads) act();
-        else this.#unread.push(act);
+        if (this.#memberReads) action();
+        else this.#unread.push(action);
       });
     });
   }
 
-  #inMember(act: () => void): void {
-    if (this.#host.life === this.#life) this.#host.enter('arrivals', act);
+  #inMember(action: () => void): void {
+    if (this.#host.incarnation === this.#incarnation) this.#host.enter('arrivals', action);
   }
 
   #receive(frame: Uint8Array): void {
-    if (this.#isDone) return;
+    if (this.#isMemberClosed) return;
     const { scheduler, trace } = this.#world;
     const { id } = this.#host;
     trace.record(scheduler.now, 10, id, 0, frame.length, () => `client -> ${id} ${frame.length} bytes`);
     this.#connection?.receive(frame);
   }
 
-  #down(act: () => void): void {
+  #toClient(action: () => void): void {
     const { meanDelayMs, minDelayMs, random, scheduler } = this.#world;
-    this.#downAt = Math.max(this.#downAt, scheduler.now + minDelayMs + random.exponential(meanDelayMs));
-    scheduler.at(this.#downAt, () => {
+    this.#toClientAt = Math.max(this.#toClientAt, scheduler.now + minDelayMs + random.exponential(meanDelayMs));
+    scheduler.at(this.#toClientAt, () => {
       if (this.#isLost) return;
       this.#process.enter('arrivals', () => {
-        if (!this.#isOver) act();
+        if (!this.#isClientClosed) action();
       });
     });
   }
 
-  /** The client learns that it is over. */
-  #endSoon(): void {
+  #scheduleReset(): void {
     const { meanDelayMs, random, scheduler } = this.#world;
     scheduler.after(random.exponential(meanDelayMs) + 1, () =>
       this.#process.enter('arrivals', () => this.#end('reset')),
@@ -138,16 +136,16 @@ export class SimulatedSocket implements Socket {
   }
 
   #end(reason: string): void {
-    if (this.#isOver) return;
-    this.#isOver = true;
+    if (this.#isClientClosed) return;
+    this.#isClientClosed = true;
     this.#events.closed(reason);
   }
 
   #memberSide(): ClientSocket {
     const check = (what: string): void =>
-      demand(
-        !this.#isDone,
-        'sockets are used while they are open',
+      assertInvariant(
+        !this.#isMemberClosed,
+        'no use of closed sockets',
         () => `member ${this.#host.id}: ${what} on a closed socket`,
       );
     const buffered = (): number => this.#bufferedBytes;
@@ -158,7 +156,7 @@ export class SimulatedSocket implements Socket {
       send: (frame) => {
         check('send');
         this.#bufferedBytes += frame.length;
-        this.#down(() => {
+        this.#toClient(() => {
           const { scheduler, trace } = this.#world;
           const { id } = this.#host;
           trace.record(scheduler.now, 11, id, 0, frame.length, () => `client <- ${id} ${frame.length} bytes`);
@@ -176,16 +174,16 @@ export class SimulatedSocket implements Socket {
         this.#world.scheduler.after(0, () =>
           this.#inMember(() => {
             while (this.#memberReads) {
-              const act = this.#unread.shift();
-              if (act === undefined) return;
-              act();
+              const action = this.#unread.shift();
+              if (action === undefined) return;
+              action();
             }
           }),
         );
       },
       close: () => {
-        this.#isDone = true;
-        this.#down(() => this.#end('closed by the member'));
+        this.#isMemberClosed = true;
+        this.#toClient(() => this.#end('closed by the member'));
       },
     };
   }

@@ -3,9 +3,9 @@ import type { Random } from '@conclave/member/testing';
 import type { LockRequestId } from '@conclave/protocol';
 import { type Calls, expectedError } from './calls.ts';
 import type { ClientProcess } from './client-process.ts';
+import { defaultSessionLock, exclusiveIntent, type Intent, randomIntent } from './intents.ts';
 import type { Claim, MemberObserver } from './observer.ts';
 import type { ClientSettings } from './settings.ts';
-import { drawWish, exclusiveWish, patientLock, type Wish } from './wishes.ts';
 
 interface World {
   readonly settings: ClientSettings;
@@ -14,26 +14,26 @@ interface World {
   readonly observers: readonly MemberObserver[];
 }
 
-/** What one application holds, and how it came by it. */
+/** A granted hold and the options it was acquired with. */
 interface Holding {
   readonly held: Lock | SingleLock | Leadership;
   readonly options: HoldOptions;
   readonly id: LockRequestId;
 }
 
-/** Keys that are written only under guards. */
+/** Number of keys reserved for guarded writes. */
 const guardedKeys = 3;
-/** So many an application holds at a time, the last while it keeps the others. */
+/** Maximum number of nested holds. */
 const maxNesting = 3;
-const patientShare = 0.12;
+const defaultSessionShare = 0.12;
 const lockDelaysMs = [0, 0, 300];
 const priorityShare = 0.15;
 const priorities = [1, 2, 255];
 
-/** Applications that hold locks, permits and leadership for a while, do what one does meanwhile, and give them back, or something older by mistake. */
+/** The lock workload: acquires locks, permits and leaderships, uses them for a while, and releases them. */
 export class Holders {
   readonly counts: Record<
-    | 'wishes'
+    | 'intents'
     | 'holds'
     | 'denied'
     | 'cancels'
@@ -47,7 +47,7 @@ export class Holders {
     | 'downgraded',
     number
   > = {
-    wishes: 0,
+    intents: 0,
     holds: 0,
     denied: 0,
     cancels: 0,
@@ -67,65 +67,64 @@ export class Holders {
     this.#world = world;
   }
 
-  /** Whoever holds gives it back soon, so that those who wait get their turn. */
+  /** Makes holders release promptly, so that the queues drain. */
   stop(): void {
     this.#isStopped = true;
   }
 
   async hold(client: ClientProcess): Promise<void> {
     const { random, settings } = this.#world;
-    client.wishes++;
+    client.intents++;
     try {
-      if (client.identity === 'session' && random.chance(patientShare)) await this.#holdPatiently(client);
-      else await this.#fulfil(client, drawWish(random, settings, this.counts.wishes), null, []);
+      if (client.identity === 'session' && random.chance(defaultSessionShare)) await this.#holdInDefaultSession(client);
+      else await this.#runIntent(client, randomIntent(random, settings, this.counts.intents), null, []);
     } finally {
-      client.wishes--;
+      client.intents--;
     }
   }
 
-  /** Under the client's own session, by which it can also do what the SDK would not: give back what is long given back. */
-  async #holdPatiently(client: ClientProcess): Promise<void> {
-    const old = await this.#fulfil(client, exclusiveWish(patientLock, false), {}, []);
+  /** Holds a lock twice under the client's default session, where `perform` can replay the first release. */
+  async #holdInDefaultSession(client: ClientProcess): Promise<void> {
+    const old = await this.#runIntent(client, exclusiveIntent(defaultSessionLock, false), {}, []);
     if (old === null || this.#isStopped || !this.#world.random.chance(0.7)) return;
-    await this.#fulfil(client, exclusiveWish(patientLock, this.#world.random.chance(0.5)), {}, [], old);
+    await this.#runIntent(client, exclusiveIntent(defaultSessionLock, this.#world.random.chance(0.5)), {}, [], old);
   }
 
-  /** What was held; null if it was not. `old`: a hold that was given back, given back again meanwhile. */
-  async #fulfil(
+  /** Acquires, uses and releases a hold. Returns null if that failed. `old` is an earlier hold to release again. */
+  async #runIntent(
     client: ClientProcess,
-    wish: Wish,
-    wanted: HoldOptions | null,
+    intent: Intent,
+    fixedOptions: HoldOptions | null,
     kept: readonly Holding[],
     old: Holding | null = null,
   ): Promise<Holding | null> {
-    this.counts.wishes++;
-    const priority = this.#priority();
+    this.counts.intents++;
+    const priority = this.#randomPriority();
     try {
-      const options = { ...(wanted ?? (await this.#options(client))), priority };
-      const held = await wish.obtain(await client.client(), options);
-      if (held !== null) return await this.#keep(client, held, options, kept, old);
+      const options = { ...(fixedOptions ?? (await this.#randomOptions(client))), priority };
+      const held = await intent.acquire(await client.client(), options);
+      if (held !== null) return await this.#useHold(client, held, options, kept, old);
     } catch (error) {
-      // Who wants to stand before others may wait for one of them.
+      // A request that jumps the queue can close a cycle even if it holds nothing.
       const also: ConclaveErrorCode[] = kept.length > 0 || priority > 0 ? ['DEADLOCK'] : [];
-      if (expectedError(error, `${client.name}, a holder,`, also).code === 'DEADLOCK') this.counts.deadlocks++;
+      if (expectedError(error, `a hold of ${client.name}`, also).code === 'DEADLOCK') this.counts.deadlocks++;
     }
     this.counts.denied++;
     return null;
   }
 
-  async #options(client: ClientProcess): Promise<HoldOptions> {
+  async #randomOptions(client: ClientProcess): Promise<HoldOptions> {
     const { random } = this.#world;
-    const options = { lockDelayMs: random.pick(lockDelaysMs), ...this.#impatience(client) };
+    const options = { lockDelayMs: random.pick(lockDelaysMs), ...this.#randomCancellation(client) };
     return random.chance(0.5) ? { ...options, session: await client.session() } : { ...options, ttlMs: client.ttlMs };
   }
 
-  /** Most have none. */
-  #priority(): number {
+  #randomPriority(): number {
     const { random } = this.#world;
     return random.chance(priorityShare) ? random.pick(priorities) : 0;
   }
 
-  #impatience(client: ClientProcess): HoldOptions {
+  #randomCancellation(client: ClientProcess): HoldOptions {
     const { random, settings } = this.#world;
     const timeout = random.chance(0.1) ? { timeoutMs: random.between(0, 2 * settings.maxHoldMs) } : {};
     if (!random.chance(settings.cancelShare)) return timeout;
@@ -137,7 +136,7 @@ export class Holders {
     return { ...timeout, signal: controller.signal };
   }
 
-  async #keep(
+  async #useHold(
     client: ClientProcess,
     held: Lock | SingleLock | Leadership,
     options: HoldOptions,
@@ -146,74 +145,73 @@ export class Holders {
   ): Promise<Holding> {
     const { random, settings } = this.#world;
     this.counts.holds++;
-    // It throws what the application catches when it is lost already.
+    // `guard` throws an expected error if the hold is already lost.
     const id = held.guard().holder;
     const holding = { held, options, id };
     const claim: Claim = { client, ...id, signal: held.signal, remainingMs: () => held.remainingMs() };
     client.claim(claim);
-    for (const observer of this.#world.observers) observer.held?.(claim);
-    await this.#whileHolding(client);
-    // Under another session its sequence is that of something else, which a cancel would rightly end.
-    if (old !== null && old.id.session === id.session) await this.#giveBackOld(client, old, held);
-    const doing = random.next();
-    if (doing < 0.25) await this.#writeGuarded(client, holding);
-    else if (doing < 0.5 && 'proclaim' in held) await this.#proclaim(client, held);
-    else if (doing < 0.5 + settings.nestedShare && kept.length + 1 < maxNesting && !this.#isStopped)
-      await this.#wantMore(client, [...kept, holding]);
+    for (const observer of this.#world.observers) observer.onHold?.(claim);
+    await this.#sleepWhileHolding(client);
+    // In another session, the old sequence number could identify a live request.
+    if (old !== null && old.id.session === id.session) await this.#releaseStale(client, old, held);
+    const roll = random.next();
+    if (roll < 0.25) await this.#writeGuarded(client, holding);
+    else if (roll < 0.5 && 'proclaim' in held) await this.#proclaim(client, held);
+    else if (roll < 0.5 + settings.nestedShare && kept.length + 1 < maxNesting && !this.#isStopped)
+      await this.#acquireNested(client, [...kept, holding]);
     else if ('upgrade' in held && random.chance(settings.convertShare)) await this.#changeMode(client, held, kept);
-    await this.#whileHolding(client);
-    await this.#end(client, holding);
+    await this.#sleepWhileHolding(client);
+    await this.#release(client, holding);
     return holding;
   }
 
-  /** Half of the time for which it holds. */
-  async #whileHolding({ process }: ClientProcess): Promise<void> {
+  async #sleepWhileHolding({ process }: ClientProcess): Promise<void> {
     const { random, settings } = this.#world;
     if (!this.#isStopped) await process.sleep(random.between(0, settings.maxHoldMs / 2));
   }
 
-  /** While it keeps what it has: if others do the same, they wait for each other in a circle, and the cluster must see it. */
-  async #wantMore(client: ClientProcess, kept: readonly Holding[]): Promise<void> {
+  /** Acquires another hold while keeping the current ones. This can form a cycle, which the cluster must detect. */
+  async #acquireNested(client: ClientProcess, kept: readonly Holding[]): Promise<void> {
     const { random, settings } = this.#world;
     const [first] = kept;
     if (first === undefined) return;
-    const wish = drawWish(random, settings, this.counts.wishes);
+    const intent = randomIntent(random, settings, this.counts.intents);
     const { session, ttlMs } = first.options;
     const owner = session === undefined ? { ...(ttlMs !== undefined && { ttlMs }) } : { session };
-    const timeout = wish.isCertain ? {} : { timeoutMs: random.between(0, settings.maxHoldMs) };
+    const timeout = intent.detectsDeadlock ? {} : { timeoutMs: random.between(0, settings.maxHoldMs) };
     const keeping: Held[] = [];
     for (const { held } of kept) if (!held.signal.aborted) keeping.push(held);
     this.counts.nested++;
-    await this.#fulfil(client, wish, { ...owner, ...timeout, keeping }, kept);
+    await this.#runIntent(client, intent, { ...owner, ...timeout, keeping }, kept);
   }
 
-  /** And perhaps back, or once more. Refused, or given up, it goes on with what it has. */
+  /** Upgrades or downgrades the lock up to three times. After a failure the holder continues in its current mode. */
   async #changeMode(client: ClientProcess, lock: SingleLock, kept: readonly Holding[]): Promise<void> {
     const { random, settings } = this.#world;
     const keeping: Held[] = [];
     for (const { held } of kept) if (!held.signal.aborted) keeping.push(held);
-    const impatience = random.chance(0.5) ? { timeoutMs: random.between(0, settings.maxHoldMs) } : {};
+    const timeout = random.chance(0.5) ? { timeoutMs: random.between(0, settings.maxHoldMs) } : {};
     try {
       for (let changes = random.integer(1, 4); changes > 0 && !this.#isStopped; changes--) {
-        if (isAlone(lock)) {
+        if (isExclusive(lock)) {
           await lock.downgrade();
           this.counts.downgraded++;
         } else {
           this.counts.upgrades++;
           if (random.chance(0.2)) await lock.tryUpgrade();
-          else await lock.upgrade({ ...impatience, keeping });
-          if (isAlone(lock)) this.counts.upgraded++;
+          else await lock.upgrade({ ...timeout, keeping });
+          if (isExclusive(lock)) this.counts.upgraded++;
         }
-        await this.#whileHolding(client);
+        await this.#sleepWhileHolding(client);
       }
     } catch (error) {
       const also = ['DEADLOCK'] as const;
-      if (expectedError(error, `${client.name}, who changes a mode,`, also).code === 'DEADLOCK')
+      if (expectedError(error, `a lock conversion of ${client.name}`, also).code === 'DEADLOCK')
         this.counts.deadlocks++;
     }
   }
 
-  async #end(client: ClientProcess, { held, options }: Holding): Promise<void> {
+  async #release(client: ClientProcess, { held, options }: Holding): Promise<void> {
     const { random } = this.#world;
     const { session } = options;
     if (session !== undefined && random.chance(0.05)) return session.close();
@@ -221,11 +219,11 @@ export class Holders {
     const forever = { timeoutMs: Number.MAX_SAFE_INTEGER };
     if ('resign' in held) await held.resign(forever);
     else await held.release(forever);
-    // A second time it does nothing.
+    // A second release must be a no-op.
     if (random.chance(0.1)) await held[Symbol.asyncDispose]();
   }
 
-  /** False: nobody stood for it any more when it asked, or it has lost it itself. */
+  /** Passes leadership to a random candidate. Returns false if there is none or the call fails. */
   async #handOver(client: ClientProcess, leadership: Leadership): Promise<boolean> {
     const { random } = this.#world;
     try {
@@ -236,19 +234,19 @@ export class Holders {
       await leadership.handOver(random.pick(candidates));
       return true;
     } catch (error) {
-      expectedError(error, `${client.name}, who hands over,`, ['NOT_FOUND']);
+      expectedError(error, `a handover of ${client.name}`, ['NOT_FOUND']);
       return false;
     }
   }
 
-  async #giveBackOld(client: ClientProcess, { held, id: { sequence } }: Holding, present: Held): Promise<void> {
+  async #releaseStale(client: ClientProcess, { held, id: { sequence } }: Holding, current: Held): Promise<void> {
     const { calls, random } = this.#world;
     this.counts.stale++;
     const releases = random.chance(0.7);
-    await calls.make(client, { action: { type: 'giveBackOld' }, value: null }, async (sdk, options) => {
-      // That of the present hold is the client's own session, as long as it lives.
+    await calls.make(client, { action: { type: 'releaseStale' }, value: null }, async (sdk, options) => {
+      // A cancel has no fence, so send one only while the default session is still the one that had the old hold.
       const operation =
-        releases || present.signal.aborted
+        releases || current.signal.aborted
           ? ({ type: 'lockRelease', sequence, fence: held.fence, successor: null } as const)
           : ({ type: 'lockCancel', sequence } as const);
       await sdk.perform(operation, options);
@@ -276,6 +274,6 @@ export class Holders {
   }
 }
 
-function isAlone({ mode }: SingleLock): boolean {
+function isExclusive({ mode }: SingleLock): boolean {
   return mode === 'exclusive';
 }

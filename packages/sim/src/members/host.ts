@@ -16,13 +16,12 @@ import type { Trace } from '../trace.ts';
 import { Violation } from '../violation.ts';
 import type { Microtasks } from './microtasks.ts';
 import type { Oracle } from './oracle.ts';
-import { describeCauses, refusalOf } from './refusal.ts';
 import type { MemberRunSettings } from './settings.ts';
-import { touchingSnapshots } from './touching-snapshots.ts';
+import { trackSnapshots } from './tracked-snapshots.ts';
 
 const wallBaseMs = 1_700_000_000_000;
 
-type Kind = 'timers' | 'arrivals';
+type EventKind = 'timers' | 'arrivals';
 
 export interface HostWorld {
   readonly scheduler: Scheduler;
@@ -31,14 +30,14 @@ export interface HostWorld {
   readonly settings: MemberRunSettings;
   readonly oracle: Oracle;
   readonly transport: (from: MemberId) => PeerTransport;
-  /** It runs now, or no more. */
-  readonly lifeChanged: (host: MemberHost) => void;
-  /** Ends the run: what is thrown where a promise calls would reach nobody. */
+  /** Called after a host starts or crashes. */
+  readonly onStartOrCrash: (host: MemberHost) => void;
+  /** Fails the run from asynchronous code, where a thrown error would not propagate. */
   readonly fail: (error: unknown) => void;
   readonly print: ((line: string) => void) | null;
 }
 
-/** One process with one member in it, on virtual time. It can crash, start again from its disk, stand still, and its disk can fail. */
+/** A simulated process that runs a real Member. It can crash, restart and pause, and its disk can stall or fail. */
 export class MemberHost {
   readonly id: MemberId;
   readonly clock: Clock;
@@ -67,22 +66,22 @@ export class MemberHost {
   #member: Member | null = null;
   #storage: Storage | null = null;
   #isStarted = false;
-  /** Grows with each crash: what was under way before it is nobody's. */
-  #life = 0;
+  /** Incremented by each crash, which cancels the callbacks scheduled before it. */
+  #incarnation = 0;
   #pausedUntil = 0;
-  /** Its machine is no more. */
+  /** Set while the machine is lost and cannot restart. */
   isLost = false;
-  #deferred: Record<Kind, (() => void)[]> = { timers: [], arrivals: [] };
+  #deferred: Record<EventKind, (() => void)[]> = { timers: [], arrivals: [] };
   #soon: (() => void)[] = [];
   #nextStall: number;
   #stalledUntil = 0;
   #nextWriteError: number;
   #isReliable = false;
-  /** The log as it was handed to the disk, and how much of it the oracle has seen applied. */
+  /** A copy of the entries passed to storage, from which applied entries are reported to the oracle. */
   #entries: Entry[] = [];
-  /** What comes before was in a snapshot, or left the log. */
+  /** The index just before `#entries`. */
   #base = 0;
-  #witnessed = 0;
+  #reportedIndex = 0;
 
   constructor(settings: MemberSettings, configuration: Configuration, clock: Clock, random: Random, world: HostWorld) {
     this.id = settings.id;
@@ -105,7 +104,7 @@ export class MemberHost {
     return this.#member;
   }
 
-  /** Its last durable one. */
+  /** The latest durable checkpoint. */
   get checkpoint(): Checkpoint | null {
     return this.#storage?.state.checkpointed ?? null;
   }
@@ -118,13 +117,13 @@ export class MemberHost {
     return this.#member?.raft.role === 'leader';
   }
 
-  /** It is, or will be again, a member of the cluster as far as it knows. */
+  /** Whether the host is neither lost nor aware of having been removed. */
   get isPresent(): boolean {
     return !this.isLost && (this.#member?.removed ?? null) === null;
   }
 
-  get life(): number {
-    return this.#life;
+  get incarnation(): number {
+    return this.#incarnation;
   }
 
   get isPaused(): boolean {
@@ -136,29 +135,29 @@ export class MemberHost {
     this.crash();
   }
 
-  /** It was only switched off. */
-  findAgain(): void {
+  /** Brings a lost machine back with its disk intact. */
+  recover(): void {
     this.isLost = false;
     this.start();
   }
 
   start(): void {
     if (this.isLost) return;
-    const life = this.#life;
+    const incarnation = this.#incarnation;
     this.#isStarted = true;
     this.#world.microtasks.touch();
-    void this.#run(life);
+    void this.#run(incarnation);
   }
 
-  async #run(life: number): Promise<void> {
+  async #run(incarnation: number): Promise<void> {
     try {
       const member = await this.#open();
-      if (life !== this.#life) return;
+      if (incarnation !== this.#incarnation) return;
       this.#member = member;
       member.start();
-      this.#world.lifeChanged(this);
+      this.#world.onStartOrCrash(this);
     } catch (error) {
-      if (life === this.#life) this.#world.fail(refusalOf(error, this.id));
+      if (incarnation === this.#incarnation) this.#world.fail(toViolation(error, this.id));
     }
   }
 
@@ -170,21 +169,21 @@ export class MemberHost {
     this.#base = recovered.base.index;
     const first = (this.#base + 1) as Index;
     this.#entries = tail < first ? [] : [...(await storage.log.read(first, tail, Number.POSITIVE_INFINITY))];
-    this.#witnessed = storage.state.checkpointed?.position.index ?? 0;
+    this.#reportedIndex = storage.state.checkpointed?.position.index ?? 0;
     const store = this.#observed(storage);
     return Member.open(this.#settings, this.#environment(store), storage.storeUuid);
   }
 
   crash(): void {
     if (!this.#isStarted) return;
-    this.#life++;
+    this.#incarnation++;
     this.#isStarted = false;
     this.#member = null;
     this.#pausedUntil = 0;
     this.#deferred = { timers: [], arrivals: [] };
     this.#soon = [];
     this.#disk.crash({ log: this.#random.integer(0, 2), state: this.#random.integer(0, 2) });
-    this.#world.lifeChanged(this);
+    this.#world.onStartOrCrash(this);
   }
 
   pause(durationMs: number): void {
@@ -206,24 +205,24 @@ export class MemberHost {
     if (this.isPaused) return;
     const { arrivals, timers } = this.#deferred;
     this.#deferred = { timers: [], arrivals: [] };
-    for (const act of [...timers, ...arrivals]) this.enter('timers', act);
+    for (const action of [...timers, ...arrivals]) this.enter('timers', action);
   }
 
-  /** Does something in this process, or leaves it until it is no longer paused. */
-  enter(kind: Kind, act: () => void): void {
+  /** Runs `action` in this process, deferring it during a pause and dropping it if the process is down. */
+  enter(kind: EventKind, action: () => void): void {
     if (!this.#isStarted) return;
     if (this.isPaused) {
-      this.#deferred[kind].push(act);
+      this.#deferred[kind].push(action);
       return;
     }
-    act();
-    this.#witness();
+    action();
+    this.#reportApplied();
   }
 
-  #at(timeMs: number, act: () => void): ScheduledEvent {
-    const life = this.#life;
+  #at(timeMs: number, action: () => void): ScheduledEvent {
+    const incarnation = this.#incarnation;
     return this.#world.scheduler.at(timeMs, () => {
-      if (life === this.#life) act();
+      if (incarnation === this.#incarnation) action();
     });
   }
 
@@ -253,37 +252,37 @@ export class MemberHost {
   readonly #turn = (): void => {
     const turn = this.#soon;
     this.#soon = [];
-    const life = this.#life;
-    for (const act of turn) if (life === this.#life) act();
+    const incarnation = this.#incarnation;
+    for (const action of turn) if (incarnation === this.#incarnation) action();
   };
 
   #environment(store: Environment['store']): Environment {
     const { print, scheduler, trace, transport } = this.#world;
-    const life = this.#life;
-    const say = (level: string) => (facts: Readonly<Record<string, unknown>>, message: string) =>
-      print?.(`${scheduler.now.toFixed(3).padStart(11)}  ${this.id} ${level} ${message} ${JSON.stringify(facts)}`);
+    const incarnation = this.#incarnation;
+    const logAt = (level: string) => (fields: Readonly<Record<string, unknown>>, message: string) =>
+      print?.(`${scheduler.now.toFixed(3).padStart(11)}  ${this.id} ${level} ${message} ${JSON.stringify(fields)}`);
     return {
       clock: { nowMs: () => this.clock.now(), wallMs: () => wallBaseMs + this.clock.now() },
-      // What a promise of an earlier life still asks for is nobody's.
+      // Promises from before a crash keep running, so ignore the timers they set.
       timers: {
-        after: (delayMs, run) => (life === this.#life ? this.#after(delayMs, run) : () => {}),
+        after: (delayMs, run) => (incarnation === this.#incarnation ? this.#after(delayMs, run) : () => {}),
         soon: (run) => {
-          if (life === this.#life) this.#runSoon(run);
+          if (incarnation === this.#incarnation) this.#runSoon(run);
         },
       },
       prng: this.#random.fork('member'),
-      log: { info: say('info'), warn: say('warn'), error: say('error') },
+      log: { info: logAt('info'), warn: logAt('warn'), error: logAt('error') },
       transport: transport(this.id),
       store,
       hash: (bytes) => createHash('sha256').update(bytes).digest(),
       onFatal: (error) => {
-        // What an earlier life still does, on a disk that is not its any more, no process would have lived to do.
-        if (life !== this.#life) return;
-        // A failed write ends the process; anything else is a defect of the member.
+        // Ignore errors from before a crash. A real process would no longer be running.
+        if (incarnation !== this.#incarnation) return;
+        // An injected write failure must stop the process. Any other fatal error is a bug.
         if (!/injected/.test(describeCauses(error)))
-          return this.#world.fail(new Violation('no defect', `member ${this.id}: ${error.stack}`));
+          return this.#world.fail(new Violation('no unexpected errors', `member ${this.id}: ${error.stack}`));
         this.counts.fatal++;
-        trace.record(scheduler.now, 90, this.id, 0, 0, () => `member ${this.id} ends`);
+        trace.record(scheduler.now, 90, this.id, 0, 0, () => `member ${this.id} exits`);
         this.crash();
       },
     };
@@ -294,7 +293,7 @@ export class MemberHost {
     const observedState = (state: StateStore): StateStore => this.#observedState(state);
     return {
       log: this.#observedLog(storage.log),
-      snapshots: touchingSnapshots(storage.snapshots, this.#world.microtasks, () => this.counts.exports++),
+      snapshots: trackSnapshots(storage.snapshots, this.#world.microtasks, () => this.counts.exports++),
       space: async () => {
         this.#world.microtasks.touch();
         return storage.space();
@@ -362,24 +361,24 @@ export class MemberHost {
     };
   }
 
-  /** What the member has applied since the last look is shown to the oracle. */
-  #witness(): void {
+  /** Reports newly applied entries to the oracle. */
+  #reportApplied(): void {
     if (this.#member === null) return;
     const { applied } = this.#member;
-    // What a snapshot brought was seen where it was made.
-    if (applied >= this.#base) this.#witnessed = Math.max(this.#witnessed, this.#base);
-    while (this.#witnessed < applied) {
-      const entry = this.#entries[this.#witnessed - this.#base];
-      if (entry === undefined) throw new Violation('members agree', `${this.id} applied ${applied}, and wrote less`);
-      this.#world.oracle.witness(this.id, entry, this.#world.scheduler.now);
-      this.#witnessed++;
+    // Entries covered by a snapshot were already reported by another member.
+    if (applied >= this.#base) this.#reportedIndex = Math.max(this.#reportedIndex, this.#base);
+    while (this.#reportedIndex < applied) {
+      const entry = this.#entries[this.#reportedIndex - this.#base];
+      if (entry === undefined) throw new Violation('members agree', `${this.id} applied ${applied} without writing it`);
+      this.#world.oracle.recordApplied(this.id, entry, this.#world.scheduler.now);
+      this.#reportedIndex++;
     }
   }
 
   #write(write: PendingWrite): void {
     const { microtasks, scheduler, trace } = this.#world;
     this.counts.writes++;
-    const doomed = !this.#isReliable && scheduler.now >= this.#nextWriteError;
+    const willFail = !this.#isReliable && scheduler.now >= this.#nextWriteError;
     const at = this.#completionTime();
     this.#at(at, () =>
       this.enter('arrivals', () => {
@@ -392,7 +391,7 @@ export class MemberHost {
           0,
           () => `${this.id} ${write.store} durable`,
         );
-        if (!doomed) return write.complete();
+        if (!willFail) return write.complete();
         this.counts.failed++;
         this.#nextWriteError = scheduler.now + this.#random.exponential(this.#world.settings.writeErrorEveryMs);
         write.fail(new Error('injected'), this.#random.chance(0.5));
@@ -410,4 +409,17 @@ export class MemberHost {
     }
     return Math.max(now, this.#stalledUntil) + minWriteMs + this.#random.exponential(meanWriteMs);
   }
+}
+
+/** Matched by name, because importing the error classes would load the real storage engine. */
+const damageErrors: ReadonlySet<string> = new Set(['DamagedStateError', 'StorageError']);
+
+/** Turns a report of damaged storage into a Violation, since simulated disks never lose synced data. */
+function toViolation(error: unknown, member: MemberId): unknown {
+  const isDamage = error instanceof Error && damageErrors.has(error.name);
+  return isDamage ? new Violation('members start from their disks', `member ${member}: ${error.message}`) : error;
+}
+
+function describeCauses(error: unknown): string {
+  return error instanceof Error ? `${error.message} ${describeCauses(error.cause)}` : '';
 }

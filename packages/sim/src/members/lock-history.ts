@@ -2,52 +2,51 @@ import type { LockClaim, LockName } from '@conclave/protocol';
 import type { MemberObserver } from './observer.ts';
 import { type AppliedEntry, textOf } from './oracle.ts';
 
-/** What a request wants of one lock. */
+/** The part of a request that concerns one lock. */
 export interface LoggedClaim {
   readonly lock: LoggedLock;
-  /** Of a hold it may change. */
+  /** Changes on upgrade and downgrade. */
   mode: LockClaim['mode'];
   readonly count: number;
 }
 
-/** One acquire, as the log has it. */
+/** An acquire request, reconstructed from the log. */
 export interface LoggedRequest {
   readonly session: number;
   readonly sequence: number;
-  /** Its place in the log, and so in the queues, among those of its priority. */
+  /** The log index, which orders requests of equal priority. */
   readonly order: number;
   readonly priority: number;
   readonly claims: readonly LoggedClaim[];
   state: 'new' | 'waiting' | 'held' | 'delayed' | 'over';
-  /** 0 before the grant; a change of mode is another grant. */
+  /** 0 until granted. Each upgrade or downgrade assigns a new fence. */
   fence: number;
-  /** That of the first grant. */
   firstFence: number;
-  /** The store's, behind the entry that ended the hold; Infinity until then. */
+  /** The revision at which the hold ended, or Infinity. */
   endedAt: number;
-  /** An operator ended the hold and did not wait: its fence alone protects what was held. */
+  /** Set if an operator revoked the hold without a lock delay. Only fencing protects the resource then. */
   unprotected: boolean;
 }
 
 export interface LoggedLock {
-  /** Kind and name. */
+  /** Formatted as `kind/name`. */
   readonly name: string;
   readonly limit: number;
-  /** Delayed ones keep their place. */
+  /** Includes ended holds that are still in their lock delay. */
   readonly holders: Set<LoggedRequest>;
-  /** In no order: see `byTurn`. */
+  /** Unordered. Sort with `byQueueOrder`. */
   readonly queue: Set<LoggedRequest>;
-  /** Those who share it and wait to have it alone. */
+  /** Shared holders waiting for an upgrade. */
   readonly upgrading: Set<LoggedRequest>;
 }
 
 export interface LoggedSession {
-  /** Of the connection that has it. */
+  /** The epoch of the session's current connection. */
   epoch: number;
   alive: boolean;
 }
 
-/** What one entry did to one request. */
+/** A state change of one request. */
 export interface LockStep {
   readonly type:
     | 'queued'
@@ -64,16 +63,16 @@ export interface LockStep {
   readonly request: LoggedRequest;
 }
 
-/** All of an entry, once it is over: nothing is judged half-way. */
+/** An applied entry with all of its effects on locks, so that invariants never see an intermediate state. */
 export interface LockEntry extends AppliedEntry {
   readonly steps: readonly LockStep[];
-  /** Those whose holders or queues are not what they were. */
+  /** The locks whose holders or queue changed. */
   readonly touched: ReadonlySet<LoggedLock>;
 }
 
 /**
- * Locks and sessions as the log tells of them: by what was asked, what was answered, and whom the state machine had told what. The invariants
- * of locks judge this. It knows no rule itself.
+ * Reconstructs locks and sessions from applied commands, responses and notifications. It enforces no rules itself, and
+ * exists for the lock invariants to inspect.
  */
 export class LockHistory implements MemberObserver {
   readonly name = 'lock history';
@@ -94,54 +93,55 @@ export class LockHistory implements MemberObserver {
     return this.#requests.get(`${session}/${sequence}`) ?? null;
   }
 
-  /** Nobody holds, waits, or is waited out. */
+  /** Whether no lock is held, awaited or in a lock delay. */
   get isEmpty(): boolean {
     for (const { holders, queue } of this.locks.values()) if (holders.size + queue.size > 0) return false;
     return true;
   }
 
-  /** Who holds and who waits. */
+  /** Lists all holders and waiters. */
   describe(): string {
     const requests = [...this.locks.values()].flatMap(({ holders, queue }) => [...holders, ...queue]);
     return requests.map(describeRequest).join(' ');
   }
 
-  applied(entry: AppliedEntry): void {
+  onApply(entry: AppliedEntry): void {
     const { applied, command } = entry;
     if (command === null || applied.repeated) return;
     const { deadlines, notifications, response, revision } = applied;
-    // Most entries write keys.
-    const isTold = response?.type === 'lockAcquire' || response?.type === 'lockConvert';
-    if (deadlines.length + notifications.length === 0 && !isTold) return;
+    // Most entries only write keys and can be skipped.
+    const isLockResponse = response?.type === 'lockAcquire' || response?.type === 'lockConvert';
+    if (deadlines.length + notifications.length === 0 && !isLockResponse) return;
     this.#steps = [];
     this.#touched = new Set();
-    this.#asked(entry);
-    this.#changed(entry);
-    // Grants come last: whom they follow is told behind them.
+    this.#recordRequest(entry);
+    this.#recordConversion(entry);
+    // Process grants last, because a grant can be notified before the release that enabled it.
     for (const change of deadlines) {
       if (change.type !== 'delayEnded') continue;
       const request = this.request(change.session, change.sequence);
-      // An operator did not want to wait any longer.
+      // An operator cut the lock delay short.
       if (request !== null && command.operation.type === 'lockBreak') request.unprotected = true;
       this.#end(request, 'delayEnded', revision);
     }
-    for (const told of notifications) {
-      switch (told.type) {
+    for (const notification of notifications) {
+      switch (notification.type) {
         case 'released':
         case 'cancelled':
         case 'broken': {
-          const request = this.request(told.session, told.sequence);
-          if (told.type === 'broken' && told.delayMs === 0 && request !== null) request.unprotected = true;
-          this.#end(request, told.type, revision);
+          const request = this.request(notification.session, notification.sequence);
+          if (notification.type === 'broken' && notification.delayMs === 0 && request !== null)
+            request.unprotected = true;
+          this.#end(request, notification.type, revision);
           break;
         }
         case 'sessionMoved':
-          this.#session(told.session).epoch = told.epoch;
+          this.#session(notification.session).epoch = notification.epoch;
           break;
         case 'sessionEnded':
-          this.#session(told.session).alive = false;
-          for (const request of this.#bySession.get(told.session) ?? []) this.#end(request, 'lost', revision);
-          this.#bySession.delete(told.session);
+          this.#session(notification.session).alive = false;
+          for (const request of this.#bySession.get(notification.session) ?? []) this.#end(request, 'lost', revision);
+          this.#bySession.delete(notification.session);
           break;
         case 'granted':
         case 'contended':
@@ -151,25 +151,25 @@ export class LockHistory implements MemberObserver {
     for (const change of deadlines) {
       if (change.type === 'delayBegun') this.#delay(this.request(change.session, change.sequence));
     }
-    for (const told of notifications) {
-      if (told.type !== 'granted') continue;
-      const request = this.request(told.session, told.sequence);
+    for (const notification of notifications) {
+      if (notification.type !== 'granted') continue;
+      const request = this.request(notification.session, notification.sequence);
       const isUpgraded = request?.claims.some(({ lock }) => lock.upgrading.has(request)) === true;
-      if (request !== null && isUpgraded) this.#convert(request, 'exclusive', told.fence);
-      else this.#grant(request, told.fence);
+      if (request !== null && isUpgraded) this.#convert(request, 'exclusive', notification.fence);
+      else this.#grant(request, notification.fence);
     }
     this.#entry = { ...entry, steps: this.#steps, touched: this.#touched };
   }
 
-  /** When everybody has seen the entry. */
-  tell(): void {
+  /** Publishes the entry's lock changes. Call it after all observers have seen the entry itself. */
+  publish(): void {
     const entry = this.#entry;
     this.#entry = null;
     if (entry === null || entry.steps.length === 0) return;
-    for (const observer of this.#observers) observer.locked?.(entry);
+    for (const observer of this.#observers) observer.onLockChange?.(entry);
   }
 
-  #asked({ applied: { response }, command, entry }: AppliedEntry): void {
+  #recordRequest({ applied: { response }, command, entry }: AppliedEntry): void {
     if (response?.type === 'sessionOpen') this.#session(response.session);
     if (command === null || response?.type !== 'lockAcquire') return;
     const { operation } = command;
@@ -202,8 +202,8 @@ export class LockHistory implements MemberObserver {
     for (const { lock } of claims) lock.queue.add(request);
   }
 
-  /** Asked to have alone what it shares, or to share what it has alone. */
-  #changed({ applied: { response }, command }: AppliedEntry): void {
+  /** Records an upgrade or downgrade. */
+  #recordConversion({ applied: { response }, command }: AppliedEntry): void {
     const operation = command?.operation;
     const identity = command?.header.identity;
     if (response?.type !== 'lockConvert' || operation?.type !== 'lockConvert' || identity?.by !== 'session') return;
@@ -232,10 +232,10 @@ export class LockHistory implements MemberObserver {
   }
 
   #claim(claim: LockClaim): LoggedClaim {
-    const name = lockText(claim.name);
+    const name = formatLockName(claim.name);
     const [count, limit] = claim.mode === 'permits' ? [claim.count, claim.limit] : [1, 1];
     let lock = this.locks.get(name);
-    // A semaphore that nobody uses may be another one next time.
+    // An unused semaphore can be recreated with a different limit.
     if (lock === undefined || lock.holders.size + lock.queue.size === 0) {
       lock = { name, limit, holders: new Set(), queue: new Set(), upgrading: new Set() };
       this.locks.set(name, lock);
@@ -256,7 +256,7 @@ export class LockHistory implements MemberObserver {
     this.#step('granted', request);
     request.fence = fence;
     request.firstFence = fence;
-    // What was over stays over, so that it is seen.
+    // Leave an ended request ended, so that the invariants detect the invalid grant.
     if (request.state === 'over') return;
     request.state = 'held';
     for (const { lock } of request.claims) {
@@ -290,26 +290,26 @@ export class LockHistory implements MemberObserver {
   }
 }
 
-export function lockText({ kind, name }: LockName): string {
+export function formatLockName({ kind, name }: LockName): string {
   return `${kind}/${textOf(name)}`;
 }
 
 export function describeRequest({ claims, fence, sequence, session, state }: LoggedRequest): string {
   const wanted = claims.map(({ count, lock, mode }) => `${count} ${mode} of ${lock.name}`).join(' and ');
-  return `request ${session}:${sequence} for ${wanted}, ${state} under ${fence},`;
+  return `request ${session}:${sequence} (${wanted}, ${state}, fence ${fence})`;
 }
 
-/** In the order of their turns: the highest priority first, and equals as the log brought them. */
-export function byTurn(a: LoggedRequest, b: LoggedRequest): number {
+/** Orders requests by descending priority, then by log index. */
+export function byQueueOrder(a: LoggedRequest, b: LoggedRequest): number {
   return b.priority - a.priority || a.order - b.order;
 }
 
-/** Whether both may hold the lock together, whoever else does. */
+/** Returns whether the two modes are compatible, ignoring permit limits. */
 export function sharesWith(a: LoggedClaim, b: LoggedClaim): boolean {
   return a.mode === b.mode && a.mode !== 'exclusive';
 }
 
-/** Whether there is room for the claim beside those that hold the lock. */
+/** Returns whether the claim is compatible with the lock's current holders. */
 export function hasRoom({ count, lock, mode }: LoggedClaim): boolean {
   if (mode === 'exclusive') return lock.holders.size === 0;
   if (mode === 'permits') return permitsTaken(lock) + count <= lock.limit;
@@ -320,7 +320,7 @@ export function permitsTaken(lock: LoggedLock): number {
   return claimsOn(lock).reduce((sum, { count }) => sum + count, 0);
 }
 
-/** Of its holders. */
+/** Returns the claims of the lock's holders. */
 export function claimsOn(lock: LoggedLock): LoggedClaim[] {
   return [...lock.holders].flatMap(({ claims }) => claims.filter((claim) => claim.lock === lock));
 }

@@ -1,21 +1,21 @@
-/** Runs what promises have waiting, and what that leaves waiting, until there is nothing more: as Node does after each callback. */
+/** Node's internal function that drains the microtask queue synchronously. */
 const drain: unknown = Reflect.get(process, '_tickCallback');
 
 /**
- * Storage and the SDK answer by promises. All of them settle after each event that touched one, and before the next: so their order is as fixed
- * as that of everything else. Only for callers that no promise has called: what waits runs once nothing else of JavaScript does.
+ * Drains promise callbacks between simulated events, which makes the storage's and the SDK's promises deterministic. It
+ * does not work from inside a microtask, because V8 never drains the queue reentrantly.
  */
 export class Microtasks {
   readonly #drain: () => void;
   #touched = false;
 
   constructor() {
-    // Waiting for the event loop instead, which is what there is in public, costs a microsecond an event: a quarter of a run.
+    // The public alternative, yielding to the event loop after each event, costs a quarter of the run time.
     if (typeof drain !== 'function') throw new Error('this version of Node has no process._tickCallback');
     this.#drain = () => void Reflect.apply(drain, process, []);
   }
 
-  /** A promise was made, or settled. */
+  /** Notes that a promise was created or settled, so that the next `settle` drains the queue. */
   touch(): void {
     this.#touched = true;
   }

@@ -4,29 +4,28 @@ import type { Random } from '@conclave/member/testing';
 import type { ClientProcess } from './client-process.ts';
 import type { MemberObserver, WatchRecord } from './observer.ts';
 
-/** Mean times between looks at what a mirror has, and until it is closed and another one opened. */
-const meanLookMs = 150;
+const meanCheckIntervalMs = 150;
+/** Mean time until a mirror is closed and a new one is opened. */
 const meanLifeMs = 3_000;
 
-/** Several selectors, some of whose keys are selected twice. */
+/** Deliberately overlapping selectors. */
 const selectors: readonly Selector[] = [{ from: 'k1', to: 'l' }, 'k0', { from: 'k', to: 'k3' }];
 const selects = (key: string): boolean => key >= 'k' && key < 'l';
 
-/** An application that keeps a mirror: it looks at it with every change and in between, and waits for what its client has seen. */
+/** An application that keeps a mirror and checks it after every change and at random times. */
 export class MirrorReader {
   readonly record: WatchRecord;
-  /** States that were compared with the history, and those that came by a difference; what was waited for. */
   readonly counts: { mirrored: number; resynced: number; awaited: number } = { mirrored: 0, resynced: 0, awaited: 0 };
   readonly #client: ClientProcess;
   readonly #random: Random;
   readonly #observers: readonly MemberObserver[];
-  #isHurrying = false;
+  #isFinishing = false;
 
   constructor(client: ClientProcess, random: Random, observers: readonly MemberObserver[]) {
     this.#client = client;
     this.#random = random;
     this.#observers = observers;
-    this.record = { name: `${client.name}'s mirror`, selects, next: 1, tellsDifferences: true };
+    this.record = { name: `${client.name}'s mirror`, selects, next: 1, resyncsByDiff: true };
     client.process.spawn(() => this.#run());
   }
 
@@ -34,31 +33,31 @@ export class MirrorReader {
     return this.#client.process.isAlive;
   }
 
-  /** From now on the mirror that there is stays. */
-  hurry(): void {
-    this.#isHurrying = true;
+  /** Keeps the current mirror open for the rest of the run. */
+  finish(): void {
+    this.#isFinishing = true;
   }
 
   async #run(): Promise<void> {
     try {
-      for (;;) await this.#keep();
+      for (;;) await this.#runMirror();
     } catch (error) {
       if (!ConclaveError.is(error, 'CLIENT_CLOSED')) throw error;
     }
   }
 
-  async #keep(): Promise<void> {
+  async #runMirror(): Promise<void> {
     const client = await this.#client.client();
     const { seen } = this.#client;
     await using mirror = await client.mirror(selectors, { timeoutMs: Number.MAX_SAFE_INTEGER });
-    // What its client had seen is in it, whichever member it is from.
+    // A new mirror must include everything its client has seen, whichever member serves it.
     this.record.next = seen + 1;
     this.#compare(mirror);
     mirror.on('change', (change) => this.#changed(mirror, change));
     const { process } = this.#client;
     const untilMs = process.clock.now() + this.#random.exponential(meanLifeMs);
-    while (process.clock.now() < untilMs || this.#isHurrying) {
-      await process.sleep(this.#random.exponential(meanLookMs));
+    while (process.clock.now() < untilMs || this.#isFinishing) {
+      await process.sleep(this.#random.exponential(meanCheckIntervalMs));
       this.#compare(mirror);
       const wanted = this.#client.seen;
       await mirror.waitFor(wanted, { timeoutMs: Number.MAX_SAFE_INTEGER });
@@ -68,11 +67,11 @@ export class MirrorReader {
     }
   }
 
-  /** All of it, at its own revision. */
+  /** Checks the mirror's full contents against the history at the mirror's revision. */
   #compare(mirror: Mirror): void {
     const items = mirror.list().map((entry) => ({ key: entry.key, revision: entry.modRevision, value: entry.text() }));
     const { revision } = mirror;
-    for (const observer of this.#observers) observer.watchSnapshot?.(this.record, revision, items);
+    for (const observer of this.#observers) observer.onWatchSnapshot?.(this.record, revision, items);
     this.counts.mirrored++;
     this.record.next = revision + 1;
     this.#client.seen = Math.max(this.#client.seen, revision);
@@ -84,7 +83,7 @@ export class MirrorReader {
         key: event.key,
         value: event.type === 'put' ? event.entry.text() : null,
       }));
-      for (const observer of this.#observers) observer.watchEvents?.(this.record, revision, changes, author);
+      for (const observer of this.#observers) observer.onWatchEvents?.(this.record, revision, changes, author);
       this.record.next = revision + 1;
     } else this.counts.resynced++;
     this.#compare(mirror);

@@ -3,106 +3,104 @@ import type { MemberHost } from './host.ts';
 import type { LockEntry } from './lock-history.ts';
 import type { AppliedEntry, Oracle } from './oracle.ts';
 
-/** What an application asks of its client. Only what the invariants judge by its answer has more than a name. */
+/** An SDK operation, with the arguments that the invariants need. */
 export type Action =
   | { readonly type: 'put' | 'delete' | 'get'; readonly key: string }
-  /** Put, if the key was last written at that revision. */
+  /** A compare-and-set on the key's modification revision. */
   | { readonly type: 'swap'; readonly key: string; readonly ifRevision: number }
-  /** Put, if that request holds. */
+  /** A put guarded by the hold with this session and sequence. */
   | { readonly type: 'guarded'; readonly key: string; readonly session: number; readonly sequence: number }
-  /** Who holds it, and who waits. */
+  /** A query for a lock's holders and waiters. */
   | { readonly type: 'inspect'; readonly lock: string }
-  /** All keys behind a prefix. */
   | { readonly type: 'list'; readonly prefix: string }
-  | { readonly type: 'compact' | 'break' | 'revoke' | 'proclaim' | 'giveBackOld' };
+  | { readonly type: 'compact' | 'break' | 'revoke' | 'proclaim' | 'releaseStale' };
 
-/** One call of an application, from when it was made to when its fate is known. */
+/** One SDK call and what was known when it began. */
 export interface Call {
   readonly id: number;
   readonly client: ClientProcess;
   readonly action: Action;
   readonly consistency: 'linearizable' | 'local';
-  /** What the call writes, if it writes a value: no other call writes the same. */
+  /** The unique value that the call writes, if any. */
   readonly value: string | null;
-  /** Entries that had been applied anywhere when it was made. */
+  /** The highest index applied on any member. */
   readonly index: number;
-  /** Largest revision that any client had been told of by an acknowledgement when it was made. */
+  /** The highest revision that a linearizable call had returned to any client. */
   readonly floor: number;
-  /** Largest revision that its own client had been shown in any way when it was made. */
+  /** The highest revision that this client had seen. */
   readonly seen: number;
 }
 
-/** One key, as a client or the history shows it. */
+/** A key with its value and modification revision. */
 export interface Item {
   readonly key: string;
   readonly revision: number;
   readonly value: string;
 }
 
-/** What the application was told. */
-export interface Answer {
-  /** Of the write, or of the state that was read. Null: it names none. */
+export interface CallResult {
+  /** The revision that was written or read, or null if the result has none. */
   readonly revision: number | null;
-  /** Something was written: no compare was lost. */
+  /** Whether the call changed a key. False after a failed compare. */
   readonly wrote: boolean;
-  /** What was read. */
+  /** The keys that were read, if any. */
   readonly items: readonly Item[] | null;
-  /** Of a lock, as a text. */
-  readonly shown?: string;
+  /** The formatted result of inspecting a lock. */
+  readonly lockState?: string;
 }
 
-/** What one revision did to one key; null: it was deleted. */
+/** A change to one key. `value` is null for a deletion. */
 export interface Change {
   readonly key: string;
   readonly value: string | null;
-  /** What a watch says was there before; null: nothing, or it is forgotten. Not there: nobody asked. */
+  /** The previous value reported by a watch. `null` if there was none or it was compacted, absent if not requested. */
   readonly previous?: string | null;
 }
 
-/** What the invariants get to see. Each implements what it needs. */
+/** Hooks through which an invariant watches a whole-member run. */
 export interface MemberObserver {
   readonly name: string;
-  applied?(applied: AppliedEntry): void;
-  /** An entry did something to locks or to who waits for them. Behind `applied`. */
-  locked?(entry: LockEntry): void;
-  answered?(call: Call, answer: Answer): void;
-  /** Whoever sent it was told that the value was written. Of those who are no clients of the SDK. */
-  acknowledged?(who: string, value: string): void;
-  /** The client said that it had no effect. */
-  refused?(call: Call): void;
-  /** An application believes from now on that it holds. */
-  held?(claim: Claim): void;
-  watchEvents?(watch: WatchRecord, revision: number, changes: readonly Change[], author: string | null): void;
-  watchSnapshot?(watch: WatchRecord, revision: number, items: readonly Item[]): void;
-  watchProgress?(watch: WatchRecord, revision: number): void;
-  /** `gap`: it was told that leaders may have passed unseen. */
-  leaderSeen?(record: LeaderRecord, leader: ShownLeader | null, gap: boolean): void;
-  ended?(oracle: Oracle, hosts: readonly MemberHost[]): void;
+  onApply?(applied: AppliedEntry): void;
+  /** An entry changed a lock's holders or queue. Called after `onApply`. */
+  onLockChange?(entry: LockEntry): void;
+  onResult?(call: Call, result: CallResult): void;
+  /** A write was acknowledged to a rogue client, which bypasses the SDK. */
+  onAcknowledged?(who: string, value: string): void;
+  /** The SDK reported that the call had no effect. */
+  onRejected?(call: Call): void;
+  /** The SDK returned a hold to the application. */
+  onHold?(claim: Claim): void;
+  onWatchEvents?(watch: WatchRecord, revision: number, changes: readonly Change[], author: string | null): void;
+  onWatchSnapshot?(watch: WatchRecord, revision: number, items: readonly Item[]): void;
+  onWatchProgress?(watch: WatchRecord, revision: number): void;
+  /** An election observer saw a leader. `gap` is set if the SDK reported that it may have missed some. */
+  onLeaderObserved?(record: LeaderRecord, leader: ObservedLeader | null, gap: boolean): void;
+  onEnd?(oracle: Oracle, hosts: readonly MemberHost[]): void;
 }
 
-/** What an application would act on, until its signal aborts. */
+/** An application's belief that it has a hold or a live session. It lasts until `signal` aborts. */
 export interface Claim {
   readonly client: ClientProcess;
   readonly session: number;
-  /** Of the acquire. Null: the claim is that the session lives. */
+  /** The acquire's sequence number, or null for a claim on the session itself. */
   readonly sequence: number | null;
   readonly signal: AbortSignal;
-  /** By the client's own clock. */
+  /** Returns the remaining validity on the client's clock. */
   remainingMs(): number;
 }
 
-/** One watcher over all its connections. */
+/** The progress of one watcher, across reconnects. */
 export interface WatchRecord {
   readonly name: string;
   readonly selects: (key: string) => boolean;
-  /** Every event below was delivered. */
+  /** All events before this revision have been delivered. */
   next: number;
-  /** Behind a compaction it tells only of what is another one than it was: nothing of a key that came and went meanwhile. */
-  readonly tellsDifferences: boolean;
+  /** Whether it resyncs by diffing after a compaction, and so may miss a key that was created and deleted. */
+  readonly resyncsByDiff: boolean;
 }
 
-/** A leader, and what it published. */
-export interface ShownLeader {
+/** An election's leader and its published value. */
+export interface ObservedLeader {
   readonly fence: number;
   readonly session: number | null;
   readonly value: string;
@@ -112,6 +110,6 @@ export interface ShownLeader {
 export interface LeaderRecord {
   readonly name: string;
   readonly lock: string;
-  /** Which of all that was published it can have been shown last, counted from the beginning: the same word may stand there twice. */
+  /** The positions in the election's history that the observer may be at. A state can occur more than once. */
   seen: readonly number[];
 }

@@ -11,7 +11,7 @@ import type { MemberObserver } from './observer.ts';
 import type { AppliedEntry } from './oracle.ts';
 import type { OperatorSettings } from './settings.ts';
 
-/** A machine on which a new member is to run. */
+/** A new member that has been added but not yet started. */
 export interface Joiner {
   readonly id: MemberId;
   readonly clientUrl: string;
@@ -29,28 +29,28 @@ interface World {
   readonly start: (joiner: Joiner) => void;
 }
 
-/** As many as there may ever be in one run, and in the cluster at a time. */
+/** Maximum number of machines over a whole run. */
 const maxMachines = 12;
+/** Maximum number of members at one time. */
 const maxPresent = 7;
-/** A machine is switched on some time after it was announced. */
+/** Maximum delay between adding a member and starting it. */
 const maxStartMs = 300;
 const timeoutMs = 3_000;
-/** So long a machine is only switched off: leaders know by then that it is silent, and begin no change that would need it. */
-const doubtElections = 3;
+/** Election timeouts before a lost machine is replaced. By then no leader starts a change that depends on it. */
+const replaceAfterElections = 3;
 
 /**
- * Who takes part, who leads and how reads are answered, changed by an operator over the SDK: members are added as learners or voters, promoted, demoted,
- * removed, and replaced when their disk is lost; leadership is handed over; leases are turned on and off. The first member always stays: applications
- * know where it is.
+ * Administers the cluster through the SDK: changes membership, replaces lost machines, transfers leadership and toggles
+ * lease reads. The first member is never removed, so that clients always know a valid endpoint.
  */
 export class MemberOperator implements MemberObserver {
   readonly name = 'operator';
   readonly counts: Record<
-    'added' | 'joined' | 'roles' | 'removed' | 'wiped' | 'leases' | 'transfers' | 'transferred' | 'declined',
+    'added' | 'joined' | 'roles' | 'removed' | 'wiped' | 'leases' | 'transfers' | 'transferred' | 'failed',
     number
-  > = { added: 0, joined: 0, roles: 0, removed: 0, wiped: 0, leases: 0, transfers: 0, transferred: 0, declined: 0 };
+  > = { added: 0, joined: 0, roles: 0, removed: 0, wiped: 0, leases: 0, transfers: 0, transferred: 0, failed: 0 };
   readonly #world: World;
-  /** By the address under which they were announced. */
+  /** Join secrets by peer URL. */
   readonly #secrets = new Map<string, Uint8Array>();
   #leaseReads: boolean;
   #stopped = false;
@@ -69,7 +69,7 @@ export class MemberOperator implements MemberObserver {
     this.#stopped = true;
   }
 
-  applied({ applied: { repeated, response }, command }: AppliedEntry): void {
+  onApply({ applied: { repeated, response }, command }: AppliedEntry): void {
     if (command === null || repeated) return;
     const { operation } = command;
     if (response?.type === 'memberRole' && operation.type === 'memberRole' && response.changed) {
@@ -77,10 +77,14 @@ export class MemberOperator implements MemberObserver {
       else this.counts.roles++;
     }
     if (response?.type === 'clusterSet' && response.changed) this.counts.leases++;
-    if (response?.type === 'memberAdd' && operation.type === 'memberAdd') this.#added(response.member, operation);
+    if (response?.type === 'memberAdd' && operation.type === 'memberAdd')
+      this.#scheduleStart(response.member, operation);
   }
 
-  #added(member: number, { clientUrl, peerUrl }: { readonly clientUrl: string; readonly peerUrl: string }): void {
+  #scheduleStart(
+    member: number,
+    { clientUrl, peerUrl }: { readonly clientUrl: string; readonly peerUrl: string },
+  ): void {
     const { random, scheduler, start } = this.#world;
     const joinSecret = this.#secrets.get(peerUrl);
     if (joinSecret === undefined) return;
@@ -91,29 +95,29 @@ export class MemberOperator implements MemberObserver {
     });
   }
 
-  #every(meanMs: number, act: (sdk: Client) => Promise<unknown>): void {
+  #every(meanMs: number, action: (sdk: Client) => Promise<unknown>): void {
     if (meanMs === Number.POSITIVE_INFINITY) return;
     const { random, scheduler } = this.#world;
     scheduler.after(random.exponential(meanMs), () => {
       if (this.#stopped) return;
-      this.#ask(act);
-      this.#every(meanMs, act);
+      this.#runOnClient(action);
+      this.#every(meanMs, action);
     });
   }
 
-  #ask(act: (sdk: Client) => Promise<unknown>): void {
+  #runOnClient(action: (sdk: Client) => Promise<unknown>): void {
     const client = this.#world.random.pick(this.#world.clients);
-    client.process.spawn(async () => this.#try(async () => act(await client.client())));
+    client.process.spawn(async () => this.#try(async () => action(await client.client())));
   }
 
-  /** What is refused now may be taken later; the history says what was done. */
-  async #try(act: () => Promise<unknown>): Promise<void> {
+  /** Runs an operation and tolerates its failure. `onApply` tracks what actually took effect. */
+  async #try(action: () => Promise<unknown>): Promise<void> {
     try {
-      await act();
+      await action();
     } catch (error) {
       if (!ConclaveError.is(error) || ConclaveError.is(error, 'PROTOCOL'))
-        throw new Violation('no defect', `an operator was told ${String(error)}`);
-      this.counts.declined++;
+        throw new Violation('no unexpected errors', `an operator call failed with ${String(error)}`);
+      this.counts.failed++;
     }
   }
 
@@ -139,14 +143,14 @@ export class MemberOperator implements MemberObserver {
       case 'add':
         return this.#add(sdk);
       case 'promote':
-        return this.#become(sdk, other, 'voter');
+        return this.#setRole(sdk, other, 'voter');
       case 'demote':
-        return this.#become(sdk, other, 'learner');
+        return this.#setRole(sdk, other, 'learner');
       case 'remove':
-        return this.#become(sdk, other, 'removed');
+        return this.#setRole(sdk, other, 'removed');
       case 'replace':
         await this.#add(sdk);
-        return this.#become(sdk, other, 'removed');
+        return this.#setRole(sdk, other, 'removed');
       case 'wipe':
         return this.#wipe(other);
       case 'leases':
@@ -172,36 +176,37 @@ export class MemberOperator implements MemberObserver {
     await this.#perform(sdk, { type: 'memberAdd', name: null, clientUrl, peerUrl, joinSecretHash, role });
   }
 
-  async #become(sdk: Client, host: MemberHost | null, role: 'voter' | 'learner' | 'removed'): Promise<void> {
+  async #setRole(sdk: Client, host: MemberHost | null, role: 'voter' | 'learner' | 'removed'): Promise<void> {
     if (host !== null) await this.#perform(sdk, { type: 'memberRole', member: host.id, role });
   }
 
-  /** Its machine is lost with all that is on it; another one takes its place. One at a time, and of three or more: what a majority has must stay. */
+  /** Destroys a machine and replaces it. Requires three or more voters and no other loss, so that a quorum survives. */
   #wipe(host: MemberHost | null): void {
-    const configuration = this.#agreed();
+    const configuration = this.#agreedConfiguration();
     if (host === null || configuration === null) return;
     const { electionMs, hosts, scheduler } = this.#world;
     if (configuration.voters.length < 3 || !membersOf(configuration).every((id) => isPresentIn(hosts, id))) return;
     host.lose();
-    scheduler.after(doubtElections * electionMs, () => {
-      // A change that had begun may need its vote for good: then the machine is put back.
-      if (this.#stopped || JSON.stringify(this.#agreed()) !== JSON.stringify(configuration)) return host.findAgain();
+    scheduler.after(replaceAfterElections * electionMs, () => {
+      // A change that was already in progress may need this member's vote, so bring the machine back.
+      if (this.#stopped || JSON.stringify(this.#agreedConfiguration()) !== JSON.stringify(configuration))
+        return host.recover();
       this.counts.wiped++;
-      this.#ask(async (sdk) => {
+      this.#runOnClient(async (sdk) => {
         await this.#add(sdk);
-        await this.#become(sdk, host, 'removed');
+        await this.#setRole(sdk, host, 'removed');
       });
     });
   }
 
-  /** How the members are counted, where all of them say the same and no change is under way. */
-  #agreed(): Configuration | null {
+  /** Returns the configuration if all members agree on it and it is not joint, or null otherwise. */
+  #agreedConfiguration(): Configuration | null {
     const present = this.#world.hosts.filter(({ isPresent }) => isPresent);
     const configurations = present.map(({ member }) => member?.raft.configuration);
     const [first] = configurations;
     if (first === undefined || isJoint(first)) return null;
-    const shown = JSON.stringify(first);
-    return configurations.every((configuration) => JSON.stringify(configuration) === shown) ? first : null;
+    const expected = JSON.stringify(first);
+    return configurations.every((configuration) => JSON.stringify(configuration) === expected) ? first : null;
   }
 
   async #transfer(sdk: Client): Promise<void> {

@@ -1,36 +1,36 @@
 import { type Entry, EntryKind, type MemberId } from '@conclave/core';
 import { type CommandHeader, decodeCommand, decodeOperation, type KeyEvent, type Operation } from '@conclave/protocol';
 import { type Applied, type Digest, StateMachine } from '@conclave/state-machine';
-import { demand } from '../violation.ts';
+import { assertInvariant } from '../violation.ts';
 import type { Change } from './observer.ts';
 
-/** One entry and what it did, seen at the moment at which the first member had applied it. */
+/** An entry and its effects, captured when the first member applied it. */
 export interface AppliedEntry {
   readonly entry: Entry;
   /** Null for an entry without a command. */
   readonly command: { readonly header: CommandHeader; readonly operation: Operation } | null;
-  /** To keys, at `applied.revision`. */
+  /** The key changes at `applied.revision`. */
   readonly changes: readonly Change[];
   readonly applied: Applied;
   readonly atMs: number;
 }
 
-/** What is not in a checkpoint stays in memory. */
+/** The oracle checkpoints regularly to bound its state machine's pending changes. */
 const entriesPerCheckpoint = 64;
 const agreement = 'members agree';
 
 /**
- * The one history that all members must have: entries as the first member applied them, run through a state machine of its own. Every other
- * member's entries, at every start of it, must be the same bytes, and every checkpoint must have the digest that the history has there.
+ * The reference history. The oracle feeds each entry to its own state machine when the first member applies it. All
+ * members must apply identical entries, and their checkpoints must match the oracle's digests.
  */
 export class Oracle {
   readonly log: Entry[] = [];
-  /** Of the history's state, where it was asked for. */
+  /** State digests at the indexes where the oracle has checkpointed. */
   readonly #digests = new Map<number, string>();
   readonly #records = new Map<string, Uint8Array>();
   readonly #machine: StateMachine;
   readonly #listener: (applied: AppliedEntry) => void;
-  /** Checkpoints of members that were judged. */
+  /** Number of member checkpoints compared. */
   compared = 0;
 
   constructor(listener: (applied: AppliedEntry) => void) {
@@ -50,18 +50,15 @@ export class Oracle {
     return this.#machine.compacted;
   }
 
-  /** `member` has applied `entry`. */
-  witness(member: MemberId, entry: Entry, atMs: number): void {
+  /** Records that `member` applied `entry`, and checks it against the history. */
+  recordApplied(member: MemberId, entry: Entry, atMs: number): void {
     const known = this.log[entry.index - 1];
     if (known === undefined) return this.#apply(entry, atMs);
     const isSame = known.term === entry.term && known.kind === entry.kind && sameBytes(known.data, entry.data);
-    demand(isSame, agreement, () => `entry ${entry.index} of member ${member} is not the one that was applied first`);
+    assertInvariant(isSame, agreement, () => `member ${member} applied a different entry at ${entry.index}`);
   }
 
-  /**
-   * `member` has a checkpoint of the state at `index`. Judged if the history is no further, as it is for whoever applied it first; and for all at
-   * the end, when nobody lags.
-   */
+  /** Checks a member's checkpoint. One from a lagging member is skipped if the oracle has no digest at its index. */
   checkpointed(member: MemberId, index: number, digest: Uint8Array): void {
     const view = new DataView(digest.buffer, digest.byteOffset, digest.byteLength);
     const theirs = describe({ count: view.getUint32(0), high: view.getUint32(4), low: view.getUint32(8) });
@@ -69,10 +66,14 @@ export class Oracle {
     const ours = this.#digests.get(index);
     if (ours === undefined) return;
     this.compared++;
-    demand(ours === theirs, agreement, () => `state ${index} of ${member}: ${theirs}, not ${ours}`);
+    assertInvariant(
+      ours === theirs,
+      agreement,
+      () => `member ${member} has digest ${theirs} at ${index}, expected ${ours}`,
+    );
   }
 
-  /** Digests are made here and not with every entry: a key that is written often is encoded once. */
+  /** Computes a digest. Doing so after every entry would encode hot keys over and over. */
   #checkpoint(): void {
     const checkpoint = this.#machine.takeCheckpoint();
     for (const { key, value } of checkpoint.changes) {
@@ -84,17 +85,21 @@ export class Oracle {
   }
 
   #apply(entry: Entry, atMs: number): void {
-    demand(entry.index === this.log.length + 1, agreement, () => `entry ${entry.index} behind ${this.log.length}`);
+    assertInvariant(
+      entry.index === this.log.length + 1,
+      agreement,
+      () => `entry ${entry.index} does not follow ${this.log.length}`,
+    );
     this.log.push(entry);
     const command = entry.kind === EntryKind.Command ? entry.data : null;
     const applied = this.#machine.apply(entry.index, entry.term, command);
     if (this.index % entriesPerCheckpoint === 0) this.#checkpoint();
     const changes = applied.events?.events.map(changeOf) ?? [];
-    this.#listener({ entry, command: command === null ? null : decoded(command), changes, applied, atMs });
+    this.#listener({ entry, command: command === null ? null : decode(command), changes, applied, atMs });
   }
 }
 
-function decoded(command: Uint8Array): AppliedEntry['command'] {
+function decode(command: Uint8Array): AppliedEntry['command'] {
   const { header, operation } = decodeCommand(command);
   return { header, operation: decodeOperation(operation) };
 }

@@ -15,32 +15,32 @@ import type { MemberHost } from './host.ts';
 import type { Microtasks } from './microtasks.ts';
 import type { MemberRunSettings } from './settings.ts';
 
-/** How long a side takes to notice that a connection is gone, and to try another. */
+/** Maximum time for a member to notice a broken connection. */
 const maxNoticeMs = 300;
-/** Where somebody tells it: the machine beside it resets the connection. */
+/** Maximum time to notice a connection that was actively reset. */
 const maxResetMs = 10;
 const maxReconnectMs = 80;
-/** A connection over a cut link hangs, and breaks after about this time: nobody tells that from a slow one at once. */
+/** Mean time that a connection hangs on a cut link before it breaks. */
 const meanHangMs = 1_500;
-/** While one channel is clogged the other flows: heartbeats and renewals pass, entries do not. */
+/** Maximum stall of the bulk channel. Heartbeats and renewals still pass, but entries do not. */
 const maxClogMs = 4_000;
-/** More than any run has. */
+/** Exceeds every member ID, so that a pair of IDs fits in one map key. */
 const maxMembers = 1_000;
 
 interface Direction {
   readonly from: MemberHost;
   readonly to: MemberHost;
-  /** This side knows of the connection. */
+  /** Whether the sender considers the connection open. */
   open: boolean;
-  /** How often it has opened: word of an earlier connection's end, which a side that stood still may hear twice, ends no later one. */
+  /** Counts the opens, so that a late close event for an old connection does not close a newer one. */
   opened: number;
   readonly arrivesAt: Record<Channel, number>;
-  /** Sent over a cut link: arrives when it is mended, if the connection lives so long. */
+  /** Frames stuck on a cut link. They are delivered if it heals before the connection breaks. */
   held: (() => void)[];
 }
 
 interface Link {
-  /** Grows with each connection: what was sent over an earlier one is lost. */
+  /** Identifies the current connection. Frames sent on an earlier one are lost. */
   connection: number;
   isConnecting: boolean;
   readonly sides: readonly [Direction, Direction];
@@ -55,26 +55,26 @@ export interface PeerWorld {
   readonly fail: (error: unknown) => void;
 }
 
-/** Connections between members, as TCP has them: in order within a channel, all or nothing, until they break and take along what is under way. */
+/** TCP-like connections between members. Each channel is ordered, and a break loses the frames in flight. */
 export class PeerNetwork {
   readonly counts: {
     frames: number;
     broken: number;
     dropped: number;
     admitted: number;
-    refused: number;
+    rejected: number;
     clogged: number;
   } = {
     frames: 0,
     broken: 0,
     dropped: 0,
     admitted: 0,
-    refused: 0,
+    rejected: 0,
     clogged: 0,
   };
   readonly #world: PeerWorld;
   readonly #links: Link[] = [];
-  /** By both ends, as one number. */
+  /** Keyed by `from * maxMembers + to`. */
   readonly #directions = new Map<number, { readonly link: Link; readonly side: Direction }>();
   readonly #cut = new Set<string>();
   #isReliable = false;
@@ -83,24 +83,24 @@ export class PeerNetwork {
     this.#world = world;
   }
 
-  /** All hosts, once they are made. */
+  /** Creates a link between each pair of hosts. */
   connect(hosts: readonly MemberHost[]): void {
     for (const [at, host] of hosts.entries()) this.join(host, hosts.slice(0, at));
   }
 
-  /** A member that was not there before. */
+  /** Links a new host to the existing ones. */
   join(host: MemberHost, others: readonly MemberHost[]): void {
     for (const other of others) {
       const link: Link = { connection: 0, isConnecting: false, sides: [sideOf(other, host), sideOf(host, other)] };
       this.#links.push(link);
       for (const side of link.sides) this.#directions.set(side.from.id * maxMembers + side.to.id, { link, side });
-      this.#breakNowAndThen(link);
-      this.#clogNowAndThen(link);
+      this.#scheduleBreak(link);
+      this.#scheduleClog(link);
     }
   }
 
   transport(from: MemberId): PeerTransport {
-    // Everybody is connected with everybody who is in: only admission keeps anybody out.
+    // All hosts are linked and only the handshake excludes one, so `reach` has nothing to do.
     return {
       send: (to, channel, frame) => this.#send(from, to, channel, frame),
       bufferedBytes: () => 0,
@@ -108,7 +108,7 @@ export class PeerNetwork {
     };
   }
 
-  lifeChanged(host: MemberHost): void {
+  onStartOrCrash(host: MemberHost): void {
     for (const link of this.#links) {
       if (!link.sides.some(({ from }) => from === host)) continue;
       if (host.isUp) this.#reconnectSoon(link);
@@ -116,7 +116,7 @@ export class PeerNetwork {
     }
   }
 
-  /** Both directions, and both sides are told. */
+  /** Cuts both directions and resets the connection, so that both sides notice quickly. */
   sever(from: number, to: number): void {
     this.#cut.add(`${from}>${to}`);
     this.#cut.add(`${to}>${from}`);
@@ -155,17 +155,17 @@ export class PeerNetwork {
     return this.#cut.size > 0 && this.#cut.has(`${from}>${to}`);
   }
 
-  #breakNowAndThen(link: Link): void {
+  #scheduleBreak(link: Link): void {
     const { random, scheduler, settings } = this.#world;
     if (settings.linkBreakEveryMs === Number.POSITIVE_INFINITY) return;
     scheduler.after(random.exponential(settings.linkBreakEveryMs), () => {
       if (this.#isReliable || isDead(link)) return;
       this.#break(link);
-      this.#breakNowAndThen(link);
+      this.#scheduleBreak(link);
     });
   }
 
-  #clogNowAndThen(link: Link): void {
+  #scheduleClog(link: Link): void {
     const { random, scheduler, settings } = this.#world;
     if (settings.clogEveryMs === Number.POSITIVE_INFINITY) return;
     scheduler.after(random.exponential(settings.clogEveryMs), () => {
@@ -173,7 +173,7 @@ export class PeerNetwork {
       this.counts.clogged++;
       const { arrivesAt } = random.pick(link.sides);
       arrivesAt.bulk = Math.max(arrivesAt.bulk, scheduler.now + random.between(0, maxClogMs));
-      this.#clogNowAndThen(link);
+      this.#scheduleClog(link);
     });
   }
 
@@ -188,15 +188,15 @@ export class PeerNetwork {
     this.counts.frames++;
     const { link, side } = found;
     const { connection } = link;
-    if (!this.#isCut(from, to)) this.#travel(link, side, channel, frame);
+    if (!this.#isCut(from, to)) this.#transmit(link, side, channel, frame);
     else
       side.held.push(() => {
-        if (link.connection === connection) this.#travel(link, side, channel, frame);
+        if (link.connection === connection) this.#transmit(link, side, channel, frame);
       });
     return true;
   }
 
-  #travel(link: Link, side: Direction, channel: Channel, frame: Uint8Array): void {
+  #transmit(link: Link, side: Direction, channel: Channel, frame: Uint8Array): void {
     const { random, scheduler, settings, trace } = this.#world;
     const { connection } = link;
     const { from, to } = side;
@@ -206,7 +206,7 @@ export class PeerNetwork {
       if (link.connection !== connection) return;
       if (this.#isCut(from.id, to.id)) {
         side.held.push(() => {
-          if (link.connection === connection) this.#travel(link, side, channel, frame);
+          if (link.connection === connection) this.#transmit(link, side, channel, frame);
         });
         return;
       }
@@ -239,10 +239,10 @@ export class PeerNetwork {
       side.held = [];
       if (!side.open) continue;
       const { from, to } = side;
-      const { life } = from;
+      const { incarnation } = from;
       const { opened } = side;
       scheduler.after(random.between(0, noticeMs), () => {
-        if (from.life !== life) {
+        if (from.incarnation !== incarnation) {
           if (side.opened === opened) side.open = false;
           return this.#reconnectSoon(link);
         }
@@ -271,12 +271,12 @@ export class PeerNetwork {
       const isReachable = !this.#isCut(a.from.id, b.from.id) && !this.#isCut(b.from.id, a.from.id);
       if (a.open || b.open || !isReachable) return this.#reconnectSoon(link);
       link.isConnecting = true;
-      this.#shakeHands(link);
+      this.#handshake(link);
     });
   }
 
-  /** Each side says hello, and hears nothing else before it has admitted the other. */
-  #shakeHands(link: Link): void {
+  /** Exchanges hellos and opens the link once each side has admitted the other. */
+  #handshake(link: Link): void {
     const { microtasks, random, scheduler, settings } = this.#world;
     const connection = ++link.connection;
     let count = 0;
@@ -299,7 +299,7 @@ export class PeerNetwork {
         });
       });
     }
-    // A side that stands still, or a path that is cut meanwhile: begun anew.
+    // Start over if a pause or a rejection keeps the handshake from completing.
     scheduler.after(maxNoticeMs, () => {
       if (link.connection === connection && !link.sides.every(({ open }) => open)) this.#break(link);
     });
@@ -311,19 +311,19 @@ export class PeerNetwork {
       return true;
     } catch (error) {
       if (!(error instanceof PeerRefusedError)) return false;
-      this.counts.refused++;
+      this.counts.rejected++;
       const { scheduler, trace } = this.#world;
-      trace.record(scheduler.now, 20, from.id, 0, 0, () => `${from.id} is refused: ${error.message}`);
-      // No disk is ever wiped or put back under its old id here: a founder is refused because it was removed, or wrongly.
+      trace.record(scheduler.now, 20, from.id, 0, 0, () => `${from.id} is rejected: ${error.message}`);
+      // Simulated disks never lose synced data, so removal is the only valid reason to reject an initial member.
       const { verdict } = error;
       if (verdict !== 'removed' && from.isFounder)
         this.#world.fail(new Violation('members are admitted', error.message));
-      if (verdict !== null) this.#tell(from, decodeHello(hello).to, verdict);
+      if (verdict !== null) this.#sendRejection(from, decodeHello(hello).to, verdict);
       return false;
     }
   }
 
-  #tell(host: MemberHost, by: MemberId, verdict: Verdict): void {
+  #sendRejection(host: MemberHost, by: MemberId, verdict: Verdict): void {
     const { random, scheduler, settings } = this.#world;
     scheduler.after(settings.minDelayMs + random.exponential(settings.meanDelayMs), () =>
       host.enter('arrivals', () => host.member?.rejectedBy(by, verdict)),
@@ -342,7 +342,7 @@ export class PeerNetwork {
   }
 }
 
-/** One of both never comes back. */
+/** Returns whether either end is lost or removed. */
 function isDead({ sides }: Link): boolean {
   return sides.some(({ from }) => !from.isPresent);
 }

@@ -1,11 +1,11 @@
+import { ConclaveError } from '@conclave/client/internal';
 import type { Random } from '@conclave/member/testing';
 import type { ClientProcess } from './client-process.ts';
-import { observeElection } from './election-observer.ts';
 import { MirrorReader } from './mirror-reader.ts';
-import type { MemberObserver } from './observer.ts';
+import type { LeaderRecord, MemberObserver } from './observer.ts';
 import { WatchReader, watchSettings } from './watch-reader.ts';
 
-/** Of clients that watch keys, that mirror some, and that observe an election. */
+/** Fractions of the clients that run a watch, a mirror and an election observer. */
 const watchingShare = 0.6;
 const mirroringShare = 0.4;
 const observingShare = 0.4;
@@ -15,14 +15,16 @@ export type Reader = WatchReader | MirrorReader;
 export interface ReaderCounts {
   readonly snapshots: number;
   readonly compacted: number;
-  /** States of mirrors that were compared with the history, those that came by a difference, and revisions that were waited for. */
+  /** Mirror states compared with the history. */
   readonly mirrored: number;
+  /** Mirror changes that came from a resync. */
   readonly resynced: number;
+  /** Completed `Mirror.waitFor` calls. */
   readonly awaited: number;
 }
 
-/** What an application follows for as long as it lives. */
-export function beginReading(
+/** Starts a random selection of a watch, an election observer and a mirror on `client`. */
+export function startReaders(
   client: ClientProcess,
   random: Random,
   watchBufferBytes: number,
@@ -46,4 +48,21 @@ export function countReaders(readers: readonly Reader[]): ReaderCounts {
     for (const [what, count] of Object.entries(counts)) all[what as keyof ReaderCounts] += count;
   }
   return all;
+}
+
+/** Observes an election until the client closes, and reports each leader to the invariants. */
+function observeElection(client: ClientProcess, election: string, observers: readonly MemberObserver[]): void {
+  const record: LeaderRecord = { name: client.name, lock: `election/${election}`, seen: [] };
+  client.process.spawn(async () => {
+    const sdk = await client.client();
+    try {
+      for await (const leader of sdk.election(election).observe()) {
+        const { fence, gap, session } = leader ?? { fence: 0, gap: false, session: null };
+        const shown = leader === null ? null : { fence, session, value: leader.text() };
+        for (const observer of observers) observer.onLeaderObserved?.(record, shown, gap);
+      }
+    } catch (error) {
+      if (!ConclaveError.is(error, 'CLIENT_CLOSED')) throw error;
+    }
+  });
 }

@@ -6,13 +6,13 @@ import { memberSettingsFor } from './settings.ts';
 
 const seconds = 8;
 
-/** The same for everybody who tests the same commit, and others for the next one. */
+/** Derives a seed from the commit hash, so that each commit tests new seeds reproducibly. */
 function seedOfCommit(): number {
   const commit = execFileSync('git', ['rev-parse', 'HEAD'], { encoding: 'utf8' });
   return Number.parseInt(commit.slice(0, 7), 16);
 }
 
-/** Every fault occurs in about as many. */
+/** Usually enough seeds for every fault to occur. */
 const fewSeeds = 18;
 const manySeeds = 60;
 
@@ -24,28 +24,27 @@ async function run(seed: number): Promise<MemberRunReport> {
   }
 }
 
-test('fixed seeds: no client sees anything that it must not, all members agree, the cluster heals; every fault occurs', async () => {
+test('fixed seeds: every invariant holds, the cluster heals, and every kind of fault occurs', async () => {
   const totals = new Map<string, number>();
   const never = (): string[] => [...totals].filter(([, count]) => count === 0).map(([what]) => what);
-  // Crashes right after telling messages are for core alone. What was compacted reaches a watcher or a mirror in few runs;
-  // the SDK's own tests see it always.
-  const isMissing = (): boolean => never().some((what) => !['telling', 'compacted', 'resynced'].includes(what));
-  // A change of the sources makes other runs of the same seeds: those that have everything may take a few more.
+  // Only the core simulator crashes after a send. Compaction rarely overtakes a watcher here, but SDK tests cover it.
+  const isMissing = (): boolean => never().some((what) => !['crashAfterSend', 'compacted', 'resynced'].includes(what));
+  // A source change alters what each seed does, so run extra seeds until every fault has occurred.
   for (let seed = 1; seed <= fewSeeds || (isMissing() && seed <= manySeeds); seed++) {
-    const { disk, faults, load, network, operator, roamers, seen } = await run(seed);
-    for (const part of [disk, faults, load, network, operator, roamers, seen]) {
+    const { disk, faults, load, network, operator, rogues, seen } = await run(seed);
+    for (const part of [disk, faults, load, network, operator, rogues, seen]) {
       for (const [what, count] of Object.entries(part)) totals.set(what, (totals.get(what) ?? 0) + count);
     }
   }
   assert.ok(!isMissing(), never().join());
 });
 
-test('seeds of this commit', async () => {
+test('seeds of this commit: every invariant holds, and the cluster heals', async () => {
   const first = seedOfCommit();
   for (let seed = first; seed < first + 10; seed++) await run(seed);
 });
 
-test('a seed replays: the same trace twice, and another seed another', async () => {
+test('the same seed produces the same trace, and another seed a different one', async () => {
   const [once, again, other] = [await run(7), await run(7), await run(8)];
   assert.equal(once.hash, again.hash);
   assert.notEqual(once.hash, other.hash);

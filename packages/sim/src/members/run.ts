@@ -4,20 +4,20 @@ import { Random, Scheduler, VirtualProcess } from '@conclave/member/testing';
 import { Clock } from '../clock.ts';
 import { type FaultCounts, Nemesis } from '../nemesis.ts';
 import { Trace } from '../trace.ts';
-import { demand, Violation } from '../violation.ts';
+import { assertInvariant, Violation } from '../violation.ts';
 import { type CallCounts, Calls } from './calls.ts';
+import { type CheckCounts, Checkers } from './checkers.ts';
 import { ClientProcess } from './client-process.ts';
 import { Holders } from './holders.ts';
 import { MemberHost } from './host.ts';
-import { type Judged, Judges } from './judges.ts';
+import { LockAdmin } from './lock-admin.ts';
 import { Microtasks } from './microtasks.ts';
 import type { MemberObserver } from './observer.ts';
 import { type Joiner, MemberOperator } from './operator.ts';
 import { Oracle } from './oracle.ts';
-import { Overseer } from './overseer.ts';
 import { PeerNetwork } from './peer-network.ts';
-import { beginReading, countReaders, type Reader, type ReaderCounts } from './readers.ts';
-import { Roamer, type RoamerCounts } from './roamer.ts';
+import { countReaders, type Reader, type ReaderCounts, startReaders } from './readers.ts';
+import { RogueClient, type RogueCounts } from './rogue-client.ts';
 import type { MemberRunSettings } from './settings.ts';
 import { StaleLeader } from './stale-leader.ts';
 import { Workload } from './workload.ts';
@@ -32,9 +32,9 @@ export interface MemberRunReport {
   readonly network: PeerNetwork['counts'];
   readonly operator: MemberOperator['counts'];
   readonly disk: MemberHost['counts'];
-  readonly roamers: RoamerCounts;
-  readonly load: CallCounts & Holders['counts'] & Overseer['counts'] & Workload['counts'];
-  readonly seen: Judged &
+  readonly rogues: RogueCounts;
+  readonly load: CallCounts & Holders['counts'] & LockAdmin['counts'] & Workload['counts'];
+  readonly seen: CheckCounts &
     ReaderCounts & {
       readonly connections: number;
       readonly sessions: number;
@@ -44,27 +44,28 @@ export interface MemberRunReport {
     };
 }
 
-/** Healing takes so many election timeouts, and what client patience and time to live add. */
+/** Recovery may take this many election timeouts, plus `healingClientsMs` for client timeouts and TTLs. */
 const healingElections = 60;
 const healingClientsMs = 20_000;
-/** More than the SDK waits for when it is closed. */
+/** Longer than the SDK takes to close. */
 const closingMs = 3_000;
 
-/** Whole members, from sockets to disks, with applications and the SDK; one seed decides everything. Rejects with a Violation. */
+/** Simulates whole members and SDK clients for one seed. Rejects with a Violation if an invariant fails. */
 export async function simulateMembers(
   seed: number,
   settings: MemberRunSettings,
   print: ((line: string) => void) | null = null,
 ): Promise<MemberRunReport> {
   return new Promise((resolve, reject) => {
-    // Not out of a promise: nothing that waits for one would run before the run is over.
+    // Run in a macrotask, because microtasks cannot be drained from inside a microtask.
     setImmediate(() => {
       const run = new MemberRun(seed, settings, print);
-      const rejected = (error: unknown): void => run.fail(new Violation('no defect', `unhandled: ${String(error)}`));
+      const rejected = (error: unknown): void =>
+        run.fail(new Violation('no unexpected errors', `unhandled: ${String(error)}`));
       process.on('unhandledRejection', rejected);
       try {
-        run.until(settings.safetyMs);
-        run.calm();
+        run.runUntil(settings.faultPhaseMs);
+        run.stopFaults();
         run.heal();
         run.loseAllPower();
         run.close();
@@ -88,25 +89,25 @@ class MemberRun {
   readonly #hosts: MemberHost[] = [];
   readonly #hostRandom: Random;
   readonly #print: ((line: string) => void) | null;
-  /** Those that live. */
+  /** The clients that have not been killed. */
   readonly #clients: ClientProcess[] = [];
   readonly #readers: Reader[] = [];
   readonly #observers: MemberObserver[] = [];
-  readonly #judges: Judges;
+  readonly #checkers: Checkers;
   readonly #calls: Calls;
   readonly #holders: Holders;
-  readonly #overseer: Overseer;
+  readonly #lockAdmin: LockAdmin;
   readonly #workload: Workload;
   readonly #nemesis: Nemesis;
   readonly #staleLeader: StaleLeader;
   readonly #operator: MemberOperator;
   readonly #clientRandom: Random;
-  #clientsMade = 0;
-  /** There are no more faults. */
+  #clientCount = 0;
+  /** Set once fault injection has stopped. */
   #isCalm = false;
-  readonly #roamers: Roamer[] = [];
-  readonly #roamerCounts: RoamerCounts = { moves: 0, late: 0, strange: 0, resent: 0, acknowledged: 0 };
-  #roamerValues = 0;
+  readonly #rogues: RogueClient[] = [];
+  readonly #rogueCounts: RogueCounts = { moves: 0, late: 0, unauthenticated: 0, resent: 0, acknowledged: 0 };
+  #rogueValues = 0;
   readonly #clientCounts = { connections: 0, sessions: 0, sessionsLost: 0 };
   #failure: unknown = null;
 
@@ -116,8 +117,8 @@ class MemberRun {
     this.#settings = settings;
     this.#trace = new Trace(print);
     this.#oracle = new Oracle((applied) => {
-      for (const observer of this.#observers) observer.applied?.(applied);
-      this.#judges.history.tell();
+      for (const observer of this.#observers) observer.onApply?.(applied);
+      this.#checkers.history.publish();
     });
     const microtasks = this.#microtasks;
     const trace = this.#trace;
@@ -125,19 +126,19 @@ class MemberRun {
     this.#print = print;
     this.#network = new PeerNetwork({ scheduler, microtasks, random: random.fork('network'), trace, settings, fail });
     this.#hostRandom = random.fork('hosts');
-    this.#found();
+    this.#createFounders();
     this.#network.connect(this.#hosts);
     for (const host of this.#hosts) host.start();
     const clients = this.#clients;
     this.#clientRandom = random.fork('clients');
-    this.#judges = new Judges(
+    this.#checkers = new Checkers(
       this.#observers,
       clients,
       this.#readers,
       this.#oracle,
       electionNames(settings.clients.locks),
     );
-    const { history, keys } = this.#judges;
+    const { history, keys } = this.#checkers;
     this.#calls = new Calls(this.#observers, random.fork('calls'), () => this.#oracle.index);
     this.#holders = new Holders({
       settings: settings.clients,
@@ -145,7 +146,7 @@ class MemberRun {
       calls: this.#calls,
       observers: this.#observers,
     });
-    this.#overseer = new Overseer({ clients, random: random.fork('overseer'), calls: this.#calls, history });
+    this.#lockAdmin = new LockAdmin({ clients, random: random.fork('admin'), calls: this.#calls, history });
     this.#workload = new Workload({
       clients,
       settings: settings.clients,
@@ -155,7 +156,7 @@ class MemberRun {
       keys,
       calls: this.#calls,
       holders: this.#holders,
-      overseer: this.#overseer,
+      lockAdmin: this.#lockAdmin,
       replace: (client) => this.#replace(client),
     });
     this.#observers.push(this.#workload);
@@ -170,25 +171,25 @@ class MemberRun {
     });
     this.#observers.push(this.#operator);
     for (let count = 0; count < settings.clients.count; count++) this.#addClient();
-    for (let nth = 1; nth <= settings.roamers.count; nth++) this.#addRoamer(nth, random.fork(`roamer ${nth}`));
+    for (let nth = 1; nth <= settings.rogues.count; nth++) this.#addRogue(nth, random.fork(`rogue ${nth}`));
     const cluster = { hosts: this.#hosts, network: this.#network, clients };
     this.#nemesis = new Nemesis(cluster, scheduler, random.fork('nemesis'), settings.faults);
-    const rhythm = { everyMs: settings.staleLeaderEveryMs, electionMs: settings.electionMs };
-    this.#staleLeader = new StaleLeader(cluster, scheduler, random.fork('stale'), rhythm);
+    const timing = { everyMs: settings.staleLeaderEveryMs, electionMs: settings.electionMs };
+    this.#staleLeader = new StaleLeader(cluster, scheduler, random.fork('stale'), timing);
   }
 
-  /** The first one ends the run: what is thrown where a promise calls would reach nobody. */
+  /** Fails the run from asynchronous code, where a thrown error would not propagate. The first error wins. */
   fail(error: unknown): void {
     this.#failure ??= error;
   }
 
-  #found(): void {
+  #createFounders(): void {
     const ids = Array.from({ length: this.#settings.members }, (_, at) => (at + 1) as MemberId);
     const founders = ids.map((id) => ({ id, name: `m${id}`, clientUrl: `ws://m${id}:1`, peerUrl: `ws://p${id}:1` }));
     for (const id of ids) this.#hosts.push(this.#makeHost(id, founders, configurationOf(ids), null));
   }
 
-  /** It knows where the others are, and nothing else. */
+  /** Starts a new member, which knows its peers' addresses but has no configuration. */
   #join({ clientUrl, id, joinSecret, peerUrl }: Joiner): void {
     const others = this.#hosts.map((host) => ({
       id: host.id,
@@ -200,7 +201,7 @@ class MemberRun {
     const host = this.#makeHost(id, [...others, own], emptyConfiguration, joinSecret);
     this.#network.join(host, this.#hosts);
     this.#hosts.push(host);
-    // Announced while there were faults, and switched on when there are none any more.
+    // A member added during the fault phase may start after it.
     if (this.#isCalm) host.becomeReliable();
     host.start();
   }
@@ -222,20 +223,20 @@ class MemberRun {
       settings: this.#settings,
       oracle: this.#oracle,
       transport: (from) => this.#network.transport(from),
-      lifeChanged: (host) => this.#lifeChanged(host),
+      onStartOrCrash: (host) => this.#onStartOrCrash(host),
       fail: (error) => this.fail(error),
       print: this.#print,
     });
   }
 
-  #lifeChanged(host: MemberHost): void {
-    this.#network.lifeChanged(host);
+  #onStartOrCrash(host: MemberHost): void {
+    this.#network.onStartOrCrash(host);
     if (host.isUp) return;
-    for (const client of this.#clients) client.hostDied(host);
-    // A process that ended by itself: somebody starts it again.
-    const { life } = host;
+    for (const client of this.#clients) client.onHostCrash(host);
+    // Restart a process that exited, as a supervisor would.
+    const { incarnation } = host;
     this.#scheduler.after(this.#settings.faults.maxDownMs, () => {
-      if (host.life === life && !host.isUp) host.start();
+      if (host.incarnation === incarnation && !host.isUp) host.start();
     });
   }
 
@@ -246,7 +247,7 @@ class MemberRun {
   #addClient(): void {
     const { clients, clientBreakEveryMs, faults, meanDelayMs, minDelayMs } = this.#settings;
     const scheduler = this.#scheduler;
-    const name = `c${++this.#clientsMade}`;
+    const name = `c${++this.#clientCount}`;
     const random = this.#clientRandom.fork(name);
     const clock = this.#clock(random, faults.clockDrift);
     const client = new ClientProcess(name, random.pick(clients.ttlsMs), clock, random, {
@@ -255,17 +256,17 @@ class MemberRun {
       sockets: { scheduler, random: random.fork('socket'), trace: this.#trace, minDelayMs, meanDelayMs },
       hosts: this.#hosts,
       breakEveryMs: clientBreakEveryMs,
-      suffering: clients.suffering,
+      targetedPauses: clients.targetedPauses,
       fail: (error) => this.fail(error),
     });
     this.#clients.push(client);
     const { revision } = this.#oracle;
-    this.#readers.push(...beginReading(client, random, clients.watchBufferBytes, revision, this.#observers));
+    this.#readers.push(...startReaders(client, random, clients.watchBufferBytes, revision, this.#observers));
     this.#workload.begin(client);
   }
 
-  #addRoamer(nth: number, random: Random): void {
-    const { faults, meanDelayMs, minDelayMs, roamers } = this.#settings;
+  #addRogue(nth: number, random: Random): void {
+    const { faults, meanDelayMs, minDelayMs, rogues } = this.#settings;
     const scheduler = this.#scheduler;
     const clock = this.#clock(random, faults.clockDrift);
     const process = new VirtualProcess(
@@ -274,16 +275,16 @@ class MemberRun {
       clock,
       (error) => this.fail(error),
     );
-    const roamer = new Roamer(`roamer ${nth}`, process, {
-      settings: roamers,
+    const rogue = new RogueClient(`rogue ${nth}`, process, {
+      settings: rogues,
       random: random.fork('work'),
       hosts: this.#hosts,
       sockets: { scheduler, random: random.fork('socket'), trace: this.#trace, minDelayMs, meanDelayMs },
       observers: this.#observers,
-      counts: this.#roamerCounts,
-      nextValue: () => `v${nth}-${++this.#roamerValues}`,
+      counts: this.#rogueCounts,
+      nextValue: () => `v${nth}-${++this.#rogueValues}`,
     });
-    this.#roamers.push(roamer);
+    this.#rogues.push(rogue);
   }
 
   #replace(client: ClientProcess): void {
@@ -299,7 +300,7 @@ class MemberRun {
     this.#clientCounts.sessionsLost += counts.sessionsLost;
   }
 
-  until(timeMs: number): void {
+  runUntil(timeMs: number): void {
     const microtasks = this.#microtasks;
     microtasks.settle();
     while (this.#scheduler.step(timeMs)) {
@@ -308,56 +309,60 @@ class MemberRun {
     }
   }
 
-  /** No more faults, and no more work. */
-  calm(): void {
+  /** Stops the faults and the workload. */
+  stopFaults(): void {
     this.#isCalm = true;
     this.#workload.stop();
     this.#operator.stop();
     this.#nemesis.stop();
     this.#staleLeader.stop();
     for (const client of this.#clients) client.becomeReliable();
-    for (const reader of this.#readers) reader.hurry();
-    for (const roamer of this.#roamers) roamer.stop();
+    for (const reader of this.#readers) reader.finish();
+    for (const rogue of this.#rogues) rogue.stop();
   }
 
-  /** Liveness: every client writes and reads, nobody waits any more, all watchers have everything, all members are equal. */
+  /** Checks liveness: every client can write and read, all locks drain, and all watchers and members catch up. */
   heal(): void {
     const { electionMs } = this.#settings;
     const deadline = this.#scheduler.now + healingElections * electionMs + healingClientsMs;
     const waiting = new Set(this.#clients);
     for (const client of this.#clients) {
       client.process.spawn(async () => {
-        await this.#workload.prove(client);
+        await this.#workload.writeAndRead(client);
         waiting.delete(client);
       });
     }
     while (!(waiting.size === 0 && this.#isSettled())) {
-      demand(this.#scheduler.now < deadline, 'liveness', () => this.#describeUnsettled());
-      this.until(this.#scheduler.now + electionMs / 2);
+      assertInvariant(this.#scheduler.now < deadline, 'liveness', () => this.#describeUnsettled());
+      this.runUntil(this.#scheduler.now + electionMs / 2);
     }
-    for (const observer of this.#observers) observer.ended?.(this.#oracle, this.#hosts);
+    for (const observer of this.#observers) observer.onEnd?.(this.#oracle, this.#hosts);
   }
 
-  /** Durability: the power goes everywhere at once, and everything that was ever applied is applied again, the same on every member. */
+  /** Checks durability: after all members crash at once, each must recover the whole history. */
   loseAllPower(): void {
     for (const host of this.#hosts) host.crash();
     for (const host of this.#hosts) host.start();
-    const least = this.#oracle.index;
+    const committed = this.#oracle.index;
     const deadline = this.#scheduler.now + healingElections * this.#settings.electionMs + healingClientsMs;
-    while (!(this.#oracle.index > least && this.#isSettled())) {
-      demand(this.#scheduler.now < deadline, 'durability', () => `of ${least}: ${this.#describeUnsettled()}`);
-      this.until(this.#scheduler.now + this.#settings.electionMs / 2);
+    while (!(this.#oracle.index > committed && this.#isSettled())) {
+      assertInvariant(
+        this.#scheduler.now < deadline,
+        'durability',
+        () => `recovering ${committed} entries: ${this.#describeUnsettled()}`,
+      );
+      this.runUntil(this.#scheduler.now + this.#settings.electionMs / 2);
     }
   }
 
-  /** Who takes part, as the member has it that has applied most, and is not lost for ever. */
+  /** Returns the cluster's members according to the most advanced host, excluding lost machines. */
   #presentHosts(): MemberHost[] {
     const newest = this.#hosts.toSorted((a, b) => (b.member?.applied ?? -1) - (a.member?.applied ?? -1))[0];
     const members = newest?.member === null ? [] : membersOf(newest?.member.raft.configuration ?? emptyConfiguration);
     return this.#hosts.filter(({ id, isLost }) => members.includes(id) && !isLost);
   }
 
-  /** Whoever closes his client leaves nothing behind: no timer, no connection. */
+  /** Checks that closed clients leak no timers or connections, and compares the final checkpoints. */
   close(): void {
     const open = new Set(this.#clients);
     for (const client of this.#clients) {
@@ -366,11 +371,15 @@ class MemberRun {
         open.delete(client);
       });
     }
-    this.until(this.#scheduler.now + closingMs);
+    this.runUntil(this.#scheduler.now + closingMs);
     for (const client of this.#clients) {
       const { timersRunning } = client.process;
       const isClean = !open.has(client) && timersRunning === 0 && !client.hasConnection;
-      demand(isClean, 'clients close', () => `${client.name}: ${open.has(client)}, ${timersRunning} timers`);
+      assertInvariant(
+        isClean,
+        'clients close',
+        () => `${client.name}: closed=${!open.has(client)}, connected=${client.hasConnection}, timers=${timersRunning}`,
+      );
     }
     for (const client of this.#clients.splice(0)) this.#count(client);
     for (const { checkpoint, id } of this.#hosts) {
@@ -382,12 +391,12 @@ class MemberRun {
 
   #isSettled(): boolean {
     return (
-      this.#clients.every(({ pending, wishes }) => pending + wishes === 0) &&
-      this.#judges.history.isEmpty &&
+      this.#clients.every(({ pending, intents }) => pending + intents === 0) &&
+      this.#checkers.history.isEmpty &&
       this.#presentHosts().every(
         (host) => host.member?.applied === this.#oracle.index && host.member.stats.counts.pending === 0,
       ) &&
-      this.#judges.watches.isComplete
+      this.#checkers.watches.isComplete
     );
   }
 
@@ -397,8 +406,17 @@ class MemberRun {
       const { applied, committed, leader, role, term } = member.raft;
       return `${id} ${role} term ${term} leader ${leader} committed ${committed} applied ${applied} pending ${member.stats.counts.pending}`;
     });
-    const clients = this.#clients.map(({ name, pending, wishes }) => `${name} ${pending} and ${wishes}`);
-    return `${members.join('; ')}; of ${this.#oracle.index}; pending: ${clients.join()}; watches complete: ${this.#judges.watches.isComplete}; ${this.#judges.history.describe()}`;
+    const clients = this.#clients.map(
+      ({ name, pending, intents }) => `${name} has ${pending} calls, ${intents} intents`,
+    );
+    const { history, watches } = this.#checkers;
+    return [
+      ...members,
+      `history ends at ${this.#oracle.index}`,
+      ...clients,
+      `watches complete: ${watches.isComplete}`,
+      history.describe(),
+    ].join('; ');
   }
 
   report(): MemberRunReport {
@@ -420,10 +438,10 @@ class MemberRun {
         exports: sum(({ counts }) => counts.exports),
         installed: sum(({ counts }) => counts.installed),
       },
-      roamers: this.#roamerCounts,
-      load: { ...this.#calls.counts, ...this.#holders.counts, ...this.#overseer.counts, ...this.#workload.counts },
+      rogues: this.#rogueCounts,
+      load: { ...this.#calls.counts, ...this.#holders.counts, ...this.#lockAdmin.counts, ...this.#workload.counts },
       seen: {
-        ...this.#judges.seen,
+        ...this.#checkers.seen,
         ...this.#clientCounts,
         ...countReaders(this.#readers),
         compared: this.#oracle.compared,
@@ -432,7 +450,7 @@ class MemberRun {
   }
 }
 
-/** As `drawWish` names them. */
+/** Returns the election names that `randomIntent` uses. */
 function electionNames(count: number): string[] {
   return Array.from({ length: count }, (_, at) => `l${at}`);
 }

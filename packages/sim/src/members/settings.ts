@@ -1,90 +1,93 @@
 import { type CheckpointPace, defaultCheckpointPace } from '@conclave/member';
 import { Random } from '@conclave/member/testing';
 import { type DiskSettings, type FaultSettings, leaderFaults } from '../swarm.ts';
-import type { Suffering } from './client-process.ts';
-import type { RoamerSettings } from './roamer.ts';
+import type { TargetedPauses } from './client-process.ts';
+import type { RogueSettings } from './rogue-client.ts';
 
-/** What one seed makes of a run of whole members. Each fault is off in some runs: it hides the bugs that need its absence. */
+/**
+ * The parameters of a whole-member run, derived from its seed as in swarm.ts. Each `…EveryMs` field is a mean interval,
+ * or Infinity to disable the event.
+ */
 export interface MemberRunSettings {
   readonly members: number;
   readonly electionMs: number;
   readonly heartbeatMs: number;
-  /** What stays of the log for members that lag: if it is little, they get snapshots. */
+  /** The log tail retained for lagging members. A short one forces snapshots. */
   readonly keptLog: { readonly entries: number; readonly bytes: number };
-  /** Sessions are shorter here than what is noted otherwise; and offices, too. */
+  /** Much faster than in production, because simulated sessions and terms are short. */
   readonly leaseCheckpoints: CheckpointPace;
-  /** What arrives within this time is worked on in one turn of a member's event loop. */
+  /** Maximum delay before a member's next event loop turn. */
   readonly maxTurnMs: number;
   readonly minDelayMs: number;
   readonly meanDelayMs: number;
-  /** Of frames between members that the transport says it could not take. */
+  /** Fraction of peer frames that the transport rejects. */
   readonly dropRate: number;
-  /** Mean times between broken connections: of members, and of one client. */
+  /** Interval between breaks of each peer connection. */
   readonly linkBreakEveryMs: number;
-  /** Mean time between jams of what one member sends to another in bulk. */
+  /** Interval between stalls of each link's bulk channel. */
   readonly clogEveryMs: number;
   readonly clientBreakEveryMs: number;
   readonly disk: DiskSettings;
-  /** Of one disk. A rejected write ends its process. */
+  /** Interval between write errors on each disk. An error stops the process. */
   readonly writeErrorEveryMs: number;
   readonly faults: FaultSettings;
   readonly staleLeaderEveryMs: number;
   readonly operator: OperatorSettings;
   readonly clients: ClientSettings;
-  readonly roamers: RoamerSettings;
-  readonly safetyMs: number;
+  readonly rogues: RogueSettings;
+  /** Simulated time during which faults are injected. */
+  readonly faultPhaseMs: number;
 }
 
 export interface OperatorSettings {
-  /** Members at the beginning. */
+  /** The initial cluster size. */
   readonly founders: number;
-  /** Mean times between what the operator does; Infinity for never. */
   readonly changeEveryMs: number;
   readonly transferEveryMs: number;
-  /** Asked for from the beginning; later changes turn it off and on. */
+  /** Whether the operator starts by enabling lease reads. Later changes may toggle them. */
   readonly leaseReads: boolean;
 }
 
-export const wishKinds = ['lock', 'shared', 'several', 'permits', 'election'] as const;
-export type WishKind = (typeof wishKinds)[number];
+export const intentKinds = ['lock', 'shared', 'several', 'permits', 'election'] as const;
+export type IntentKind = (typeof intentKinds)[number];
 
 export interface ClientSettings {
   readonly count: number;
   readonly operationsPerSecond: number;
   readonly keys: number;
   readonly locks: number;
-  /** Of the semaphores. */
+  /** Number of permits per semaphore. */
   readonly permits: number;
-  /** Of an application's calls, those that want to hold something. */
-  readonly wishShare: number;
-  readonly wishKinds: readonly WishKind[];
-  /** Of holders, those that want more while they keep what they have. */
+  /** Fraction of operations that acquire a lock, permit or leadership. */
+  readonly intentShare: number;
+  readonly intentKinds: readonly IntentKind[];
+  /** Controls how often a holder acquires a nested hold. */
   readonly nestedShare: number;
-  /** Of holds of one lock, those whose mode changes meanwhile. */
+  /** Controls how often the holder of a single lock upgrades or downgrades it. */
   readonly convertShare: number;
-  /** Of wishes, those that are taken back, perhaps at the moment at which they come true. */
+  /** Fraction of acquires that are aborted at a random time, which may race with the grant. */
   readonly cancelShare: number;
   readonly ttlsMs: readonly number[];
   readonly maxHoldMs: number;
-  /** A client's own pauses, some beyond its time to live. */
+  /** Interval between pauses of each client. Some pauses outlast the TTL. */
   readonly pauseEveryMs: number;
   readonly maxPauseMs: number;
-  /** Mean time between deaths of one client. Another one comes in its place. */
+  /** Mean lifetime of a client. A killed client is replaced. */
   readonly deathEveryMs: number;
-  /** Of clients that stand still soon after a new leader began: what the old one told them is put to the test. */
+  /** Fraction of clients that pause after an election, and so keep relying on the old leader's renewals. */
   readonly pauseAtElection: number;
-  readonly suffering: Suffering;
+  readonly targetedPauses: TargetedPauses;
   readonly maxValueBytes: number;
   readonly compactShare: number;
-  /** Of calls of operators, who break holds, end the sessions of others, and look who holds. */
-  readonly overseerShare: number;
+  /** Fraction of operations that inspect a lock or revoke a hold or session. */
+  readonly adminShare: number;
   readonly watchBufferBytes: number;
 }
 
-/** With this the time to live minus one hundredth, by a client's clock, is over before the whole is by a member's. */
+/** Keeps any two clocks within the SDK's safety margin of 1% of the TTL. */
 const maxClockDrift = 0.004;
 
-export function memberSettingsFor(seed: number, members: number | null, safetyMs: number): MemberRunSettings {
+export function memberSettingsFor(seed: number, members: number | null, faultPhaseMs: number): MemberRunSettings {
   const random = new Random(seed).fork('members');
   const never = Number.POSITIVE_INFINITY;
   const calm = random.chance(0.08);
@@ -131,8 +134,8 @@ export function memberSettingsFor(seed: number, members: number | null, safetyMs
       partitionEveryMs: sometimes(0.6, 800, 6_000),
       maxPartitionMs: random.pick([200, 1_500, 5_000]),
       clockDrift: random.pick([0, 0.001, maxClockDrift]),
-      // These need to see single messages of Raft; core alone is run with them.
-      tellingCrashRate: 0,
+      // Only the core simulator injects these two faults.
+      crashAfterSendRate: 0,
       muteRestartRate: 0,
     },
     staleLeaderEveryMs: sometimes(0.4, 500, 2_500),
@@ -141,30 +144,30 @@ export function memberSettingsFor(seed: number, members: number | null, safetyMs
       operationsPerSecond: random.pick([20, 60, 150]),
       keys: random.pick([1, 3, 8]),
       locks: random.pick([1, 2, 2]),
-      ...wishSettings(random.fork('wishes')),
+      ...intentSettings(random.fork('intents')),
       ttlsMs: random.pick([[1_000], [1_000, 2_000], [1_500, 5_000]]),
       maxHoldMs: random.pick([20, 300, 1_500, 4_000]),
       pauseEveryMs: sometimes(0.6, 1_500, 10_000),
       maxPauseMs: random.pick([500, 4_000]),
       pauseAtElection: calm ? 0 : random.pick([0, 0.5]),
-      suffering: sufferingOf(random.fork('suffering'), calm),
+      targetedPauses: targetedPauseSettings(random.fork('pauses'), calm),
       maxValueBytes: random.pick([24, 300, 3_000, 30_000]),
       compactShare: random.pick([0, 0, 0.01, 0.05]),
-      overseerShare: random.fork('breaks').pick([0, 0.02, 0.08]),
+      adminShare: random.fork('breaks').pick([0, 0.02, 0.08]),
       watchBufferBytes: random.pick([4_096, 20_000, 1_048_576]),
       deathEveryMs: sometimes(0.4, 2_000, 15_000),
     },
-    roamers: roamerSettings(random.fork('roamers')),
-    safetyMs,
+    rogues: rogueSettings(random.fork('rogues')),
+    faultPhaseMs,
   };
 }
 
-function sufferingOf(random: Random, calm: boolean): Suffering {
-  if (calm) return { stumbleShare: 0, welcomeShare: 0 };
-  return { stumbleShare: random.pick([0, 0, 0.02, 0.15]), welcomeShare: random.pick([0, 0, 0.3]) };
+function targetedPauseSettings(random: Random, calm: boolean): TargetedPauses {
+  if (calm) return { afterSendShare: 0, afterWelcomeShare: 0 };
+  return { afterSendShare: random.pick([0, 0, 0.02, 0.15]), afterWelcomeShare: random.pick([0, 0, 0.3]) };
 }
 
-function roamerSettings(random: Random): RoamerSettings {
+function rogueSettings(random: Random): RogueSettings {
   return {
     count: random.pick([0, 0, 1, 2]),
     ttlMs: random.pick([1_000, 3_000]),
@@ -175,21 +178,21 @@ function roamerSettings(random: Random): RoamerSettings {
   };
 }
 
-function wishSettings(
+function intentSettings(
   random: Random,
-): Pick<ClientSettings, 'permits' | 'wishShare' | 'wishKinds' | 'nestedShare' | 'convertShare' | 'cancelShare'> {
+): Pick<ClientSettings, 'permits' | 'intentShare' | 'intentKinds' | 'nestedShare' | 'convertShare' | 'cancelShare'> {
   return {
     permits: random.pick([1, 2, 3]),
-    wishShare: random.pick([0.13, 0.3, 0.6]),
-    wishKinds: random.chance(0.4) ? wishKinds : random.shuffle(wishKinds).slice(0, random.integer(1, 3)),
+    intentShare: random.pick([0.13, 0.3, 0.6]),
+    intentKinds: random.chance(0.4) ? intentKinds : random.shuffle(intentKinds).slice(0, random.integer(1, 3)),
     nestedShare: random.pick([0, 0, 0.1, 0.4]),
     convertShare: random.pick([0, 0.3, 0.8]),
     cancelShare: random.pick([0.05, 0.15, 0.6]),
   };
 }
 
-/** Three members, five clients and a hundred calls a second, without faults: by this the speed of the simulator is measured. */
-export function steadySettings(safetyMs: number): MemberRunSettings {
+/** Returns a fixed load without faults, for measuring the simulator's speed. */
+export function steadySettings(faultPhaseMs: number): MemberRunSettings {
   const never = Number.POSITIVE_INFINITY;
   return {
     members: 3,
@@ -224,7 +227,7 @@ export function steadySettings(safetyMs: number): MemberRunSettings {
       partitionEveryMs: never,
       maxPartitionMs: 0,
       clockDrift: 0.001,
-      tellingCrashRate: 0,
+      crashAfterSendRate: 0,
       muteRestartRate: 0,
     },
     staleLeaderEveryMs: never,
@@ -234,8 +237,8 @@ export function steadySettings(safetyMs: number): MemberRunSettings {
       keys: 8,
       locks: 2,
       permits: 3,
-      wishShare: 0.13,
-      wishKinds,
+      intentShare: 0.13,
+      intentKinds,
       nestedShare: 0.1,
       convertShare: 0.3,
       cancelShare: 0.1,
@@ -245,14 +248,14 @@ export function steadySettings(safetyMs: number): MemberRunSettings {
       maxPauseMs: 0,
       deathEveryMs: never,
       pauseAtElection: 0,
-      suffering: { stumbleShare: 0, welcomeShare: 0 },
+      targetedPauses: { afterSendShare: 0, afterWelcomeShare: 0 },
       maxValueBytes: 300,
       compactShare: 0,
-      overseerShare: 0.01,
+      adminShare: 0.01,
       watchBufferBytes: 1_048_576,
     },
-    roamers: { count: 0, ttlMs: 1_000, moveEveryMs: never, sendEveryMs: never, oldShare: 0, locks: 1 },
-    safetyMs,
+    rogues: { count: 0, ttlMs: 1_000, moveEveryMs: never, sendEveryMs: never, oldShare: 0, locks: 1 },
+    faultPhaseMs,
   };
 }
 

@@ -9,71 +9,72 @@ interface Cluster {
   readonly clients: readonly ClientProcess[];
 }
 
-interface Rhythm {
+interface Timing {
   readonly everyMs: number;
   readonly electionMs: number;
 }
 
-/** For so long after its pause it still hears of nobody. */
-const maxDeafMs = 300;
+/** Maximum time that the leader stays partitioned after its pause. */
+const maxExtraPartitionMs = 300;
 const meanClientDelayMs = 30;
 
 /**
- * A leader whose machine is moved: it stands still until there is another one, and its links come back a little later than it does. Meanwhile it reads
- * what its clients had sent, and believes that it leads. Then some clients stand still, so that whatever it told them is all they know.
+ * Injects faults that leave a deposed leader serving clients. Most clients then pause for about one TTL, so that they
+ * rely on whatever that leader last told them.
  */
 export class StaleLeader {
   readonly counts: { staleLeaders: number; severedLeaders: number } = { staleLeaders: 0, severedLeaders: 0 };
   readonly #cluster: Cluster;
   readonly #scheduler: Scheduler;
   readonly #random: Random;
-  readonly #rhythm: Rhythm;
+  readonly #timing: Timing;
   #isStopped = false;
 
-  constructor(cluster: Cluster, scheduler: Scheduler, random: Random, rhythm: Rhythm) {
+  constructor(cluster: Cluster, scheduler: Scheduler, random: Random, timing: Timing) {
     this.#cluster = cluster;
     this.#scheduler = scheduler;
     this.#random = random;
-    this.#rhythm = rhythm;
-    if (rhythm.everyMs < Number.POSITIVE_INFINITY) this.#nowAndThen();
+    this.#timing = timing;
+    if (timing.everyMs < Number.POSITIVE_INFINITY) this.#scheduleFault();
   }
 
   stop(): void {
     this.#isStopped = true;
   }
 
-  #nowAndThen(): void {
-    this.#scheduler.after(this.#random.exponential(this.#rhythm.everyMs), () => {
+  #scheduleFault(): void {
+    this.#scheduler.after(this.#random.exponential(this.#timing.everyMs), () => {
       if (this.#isStopped) return;
       const leader = this.#cluster.hosts.find((host) => host.leads && !host.isPaused);
-      if (leader !== undefined && this.#random.chance(0.5)) this.#move(leader);
+      if (leader !== undefined && this.#random.chance(0.5)) this.#freeze(leader);
       else if (leader !== undefined) this.#sever(leader);
-      this.#nowAndThen();
+      this.#scheduleFault();
     });
   }
 
-  #move(leader: MemberHost): void {
+  /** Pauses the leader until it is replaced and restores its links slightly later, like a VM migration. */
+  #freeze(leader: MemberHost): void {
     this.counts.staleLeaders++;
     const { clients, hosts, network } = this.#cluster;
-    const pauseMs = this.#random.between(1.5, 6) * this.#rhythm.electionMs;
+    const pauseMs = this.#random.between(1.5, 6) * this.#timing.electionMs;
     for (const { id } of hosts) {
       if (id === leader.id) continue;
       network.cut(leader.id, id);
       network.cut(id, leader.id);
     }
     leader.pause(pauseMs);
-    this.#scheduler.after(pauseMs + this.#random.between(0, maxDeafMs), () => network.heal());
+    this.#scheduler.after(pauseMs + this.#random.between(0, maxExtraPartitionMs), () => network.heal());
     this.#pauseClients(clients, () => pauseMs + this.#random.exponential(meanClientDelayMs));
   }
 
   /**
-   * A switch that dies resets the links of whoever leads: the others know at once and may elect another one, while this one believes in itself until an
-   * election timeout has passed. Meanwhile its clients are answered.
+   * Resets the leader's peer links, like a failing switch. The followers notice immediately and elect a successor,
+   * while the old leader keeps serving clients for an election timeout.
    */
   #sever(leader: MemberHost): void {
     this.counts.severedLeaders++;
     const { clients, hosts, network } = this.#cluster;
-    const { electionMs } = this.#rhythm;
+    const { electionMs } = this.#timing;
     for (const { id } of hosts) if (id !== leader.id) network.sever(leader.id, id);
     const cutMs = this.#random.between(1, 3) * electionMs;
     this.#scheduler.after(cutMs, () => network.heal());

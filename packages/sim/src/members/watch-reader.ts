@@ -10,41 +10,40 @@ export interface WatchSettings {
   readonly selectors: readonly Selector[];
   readonly selects: (key: string) => boolean;
   readonly maxBufferedBytes: number;
-  /** The first revision to be shown; null: begin with the state. */
+  /** The first revision to deliver, or null to start with a snapshot. */
   readonly from: number | null;
   readonly onCompacted: 'throw' | 'resync';
-  /** What the application takes at most for a batch. */
-  readonly maxDigestMs: number;
+  /** Maximum time the application spends on one batch. */
+  readonly maxProcessingMs: number;
 }
 
 const progressMs = 300;
 const maxBacklog = 100;
-/** Of batches after which the application ends the watch, and opens it again where it was. */
-const leaveShare = 0.01;
-/** And after which it asks to be told of progress, as soon as a revision a little further on is there. */
-const askShare = 0.1;
+/** Fraction of batches after which the application closes the watch and resumes it. */
+const reopenShare = 0.01;
+/** Fraction of batches after which it requests a progress notification for a nearby revision. */
+const progressRequestShare = 0.1;
 const maxAhead = 5;
 
-/** What the leader of an election publishes, as a key. */
-const electionOf0: Uint8Array = electionKey(Buffer.from('l0'));
+/** The key under which election `l0` publishes its leader's value. */
+const firstElectionKey: Uint8Array = electionKey(Buffer.from('l0'));
 
-/** Everything, one key, or an election beside ranges that overlap. */
+/** Picks a random watch: on all keys, on one key, or on an election plus overlapping ranges. */
 export function watchSettings(random: Random, maxBufferedBytes: number, revision: number): WatchSettings {
-  // From the beginning of history, from a moment ago, or with the state that there is.
   const from = random.pick([1, Math.max(1, revision - random.integer(0, maxBacklog)), null]);
   const onCompacted = random.pick(['throw', 'resync', 'resync'] as const);
   const chosen = random.pick([
     { selectors: [{ from: '' }], selects: (key: string) => key >= '\u0001' },
     { selectors: ['k0'], selects: (key: string) => key === 'k0' },
     {
-      selectors: [{ from: 'k1', to: 'l' }, electionOf0, { from: 'k', to: 'k3' }],
-      selects: (key: string) => (key >= 'k' && key < 'l') || key === textOf(electionOf0),
+      selectors: [{ from: 'k1', to: 'l' }, firstElectionKey, { from: 'k', to: 'k3' }],
+      selects: (key: string) => (key >= 'k' && key < 'l') || key === textOf(firstElectionKey),
     },
   ]);
-  return { ...chosen, from, onCompacted, maxBufferedBytes, maxDigestMs: random.pick([0, 5, 5, 50]) };
+  return { ...chosen, from, onCompacted, maxBufferedBytes, maxProcessingMs: random.pick([0, 5, 5, 50]) };
 }
 
-/** An application that watches for as long as it lives, and takes its time with what it gets. */
+/** An application that consumes a watch, possibly slowly, and reports each batch to the invariants. */
 export class WatchReader {
   readonly record: WatchRecord;
   readonly counts: { snapshots: number; compacted: number } = { snapshots: 0, compacted: 0 };
@@ -54,7 +53,7 @@ export class WatchReader {
   readonly #observers: readonly MemberObserver[];
   #items: Item[] = [];
   #hasState: boolean;
-  #isHurrying = false;
+  #isFinishing = false;
 
   constructor(client: ClientProcess, settings: WatchSettings, random: Random, observers: readonly MemberObserver[]) {
     this.#client = client;
@@ -62,7 +61,7 @@ export class WatchReader {
     this.#random = random;
     this.#observers = observers;
     this.#hasState = settings.from !== null;
-    this.record = { name: client.name, selects: settings.selects, next: settings.from ?? 1, tellsDifferences: false };
+    this.record = { name: client.name, selects: settings.selects, next: settings.from ?? 1, resyncsByDiff: false };
     client.process.spawn(() => this.#run());
   }
 
@@ -70,9 +69,9 @@ export class WatchReader {
     return this.#client.process.isAlive;
   }
 
-  /** From now on it takes everything at once. */
-  hurry(): void {
-    this.#isHurrying = true;
+  /** Stops delaying between batches. */
+  finish(): void {
+    this.#isFinishing = true;
   }
 
   async #run(): Promise<void> {
@@ -85,17 +84,18 @@ export class WatchReader {
 
   async #watch(): Promise<void> {
     const client = await this.#client.client();
-    const { maxBufferedBytes, maxDigestMs, onCompacted, selectors } = this.#settings;
+    const { maxBufferedBytes, maxProcessingMs, onCompacted, selectors } = this.#settings;
     const from = this.#hasState ? ({ from: this.record.next } as const) : ({ initial: 'snapshot' } as const);
     try {
       const options = { ...from, maxBufferedBytes, onCompacted, progressMs, previous: true };
       const watcher = client.watch(selectors, options);
       for await (const batch of watcher) {
-        this.#take(batch);
-        if (this.#random.chance(askShare)) watcher.requestProgress(batch.revision + this.#random.integer(0, maxAhead));
-        if (this.#random.chance(leaveShare)) return;
-        if (maxDigestMs > 0 && !this.#isHurrying)
-          await this.#client.process.sleep(this.#random.between(0, maxDigestMs));
+        this.#handleBatch(batch);
+        if (this.#random.chance(progressRequestShare))
+          watcher.requestProgress(batch.revision + this.#random.integer(0, maxAhead));
+        if (this.#random.chance(reopenShare)) return;
+        if (maxProcessingMs > 0 && !this.#isFinishing)
+          await this.#client.process.sleep(this.#random.between(0, maxProcessingMs));
       }
     } catch (error) {
       if (onCompacted === 'resync' || !ConclaveError.is(error, 'COMPACTED')) throw error;
@@ -104,7 +104,7 @@ export class WatchReader {
     }
   }
 
-  #take(batch: WatchBatch): void {
+  #handleBatch(batch: WatchBatch): void {
     const { record } = this;
     switch (batch.type) {
       case 'events': {
@@ -114,12 +114,12 @@ export class WatchReader {
           value: event.type === 'put' ? event.entry.text() : null,
           previous: event.previous?.text() ?? null,
         }));
-        for (const observer of this.#observers) observer.watchEvents?.(record, revision, changes, author);
+        for (const observer of this.#observers) observer.onWatchEvents?.(record, revision, changes, author);
         record.next = revision + 1;
         break;
       }
       case 'progress':
-        for (const observer of this.#observers) observer.watchProgress?.(record, batch.revision);
+        for (const observer of this.#observers) observer.onWatchProgress?.(record, batch.revision);
         record.next = Math.max(record.next, batch.revision + 1);
         break;
       case 'snapshot':
@@ -129,7 +129,7 @@ export class WatchReader {
         }
         if (!batch.last) return;
         this.counts.snapshots++;
-        for (const observer of this.#observers) observer.watchSnapshot?.(record, batch.revision, this.#items);
+        for (const observer of this.#observers) observer.onWatchSnapshot?.(record, batch.revision, this.#items);
         this.#items = [];
         this.#hasState = true;
         record.next = batch.revision + 1;

@@ -5,16 +5,16 @@ import type { Calls } from './calls.ts';
 import type { ClientProcess } from './client-process.ts';
 import type { Holders } from './holders.ts';
 import type { LinearizableKeys } from './invariants/linearizable-keys.ts';
-import type { Answer, Item, MemberObserver } from './observer.ts';
+import type { LockAdmin } from './lock-admin.ts';
+import type { CallResult, Item, MemberObserver } from './observer.ts';
 import type { AppliedEntry, Oracle } from './oracle.ts';
-import type { Overseer } from './overseer.ts';
 import type { ClientSettings } from './settings.ts';
 
-const maxElectionPauseDelayMs = 150;
+const meanElectionPauseDelayMs = 150;
 
-/** What one client may have under way, and what it may wait for or hold beside. */
+/** Per-client limits on calls in flight and on concurrent intents. */
 const maxOutstanding = 8;
-const maxWishes = 3;
+const maxIntents = 3;
 
 interface World {
   readonly clients: readonly ClientProcess[];
@@ -25,12 +25,12 @@ interface World {
   readonly keys: LinearizableKeys;
   readonly calls: Calls;
   readonly holders: Holders;
-  readonly overseer: Overseer;
-  /** Its process dies, and another one comes in its place. */
+  readonly lockAdmin: LockAdmin;
+  /** Kills the client and starts a new one. */
   readonly replace: (client: ClientProcess) => void;
 }
 
-/** What the applications do: writes of values never repeated, compare-and-set, deletions, reads of both kinds, locks, elections; and how they suffer. */
+/** Issues random key, lock and admin operations from each client, and pauses and kills clients. */
 export class Workload implements MemberObserver {
   readonly name = 'workload';
   readonly counts: { clientPauses: number; clientDeaths: number; compactions: number } = {
@@ -45,15 +45,15 @@ export class Workload implements MemberObserver {
     this.#world = world;
   }
 
-  /** This client works from now on. */
+  /** Starts the operations and faults for a new client. */
   begin(client: ClientProcess): void {
     const { settings } = this.#world;
-    this.#operate(client);
-    this.#sometimes(client, settings.pauseEveryMs, () => {
+    this.#scheduleOperation(client);
+    this.#every(client, settings.pauseEveryMs, () => {
       this.counts.clientPauses++;
       client.pause(this.#world.random.between(0, settings.maxPauseMs));
     });
-    this.#sometimes(client, settings.deathEveryMs, () => {
+    this.#every(client, settings.deathEveryMs, () => {
       this.counts.clientDeaths++;
       this.#world.replace(client);
     });
@@ -64,62 +64,62 @@ export class Workload implements MemberObserver {
     this.#world.holders.stop();
   }
 
-  applied({ entry }: AppliedEntry): void {
+  onApply({ entry }: AppliedEntry): void {
     if (entry.kind !== EntryKind.Noop || this.#isStopped) return;
     const { clients, random, scheduler, settings } = this.#world;
     for (const client of clients) {
       if (!random.chance(settings.pauseAtElection)) continue;
       const pauseMs = random.between(0.5, 1.5) * client.ttlMs;
-      scheduler.after(random.exponential(maxElectionPauseDelayMs), () => {
+      scheduler.after(random.exponential(meanElectionPauseDelayMs), () => {
         if (!this.#isStopped) client.pause(pauseMs);
       });
     }
   }
 
-  /** Until it has written once and read once, however long it takes. */
-  async prove(client: ClientProcess): Promise<void> {
-    const patient = {};
-    let written: Answer | null = null;
-    while (written === null) written = await this.#put(client, patient);
-    let read: Answer | null = null;
-    while (read === null) read = await this.#get(client, 'linearizable', patient);
+  /** Retries until the client has completed one write and one read. */
+  async writeAndRead(client: ClientProcess): Promise<void> {
+    const noTimeout = {};
+    let written: CallResult | null = null;
+    while (written === null) written = await this.#put(client, noTimeout);
+    let read: CallResult | null = null;
+    while (read === null) read = await this.#get(client, 'linearizable', noTimeout);
   }
 
-  #sometimes(client: ClientProcess, everyMs: number, act: () => void): void {
+  #every(client: ClientProcess, everyMs: number, action: () => void): void {
     const { random, scheduler } = this.#world;
     if (everyMs === Number.POSITIVE_INFINITY) return;
     scheduler.after(random.exponential(everyMs), () => {
       if (this.#isStopped || !client.process.isAlive) return;
-      act();
-      this.#sometimes(client, everyMs, act);
+      action();
+      this.#every(client, everyMs, action);
     });
   }
 
-  #operate(client: ClientProcess): void {
+  #scheduleOperation(client: ClientProcess): void {
     const { count, operationsPerSecond } = this.#world.settings;
     const { process } = client;
     process.after(this.#world.random.exponential((1_000 * count) / operationsPerSecond), () => {
       if (this.#isStopped) return;
-      if (client.pending < maxOutstanding) process.spawn(async () => this.#act(client));
-      this.#operate(client);
+      if (client.pending < maxOutstanding) process.spawn(async () => this.#runOperation(client));
+      this.#scheduleOperation(client);
     });
   }
 
-  async #act(client: ClientProcess): Promise<unknown> {
-    const { compactShare, overseerShare, wishShare } = this.#world.settings;
-    const { holders, overseer, random } = this.#world;
+  async #runOperation(client: ClientProcess): Promise<unknown> {
+    const { compactShare, adminShare, intentShare } = this.#world.settings;
+    const { holders, lockAdmin, random } = this.#world;
     let roll = random.next();
     const isNext = (share: number): boolean => {
       roll -= share;
       return roll < 0;
     };
     if (isNext(compactShare)) return this.#compact(client);
-    if (isNext(overseerShare)) return overseer.act(client);
-    if (isNext(wishShare)) return client.wishes < maxWishes ? holders.hold(client) : this.#put(client);
-    return this.#actOnKeys(client);
+    if (isNext(adminShare)) return lockAdmin.operate(client);
+    if (isNext(intentShare)) return client.intents < maxIntents ? holders.hold(client) : this.#put(client);
+    return this.#runKeyOperation(client);
   }
 
-  async #actOnKeys(client: ClientProcess): Promise<unknown> {
+  async #runKeyOperation(client: ClientProcess): Promise<unknown> {
     const roll = this.#world.random.next();
     if (roll < 0.4) return this.#put(client);
     if (roll < 0.57) return this.#swap(client);
@@ -139,17 +139,17 @@ export class Workload implements MemberObserver {
     return `${calls.nextValue}.${'x'.repeat(random.integer(0, settings.maxValueBytes))}`;
   }
 
-  async #put(client: ClientProcess, options?: object): Promise<Answer | null> {
+  async #put(client: ClientProcess, options?: object): Promise<CallResult | null> {
     const key = this.#key();
     const value = this.#value();
-    const ask = async (sdk: Client, given: object): Promise<Answer> => {
-      const { revision } = await sdk.put(key, value, given);
+    const invoke = async (sdk: Client, callOptions: object): Promise<CallResult> => {
+      const { revision } = await sdk.put(key, value, callOptions);
       return { revision, wrote: true, items: null };
     };
-    return this.#world.calls.make(client, { action: { type: 'put', key }, value }, ask, options);
+    return this.#world.calls.make(client, { action: { type: 'put', key }, value }, invoke, options);
   }
 
-  async #swap(client: ClientProcess): Promise<Answer | null> {
+  async #swap(client: ClientProcess): Promise<CallResult | null> {
     const { calls, keys, random } = this.#world;
     const key = this.#key();
     const value = this.#value();
@@ -160,7 +160,7 @@ export class Workload implements MemberObserver {
     });
   }
 
-  async #delete(client: ClientProcess): Promise<Answer | null> {
+  async #delete(client: ClientProcess): Promise<CallResult | null> {
     const key = this.#key();
     return this.#world.calls.make(client, { action: { type: 'delete', key }, value: null }, async (sdk, options) => {
       const { deleted, revision } = await sdk.delete(key, options);
@@ -168,18 +168,22 @@ export class Workload implements MemberObserver {
     });
   }
 
-  async #get(client: ClientProcess, consistency: 'linearizable' | 'local', options?: object): Promise<Answer | null> {
+  async #get(
+    client: ClientProcess,
+    consistency: 'linearizable' | 'local',
+    options?: object,
+  ): Promise<CallResult | null> {
     const key = this.#key();
-    const ask = async (sdk: Client, given: object): Promise<Answer> => {
-      const { entry, revision } = await sdk.read(key, { ...given, consistency });
+    const invoke = async (sdk: Client, callOptions: object): Promise<CallResult> => {
+      const { entry, revision } = await sdk.read(key, { ...callOptions, consistency });
       return { revision, wrote: false, items: itemsOf([entry]) };
     };
-    return this.#world.calls.make(client, { action: { type: 'get', key }, consistency, value: null }, ask, options);
+    return this.#world.calls.make(client, { action: { type: 'get', key }, consistency, value: null }, invoke, options);
   }
 
-  async #list(client: ClientProcess, consistency: 'linearizable' | 'local'): Promise<Answer | null> {
-    const wanted = { action: { type: 'list', prefix: 'k' }, consistency, value: null } as const;
-    return this.#world.calls.make(client, wanted, async (sdk, options) => {
+  async #list(client: ClientProcess, consistency: 'linearizable' | 'local'): Promise<CallResult | null> {
+    const spec = { action: { type: 'list', prefix: 'k' }, consistency, value: null } as const;
+    return this.#world.calls.make(client, spec, async (sdk, options) => {
       const { entries, revision } = await sdk.list({ prefix: 'k' }, { ...options, consistency });
       return { revision, wrote: false, items: itemsOf(entries) };
     });

@@ -1,10 +1,10 @@
 import type { Bug } from '../bug.ts';
 
-/** What is said, counted or applied before the disk has it. */
+/** Bugs that send, count or apply state before it is durable. */
 export const durabilityBugs: readonly Bug[] = [
   {
     name: 'ack-before-persist',
-    what: 'an acknowledgement of entries leaves before they are on disk',
+    what: 'a follower acknowledges entries before they are durable',
     seenIn: 'tikv #994',
     edits: [
       {
@@ -16,7 +16,7 @@ export const durabilityBugs: readonly Bug[] = [
   },
   {
     name: 'vote-before-persist',
-    what: 'a vote for somebody else leaves before it is on disk',
+    what: 'a vote is sent before it is durable',
     seenIn: 'Raft §5.1, figure 2',
     edits: [
       {
@@ -29,7 +29,7 @@ export const durabilityBugs: readonly Bug[] = [
   },
   {
     name: 'vote-request-before-persist',
-    what: 'a request for votes leaves before the term and the log that it names are on disk',
+    what: 'a candidate requests votes before its term and log are durable',
     seenIn: 'etcd, asynchronous storage writes',
     edits: [
       {
@@ -41,7 +41,7 @@ export const durabilityBugs: readonly Bug[] = [
   },
   {
     name: 'vote-not-written',
-    what: 'a granted vote stays in memory',
+    what: 'granting a vote does not trigger a write',
     seenIn: 'hashicorp/raft, vote and candidate in two writes',
     edits: [
       {
@@ -53,7 +53,7 @@ export const durabilityBugs: readonly Bug[] = [
   },
   {
     name: 'term-not-written',
-    what: 'a term heard of from others stays in memory',
+    what: 'adopting a higher term does not trigger a write',
     seenIn: 'Raft §5.1, figure 2',
     edits: [
       {
@@ -65,14 +65,14 @@ export const durabilityBugs: readonly Bug[] = [
   },
   {
     name: 'vote-forgotten-on-restart',
-    what: 'a member starts without the vote that its disk holds',
+    what: 'a restarted member ignores its stored vote',
     seenIn: 'Raft §5.1, figure 2',
-    onlyWith: 'hunted leaders',
+    onlyWith: 'leader churn',
     edits: [{ file: 'core/src/node.ts', find: 'vote: boot.hardState.vote,', replace: 'vote: null,' }],
   },
   {
     name: 'aba-completion',
-    what: 'a write that completes vouches for entries that were replaced after it began',
+    what: 'a completed write marks indexes durable that were overwritten after it began',
     seenIn: 'etcd, async storage ABA race; openraft #1960',
     edits: [
       {
@@ -84,7 +84,7 @@ export const durabilityBugs: readonly Bug[] = [
   },
   {
     name: 'any-completion-releases-all',
-    what: 'one completed write releases promises that wait for later ones',
+    what: 'a completed write releases messages that are held for later writes',
     seenIn: 'openraft, out-of-order I/O completions',
     edits: [
       {
@@ -101,7 +101,7 @@ export const durabilityBugs: readonly Bug[] = [
   },
   {
     name: 'applied-before-own-disk',
-    what: 'a member applies what others have committed and its own disk does not hold yet',
+    what: 'a member applies committed entries before they are locally durable',
     seenIn: 'etcd #14370, cockroachdb #88699',
     edits: [
       {
@@ -112,8 +112,8 @@ export const durabilityBugs: readonly Bug[] = [
     ],
   },
   {
-    name: 'own-disk-not-waited-for',
-    what: 'a leader counts itself for entries that its own disk does not hold yet',
+    name: 'leader-counts-unsynced-entries',
+    what: 'a leader counts its own unsynced entries toward the quorum',
     seenIn: 'openraft #1125',
     edits: [
       {

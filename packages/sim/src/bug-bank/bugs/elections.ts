@@ -1,10 +1,10 @@
 import type { Bug } from '../bug.ts';
 
-/** Votes, terms, and leaders that should not be. */
+/** Bugs in voting and leadership. */
 export const electionBugs: readonly Bug[] = [
   {
     name: 'two-votes-in-a-term',
-    what: 'a member votes for whoever asks, several times in a term',
+    what: 'a member votes for several candidates in one term',
     seenIn: 'liferaft: an await between check and set',
     edits: [
       {
@@ -16,7 +16,7 @@ export const electionBugs: readonly Bug[] = [
   },
   {
     name: 'up-to-date-by-term',
-    what: 'the later last term wins, whatever the length',
+    what: 'the up-to-date check ignores the length of the log',
     seenIn: 'Raft §5.4.1',
     edits: [
       {
@@ -28,7 +28,7 @@ export const electionBugs: readonly Bug[] = [
   },
   {
     name: 'no-check-quorum',
-    what: 'a leader that hears no majority goes on leading',
+    what: 'a leader without a quorum never steps down',
     seenIn: 'openraft #2080; Cloudflare, November 2020',
     edits: [
       {
@@ -40,7 +40,7 @@ export const electionBugs: readonly Bug[] = [
   },
   {
     name: 'pre-vote-raises-term',
-    what: 'asking for a pre-vote changes the terms of those who are asked',
+    what: "a pre-vote advances the receiver's term",
     seenIn: 'etcd #8243, hashicorp/raft #609',
     edits: [
       {

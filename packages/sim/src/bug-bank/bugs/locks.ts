@@ -1,10 +1,10 @@
 import type { Bug } from '../bug.ts';
 
-/** Of sessions, locks and elections. Found by runs of whole members. */
+/** Bugs in sessions, locks and elections. */
 const planted: readonly Bug[] = [
   {
-    name: 'old-connection-in-the-log',
-    what: 'what comes over a connection that its session has left is applied like anything else',
+    name: 'stale-epoch-applied',
+    what: 'the state machine applies requests from a superseded connection',
     seenIn: 'ZooKeeper, session moved (ZOOKEEPER-710)',
     edits: [
       {
@@ -15,8 +15,8 @@ const planted: readonly Bug[] = [
     ],
   },
   {
-    name: 'old-connection-at-the-door',
-    what: 'a member takes requests of a session over any connection, under whatever epoch they name',
+    name: 'session-owner-not-checked',
+    what: "a member accepts a session's requests on any connection",
     seenIn: 'ZooKeeper, session moved (ZOOKEEPER-710)',
     edits: [
       {
@@ -28,7 +28,7 @@ const planted: readonly Bug[] = [
   },
   {
     name: 'old-connection-keeps-alive',
-    what: 'a session is renewed over a connection that it has left',
+    what: 'a superseded connection can renew its session',
     seenIn: 'ZooKeeper, pings of a client that was moved',
     edits: [
       {
@@ -40,7 +40,7 @@ const planted: readonly Bug[] = [
   },
   {
     name: 'release-by-name',
-    what: 'a release whose hold is gone ends what its session holds now',
+    what: "a stale release ends the session's current hold",
     seenIn: 'etcd #22082, unlock deleting a newer lock',
     edits: [
       {
@@ -53,7 +53,7 @@ const planted: readonly Bug[] = [
   },
   {
     name: 'cancel-leaves-the-grant',
-    what: 'a wait that is taken back when it has just been granted leaves the grant behind',
+    what: 'a cancel that races with the grant leaves the lock held',
     seenIn: 'Consul, ZooKeeper recipes: a cancelled acquire that holds',
     edits: [
       {
@@ -65,7 +65,7 @@ const planted: readonly Bug[] = [
   },
   {
     name: 'cancel-before-its-acquire',
-    what: 'a wait is taken back before it arrives, and then it waits and is granted to nobody',
+    what: 'a cancel that overtakes its acquire is forgotten',
     seenIn: 'etcd clientv3 concurrency, a key left behind by a cancelled lock',
     edits: [
       {
@@ -76,8 +76,8 @@ const planted: readonly Bug[] = [
     ],
   },
   {
-    name: 'granted-to-the-dead',
-    what: 'a session that ends stays in the queues, and is granted when its turn comes',
+    name: 'granted-to-ended-session',
+    what: 'an ended session stays queued and is later granted the lock',
     seenIn: 'etcd #11456, granted after waiting, to a lease long gone',
     edits: [
       {
@@ -94,7 +94,7 @@ const planted: readonly Bug[] = [
   },
   {
     name: 'readers-overtake-a-writer',
-    what: 'whoever shares a lock is let in past a writer who waits for it',
+    what: 'a shared request overtakes a waiting exclusive request',
     seenIn: 'Curator, InterProcessReadWriteLock; the textbook',
     edits: [
       {
@@ -107,7 +107,7 @@ const planted: readonly Bug[] = [
   },
   {
     name: 'latest-priority-first',
-    what: 'whoever comes with another priority than the first in the queue stands before him, also with a lower one',
+    what: 'a new request can overtake waiters of a higher priority',
     seenIn: 'the textbook',
     edits: [
       {
@@ -119,7 +119,7 @@ const planted: readonly Bug[] = [
   },
   {
     name: 'reader-beside-a-writer',
-    what: 'a reader is let in beside a writer who holds',
+    what: 'a shared request is granted while the lock is held exclusively',
     seenIn: 'the textbook',
     edits: [
       {
@@ -130,8 +130,8 @@ const planted: readonly Bug[] = [
     ],
   },
   {
-    name: 'waiters-behind-one-who-left-forgotten',
-    what: 'whoever stood behind a wait that was taken back is not looked at, though there is room for him now',
+    name: 'no-grant-after-cancel',
+    what: 'canceling a waiter does not grant the requests it was blocking',
     seenIn: 'ZooKeeper recipes, a watch on a predecessor that left',
     edits: [
       {
@@ -142,8 +142,8 @@ const planted: readonly Bug[] = [
     ],
   },
   {
-    name: 'deadlines-of-an-earlier-office',
-    what: 'a leader that led before goes on with the deadlines of that time',
+    name: 'deadlines-of-an-earlier-term',
+    what: 'a re-elected leader reuses lease deadlines from its earlier term',
     seenIn: 'etcd #15247, an old leader that revokes everything',
     edits: [
       {
@@ -160,8 +160,8 @@ const planted: readonly Bug[] = [
     ],
   },
   {
-    name: 'answers-evicted-early',
-    what: 'a session remembers its last two answers, whatever its client has acknowledged',
+    name: 'responses-evicted-early',
+    what: 'a session keeps only its last two responses, acknowledged or not',
     seenIn: 'Raft dissertation §6.3, sessions of bounded size',
     edits: [
       {
@@ -174,7 +174,7 @@ const planted: readonly Bug[] = [
   },
   {
     name: 'fence-from-the-keys',
-    what: 'a state that is loaded takes the revision of its newest key for its own, and grants under fences that were given before',
+    what: 'loading a checkpoint resets the revision to the last key change, so fences repeat',
     seenIn: 'etcd, a revision that goes back after a restore (#16028)',
     edits: [
       {
@@ -186,8 +186,8 @@ const planted: readonly Bug[] = [
     ],
   },
   {
-    name: 'answered-by-index-alone',
-    what: 'a client is answered by whatever entry came to stand where its own was to stand',
+    name: 'response-matched-by-index',
+    what: 'a client gets the response of the entry that overwrote its own',
     seenIn: 'etcd, applied waiters; Raft §8',
     edits: [
       { file: 'member/src/gateway/writes/write-pipeline.ts', find: '      this.#loseOlderThan(entry);\n', replace: '' },
@@ -200,7 +200,7 @@ const planted: readonly Bug[] = [
   },
   {
     name: 'renewed-without-a-quorum',
-    what: 'a leader renews leases without finding out whether it still leads',
+    what: 'a leader renews leases without confirming its leadership',
     seenIn: 'etcd #15247',
     onlyWith: 'severed leaders',
     patience: 8,
@@ -213,10 +213,10 @@ const planted: readonly Bug[] = [
     ],
   },
   {
-    name: 'session-time-from-the-answer',
-    what: 'a client counts the time of its session from the answer, not from when it asked',
+    name: 'session-ttl-from-response',
+    what: "a client counts its session's TTL from the response instead of the request",
     seenIn: 'Chubby §2.8; etcd clientv3 keepalives',
-    // Writes confirm sessions, too: an answer to a keepalive must be late for a session that does little else.
+    // Writes also confirm a session, so this needs a late keepalive response on a mostly idle session.
     patience: 4,
     edits: [
       {

@@ -1,12 +1,12 @@
 import type { Bug } from '../bug.ts';
 
-/** Replication, repair and what counts as committed. */
+/** Bugs in replication, log repair and the commit rule. */
 export const logBugs: readonly Bug[] = [
   {
     name: 'earlier-term-committed-by-counting',
     what: 'an entry of an earlier term counts as committed once a majority holds it',
     seenIn: 'Raft figure 8; logcabin #44',
-    onlyWith: 'hunted leaders',
+    onlyWith: 'leader churn',
     edits: [
       {
         file: 'core/src/replication.ts',
@@ -16,10 +16,10 @@ export const logBugs: readonly Bug[] = [
     ],
   },
   {
-    name: 'commit-to-own-end',
-    what: 'a follower commits entries behind what the append has compared',
+    name: 'commits-unverified-entries',
+    what: 'a follower commits entries that the append did not verify',
     seenIn: 'cockroachdb #122100',
-    onlyWith: 'hunted leaders',
+    onlyWith: 'leader churn',
     edits: [
       {
         file: 'core/src/follower.ts',
@@ -30,7 +30,7 @@ export const logBugs: readonly Bug[] = [
   },
   {
     name: 'heartbeat-commits-unverified',
-    what: 'heartbeats name the commit index to followers whose log may differ',
+    what: 'heartbeats do not cap the commit index at the match index',
     seenIn: 'cockroachdb #122100',
     edits: [
       {
@@ -47,8 +47,8 @@ export const logBugs: readonly Bug[] = [
     ],
   },
   {
-    name: 'acknowledges-own-end',
-    what: 'a follower acknowledges its whole log, not only what the append has compared',
+    name: 'acknowledges-unverified-entries',
+    what: 'a follower acknowledges entries that the append did not verify',
     seenIn: 'CCF #5674, #6016',
     edits: [
       {
@@ -60,7 +60,7 @@ export const logBugs: readonly Bug[] = [
   },
   {
     name: 'truncates-unconditionally',
-    what: 'an append cuts the log where it begins, whether it conflicts or not',
+    what: 'an append truncates the log even without a conflict',
     seenIn: 'async-raft 9540c904, skiff',
     edits: [
       {
@@ -72,7 +72,7 @@ export const logBugs: readonly Bug[] = [
   },
   {
     name: 'consistency-check-without-term',
-    what: 'an append is taken where its predecessor exists, whatever its term',
+    what: 'the consistency check ignores the term of the previous entry',
     seenIn: 'Raft §5.3',
     edits: [
       {
@@ -84,7 +84,7 @@ export const logBugs: readonly Bug[] = [
   },
   {
     name: 'half-is-a-majority',
-    what: 'two of four are taken for a majority',
+    what: 'two of four voters count as a majority',
     seenIn: 'the classic n / 2',
     edits: [
       {
@@ -96,7 +96,7 @@ export const logBugs: readonly Bug[] = [
   },
   {
     name: 'largest-instead-of-quorum',
-    what: 'what one member has reached counts as reached by a majority',
+    what: 'a single member counts as a quorum',
     seenIn: 'openraft #1802: committed without a quorum',
     edits: [
       {
@@ -108,7 +108,7 @@ export const logBugs: readonly Bug[] = [
   },
   {
     name: 'progress-of-an-earlier-term',
-    what: 'a new leader goes on from what it knew of the others when it led before',
+    what: 'a re-elected leader reuses match indexes from its earlier term',
     seenIn: 'openraft #1500, jraft',
     edits: [{ file: 'core/src/raft.ts', find: '  raft.progress.clear();\n', replace: '' }],
   },

@@ -1,10 +1,10 @@
 import type { Bug } from '../bug.ts';
 
-/** Changes of who votes. */
+/** Bugs in membership changes. */
 export const membershipBugs: readonly Bug[] = [
   {
     name: 'learners-count',
-    what: 'learners count when it is decided what is committed',
+    what: 'learners count toward the commit quorum',
     seenIn: 'thesis §4.2.1; redpanda #8495',
     edits: [
       {
@@ -15,8 +15,8 @@ export const membershipBugs: readonly Bug[] = [
     ],
   },
   {
-    name: 'outgoing-half-not-asked-to-commit',
-    what: 'in a joint configuration the new half alone commits',
+    name: 'commit-ignores-outgoing-voters',
+    what: 'a joint configuration commits without the outgoing majority',
     seenIn: 'Raft §6',
     edits: [
       {
@@ -27,8 +27,8 @@ export const membershipBugs: readonly Bug[] = [
     ],
   },
   {
-    name: 'outgoing-half-not-asked-to-elect',
-    what: 'in a joint configuration the new half alone elects',
+    name: 'election-ignores-outgoing-voters',
+    what: 'a joint configuration elects without the outgoing majority',
     seenIn: 'Raft §6',
     edits: [
       {
@@ -64,7 +64,7 @@ export const membershipBugs: readonly Bug[] = [
     ],
   },
   {
-    name: 'joint-left-by-its-author-only',
+    name: 'inherited-joint-never-left',
     what: 'a leader that finds a joint configuration in its log never leaves it',
     seenIn: 'raft-rs, automatic leaving',
     edits: [
@@ -88,8 +88,8 @@ export const membershipBugs: readonly Bug[] = [
     ],
   },
   {
-    name: 'in-force-on-commit',
-    what: 'a configuration is in force when it is committed, not when it is appended',
+    name: 'configuration-on-commit',
+    what: 'a configuration takes effect on commit instead of on append',
     seenIn: 'etcd #7280, #11284, #12359',
     edits: [
       {
@@ -100,8 +100,8 @@ export const membershipBugs: readonly Bug[] = [
     ],
   },
   {
-    name: 'cut-keeps-the-configuration',
-    what: 'a configuration whose entry was cut from the log stays in force',
+    name: 'truncation-keeps-configuration',
+    what: 'a configuration stays in effect after its entry is truncated',
     seenIn: 'Raft §6',
     edits: [
       {
@@ -118,7 +118,7 @@ export const membershipBugs: readonly Bug[] = [
   },
   {
     name: 'steps-down-early',
-    what: 'a leader that is left out stops before the configuration without it is committed',
+    what: 'a leader steps down before its removal is committed',
     seenIn: 'cockroachdb #105578',
     edits: [
       {

@@ -1,10 +1,10 @@
 import type { Bug } from '../bug.ts';
 
-/** Reads without a log entry, and leases. */
+/** Bugs in ReadIndex and lease reads. */
 export const readBugs: readonly Bug[] = [
   {
-    name: 'reads-without-asking',
-    what: 'a leader answers reads without finding out whether it still leads',
+    name: 'reads-without-quorum',
+    what: 'a leader serves reads without confirming its leadership',
     seenIn: 'Jepsen on etcd and consul, 2014',
     onlyWith: 'stale leaders with leases',
     edits: [
@@ -13,7 +13,7 @@ export const readBugs: readonly Bug[] = [
   },
   {
     name: 'reads-before-own-term',
-    what: 'a new leader answers reads before an entry of its term is committed',
+    what: 'a new leader serves reads before its first commit',
     seenIn: 'etcd #7331, tikv #6340',
     edits: [
       {
@@ -24,8 +24,8 @@ export const readBugs: readonly Bug[] = [
     ],
   },
   {
-    name: 'read-joins-a-request-under-way',
-    what: 'a read is answered by an index that was asked for before it began',
+    name: 'read-joins-request-in-flight',
+    what: 'a read uses an index that was requested before the read began',
     seenIn: 'etcd #20418',
     onlyWith: 'busy clients',
     edits: [
@@ -39,7 +39,7 @@ export const readBugs: readonly Bug[] = [
   },
   {
     name: 'lease-too-long',
-    what: 'a lease lasts one and a half election times',
+    what: 'a lease lasts one and a half election timeouts',
     seenIn: 'etcd-io/raft #166',
     onlyWith: 'stale leaders with leases',
     edits: [
@@ -51,8 +51,8 @@ export const readBugs: readonly Bug[] = [
     ],
   },
   {
-    name: 'lease-from-the-answers',
-    what: 'a lease is counted from when the answers came, not from when the heartbeats left',
+    name: 'lease-from-response',
+    what: 'a lease starts when responses arrive instead of when heartbeats are sent',
     seenIn: 'jraft #34, openraft #1747',
     onlyWith: 'stale leaders with leases',
     edits: [

@@ -1,6 +1,6 @@
 import type { Bug } from '../bug.ts';
 
-/** Snapshots, and the log in front of the checkpoint. */
+/** Bugs in snapshots and compaction. */
 export const snapshotBugs: readonly Bug[] = [
   {
     name: 'snapshot-acknowledged-early',
@@ -17,7 +17,7 @@ export const snapshotBugs: readonly Bug[] = [
   },
   {
     name: 'snapshot-keeps-the-configuration',
-    what: 'after a snapshot the member goes by the configuration that it had before',
+    what: 'a member keeps its old configuration after installing a snapshot',
     seenIn: 'openraft #1808, etcd #13741, canonical/raft #323',
     edits: [
       {
@@ -28,8 +28,8 @@ export const snapshotBugs: readonly Bug[] = [
     ],
   },
   {
-    name: 'log-cut-beyond-checkpoint',
-    what: 'the log is cut behind what is applied, of which the checkpoint holds a part',
+    name: 'compaction-beyond-checkpoint',
+    what: 'the log is compacted to the applied index instead of the checkpoint',
     seenIn: 'braft #461, camunda #3573, logcabin #174',
     edits: [
       {
@@ -41,7 +41,7 @@ export const snapshotBugs: readonly Bug[] = [
   },
   {
     name: 'no-snapshot-sent',
-    what: 'a member that needs what has left the log gets nothing',
+    what: 'a peer that needs compacted entries is never sent a snapshot',
     seenIn: 'openraft #1828',
     edits: [
       {

@@ -1,10 +1,10 @@
 import type { Bug } from '../bug.ts';
 
-/** Above consensus: in members, in the replicated state and in the SDK. Found by runs of whole members with applications. */
+/** Bugs above the consensus layer: in the member, the state machine and the SDK. */
 const planted: readonly Bug[] = [
   {
     name: 'repeated-command-applied-again',
-    what: 'a command that comes again under its session is applied again',
+    what: 'a duplicate request is applied again',
     seenIn: 'Raft dissertation §6.3',
     edits: [
       {
@@ -16,8 +16,8 @@ const planted: readonly Bug[] = [
     ],
   },
   {
-    name: 'answers-lost-with-the-process',
-    what: 'a state that is loaded has forgotten which commands it has answered',
+    name: 'responses-lost-on-restart',
+    what: 'loading a checkpoint loses the deduplication table',
     seenIn: 'Raft dissertation §6.3: the table is part of the state',
     edits: [
       {
@@ -34,8 +34,8 @@ const planted: readonly Bug[] = [
   },
   {
     name: 'watch-skips-one',
-    what: 'a watch that goes on over another connection begins one revision too far',
-    seenIn: 'kubernetes, watches resumed behind a gap',
+    what: 'a resumed watch skips one revision',
+    seenIn: 'kubernetes, watches resumed after a gap',
     edits: [
       {
         file: 'client/src/watch/watch-stream.ts',
@@ -46,7 +46,7 @@ const planted: readonly Bug[] = [
   },
   {
     name: 'watch-repeats-one',
-    what: 'a watch that goes on over another connection is given its last revision again, and passes it on',
+    what: 'a resumed watch repeats its last revision',
     seenIn: 'etcd clientv3, watchers after a reconnect',
     edits: [
       {
@@ -62,8 +62,8 @@ const planted: readonly Bug[] = [
     ],
   },
   {
-    name: 'fence-counts-holders-of-a-name',
-    what: 'fences are counted by the lock, and begin anew when nobody wants it for a moment',
+    name: 'fence-counted-per-lock',
+    what: 'fences are counted per lock and restart when the lock is unused',
     seenIn: 'ZooKeeper recipes, sequence of a parent that was deleted',
     edits: [
       {
@@ -80,7 +80,7 @@ const planted: readonly Bug[] = [
   },
   {
     name: 'no-grace-from-a-new-leader',
-    what: 'a new leader gives sessions half of their time only, and does not know how much of it is over',
+    what: 'a new leader gives sessions only half of their TTL',
     seenIn: 'etcd, leases after a change of leader',
     edits: [
       {
@@ -92,7 +92,7 @@ const planted: readonly Bug[] = [
   },
   {
     name: 'read-before-applied',
-    what: 'a linearizable read is answered from a state that has not reached the index that was confirmed',
+    what: 'a linearizable read is served before its read index is applied',
     seenIn: 'Raft dissertation §6.4, step 4',
     edits: [
       {
@@ -104,8 +104,8 @@ const planted: readonly Bug[] = [
   },
   {
     name: 'hold-outlives-its-session',
-    what: 'the signal of a hold does not abort when the time of its session is up unconfirmed',
-    seenIn: 'HBase, ZooKeeper clients that act on after a pause',
+    what: "a hold's signal does not abort when the session's TTL passes unconfirmed",
+    seenIn: 'HBase, ZooKeeper clients that keep working after a pause',
     edits: [
       {
         file: 'client/src/session/session-core.ts',
@@ -116,7 +116,7 @@ const planted: readonly Bug[] = [
   },
   {
     name: 'local-reads-go-back',
-    what: 'a client does not say what it has seen when it reads locally at another member',
+    what: 'a local read omits the highest revision the client has seen',
     seenIn: 'ZooKeeper, zxid seen by the client; PACELC sessions',
     edits: [
       {
@@ -127,8 +127,8 @@ const planted: readonly Bug[] = [
     ],
   },
   {
-    name: 'no-delay-behind-a-broken-hold',
-    what: 'the lock of a hold that an operator broke is granted at once, while its holder may not know',
+    name: 'no-lock-delay-after-revoke',
+    what: 'a revoked lock is granted again without a lock delay',
     seenIn: 'Chubby §2.4, the lock-delay',
     edits: [
       {
@@ -139,8 +139,8 @@ const planted: readonly Bug[] = [
     ],
   },
   {
-    name: 'progress-to-who-is-behind',
-    what: 'a watch that has not been sent everything is told that it is up to date',
+    name: 'progress-to-unsynced-watch',
+    what: 'an unsynced watch is notified that it is up to date',
     seenIn: 'etcd #15220, progress notifications of unsynced watchers',
     edits: [
       {
@@ -152,7 +152,7 @@ const planted: readonly Bug[] = [
   },
   {
     name: 'slow-watchers-lose-events',
-    what: 'events are dropped for a watch that cannot take them at the moment',
+    what: 'events are dropped when a watcher is slow',
     seenIn: 'etcd, slow watchers and victims',
     edits: [
       {

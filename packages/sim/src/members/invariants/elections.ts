@@ -1,24 +1,24 @@
 import { electionKey } from '@conclave/protocol';
-import { demand } from '../../violation.ts';
+import { assertInvariant } from '../../violation.ts';
 import type { LockEntry, LockHistory } from '../lock-history.ts';
-import type { LeaderRecord, MemberObserver, ShownLeader } from '../observer.ts';
+import type { LeaderRecord, MemberObserver, ObservedLeader } from '../observer.ts';
 import { type AppliedEntry, textOf } from '../oracle.ts';
 
-/** One leader's word; null: nobody leads. */
-type Word = ShownLeader | null;
+/** What an election publishes: its leader and value, or null if it has no leader. */
+type ElectionState = ObservedLeader | null;
 
 /**
- * What an election publishes is the word of whoever leads it, and there as long as somebody does. Observers are shown one word after the other and none
- * is left out, unless they are told so, or history was forgotten.
+ * An election publishes its leader's value for exactly as long as it has a leader. Observers see every change in order,
+ * except after a reported gap or a compaction.
  */
 export class Elections implements MemberObserver {
-  readonly name = 'leaders are shown';
+  readonly name = 'elections publish their leader';
   readonly #history: LockHistory;
   readonly #elections: ReadonlyMap<string, string>;
-  readonly #words = new Map<string, Word[]>();
-  /** What each candidate publishes at its grant. */
+  readonly #states = new Map<string, ElectionState[]>();
+  /** The value each candidate publishes when elected, by session and sequence. */
   readonly #values = new Map<string, string>();
-  #isForgotten = false;
+  #isCompacted = false;
   observed = 0;
 
   constructor(history: LockHistory, names: readonly string[]) {
@@ -26,44 +26,44 @@ export class Elections implements MemberObserver {
     this.#elections = new Map(names.map((name) => [textOf(electionKey(Buffer.from(name))), `election/${name}`]));
   }
 
-  applied({ applied: { repeated }, changes, command, entry }: AppliedEntry): void {
+  onApply({ applied: { repeated }, changes, command, entry }: AppliedEntry): void {
     const operation = command?.operation;
     const identity = command?.header.identity;
-    if (operation?.type === 'compact' && !repeated) this.#isForgotten = true;
+    if (operation?.type === 'compact' && !repeated) this.#isCompacted = true;
     if (operation !== undefined && 'claims' in operation && operation.value !== null && identity?.by === 'session')
       this.#values.set(`${identity.session}/${identity.sequence}`, textOf(operation.value));
     for (const { key, value } of changes) {
       const election = this.#elections.get(key);
       if (election === undefined) continue;
       const leader = this.#leader(election);
-      demand(
+      assertInvariant(
         (leader === null) === (value === null),
         this.name,
-        () => `${election} publishes ${value} at ${entry.index}, and ${leader?.session ?? 'nobody'} leads`,
+        () => `${election} publishes ${value} at ${entry.index}, but its leader is ${leader?.session ?? 'none'}`,
       );
       const isNew = leader !== null && leader.fence !== this.#last(election)?.fence;
-      const own = leader === null ? null : this.#values.get(`${leader.session}/${leader.sequence}`);
-      const said = operation?.type === 'proclaim' ? textOf(operation.value) : null;
-      demand(
-        value === null || value === (isNew ? own : said),
+      const initial = leader === null ? null : this.#values.get(`${leader.session}/${leader.sequence}`);
+      const proclaimed = operation?.type === 'proclaim' ? textOf(operation.value) : null;
+      assertInvariant(
+        value === null || value === (isNew ? initial : proclaimed),
         this.name,
-        () => `${election} publishes ${value} at ${entry.index}, and its leader said ${isNew ? own : said}`,
+        () => `${election} publishes ${value} at ${entry.index}, expected ${isNew ? initial : proclaimed}`,
       );
-      const word = leader === null ? null : { fence: leader.fence, session: leader.session, value: value ?? '' };
-      this.#wordsOf(election).push(word);
+      const state = leader === null ? null : { fence: leader.fence, session: leader.session, value: value ?? '' };
+      this.#statesOf(election).push(state);
     }
   }
 
-  /** Whoever leads has published something. */
-  locked({ entry, touched }: LockEntry): void {
+  /** Checks that the published leader is the holder of the election's lock. */
+  onLockChange({ entry, touched }: LockEntry): void {
     for (const { name } of touched) {
       if (!name.startsWith('election/')) continue;
       const leader = this.#leader(name);
       const last = this.#last(name);
-      demand(
+      assertInvariant(
         leader?.fence === last?.fence && leader?.session === last?.session,
         this.name,
-        () => `${name} is led by ${leader?.session} under ${leader?.fence} at ${entry.index}, and shows ${last?.fence}`,
+        () => `${name} publishes fence ${last?.fence} at ${entry.index}, but its leader has fence ${leader?.fence}`,
       );
     }
   }
@@ -75,42 +75,44 @@ export class Elections implements MemberObserver {
     return null;
   }
 
-  #wordsOf(election: string): Word[] {
-    const known = this.#words.get(election);
+  #statesOf(election: string): ElectionState[] {
+    const known = this.#states.get(election);
     if (known !== undefined) return known;
-    // Nobody led in the beginning.
-    const words: Word[] = [null];
-    this.#words.set(election, words);
-    return words;
+    // An election starts without a leader.
+    const states: ElectionState[] = [null];
+    this.#states.set(election, states);
+    return states;
   }
 
-  #last(election: string): Word {
-    return this.#words.get(election)?.at(-1) ?? null;
+  #last(election: string): ElectionState {
+    return this.#states.get(election)?.at(-1) ?? null;
   }
 
-  leaderSeen(record: LeaderRecord, leader: Word, gap: boolean): void {
+  onLeaderObserved(record: LeaderRecord, leader: ElectionState, gap: boolean): void {
     this.observed++;
-    const words = this.#wordsOf(record.lock);
-    const isIt = (at: number): boolean => at < words.length && isSame(words[at] ?? null, leader);
+    const states = this.#statesOf(record.lock);
+    const matchesAt = (at: number): boolean => at < states.length && isSame(states[at] ?? null, leader);
     const [first] = record.seen;
-    // A snapshot behind a gap may show again what was seen last.
-    const mayJump = first === undefined || gap || (leader === null && this.#isForgotten);
-    const candidates = mayJump ? Array.from(words.keys()).slice(first ?? 0) : record.seen.map((at) => at + 1);
-    const seen = candidates.filter(isIt);
-    demand(
+    // After a gap, the observer may see its last state again.
+    const mayJump = first === undefined || gap || (leader === null && this.#isCompacted);
+    const candidates = mayJump ? Array.from(states.keys()).slice(first ?? 0) : record.seen.map((at) => at + 1);
+    const seen = candidates.filter(matchesAt);
+    const describeAt = (at: number): string => `#${at} (${formatState(states[at] ?? null)})`;
+    assertInvariant(
       seen.length > 0,
       this.name,
       () =>
-        `${record.name} was shown ${text(leader)} of ${record.lock}, behind ${record.seen.map((at) => `${at}: ${text(words[at] ?? null)}`).join()}; then came ${text(words[candidates[0] ?? -1] ?? null)}`,
+        `${record.name} saw ${formatState(leader)} in ${record.lock} after ${record.seen.map(describeAt).join(' or ')}, ` +
+        `expected ${describeAt(candidates[0] ?? -1)}`,
     );
     record.seen = seen;
   }
 }
 
-function isSame(a: Word, b: Word): boolean {
+function isSame(a: ElectionState, b: ElectionState): boolean {
   return a?.fence === b?.fence && a?.session === b?.session && a?.value === b?.value;
 }
 
-function text(word: Word): string {
-  return word === null ? 'nobody' : `${word.session} under ${word.fence} with ${word.value}`;
+function formatState(state: ElectionState): string {
+  return state === null ? 'no leader' : `session ${state.session}, fence ${state.fence}, value ${state.value}`;
 }

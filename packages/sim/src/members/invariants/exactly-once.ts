@@ -1,44 +1,44 @@
-import { demand } from '../../violation.ts';
-import { describe, isOfCall } from '../calls.ts';
-import type { Answer, Call, MemberObserver } from '../observer.ts';
+import { assertInvariant } from '../../violation.ts';
+import { describe, isCallValue } from '../calls.ts';
+import type { Call, CallResult, MemberObserver } from '../observer.ts';
 import type { AppliedEntry } from '../oracle.ts';
 
-/** Values are never written by two calls: each stands in the history at most once, once if its call was acknowledged, never if refused. */
+/** Each call's unique value is written at most once: exactly once if acknowledged, and never if rejected. */
 export class ExactlyOnce implements MemberObserver {
   readonly name = 'exactly once';
   readonly #seen = new Set<string>();
   readonly #acknowledged: { readonly by: string; readonly value: string }[] = [];
-  readonly #refused: { readonly call: Call; readonly value: string }[] = [];
+  readonly #rejected: { readonly call: Call; readonly value: string }[] = [];
 
-  applied({ changes }: AppliedEntry): void {
+  onApply({ changes }: AppliedEntry): void {
     for (const { value } of changes) {
-      // What a candidate publishes stands in the history once for each of its terms.
-      if (value === null || !isOfCall(value)) continue;
-      demand(!this.#seen.has(value), this.name, () => `${value} was written twice`);
+      // Skip election values, which are not written by calls and may repeat.
+      if (value === null || !isCallValue(value)) continue;
+      assertInvariant(!this.#seen.has(value), this.name, () => `${value} was written twice`);
       this.#seen.add(value);
     }
   }
 
-  answered(call: Call, { wrote }: Answer): void {
+  onResult(call: Call, { wrote }: CallResult): void {
     if (call.value === null) return;
-    if (wrote) this.acknowledged(describe(call), call.value);
-    else this.#refused.push({ call, value: call.value });
+    if (wrote) this.onAcknowledged(describe(call), call.value);
+    else this.#rejected.push({ call, value: call.value });
   }
 
-  acknowledged(by: string, value: string): void {
+  onAcknowledged(by: string, value: string): void {
     this.#acknowledged.push({ by, value });
   }
 
-  refused(call: Call): void {
-    if (call.value !== null) this.#refused.push({ call, value: call.value });
+  onRejected(call: Call): void {
+    if (call.value !== null) this.#rejected.push({ call, value: call.value });
   }
 
-  ended(): void {
+  onEnd(): void {
     for (const { by, value } of this.#acknowledged) {
-      demand(this.#seen.has(value), this.name, () => `${by}: ${value} was acknowledged, and is not in the history`);
+      assertInvariant(this.#seen.has(value), this.name, () => `${by}: ${value} was acknowledged but never applied`);
     }
-    for (const { call, value } of this.#refused) {
-      demand(!this.#seen.has(value), this.name, () => `${describe(call)} was refused, and is in the history`);
+    for (const { call, value } of this.#rejected) {
+      assertInvariant(!this.#seen.has(value), this.name, () => `${describe(call)} was rejected but applied`);
     }
   }
 }

@@ -1,21 +1,29 @@
-import { demand } from '../../violation.ts';
+import { assertInvariant } from '../../violation.ts';
 import { claimsOn, type LockEntry, permitsTaken } from '../lock-history.ts';
 import type { MemberObserver } from '../observer.ts';
 
-/** At no index two that have a lock alone, or wait to, nor one alone beside others, nor more permits than there are. */
+/** An exclusive holder is the only holder, at most one upgrade is pending, and a semaphore is never overdrawn. */
 export class Exclusion implements MemberObserver {
-  readonly name = 'locks exclude';
+  readonly name = 'mutual exclusion';
 
-  locked({ entry, touched }: LockEntry): void {
+  onLockChange({ entry, touched }: LockEntry): void {
     for (const lock of touched) {
       const { holders, limit, name } = lock;
-      const who = (): string => [...holders].map((one) => `${one.session}:${one.sequence}`).join();
-      const alone = claimsOn(lock).some(({ mode }) => mode === 'exclusive');
-      demand(!alone || holders.size === 1, this.name, () => `${name} is held by ${who()} at ${entry.index}`);
-      const wanting = lock.upgrading.size;
-      demand(wanting <= 1, this.name, () => `${wanting} wait to have ${name} alone at ${entry.index}: for each other`);
+      const listHolders = (): string => [...holders].map((holder) => `${holder.session}:${holder.sequence}`).join();
+      const isExclusive = claimsOn(lock).some(({ mode }) => mode === 'exclusive');
+      assertInvariant(
+        !isExclusive || holders.size === 1,
+        this.name,
+        () => `${name} is held by ${listHolders()} at ${entry.index}`,
+      );
+      const upgrades = lock.upgrading.size;
+      assertInvariant(upgrades <= 1, this.name, () => `${name} has ${upgrades} deadlocked upgrades at ${entry.index}`);
       const isOverdrawn = name.startsWith('semaphore/') && permitsTaken(lock) > limit;
-      demand(!isOverdrawn, this.name, () => `${name} of ${limit} permits is held by ${who()} at ${entry.index}`);
+      assertInvariant(
+        !isOverdrawn,
+        this.name,
+        () => `${name} of ${limit} permits is held by ${listHolders()} at ${entry.index}`,
+      );
     }
   }
 }

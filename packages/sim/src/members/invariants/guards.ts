@@ -1,38 +1,38 @@
 import type { Compare } from '@conclave/protocol';
-import { demand } from '../../violation.ts';
+import { assertInvariant } from '../../violation.ts';
 import { describe } from '../calls.ts';
-import { type LockHistory, lockText } from '../lock-history.ts';
-import type { Answer, Call, MemberObserver } from '../observer.ts';
+import { formatLockName, type LockHistory } from '../lock-history.ts';
+import type { Call, CallResult, MemberObserver } from '../observer.ts';
 import type { AppliedEntry } from '../oracle.ts';
 
 type Guard = Extract<Compare, { target: 'lock' }>;
 
-/** A guarded transaction runs if, and only if, what it names is held at its index; and whoever was told that it ran held it at that revision. */
+/** A guarded transaction succeeds if and only if its locks are held when it is applied. */
 export class Guards implements MemberObserver {
-  readonly name = 'guards tell who holds';
+  readonly name = 'guards match holds';
   readonly #history: LockHistory;
-  judged = 0;
+  checked = 0;
 
   constructor(history: LockHistory) {
     this.#history = history;
   }
 
-  applied({ applied: { repeated, response }, command, entry }: AppliedEntry): void {
+  onApply({ applied: { repeated, response }, command, entry }: AppliedEntry): void {
     const operation = command?.operation;
     if (repeated || operation?.type !== 'txn' || response?.type !== 'txn') return;
     const guards = operation.compares.filter((compare): compare is Guard => compare.target === 'lock');
     if (guards.length === 0 || guards.length < operation.compares.length) return;
-    this.judged++;
+    this.checked++;
     const isHeld = guards.every((guard) => this.#isHeld(guard));
-    demand(
+    assertInvariant(
       response.succeeded === isHeld,
       this.name,
-      () => `the transaction at ${entry.index} ran: ${response.succeeded}, and what it names was held: ${isHeld}`,
+      () => `the guarded transaction at ${entry.index} returned succeeded=${response.succeeded}, expected ${isHeld}`,
     );
   }
 
   #isHeld({ fence, holder, name }: Guard): boolean {
-    const holders = this.#history.locks.get(lockText(name))?.holders ?? [];
+    const holders = this.#history.locks.get(formatLockName(name))?.holders ?? [];
     return [...holders].some(
       (request) =>
         request.state === 'held' &&
@@ -41,14 +41,14 @@ export class Guards implements MemberObserver {
     );
   }
 
-  answered(call: Call, { revision, wrote }: Answer): void {
+  onResult(call: Call, { revision, wrote }: CallResult): void {
     const { action } = call;
     if (action.type !== 'guarded' || !wrote || revision === null) return;
     const request = this.#history.request(action.session, action.sequence);
-    demand(
+    assertInvariant(
       request !== null && request.firstFence < revision && revision <= request.endedAt,
       this.name,
-      () => `${describe(call)} wrote at ${revision} under ${request?.firstFence}, which ended at ${request?.endedAt}`,
+      () => `${describe(call)} wrote at ${revision}, outside its hold ${request?.firstFence}..${request?.endedAt}`,
     );
   }
 }

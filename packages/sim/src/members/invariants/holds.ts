@@ -1,11 +1,11 @@
-import { demand } from '../../violation.ts';
+import { assertInvariant } from '../../violation.ts';
 import type { ClientProcess } from '../client-process.ts';
 import { describeRequest, type LockEntry, type LockHistory, type LoggedRequest, sharesWith } from '../lock-history.ts';
 import type { Claim, MemberObserver } from '../observer.ts';
 
 /**
- * Nobody is granted a lock while another application would still act on a hold that excludes it: one that runs until its signal aborts, one that stands
- * still until its clock would tell it so. And nobody is told that it holds what another one has.
+ * Mutual exclusion as applications see it. A lock is never granted while a client still believes in a conflicting hold
+ * (see `ClientProcess.claims`), and the SDK never returns a hold that has since passed to another client.
  */
 export class Holds implements MemberObserver {
   readonly name = 'one holder at a time';
@@ -17,34 +17,38 @@ export class Holds implements MemberObserver {
     this.#history = history;
   }
 
-  locked({ entry, steps }: LockEntry): void {
+  onLockChange({ entry, steps }: LockEntry): void {
     for (const { request, type } of steps) {
-      if (type === 'granted' || type === 'converted') this.#nobodyBelieves(request, entry.index);
-      // What is waited out may be believed in meanwhile.
-      if (type === 'lost' && request.state === 'over') this.#isNotBelieved(request, entry.index);
+      if (type === 'granted' || type === 'converted') this.#checkNoConflict(request, entry.index);
+      // During a lock delay, the client may still believe in its hold.
+      if (type === 'lost' && request.state === 'over') this.#checkUnclaimed(request, entry.index);
     }
   }
 
-  #nobodyBelieves(granted: LoggedRequest, index: number): void {
-    const believed = this.#believed();
-    for (const other of believed) {
+  #checkNoConflict(granted: LoggedRequest, index: number): void {
+    const claimed = this.#claimedRequests();
+    for (const other of claimed) {
       if (other === granted) continue;
-      demand(
-        !excludes(granted, other, believed),
+      assertInvariant(
+        !conflicts(granted, other, claimed),
         this.name,
         () =>
-          `${describeRequest(granted)} was granted at ${index}, and an application still claims what excludes it: ${describeRequest(other)}`,
+          `${describeRequest(granted)} was granted at ${index} while a client still claims ${describeRequest(other)}`,
       );
     }
   }
 
-  /** Its session is over: its application has been told, or knows by its clock. */
-  #isNotBelieved(lost: LoggedRequest, index: number): void {
-    const isBelieved = this.#believed().has(lost);
-    demand(!isBelieved, this.name, () => `${describeRequest(lost)} ended at ${index}, and its application claims it`);
+  /** Checks that the client gave up the hold before the cluster ended its session. */
+  #checkUnclaimed(lost: LoggedRequest, index: number): void {
+    const isClaimed = this.#claimedRequests().has(lost);
+    assertInvariant(
+      !isClaimed,
+      this.name,
+      () => `${describeRequest(lost)} ended at ${index}, but its client still claims it`,
+    );
   }
 
-  #believed(): Set<LoggedRequest> {
+  #claimedRequests(): Set<LoggedRequest> {
     const requests = new Set<LoggedRequest>();
     for (const client of this.#clients) {
       for (const { sequence, session } of client.claims()) {
@@ -55,24 +59,23 @@ export class Holds implements MemberObserver {
     return requests;
   }
 
-  held({ client, sequence, session, signal }: Claim): void {
+  onHold({ client, sequence, session, signal }: Claim): void {
     const request = sequence === null ? null : this.#history.request(session, sequence);
     if (signal.aborted || request === null || request.unprotected || request.state === 'held') return;
     for (const { lock } of request.claims) {
       for (const holder of lock.holders) {
-        demand(
-          holder.fence <= request.fence || holder.state !== 'held' || !excludes(request, holder, lock.holders),
+        assertInvariant(
+          holder.fence <= request.fence || holder.state !== 'held' || !conflicts(request, holder, lock.holders),
           this.name,
-          () =>
-            `${client.name} was told of ${describeRequest(request)} and since was granted ${describeRequest(holder)}`,
+          () => `${client.name} received ${describeRequest(request)} after the grant of ${describeRequest(holder)}`,
         );
       }
     }
   }
 }
 
-/** Permits exclude nobody before there are too many of them. */
-function excludes(granted: LoggedRequest, other: LoggedRequest, all: ReadonlySet<LoggedRequest>): boolean {
+/** Returns whether two requests conflict. Permits conflict only if `all` together exceed the limit. */
+function conflicts(granted: LoggedRequest, other: LoggedRequest, all: ReadonlySet<LoggedRequest>): boolean {
   return granted.claims.some((claim) =>
     other.claims.some((theirs) => {
       if (theirs.lock.name !== claim.lock.name) return false;

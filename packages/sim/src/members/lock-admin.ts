@@ -4,7 +4,7 @@ import type { Random } from '@conclave/member/testing';
 import type { LockKind } from '@conclave/protocol';
 import type { Calls } from './calls.ts';
 import type { ClientProcess } from './client-process.ts';
-import { shownText } from './invariants/shown.ts';
+import { formatLockState } from './invariants/inspections.ts';
 import type { LockHistory, LoggedRequest } from './lock-history.ts';
 
 interface World {
@@ -16,8 +16,8 @@ interface World {
 
 const nowShare = 0.3;
 
-/** People who look at locks, break holds that they think they know, and end the sessions of others. */
-export class Overseer {
+/** An administrator who inspects locks and revokes other clients' holds and sessions. */
+export class LockAdmin {
   readonly counts: Record<'breaks' | 'revokes' | 'inspections', number> = { breaks: 0, revokes: 0, inspections: 0 };
   readonly #world: World;
 
@@ -25,15 +25,15 @@ export class Overseer {
     this.#world = world;
   }
 
-  async act(client: ClientProcess): Promise<void> {
+  async operate(client: ClientProcess): Promise<void> {
     const roll = this.#world.random.next();
     if (roll < 0.5) await this.#breakOne(client);
     else if (roll < 0.6) await this.#revoke(client);
     else await this.inspect(client);
   }
 
-  /** Rather of one that does not answer: that is why people break it. */
-  #someHold(): LoggedRequest | null {
+  /** Picks a hold, preferring one of an unresponsive client, as a real administrator would. */
+  #pickHold(): LoggedRequest | null {
     const { clients, history, random } = this.#world;
     const holds = [...history.locks.values()].flatMap(({ holders }) => [...holders]);
     const silent = clients.filter(({ hasConnection, isReady }) => !isReady || !hasConnection);
@@ -45,7 +45,7 @@ export class Overseer {
 
   async #breakOne(client: ClientProcess): Promise<void> {
     const { calls, random } = this.#world;
-    const hold = this.#someHold();
+    const hold = this.#pickHold();
     const [claim] = hold?.claims ?? [];
     if (hold === null || claim === undefined) return;
     this.counts.breaks++;
@@ -60,7 +60,7 @@ export class Overseer {
   }
 
   async #revoke(client: ClientProcess): Promise<void> {
-    const hold = this.#someHold();
+    const hold = this.#pickHold();
     if (hold === null) return;
     this.counts.revokes++;
     await this.#world.calls.make(client, { action: { type: 'revoke' }, value: null }, async (sdk, options) => {
@@ -76,16 +76,16 @@ export class Overseer {
     this.counts.inspections++;
     const lock = random.pick(names);
     await calls.make(client, { action: { type: 'inspect', lock }, value: null }, async (sdk, options) => {
-      const shown = await textOf(sdk, lock, options);
-      return { revision: null, wrote: false, items: null, shown };
+      const lockState = await fetchLockState(sdk, lock, options);
+      return { revision: null, wrote: false, items: null, lockState };
     });
   }
 }
 
-async function textOf(sdk: Client, lock: string, options: object): Promise<string> {
+async function fetchLockState(sdk: Client, lock: string, options: object): Promise<string> {
   const [kind, name] = lock.split('/') as [LockKind, string];
   const { holders, queue } = await inspectLock(sdk, name, { ...options, kind });
-  return shownText(
+  return formatLockState(
     holders.map(({ delayMs, ...holder }) => ({ ...holder, isDelayed: delayMs !== null })),
     queue,
   );

@@ -1,10 +1,10 @@
-import { demand } from '../../violation.ts';
+import { assertInvariant } from '../../violation.ts';
 import type { ClientProcess } from '../client-process.ts';
 import type { MemberObserver } from '../observer.ts';
 import type { AppliedEntry } from '../oracle.ts';
 
-/** A session expires nowhere before its application was told so, or, if it stands still, before its clock would say so. */
-export class LeaseTimes implements MemberObserver {
+/** The cluster never expires a session that its client still believes to be alive. */
+export class SessionExpiry implements MemberObserver {
   readonly name = 'no session expires early';
   readonly #clients: readonly ClientProcess[];
   expired = 0;
@@ -13,16 +13,16 @@ export class LeaseTimes implements MemberObserver {
     this.#clients = clients;
   }
 
-  applied({ applied: { notifications } }: AppliedEntry): void {
+  onApply({ applied: { notifications } }: AppliedEntry): void {
     for (const notification of notifications) {
       if (notification.type !== 'sessionEnded' || notification.cause !== 'expired') continue;
       this.expired++;
       for (const client of this.#clients) {
         for (const { sequence, session } of client.claims()) {
-          demand(
+          assertInvariant(
             sequence !== null || session !== notification.session,
             this.name,
-            () => `session ${notification.session} of ${client.name} expired, and there it lives`,
+            () => `session ${notification.session} expired while ${client.name} still claims it`,
           );
         }
       }

@@ -1,0 +1,50 @@
+import type { SnapshotStore } from '@conclave/storage';
+import type { Microtasks } from './microtasks.ts';
+
+/** Wraps a snapshot store so that its promises settle before the next simulated event. */
+export function trackSnapshots(snapshots: SnapshotStore, microtasks: Microtasks, onExport: () => void): SnapshotStore {
+  const track = async <T>(action: () => Promise<T>): Promise<T> => {
+    microtasks.touch();
+    const result = await action();
+    microtasks.touch();
+    return result;
+  };
+  return {
+    get exports() {
+      return snapshots.exports;
+    },
+    get staging() {
+      return snapshots.staging;
+    },
+    export: async () =>
+      track(async () => {
+        const snapshot = await snapshots.export();
+        onExport();
+        return {
+          meta: snapshot.meta,
+          extent: async (next) => track(async () => snapshot.extent(next)),
+          release: async () => track(async () => snapshot.release()),
+          chunks: (from) => {
+            const chunks = snapshot.chunks(from)[Symbol.asyncIterator]();
+            return { [Symbol.asyncIterator]: () => ({ next: async () => track(async () => chunks.next()) }) };
+          },
+        };
+      }),
+    stage: async (meta) =>
+      track(async () => {
+        const staging = await snapshots.stage(meta);
+        return {
+          meta,
+          get next() {
+            return staging.next;
+          },
+          get finished() {
+            return staging.finished;
+          },
+          write: async (chunk) => track(async () => staging.write(chunk)),
+          finish: async () => track(async () => staging.finish()),
+          abort: async () => track(async () => staging.abort()),
+        };
+      }),
+  };
+}
