@@ -1,7 +1,7 @@
 import { Marked } from 'marked';
 import { defineConfig, type Plugin } from 'vite';
 
-/** Links lead to other files of docs/, which no member serves: their words stay. Headings stand below those of the page. */
+/** Renders links as plain text, because members do not serve docs/, and nests headings under those of the page. */
 const marked = new Marked({
   renderer: {
     heading({ tokens }) {
@@ -13,7 +13,7 @@ const marked = new Marked({
   },
 });
 
-/** Runbooks as HTML, without their title and the names of their alerts: whoever was woken need not look for the file. */
+/** Compiles runbooks to HTML for the Alarms page, without their title and list of alerts. */
 const runbooks: Plugin = {
   name: 'runbooks',
   transform: (code, id) => {
@@ -24,15 +24,15 @@ const runbooks: Plugin = {
 };
 
 export default defineConfig({
-  // Members serve it at `/`, and whoever stands in front of them may serve it deeper.
+  // Relative URLs let a proxy serve the dashboard under a path prefix.
   base: './',
   plugins: [runbooks],
-  // The packages' sources, so that nothing has to be built before.
+  // Bundle workspace packages from source, so they need no prior build.
   resolve: { conditions: ['conclave-source', 'browser', 'module', 'import'] },
   build: {
     target: 'es2022',
     cssTarget: ['chrome123', 'firefox120', 'safari17.5'],
-    // In one piece: when the member that served the page is gone, no part of it can be fetched any more.
+    // Use a single bundle. Lazy chunks would fail to load once the member that served the page is down.
     rolldownOptions: { output: { codeSplitting: false } },
     modulePreload: false,
     assetsInlineLimit: 0,

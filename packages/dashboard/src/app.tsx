@@ -1,14 +1,14 @@
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { author, signAs } from './cluster/connection.ts';
-import { alarmsNow } from './cluster/stats.ts';
+import { author, setAuthor } from './cluster/connection.ts';
+import { activeAlarms } from './cluster/stats.ts';
 import { status } from './cluster/status.ts';
+import { ConnectionStatus, OutageBanner } from './connection-status.tsx';
+import { TextField } from './design/controls.tsx';
 import { Dialog } from './design/dialog.tsx';
-import { TextField } from './design/field.tsx';
+import { Notices } from './design/feedback.tsx';
 import { Icon } from './design/icon.tsx';
-import { Notices } from './design/notices.tsx';
 import { switchTheme, theme } from './design/theme.ts';
-import { LinkState, Outage } from './outage.tsx';
 import { AlarmsPage } from './pages/alarms/alarms-page.tsx';
 import { ClientsPage } from './pages/clients/clients-page.tsx';
 import { ClusterPage } from './pages/cluster/cluster-page.tsx';
@@ -16,7 +16,7 @@ import { EventsPage } from './pages/events/events-page.tsx';
 import { KeysPage } from './pages/keys/keys-page.tsx';
 import { LoadPage } from './pages/load/load-page.tsx';
 import { LocksPage } from './pages/locks/locks-page.tsx';
-import { type PageName, pages, place } from './place.ts';
+import { type PageName, pages, route } from './router.ts';
 import { ShortcutHelp, useShortcuts } from './shortcuts.tsx';
 
 const views: Readonly<Record<PageName, () => JSX.Element>> = {
@@ -30,22 +30,22 @@ const views: Readonly<Record<PageName, () => JSX.Element>> = {
 };
 
 export function App(): JSX.Element {
-  const { page } = place.value;
+  const { page } = route.value;
   const View = views[page];
   const main = useRef<HTMLElement>(null);
   const isFirst = useRef(true);
   useShortcuts();
   useEffect(() => {
     document.title = `${pages[page][1]} · Conclave`;
-    // Whoever reads with their ears or walks with the keyboard goes on in the new page.
+    // Move focus to the new page for keyboard and screen reader users.
     if (!isFirst.current) main.current?.focus();
     isFirst.current = false;
   }, [page]);
   return (
     <div class="app">
-      <SideBar />
+      <Sidebar />
       <main ref={main} tabIndex={-1} aria-label={pages[page][1]}>
-        <Outage />
+        <OutageBanner />
         <View key={page} />
       </main>
       <Notices />
@@ -54,21 +54,21 @@ export function App(): JSX.Element {
   );
 }
 
-function SideBar(): JSX.Element {
-  const { page: current } = place.value;
-  const alarms = alarmsNow.value.length;
+function Sidebar(): JSX.Element {
+  const { page: current } = route.value;
+  const alarms = activeAlarms.value.length;
   const nav = useRef<HTMLElement>(null);
   useEffect(() => {
-    // Where they stand in one line there may be no room for all.
+    // On narrow screens the navigation scrolls horizontally.
     nav.current?.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
   }, [current]);
   return (
-    <header class="side-bar">
+    <header class="sidebar">
       <div class="brand">
         <img src="./icon.svg" alt="" />
         <div>
           <strong>Conclave</strong>
-          <div class="muted cut" title="The cluster's id">
+          <div class="muted truncate" title="Cluster ID">
             {status.value?.clusterId ?? '…'}
           </div>
         </div>
@@ -82,39 +82,38 @@ function SideBar(): JSX.Element {
           </a>
         ))}
       </nav>
-      <div class="side-foot">
-        <LinkState />
-        <Signature />
+      <div class="sidebar-footer">
+        <ConnectionStatus />
+        <AuthorButton />
         <button type="button" class="button quiet theme" onClick={switchTheme}>
           <Icon name="theme" />
-          {theme.value === 'system' ? 'Light or dark by system' : `Always ${theme.value}`}
+          Theme: {theme.value}
         </button>
       </div>
     </header>
   );
 }
 
-/** Who signs what is changed here. */
-function Signature(): JSX.Element {
+function AuthorButton(): JSX.Element {
   const [isOpen, setOpen] = useState(false);
   const [name, setName] = useState(author);
   return (
     <div class="signature">
       <button type="button" class="button quiet" onClick={() => setOpen(true)}>
         <Icon name="pen" />
-        <span class="cut">Signed {author}</span>
+        <span class="truncate">Author: {author}</span>
       </button>
       {isOpen ? (
         <Dialog
-          title="Who makes changes here?"
-          action="Sign with it"
+          title="Set your author name"
+          action="Save"
           disabled={name.trim() === ''}
           onClose={() => setOpen(false)}
-          onSubmit={async () => signAs(name.trim())}
+          onSubmit={async () => setAuthor(name.trim())}
         >
           <TextField
             label="Name"
-            hint="Kept with every change that is made from this browser. Nobody checks it."
+            hint="Recorded with every change made from this browser. It is not verified."
             value={name}
             maxLength={100}
             onInput={setName}

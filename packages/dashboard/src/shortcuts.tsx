@@ -1,11 +1,11 @@
 import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { goTo, type PageName, pages } from './place.ts';
+import { navigate, type PageName, pages } from './router.ts';
 
 const isHelpOpen = signal(false);
 
-/** Digits open pages, `/` goes to the search of the page, `?` tells of them. Not while something is typed or asked. */
+/** Installs the global keyboard shortcuts. They are inactive inside form fields and dialogs. */
 export function useShortcuts(): void {
   useEffect(() => {
     const press = (event: KeyboardEvent): void => {
@@ -13,7 +13,7 @@ export function useShortcuts(): void {
       const isTyping = target instanceof HTMLElement && target.matches('input, textarea, select, dialog *');
       if (altKey || ctrlKey || metaKey || isTyping) return;
       const page = (Object.keys(pages) as PageName[])[Number(key) - 1];
-      if (page !== undefined) goTo(page);
+      if (page !== undefined) navigate(page);
       else if (key === '?') isHelpOpen.value = true;
       else if (key === '/') document.querySelector<HTMLInputElement>('input[type="search"]')?.focus();
       else return;
@@ -35,9 +35,9 @@ export function ShortcutHelp(): JSX.Element | null {
     isHelpOpen.value = false;
   };
   return (
-    <dialog ref={element} aria-label="Keys" onClose={close}>
+    <dialog ref={element} aria-label="Keyboard shortcuts" onClose={close}>
       <form method="dialog">
-        <h2>Keys</h2>
+        <h2>Keyboard shortcuts</h2>
         <dl class="facts">
           {Object.values(pages).map(([, title], at) => [
             <dt key={title}>{at + 1}</dt>,
@@ -46,7 +46,7 @@ export function ShortcutHelp(): JSX.Element | null {
           <dt>/</dt>
           <dd>Search on this page</dd>
           <dt>?</dt>
-          <dd>This list</dd>
+          <dd>Show shortcuts</dd>
         </dl>
         <footer>
           <button class="button">Close</button>

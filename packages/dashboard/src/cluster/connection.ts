@@ -4,29 +4,32 @@ import { type ReadonlySignal, signal } from '@preact/signals';
 
 export interface Connection {
   readonly state: ClientState;
-  /** Whom this page talks to. Null: nobody, at the moment. */
+  /** ID of the connected member, or `null` while disconnected. */
   readonly member: number | null;
   readonly sinceMs: number;
 }
 
-const authorName = 'conclave.author';
+const authorStorageKey = 'conclave.author';
 
-/** Kept with every change that is made here, as the word of whoever sits in front of it. */
-export const author: string = localStorage.getItem(authorName) ?? 'dashboard';
+/** The unverified name recorded with changes made from this browser. */
+export const author: string = localStorage.getItem(authorStorageKey) ?? 'dashboard';
 
-/** The author is told when a connection is made: a new one begins with a new page. */
-export function signAs(name: string): void {
-  localStorage.setItem(authorName, name);
+/** Reloads the page, because a client's author is fixed when it connects. */
+export function setAuthor(name: string): void {
+  localStorage.setItem(authorStorageKey, name);
   location.reload();
 }
 
-/** The member that served the page; the client learns the others from it. A development server names another one; what a member serves may connect to members only. */
+/**
+ * Returns the member that served the page. The client discovers the others from it. `?member=` overrides this for the
+ * Vite dev server.
+ */
 function firstEndpoint(): string {
-  const named = new URLSearchParams(location.search).get('member');
-  return named ?? `${location.protocol === 'https:' ? 'wss' : 'ws'}://${location.host}${location.pathname}`;
+  const override = new URLSearchParams(location.search).get('member');
+  return override ?? `${location.protocol === 'https:' ? 'wss' : 'ws'}://${location.host}${location.pathname}`;
 }
 
-/** Each change has a key of its own, so that no session of the dashboard stands among those of applications. */
+/** Uses idempotency keys, so that the dashboard does not add its own sessions to the list it shows. */
 export const client: Client = await connect({
   endpoints: [firstEndpoint()],
   author,

@@ -12,33 +12,33 @@ const alarms = signal<readonly Alarm[]>([]);
 const latest = signal<ReadonlyMap<number, MemberSample>>(new Map());
 const fresh = signal<readonly FreshSamples[]>([]);
 
-/** Who led when, as far as members remember. The newest last. */
-export const termsKnown: ReadonlySignal<readonly TermRecord[]> = terms;
-/** What members find wrong now, the oldest first. */
-export const alarmsNow: ReadonlySignal<readonly Alarm[]> = alarms;
-/** Of each member that is heard of: how it fared in the last second. */
+/** Recent leadership terms, oldest first. */
+export const termHistory: ReadonlySignal<readonly TermRecord[]> = terms;
+/** Active alarms of all members, oldest first. */
+export const activeAlarms: ReadonlySignal<readonly Alarm[]> = alarms;
+/** The latest one-second sample of each member that is still reporting. */
 export const latestSamples: ReadonlySignal<ReadonlyMap<number, MemberSample>> = latest;
-/** What has come with the last news. */
+/** The samples from the most recent update. */
 export const freshSamples: ReadonlySignal<readonly FreshSamples[]> = fresh;
 
-/** A member that was not heard of for so long says nothing about the present. */
-const presentMs = 5_000;
+/** A member's sample is dropped once it is this much older than the newest one. */
+const staleAfterMs = 5_000;
 const retryMs = 5_000;
 
-async function follow(): Promise<void> {
+async function subscribe(): Promise<void> {
   for (;;) {
     try {
-      for await (const news of watchStats(client)) {
-        terms.value = news.terms;
-        alarms.value = news.members.flatMap((one) => one.alarms).toSorted((a, b) => a.sinceMs - b.sinceMs);
-        fresh.value = news.members.map(({ day, hours, member, minutes }) => ({
+      for await (const update of watchStats(client)) {
+        terms.value = update.terms;
+        alarms.value = update.members.flatMap((member) => member.alarms).toSorted((a, b) => a.sinceMs - b.sinceMs);
+        fresh.value = update.members.map(({ day, hours, member, minutes }) => ({
           member,
           samples: { day, hours, minutes },
         }));
-        latest.value = merged(latest.value, fresh.value);
+        latest.value = mergeLatest(latest.value, fresh.value);
       }
     } catch {
-      // The member is of a release that keeps none, as in the middle of an upgrade. The next one may.
+      // Keep showing the last values, and subscribe again after a delay.
     }
     await new Promise((resolve) => {
       setTimeout(resolve, retryMs);
@@ -46,18 +46,18 @@ async function follow(): Promise<void> {
   }
 }
 
-function merged(
+function mergeLatest(
   before: ReadonlyMap<number, MemberSample>,
-  news: readonly FreshSamples[],
+  update: readonly FreshSamples[],
 ): ReadonlyMap<number, MemberSample> {
   const all = new Map(before);
-  for (const { member, samples } of news) {
+  for (const { member, samples } of update) {
     const last = samples.minutes.at(-1);
     if (last !== undefined) all.set(member, last);
   }
   const newest = Math.max(...[...all.values()].map(({ atMs }) => atMs));
-  for (const [member, { atMs }] of all) if (newest - atMs > presentMs) all.delete(member);
+  for (const [member, { atMs }] of all) if (newest - atMs > staleAfterMs) all.delete(member);
   return all;
 }
 
-void follow();
+void subscribe();

@@ -1,27 +1,27 @@
 import type { Client } from '@conclave/client';
 import { type ReadonlySignal, signal } from '@preact/signals';
-import { beat } from './beat.ts';
 import { client } from './connection.ts';
+import { tick } from './polling.ts';
 
 export type ClusterStatus = Awaited<ReturnType<Client['status']>>;
 export type MemberStatus = ClusterStatus['members'][number];
 
 const latest = signal<ClusterStatus | null>(null);
 
-/** What the member that we are connected to knows of the cluster. Null: nothing has come yet. */
+/** The connected member's view of the cluster, or `null` before the first response. */
 export const status: ReadonlySignal<ClusterStatus | null> = latest;
 
-let isAsking = false;
+let isInFlight = false;
 
-async function ask(): Promise<void> {
-  if (isAsking) return;
-  isAsking = true;
+async function refreshStatus(): Promise<void> {
+  if (isInFlight) return;
+  isInFlight = true;
   try {
     latest.value = await client.status();
   } catch {
-    // The connection says that there is none; what was known stays.
+    // Keep the last status. The outage banner reports a lost connection.
   }
-  isAsking = false;
+  isInFlight = false;
 }
 
-beat.subscribe(() => void ask());
+tick.subscribe(() => void refreshStatus());

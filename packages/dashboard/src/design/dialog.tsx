@@ -1,23 +1,23 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
-import { Callout } from './callout.tsx';
-import { errorText } from './error-text.ts';
+import { Callout } from './feedback.tsx';
+import { formatError } from './format.ts';
 
 export interface DialogProps {
   readonly title: string;
   readonly action: string;
-  /** Of what takes something away from somebody. */
+  /** Styles the action as destructive. */
   readonly danger?: boolean;
   readonly disabled?: boolean;
-  /** It stays open until this is done, and shows why it could not be. */
+  /** The dialog stays open until this resolves, and shows the error if it rejects. */
   readonly onSubmit: () => Promise<void>;
   readonly onClose: () => void;
-  /** Instead of `onClose` when it was done. */
+  /** Called after a successful submit. Defaults to `onClose`. */
   readonly onDone?: () => void;
   readonly children: ComponentChildren;
 }
 
-/** Asks before something is done. Escape and Cancel do nothing but close it. */
+/** A modal confirmation dialog. */
 export function Dialog(props: DialogProps): JSX.Element {
   const { action, children, danger, disabled, onClose, onDone = onClose, onSubmit, title } = props;
   const element = useRef<HTMLDialogElement>(null);
@@ -35,7 +35,7 @@ export function Dialog(props: DialogProps): JSX.Element {
       await onSubmit();
       onDone();
     } catch (error) {
-      setProblem(errorText(error));
+      setProblem(formatError(error));
       setBusy(false);
     }
   };

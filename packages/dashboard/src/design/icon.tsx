@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 
-/** Drawn for 16 × 16, in strokes of the text's colour. */
+/** SVG paths on a 16 × 16 grid. */
 const shapes = {
   cluster: 'M8 2.5 13.500 5.500v5L8 13.500 2.500 10.500v-5zM8 8l5.500-2.500M8 8 2.500 5.500M8 8v5.500',
   load: 'M2 12.500 5.500 8l3 2.500L14 4M2 2v12h12',
@@ -25,7 +25,7 @@ const shapes = {
 
 export type IconName = keyof typeof shapes;
 
-/** Beside a text, or inside of what has a name of its own: nobody is read it. */
+/** A decorative icon, hidden from screen readers. The surrounding element must provide the label. */
 export function Icon({ name }: { readonly name: IconName }): JSX.Element {
   return (
     <svg class="icon" viewBox="0 0 16 16" aria-hidden="true">

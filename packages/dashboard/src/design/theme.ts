@@ -2,20 +2,20 @@ import { computed, type ReadonlySignal, signal } from '@preact/signals';
 
 export type Theme = 'system' | 'light' | 'dark';
 
-const storageName = 'conclave.theme';
+const storageKey = 'conclave.theme';
 const next: Readonly<Record<Theme, Theme>> = { system: 'light', light: 'dark', dark: 'system' };
 
-function remembered(): Theme {
-  const found = localStorage.getItem(storageName);
+function loadTheme(): Theme {
+  const found = localStorage.getItem(storageKey);
   return found === 'light' || found === 'dark' ? found : 'system';
 }
 
-const chosen = signal<Theme>(remembered());
-chosen.subscribe((value) => {
+const selected = signal<Theme>(loadTheme());
+selected.subscribe((value) => {
   document.documentElement.dataset['theme'] = value;
 });
 
-export const theme: ReadonlySignal<Theme> = chosen;
+export const theme: ReadonlySignal<Theme> = selected;
 
 const system = matchMedia('(prefers-color-scheme: dark)');
 const isSystemDark = signal(system.matches);
@@ -23,12 +23,12 @@ system.addEventListener('change', () => {
   isSystemDark.value = system.matches;
 });
 
-/** What it comes to. Style sheets know by themselves; whoever paints does not. */
+/** The effective color scheme, for canvas drawing that CSS cannot style. */
 export const isDark: ReadonlySignal<boolean> = computed(() =>
-  chosen.value === 'system' ? isSystemDark.value : chosen.value === 'dark',
+  selected.value === 'system' ? isSystemDark.value : selected.value === 'dark',
 );
 
 export function switchTheme(): void {
-  chosen.value = next[chosen.value];
-  localStorage.setItem(storageName, chosen.value);
+  selected.value = next[selected.value];
+  localStorage.setItem(storageKey, selected.value);
 }

@@ -1,50 +1,50 @@
 import { type ReadonlySignal, signal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { shownDuration } from './number.ts';
+import { formatDuration } from './format.ts';
 
 const now = signal(Date.now());
 setInterval(() => {
   if (!document.hidden) now.value = Date.now();
 }, 1_000);
 
-/** Of this machine, by the second. */
+/** The browser's wall-clock time, updated every second. */
 export const nowMs: ReadonlySignal<number> = now;
 
-/** A second either way says nothing: clocks differ. */
+/** Absorbs small clock differences between the browser and the cluster. */
 const justNowMs = 2_000;
 
-/** How long ago it was, and when in full for whoever points at it. */
+/** Shows a relative time, such as "3 min ago". */
 export function Ago({ at }: { readonly at: number }): JSX.Element {
   const elapsedMs = nowMs.value - at;
   return (
-    <time dateTime={new Date(at).toISOString()} title={fullTime(at)}>
-      {elapsedMs < justNowMs ? 'just now' : `${shownDuration(elapsedMs)} ago`}
+    <time dateTime={new Date(at).toISOString()} title={formatDateTime(at)}>
+      {elapsedMs < justNowMs ? 'just now' : `${formatDuration(elapsedMs)} ago`}
     </time>
   );
 }
 
-/** How long it has lasted. */
+/** Shows the time elapsed since `at`, such as "3 min". */
 export function Since({ at }: { readonly at: number }): JSX.Element {
   return (
-    <time dateTime={new Date(at).toISOString()} title={`since ${fullTime(at)}`}>
-      {shownDuration(nowMs.value - at)}
+    <time dateTime={new Date(at).toISOString()} title={`since ${formatDateTime(at)}`}>
+      {formatDuration(nowMs.value - at)}
     </time>
   );
 }
 
-/** The time of day; whoever points at it sees the day. */
+/** Shows the time of day, with the date in a tooltip. */
 export function Clock({ at }: { readonly at: number }): JSX.Element {
   return (
-    <time class="mono" dateTime={new Date(at).toISOString()} title={fullTime(at)}>
-      {timeOfDay(at)}
+    <time class="mono" dateTime={new Date(at).toISOString()} title={formatDateTime(at)}>
+      {formatTime(at)}
     </time>
   );
 }
 
-export function timeOfDay(at: number): string {
+export function formatTime(at: number): string {
   return new Date(at).toLocaleTimeString('en-GB');
 }
 
-function fullTime(at: number): string {
+function formatDateTime(at: number): string {
   return new Date(at).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
 }

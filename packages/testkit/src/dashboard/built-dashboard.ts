@@ -6,15 +6,14 @@ import { waitFor } from '../processes/wait-for.ts';
 import { root } from '../workspace/packages.ts';
 
 const folder = join(root, 'packages/dashboard');
-/** Far more than it takes on a loaded machine. */
 const waitTimeoutMs = 120_000;
 
-/** Members serve what was built. `npm test` has built it; whoever runs one test alone may have changed a source since. */
+/** Rebuilds the dashboard if its sources have changed, which matters when this test file is run on its own. */
 export async function buildDashboard(): Promise<void> {
   await waitFor(
     async () => isBuilt() || (await build()),
     waitTimeoutMs,
-    () => 'another build of the dashboard does not end',
+    () => 'timed out waiting for a concurrent dashboard build',
   );
 }
 
@@ -22,13 +21,13 @@ function isBuilt(): boolean {
   const built = join(folder, 'dist/index.html');
   if (!existsSync(built)) return false;
   const sources = ['dashboard', 'client', 'protocol'].map((name) => join(root, 'packages', name, 'src'));
-  if (sources.some((source) => newestIn(source) > statSync(built).mtimeMs)) return false;
-  // Somebody may be writing it just now.
+  if (sources.some((source) => latestMtime(source) > statSync(built).mtimeMs)) return false;
+  // A concurrent build may not have written all assets yet.
   const parts = readFileSync(built, 'utf8').matchAll(/"\.\/(assets\/[^"]+)"/g);
   return [...parts].every(([, part = '']) => existsSync(join(folder, 'dist', part)));
 }
 
-/** False: another test is at it. Vite builds nothing twice at a time. */
+/** Returns false if another build is already running. */
 async function build(): Promise<boolean> {
   try {
     await promisify(execFile)(join(folder, 'node_modules/.bin/vite'), ['build'], { cwd: folder });
@@ -39,7 +38,7 @@ async function build(): Promise<boolean> {
   }
 }
 
-function newestIn(source: string): number {
+function latestMtime(source: string): number {
   const files = readdirSync(source, { recursive: true, encoding: 'utf8' }).filter((path) => !path.includes('.test.'));
   return Math.max(...files.map((path) => statSync(join(source, path)).mtimeMs));
 }

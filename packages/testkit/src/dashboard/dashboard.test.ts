@@ -1,5 +1,6 @@
-// The dashboard in a real browser over real members: what an operator sees and does. One cluster and one browser for all of it, page after page.
+// End-to-end tests in Chromium. They share one cluster and one page, and depend on running in order.
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
 import { grantLease, inspectLock, revokeLease } from '@conclave/client/admin';
@@ -10,8 +11,8 @@ import { requires } from '../processes/requires.ts';
 import { type TemporaryDirectory, temporaryDirectory } from '../processes/temporary-directory.ts';
 import { TestCluster } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
+import { root } from '../workspace/packages.ts';
 import { buildDashboard } from './built-dashboard.ts';
-import { keepPicture } from './pictures.ts';
 
 const skip = requires('chromium');
 const options = { skip, timeout: 180_000 };
@@ -20,7 +21,7 @@ const waitTimeoutMs = 60_000;
 const wide = { width: 1_280, height: 800 };
 const narrow = { width: 390, height: 844 };
 
-/** Where each is, with something to be read. */
+/** The routes checked for accessibility. */
 const pages = {
   cluster: '#/cluster',
   load: '#/load',
@@ -39,8 +40,8 @@ let client: Client;
 let profile: TemporaryDirectory;
 let browser: BrowserContext;
 let page: Page;
-let complaints: string[];
-/** Who served the page. It does not lead. */
+let pageErrors: string[];
+/** The follower that serves the page. */
 let server = 0;
 
 before(async () => {
@@ -54,7 +55,7 @@ before(async () => {
   page = await browser.newPage();
   page.setDefaultTimeout(waitTimeoutMs);
   await page.setViewportSize(wide);
-  complaints = await collectPageErrors(page);
+  pageErrors = await collectPageErrors(page);
 });
 
 after(async () => {
@@ -64,7 +65,12 @@ after(async () => {
   profile?.[Symbol.dispose]();
 });
 
-function addressOf(member: number): string {
+/** Saves a screenshot for manual review in a directory that git ignores. */
+async function saveScreenshot(target: Page, name: string): Promise<void> {
+  await target.screenshot({ path: join(root, 'packages/dashboard/screenshots', `${name}.png`) });
+}
+
+function dashboardUrl(member: number): string {
   return `${cluster.endpoint(member).replace('ws:', 'http:')}/`;
 }
 
@@ -74,7 +80,7 @@ async function open(hash: string): Promise<void> {
   }, hash);
 }
 
-async function sees(where: Page | Locator, text: string | RegExp): Promise<void> {
+async function expectText(where: Page | Locator, text: string | RegExp): Promise<void> {
   await where.getByText(text).first().waitFor();
 }
 
@@ -89,10 +95,10 @@ async function confirm(reason: string, action: string): Promise<void> {
   await dialog.waitFor({ state: 'detached' });
 }
 
-test('a member serves the page whole, in less than 150 KB, and it is live', options, async (context) => {
+test('the dashboard loads in under 150 KB and connects', options, async (context) => {
   const startedMs = performance.now();
-  await page.goto(addressOf(server));
-  await sees(page, `Live by member ${server}`);
+  await page.goto(dashboardUrl(server));
+  await expectText(page, `Connected to member ${server}`);
   context.diagnostic(`live after ${Math.round(performance.now() - startedMs)} ms`);
   const sum = 'performance.getEntries().reduce((bytes, { transferSize = 0 }) => bytes + transferSize, 0)';
   const bytes = Number(await page.evaluate(sum));
@@ -100,227 +106,211 @@ test('a member serves the page whole, in less than 150 KB, and it is live', opti
   assert.equal(bytes > 10_000 && bytes < 150_000, true, `${bytes} bytes`);
 });
 
-test('Cluster: another member is made the leader; one is added, and removed again', options, async () => {
+test('Cluster: transfers leadership, adds a member and removes it', options, async () => {
   const next = (await cluster.followers()).find((id) => id !== server) ?? 0;
   const row = page.locator(`[data-member="${next}"]`);
   await row.getByRole('button', { name: `Make leader: member-${next}` }).click();
   await button('Transfer leadership').click();
-  await sees(row, 'Leader');
-  await sees(page, 'The one before handed leadership over.');
+  await expectText(row, 'Leader');
+  await expectText(page, 'Leadership was transferred.');
 
   await button('Add member').click();
-  await page.getByLabel('Address for clients').fill('ws://127.0.0.1:1');
-  await page.getByLabel('Address for the other members').fill('http://nonsense');
-  await button('Put it on record').click();
-  await sees(page.getByRole('alert'), /must be a URL with a host and a port/);
-  await page.getByLabel('Address for the other members').fill('ws://127.0.0.1:2');
-  await button('Put it on record').click();
-  await sees(page, /^conclave server --data DIR --join [\w-]{100}/);
+  await page.getByLabel('Client URL').fill('ws://127.0.0.1:1');
+  await page.getByLabel('Peer URL').fill('http://nonsense');
+  await button('Create join token').click();
+  await expectText(page.getByRole('alert'), /must be a URL with a host and a port/);
+  await page.getByLabel('Peer URL').fill('ws://127.0.0.1:2');
+  await button('Create join token').click();
+  await expectText(page, /^conclave server --data DIR --join [\w-]{100}/);
   await button('Done').click();
   const added = page.locator('[data-member="4"]');
-  await sees(added, 'Waits to be started');
+  await expectText(added, 'Waiting to start');
 
   await added.getByRole('button', { name: 'Remove: member-4' }).click();
   assert.equal(await button('Remove member').isDisabled(), true);
-  await page.getByLabel('Type member-4 to go on').fill('member-4');
+  await page.getByLabel('Type member-4 to confirm').fill('member-4');
   await confirm('never started', 'Remove member');
   await added.waitFor({ state: 'detached' });
 });
 
-test(
-  'Keys: a hundred thousand are looked through by their folders, by scrolling and by searching',
-  options,
-  async () => {
-    const perTxn = 1_000;
-    const txns = Array.from({ length: manyKeys / perTxn }, async (_, txn) => {
-      const names = Array.from({ length: perTxn }, (_key, at) => `many/${String(txn * perTxn + at).padStart(6, '0')}`);
-      await client.txn({ then: names.map((put) => ({ put, value: '' })) });
-    });
-    await Promise.all(txns);
-    await open('#/keys');
-    const folder = page.getByRole('link', { name: 'many/' });
-    await sees(folder, '100,000');
-    await folder.click();
-    await sees(page, '100,000 keys below many/');
-    const list = page.getByRole('list', { name: 'Keys and folders' });
-    await sees(list, '000000');
-    assert.equal((await list.getByRole('listitem').count()) < 100, true, 'only what is in sight exists');
-    await client.put('many/000001+', 'new');
-    await sees(list, '000001+');
-    await page.locator('.virtual-list').evaluate((element) => {
-      (element as unknown as { scrollTop: number }).scrollTop = 30 * 2_000;
-    });
-    await sees(list, '002005');
-    await page.getByLabel('Find keys').fill('99999');
-    await page.getByRole('link', { name: '099999' }).click();
-    await sees(page.getByRole('region', { name: 'many/099999' }), 'Written at');
-  },
-);
+test('Keys: browses, scrolls and searches 100,000 keys', options, async () => {
+  const perTxn = 1_000;
+  const txns = Array.from({ length: manyKeys / perTxn }, async (_, txn) => {
+    const names = Array.from({ length: perTxn }, (_key, at) => `many/${String(txn * perTxn + at).padStart(6, '0')}`);
+    await client.txn({ then: names.map((put) => ({ put, value: '' })) });
+  });
+  await Promise.all(txns);
+  await open('#/keys');
+  const folder = page.getByRole('link', { name: 'many/' });
+  await expectText(folder, '100,000');
+  await folder.click();
+  await expectText(page, '100,000 keys under many/');
+  const list = page.getByRole('list', { name: 'Keys and folders' });
+  await expectText(list, '000000');
+  assert.equal((await list.getByRole('listitem').count()) < 100, true, 'only visible rows are rendered');
+  await client.put('many/000001+', 'new');
+  await expectText(list, '000001+');
+  await page.locator('.virtual-list').evaluate((element) => {
+    (element as unknown as { scrollTop: number }).scrollTop = 30 * 2_000;
+  });
+  await expectText(list, '002005');
+  await page.getByLabel('Search keys').fill('99999');
+  await page.getByRole('link', { name: '099999' }).click();
+  await expectText(page.getByRole('region', { name: 'many/099999' }), 'Modified at');
+});
 
-test(
-  'Keys: a document is edited, not over what somebody else wrote, and rolled back with its history',
-  options,
-  async () => {
-    const key = 'config/payments/limits';
-    await client.put(key, '{"max":10}', { reason: 'a first guess' });
-    await open(`#/keys?prefix=config/&key=${key}`);
+test('Keys: edits a document, detects a conflict and restores an old revision', options, async () => {
+  const key = 'config/payments/limits';
+  await client.put(key, '{"max":10}', { reason: 'a first guess' });
+  await open(`#/keys?prefix=config/&key=${key}`);
+  const panel = page.getByRole('region', { name: key });
+  await expectText(panel, '"max": 10');
+  await client.put(key, '{"max":20}', { reason: 'more is needed' });
+  await expectText(panel, '"max": 20');
+  await expectText(panel, /by test: more is needed/);
+
+  await button('Edit').click();
+  const value = page.getByLabel('New value');
+  await value.fill('{"max":');
+  await expectText(panel, /This is not valid JSON/);
+  assert.equal(await button('Save').isDisabled(), true);
+  await value.fill('{"max":30}');
+  await client.put(key, '{"max":25}');
+  await expectText(panel, 'The key was changed while you were editing.');
+  assert.equal(await button('Save').isDisabled(), true);
+  await button('Overwrite with my value').click();
+  await page.getByLabel('Reason').fill('black friday');
+  await button('Save').click();
+  await expectText(panel, /by dashboard: black friday/);
+  assert.equal((await client.get(key))?.text(), '{"max":30}');
+
+  await button('History').click();
+  await panel.getByRole('button', { name: /more is needed/ }).click();
+  await expectText(panel, '"max": 10');
+  await saveScreenshot(page, 'history');
+  await button('Restore this revision').click();
+  await confirm('it was enough', 'Restore');
+  await waitFor(
+    async () => (await client.get(key))?.text() === '{"max":20}',
+    waitTimeoutMs,
+    () => 'the value was not restored',
+  );
+});
+
+test('Keys: an edit preserves long numbers, line endings, binary data and the lease', options, async () => {
+  const edit = async (key: string, change: (shown: string) => string): Promise<Uint8Array | undefined> => {
+    await open(`#/keys?key=${key}`);
     const panel = page.getByRole('region', { name: key });
-    await sees(panel, '"max": 10');
-    await client.put(key, '{"max":20}', { reason: 'more is needed' });
-    await sees(panel, '"max": 20');
-    await sees(panel, /by test: more is needed/);
-
+    await expectText(panel, 'Modified at');
     await button('Edit').click();
     const value = page.getByLabel('New value');
-    await value.fill('{"max":');
-    await sees(panel, /This is not valid JSON/);
-    assert.equal(await button('Save').isDisabled(), true);
-    await value.fill('{"max":30}');
-    await client.put(key, '{"max":25}');
-    await sees(panel, 'The key was changed while you were editing.');
-    assert.equal(await button('Save').isDisabled(), true);
-    await button('Replace it with my value').click();
-    await page.getByLabel('Reason').fill('black friday');
+    await value.fill(change(await value.inputValue()));
+    await saveScreenshot(page, `edit-${key.replace(/.*\//, '')}`);
     await button('Save').click();
-    await sees(panel, /by dashboard: black friday/);
-    assert.equal((await client.get(key))?.text(), '{"max":30}');
+    await expectText(panel, 'by dashboard');
+    return (await client.get(key))?.value;
+  };
+  const lease = await grantLease(client, { ttlMs: 300_000 });
+  const document = '\ufeff{\r\n  "account": 9007199254740993,\r\n  "max": 1.50\r\n}\r\n';
+  await client.put('exact/document', document, { lease });
+  await open('#/keys?key=exact/document');
+  await expectText(page.getByRole('region', { name: 'exact/document' }), /9007199254740993/);
+  const changed = await edit('exact/document', (shown) => shown.replace('1.50', '2'));
+  assert.equal(Buffer.from(changed ?? []).toString(), document.replace('1.50', '2'));
+  assert.equal((await client.get('exact/document'))?.lease, lease);
 
-    await button('History').click();
-    await panel.getByRole('button', { name: /more is needed/ }).click();
-    await sees(panel, '"max": 10');
-    await keepPicture(page, 'history');
-    await button('Restore this').click();
-    await confirm('it was enough', 'Restore');
-    await waitFor(
-      async () => (await client.get(key))?.text() === '{"max":20}',
-      waitTimeoutMs,
-      () => 'it is not rolled back',
-    );
-  },
-);
+  const binary = Uint8Array.from({ length: 256 }, (_, at) => at);
+  await client.put('exact/binary', binary);
+  const expected = binary.with(255, 0);
+  assert.deepEqual(await edit('exact/binary', (shown) => shown.replace('ff', '00')), expected);
 
-test(
-  'Keys: an edit changes nothing else: long numbers, line endings, binary values and the lease of the key',
-  options,
-  async () => {
-    const edit = async (key: string, change: (shown: string) => string): Promise<Uint8Array | undefined> => {
-      await open(`#/keys?key=${key}`);
-      const panel = page.getByRole('region', { name: key });
-      await sees(panel, 'Written at');
-      await button('Edit').click();
-      const value = page.getByLabel('New value');
-      await value.fill(change(await value.inputValue()));
-      await keepPicture(page, `edit-${key.replace(/.*\//, '')}`);
-      await button('Save').click();
-      await sees(panel, 'by dashboard');
-      return (await client.get(key))?.value;
-    };
-    const lease = await grantLease(client, { ttlMs: 300_000 });
-    const document = '\ufeff{\r\n  "account": 9007199254740993,\r\n  "max": 1.50\r\n}\r\n';
-    await client.put('exact/document', document, { lease });
-    await open('#/keys?key=exact/document');
-    await sees(page.getByRole('region', { name: 'exact/document' }), /9007199254740993/);
-    const changed = await edit('exact/document', (shown) => shown.replace('1.50', '2'));
-    assert.equal(Buffer.from(changed ?? []).toString(), document.replace('1.50', '2'));
-    assert.equal((await client.get('exact/document'))?.lease, lease);
+  await client.put(Uint8Array.of(0x6f, 0x2f, 0xfe), '1');
+  await client.put(Uint8Array.of(0x6f, 0x2f, 0xff), '2');
+  await open('#/keys?prefix=o/');
+  await page.getByRole('link', { name: '0xff' }).click();
+  await expectText(page.getByRole('region', { name: '0x6f2fff' }), 'Modified at');
+  await revokeLease(client, lease);
+});
 
-    const binary = Uint8Array.from({ length: 256 }, (_, at) => at);
-    await client.put('exact/binary', binary);
-    const expected = binary.with(255, 0);
-    assert.deepEqual(await edit('exact/binary', (shown) => shown.replace('ff', '00')), expected);
-
-    await client.put(Uint8Array.of(0x6f, 0x2f, 0xfe), '1');
-    await client.put(Uint8Array.of(0x6f, 0x2f, 0xff), '2');
-    await open('#/keys?prefix=o/');
-    await page.getByRole('link', { name: '0xff' }).click();
-    await sees(page.getByRole('region', { name: '0x6f2fff' }), 'Written at');
-    await revokeLease(client, lease);
-  },
-);
-
-test('Locks: who holds and who waits, and a hold that is taken away with a reason', options, async () => {
+test('Locks: shows holders and waiters, and forces a release', options, async () => {
   await using holder = await cluster.connect();
   await using waiter = await cluster.connect();
   const held = await holder.lock('orders/42', { ttlMs: 1_000 });
   const next = waiter.lock('orders/42');
   await open('#/locks?show=waits');
   await page.getByRole('img', { name: /session \d+ waits for session \d+: orders\/42/ }).waitFor();
-  await keepPicture(page, 'waits');
+  await saveScreenshot(page, 'waits');
   await open('#/locks');
   await page.getByRole('link', { name: 'orders/42' }).click();
   const panel = page.getByRole('region', { name: 'orders/42' });
-  await sees(panel, '1 waiting, in this order');
+  await expectText(panel, 'Queue (1)');
   await button('Force release').click();
   await confirm('its host is gone', 'Force release');
   await using granted = await next;
   assert.equal(held.signal.aborted && granted.fence > held.fence, true);
-  await sees(panel, /broken/);
-  await sees(panel, 'Nobody waits');
+  await expectText(panel, /revoked/);
+  await expectText(panel, 'No waiters');
   await using binary = await holder.lock(Uint8Array.of(0xfe));
   await using other = await holder.lock(Uint8Array.of(0xff));
   assert.equal(binary.fence < other.fence, true);
   await page.getByRole('link', { name: '0xfe' }).waitFor();
   await page.getByRole('link', { name: '0xff' }).click();
-  await sees(page.getByRole('region', { name: '0xff' }), `fence ${other.fence}`);
+  await expectText(page.getByRole('region', { name: '0xff' }), `fence ${other.fence}`);
   const { holders } = await inspectLock(client, 'orders/42');
   const session = holders[0]?.session ?? 0;
   await open(`#/locks?show=sessions&session=${session}`);
-  await sees(page.getByRole('region', { name: `Session ${session}` }), 'orders/42');
+  await expectText(page.getByRole('region', { name: `Session ${session}` }), 'orders/42');
 });
 
-test(
-  'Locks: more than one answer of the cluster holds are scrolled through, live, and found; so are sessions',
-  options,
-  async () => {
-    await using holder = await cluster.connect();
-    const names = Array.from({ length: 2_200 }, (_, at) => `many/${at + 1_000}`);
-    const locks = await Promise.all(names.map(async (name) => holder.lock(name)));
-    await open('#/locks');
-    const inUse = page.getByRole('table', { name: 'In use' });
-    await sees(inUse, 'many/1000');
-    assert.equal((await inUse.getByRole('row').count()) < 100, true, 'only what is in sight exists');
-    const scrollTo = async (row: number): Promise<void> =>
-      page.locator('.virtual-table').evaluate((element, top) => {
-        (element as unknown as { scrollTop: number }).scrollTop = top;
-      }, 33 * row);
-    // Read further as it is scrolled.
-    await scrollTo(900);
-    await sees(inUse, 'many/1905');
-    await waitFor(
-      async () => {
-        await scrollTo(2_100);
-        return inUse.getByText('many/3105').isVisible();
-      },
-      waitTimeoutMs,
-      () => 'it does not read on',
-    );
-    await locks[2_105]?.release();
-    await inUse.getByText('many/3105').waitFor({ state: 'detached' });
-    await page.getByLabel('Find a lock by its name').fill('y/3199');
-    await sees(page, '1 found in 2,199');
+test('Locks: scrolls, refreshes and searches multi-page lists of locks and sessions', options, async () => {
+  await using holder = await cluster.connect();
+  const names = Array.from({ length: 2_200 }, (_, at) => `many/${at + 1_000}`);
+  const locks = await Promise.all(names.map(async (name) => holder.lock(name)));
+  await open('#/locks');
+  const inUse = page.getByRole('table', { name: 'In use' });
+  await expectText(inUse, 'many/1000');
+  assert.equal((await inUse.getByRole('row').count()) < 100, true, 'only visible rows are rendered');
+  const scrollTo = async (row: number): Promise<void> =>
+    page.locator('.virtual-table').evaluate((element, top) => {
+      (element as unknown as { scrollTop: number }).scrollTop = top;
+    }, 33 * row);
+  // Scrolling loads more rows.
+  await scrollTo(900);
+  await expectText(inUse, 'many/1905');
+  await waitFor(
+    async () => {
+      await scrollTo(2_100);
+      return inUse.getByText('many/3105').isVisible();
+    },
+    waitTimeoutMs,
+    () => 'scrolling did not load more rows',
+  );
+  await locks[2_105]?.release();
+  await inUse.getByText('many/3105').waitFor({ state: 'detached' });
+  await page.getByLabel('Search locks').fill('y/3199');
+  await expectText(page, '1 found in 2,199');
 
-    const leases = await Promise.all(names.map(async () => grantLease(client, { ttlMs: 60_000 })));
-    const last = Math.max(...leases);
-    await open('#/locks?show=sessions');
-    const sessions = page.getByRole('table', { name: 'Sessions and leases' });
-    await sees(sessions, 'a lease, without a client');
-    await page.getByLabel('Find a session').fill(`${last}`);
-    await sessions.getByRole('link', { name: `${last}` }).click();
-    await sees(page.getByRole('region', { name: `Lease ${last}` }), 'No keys end with it');
-    await Promise.all(leases.map(async (lease) => revokeLease(client, lease)));
-  },
-);
+  const leases = await Promise.all(names.map(async () => grantLease(client, { ttlMs: 60_000 })));
+  const last = Math.max(...leases);
+  await open('#/locks?show=sessions');
+  const sessions = page.getByRole('table', { name: 'Sessions and leases' });
+  await expectText(sessions, 'standalone lease');
+  await page.getByLabel('Search sessions').fill(`${last}`);
+  await sessions.getByRole('link', { name: `${last}` }).click();
+  await expectText(page.getByRole('region', { name: `Lease ${last}` }), 'No attached keys');
+  await Promise.all(leases.map(async (lease) => revokeLease(client, lease)));
+});
 
-test('Events and clients: what changes is seen as it changes, and who is connected', options, async () => {
+test('Events and Clients: show live changes and connections', options, async () => {
   await open('#/events?prefix=flags/');
-  await sees(page, 'Nothing has changed lately');
+  await expectText(page, 'No recent changes');
   await client.put('flags/dark', 'on', { reason: 'for the night' });
-  await sees(page.getByRole('region', { name: 'Changes' }), 'test: for the night');
+  await expectText(page.getByRole('region', { name: 'Changes' }), 'test: for the night');
   await open('#/clients');
-  await sees(page.getByRole('row', { name: /^test 127\.0\.0\.1/ }), 'test');
+  await expectText(page.getByRole('row', { name: /^test 127\.0\.0\.1/ }), 'test');
 });
 
-/** Of the rules of the Web Content Accessibility Guidelines that a program can check. */
+/** Returns the accessibility violations that axe finds on the current page. */
 async function violations(rules: axe.RunOptions): Promise<string[]> {
   return page.evaluate(async (given) => {
     const { violations: found } = await (globalThis as unknown as { axe: typeof axe }).axe.run(given);
@@ -328,7 +318,7 @@ async function violations(rules: axe.RunOptions): Promise<string[]> {
   }, rules);
 }
 
-/** What is painted is nothing that the rules can check: in the dark no line is nearly white. */
+/** Checks that the first chart has no near-white pixels in dark mode. axe cannot inspect a canvas. */
 async function hasDarkPlots(): Promise<boolean> {
   return page.evaluate(`(() => {
     const canvas = document.querySelector('.chart canvas');
@@ -344,7 +334,7 @@ async function hasDarkPlots(): Promise<boolean> {
   })()`);
 }
 
-test('every page can be read by everybody, on a desk and on a phone', options, async () => {
+test('every page is accessible on desktop and mobile', options, async () => {
   await using holder = await cluster.connect();
   await holder.lock('orders/42');
   for (const [name, hash] of Object.entries(pages)) {
@@ -352,15 +342,15 @@ test('every page can be read by everybody, on a desk and on a phone', options, a
     await page.emulateMedia({ colorScheme: 'light', reducedMotion: 'reduce' });
     await open(hash);
     await page.locator(`[aria-current="page"][href="${hash.split('?')[0]}"]`).waitFor();
-    await page.getByText('Reading…').first().waitFor({ state: 'detached' });
+    await page.getByText('Loading…').first().waitFor({ state: 'detached' });
     await page.evaluate(axe.source);
     assert.deepEqual(await violations({}), [], name);
-    await keepPicture(page, name);
+    await saveScreenshot(page, name);
     await page.setViewportSize(narrow);
     await page.emulateMedia({ colorScheme: 'dark', reducedMotion: 'reduce' });
     assert.deepEqual(await violations({ runOnly: ['color-contrast'] }), [], `${name}, dark, on a phone`);
-    await keepPicture(page, `${name}-phone`);
-    if (name === 'load') await waitFor(hasDarkPlots, waitTimeoutMs, () => 'plots stay as they were when it was light');
+    await saveScreenshot(page, `${name}-phone`);
+    if (name === 'load') await waitFor(hasDarkPlots, waitTimeoutMs, () => 'the charts kept their light colors');
     const overflow = await page.evaluate('document.documentElement.scrollWidth - innerWidth');
     assert.equal(overflow, 0, `${name} is wider than a phone`);
   }
@@ -368,72 +358,72 @@ test('every page can be read by everybody, on a desk and on a phone', options, a
   await page.emulateMedia({ colorScheme: 'light' });
 });
 
-test('a leader that serves the page is killed: the page moves on, and the plot shows the gap', options, async () => {
+test('the page fails over when its member is killed, and the chart shows a gap', options, async () => {
   const leader = await cluster.leader();
-  // Not only another place on the same page, whose connection may have moved.
+  // Force a full page load. A fragment change would keep a connection that may have moved to another member.
   await page.goto('about:blank');
-  await page.goto(`${addressOf(leader)}#/load?look=numbers`);
-  await sees(page, `Live by member ${leader}`);
-  const over = new AbortController();
-  // Through that member, until it is gone.
+  await page.goto(`${dashboardUrl(leader)}#/load?view=table`);
+  await expectText(page, `Connected to member ${leader}`);
+  const stopLoad = new AbortController();
+  // Write through the leader, so that its series has values before the gap.
   await using writer = await connect({ endpoints: [cluster.endpoint(leader)] });
   const load = (async () => {
-    while (!over.signal.aborted) await writer.put('ticks', 'x');
+    while (!stopLoad.signal.aborted) await writer.put('ticks', 'x');
   })();
-  // Told below, unless something else has failed before.
+  // Avoid an unhandled rejection. The promise is awaited below.
   load.catch(() => {});
   const column = cluster.ids.indexOf(leader) + 1;
-  const cells = page.getByRole('region', { name: 'Writes in numbers' }).locator(`tbody td:nth-child(${column + 1})`);
-  /** Of that member, as they are plotted, the newest first. */
+  const cells = page.getByRole('region', { name: 'Writes table' }).locator(`tbody td:nth-child(${column + 1})`);
+  /** Returns the leader's column, newest first. */
   const plotted = async (): Promise<string[]> => cells.allTextContents();
   const isNumber = (value: string): boolean => /^[1-9].*\/s$/.test(value);
   await waitFor(
     async () => (await plotted()).filter(isNumber).length >= 3,
     waitTimeoutMs,
-    () => 'its writes are not plotted',
+    () => "the leader's writes were not plotted",
   );
-  // On a busy machine leadership may have moved meanwhile, and nobody would say why a leader is gone.
+  // Leadership can move on a busy machine, and the assertions below need the killed member to be the leader.
   if ((await cluster.leader()) !== leader) await writer.transferLeader(leader);
   await cluster.kill(leader);
-  await sees(page, new RegExp(`Live by member [^${leader}]`));
+  await expectText(page, new RegExp(`Connected to member [^${leader}]`));
   await open('#/cluster');
-  await sees(page.locator(`[data-member="${leader}"]`), 'Unreachable');
-  await sees(page, 'The connection to the one before broke, as when a process ends.');
+  await expectText(page.locator(`[data-member="${leader}"]`), 'Unreachable');
+  await expectText(page, 'The previous leader disconnected.');
   await open('#/alarms');
-  await sees(
+  await expectText(
     page.getByRole('region', { name: 'The leader cannot reach a member.' }),
     /^Restart it with the same command\./,
   );
-  await keepPicture(page, 'member-down');
+  await saveScreenshot(page, 'member-down');
   cluster.run(leader);
-  await open('#/load?look=numbers');
+  await open('#/load?view=table');
   const values = await waitFor(
     async () => {
       const found = await plotted();
       return found.slice(0, Math.max(0, found.indexOf('gap'))).includes('0/s') ? found : null;
     },
     waitTimeoutMs,
-    () => 'the member that came back has no numbers behind a gap',
+    () => 'the restarted member has no samples after a gap',
   );
   const gap = values.filter((value) => value === 'gap').length;
   assert.equal(gap >= 2, true, `a gap of ${gap} s`);
   assert.equal(values.slice(values.lastIndexOf('gap')).some(isNumber), true, 'numbers before the gap');
-  over.abort();
+  stopLoad.abort();
   await load;
   await open('#/load');
   await page.locator('.chart canvas').first().waitFor();
-  await keepPicture(page, 'leader-killed');
+  await saveScreenshot(page, 'leader-killed');
 });
 
-test('without any member the page says since when it is cut off, and goes on when one is back', options, async () => {
+test('the page reports a total outage and reconnects afterward', options, async () => {
   assert.deepEqual(
-    complaints.filter((text) => !text.startsWith('WebSocket connection to')),
+    pageErrors.filter((text) => !text.startsWith('WebSocket connection to')),
     [],
   );
   await cluster.kill(...cluster.ids);
-  await sees(page.getByRole('alert'), /Cut off since \d\d:\d\d:\d\d/);
-  await keepPicture(page, 'cut-off');
+  await expectText(page.getByRole('alert'), /Disconnected since \d\d:\d\d:\d\d/);
+  await saveScreenshot(page, 'cut-off');
   for (const id of cluster.ids) cluster.run(id);
-  await sees(page, /Live by member/);
+  await expectText(page, /Connected to member/);
   await page.getByRole('alert').waitFor({ state: 'detached' });
 });

@@ -1,19 +1,18 @@
 import { type Alarm, type AlarmKind, alarmMeanings } from '@conclave/client/admin';
 import type { JSX } from 'preact';
-import { alarmsNow } from '../../cluster/stats.ts';
-import { Empty } from '../../design/callout.tsx';
+import { activeAlarms } from '../../cluster/stats.ts';
+import { Empty } from '../../design/feedback.tsx';
 import { Icon } from '../../design/icon.tsx';
 import { Since } from '../../design/time.tsx';
-import { MemberMark } from '../../member-mark.tsx';
+import { MemberLabel } from '../../member-label.tsx';
 
 const runbooks = import.meta.glob<{ readonly html: string }>('../../../../../docs/runbooks/*.md', { eager: true });
 
-/** Somebody is kept from working, or is one failure away from it. */
+/** Alarms that mean an outage or lost redundancy. */
 const severe: ReadonlySet<AlarmKind> = new Set(['noLeader', 'writesRefused', 'memberDown', 'dataLost']);
 
-/** What is wrong now, for how long, and what to do about it. */
 export function AlarmsPage(): JSX.Element {
-  const kinds = [...Map.groupBy(alarmsNow.value, ({ kind }) => kind)];
+  const kinds = [...Map.groupBy(activeAlarms.value, ({ kind }) => kind)];
   const worstFirst = kinds.toSorted(([a], [b]) => Number(severe.has(b)) - Number(severe.has(a)));
   return (
     <>
@@ -22,7 +21,7 @@ export function AlarmsPage(): JSX.Element {
       </div>
       {worstFirst.length === 0 ? (
         <section class="panel">
-          <Empty title="All is well">Alarms appear here by themselves, and go when their cause is gone.</Empty>
+          <Empty title="No active alarms">Alarms appear here and clear automatically.</Empty>
         </section>
       ) : (
         worstFirst.map(([kind, alarms]) => <AlarmPanel key={kind} kind={kind} alarms={alarms} />)
@@ -36,7 +35,7 @@ interface AlarmPanelProps {
   readonly alarms: readonly Alarm[];
 }
 
-/** One thing to do, however many members need it. */
+/** Groups all alarms of one kind with their runbook. */
 function AlarmPanel({ alarms, kind }: AlarmPanelProps): JSX.Element {
   const { means, runbook, todo } = alarmMeanings[kind];
   const page = Object.entries(runbooks).find(([path]) => path.endsWith(`/${runbook}.md`))?.[1];
@@ -50,7 +49,7 @@ function AlarmPanel({ alarms, kind }: AlarmPanelProps): JSX.Element {
         <ul class="rows">
           {alarms.map(({ detail, member, sinceMs }) => (
             <li key={member}>
-              <MemberMark id={member} />
+              <MemberLabel id={member} />
               <div>{detail}</div>
               <span class="muted">
                 for <Since at={sinceMs} />

@@ -1,32 +1,36 @@
 import { type ClientDetails, inspectMember, type MemberDetails } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { useAnswer } from '../../cluster/answer.ts';
 import { client } from '../../cluster/connection.ts';
+import { useQuery } from '../../cluster/polling.ts';
 import { status } from '../../cluster/status.ts';
-import { Callout, Empty } from '../../design/callout.tsx';
-import { Segments } from '../../design/field.tsx';
-import { shownBytes, shownCount } from '../../design/number.ts';
+import { Segments } from '../../design/controls.tsx';
+import { Callout, Empty } from '../../design/feedback.tsx';
+import { formatBytes, formatCount } from '../../design/format.ts';
 import { Since } from '../../design/time.tsx';
-import { MemberMark } from '../../member-mark.tsx';
+import { MemberLabel } from '../../member-label.tsx';
 
-interface Connected extends ClientDetails {
+interface ConnectedClient extends ClientDetails {
   readonly member: number;
 }
 
-type Which = 'all' | 'behind';
+type Filter = 'all' | 'behind';
 
-/** Who is connected to which member, and who does not keep up. */
 export function ClientsPage(): JSX.Element {
   const members = (status.value?.members ?? []).filter(({ role }) => role !== 'unreachable').map(({ id }) => id);
-  const { value: details } = useAnswer(`clients ${members.join(' ')}`, (signal) => inspectAll(members, signal));
-  const [which, setWhich] = useState<Which>('all');
-  const [part, setPart] = useState('');
-  const silent = details === undefined ? [] : members.filter((id) => !details.some(({ member }) => member === id));
-  const connected = (details ?? []).flatMap(({ clients, member }) => clients.map((one) => ({ ...one, member })));
+  const { value: details } = useQuery(`clients ${members.join(' ')}`, (signal) => inspectAll(members, signal));
+  const [mode, setMode] = useState<Filter>('all');
+  const [searchText, setSearchText] = useState('');
+  const unresponsive =
+    details === undefined ? [] : members.filter((id) => !details.some(({ member }) => member === id));
+  const connected = (details ?? []).flatMap(({ clients, member }) =>
+    clients.map((connection) => ({ ...connection, member })),
+  );
   const shown = connected
-    .filter((one) => which === 'all' || isSlow(one))
-    .filter(({ address, author }) => `${author ?? ''} ${address ?? ''}`.toLowerCase().includes(part.toLowerCase()))
+    .filter((connection) => mode === 'all' || isSlow(connection))
+    .filter(({ address, author }) =>
+      `${author ?? ''} ${address ?? ''}`.toLowerCase().includes(searchText.toLowerCase()),
+    )
     .toSorted(
       (a, b) => b.revisionsBehind - a.revisionsBehind || b.bufferedBytes - a.bufferedBytes || a.sinceMs - b.sinceMs,
     );
@@ -35,11 +39,11 @@ export function ClientsPage(): JSX.Element {
     <>
       <div class="page-head">
         <h1>Watches & clients</h1>
-        <Segments label="Which" options={{ all: 'All', behind: 'Slow ones' }} value={which} onChange={setWhich} />
+        <Segments label="Filter" options={{ all: 'All', behind: 'Slow' }} value={mode} onChange={setMode} />
       </div>
-      {silent.length === 0 ? null : (
+      {unresponsive.length === 0 ? null : (
         <Callout tone="warn">
-          No word from {silent.map((id) => `member ${id}`).join(' and ')}: its clients are not listed.
+          No response from {unresponsive.map((id) => `member ${id}`).join(' and ')}. This list may be incomplete.
         </Callout>
       )}
       <section class="panel" aria-label="Connections">
@@ -47,39 +51,39 @@ export function ClientsPage(): JSX.Element {
           <input
             class="input"
             type="search"
-            placeholder="Find a client by its name or address"
-            aria-label="Find a client"
-            value={part}
-            onInput={({ currentTarget }) => setPart(currentTarget.value.trim())}
+            placeholder="Search by name or address"
+            aria-label="Search clients"
+            value={searchText}
+            onInput={({ currentTarget }) => setSearchText(currentTarget.value.trim())}
           />
         </header>
         {details === undefined ? (
-          <Empty title="Reading…" />
+          <Empty title="Loading…" />
         ) : shown.length === 0 ? (
-          <Empty title={which === 'behind' ? 'Everybody keeps up' : 'Nobody like that'} />
+          <Empty title={mode === 'behind' ? 'No slow clients' : 'No matching clients'} />
         ) : (
           <ClientTable clients={shown} />
         )}
-        <footer class="list-foot muted">
-          {shownCount(all)} connections
-          {all > connected.length ? `; the ${shownCount(connected.length)} slowest and busiest are listed` : ''}
+        <footer class="list-footer muted">
+          {formatCount(all)} connections
+          {all > connected.length ? ` (showing the ${formatCount(connected.length)} slowest and busiest)` : ''}
         </footer>
       </section>
     </>
   );
 }
 
-/** Who cannot be asked is left out. */
+/** Omits members that do not respond. */
 async function inspectAll(members: readonly number[], signal: AbortSignal): Promise<readonly MemberDetails[]> {
-  const asked = await Promise.allSettled(members.map(async (member) => inspectMember(client, { member, signal })));
-  return asked.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
+  const results = await Promise.allSettled(members.map(async (member) => inspectMember(client, { member, signal })));
+  return results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
 }
 
 function isSlow({ bufferedBytes, watchesBehind }: ClientDetails): boolean {
   return watchesBehind > 0 || bufferedBytes > 0;
 }
 
-function ClientTable({ clients }: { readonly clients: readonly Connected[] }): JSX.Element {
+function ClientTable({ clients }: { readonly clients: readonly ConnectedClient[] }): JSX.Element {
   return (
     <div class="scroll-x">
       <table class="table">
@@ -87,39 +91,39 @@ function ClientTable({ clients }: { readonly clients: readonly Connected[] }): J
           <tr>
             <th>Client</th>
             <th class="wide-only">Address</th>
-            <th>At</th>
-            <th class="number">Connected for</th>
+            <th>Member</th>
+            <th class="number">ConnectedClient for</th>
             <th class="number">Sessions</th>
             <th class="number">Watches</th>
-            <th class="number">Behind</th>
-            <th class="number">Not taken yet</th>
-            <th class="number">Requests</th>
+            <th class="number">Watch lag</th>
+            <th class="number">Send buffer</th>
+            <th class="number">In flight</th>
           </tr>
         </thead>
         <tbody>
-          {clients.map((one) => (
-            <tr key={`${one.member} ${one.address ?? ''} ${one.sinceMs}`}>
-              <td>{one.author ?? <span class="muted">without a name</span>}</td>
-              <td class="mono muted wide-only">{one.address ?? '–'}</td>
+          {clients.map((connection) => (
+            <tr key={`${connection.member} ${connection.address ?? ''} ${connection.sinceMs}`}>
+              <td>{connection.author ?? <span class="muted">unnamed</span>}</td>
+              <td class="mono muted wide-only">{connection.address ?? '–'}</td>
               <td>
-                <MemberMark id={one.member} />
+                <MemberLabel id={connection.member} />
               </td>
               <td class="number">
-                <Since at={one.sinceMs} />
+                <Since at={connection.sinceMs} />
               </td>
-              <td class="number">{shownCount(one.sessions)}</td>
-              <td class="number">{shownCount(one.watches)}</td>
+              <td class="number">{formatCount(connection.sessions)}</td>
+              <td class="number">{formatCount(connection.watches)}</td>
               <td class="number">
-                {one.watchesBehind === 0 ? (
+                {connection.watchesBehind === 0 ? (
                   <span class="muted">–</span>
                 ) : (
-                  <span class="badge warn">{shownCount(one.revisionsBehind)} revisions</span>
+                  <span class="badge warn">{formatCount(connection.revisionsBehind)} revisions</span>
                 )}
               </td>
               <td class="number">
-                {one.bufferedBytes === 0 ? <span class="muted">–</span> : shownBytes(one.bufferedBytes)}
+                {connection.bufferedBytes === 0 ? <span class="muted">–</span> : formatBytes(connection.bufferedBytes)}
               </td>
-              <td class="number">{shownCount(one.pending)}</td>
+              <td class="number">{formatCount(connection.pending)}</td>
             </tr>
           ))}
         </tbody>

@@ -1,13 +1,15 @@
+import type { TermCause, TermRecord } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { termHistory } from '../../cluster/stats.ts';
 import { type ClusterStatus, status } from '../../cluster/status.ts';
-import { Empty } from '../../design/callout.tsx';
+import { Empty } from '../../design/feedback.tsx';
+import { formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
-import { shownCount } from '../../design/number.ts';
-import { MemberMark } from '../../member-mark.tsx';
-import { AddMember } from './add-member.tsx';
+import { Clock, nowMs, Since } from '../../design/time.tsx';
+import { MemberLabel, memberColor } from '../../member-label.tsx';
+import { AddMember } from './member-dialogs.tsx';
 import { Members } from './members.tsx';
-import { Terms } from './terms.tsx';
 
 export function ClusterPage(): JSX.Element {
   const cluster = status.value;
@@ -22,10 +24,10 @@ export function ClusterPage(): JSX.Element {
         </button>
       </div>
       {cluster === null ? (
-        <Empty title="Nothing is known yet">The first member that answers will tell.</Empty>
+        <Empty title="Connecting…">Waiting for a member to respond.</Empty>
       ) : (
         <>
-          <Vitals cluster={cluster} />
+          <Summary cluster={cluster} />
           <Members cluster={cluster} />
           <Terms />
         </>
@@ -35,40 +37,99 @@ export function ClusterPage(): JSX.Element {
   );
 }
 
-function Vitals({ cluster }: { readonly cluster: ClusterStatus }): JSX.Element {
+function Summary({ cluster }: { readonly cluster: ClusterStatus }): JSX.Element {
   const { leader, leaseReads, level, members, revision, term } = cluster;
   const voters = members.filter(({ standing }) => standing === 'voter');
   const reachable = voters.filter(({ role }) => role !== 'unreachable').length;
   const needed = Math.floor(voters.length / 2) + 1;
   return (
-    <dl class="vitals panel">
+    <dl class="summary panel">
       <div>
         <dt>Leader</dt>
-        <dd>{leader === null ? <span class="bad">none</span> : <MemberMark id={leader} />}</dd>
+        <dd>{leader === null ? <span class="bad">none</span> : <MemberLabel id={leader} />}</dd>
       </div>
       <div>
-        <dt>Voters reached</dt>
+        <dt>Voters online</dt>
         <dd class={reachable < needed ? 'bad' : reachable < voters.length ? 'warn' : ''}>
           {reachable} of {voters.length}
-          <small>{reachable < needed ? `${needed} needed` : `${reachable - needed} more may fail`}</small>
+          <small>{reachable < needed ? `${needed} needed` : `${reachable - needed} can fail`}</small>
         </dd>
       </div>
       <div>
         <dt>Term</dt>
-        <dd>{shownCount(term)}</dd>
+        <dd>{formatCount(term)}</dd>
       </div>
       <div>
         <dt>Revision</dt>
-        <dd>{shownCount(revision)}</dd>
+        <dd>{formatCount(revision)}</dd>
       </div>
       <div>
         <dt>Lease reads</dt>
         <dd>{leaseReads ? 'On' : 'Off'}</dd>
       </div>
       <div>
-        <dt>Level</dt>
+        <dt>Cluster level</dt>
         <dd>{level}</dd>
       </div>
     </dl>
+  );
+}
+
+const causes: Readonly<Record<TermCause, string>> = {
+  started: 'Elected after startup.',
+  transferred: 'Leadership was transferred.',
+  disconnected: 'The previous leader disconnected.',
+  silent: 'The previous leader timed out.',
+  unknown: 'Cause unknown.',
+};
+
+const maxTerms = 8;
+
+function Terms(): JSX.Element | null {
+  const terms = termHistory.value;
+  if (terms.length === 0) return null;
+  const newestFirst = terms.toReversed().slice(0, maxTerms);
+  return (
+    <section class="panel" aria-labelledby="terms">
+      <header>
+        <h2 id="terms">Leadership history</h2>
+      </header>
+      <div class="body stack">
+        <Timeline terms={newestFirst.toReversed()} />
+        <ol class="rows terms">
+          {newestFirst.map(({ cause, leader, sinceMs, term }, at) => (
+            <li key={term}>
+              <Clock at={sinceMs} />
+              <MemberLabel id={leader} />
+              <p>
+                {causes[cause]} <span class="muted">Term {formatCount(term)}</span>
+              </p>
+              <span class="muted side">{at === 0 ? [<Since key="since" at={sinceMs} />, ' so far'] : null}</span>
+            </li>
+          ))}
+        </ol>
+      </div>
+    </section>
+  );
+}
+
+/** Keeps very short terms visible. */
+const minShare = 0.015;
+
+function Timeline({ terms }: { readonly terms: readonly TermRecord[] }): JSX.Element {
+  const lengths = terms.map(({ sinceMs }, at) => Math.max(1, (terms[at + 1]?.sinceMs ?? nowMs.value) - sinceMs));
+  const all = lengths.reduce((sum, length) => sum + length, 0);
+  return (
+    <div class="timeline" aria-hidden="true">
+      {terms.map(({ leader, term }, at) => (
+        <span
+          key={term}
+          style={{
+            flexGrow: Math.max(minShare, (lengths[at] ?? 0) / all),
+            background: `var(${memberColor(leader)})`,
+          }}
+        />
+      ))}
+    </div>
   );
 }

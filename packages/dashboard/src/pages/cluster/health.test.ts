@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberStatus } from '../../cluster/status.ts';
-import { healthOf, lagOf } from './health.ts';
+import { assessHealth, computeLag } from './health.ts';
 
 const leader: MemberStatus = {
   id: 1,
@@ -17,34 +17,34 @@ const leader: MemberStatus = {
   diskLow: false,
 };
 
-test('of a member the worst is said that is known', () => {
+test("a member's health is its most severe condition", () => {
   const cases: readonly (readonly [Partial<MemberStatus>, string])[] = [
     [{}, 'Healthy'],
     [{ role: 'follower', applied: 4_100 }, 'Healthy'],
-    [{ role: 'follower', applied: 3_900 }, 'Behind'],
+    [{ role: 'follower', applied: 3_900 }, 'Lagging'],
     [{ role: 'follower', applied: 10, diskLow: true }, 'Disk low'],
     [{ role: 'unreachable', applied: null, diskLow: null }, 'Unreachable'],
-    [{ role: 'unreachable', standing: 'joining', applied: null }, 'Waits to be started'],
-    [{ role: 'learner', standing: 'joining', applied: 10 }, 'Catches up'],
+    [{ role: 'unreachable', standing: 'joining', applied: null }, 'Waiting to start'],
+    [{ role: 'learner', standing: 'joining', applied: 10 }, 'Catching up'],
   ];
   for (const [change, text] of cases) {
     const member = { ...leader, ...change };
-    assert.equal(healthOf(member, { members: [leader, member] }).text, text);
+    assert.equal(assessHealth(member, { members: [leader, member] }).text, text);
   }
 });
 
-test('a learner that is to vote is told apart from one that only follows', () => {
+test('a learner awaiting promotion is distinguished from a permanent learner', () => {
   const learner: MemberStatus = { ...leader, role: 'learner', standing: 'learner' };
-  const unheard: MemberStatus = { ...learner, role: 'unreachable', applied: null };
-  const said = [learner, unheard].flatMap((member) =>
-    ['voter', 'learner'].map((wanted) => healthOf(member, { members: [leader] }, wanted).text),
+  const unreachable: MemberStatus = { ...learner, role: 'unreachable', applied: null };
+  const labels = [learner, unreachable].flatMap((member) =>
+    ['voter', 'learner'].map((desiredRole) => assessHealth(member, { members: [leader] }, desiredRole).text),
   );
-  assert.deepEqual(said, ['Catches up', 'Healthy', 'Waits to be started', 'Unreachable']);
+  assert.deepEqual(labels, ['Catching up', 'Healthy', 'Waiting to start', 'Unreachable']);
 });
 
-test('a member lags behind the furthest commit that anybody tells of, and not ahead of it', () => {
+test('lag is measured from the highest reported commit index and is never negative', () => {
   const members = [{ ...leader, commit: null }, leader];
-  assert.equal(lagOf({ applied: 4_990 }, { members }), 10);
-  assert.equal(lagOf({ applied: 5_001 }, { members }), 0);
-  assert.equal(lagOf({ applied: null }, { members }), null);
+  assert.equal(computeLag({ applied: 4_990 }, { members }), 10);
+  assert.equal(computeLag({ applied: 5_001 }, { members }), 0);
+  assert.equal(computeLag({ applied: null }, { members }), null);
 });

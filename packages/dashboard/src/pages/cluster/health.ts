@@ -5,11 +5,11 @@ export interface Health {
   readonly text: string;
 }
 
-/** Entries behind what is committed, from which on a follower is worth a word: some are always under way. */
-const noteworthyLag = 1_000;
+/** A lag of up to this many entries is normal under load. */
+const maxHealthyLag = 1_000;
 
-/** Entries that are committed as far as anybody knows, and not applied there. Null: it does not say. */
-export function lagOf(
+/** Returns the number of committed entries that the member has not applied, or `null` if unknown. */
+export function computeLag(
   { applied }: Pick<MemberStatus, 'applied'>,
   { members }: Pick<ClusterStatus, 'members'>,
 ): number | null {
@@ -18,21 +18,25 @@ export function lagOf(
   return Math.max(0, committed - applied);
 }
 
-/** It is on record as a voter, and does not vote yet: it is to catch up before. */
-function isJoining({ standing }: Pick<MemberStatus, 'standing'>, wanted: string | undefined): boolean {
-  return standing === 'joining' || (standing === 'learner' && wanted === 'voter');
+/** Includes learners that will be promoted once they catch up. */
+function isJoining({ standing }: Pick<MemberStatus, 'standing'>, desiredRole: string | undefined): boolean {
+  return standing === 'joining' || (standing === 'learner' && desiredRole === 'voter');
 }
 
-/** The worst that is known of it, in a word or two. `wanted`: the role that is on record for it, as far as that is known. */
-export function healthOf(member: MemberStatus, cluster: Pick<ClusterStatus, 'members'>, wanted?: string): Health {
+/** Returns the member's most severe condition. */
+export function assessHealth(
+  member: MemberStatus,
+  cluster: Pick<ClusterStatus, 'members'>,
+  desiredRole?: string,
+): Health {
   const { diskLow, role, standing } = member;
-  const joins = isJoining(member, wanted);
-  if (joins && role === 'unreachable') return { tone: 'accent', text: 'Waits to be started' };
+  const joining = isJoining(member, desiredRole);
+  if (joining && role === 'unreachable') return { tone: 'accent', text: 'Waiting to start' };
   if (role === 'unreachable') return { tone: 'bad', text: 'Unreachable' };
   if (diskLow === true) return { tone: 'warn', text: 'Disk low' };
-  if (joins) return { tone: 'accent', text: 'Catches up' };
+  if (joining) return { tone: 'accent', text: 'Catching up' };
   if (standing === 'leaving') return { tone: 'accent', text: 'Leaving' };
-  if (role === 'candidate') return { tone: 'warn', text: 'Asks for votes' };
-  if ((lagOf(member, cluster) ?? 0) > noteworthyLag) return { tone: 'warn', text: 'Behind' };
+  if (role === 'candidate') return { tone: 'warn', text: 'Campaigning' };
+  if ((computeLag(member, cluster) ?? 0) > maxHealthyLag) return { tone: 'warn', text: 'Lagging' };
   return { tone: 'good', text: 'Healthy' };
 }

@@ -7,25 +7,25 @@ import {
 } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { useAnswer } from '../../cluster/answer.ts';
 import { client, connection } from '../../cluster/connection.ts';
+import { useQuery } from '../../cluster/polling.ts';
 import { latestSamples } from '../../cluster/stats.ts';
 import type { ClusterStatus, MemberStatus } from '../../cluster/status.ts';
-import { shownBytes, shownCount, shownLatency } from '../../design/number.ts';
+import { formatBytes, formatCount, formatLatency } from '../../design/format.ts';
 import { Since } from '../../design/time.tsx';
-import { MemberMark } from '../../member-mark.tsx';
-import { healthOf, lagOf } from './health.ts';
-import { type MemberAction, MemberDialog } from './member-dialog.tsx';
+import { MemberLabel } from '../../member-label.tsx';
+import { assessHealth, computeLag } from './health.ts';
+import { type MemberAction, MemberDialog } from './member-dialogs.tsx';
 
-interface Chosen {
+interface Selection {
   readonly action: MemberAction;
   readonly member: MemberStatus;
 }
 
 export function Members({ cluster }: { readonly cluster: ClusterStatus }): JSX.Element {
-  const { value: record } = useAnswer('members', (signal) => listMembers(client, { signal }));
-  const { value: deliveries } = useAnswer('snapshots', (signal) => snapshotDeliveries(client, { signal }));
-  const [chosen, choose] = useState<Chosen | null>(null);
+  const { value: record } = useQuery('members', (signal) => listMembers(client, { signal }));
+  const { value: deliveries } = useQuery('snapshots', (signal) => snapshotDeliveries(client, { signal }));
+  const [selected, setSelected] = useState<Selection | null>(null);
   return (
     <section class="panel" aria-labelledby="members">
       <header>
@@ -41,7 +41,7 @@ export function Members({ cluster }: { readonly cluster: ClusterStatus }): JSX.E
             <th class="number">Disk</th>
             <th>Process</th>
             <th>
-              <span class="unseen">Actions</span>
+              <span class="visually-hidden">Actions</span>
             </th>
           </tr>
         </thead>
@@ -51,14 +51,14 @@ export function Members({ cluster }: { readonly cluster: ClusterStatus }): JSX.E
               key={member.id}
               cluster={cluster}
               member={member}
-              delivery={deliveries?.find((one) => one.member === member.id)}
-              wanted={record?.members.find(({ id }) => id === member.id)?.role}
-              onAction={(action) => choose({ action, member })}
+              delivery={deliveries?.find((delivery) => delivery.member === member.id)}
+              desiredRole={record?.members.find(({ id }) => id === member.id)?.role}
+              onAction={(action) => setSelected({ action, member })}
             />
           ))}
         </tbody>
       </table>
-      {chosen === null ? null : <MemberDialog {...chosen} onClose={() => choose(null)} />}
+      {selected === null ? null : <MemberDialog {...selected} onClose={() => setSelected(null)} />}
     </section>
   );
 }
@@ -66,89 +66,86 @@ export function Members({ cluster }: { readonly cluster: ClusterStatus }): JSX.E
 interface RowProps {
   readonly cluster: ClusterStatus;
   readonly member: MemberStatus;
-  /** What it is to be. Undefined: not known yet. */
-  readonly wanted: string | undefined;
-  /** The state that the leader is sending to it. */
+  /** `undefined` while loading. */
+  readonly desiredRole: string | undefined;
+  /** The snapshot transfer to this member, if one is in progress. */
   readonly delivery: SnapshotDelivery | undefined;
   readonly onAction: (action: MemberAction) => void;
 }
 
-function MemberRow({ cluster, delivery, member, onAction, wanted }: RowProps): JSX.Element {
+function MemberRow({ cluster, delivery, member, onAction, desiredRole }: RowProps): JSX.Element {
   const { applied, clientUrl, commit, durable, id, role } = member;
-  const health = healthOf(member, cluster, wanted);
-  const lag = lagOf(member, cluster) ?? 0;
+  const health = assessHealth(member, cluster, desiredRole);
+  const lag = computeLag(member, cluster) ?? 0;
   const sample = latestSamples.value.get(id);
   const sync = sample?.syncs.p99Us ?? null;
   const free = sample?.freeBytes ?? null;
   return (
     <tr data-member={id}>
       <th scope="row">
-        <MemberMark id={id} />
+        <MemberLabel id={id} />
         <small>
           {clientUrl === '' ? (
             'address unknown'
           ) : (
-            <a href={`${clientUrl.replace(/^ws/, 'http')}/`} title="The dashboard as this member serves it">
+            <a href={`${clientUrl.replace(/^ws/, 'http')}/`} title="Open the dashboard on this member">
               {new URL(clientUrl).host}
             </a>
           )}
-          {connection.value.member === id ? ' serves you' : ''}
+          {connection.value.member === id ? ' · connected' : ''}
         </small>
       </th>
       <td>
-        <span class={role === 'leader' ? 'leads' : ''}>{roleText(member)}</span>
+        <span class={role === 'leader' ? 'leader' : ''}>{formatRole(member)}</span>
         {delivery === undefined || role === 'unreachable' ? (
           <small class={health.tone}>{health.text}</small>
         ) : (
-          <Delivery {...delivery} />
+          <SnapshotProgress {...delivery} />
         )}
       </td>
       <td class="number" data-name="Applied">
-        {shownOrNot(applied)}
-        <small class={health.text === 'Behind' ? 'warn' : ''}>
-          {applied === null ? '' : lag === 0 ? 'up to date' : `${shownCount(lag)} behind`}
+        {formatIndex(applied)}
+        <small class={health.text === 'Lagging' ? 'warn' : ''}>
+          {applied === null ? '' : lag === 0 ? 'up to date' : `${formatCount(lag)} behind`}
         </small>
       </td>
       <td class="number" data-name="Durable">
-        {shownOrNot(durable)}
-        <small>{commit === null ? '' : `${shownCount(commit)} committed`}</small>
+        {formatIndex(durable)}
+        <small>{commit === null ? '' : `${formatCount(commit)} committed`}</small>
       </td>
       <td class="number" data-name="Disk">
-        {sync === null ? '–' : `${shownLatency(sync)} a sync`}
-        <small>{free === null ? '' : `${shownBytes(free)} free`}</small>
+        {sync === null ? '–' : `${formatLatency(sync)} sync`}
+        <small>{free === null ? '' : `${formatBytes(free)} free`}</small>
       </td>
       <td data-name="Process">
-        <Process id={id} isThere={role !== 'unreachable'} />
+        <Process id={id} isReachable={role !== 'unreachable'} />
       </td>
       <td class="actions">
-        <Actions member={member} wanted={wanted} onAction={onAction} />
+        <Actions member={member} desiredRole={desiredRole} onAction={onAction} />
       </td>
     </tr>
   );
 }
 
-/** How far it is with the state that the leader sends it. */
-function Delivery({ bytes, percent }: SnapshotDelivery): JSX.Element {
-  const text = bytes === 0 ? 'Waits for a snapshot' : 'Takes a snapshot';
+function SnapshotProgress({ bytes, percent }: SnapshotDelivery): JSX.Element {
+  const text = bytes === 0 ? 'Waiting for snapshot' : 'Receiving snapshot';
   return (
     <small class="accent">
       {text}
       {percent === null || bytes === 0 ? null : (
         <>
           <progress max={100} value={percent} aria-label={text} />
-          {percent} %, {shownBytes(bytes)}
+          {percent}%, {formatBytes(bytes)}
         </>
       )}
     </small>
   );
 }
 
-/** What only the member itself knows. */
-function Process({ id, isThere }: { readonly id: number; readonly isThere: boolean }): JSX.Element {
-  const { value } = useAnswer<MemberDetails>(`process ${id}`, (signal) =>
-    inspectMember(client, { member: id, signal }),
-  );
-  if (value === undefined || !isThere) return <>–</>;
+/** Shows the member's version and uptime. */
+function Process({ id, isReachable }: { readonly id: number; readonly isReachable: boolean }): JSX.Element {
+  const { value } = useQuery<MemberDetails>(`process ${id}`, (signal) => inspectMember(client, { member: id, signal }));
+  if (value === undefined || !isReachable) return <>–</>;
   return (
     <span title={value.runtime}>
       {value.version}
@@ -159,16 +156,16 @@ function Process({ id, isThere }: { readonly id: number; readonly isThere: boole
   );
 }
 
-function Actions({ member, onAction, wanted }: Omit<RowProps, 'cluster' | 'delivery'>): JSX.Element {
+function Actions({ member, onAction, desiredRole }: Omit<RowProps, 'cluster' | 'delivery'>): JSX.Element {
   const { name, role, standing } = member;
-  const may: readonly (readonly [MemberAction, string, boolean])[] = [
+  const actions: readonly (readonly [MemberAction, string, boolean])[] = [
     ['lead', 'Make leader', standing === 'voter' && role !== 'leader' && role !== 'unreachable'],
-    ['promote', 'Promote', standing === 'learner' && wanted === 'learner'],
+    ['promote', 'Promote', standing === 'learner' && desiredRole === 'learner'],
     ['remove', 'Remove', standing !== 'leaving'],
   ];
   return (
     <>
-      {may.map(([action, text, isPossible]) =>
+      {actions.map(([action, text, isPossible]) =>
         isPossible ? (
           <button
             key={action}
@@ -185,11 +182,11 @@ function Actions({ member, onAction, wanted }: Omit<RowProps, 'cluster' | 'deliv
   );
 }
 
-function roleText({ role, standing }: MemberStatus): string {
+function formatRole({ role, standing }: MemberStatus): string {
   if (role !== 'unreachable') return `${role.charAt(0).toUpperCase()}${role.slice(1)}`;
   return standing === 'learner' || standing === 'joining' ? 'Learner' : 'Voter';
 }
 
-function shownOrNot(value: number | null): string {
-  return value === null ? '–' : shownCount(value);
+function formatIndex(value: number | null): string {
+  return value === null ? '–' : formatCount(value);
 }

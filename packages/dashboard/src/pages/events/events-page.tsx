@@ -1,29 +1,30 @@
+import { ConclaveError, type WatchBatch } from '@conclave/client';
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
+import { client } from '../../cluster/connection.ts';
 import { status } from '../../cluster/status.ts';
-import { Callout, Empty } from '../../design/callout.tsx';
+import { Callout, Empty } from '../../design/feedback.tsx';
+import { formatCount, formatError } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
-import { shownCount } from '../../design/number.ts';
 import { Clock } from '../../design/time.tsx';
-import { goTo, hrefTo, place } from '../../place.ts';
-import { type Change, matches } from './feed.ts';
-import { type Feed, useFeed } from './use-feed.ts';
+import { hrefTo, navigate, route } from '../../router.ts';
+import { parseKey } from '../keys/key-name.ts';
+import { type Change, matches, toChanges } from './feed.ts';
 
-/** So far behind the cluster it is better to begin anew than to read on. */
-const farBehind = 10_000;
+/** Beyond this lag, the page offers to skip to the latest revision. */
+const maxLagRevisions = 10_000;
 const maxShown = 300;
 
-/** What changes, as it changes. */
 export function EventsPage(): JSX.Element {
-  const { prefix = '' } = place.value.query;
-  const [part, setPart] = useState('');
-  const [round, setRound] = useState(0);
-  const [held, setHeld] = useState<Feed | null>(null);
-  const live = useFeed(prefix, round);
-  const feed = held ?? live;
-  const missed = held === null ? 0 : newSince(live, held);
+  const { prefix = '' } = route.value.query;
+  const [searchText, setSearchText] = useState('');
+  const [generation, setGeneration] = useState(0);
+  const [paused, setPaused] = useState<Feed | null>(null);
+  const live = useFeed(prefix, generation);
+  const feed = paused ?? live;
+  const missed = paused === null ? 0 : countNewChanges(live, paused);
   const behind = (status.value?.revision ?? 0) - live.revision;
-  const shown = feed.changes.filter((change) => matches(change, part));
+  const shown = feed.changes.filter((change) => matches(change, searchText));
   return (
     <>
       <div class="page-head">
@@ -31,19 +32,19 @@ export function EventsPage(): JSX.Element {
         <button
           type="button"
           class="button side"
-          aria-pressed={held !== null}
-          onClick={() => setHeld(held === null ? live : null)}
+          aria-pressed={paused !== null}
+          onClick={() => setPaused(paused === null ? live : null)}
         >
-          <Icon name={held === null ? 'pause' : 'play'} />
-          {held === null ? 'Pause' : `Go on${missed === 0 ? '' : `, ${shownCount(missed)} new`}`}
+          <Icon name={paused === null ? 'pause' : 'play'} />
+          {paused === null ? 'Pause' : `Resume${missed === 0 ? '' : `, ${formatCount(missed)} new`}`}
         </button>
       </div>
       {live.problem === null ? null : <Callout tone="bad">{live.problem}</Callout>}
-      {live.revision > 0 && behind > farBehind ? (
+      {live.revision > 0 && behind > maxLagRevisions ? (
         <Callout tone="warn">
-          More changes than this page can follow: it is {shownCount(behind)} revisions behind.{' '}
-          <button type="button" class="button" onClick={() => setRound(round + 1)}>
-            Go on from now
+          The feed cannot keep up and is {formatCount(behind)} revisions behind.{' '}
+          <button type="button" class="button" onClick={() => setGeneration(generation + 1)}>
+            Skip to latest
           </button>
         </Callout>
       ) : null}
@@ -51,26 +52,26 @@ export function EventsPage(): JSX.Element {
         <header class="toolbar">
           <input
             class="input mono grow"
-            placeholder="Only keys that begin with…"
-            aria-label="Only keys that begin with"
+            placeholder="Key prefix"
+            aria-label="Key prefix"
             value={prefix}
-            onChange={({ currentTarget }) => goTo('events', { prefix: currentTarget.value })}
+            onChange={({ currentTarget }) => navigate('events', { prefix: currentTarget.value })}
           />
           <input
             class="input grow"
             type="search"
-            placeholder="Find by key, author, reason or kind"
-            aria-label="Find changes"
-            value={part}
-            onInput={({ currentTarget }) => setPart(currentTarget.value)}
+            placeholder="Filter by key, author, reason or type"
+            aria-label="Filter changes"
+            value={searchText}
+            onInput={({ currentTarget }) => setSearchText(currentTarget.value)}
           />
         </header>
         {shown.length === 0 ? (
-          <Empty title="Nothing has changed lately">It appears here the moment it does.</Empty>
+          <Empty title="No recent changes">New changes appear here as they happen.</Empty>
         ) : (
           <ol class="feed">
             {shown.slice(0, maxShown).map((change) => (
-              <Line key={change.id} change={change} />
+              <ChangeRow key={change.id} change={change} />
             ))}
           </ol>
         )}
@@ -79,35 +80,89 @@ export function EventsPage(): JSX.Element {
   );
 }
 
-const tones: Readonly<Record<Change['what'], string>> = {
+const tones: Readonly<Record<Change['kind'], string>> = {
   created: 'good',
-  written: '',
+  updated: '',
   deleted: 'bad',
   expired: 'warn',
-  left: '',
+  released: '',
 };
 
-function Line({ change }: { readonly change: Change }): JSX.Element {
-  const { atMs, author, key, reason, revision, what } = change;
+function ChangeRow({ change }: { readonly change: Change }): JSX.Element {
+  const { atMs, author, key, reason, revision, kind } = change;
   return (
     <li>
       <Clock at={atMs} />
-      <span class={`badge ${tones[what]}`}>{what}</span>
-      <a class="mono cut" href={hrefTo('keys', { key, prefix: key.replace(/[^/]*$/, '') })}>
+      <span class={`badge ${tones[kind]}`}>{kind}</span>
+      <a class="mono truncate" href={hrefTo('keys', { key, prefix: key.replace(/[^/]*$/, '') })}>
         {key}
       </a>
-      <span class="cut muted">
-        {author ?? 'the cluster'}
+      <span class="truncate muted">
+        {author ?? 'system'}
         {reason === null ? null : `: ${reason}`}
       </span>
-      <span class="muted number mono">{shownCount(revision)}</span>
+      <span class="muted number mono">{formatCount(revision)}</span>
     </li>
   );
 }
 
-/** How many there are that were not there then; all, when it has gone on further than it remembers. */
-function newSince(live: Feed, held: Feed): number {
-  const last = held.changes[0]?.id;
+/** Counts the changes since the pause, up to the size of the feed's buffer. */
+function countNewChanges(live: Feed, paused: Feed): number {
+  const last = paused.changes[0]?.id;
   const at = live.changes.findIndex(({ id }) => id === last);
   return at === -1 ? live.changes.length : at;
+}
+
+export interface Feed {
+  /** Newest first. */
+  readonly changes: readonly Change[];
+  /** The latest revision received. */
+  readonly revision: number;
+  readonly problem: string | null;
+}
+
+const maxChanges = 1_000;
+/** The feed starts this far back, so that it opens with recent changes. */
+const backfillRevisions = 2_000;
+const renderIntervalMs = 200;
+
+/** Streams the changes under a prefix. Incrementing `generation` restarts the feed at the current revision. */
+function useFeed(prefix: string, generation: number): Feed {
+  const [feed, setFeed] = useState<Feed>({ changes: [], revision: 0, problem: null });
+  const hasStatus = status.value !== null;
+  useEffect(() => {
+    if (!hasStatus) return undefined;
+    let changes: readonly Change[] = [];
+    let revision = 0;
+    let timer: ReturnType<typeof setTimeout> | null = null;
+    const abort = new AbortController();
+    const show = (problem: string | null = null): void => {
+      timer = null;
+      if (!abort.signal.aborted) setFeed({ changes, revision, problem });
+    };
+    const handleBatch = (batch: WatchBatch): void => {
+      revision = batch.revision;
+      if (batch.type === 'events') changes = [...toChanges(batch).toReversed(), ...changes].slice(0, maxChanges);
+      timer ??= setTimeout(show, renderIntervalMs);
+    };
+    const follow = async (from: number | undefined): Promise<void> => {
+      const options = { keysOnly: true, progressMs: 1_000, ...(from === undefined ? {} : { from }) };
+      const run = client.watch({ prefix: parseKey(prefix) }, handleBatch as never, options);
+      abort.signal.addEventListener('abort', () => void run.close());
+      try {
+        await run.done;
+      } catch (error) {
+        if (abort.signal.aborted) return;
+        // The history we need was compacted, so continue from the current revision.
+        if (ConclaveError.is(error, 'COMPACTED')) await follow(undefined);
+        else show(formatError(error));
+      }
+    };
+    void follow(generation === 0 ? Math.max(1, (status.value?.revision ?? 0) - backfillRevisions) : undefined);
+    return () => {
+      abort.abort();
+      if (timer !== null) clearTimeout(timer);
+    };
+  }, [prefix, generation, hasStatus]);
+  return feed;
 }

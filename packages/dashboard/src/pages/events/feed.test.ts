@@ -1,31 +1,38 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EventsBatch } from '@conclave/client';
-import { changesOf, matches } from './feed.ts';
+import { matches, toChanges } from './feed.ts';
 
 const bytes = (key: string): Uint8Array => new TextEncoder().encode(key);
 const put = (key: string, version: number): unknown => ({ type: 'put', key, entry: { keyBytes: bytes(key), version } });
-const gone = (key: string, cause: string): unknown => ({ type: 'delete', key, keyBytes: bytes(key), cause });
+const deletion = (key: string, cause: string): unknown => ({ type: 'delete', key, keyBytes: bytes(key), cause });
 
 function batch(events: readonly unknown[]): EventsBatch {
   return { type: 'events', revision: 7, events, author: 'deploy', reason: 'flags off', wallTimeMs: 1 } as EventsBatch;
 }
 
-test('each change says what became of which key', () => {
-  const events = [put('a', 1), put('b', 4), gone('c', 'delete'), gone('d', 'lease'), gone('\u0000e', 'release')];
-  const said = changesOf(batch(events)).map(({ id, key, what }) => [id, key, what]);
-  assert.deepEqual(said, [
+test('watch events are classified by kind of change', () => {
+  const events = [
+    put('a', 1),
+    put('b', 4),
+    deletion('c', 'delete'),
+    deletion('d', 'lease'),
+    deletion('\u0000e', 'release'),
+  ];
+  const rows = toChanges(batch(events)).map(({ id, key, kind }) => [id, key, kind]);
+  assert.deepEqual(rows, [
     ['7 0', 'a', 'created'],
-    ['7 1', 'b', 'written'],
+    ['7 1', 'b', 'updated'],
     ['7 2', 'c', 'deleted'],
     ['7 3', 'd', 'expired'],
-    ['7 4', '0x0065', 'left'],
+    ['7 4', '0x0065', 'released'],
   ]);
 });
 
-test('a change is found by its key, its author, its reason and its kind', () => {
-  const [change] = changesOf(batch([put('Flags/dark', 1)]));
+test('the filter matches key, author, reason and kind', () => {
+  const [change] = toChanges(batch([put('Flags/dark', 1)]));
   assert.ok(change, 'one change');
-  for (const part of ['', 'flags/', 'DEPLOY', 'off', 'created']) assert.equal(matches(change, part), true, part);
+  for (const searchText of ['', 'flags/', 'DEPLOY', 'off', 'created'])
+    assert.equal(matches(change, searchText), true, searchText);
   assert.equal(matches(change, 'deleted'), false);
 });

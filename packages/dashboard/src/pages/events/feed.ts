@@ -1,7 +1,7 @@
 import type { EventsBatch, WatchEvent } from '@conclave/client';
-import { nameOfKey } from '../keys/key-name.ts';
+import { formatKey } from '../keys/key-name.ts';
 
-/** One change of one key, as the feed lists it. */
+/** One row of the event feed. */
 export interface Change {
   readonly id: string;
   readonly revision: number;
@@ -9,25 +9,24 @@ export interface Change {
   readonly author: string | null;
   readonly reason: string | null;
   readonly key: string;
-  readonly what: 'created' | 'written' | 'deleted' | 'expired' | 'left';
+  readonly kind: 'created' | 'updated' | 'deleted' | 'expired' | 'released';
 }
 
-/** A change of a thousand keys is one of a thousand lines, and the last of them are not read. */
-const maxOfRevision = 100;
+/** Keeps one large transaction from flooding the feed. */
+const maxChangesPerRevision = 100;
 
-export function changesOf({ author, events, reason, revision, wallTimeMs }: EventsBatch): Change[] {
-  return events.slice(0, maxOfRevision).map((event, at) => {
-    const key = nameOfKey(event.type === 'put' ? event.entry.keyBytes : event.keyBytes);
-    return { id: `${revision} ${at}`, revision, atMs: wallTimeMs, author, reason, key, what: whatOf(event) };
+export function toChanges({ author, events, reason, revision, wallTimeMs }: EventsBatch): Change[] {
+  return events.slice(0, maxChangesPerRevision).map((event, at) => {
+    const key = formatKey(event.type === 'put' ? event.entry.keyBytes : event.keyBytes);
+    return { id: `${revision} ${at}`, revision, atMs: wallTimeMs, author, reason, key, kind: classify(event) };
   });
 }
 
-function whatOf(event: WatchEvent): Change['what'] {
-  if (event.type === 'put') return event.entry.version === 1 ? 'created' : 'written';
-  return event.cause === 'lease' ? 'expired' : event.cause === 'release' ? 'left' : 'deleted';
+function classify(event: WatchEvent): Change['kind'] {
+  if (event.type === 'put') return event.entry.version === 1 ? 'created' : 'updated';
+  return event.cause === 'lease' ? 'expired' : event.cause === 'release' ? 'released' : 'deleted';
 }
 
-/** By a word of anything that is shown of it. */
-export function matches({ author, key, reason, what }: Change, part: string): boolean {
-  return `${key} ${author ?? ''} ${reason ?? ''} ${what}`.toLowerCase().includes(part.toLowerCase());
+export function matches({ author, key, reason, kind }: Change, searchText: string): boolean {
+  return `${key} ${author ?? ''} ${reason ?? ''} ${kind}`.toLowerCase().includes(searchText.toLowerCase());
 }

@@ -2,18 +2,17 @@ import type { Entry } from '@conclave/client';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
-import { SessionMark } from '../../cluster/sessions.tsx';
-import { Empty } from '../../design/callout.tsx';
+import { SessionLink } from '../../cluster/sessions.tsx';
+import { ReasonField, Segments } from '../../design/controls.tsx';
 import { Dialog } from '../../design/dialog.tsx';
-import { ReasonField, Segments } from '../../design/field.tsx';
+import { Empty, notify } from '../../design/feedback.tsx';
+import { formatBytes, formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
-import { notify } from '../../design/notices.tsx';
-import { shownBytes, shownCount } from '../../design/number.ts';
 import { KeyEditor } from './key-editor.tsx';
 import { KeyHistory } from './key-history.tsx';
-import { keyOfName } from './key-name.ts';
-import { type LiveEntry, useEntry } from './use-entry.ts';
-import { naturalView, shownValue, type View } from './value.ts';
+import { parseKey } from './key-name.ts';
+import { type LiveEntry, useEntry } from './queries.ts';
+import { detectView, formatValue, type View } from './value.ts';
 
 type Tab = 'value' | 'history';
 
@@ -51,12 +50,7 @@ export function KeyDetail({ back, name }: { readonly name: string; readonly back
           <KeyEditor name={name} entry={entry} onClose={() => setEditing(false)} />
         ) : (
           <>
-            <Segments
-              label="What is shown"
-              options={{ value: 'Value', history: 'History' }}
-              value={tab}
-              onChange={setTab}
-            />
+            <Segments label="Section" options={{ value: 'Value', history: 'History' }} value={tab} onChange={setTab} />
             {tab === 'history' ? <KeyHistory name={name} entry={entry} /> : <Value live={live} />}
           </>
         )}
@@ -66,49 +60,53 @@ export function KeyDetail({ back, name }: { readonly name: string; readonly back
   );
 }
 
-/** More than this is shown when it is asked for: a page of a megabyte is slow. */
-const shownAtFirst = 65_536;
+/** Longer values are truncated until the user expands them, because rendering a megabyte is slow. */
+const previewLength = 65_536;
 
 function Value({ live }: { readonly live: LiveEntry | undefined }): JSX.Element {
-  const [chosen, choose] = useState<View | null>(null);
-  const [isAll, setAll] = useState(false);
-  if (live === undefined) return <p class="muted">Reading…</p>;
+  const [selected, setSelected] = useState<View | null>(null);
+  const [isExpanded, setExpanded] = useState(false);
+  if (live === undefined) return <p class="muted">Loading…</p>;
   const { author, entry, reason } = live;
   if (entry === null) {
-    return <Empty title="There is no such key">{author === null ? undefined : `${author} deleted it just now.`}</Empty>;
+    return <Empty title="Key not found">{author === null ? undefined : `Deleted by ${author}.`}</Empty>;
   }
   const { createRevision, lease, modRevision, value, version } = entry;
-  const view = chosen ?? naturalView(value);
-  const text = shownValue(value, view);
+  const view = selected ?? detectView(value);
+  const text = formatValue(value, view);
   return (
     <>
       <div class="value fresh" key={modRevision}>
         <pre tabIndex={0} aria-label="Value">
-          {isAll ? text : text.slice(0, shownAtFirst)}
+          {isExpanded ? text : text.slice(0, previewLength)}
         </pre>
-        {text.length > shownAtFirst && !isAll ? (
-          <button type="button" class="button" onClick={() => setAll(true)}>
-            Show all {shownBytes(text.length)}
+        {text.length > previewLength && !isExpanded ? (
+          <button type="button" class="button" onClick={() => setExpanded(true)}>
+            Show all {formatBytes(text.length)}
           </button>
         ) : null}
       </div>
       <div class="toolbar">
-        <Segments label="View" options={{ json: 'JSON', text: 'Text', hex: 'Hex' }} value={view} onChange={choose} />
-        <span class="muted">{shownBytes(value.length)}</span>
+        <Segments
+          label="View"
+          options={{ json: 'JSON', text: 'Text', hex: 'Hex' }}
+          value={view}
+          onChange={setSelected}
+        />
+        <span class="muted">{formatBytes(value.length)}</span>
       </div>
       <dl class="facts">
-        <dt>Written at</dt>
+        <dt>Modified at</dt>
         <dd>
-          revision {shownCount(modRevision)}
+          revision {formatCount(modRevision)}
           {author === null ? null : ` by ${author}${reason === null ? '' : `: ${reason}`}`}
         </dd>
         <dt>Created at</dt>
         <dd>
-          revision {shownCount(createRevision)}; {version === 1 ? 'one write' : `${shownCount(version)} writes`} since
-          then
+          revision {formatCount(createRevision)} (now version {formatCount(version)})
         </dd>
-        <dt>Ends with</dt>
-        <dd>{lease === null ? 'nothing: it stays' : <SessionMark id={lease} />}</dd>
+        <dt>Lease</dt>
+        <dd>{lease === null ? 'none' : <SessionLink id={lease} />}</dd>
       </dl>
     </>
   );
@@ -123,14 +121,14 @@ interface DeleteKeyProps {
 function DeleteKey({ entry, name, onClose }: DeleteKeyProps): JSX.Element {
   const [reason, setReason] = useState('');
   const remove = async (): Promise<void> => {
-    const why = reason.trim() === '' ? {} : { reason: reason.trim() };
-    const done = await client.delete(keyOfName(name), { ifRevision: entry.modRevision, ...why });
-    if (!done.ok) throw new Error('Somebody changed it meanwhile. Look at what it is now, and decide again.');
-    notify(`${name} is deleted.`);
+    const reasonOption = reason.trim() === '' ? {} : { reason: reason.trim() };
+    const result = await client.delete(parseKey(name), { ifRevision: entry.modRevision, ...reasonOption });
+    if (!result.ok) throw new Error('The key was just changed by another client. Review the new value and try again.');
+    notify(`Deleted ${name}.`);
   };
   return (
     <Dialog title={`Delete ${name}?`} action="Delete" danger onClose={onClose} onSubmit={remove}>
-      <p>Applications that read it find nothing from then on. Its history stays until it is compacted.</p>
+      <p>You can restore the key from its history until that is compacted.</p>
       <ReasonField value={reason} onInput={setReason} />
     </Dialog>
   );

@@ -2,42 +2,40 @@ import type { Entry } from '@conclave/client';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
-import { Callout } from '../../design/callout.tsx';
-import { errorText } from '../../design/error-text.ts';
-import { Field, ReasonField, Segments } from '../../design/field.tsx';
-import { notify } from '../../design/notices.tsx';
-import { shownCount } from '../../design/number.ts';
-import { Difference } from './difference.tsx';
-import { bytesOf, type Editable, editableAs, editableOf, type Notation } from './editable.ts';
-import { keyOfName } from './key-name.ts';
-import { jsonFault, naturalView, prettyJson } from './value.ts';
+import { Field, ReasonField, Segments } from '../../design/controls.tsx';
+import { Callout, notify } from '../../design/feedback.tsx';
+import { formatCount, formatError } from '../../design/format.ts';
+import { Diff } from './diff.tsx';
+import { type Editable, type Notation, toBytes, toEditable, toEditableAs } from './editable.ts';
+import { parseKey } from './key-name.ts';
+import { detectView, prettyJson, validateJson } from './value.ts';
 
 export interface KeyEditorProps {
   readonly name: string;
-  /** The present entry, which can change while the user types. Null if there is no such key yet. */
+  /** The live entry, which can change while the user types. `null` if the key does not exist. */
   readonly entry: Entry | null;
   readonly onClose: () => void;
 }
 
-/** Documents of `client.config`. Applications refuse one that is not JSON. */
-const documents = 'config/';
+/** Keys under this prefix are `client.config` documents and must be valid JSON. */
+const configPrefix = 'config/';
 
-/** Edits the stored text or bytes of a value. Writes only over the revision that the user has seen. */
+/** Edits a value and saves it with compare-and-swap against the revision the user has seen. */
 export function KeyEditor({ entry, name, onClose }: KeyEditorProps): JSX.Element {
   const [base, setBase] = useState(entry);
-  const [editable, setEditable] = useState(() => editableOf(entry?.value ?? new Uint8Array(0)));
+  const [editable, setEditable] = useState(() => toEditable(entry?.value ?? new Uint8Array(0)));
   const [reason, setReason] = useState('');
   const [problem, setProblem] = useState<string | null>(null);
   const [isBusy, setBusy] = useState(false);
   const { notation, text } = editable;
-  const { fault, value } = valueOf(editable);
-  const mustBeJson = name.startsWith(documents) || (base !== null && naturalView(base.value) === 'json');
-  const notJson = mustBeJson && value !== null ? jsonFault(value) : null;
+  const { hexError, value } = tryEncode(editable);
+  const mustBeJson = name.startsWith(configPrefix) || (base !== null && detectView(base.value) === 'json');
+  const jsonError = mustBeJson && value !== null ? validateJson(value) : null;
   const pretty = mustBeJson && notation === 'text' && value !== null ? prettyJson(value) : null;
   const indented = pretty === null ? text : `${pretty}${text.endsWith('\n') ? '\n' : ''}`;
   const isOutdated = (entry?.modRevision ?? 0) !== (base?.modRevision ?? 0);
   const editAs = (next: Notation): void => {
-    const changed = value === null ? null : editableAs(value, next);
+    const changed = value === null ? null : toEditableAs(value, next);
     if (changed !== null) setEditable(changed);
     setProblem(changed === null ? `This value cannot be edited as ${next}.` : null);
   };
@@ -47,17 +45,17 @@ export function KeyEditor({ entry, name, onClose }: KeyEditorProps): JSX.Element
     setBusy(true);
     setProblem(null);
     try {
-      const why = reason.trim() === '' ? {} : { reason: reason.trim() };
+      const reasonOption = reason.trim() === '' ? {} : { reason: reason.trim() };
       const lease = base === null || base.lease === null ? {} : { lease: base.lease };
-      const options = { ifRevision: base?.modRevision ?? 0, ...lease, ...why };
-      const done = await client.put(keyOfName(name), value, options);
-      if (done.ok) {
-        notify(`${name} is written, at revision ${shownCount(done.revision)}.`);
+      const options = { ifRevision: base?.modRevision ?? 0, ...lease, ...reasonOption };
+      const result = await client.put(parseKey(name), value, options);
+      if (result.ok) {
+        notify(`Saved ${name} at revision ${formatCount(result.revision)}.`);
         return onClose();
       }
-      setProblem('The key was changed at the same time. Nothing was written.');
+      setProblem('The key was just changed by another client. Nothing was written.');
     } catch (error) {
-      setProblem(errorText(error));
+      setProblem(formatError(error));
     }
     setBusy(false);
   };
@@ -71,7 +69,7 @@ export function KeyEditor({ entry, name, onClose }: KeyEditorProps): JSX.Element
           class="textarea"
           spellcheck={false}
           value={text}
-          aria-invalid={fault !== null || notJson !== null}
+          aria-invalid={hexError !== null || jsonError !== null}
           onInput={({ currentTarget }) => setEditable({ ...editable, text: currentTarget.value })}
         />
       </Field>
@@ -79,27 +77,27 @@ export function KeyEditor({ entry, name, onClose }: KeyEditorProps): JSX.Element
         <Segments label="Edit as" options={{ text: 'Text', hex: 'Hex' }} value={notation} onChange={editAs} />
         {indented === text ? null : (
           <button type="button" class="button" onClick={() => setEditable({ ...editable, text: indented })}>
-            Indent
+            Format
           </button>
         )}
       </div>
-      {fault === null ? null : <Callout tone="warn">{fault}</Callout>}
-      {notJson === null ? null : <Callout tone="warn">This is not valid JSON: {notJson}</Callout>}
+      {hexError === null ? null : <Callout tone="warn">{hexError}</Callout>}
+      {jsonError === null ? null : <Callout tone="warn">This is not valid JSON: {jsonError}</Callout>}
       {isOutdated ? (
         <Callout tone="warn">
           <p>
             <strong>The key was changed while you were editing.</strong> Saving would make these changes to it:
           </p>
-          <Difference before={entry?.value ?? null} after={value} />
+          <Diff before={entry?.value ?? null} after={value} />
           <button type="button" class="button" onClick={() => setBase(entry)}>
-            Replace it with my value
+            Overwrite with my value
           </button>
         </Callout>
       ) : null}
       <ReasonField value={reason} onInput={setReason} />
       {problem === null ? null : <Callout tone="bad">{problem}</Callout>}
       <div class="toolbar">
-        <button class="button primary" disabled={isBusy || value === null || notJson !== null || isOutdated}>
+        <button class="button primary" disabled={isBusy || value === null || jsonError !== null || isOutdated}>
           Save
         </button>
         <button type="button" class="button" onClick={onClose}>
@@ -110,11 +108,10 @@ export function KeyEditor({ entry, name, onClose }: KeyEditorProps): JSX.Element
   );
 }
 
-/** The bytes to store, or why there are none. */
-function valueOf(editable: Editable): { readonly value: Uint8Array | null; readonly fault: string | null } {
+function tryEncode(editable: Editable): { readonly value: Uint8Array | null; readonly hexError: string | null } {
   try {
-    return { value: bytesOf(editable), fault: null };
+    return { value: toBytes(editable), hexError: null };
   } catch (error) {
-    return { value: null, fault: errorText(error) };
+    return { value: null, hexError: formatError(error) };
   }
 }

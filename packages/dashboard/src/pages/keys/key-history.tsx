@@ -3,17 +3,15 @@ import { type KeyRevision, keyHistory } from '@conclave/client/history';
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
-import { Callout } from '../../design/callout.tsx';
+import { ReasonField } from '../../design/controls.tsx';
 import { Dialog } from '../../design/dialog.tsx';
-import { errorText } from '../../design/error-text.ts';
-import { ReasonField } from '../../design/field.tsx';
-import { notify } from '../../design/notices.tsx';
-import { shownCount } from '../../design/number.ts';
+import { Callout, notify } from '../../design/feedback.tsx';
+import { formatCount, formatError } from '../../design/format.ts';
 import { Ago } from '../../design/time.tsx';
-import { Difference } from './difference.tsx';
-import { keyOfName } from './key-name.ts';
+import { Diff } from './diff.tsx';
+import { parseKey } from './key-name.ts';
 
-interface Past {
+interface HistoryPage {
   readonly revisions: readonly KeyRevision[];
   readonly next: number | null;
   readonly compacted: number | null;
@@ -21,22 +19,22 @@ interface Past {
 
 const page = 20;
 
-/** What was written to a key, by whom and why, and what each time was different. */
+/** Lists the revisions of a key. Each one expands to a diff and can be restored. */
 export function KeyHistory({ entry, name }: { readonly name: string; readonly entry: Entry | null }): JSX.Element {
-  const [past, setPast] = useState<Past | null>(null);
+  const [past, setPast] = useState<HistoryPage | null>(null);
   const [problem, setProblem] = useState<string | null>(null);
   const [open, setOpen] = useState<number | null>(null);
   const [restoring, setRestoring] = useState<KeyRevision | null>(null);
   const newest = entry?.modRevision ?? null;
-  const read = async (before: Past | null, signal?: AbortSignal): Promise<void> => {
+  const read = async (before: HistoryPage | null, signal?: AbortSignal): Promise<void> => {
     const from = before?.next ?? undefined;
     const options = { limit: page, ...(from === undefined ? {} : { before: from }), ...(signal ? { signal } : {}) };
     try {
-      const { compacted, next, revisions } = await keyHistory(client, keyOfName(name), options);
+      const { compacted, next, revisions } = await keyHistory(client, parseKey(name), options);
       setPast({ revisions: [...(before?.revisions ?? []), ...revisions], next, compacted });
       setProblem(null);
     } catch (error) {
-      if (signal?.aborted !== true) setProblem(errorText(error));
+      if (signal?.aborted !== true) setProblem(formatError(error));
     }
   };
   useEffect(() => {
@@ -45,37 +43,37 @@ export function KeyHistory({ entry, name }: { readonly name: string; readonly en
     return () => abort.abort();
   }, [name, newest]);
   if (problem !== null) return <Callout tone="bad">{problem}</Callout>;
-  if (past === null) return <p class="muted">Reading…</p>;
+  if (past === null) return <p class="muted">Loading…</p>;
   return (
     <div class="stack">
       <ol class="history">
-        {past.revisions.map((one, at) => (
-          <li key={one.revision}>
+        {past.revisions.map((item, at) => (
+          <li key={item.revision}>
             <button
               type="button"
               class="history-row"
-              aria-expanded={open === one.revision}
-              onClick={() => setOpen(open === one.revision ? null : one.revision)}
+              aria-expanded={open === item.revision}
+              onClick={() => setOpen(open === item.revision ? null : item.revision)}
             >
-              <span class="mono">{shownCount(one.revision)}</span>
-              <span class="cut">
-                {one.entry === null ? <span class="bad">deleted </span> : null}
-                {one.reason ?? <span class="muted">no reason given</span>}
+              <span class="mono">{formatCount(item.revision)}</span>
+              <span class="truncate">
+                {item.entry === null ? <span class="bad">deleted </span> : null}
+                {item.reason ?? <span class="muted">no reason given</span>}
               </span>
-              <span class="muted cut">
-                {one.author ?? 'unknown'}
-                {one.wallTimeMs === null ? null : [' · ', <Ago key="ago" at={one.wallTimeMs} />]}
+              <span class="muted truncate">
+                {item.author ?? 'unknown'}
+                {item.wallTimeMs === null ? null : [' · ', <Ago key="ago" at={item.wallTimeMs} />]}
               </span>
             </button>
-            {open === one.revision ? (
+            {open === item.revision ? (
               <div class="stack history-detail">
-                <Difference
+                <Diff
                   before={past.revisions[at + 1]?.entry?.value ?? null}
-                  after={one.entry === null ? null : one.entry.value}
+                  after={item.entry === null ? null : item.entry.value}
                 />
-                {one.entry === null || one.revision === newest ? null : (
-                  <button type="button" class="button" onClick={() => setRestoring(one)}>
-                    Restore this
+                {item.entry === null || item.revision === newest ? null : (
+                  <button type="button" class="button" onClick={() => setRestoring(item)}>
+                    Restore this revision
                   </button>
                 )}
               </div>
@@ -85,13 +83,11 @@ export function KeyHistory({ entry, name }: { readonly name: string; readonly en
       </ol>
       {past.next === null ? null : (
         <button type="button" class="button" onClick={() => void read(past)}>
-          Show older ones
+          Load more
         </button>
       )}
       {past.compacted === null ? null : (
-        <p class="muted">
-          What was before revision {shownCount(past.compacted)} was compacted: nobody knows it any more.
-        </p>
+        <p class="muted">History before revision {formatCount(past.compacted)} has been compacted.</p>
       )}
       {restoring === null ? null : (
         <Restore name={name} entry={entry} to={restoring} onClose={() => setRestoring(null)} />
@@ -113,14 +109,14 @@ function Restore({ entry, name, onClose, to }: RestoreProps): JSX.Element {
   const value = to.entry?.value ?? new Uint8Array(0);
   const restore = async (): Promise<void> => {
     const lease = entry === null || entry.lease === null ? {} : { lease: entry.lease };
-    const done = await client.put(keyOfName(name), value, { ifRevision: entry?.modRevision ?? 0, reason, ...lease });
-    if (!done.ok) throw new Error('The key was changed at the same time. Nothing was written.');
-    notify(`${name} is again what it was at revision ${to.revision}.`);
+    const result = await client.put(parseKey(name), value, { ifRevision: entry?.modRevision ?? 0, reason, ...lease });
+    if (!result.ok) throw new Error('The key was just changed by another client. Nothing was written.');
+    notify(`Restored ${name} to revision ${to.revision}.`);
   };
   return (
     <Dialog title="Restore this value?" action="Restore" onClose={onClose} onSubmit={restore}>
-      <p>Written as a new revision. What it is now stays in the history.</p>
-      <Difference before={entry?.value ?? null} after={value} />
+      <p>This writes a new revision. The current value stays in the history.</p>
+      <Diff before={entry?.value ?? null} after={value} />
       <ReasonField value={reason} onInput={setReason} />
     </Dialog>
   );

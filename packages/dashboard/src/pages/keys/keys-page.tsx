@@ -1,24 +1,23 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { useAnswer } from '../../cluster/answer.ts';
 import { client } from '../../cluster/connection.ts';
-import { Callout, Empty } from '../../design/callout.tsx';
+import { useQuery } from '../../cluster/polling.ts';
+import { TextField } from '../../design/controls.tsx';
 import { Dialog } from '../../design/dialog.tsx';
-import { TextField } from '../../design/field.tsx';
+import { Callout, Empty } from '../../design/feedback.tsx';
+import { formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
-import { shownCount } from '../../design/number.ts';
-import { VirtualList } from '../../design/virtual-list.tsx';
-import { goTo, hrefTo, place } from '../../place.ts';
+import { VirtualList } from '../../design/virtual-scroll.tsx';
+import { hrefTo, navigate, route } from '../../router.ts';
+import type { Item } from './folder-listing.ts';
 import { KeyDetail } from './key-detail.tsx';
-import { keyOfName, nameOfKey } from './key-name.ts';
-import type { Item } from './level.ts';
-import { useLevel } from './use-level.ts';
-import { useSearch } from './use-search.ts';
+import { formatKey, parseKey } from './key-name.ts';
+import { useFolderListing, useSearch } from './queries.ts';
 
 const rowHeight = 30;
 
 export function KeysPage(): JSX.Element {
-  const { key = null, prefix = '' } = place.value.query;
+  const { key = null, prefix = '' } = route.value.query;
   const [isAdding, setAdding] = useState(false);
   return (
     <>
@@ -35,11 +34,11 @@ export function KeysPage(): JSX.Element {
           </button>
         </div>
       </div>
-      <div class={`split ${key === null ? '' : 'has-choice'}`}>
-        <KeyList key={prefix} prefix={prefix} chosen={key} />
+      <div class={`split ${key === null ? '' : 'has-selection'}`}>
+        <KeyList key={prefix} prefix={prefix} selected={key} />
         {key === null ? (
           <section class="panel wide-only">
-            <Empty title="Choose a key">Its value, who changed it and why, and what it was before.</Empty>
+            <Empty title="Select a key">Its value and history appear here.</Empty>
           </section>
         ) : (
           <KeyDetail key={key} name={key} back={hrefTo('keys', { prefix })} />
@@ -52,37 +51,42 @@ export function KeysPage(): JSX.Element {
 
 function NewKey({ onClose, prefix }: { readonly prefix: string; readonly onClose: () => void }): JSX.Element {
   const [name, setName] = useState(prefix);
-  const open = async (): Promise<void> => goTo('keys', { prefix, key: name });
+  const open = async (): Promise<void> => navigate('keys', { prefix, key: name });
   return (
-    <Dialog title="New key" action="Go on to its value" disabled={name === ''} onClose={onClose} onSubmit={open}>
-      <TextField label="Key" hint="Documents of client.config stand below config/." value={name} onInput={setName} />
+    <Dialog title="New key" action="Continue" disabled={name === ''} onClose={onClose} onSubmit={open}>
+      <TextField
+        label="Key"
+        hint="Use the config/ prefix for configuration documents."
+        value={name}
+        onInput={setName}
+      />
     </Dialog>
   );
 }
 
 interface KeyListProps {
   readonly prefix: string;
-  readonly chosen: string | null;
+  readonly selected: string | null;
 }
 
-function KeyList({ chosen, prefix }: KeyListProps): JSX.Element {
-  const [part, setPart] = useState('');
-  const level = useLevel(prefix);
-  const search = useSearch(prefix, part);
-  const isSearch = part !== '';
-  const names = isSearch ? search.found : level.items;
-  const prefixLength = keyOfName(prefix).length;
-  const problem = isSearch ? search.problem : level.problem;
+function KeyList({ selected, prefix }: KeyListProps): JSX.Element {
+  const [searchText, setSearchText] = useState('');
+  const listing = useFolderListing(prefix);
+  const search = useSearch(prefix, searchText);
+  const isSearch = searchText !== '';
+  const names = isSearch ? search.found : listing.items;
+  const prefixLength = parseKey(prefix).length;
+  const problem = isSearch ? search.problem : listing.problem;
   const row = (at: number): JSX.Element => {
-    const one = names[at] as string | Item;
-    const name = typeof one === 'string' ? one : nameOfKey(one.start);
-    const isFolder = typeof one !== 'string' && one.kind === 'folder';
+    const item = names[at] as string | Item;
+    const name = typeof item === 'string' ? item : formatKey(item.start);
+    const isFolder = typeof item !== 'string' && item.kind === 'folder';
     const query = isFolder ? { prefix: name } : { prefix, key: name };
     return (
       <li key={name}>
-        <a class="key-row" href={hrefTo('keys', query)} aria-current={name === chosen ? 'true' : undefined}>
+        <a class="key-row" href={hrefTo('keys', query)} aria-current={name === selected ? 'true' : undefined}>
           <Icon name={isFolder ? 'folder' : 'key'} />
-          <span class="mono cut">{nameOfKey(keyOfName(name).subarray(prefixLength))}</span>
+          <span class="mono truncate">{formatKey(parseKey(name).subarray(prefixLength))}</span>
           {isFolder ? <FolderCount name={name} /> : null}
         </a>
       </li>
@@ -91,55 +95,54 @@ function KeyList({ chosen, prefix }: KeyListProps): JSX.Element {
   return (
     <section class="panel choices" aria-label="Keys">
       <header>
-        <Path prefix={prefix} />
+        <Breadcrumbs prefix={prefix} />
         <input
           class="input"
           type="search"
-          placeholder={prefix === '' ? 'Find in all keys' : `Find below ${prefix}`}
-          aria-label="Find keys"
-          value={part}
-          onInput={({ currentTarget }) => setPart(currentTarget.value.trim())}
+          placeholder={prefix === '' ? 'Search all keys' : `Search in ${prefix}`}
+          aria-label="Search keys"
+          value={searchText}
+          onInput={({ currentTarget }) => setSearchText(currentTarget.value.trim())}
         />
       </header>
       {problem === null ? null : <Callout tone="bad">{problem}</Callout>}
       {names.length === 0 ? (
-        <NoKeys isSearch={isSearch} isKnown={isSearch ? search.isDone : level.isWhole} />
+        <NoKeys isSearch={isSearch} isLoaded={isSearch ? search.isDone : listing.isComplete} />
       ) : (
         <VirtualList
           label={isSearch ? 'Keys found' : 'Keys and folders'}
           count={names.length}
           rowHeight={rowHeight}
           row={row}
-          {...(isSearch ? {} : { onSight: level.onSight })}
+          {...(isSearch ? {} : { onViewportChange: listing.onViewportChange })}
         />
       )}
-      <footer class="list-foot muted" aria-live="polite">
+      <footer class="list-footer muted" aria-live="polite">
         {isSearch
-          ? `${shownCount(search.found.length)} found in ${shownCount(search.looked)} keys${search.isDone ? '' : '…'}`
-          : level.keys === null
+          ? `${formatCount(search.found.length)} found in ${formatCount(search.scanned)} keys${search.isDone ? '' : '…'}`
+          : listing.keys === null
             ? 'Counting…'
-            : `${shownCount(level.keys)} ${level.keys === 1 ? 'key' : 'keys'}${prefix === '' ? '' : ` below ${prefix}`}`}
+            : `${formatCount(listing.keys)} ${listing.keys === 1 ? 'key' : 'keys'}${prefix === '' ? '' : ` under ${prefix}`}`}
       </footer>
     </section>
   );
 }
 
 function FolderCount({ name }: { readonly name: string }): JSX.Element {
-  const { value } = useAnswer(`count ${name}`, async (signal) => {
-    const { count } = await client.list({ prefix: keyOfName(name) }, { countOnly: true, consistency: 'local', signal });
+  const { value } = useQuery(`count ${name}`, async (signal) => {
+    const { count } = await client.list({ prefix: parseKey(name) }, { countOnly: true, consistency: 'local', signal });
     return count;
   });
-  return <span class="muted side">{value === undefined ? '' : shownCount(value)}</span>;
+  return <span class="muted side">{value === undefined ? '' : formatCount(value)}</span>;
 }
 
-function NoKeys({ isKnown, isSearch }: { readonly isKnown: boolean; readonly isSearch: boolean }): JSX.Element {
-  if (!isKnown) return <Empty title="Reading…" />;
-  if (isSearch) return <Empty title="No key has that in its name" />;
-  return <Empty title="There are no keys here">Applications write them; you can, too: New key.</Empty>;
+function NoKeys({ isLoaded, isSearch }: { readonly isLoaded: boolean; readonly isSearch: boolean }): JSX.Element {
+  if (!isLoaded) return <Empty title="Loading…" />;
+  if (isSearch) return <Empty title="No matching keys" />;
+  return <Empty title="No keys yet">Select “New key” to create one.</Empty>;
 }
 
-/** Where we are, each step a link. */
-function Path({ prefix }: { readonly prefix: string }): JSX.Element {
+function Breadcrumbs({ prefix }: { readonly prefix: string }): JSX.Element {
   const steps = prefix.split(/(?<=\/)/).filter((step) => step !== '');
   return (
     <nav class="path mono" aria-label="Prefix">

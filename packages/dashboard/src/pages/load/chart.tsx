@@ -3,25 +3,25 @@ import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
 import { isDark } from '../../design/theme.ts';
-import { timeOfDay } from '../../design/time.tsx';
-import { colourOf } from '../../member-mark.tsx';
+import { formatTime } from '../../design/time.tsx';
+import { memberColor } from '../../member-label.tsx';
 import type { Plot } from './samples.ts';
 
 export interface ChartProps {
   readonly plot: Plot;
-  /** Of the rows of the plot. A row behind them is the thin one of the same member. */
+  /** One member per plot row. An optional second set of rows holds the medians, in the same order. */
   readonly members: readonly number[];
-  readonly shown: (value: number) => string;
+  readonly format: (value: number) => string;
   readonly terms: readonly TermRecord[];
-  /** Seconds that are in sight. */
+  /** Width of the time window. */
   readonly seconds: number;
 }
 
 const height = 148;
-const leastSeconds = 60;
+const minWindowSeconds = 60;
 
-/** Lines over time. It says nothing to whoever does not see it: the numbers stand beside it. */
-export function Chart({ members, plot, seconds, shown, terms }: ChartProps): JSX.Element {
+/** A time series chart. It is hidden from screen readers, which can use the table view instead. */
+export function Chart({ members, plot, seconds, format, terms }: ChartProps): JSX.Element {
   const element = useRef<HTMLDivElement>(null);
   const chart = useRef<uPlot | null>(null);
   const latest = useRef({ terms, seconds });
@@ -30,8 +30,8 @@ export function Chart({ members, plot, seconds, shown, terms }: ChartProps): JSX
   const isPaintedDark = isDark.value;
   useLayoutEffect(() => {
     const parent = element.current as HTMLDivElement;
-    const colour = (name: string): string => resolved(parent, name);
-    const [line, muted] = [colour('--line'), colour('--muted')];
+    const color = (name: string): string => resolveColor(parent, name);
+    const [line, muted] = [color('--line'), color('--muted')];
     const font = `11px ${getComputedStyle(parent).fontFamily}`;
     const axis = { stroke: muted, font, ticks: { show: false }, grid: { stroke: line, width: 1 } };
     const drawTerms = (self: uPlot): void => {
@@ -43,7 +43,7 @@ export function Chart({ members, plot, seconds, shown, terms }: ChartProps): JSX
       for (const { leader, sinceMs } of latest.current.terms) {
         const x = self.valToPos(sinceMs / 1_000, 'x', true);
         if (x < left || x > left + width) continue;
-        ctx.strokeStyle = colour(colourOf(leader));
+        ctx.strokeStyle = color(memberColor(leader));
         ctx.beginPath();
         ctx.moveTo(x, top);
         ctx.lineTo(x, top + length);
@@ -51,7 +51,7 @@ export function Chart({ members, plot, seconds, shown, terms }: ChartProps): JSX
       }
       ctx.restore();
     };
-    const made = new uPlot(
+    const instance = new uPlot(
       {
         width: parent.clientWidth,
         height,
@@ -61,9 +61,9 @@ export function Chart({ members, plot, seconds, shown, terms }: ChartProps): JSX
         scales: {
           x: {
             time: true,
-            // A young cluster fills the plot, too.
+            // Narrow the window if there is little data yet.
             range: (_self, min, max) => [
-              Math.max(max - latest.current.seconds, Math.min(min, max - leastSeconds)),
+              Math.max(max - latest.current.seconds, Math.min(min, max - minWindowSeconds)),
               max,
             ],
           },
@@ -74,20 +74,20 @@ export function Chart({ members, plot, seconds, shown, terms }: ChartProps): JSX
             ...axis,
             size: 24,
             space: 70,
-            values: (_self, times, _axis, _space, step) => times.map((time) => clock(time, step)),
+            values: (_self, times, _axis, _space, step) => times.map((time) => formatTick(time, step)),
           },
-          { ...axis, size: 62, space: 34, values: (_self, values) => values.map(shown) },
+          { ...axis, size: 62, space: 34, values: (_self, values) => values.map(format) },
         ],
         series: [
           {},
           ...Array.from({ length: rows }, (_, at) => {
-            const isThin = at >= members.length;
+            const isMedian = at >= members.length;
             const member = members[at % members.length] ?? 0;
             return {
-              stroke: colour(colourOf(member)),
-              width: isThin ? 1 : 1.6,
-              ...(isThin ? { dash: [2, 3] } : {}),
-              points: { show: true, size: 3, filter: loneValues },
+              stroke: color(memberColor(member)),
+              width: isMedian ? 1 : 1.6,
+              ...(isMedian ? { dash: [2, 3] } : {}),
+              points: { show: true, size: 3, filter: findIsolatedPoints },
             };
           }),
         ],
@@ -96,12 +96,12 @@ export function Chart({ members, plot, seconds, shown, terms }: ChartProps): JSX
       [[], ...Array.from({ length: rows }, () => [])],
       parent,
     );
-    chart.current = made;
-    const resized = new ResizeObserver(() => made.setSize({ width: parent.clientWidth, height }));
+    chart.current = instance;
+    const resized = new ResizeObserver(() => instance.setSize({ width: parent.clientWidth, height }));
     resized.observe(parent);
     return () => {
       resized.disconnect();
-      made.destroy();
+      instance.destroy();
     };
   }, [members.join(' '), rows, isPaintedDark]);
   useLayoutEffect(() => {
@@ -110,16 +110,16 @@ export function Chart({ members, plot, seconds, shown, terms }: ChartProps): JSX
   return <div ref={element} class="chart" aria-hidden="true" />;
 }
 
-/** A value between two gaps has no line: it is a dot. */
-function loneValues({ data }: uPlot, series: number): number[] {
+/** Returns the indexes of values between two gaps. They have no line segment, so they are drawn as dots. */
+function findIsolatedPoints({ data }: uPlot, series: number): number[] {
   const known = [...(data[series] ?? []).entries()].filter(([, value]) => value !== undefined);
   const isLone = ([, value]: (typeof known)[number], at: number): boolean =>
     typeof value === 'number' && typeof known[at - 1]?.[1] !== 'number' && typeof known[at + 1]?.[1] !== 'number';
   return known.filter(isLone).map(([at]) => at);
 }
 
-/** Variables are one colour for light and one for dark: the browser says which. */
-function resolved(element: HTMLElement, name: string): string {
+/** Resolves a `light-dark()` CSS variable to a concrete color for the canvas. */
+function resolveColor(element: HTMLElement, name: string): string {
   const probe = document.createElement('i');
   probe.style.color = `var(${name})`;
   element.append(probe);
@@ -128,8 +128,8 @@ function resolved(element: HTMLElement, name: string): string {
   return color;
 }
 
-/** As fine as its neighbours are apart. */
-function clock(seconds: number, step: number): string {
-  const text = timeOfDay(seconds * 1_000);
+/** Omits the seconds if ticks are at least a minute apart. */
+function formatTick(seconds: number, step: number): string {
+  const text = formatTime(seconds * 1_000);
   return step < 60 ? text : text.slice(0, -3);
 }

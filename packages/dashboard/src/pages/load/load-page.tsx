@@ -1,29 +1,29 @@
-import { type StatsSpan, statsSpans } from '@conclave/client/admin';
+import { memberStats, type StatsSpan, statsSpans } from '@conclave/client/admin';
 import type { JSX } from 'preact';
-import { useMemo, useState } from 'preact/hooks';
-import { termsKnown } from '../../cluster/stats.ts';
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import { client, connection } from '../../cluster/connection.ts';
+import { freshSamples, termHistory } from '../../cluster/stats.ts';
 import { status } from '../../cluster/status.ts';
-import { Empty } from '../../design/callout.tsx';
-import { Segments } from '../../design/field.tsx';
-import { timeOfDay } from '../../design/time.tsx';
-import { colourOf, MemberMark } from '../../member-mark.tsx';
-import { goTo, place } from '../../place.ts';
+import { Segments } from '../../design/controls.tsx';
+import { Empty } from '../../design/feedback.tsx';
+import { formatTime } from '../../design/time.tsx';
+import { MemberLabel, memberColor } from '../../member-label.tsx';
+import { navigate, route } from '../../router.ts';
 import { Chart } from './chart.tsx';
 import { type Measure, measures } from './measures.ts';
-import { inRows, type PlotRow, plotOf, type Samples } from './samples.ts';
-import { useSamples } from './use-samples.ts';
+import { buildPlot, mergeSamples, type PlotRow, type Samples, toTableRows } from './samples.ts';
 
-const spans: Readonly<Record<StatsSpan, string>> = { minutes: '5 minutes', hours: '6 hours', day: 'A day' };
-type Look = 'lines' | 'numbers';
+const spans: Readonly<Record<StatsSpan, string>> = { minutes: '5 minutes', hours: '6 hours', day: '24 hours' };
+type View = 'chart' | 'table';
 
 export function LoadPage(): JSX.Element {
-  const { look = 'lines', span: named = '' } = place.value.query;
+  const { view = 'chart', span: named = '' } = route.value.query;
   const span = Object.hasOwn(spans, named) ? (named as StatsSpan) : 'minutes';
   const [hidden, setHidden] = useState<ReadonlySet<number>>(new Set());
   const members = (status.value?.members ?? []).map(({ id }) => id);
   const samples = useSamples(span, members);
   const shown = members.filter((id) => !hidden.has(id));
-  const turn = (id: number): void => {
+  const toggle = (id: number): void => {
     const next = new Set(hidden);
     if (!next.delete(id)) next.add(id);
     setHidden(next);
@@ -33,29 +33,35 @@ export function LoadPage(): JSX.Element {
       <div class="page-head">
         <h1>Load</h1>
         <Segments
-          label="How far back"
+          label="Time range"
           options={spans}
           value={span}
-          onChange={(next) => goTo('load', { span: next, look })}
+          onChange={(next) => navigate('load', { span: next, view })}
         />
         <fieldset class="members-shown" aria-label="Members shown">
           {members.map((id) => (
-            <button key={id} type="button" class="button quiet" aria-pressed={!hidden.has(id)} onClick={() => turn(id)}>
-              <MemberMark id={id} />
+            <button
+              key={id}
+              type="button"
+              class="button quiet"
+              aria-pressed={!hidden.has(id)}
+              onClick={() => toggle(id)}
+            >
+              <MemberLabel id={id} />
             </button>
           ))}
         </fieldset>
         <div class="side">
           <Segments
-            label="Shown as"
-            options={{ lines: 'Lines', numbers: 'Numbers' }}
-            value={look === 'numbers' ? 'numbers' : 'lines'}
-            onChange={(next: Look) => goTo('load', { span, look: next })}
+            label="View"
+            options={{ chart: 'Chart', table: 'Table' }}
+            value={view === 'table' ? 'table' : 'chart'}
+            onChange={(next: View) => navigate('load', { span, view: next })}
           />
         </div>
       </div>
       {members.length === 0 ? (
-        <Empty title="Nothing is known yet">The first member that answers will tell.</Empty>
+        <Empty title="Connecting…">Waiting for a member to respond.</Empty>
       ) : (
         <div class="charts">
           {measures.map((measure) => (
@@ -65,14 +71,13 @@ export function LoadPage(): JSX.Element {
               members={shown}
               samples={samples}
               span={span}
-              isTable={look === 'numbers'}
+              isTable={view === 'table'}
             />
           ))}
         </div>
       )}
       <p class="muted">
-        Lines of latencies: all but one in a hundred took no longer; dotted: half of them. Dashed uprights: a new
-        leader, in its colour.
+        Latency charts show p99 as a solid line and p50 as a dotted line. Dashed vertical lines mark leader changes.
       </p>
     </>
   );
@@ -87,14 +92,14 @@ interface FigureProps {
 }
 
 function Figure({ isTable, measure, members, samples, span }: FigureProps): JSX.Element {
-  const { half, of, shown, title } = measure;
+  const { median, select, format, title } = measure;
   const ids = members.join(' ');
-  const plot = useMemo(() => plotOf(samples, members, of), [samples, ids, of]);
+  const plot = useMemo(() => buildPlot(samples, members, select), [samples, ids, select]);
   const drawn = useMemo(() => {
-    if (half === undefined) return plot;
-    const { rows } = plotOf(samples, members, half);
+    if (median === undefined) return plot;
+    const { rows } = buildPlot(samples, members, median);
     return { times: plot.times, rows: [...plot.rows, ...rows] };
-  }, [plot, half]);
+  }, [plot, median]);
   const { periodMs, samples: count } = statsSpans[span];
   return (
     <figure class="panel figure">
@@ -103,23 +108,23 @@ function Figure({ isTable, measure, members, samples, span }: FigureProps): JSX.
         <ul class="now">
           {members.map((member) => {
             const sample = samples.get(member)?.at(-1);
-            const last = sample === undefined ? null : of(sample);
+            const last = sample === undefined ? null : select(sample);
             return (
-              <li key={member} class="member" style={{ '--colour': `var(${colourOf(member)})` }}>
-                {last === null ? '–' : shown(last)}
+              <li key={member} class="member" style={{ '--color': `var(${memberColor(member)})` }}>
+                {last === null ? '–' : format(last)}
               </li>
             );
           })}
         </ul>
       </figcaption>
       {isTable ? (
-        <Numbers rows={inRows(plot, periodMs / 1_000)} members={members} shown={shown} title={title} />
+        <SampleTable rows={toTableRows(plot, periodMs / 1_000)} members={members} format={format} title={title} />
       ) : (
         <Chart
           plot={drawn}
           members={members}
-          shown={shown}
-          terms={termsKnown.value}
+          format={format}
+          terms={termHistory.value}
           seconds={(periodMs * count) / 1_000}
         />
       )}
@@ -127,26 +132,24 @@ function Figure({ isTable, measure, members, samples, span }: FigureProps): JSX.
   );
 }
 
-interface NumbersProps extends Pick<FigureProps, 'members'> {
+interface SampleTableProps extends Pick<FigureProps, 'members'> {
   readonly title: string;
   readonly rows: readonly PlotRow[];
-  readonly shown: (value: number) => string;
+  readonly format: (value: number) => string;
 }
 
-/** Nobody reads further back than this: the lines tell more. */
 const maxRows = 120;
 
-/** What the lines are drawn of, the newest first. */
-function Numbers({ members, rows, shown, title }: NumbersProps): JSX.Element {
+function SampleTable({ members, rows, format, title }: SampleTableProps): JSX.Element {
   return (
-    <section class="numbers" tabIndex={0} aria-label={`${title} in numbers`}>
+    <section class="numbers" tabIndex={0} aria-label={`${title} table`}>
       <table class="table">
         <thead>
           <tr>
             <th>Time</th>
             {members.map((id) => (
               <th key={id} class="number">
-                <MemberMark id={id} />
+                <MemberLabel id={id} />
               </th>
             ))}
           </tr>
@@ -154,10 +157,10 @@ function Numbers({ members, rows, shown, title }: NumbersProps): JSX.Element {
         <tbody>
           {rows.slice(0, maxRows).map(({ time, values }) => (
             <tr key={time}>
-              <td class="mono">{timeOfDay(time * 1_000)}</td>
+              <td class="mono">{formatTime(time * 1_000)}</td>
               {values.map((value, at) => (
                 <td key={members[at]} class="number">
-                  {value === null ? 'gap' : value === undefined ? '' : shown(value)}
+                  {value === null ? 'gap' : value === undefined ? '' : format(value)}
                 </td>
               ))}
             </tr>
@@ -166,4 +169,37 @@ function Numbers({ members, rows, shown, title }: NumbersProps): JSX.Element {
       </table>
     </section>
   );
+}
+
+/** Loads the sample history of `members` and appends new samples as they arrive. */
+function useSamples(span: StatsSpan, members: readonly number[]): Samples {
+  const [samples, setSamples] = useState<Samples>(new Map());
+  const { member: connectedMember } = connection.value;
+  const ids = members.join(' ');
+  useEffect(() => setSamples(new Map()), [span]);
+  useEffect(() => {
+    const abort = new AbortController();
+    const { samples: max } = statsSpans[span];
+    const add = (member: number, incoming: Parameters<typeof mergeSamples>[1]): void => {
+      if (abort.signal.aborted || incoming.length === 0) return;
+      setSamples((all) => new Map(all).set(member, mergeSamples(all.get(member) ?? [], incoming, max)));
+    };
+    // This also runs after a failover, to fill in samples missed while disconnected.
+    const loadHistory = async (member: number): Promise<void> => {
+      try {
+        add(member, await memberStats(client, { member, span, signal: abort.signal }));
+      } catch {
+        // Without history, the chart starts with the live samples.
+      }
+    };
+    for (const member of members) void loadHistory(member);
+    const stop = freshSamples.subscribe((incoming) => {
+      for (const { member, samples: fresh } of incoming) add(member, fresh[span]);
+    });
+    return () => {
+      stop();
+      abort.abort();
+    };
+  }, [span, connectedMember, ids]);
+  return samples;
 }

@@ -1,39 +1,39 @@
 import type { MemberSample, Timings } from '@conclave/client/admin';
-import { shownBytes, shownLatency, shownShort } from '../../design/number.ts';
+import { formatBytes, formatCompact, formatLatency } from '../../design/format.ts';
 
-/** One plot: what is drawn of each sample, and how a value of it is written. */
+/** Defines one chart on the Load page. */
 export interface Measure {
   readonly title: string;
-  readonly of: (sample: MemberSample) => number | null;
-  /** Drawn thinner: the half of what `of` tells of almost all. */
-  readonly half?: (sample: MemberSample) => number | null;
-  readonly shown: (value: number) => string;
+  readonly select: (sample: MemberSample) => number | null;
+  /** An optional p50 series, drawn as a dotted line. */
+  readonly median?: (sample: MemberSample) => number | null;
+  readonly format: (value: number) => string;
 }
 
 type TimingName = 'writes' | 'reads' | 'syncs';
 
-function rate(count: (sample: MemberSample) => number): Measure['of'] {
+function rate(count: (sample: MemberSample) => number): Measure['select'] {
   return (sample) => (count(sample) * 1_000) / sample.periodMs;
 }
 
 function perSecond(value: number): string {
-  return `${shownShort(value)}/s`;
+  return `${formatCompact(value)}/s`;
 }
 
-function latency(name: TimingName): Pick<Measure, 'of' | 'half' | 'shown'> {
-  const part = (which: keyof Timings) => (sample: MemberSample) => sample[name][which];
-  return { of: part('p99Us'), half: part('p50Us'), shown: shownLatency };
+function latency(name: TimingName): Pick<Measure, 'select' | 'median' | 'format'> {
+  const part = (field: keyof Timings) => (sample: MemberSample) => sample[name][field];
+  return { select: part('p99Us'), median: part('p50Us'), format: formatLatency };
 }
 
 export const measures: readonly Measure[] = [
-  { title: 'Writes', of: rate(({ writes }) => writes.count), shown: perSecond },
+  { title: 'Writes', select: rate(({ writes }) => writes.count), format: perSecond },
   { title: 'Write latency', ...latency('writes') },
-  { title: 'Reads', of: rate(({ reads }) => reads.count), shown: perSecond },
+  { title: 'Reads', select: rate(({ reads }) => reads.count), format: perSecond },
   { title: 'Read latency', ...latency('reads') },
   { title: 'Disk sync', ...latency('syncs') },
-  { title: 'Events delivered', of: rate(({ events }) => events), shown: perSecond },
-  { title: 'Requests refused', of: rate(({ refused }) => refused), shown: perSecond },
-  { title: 'Event loop lag', of: ({ loopLagUs }) => loopLagUs, shown: shownLatency },
-  { title: 'Memory', of: ({ memoryBytes }) => memoryBytes, shown: shownBytes },
-  { title: 'Connections', of: ({ connections }) => connections, shown: shownShort },
+  { title: 'Events delivered', select: rate(({ events }) => events), format: perSecond },
+  { title: 'Requests rejected', select: rate(({ refused }) => refused), format: perSecond },
+  { title: 'Event loop lag', select: ({ loopLagUs }) => loopLagUs, format: formatLatency },
+  { title: 'Memory', select: ({ memoryBytes }) => memoryBytes, format: formatBytes },
+  { title: 'Connections', select: ({ connections }) => connections, format: formatCompact },
 ];

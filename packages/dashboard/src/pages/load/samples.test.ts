@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberSample } from '@conclave/client/admin';
-import { inRows, joined, plotOf } from './samples.ts';
+import { buildPlot, mergeSamples, toTableRows } from './samples.ts';
 
 function sample(atMs: number, events = 0): MemberSample {
   return { atMs, periodMs: 1_000, events } as MemberSample;
@@ -9,10 +9,10 @@ function sample(atMs: number, events = 0): MemberSample {
 
 const events = ({ events: count }: MemberSample): number => count;
 
-test('a member that was away has a gap, and one whose samples only come late has none', () => {
+test('missing samples leave a gap, but late samples do not', () => {
   const away = [sample(1_000, 1), sample(2_010, 2), sample(7_000, 3), sample(8_000, 4)];
   const late = [sample(1_500, 10), sample(3_400, 20), sample(4_500, 30)];
-  const { rows, times } = plotOf(
+  const { rows, times } = buildPlot(
     new Map([
       [1, away],
       [2, late],
@@ -28,12 +28,12 @@ test('a member that was away has a gap, and one whose samples only come late has
   ]);
 });
 
-test('samples that come again after a new connection are kept once, and only the newest', () => {
+test('merging removes duplicate samples and keeps the newest', () => {
   const known = [1, 2, 3].map((second) => sample(second * 1_000));
-  const times = (news: readonly number[], max = 10): number[] =>
-    joined(
+  const times = (incoming: readonly number[], max = 10): number[] =>
+    mergeSamples(
       known,
-      news.map((second) => sample(second * 1_000)),
+      incoming.map((second) => sample(second * 1_000)),
       max,
     ).map(({ atMs }) => atMs / 1_000);
   assert.deepEqual(times([4, 5]), [1, 2, 3, 4, 5]);
@@ -41,12 +41,12 @@ test('samples that come again after a new connection are kept once, and only the
   assert.deepEqual(times([0.5, 2, 4], 3), [2, 3, 4]);
 });
 
-test('read as numbers, what was measured in one second stands in one row', () => {
+test('the table groups samples from the same period into one row', () => {
   const rows = [
     [1, undefined, 2, null, null, null, 3],
     [undefined, 10, undefined, undefined, 20, 30, undefined],
   ];
-  assert.deepEqual(inRows({ times: [1, 1.4, 2.1, 3.1, 3.2, 4.2, 7], rows }, 1), [
+  assert.deepEqual(toTableRows({ times: [1, 1.4, 2.1, 3.1, 3.2, 4.2, 7], rows }, 1), [
     { time: 7, values: [3, undefined] },
     { time: 4, values: [null, 30] },
     { time: 3, values: [null, 20] },

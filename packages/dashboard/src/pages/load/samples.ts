@@ -2,42 +2,45 @@ import type { MemberSample } from '@conclave/client/admin';
 
 export type Samples = ReadonlyMap<number, readonly MemberSample[]>;
 
-/** What is known of a member, and what is new of it, in order and each once; only the newest `max`. */
-export function joined(
+/** Merges samples in time order, removes duplicates and keeps the newest `max`. */
+export function mergeSamples(
   known: readonly MemberSample[],
-  news: readonly MemberSample[],
+  incoming: readonly MemberSample[],
   max: number,
 ): readonly MemberSample[] {
   const last = known.at(-1)?.atMs ?? 0;
-  const isInOrder = news.every(({ atMs }, at) => atMs > (news[at - 1]?.atMs ?? last));
+  const isInOrder = incoming.every(({ atMs }, at) => atMs > (incoming[at - 1]?.atMs ?? last));
   const all = isInOrder
-    ? [...known, ...news]
-    : [...new Map([...known, ...news].map((one) => [one.atMs, one])).values()];
+    ? [...known, ...incoming]
+    : [...new Map([...known, ...incoming].map((sample) => [sample.atMs, sample])).values()];
   return (isInOrder ? all : all.toSorted((a, b) => a.atMs - b.atMs)).slice(-max);
 }
 
-/** Values over time, a row for each member, as they are drawn. Null: there is a gap. Undefined: only others have a sample there, and the line goes on. */
+/**
+ * Aligned series in uPlot's format, one row per member. `null` breaks the line. `undefined` means that only other
+ * members have a sample at that time, and the line continues.
+ */
 export interface Plot {
-  /** Seconds since 1970. */
+  /** Unix time in seconds. */
   readonly times: readonly number[];
   readonly rows: readonly (readonly (number | null | undefined)[])[];
 }
 
-/** Samples come a little sooner or later than their period says; a member that missed some was not there. */
+/** Samples more than this many periods apart indicate downtime rather than jitter. */
 const gapPeriods = 2.5;
 
-export function plotOf(
+export function buildPlot(
   samples: Samples,
   members: readonly number[],
-  of: (sample: MemberSample) => number | null,
+  select: (sample: MemberSample) => number | null,
 ): Plot {
-  const lines = members.map((member) => lineOf(samples.get(member) ?? [], of));
+  const lines = members.map((member) => toSeries(samples.get(member) ?? [], select));
   const times = [...new Set(lines.flatMap((line) => [...line.keys()]))].toSorted((a, b) => a - b);
-  return { times, rows: lines.map((line) => withWholeGaps(times.map((time) => line.get(time)))) };
+  return { times, rows: lines.map((line) => extendGaps(times.map((time) => line.get(time)))) };
 }
 
-/** Others have samples between one null and the next: what is drawn must not go on there. */
-function withWholeGaps(row: (number | null | undefined)[]): readonly (number | null | undefined)[] {
+/** Extends each gap over adjacent `undefined` values, so that no line is drawn across it. */
+function extendGaps(row: (number | null | undefined)[]): readonly (number | null | undefined)[] {
   for (let start = 0; start < row.length; ) {
     let end = start;
     while (end < row.length && typeof row[end] !== 'number') end++;
@@ -47,30 +50,30 @@ function withWholeGaps(row: (number | null | undefined)[]): readonly (number | n
   return row;
 }
 
-function lineOf(
+function toSeries(
   samples: readonly MemberSample[],
-  of: (sample: MemberSample) => number | null,
+  select: (sample: MemberSample) => number | null,
 ): ReadonlyMap<number, number | null> {
   const line = new Map<number, number | null>();
   let last: number | null = null;
   for (const sample of samples) {
     const { atMs, periodMs } = sample;
     if (last !== null && atMs - last > gapPeriods * periodMs) line.set((last + periodMs) / 1_000, null);
-    line.set(atMs / 1_000, of(sample));
+    line.set(atMs / 1_000, select(sample));
     last = atMs;
   }
   return line;
 }
 
 export interface PlotRow {
-  /** Seconds since 1970. */
+  /** Unix time in seconds. */
   readonly time: number;
-  /** Of each member. Null: it was away. Undefined: nothing is known. */
+  /** One value per member: `null` during a gap, `undefined` if there is no sample. */
   readonly values: readonly (number | null | undefined)[];
 }
 
-/** The same values to be read, the newest first: what members measured in one period stands in one row. */
-export function inRows({ rows, times }: Plot, periodSeconds: number): PlotRow[] {
+/** Converts a plot to one table row per period, newest first. */
+export function toTableRows({ rows, times }: Plot, periodSeconds: number): PlotRow[] {
   const found = new Map<number, (number | null | undefined)[]>();
   for (const [at, time] of times.entries()) {
     const period = Math.round(time / periodSeconds) * periodSeconds;
@@ -78,7 +81,7 @@ export function inRows({ rows, times }: Plot, periodSeconds: number): PlotRow[] 
     found.set(period, values);
     for (const [member, row] of rows.entries()) {
       const value = row[at];
-      // A number tells more than a gap that falls into the same period.
+      // A value takes precedence over a gap in the same period.
       if (value !== undefined && (value !== null || values[member] === undefined)) values[member] = value;
     }
   }

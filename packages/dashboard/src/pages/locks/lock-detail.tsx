@@ -1,31 +1,28 @@
 import { breakLock, inspectLock, type LockHolderInfo, type LockInfo } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { useAnswer } from '../../cluster/answer.ts';
-import { hasten } from '../../cluster/beat.ts';
 import { client } from '../../cluster/connection.ts';
-import { SessionMark } from '../../cluster/sessions.tsx';
-import { Callout, Empty } from '../../design/callout.tsx';
+import { refreshNow, useQuery } from '../../cluster/polling.ts';
+import { SessionLink } from '../../cluster/sessions.tsx';
+import { ReasonField } from '../../design/controls.tsx';
 import { Dialog } from '../../design/dialog.tsx';
-import { errorText } from '../../design/error-text.ts';
-import { ReasonField } from '../../design/field.tsx';
+import { Callout, Empty, notify } from '../../design/feedback.tsx';
+import { formatCount, formatDuration, formatError } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
-import { notify } from '../../design/notices.tsx';
-import { shownCount, shownDuration } from '../../design/number.ts';
 import { Ago, Since } from '../../design/time.tsx';
-import { hrefTo } from '../../place.ts';
-import { keyOfName } from '../keys/key-name.ts';
-import { kinds } from './use-locks.ts';
+import { hrefTo } from '../../router.ts';
+import { parseKey } from '../keys/key-name.ts';
+import { kinds } from './queries.ts';
 
 interface LockDetailProps {
   readonly kind: keyof typeof kinds;
   readonly name: string;
 }
 
-/** Who holds it, who is next, who held it before. */
+/** Shows the holders, waiters and past holders of a lock. */
 export function LockDetail({ kind, name }: LockDetailProps): JSX.Element {
-  const { error, value: lock } = useAnswer(`${kind} ${name}`, (signal) =>
-    inspectLock(client, keyOfName(name), { kind, signal }),
+  const { error, value: lock } = useQuery(`${kind} ${name}`, (signal) =>
+    inspectLock(client, parseKey(name), { kind, signal }),
   );
   const [released, setReleased] = useState<LockHolderInfo | null>(null);
   return (
@@ -42,8 +39,8 @@ export function LockDetail({ kind, name }: LockDetailProps): JSX.Element {
           <Icon name="close" />
         </a>
       </header>
-      {error === null ? null : <Callout tone="bad">{errorText(error)}</Callout>}
-      {lock === undefined ? <Empty title="Reading…" /> : <Standing lock={lock} onRelease={setReleased} />}
+      {error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>}
+      {lock === undefined ? <Empty title="Loading…" /> : <LockState lock={lock} onRelease={setReleased} />}
       {released === null ? null : (
         <ForceRelease kind={kind} name={name} holder={released} onClose={() => setReleased(null)} />
       )}
@@ -51,26 +48,26 @@ export function LockDetail({ kind, name }: LockDetailProps): JSX.Element {
   );
 }
 
-interface StandingProps {
+interface LockStateProps {
   readonly lock: LockInfo;
   readonly onRelease: (holder: LockHolderInfo) => void;
 }
 
-function Standing({ lock, onRelease }: StandingProps): JSX.Element {
+function LockState({ lock, onRelease }: LockStateProps): JSX.Element {
   const { holders, holding, past, permits, queue, waiting } = lock;
   return (
     <div class="body stack">
-      <h3>{permits === null ? 'Held by' : `${shownCount(holding)} holders of ${shownCount(permits)} permits`}</h3>
-      {holders.length === 0 ? <p class="muted">Nobody.</p> : null}
+      <h3>{permits === null ? 'Holders' : `${formatCount(holding)} holders of ${formatCount(permits)} permits`}</h3>
+      {holders.length === 0 ? <p class="muted">None</p> : null}
       <ul class="rows">
         {holders.map((holder) => (
           <li key={`${holder.session} ${holder.sequence}`}>
             <div>
-              <SessionMark id={holder.session} />
+              <SessionLink id={holder.session} />
               <p class="muted">
-                {holder.delayMs === null ? null : 'kept for its delay · '}
-                {modeOf(holder)}
-                fence {shownCount(holder.fence)} · <Since at={holder.since.getTime()} />
+                {holder.delayMs === null ? null : 'release delayed · '}
+                {formatMode(holder)}
+                fence {formatCount(holder.fence)} · <Since at={holder.since.getTime()} />
               </p>
             </div>
             {holder.delayMs === null ? (
@@ -81,16 +78,16 @@ function Standing({ lock, onRelease }: StandingProps): JSX.Element {
           </li>
         ))}
       </ul>
-      <h3>{waiting === 0 ? 'Nobody waits' : `${shownCount(waiting)} waiting, in this order`}</h3>
+      <h3>{waiting === 0 ? 'No waiters' : `Queue (${formatCount(waiting)})`}</h3>
       {queue.length === 0 ? null : (
         <ol class="rows">
           {queue.map((waiter, at) => (
             <li key={`${waiter.session} ${waiter.sequence}`}>
               <span class="muted mono">{at + 1}</span>
               <div>
-                <SessionMark id={waiter.session} />
+                <SessionLink id={waiter.session} />
                 <p class="muted">
-                  {modeOf(waiter)}
+                  {formatMode(waiter)}
                   <Since at={waiter.since.getTime()} />
                 </p>
               </div>
@@ -100,15 +97,15 @@ function Standing({ lock, onRelease }: StandingProps): JSX.Element {
       )}
       {past.length === 0 ? null : (
         <>
-          <h3>Held before</h3>
+          <h3>Past holders</h3>
           <ul class="rows">
             {past.map((hold) => (
               <li key={`${hold.session} ${hold.sequence}`}>
                 <div>
-                  <SessionMark id={hold.session} />
+                  <SessionLink id={hold.session} />
                   <p class="muted">
-                    fence {shownCount(hold.fence)} · for {shownDuration(hold.until.getTime() - hold.since.getTime())} ·{' '}
-                    {hold.end} <Ago at={hold.until.getTime()} />
+                    fence {formatCount(hold.fence)} · for {formatDuration(hold.until.getTime() - hold.since.getTime())}{' '}
+                    · {hold.end === 'broken' ? 'revoked' : hold.end} <Ago at={hold.until.getTime()} />
                   </p>
                 </div>
               </li>
@@ -120,8 +117,8 @@ function Standing({ lock, onRelease }: StandingProps): JSX.Element {
   );
 }
 
-function modeOf({ count, mode }: Pick<LockHolderInfo, 'count' | 'mode'>): string {
-  if (mode === 'permits') return `${shownCount(count)} ${count === 1 ? 'permit' : 'permits'} · `;
+function formatMode({ count, mode }: Pick<LockHolderInfo, 'count' | 'mode'>): string {
+  if (mode === 'permits') return `${formatCount(count)} ${count === 1 ? 'permit' : 'permits'} · `;
   return mode === 'shared' ? 'shared · ' : '';
 }
 
@@ -136,31 +133,26 @@ function ForceRelease({ holder, kind, name, onClose }: ForceReleaseProps): JSX.E
   const { fence, sequence, session } = holder;
   const release = async (): Promise<void> => {
     const options = { kind, fence, holder: { session, sequence }, now: isNow, reason: reason.trim() };
-    const { broken, delayMs } = await breakLock(client, keyOfName(name), options);
-    if (!broken) throw new Error('It was given back meanwhile: nobody holds it under this fence any more.');
+    const { broken, delayMs } = await breakLock(client, parseKey(name), options);
+    if (!broken) throw new Error('This holder has already released the lock.');
     notify(
-      delayMs === 0
-        ? `${name} is released. The next one holds it now.`
-        : `${name} is released. The next one holds it in ${shownDuration(delayMs)}.`,
+      delayMs === 0 ? `Released ${name}.` : `Released ${name}. It becomes available in ${formatDuration(delayMs)}.`,
     );
-    hasten();
+    refreshNow();
   };
   return (
     <Dialog
-      title={`Take ${name} away from session ${session}?`}
+      title={`Force session ${session} to release ${name}?`}
       action="Force release"
       danger
       disabled={reason.trim() === ''}
       onClose={onClose}
       onSubmit={release}
     >
-      <p>
-        Its holder relies on it. It is told, and the next one waits until the holder's session could have noticed by
-        itself.
-      </p>
+      <p>The holder is notified. The next grant waits for one TTL, so even a disconnected holder has time to stop.</p>
       <label class="check">
         <input type="checkbox" checked={isNow} onChange={({ currentTarget }) => setNow(currentTarget.checked)} />
-        <span>Do not wait: grant it at once. Only safe where what the lock protects refuses old fences.</span>
+        <span>Skip the delay. This is safe only if the protected resource rejects stale fences.</span>
       </label>
       <ReasonField value={reason} onInput={setReason} />
     </Dialog>

@@ -1,55 +1,53 @@
 import type { LockListing } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { SessionMark } from '../../cluster/sessions.tsx';
-import { Callout, Empty } from '../../design/callout.tsx';
-import { errorText } from '../../design/error-text.ts';
-import { shownCount } from '../../design/number.ts';
+import { SessionLink } from '../../cluster/sessions.tsx';
+import { Callout, Empty } from '../../design/feedback.tsx';
+import { formatCount, formatError } from '../../design/format.ts';
 import { Since } from '../../design/time.tsx';
-import type { OnSight } from '../../design/use-sight.ts';
-import { type Column, VirtualTable } from '../../design/virtual-table.tsx';
-import { goTo, hrefTo, place } from '../../place.ts';
-import { ListFoot } from './list-foot.tsx';
+import { type Column, type OnViewportChange, VirtualTable } from '../../design/virtual-scroll.tsx';
+import { hrefTo, navigate, route } from '../../router.ts';
+import { ListFooter } from './list-footer.tsx';
 import { LockDetail } from './lock-detail.tsx';
-import { kinds, useLocks, useLocksWhere } from './use-locks.ts';
+import { kinds, useLocks, useLocksWhere } from './queries.ts';
 
-/** Everything that somebody holds or awaits; one of them in full beside it. */
+/** Lists the locks, elections and semaphores in use, next to the details of the selected one. */
 export function LockList(): JSX.Element {
-  const { kind = 'lock', lock = null } = place.value.query;
-  const roll = useLocks();
-  const [part, setPart] = useState('');
-  const wanted = part.toLowerCase();
-  const isSearch = part !== '';
-  const search = useLocksWhere(isSearch ? wanted : null, ({ name }) => name.toLowerCase().includes(wanted));
-  const shown = isSearch ? search.found : roll.rows;
-  const { error } = isSearch ? search : roll;
+  const { kind = 'lock', lock = null } = route.value.query;
+  const list = useLocks();
+  const [searchText, setSearchText] = useState('');
+  const needle = searchText.toLowerCase();
+  const isSearch = searchText !== '';
+  const search = useLocksWhere(isSearch ? needle : null, ({ name }) => name.toLowerCase().includes(needle));
+  const shown = isSearch ? search.found : list.rows;
+  const { error } = isSearch ? search : list;
   const open = (event: Event): void => {
     event.preventDefault();
     const [first] = search.found;
-    if (isSearch) goTo('locks', { kind: first?.kind ?? 'lock', lock: first?.name ?? part });
+    if (isSearch) navigate('locks', { kind: first?.kind ?? 'lock', lock: first?.name ?? searchText });
   };
   return (
-    <div class={lock === null ? 'stack' : 'split has-choice'}>
+    <div class={lock === null ? 'stack' : 'split has-selection'}>
       <section class="panel choices" aria-label="Locks, elections and semaphores">
         <header>
           <form class="search" onSubmit={open}>
             <input
               class="input"
               type="search"
-              placeholder="Find a lock by its name"
-              aria-label="Find a lock by its name"
-              value={part}
-              onInput={({ currentTarget }) => setPart(currentTarget.value.trim())}
+              placeholder="Search locks"
+              aria-label="Search locks"
+              value={searchText}
+              onInput={({ currentTarget }) => setSearchText(currentTarget.value.trim())}
             />
           </form>
         </header>
-        {error === null ? null : <Callout tone="bad">{errorText(error)}</Callout>}
+        {error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>}
         {shown === undefined || (isSearch && shown.length === 0 && !search.isDone) ? (
-          <Empty title="Reading…" />
+          <Empty title="Loading…" />
         ) : shown.length === 0 ? (
-          <Empty title={isSearch ? 'None in use has that in its name' : 'Nobody holds or awaits anything'}>
+          <Empty title={isSearch ? 'No matching locks' : 'No locks in use'}>
             {isSearch
-              ? 'Enter opens it by its exact name, with those who held it last.'
+              ? 'Press Enter to see the past holders of a lock with this exact name.'
               : 'Locks, elections and semaphores appear here while they are in use.'}
           </Empty>
         ) : (
@@ -57,11 +55,11 @@ export function LockList(): JSX.Element {
             key={isSearch}
             locks={shown}
             isNarrow={lock !== null}
-            isChosen={(one) => one.name === lock && one.kind === kind}
-            onSight={isSearch ? undefined : roll.onSight}
+            isSelected={(item) => item.name === lock && item.kind === kind}
+            onViewportChange={isSearch ? undefined : list.onViewportChange}
           />
         )}
-        {(roll.rows ?? []).length === 0 ? null : <ListFoot roll={roll} search={isSearch ? search : null} />}
+        {(list.rows ?? []).length === 0 ? null : <ListFooter list={list} search={isSearch ? search : null} />}
       </section>
       {lock === null ? null : <LockDetail key={`${kind} ${lock}`} kind={kind as keyof typeof kinds} name={lock} />}
     </div>
@@ -70,26 +68,26 @@ export function LockList(): JSX.Element {
 
 interface LockTableProps {
   readonly locks: readonly LockListing[];
-  /** Beside one that is open there is room for the name, and how many wait. */
+  /** Hides some columns to make room for the detail panel. */
   readonly isNarrow: boolean;
-  readonly isChosen: (lock: LockListing) => boolean;
-  readonly onSight: OnSight | undefined;
+  readonly isSelected: (lock: LockListing) => boolean;
+  readonly onViewportChange: OnViewportChange | undefined;
 }
 
 const narrow: readonly Column[] = [
   { name: 'Name' },
   { name: 'Kind', width: '92px', class: 'wide-only' },
-  { name: 'Held by', width: '30%' },
+  { name: 'Holder', width: '30%' },
   { name: 'Waiting', width: '78px', class: 'number' },
 ];
 const wide: readonly Column[] = [
   ...narrow.slice(0, -1),
-  { name: 'For', width: '124px', class: 'wide-only' },
+  { name: 'Held for', width: '124px', class: 'wide-only' },
   { name: 'Fence', width: '120px', class: 'number wide-only' },
   ...narrow.slice(-1),
 ];
 
-function LockTable({ isChosen, isNarrow, locks, onSight }: LockTableProps): JSX.Element {
+function LockTable({ isSelected, isNarrow, locks, onViewportChange }: LockTableProps): JSX.Element {
   const row = (at: number): JSX.Element => {
     const lock = locks[at] as LockListing;
     const { delayed, holder, holding, kind, name, waiting } = lock;
@@ -97,8 +95,8 @@ function LockTable({ isChosen, isNarrow, locks, onSight }: LockTableProps): JSX.
       <tr
         key={`${kind} ${name}`}
         aria-rowindex={at + 2}
-        class={isChosen(lock) ? 'chosen' : ''}
-        onClick={() => goTo('locks', { kind, lock: name })}
+        class={isSelected(lock) ? 'selected' : ''}
+        onClick={() => navigate('locks', { kind, lock: name })}
       >
         <td class="mono">
           <a class="row-link" href={hrefTo('locks', { kind, lock: name })} title={name}>
@@ -107,13 +105,13 @@ function LockTable({ isChosen, isNarrow, locks, onSight }: LockTableProps): JSX.
         </td>
         <td class="muted wide-only">{kinds[kind]}</td>
         <td>
-          {delayed ? <span class="badge warn">kept for its delay</span> : null}
-          {holder === null ? <span class="muted">nobody</span> : <SessionMark id={holder.session} />}
-          {holding > 1 ? <span class="muted"> and {shownCount(holding - 1)} more</span> : null}
+          {delayed ? <span class="badge warn">release delayed</span> : null}
+          {holder === null ? <span class="muted">none</span> : <SessionLink id={holder.session} />}
+          {holding > 1 ? <span class="muted"> and {formatCount(holding - 1)} more</span> : null}
         </td>
         {isNarrow ? null : <td class="wide-only">{holder === null ? '–' : <Since at={holder.since.getTime()} />}</td>}
-        {isNarrow ? null : <td class="number mono wide-only">{holder === null ? '–' : shownCount(holder.fence)}</td>}
-        <td class="number">{waiting === 0 ? <span class="muted">0</span> : shownCount(waiting)}</td>
+        {isNarrow ? null : <td class="number mono wide-only">{holder === null ? '–' : formatCount(holder.fence)}</td>}
+        <td class="number">{waiting === 0 ? <span class="muted">0</span> : formatCount(waiting)}</td>
       </tr>
     );
   };
@@ -123,7 +121,7 @@ function LockTable({ isChosen, isNarrow, locks, onSight }: LockTableProps): JSX.
       columns={isNarrow ? narrow : wide}
       count={locks.length}
       row={row}
-      {...(onSight === undefined ? {} : { onSight })}
+      {...(onViewportChange === undefined ? {} : { onViewportChange })}
     />
   );
 }

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
-import { Segments } from '../../design/field.tsx';
-import { goTo, place } from '../../place.ts';
+import { Segments } from '../../design/controls.tsx';
+import { navigate, route } from '../../router.ts';
 import { LockList } from './lock-list.tsx';
 import { SessionList } from './session-list.tsx';
 import { WaitView } from './wait-view.tsx';
@@ -9,7 +9,7 @@ const views = { locks: LockList, sessions: SessionList, waits: WaitView } as con
 type ViewName = keyof typeof views;
 
 export function LocksPage(): JSX.Element {
-  const { show = '' } = place.value.query;
+  const { show = '' } = route.value.query;
   const name = Object.hasOwn(views, show) ? (show as ViewName) : 'locks';
   const View = views[name];
   return (
@@ -17,10 +17,10 @@ export function LocksPage(): JSX.Element {
       <div class="page-head">
         <h1>Locks, elections & sessions</h1>
         <Segments
-          label="What is shown"
-          options={{ locks: 'In use', sessions: 'Sessions', waits: 'Waits' }}
+          label="View"
+          options={{ locks: 'In use', sessions: 'Sessions', waits: 'Wait graph' }}
           value={name}
-          onChange={(next) => goTo('locks', { show: next })}
+          onChange={(next) => navigate('locks', { show: next })}
         />
       </div>
       <View />

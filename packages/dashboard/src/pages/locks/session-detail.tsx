@@ -1,39 +1,34 @@
 import { inspectLease, type LeaseInfo, leaseTimesLeft, listLeaseKeys, revokeLease } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { useAnswer } from '../../cluster/answer.ts';
-import { hasten } from '../../cluster/beat.ts';
 import { client } from '../../cluster/connection.ts';
-import { Callout, Empty } from '../../design/callout.tsx';
+import { refreshNow, useQuery } from '../../cluster/polling.ts';
+import { ReasonField } from '../../design/controls.tsx';
 import { Dialog } from '../../design/dialog.tsx';
-import { errorText } from '../../design/error-text.ts';
-import { ReasonField } from '../../design/field.tsx';
+import { Callout, Empty, notify } from '../../design/feedback.tsx';
+import { formatCount, formatDuration, formatError } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
-import { notify } from '../../design/notices.tsx';
-import { shownCount } from '../../design/number.ts';
-import { hrefTo } from '../../place.ts';
-import { nameOfKey } from '../keys/key-name.ts';
-import { TimeLeft } from './time-left.tsx';
-import { useLocksWhere } from './use-locks.ts';
+import { hrefTo } from '../../router.ts';
+import { formatKey } from '../keys/key-name.ts';
+import { useLocksWhere } from './queries.ts';
 
-/** Whoever has more of them does not read on here. */
-const shownKeys = 100;
+const maxListedKeys = 100;
 
-interface Owner {
+interface SessionData {
   readonly info: LeaseInfo | null;
   readonly leftMs: number | null;
   readonly keys: readonly string[];
 }
 
-/** One session: who it is, what hangs on it, and the way to end it. */
+/** Shows a session or lease with its locks and attached keys. */
 export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
-  const { error, value: owner } = useAnswer(`session ${id}`, (signal) => ownerOf(id, signal));
+  const { error, value: data } = useQuery(`session ${id}`, (signal) => fetchSession(id, signal));
   const { found: held, isDone } = useLocksWhere(
     `held by ${id}`,
     ({ holder }) => holder?.session === id && holder.delayMs === null,
   );
   const [isEnding, setEnding] = useState(false);
-  const info = owner?.info ?? null;
+  const info = data?.info ?? null;
   return (
     <section class="panel" aria-labelledby="session">
       <header>
@@ -49,31 +44,31 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
         </h2>
         <div class="toolbar side">
           <button type="button" class="button" disabled={info === null} onClick={() => setEnding(true)}>
-            End it
+            End session
           </button>
           <a class="button quiet icon-only wide-only" href={hrefTo('locks', { show: 'sessions' })} aria-label="Close">
             <Icon name="close" />
           </a>
         </div>
       </header>
-      {error === null ? null : <Callout tone="bad">{errorText(error)}</Callout>}
-      {owner === undefined ? (
-        <Empty title="Reading…" />
+      {error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>}
+      {data === undefined ? (
+        <Empty title="Loading…" />
       ) : info === null ? (
-        <Empty title="It has ended">What it held was given back, and its keys are deleted.</Empty>
+        <Empty title="Session ended">It no longer holds any locks or keys.</Empty>
       ) : (
         <div class="body stack">
           <dl class="facts">
             <dt>Time left</dt>
             <dd>
-              <TimeLeft leftMs={owner.leftMs} ttlMs={info.ttlMs} />
+              <TimeLeft leftMs={data.leftMs} ttlMs={info.ttlMs} />
             </dd>
             {Object.entries(info.metadata).map(([name, value]) => [
               <dt key={name}>{name}</dt>,
               <dd key={`${name}=`}>{value}</dd>,
             ])}
           </dl>
-          <h3>{info.holds === 0 ? 'Holds nothing and waits for nothing' : 'Holds'}</h3>
+          <h3>{info.holds === 0 ? 'No locks' : 'Locks'}</h3>
           <ul class="rows">
             {held.map(({ kind, name }) => (
               <li key={`${kind} ${name}`}>
@@ -84,15 +79,13 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
             ))}
             {info.holds > held.length ? (
               <li class="muted">
-                {isDone
-                  ? `${shownCount(info.holds - held.length)} more: shared, awaited, or too many to be listed`
-                  : 'Looking for them…'}
+                {isDone ? `${formatCount(info.holds - held.length)} more (shared, queued or not listed)` : 'Searching…'}
               </li>
             ) : null}
           </ul>
-          <h3>{info.keys === 0 ? 'No keys end with it' : `${shownCount(info.keys)} keys end with it`}</h3>
+          <h3>{info.keys === 0 ? 'No attached keys' : `Attached keys (${formatCount(info.keys)})`}</h3>
           <ul class="rows">
-            {owner.keys.map((key) => (
+            {data.keys.map((key) => (
               <li key={key}>
                 <a class="mono" href={hrefTo('keys', { key })}>
                   {key}
@@ -107,14 +100,15 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
   );
 }
 
-async function ownerOf(id: number, signal: AbortSignal): Promise<Owner> {
+async function fetchSession(id: number, signal: AbortSignal): Promise<SessionData> {
   const [info, left] = await Promise.all([
     inspectLease(client, id, { signal }),
     leaseTimesLeft(client, [id], { signal }),
   ]);
   const keys: string[] = [];
   if (info !== null && info.keys > 0) {
-    for await (const key of listLeaseKeys(client, id, { signal })) if (keys.push(nameOfKey(key)) === shownKeys) break;
+    for await (const key of listLeaseKeys(client, id, { signal }))
+      if (keys.push(formatKey(key)) === maxListedKeys) break;
   }
   return { info, leftMs: left[0] ?? null, keys };
 }
@@ -124,8 +118,8 @@ function EndSession({ info, onClose }: { readonly info: LeaseInfo; readonly onCl
   const { holds, id, keys } = info;
   const end = async (): Promise<void> => {
     await revokeLease(client, id, { reason: reason.trim() });
-    notify(`Session ${id} is ended.`);
-    hasten();
+    notify(`Session ${id} ended.`);
+    refreshNow();
   };
   return (
     <Dialog
@@ -137,10 +131,34 @@ function EndSession({ info, onClose }: { readonly info: LeaseInfo; readonly onCl
       onSubmit={end}
     >
       <p>
-        Its client is told and loses what hangs on it: {shownCount(holds)} {holds === 1 ? 'hold' : 'holds'} and{' '}
-        {shownCount(keys)} {keys === 1 ? 'key' : 'keys'}. What it held is granted on once its time would have been up.
+        The client is notified and loses {formatCount(holds)} {holds === 1 ? 'lock' : 'locks'} and {formatCount(keys)}{' '}
+        {keys === 1 ? 'key' : 'keys'}. Its locks become available after one TTL.
       </p>
       <ReasonField value={reason} onInput={setReason} />
     </Dialog>
+  );
+}
+
+export interface TimeLeftProps {
+  readonly leftMs: number | null;
+  readonly ttlMs: number;
+}
+
+/** Shows the remaining TTL as a meter. A healthy session stays above half. */
+export function TimeLeft({ leftMs, ttlMs }: TimeLeftProps): JSX.Element {
+  if (leftMs === null) return <span class="muted">expiring</span>;
+  return (
+    <span class="time-left">
+      <meter
+        min={0}
+        max={ttlMs}
+        low={ttlMs / 4}
+        high={ttlMs / 2}
+        optimum={ttlMs}
+        value={leftMs}
+        aria-label="Time left"
+      />
+      {formatDuration(leftMs)} <span class="muted">of {formatDuration(ttlMs)}</span>
+    </span>
   );
 }

@@ -2,66 +2,63 @@ import { type LeaseInfo, listLeases } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useCallback, useState } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
-import { whoIs } from '../../cluster/sessions.tsx';
-import { useRoll } from '../../cluster/use-roll.ts';
-import { useScan } from '../../cluster/use-scan.ts';
-import { Callout, Empty } from '../../design/callout.tsx';
-import { errorText } from '../../design/error-text.ts';
-import { shownCount } from '../../design/number.ts';
-import type { OnSight } from '../../design/use-sight.ts';
-import { type Column, VirtualTable } from '../../design/virtual-table.tsx';
-import { goTo, hrefTo, place } from '../../place.ts';
-import { ListFoot } from './list-foot.tsx';
-import { SessionDetail } from './session-detail.tsx';
-import { TimeLeft } from './time-left.tsx';
-import { useTimesLeft } from './use-times-left.ts';
+import { useScan } from '../../cluster/polling.ts';
+import { formatMetadata } from '../../cluster/sessions.tsx';
+import { usePagedList } from '../../cluster/use-paged-list.ts';
+import { Callout, Empty } from '../../design/feedback.tsx';
+import { formatCount, formatError } from '../../design/format.ts';
+import { type Column, type OnViewportChange, VirtualTable } from '../../design/virtual-scroll.tsx';
+import { hrefTo, navigate, route } from '../../router.ts';
+import { ListFooter } from './list-footer.tsx';
+import { useTimesLeft } from './queries.ts';
+import { SessionDetail, TimeLeft } from './session-detail.tsx';
 
-/** Sessions and leases, with the time that each has left unless it is heard of. */
+/** Lists sessions and leases with their remaining TTL. */
 export function SessionList(): JSX.Element {
-  const { session = null } = place.value.query;
-  const roll = useRoll<LeaseInfo>(
+  const { session = null } = route.value.query;
+  const list = usePagedList<LeaseInfo>(
     (after) => listLeases(client, after === null ? {} : { after: after.id }),
     (a, b) => a.id - b.id,
   );
-  const [part, setPart] = useState('');
-  const wanted = part.toLowerCase();
-  const isSearch = part !== '';
+  const [searchText, setSearchText] = useState('');
+  const needle = searchText.toLowerCase();
+  const isSearch = searchText !== '';
   const search = useScan(
-    isSearch ? wanted : null,
+    isSearch ? needle : null,
     () => listLeases(client),
-    ({ id, metadata }) => `${id} ${whoIs(metadata)}`.toLowerCase().includes(wanted),
+    ({ id, metadata }) => `${id} ${formatMetadata(metadata)}`.toLowerCase().includes(needle),
   );
-  const shown = isSearch ? search.found : roll.rows;
-  const { error } = isSearch ? search : roll;
+  const shown = isSearch ? search.found : list.rows;
+  const { error } = isSearch ? search : list;
   return (
-    <div class={session === null ? 'stack' : 'split has-choice'}>
+    <div class={session === null ? 'stack' : 'split has-selection'}>
       <section class="panel choices" aria-label="Sessions">
         <header>
           <input
             class="input"
             type="search"
-            placeholder="Find a session by number or by what it says of itself"
-            aria-label="Find a session"
-            value={part}
-            onInput={({ currentTarget }) => setPart(currentTarget.value.trim())}
+            placeholder="Search by ID or metadata"
+            aria-label="Search sessions"
+            value={searchText}
+            onInput={({ currentTarget }) => setSearchText(currentTarget.value.trim())}
           />
         </header>
-        {error === null ? null : <Callout tone="bad">{errorText(error)}</Callout>}
+        {error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>}
         {shown === undefined || (isSearch && shown.length === 0 && !search.isDone) ? (
-          <Empty title="Reading…" />
+          <Empty title="Loading…" />
         ) : shown.length === 0 ? (
-          <Empty title={isSearch ? 'None of them' : 'There are no sessions'}>
-            {isSearch ? undefined : 'A client opens one with its first lock or change.'}
+          <Empty title={isSearch ? 'No matching sessions' : 'No sessions'}>
+            {isSearch ? undefined : 'A client opens a session with its first lock or write.'}
           </Empty>
         ) : (
           <SessionTable
             key={isSearch}
             sessions={shown}
-            chosen={session === null ? null : Number(session)}
-            onSight={isSearch ? undefined : roll.onSight}
+            selected={session === null ? null : Number(session)}
+            onViewportChange={isSearch ? undefined : list.onViewportChange}
           />
         )}
-        {(roll.rows ?? []).length === 0 ? null : <ListFoot roll={roll} search={isSearch ? search : null} />}
+        {(list.rows ?? []).length === 0 ? null : <ListFooter list={list} search={isSearch ? search : null} />}
       </section>
       {session === null ? null : <SessionDetail key={session} id={Number(session)} />}
     </div>
@@ -70,66 +67,65 @@ export function SessionList(): JSX.Element {
 
 interface SessionTableProps {
   readonly sessions: readonly LeaseInfo[];
-  /** Null: none is open. */
-  readonly chosen: number | null;
-  readonly onSight: OnSight | undefined;
+  readonly selected: number | null;
+  readonly onViewportChange: OnViewportChange | undefined;
 }
 
-/** Beside one that is open there is no room for what it owns. */
+/** The columns that fit next to the detail panel. */
 const narrow: readonly Column[] = [
   { name: 'Session', width: '84px' },
-  { name: 'Says of itself' },
+  { name: 'Metadata' },
   { name: 'Time left', width: '178px' },
 ];
 const wide: readonly Column[] = [
   ...narrow,
-  { name: 'Holds', width: '80px', class: 'number wide-only' },
+  { name: 'Locks', width: '80px', class: 'number wide-only' },
   { name: 'Keys', width: '80px', class: 'number wide-only' },
 ];
 
-function SessionTable({ chosen, onSight, sessions }: SessionTableProps): JSX.Element {
-  const [sight, setSight] = useState({ first: 0, last: 0 });
-  const times = useTimesLeft(sessions.slice(sight.first, sight.last + 1));
-  const see = useCallback(
+function SessionTable({ selected, onViewportChange, sessions }: SessionTableProps): JSX.Element {
+  const [viewport, setViewport] = useState({ first: 0, last: 0 });
+  const times = useTimesLeft(sessions.slice(viewport.first, viewport.last + 1));
+  const handleViewportChange = useCallback(
     (first: number, last: number) => {
-      setSight({ first, last });
-      onSight?.(first, last);
+      setViewport({ first, last });
+      onViewportChange?.(first, last);
     },
-    [onSight],
+    [onViewportChange],
   );
   const row = (at: number): JSX.Element => {
-    const one = sessions[at] as LeaseInfo;
-    const leftMs = times.get(one.id);
-    const query = { show: 'sessions', session: `${one.id}` };
-    const who = one.isSession ? whoIs(one.metadata) : 'a lease, without a client';
+    const item = sessions[at] as LeaseInfo;
+    const leftMs = times.get(item.id);
+    const query = { show: 'sessions', session: `${item.id}` };
+    const label = item.isSession ? formatMetadata(item.metadata) : 'standalone lease';
     return (
       <tr
-        key={one.id}
+        key={item.id}
         aria-rowindex={at + 2}
-        class={one.id === chosen ? 'chosen' : ''}
-        onClick={() => goTo('locks', query)}
+        class={item.id === selected ? 'selected' : ''}
+        onClick={() => navigate('locks', query)}
       >
         <td>
           <a class="row-link mono" href={hrefTo('locks', query)}>
-            {one.id}
+            {item.id}
           </a>
         </td>
-        <td class={one.isSession ? '' : 'muted'} title={who}>
-          {who}
+        <td class={item.isSession ? '' : 'muted'} title={label}>
+          {label}
         </td>
-        <td>{leftMs === undefined ? null : <TimeLeft leftMs={leftMs} ttlMs={one.ttlMs} />}</td>
-        {chosen === null ? <td class="number wide-only">{shownCount(one.holds)}</td> : null}
-        {chosen === null ? <td class="number wide-only">{shownCount(one.keys)}</td> : null}
+        <td>{leftMs === undefined ? null : <TimeLeft leftMs={leftMs} ttlMs={item.ttlMs} />}</td>
+        {selected === null ? <td class="number wide-only">{formatCount(item.holds)}</td> : null}
+        {selected === null ? <td class="number wide-only">{formatCount(item.keys)}</td> : null}
       </tr>
     );
   };
   return (
     <VirtualTable
       label="Sessions and leases"
-      columns={chosen === null ? wide : narrow}
+      columns={selected === null ? wide : narrow}
       count={sessions.length}
       row={row}
-      onSight={see}
+      onViewportChange={handleViewportChange}
     />
   );
 }

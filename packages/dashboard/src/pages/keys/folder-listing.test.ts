@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { KeyEntry } from '@conclave/client';
-import { type Item, Level, type ReadKeys } from './level.ts';
+import { FolderListing, type Item, type ReadKeys } from './folder-listing.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-/** Keys as a cluster would list them, and how often it was asked. */
+/** A fake key store that counts its reads. */
 class Store {
   keys: string[];
   reads = 0;
@@ -32,41 +32,41 @@ function numbered(prefix: string, count: number): string[] {
   return Array.from({ length: count }, (_, at) => `${prefix}${String(at).padStart(6, '0')}`);
 }
 
-test('a level shows its keys and its folders in order, and what is in a folder costs one page', async () => {
+test('a listing has keys and folders in order, and skips the contents of folders', async () => {
   const store = new Store(['a', 'b/x', ...numbered('b/y/', 5_000), 'b0', 'c/1', 'd']);
-  const level = new Level(encoder.encode(''), store.read);
-  await level.readTo(100);
-  assert.deepEqual(names(level.items), ['a', 'b/', 'b0', 'c/', 'd']);
-  assert.equal(level.isWhole, true);
+  const listing = new FolderListing(encoder.encode(''), store.read);
+  await listing.readTo(100);
+  assert.deepEqual(names(listing.items), ['a', 'b/', 'b0', 'c/', 'd']);
+  assert.equal(listing.isComplete, true);
   assert.equal(store.reads, 2);
 
-  const inner = new Level(encoder.encode('b/'), store.read);
+  const inner = new FolderListing(encoder.encode('b/'), store.read);
   await inner.readTo(100);
   assert.deepEqual(names(inner.items), ['b/x', 'b/y/']);
 });
 
-test('of a hundred thousand keys only those are read that are looked at', async () => {
+test('keys are fetched on demand', async () => {
   const store = new Store(numbered('k', 100_000));
-  const level = new Level(encoder.encode('k'), store.read);
-  await level.readTo(50);
-  assert.equal(level.items.length, 200);
-  assert.equal(level.isWhole, false);
-  await level.readTo(5_000);
-  assert.equal(level.items.length, 6_200);
+  const listing = new FolderListing(encoder.encode('k'), store.read);
+  await listing.readTo(50);
+  assert.equal(listing.items.length, 200);
+  assert.equal(listing.isComplete, false);
+  await listing.readTo(5_000);
+  assert.equal(listing.items.length, 6_200);
   assert.equal(store.reads, 4);
-  assert.equal(new Set(names(level.items)).size, 6_200);
+  assert.equal(new Set(names(listing.items)).size, 6_200);
 });
 
-test('what comes and goes in sight is seen, and nothing else is read again', async () => {
+test('a refresh picks up added and removed keys in the viewport only', async () => {
   const store = new Store([...numbered('k', 3_000), 'm/1', 'z']);
-  const level = new Level(encoder.encode(''), store.read);
-  await level.readTo(10_000);
-  assert.equal(level.items.length, 3_002);
+  const listing = new FolderListing(encoder.encode(''), store.read);
+  await listing.readTo(10_000);
+  assert.equal(listing.items.length, 3_002);
   store.keys = store.keys.filter((key) => key !== 'k000011');
   store.keys = [...store.keys, 'k000012/new', 'k000010a', 'zz'].toSorted();
   store.reads = 0;
-  await level.refresh(10, 30);
-  assert.deepEqual(names(level.items.slice(9, 15)), [
+  await listing.refresh(10, 30);
+  assert.deepEqual(names(listing.items.slice(9, 15)), [
     'k000009',
     'k000010',
     'k000010a',
@@ -74,9 +74,9 @@ test('what comes and goes in sight is seen, and nothing else is read again', asy
     'k000012/',
     'k000013',
   ]);
-  assert.equal(level.items.length, 3_003);
+  assert.equal(listing.items.length, 3_003);
   assert.equal(store.reads, 1);
-  // The end is open: what came behind the last one is seen from there.
-  await level.refresh(2_990, level.items.length - 1);
-  assert.deepEqual(names(level.items.slice(-3)), ['m/', 'z', 'zz']);
+  // Refreshing the last rows also finds keys appended after them.
+  await listing.refresh(2_990, listing.items.length - 1);
+  assert.deepEqual(names(listing.items.slice(-3)), ['m/', 'z', 'zz']);
 });

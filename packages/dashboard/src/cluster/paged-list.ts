@@ -1,17 +1,17 @@
-/** What the cluster lists behind a row, in its order; null: from the beginning. */
+/** Lists the rows after the given one in order, or all rows if it is `null`. */
 export type ListFrom<T> = (after: T | null) => AsyncIterable<T>;
 
-/** Read at once: as much as one answer holds. */
+/** Matches the page size of the cluster's list responses. */
 const pageRows = 1_000;
-/** Nobody reads further than this, and a browser holds no more with ease. */
+/** Bounds the memory used by the browser tab. */
 const maxRows = 500_000;
 
-/** A list of any length, read as far as somebody scrolls; of what was read only what is in sight is read again. */
-export class Roll<T> {
+/** A sorted list that loads as the user scrolls and refreshes only the visible rows. */
+export class PagedList<T> {
   readonly #from: ListFrom<T>;
   readonly #order: (a: T, b: T) => number;
   #rows: T[] = [];
-  #isWhole = false;
+  #isComplete = false;
   #isReading = false;
 
   constructor(from: ListFrom<T>, order: (a: T, b: T) => number) {
@@ -23,22 +23,21 @@ export class Roll<T> {
     return this.#rows;
   }
 
-  /** Everything was read. */
-  get isWhole(): boolean {
-    return this.#isWhole;
+  get isComplete(): boolean {
+    return this.#isComplete;
   }
 
-  /** Until there are so many rows, or no more. */
+  /** Loads rows until there are at least `count` or the list ends. */
   async readTo(count: number): Promise<void> {
-    if (this.#isReading || this.#isWhole || this.#rows.length >= Math.min(count, maxRows)) return;
-    const wanted = Math.max(count, this.#rows.length + pageRows);
-    await this.#reading(async () => this.#read(this.#rows.length, wanted));
+    if (this.#isReading || this.#isComplete || this.#rows.length >= Math.min(count, maxRows)) return;
+    const target = Math.max(count, this.#rows.length + pageRows);
+    await this.#whileReading(async () => this.#read(this.#rows.length, target));
   }
 
-  /** Reads again what stands from the one row to the other, for something may have come, gone or changed there. */
+  /** Reloads rows `first` through `last`. */
   async refresh(first: number, last: number): Promise<void> {
     if (this.#isReading) return;
-    await this.#reading(async () => {
+    await this.#whileReading(async () => {
       const end = this.#rows[last + 1];
       if (end === undefined) return this.#read(first, last + pageRows);
       const found: T[] = [];
@@ -50,23 +49,23 @@ export class Roll<T> {
     });
   }
 
-  /** Everything from the row `first` on anew, up to `wanted` in all. */
-  async #read(first: number, wanted: number): Promise<void> {
-    const count = Math.min(maxRows, wanted);
+  /** Replaces all rows from index `first` on, up to a total length of `target`. */
+  async #read(first: number, target: number): Promise<void> {
+    const count = Math.min(maxRows, target);
     const rows = this.#rows.slice(0, first);
-    let isWhole = true;
+    let isComplete = true;
     for await (const row of this.#from(rows.at(-1) ?? null)) {
       rows.push(row);
       if (rows.length < count) continue;
-      // Whether more follows, whoever reads on finds out.
-      isWhole = false;
+      // The list may end exactly here. The next read will find out.
+      isComplete = false;
       break;
     }
     this.#rows = rows;
-    this.#isWhole = isWhole;
+    this.#isComplete = isComplete;
   }
 
-  async #reading(read: () => Promise<void>): Promise<void> {
+  async #whileReading(read: () => Promise<void>): Promise<void> {
     this.#isReading = true;
     try {
       await read();

@@ -1,22 +1,24 @@
 import type { ComponentChildren, JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { Icon } from './icon.tsx';
 
 export interface FieldProps {
   readonly label: string;
   readonly hint?: string;
-  /** Several buttons, which have names of their own. */
+  /** Set for a group of controls that have their own labels. */
   readonly isGroup?: boolean;
   readonly children: ComponentChildren;
 }
 
-/** An input with its name, which belongs to it because it stands around it. */
+/** Wraps a control with its label and an optional hint. */
 export function Field({ children, hint, isGroup = false, label }: FieldProps): JSX.Element {
-  const Around = isGroup ? 'div' : 'label';
+  const Wrapper = isGroup ? 'div' : 'label';
   return (
-    <Around class="field">
+    <Wrapper class="field">
       <span class="label">{label}</span>
       {children}
       {hint === undefined ? null : <span class="hint">{hint}</span>}
-    </Around>
+    </Wrapper>
   );
 }
 
@@ -38,17 +40,8 @@ export function TextField({ hint, label, onInput, ...input }: TextFieldProps): J
   );
 }
 
-/** Why: the cluster keeps it with the revision. */
 export function ReasonField({ onInput, value }: Pick<TextFieldProps, 'value' | 'onInput'>): JSX.Element {
-  return (
-    <TextField
-      label="Reason"
-      hint="Kept with the change, for whoever asks later."
-      value={value}
-      maxLength={400}
-      onInput={onInput}
-    />
-  );
+  return <TextField label="Reason" hint="Recorded with the change." value={value} maxLength={400} onInput={onInput} />;
 }
 
 export interface SegmentsProps<T extends string> {
@@ -58,7 +51,7 @@ export interface SegmentsProps<T extends string> {
   readonly onChange: (value: T) => void;
 }
 
-/** One of a few, all of them in sight. */
+/** A segmented control for choosing one of a few options. */
 export function Segments<T extends string>({ label, onChange, options, value }: SegmentsProps<T>): JSX.Element {
   return (
     <fieldset class="segments" aria-label={label}>
@@ -68,5 +61,25 @@ export function Segments<T extends string>({ label, onChange, options, value }: 
         </button>
       ))}
     </fieldset>
+  );
+}
+
+/** The Clipboard API requires HTTPS or localhost. Elsewhere the button selects the text for manual copying. */
+export function CopyButton({ text }: { readonly text: string }): JSX.Element {
+  const [isCopied, setCopied] = useState(false);
+  const copy = async (): Promise<void> => {
+    try {
+      await navigator.clipboard.writeText(text);
+      setCopied(true);
+    } catch {
+      const shown = [...document.querySelectorAll('pre')].find((element) => element.textContent === text);
+      if (shown !== undefined) getSelection()?.selectAllChildren(shown);
+    }
+  };
+  return (
+    <button type="button" class="button" onClick={() => void copy()}>
+      <Icon name={isCopied ? 'done' : 'copy'} />
+      {isCopied ? 'Copied' : 'Copy'}
+    </button>
   );
 }

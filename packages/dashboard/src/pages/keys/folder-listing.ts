@@ -1,35 +1,35 @@
 import type { KeyEntry } from '@conclave/client';
 
-/** What stands on one level below a prefix: keys, and folders of keys that go on behind a further `/`. */
+/** A direct child of a prefix: a key, or a folder that groups keys up to the next `/`. */
 export type Item =
   | { readonly kind: 'key'; readonly start: Uint8Array; readonly entry: KeyEntry }
-  /** `start`: the prefix of all that is in it, which ends with `/`. */
+  /** `start` is the folder's prefix, including the trailing `/`. */
   | { readonly kind: 'folder'; readonly start: Uint8Array };
 
-/** Entries from a key on, in their order, not only those below the prefix. */
+/** Reads entries in key order starting at `from`. The result can extend past the prefix. */
 export type ReadKeys = (
   from: Uint8Array,
   limit: number,
 ) => Promise<{ readonly entries: readonly KeyEntry[]; readonly more: boolean }>;
 
 const slash = 0x2f;
-/** The first page is to be there at once; later ones are to be few. */
-const firstPage = 200;
-const laterPage = 2_000;
-/** Of a refresh: a folder costs a page, however many keys are in it. */
-const smallPage = 50;
-/** Nobody reads further than this, and a browser holds no more with ease. */
-export const maxItems = 500_000;
+/** A small first page renders quickly. Larger pages then save round trips. */
+const firstPageSize = 200;
+const pageSize = 2_000;
+/** Refreshes use small pages, because the rest of a page is wasted once it enters a large folder. */
+const refreshPageSize = 50;
+/** Bounds the memory used by the browser tab. */
+const maxItems = 500_000;
 
 /**
- * One level, read page by page as somebody scrolls. Whatever is in a folder is skipped: so a level with three folders costs three pages, and one with
- * a hundred thousand keys as many as are looked at.
+ * The direct children of a prefix, loaded as the user scrolls. The listing seeks past each subfolder, so a subfolder
+ * costs at most one page regardless of its size.
  */
-export class Level {
+export class FolderListing {
   readonly #prefix: Uint8Array;
   readonly #read: ReadKeys;
   #items: Item[] = [];
-  /** From where on nothing was read. Null: all of it was. */
+  /** The key at which loading continues, or `null` at the end. */
   #next: Uint8Array | null;
   #isReading = false;
 
@@ -43,18 +43,18 @@ export class Level {
     return this.#items;
   }
 
-  /** Everything was read, or as much as can be shown. */
-  get isWhole(): boolean {
+  /** Whether the listing has reached its end or `maxItems`. */
+  get isComplete(): boolean {
     return this.#next === null || this.#items.length >= maxItems;
   }
 
-  /** Until there are so many items, or no more. */
+  /** Loads items until there are at least `count` or the listing ends. */
   async readTo(count: number): Promise<void> {
     if (this.#isReading) return;
     this.#isReading = true;
     try {
       while (this.#items.length < Math.min(count, maxItems) && this.#next !== null) {
-        const limit = this.#items.length === 0 ? firstPage : laterPage;
+        const limit = this.#items.length === 0 ? firstPageSize : pageSize;
         const page = await this.#page(this.#next, limit, null);
         for (const item of page.items) this.#items.push(item);
         this.#next = page.next;
@@ -64,7 +64,7 @@ export class Level {
     }
   }
 
-  /** Reads again what stands from the one item to the other, for something may have come or gone there. */
+  /** Reloads items `first` through `last`. */
   async refresh(first: number, last: number): Promise<void> {
     if (this.#isReading) return;
     this.#isReading = true;
@@ -73,11 +73,11 @@ export class Level {
       const end = this.#items[last + 1]?.start ?? this.#next;
       const found: Item[] = [];
       for (let next: Uint8Array | null = from; next !== null; ) {
-        const page = await this.#page(next, smallPage, end);
+        const page = await this.#page(next, refreshPageSize, end);
         for (const item of page.items) found.push(item);
         next = page.next;
-        // At the end of a level that is read to its end more may have come than is shown.
-        if (end === null && found.length > last - first + 1 + laterPage) {
+        // If many keys were appended, leave the rest to on-demand loading.
+        if (end === null && found.length > last - first + 1 + pageSize) {
           this.#next = next;
           break;
         }
@@ -88,7 +88,7 @@ export class Level {
     }
   }
 
-  /** `next`: where what follows begins; null: nothing does before `end`. */
+  /** Reads one page. `next` is the start of the following page, or `null` if no keys remain before `end`. */
   async #page(
     from: Uint8Array,
     limit: number,
@@ -106,12 +106,12 @@ export class Level {
       else items.push({ kind: 'folder', start: key.slice(0, slashAt + 1) });
     }
     const last = items.at(-1);
-    return { items, next: more && last !== undefined ? behind(last) : null };
+    return { items, next: more && last !== undefined ? keyAfter(last) : null };
   }
 }
 
-/** The first key that does not belong to it. */
-function behind({ kind, start }: Item): Uint8Array {
+/** Returns the smallest key that sorts after the item and all of its contents. */
+function keyAfter({ kind, start }: Item): Uint8Array {
   const next = new Uint8Array(kind === 'key' ? start.length + 1 : start.length);
   next.set(start);
   if (kind === 'folder') next[next.length - 1] = slash + 1;
@@ -122,7 +122,6 @@ function startsWith(key: Uint8Array, prefix: Uint8Array): boolean {
   return key.length >= prefix.length && prefix.every((byte, at) => key[at] === byte);
 }
 
-/** In the order of keys. */
 export function compareKeys(a: Uint8Array, b: Uint8Array): number {
   const shared = Math.min(a.length, b.length);
   for (let at = 0; at < shared; at++) if (a[at] !== b[at]) return (a[at] as number) - (b[at] as number);

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { shownBytes, shownCount, shownDuration, shownLatency, shownShort } from './number.ts';
+import { formatBytes, formatCompact, formatCount, formatDuration, formatLatency } from './format.ts';
 
-function table<T>(show: (value: T) => string, expected: readonly (readonly [T, string])[]): void {
-  for (const [value, text] of expected) assert.equal(show(value), text);
+function assertFormats<T>(format: (value: T) => string, expected: readonly (readonly [T, string])[]): void {
+  for (const [value, text] of expected) assert.equal(format(value), text);
 }
 
-test('numbers are shown with as many digits as people read', () => {
-  table(shownCount, [
+test('numbers are formatted with separators or scaled units', () => {
+  assertFormats(formatCount, [
     [0, '0'],
     [1_234_567, '1,234,567'],
   ]);
-  table(shownShort, [
+  assertFormats(formatCompact, [
     [0, '0'],
     [0.256, '0.26'],
     [12.34, '12.3'],
@@ -20,22 +20,22 @@ test('numbers are shown with as many digits as people read', () => {
     [1_234, '1.23k'],
     [45_600_000, '45.6M'],
   ]);
-  table(shownBytes, [
+  assertFormats(formatBytes, [
     [0, '0 B'],
     [1_023, '1023 B'],
     [1_536, '1.5 KiB'],
     [20 * 2 ** 30, '20 GiB'],
     [1_048_575, '1 MiB'],
   ]);
-  table(shownLatency, [
+  assertFormats(formatLatency, [
     [320, '320 µs'],
     [4_210, '4.21 ms'],
     [1_500_000, '1.5 s'],
   ]);
 });
 
-test('a duration is shown by its two largest units', () => {
-  table(shownDuration, [
+test('a duration is formatted with its two largest units', () => {
+  assertFormats(formatDuration, [
     [-5, '0 s'],
     [59_999, '59 s'],
     [60_000, '1 min'],

@@ -1,31 +1,31 @@
 import { diffLines } from 'diff';
 import type { JSX } from 'preact';
-import { naturalView, prettyJson, shownValue } from './value.ts';
+import { detectView, formatValue, prettyJson } from './value.ts';
 
-/** Lines that stay the same around each change. */
+/** Unchanged lines shown around each change. */
 const context = 2;
-/** Comparing longer ones would hold up the page. */
+/** Diffing larger values would freeze the page. */
 const maxBytes = 262_144;
 
-export interface DifferenceProps {
-  /** Null if there is none. */
+export interface DiffProps {
+  /** `null` if the key did not exist. */
   readonly before: Uint8Array | null;
   readonly after: Uint8Array | null;
 }
 
-/** Compares two values line by line. JSON is laid out first, so that formatting makes no difference. */
-export function Difference({ after, before }: DifferenceProps): JSX.Element {
+/** Shows a line diff. JSON is pretty-printed first, so formatting changes are ignored. */
+export function Diff({ after, before }: DiffProps): JSX.Element {
   if ((before?.length ?? 0) + (after?.length ?? 0) > maxBytes) {
-    return <p class="muted">They are too large to be compared here.</p>;
+    return <p class="muted">The values are too large to compare.</p>;
   }
-  const changes = diffLines(linesOf(before), linesOf(after), { timeout: 500 });
-  if (changes === undefined) return <p class="muted">They have too little in common to be compared.</p>;
+  const changes = diffLines(toDiffText(before), toDiffText(after), { timeout: 500 });
+  if (changes === undefined) return <p class="muted">The values differ too much to compare.</p>;
   const rows = changes.flatMap(({ added, removed, value }, at) => {
     const kind = added ? 'added' : removed ? 'removed' : 'same';
     const lines = value.replace(/\n$/, '').split('\n');
     const isFirst = at === 0;
     const isLast = at === changes.length - 1;
-    const shown = kind === 'same' ? nearby(lines, isFirst, isLast) : lines;
+    const shown = kind === 'same' ? collapse(lines, isFirst, isLast) : lines;
     return shown.map((line) => ({ kind: line === null ? 'gap' : kind, line: line ?? '⋯' }));
   });
   if (rows.every(({ kind }) => kind === 'same' || kind === 'gap')) {
@@ -45,17 +45,17 @@ export function Difference({ after, before }: DifferenceProps): JSX.Element {
   );
 }
 
-/** Null stands for what is left out. */
-function nearby(lines: readonly string[], isFirst: boolean, isLast: boolean): readonly (string | null)[] {
+/** Collapses a run of unchanged lines. `null` marks the omitted part. */
+function collapse(lines: readonly string[], isFirst: boolean, isLast: boolean): readonly (string | null)[] {
   const head = isFirst ? 0 : context;
   const tail = isLast ? 0 : context;
   if (lines.length <= head + tail + 1) return lines;
   return [...lines.slice(0, head), null, ...lines.slice(lines.length - tail)];
 }
 
-function linesOf(value: Uint8Array | null): string {
+function toDiffText(value: Uint8Array | null): string {
   if (value === null) return '';
-  const text = prettyJson(value) ?? shownValue(value, naturalView(value));
+  const text = prettyJson(value) ?? formatValue(value, detectView(value));
   return text.endsWith('\n') || text === '' ? text : `${text}\n`;
 }
 

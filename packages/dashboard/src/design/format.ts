@@ -1,30 +1,28 @@
-// Numbers as people read them. Units stand with them.
-
 const grouped = new Intl.NumberFormat('en-US');
 const prefixes = ['', 'k', 'M', 'G', 'T'] as const;
 const binaryUnits = ['B', 'KiB', 'MiB', 'GiB', 'TiB'] as const;
 
-/** 12,345 */
-export function shownCount(count: number): string {
+/** Formats an exact count: 12,345. */
+export function formatCount(count: number): string {
   return grouped.format(count);
 }
 
-/** Three digits: 0.5, 12, 1.23k, 45.6M */
-export function shownShort(value: number): string {
+/** Formats a number with up to three digits: 0.5, 12, 1.23k, 45.6M. */
+export function formatCompact(value: number): string {
   let [scaled, step] = [value, 0];
   while (Math.abs(scaled) >= 999.5 && step < prefixes.length - 1) [scaled, step] = [scaled / 1_000, step + 1];
   return `${threeDigits(scaled)}${prefixes[step]}`;
 }
 
-/** 512 B, 1.5 KiB, 20 GiB */
-export function shownBytes(bytes: number): string {
+/** Formats a size in binary units: 512 B, 1.5 KiB, 20 GiB. */
+export function formatBytes(bytes: number): string {
   let [scaled, step] = [bytes, 0];
   while (scaled >= 1_023.5 && step < binaryUnits.length - 1) [scaled, step] = [scaled / 1_024, step + 1];
   return `${threeDigits(scaled)} ${binaryUnits[step]}`;
 }
 
-/** Of what takes microseconds to minutes: 320 µs, 4.2 ms, 1.5 s */
-export function shownLatency(microseconds: number): string {
+/** Formats a latency: 320 µs, 4.2 ms, 1.5 s. */
+export function formatLatency(microseconds: number): string {
   if (microseconds < 1_000) return `${threeDigits(microseconds)} µs`;
   if (microseconds < 1_000_000) return `${threeDigits(microseconds / 1_000)} ms`;
   return `${threeDigits(microseconds / 1_000_000)} s`;
@@ -35,8 +33,8 @@ const minute = 60 * second;
 const hour = 60 * minute;
 const day = 24 * hour;
 
-/** The two largest units: 4 s, 3 min 20 s, 5 h 12 min, 3 d 4 h */
-export function shownDuration(ms: number): string {
+/** Formats a duration with its two largest units: 4 s, 3 min 20 s, 3 d 4 h. */
+export function formatDuration(ms: number): string {
   if (ms < minute) return `${Math.max(0, Math.floor(ms / second))} s`;
   const [large, largeName, small, smallName] =
     ms < hour ? [minute, 'min', second, 's'] : ms < day ? [hour, 'h', minute, 'min'] : ([day, 'd', hour, 'h'] as const);
@@ -48,4 +46,13 @@ function threeDigits(value: number): string {
   if (Number.isInteger(value)) return `${value}`;
   const size = Math.abs(value);
   return size >= 99.95 ? value.toFixed(0) : `${Number(value.toFixed(size >= 9.995 ? 1 : 2))}`;
+}
+
+import { ConclaveError } from '@conclave/client';
+
+/** Formats an error for display, with a warning if the outcome of a write is unknown. */
+export function formatError(error: unknown): string {
+  if (!(error instanceof ConclaveError)) return error instanceof Error ? error.message : String(error);
+  if (error.outcome !== 'unknown') return error.message;
+  return `${error.message}. The change may still have been applied, so check before you retry.`;
 }

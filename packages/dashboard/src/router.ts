@@ -1,6 +1,6 @@
 import { type ReadonlySignal, signal } from '@preact/signals';
 
-/** In the order in which they stand, and of their keys: as the navigation names them, and as they name themselves. */
+/** The navigation label and title of each page. The order also determines the keyboard shortcuts. */
 export const pages = {
   cluster: ['Cluster', 'Cluster'],
   load: ['Load', 'Load'],
@@ -13,35 +13,35 @@ export const pages = {
 
 export type PageName = keyof typeof pages;
 
-/** What is shown: everything of it stands in the address, so that it can be sent to somebody. */
-export interface Place {
+/** The current view. It lives in the URL fragment, so links can be shared. */
+export interface Route {
   readonly page: PageName;
   readonly query: Readonly<Record<string, string>>;
 }
 
-/** `#/keys?prefix=config%2F`; what is no page is the first one. */
-export function parsePlace(hash: string): Place {
+/** Parses a fragment such as `#/keys?prefix=config%2F`. Unknown paths fall back to the Cluster page. */
+export function parseRoute(hash: string): Route {
   const [path = '', search = ''] = hash.replace(/^#\/?/, '').split(/\?(.*)/s);
   const page = Object.hasOwn(pages, path) ? (path as PageName) : 'cluster';
   return { page, query: Object.fromEntries(new URLSearchParams(search)) };
 }
 
-/** Null: not named. */
+/** Builds a link to a page, omitting `null` parameters. */
 export function hrefTo(page: PageName, query: Readonly<Record<string, string | null>> = {}): string {
-  const given = Object.entries(query).filter((entry): entry is [string, string] => entry[1] !== null);
-  return `#/${page}${given.length === 0 ? '' : `?${new URLSearchParams(given).toString()}`}`;
+  const entries = Object.entries(query).filter((entry): entry is [string, string] => entry[1] !== null);
+  return `#/${page}${entries.length === 0 ? '' : `?${new URLSearchParams(entries).toString()}`}`;
 }
 
-const current = signal<Place>(parsePlace(typeof location === 'undefined' ? '' : location.hash));
+const current = signal<Route>(parseRoute(typeof location === 'undefined' ? '' : location.hash));
 
-export const place: ReadonlySignal<Place> = current;
+export const route: ReadonlySignal<Route> = current;
 
 if (typeof addEventListener === 'function') {
   addEventListener('hashchange', () => {
-    current.value = parsePlace(location.hash);
+    current.value = parseRoute(location.hash);
   });
 }
 
-export function goTo(page: PageName, query: Readonly<Record<string, string | null>> = {}): void {
+export function navigate(page: PageName, query: Readonly<Record<string, string | null>> = {}): void {
   location.hash = hrefTo(page, query);
 }

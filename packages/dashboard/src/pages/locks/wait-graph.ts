@@ -2,23 +2,21 @@ import type { LockInfo } from '@conclave/client/admin';
 
 type HeldLock = Pick<LockInfo, 'kind' | 'name' | 'holders' | 'queue'>;
 
-/** A session that holds what others want, or wants what others hold. */
+/** A session that is waiting or is blocking another session. */
 export interface WaitNode {
   readonly session: number;
-  /** 0: it waits for nobody. Else one more than the furthest of those for whom it waits. */
+  /** 0 if the session is not waiting, otherwise one more than the highest column among its blockers. */
   readonly column: number;
-  /** Among those of its column. */
   readonly row: number;
-  /** How many sessions would go on sooner if this one let go, directly or behind others. */
+  /** Number of sessions that wait for this one, directly or transitively. */
   readonly blocks: number;
-  /** It waits, in the end, for itself. */
-  readonly isInCircle: boolean;
+  readonly isInCycle: boolean;
 }
 
 export interface WaitEdge {
   readonly from: number;
   readonly to: number;
-  /** Names of locks for which the one waits and which the other holds. */
+  /** Names of the locks that `from` waits for and `to` holds. */
   readonly locks: readonly string[];
 }
 
@@ -27,8 +25,8 @@ export interface WaitGraph {
   readonly edges: readonly WaitEdge[];
 }
 
-/** Who waits for whom. A hold that has ended in disorder (`delayMs`) blocks nobody by will, and is left out. */
-export function waitGraph(locks: readonly HeldLock[]): WaitGraph {
+/** Builds and lays out the wait-for graph. Ignores delayed releases, which end on their own. */
+export function buildWaitGraph(locks: readonly HeldLock[]): WaitGraph {
   const edges = new Map<string, { from: number; to: number; locks: string[] }>();
   for (const { holders, name, queue } of locks) {
     for (const { session: from } of queue) {
@@ -42,11 +40,11 @@ export function waitGraph(locks: readonly HeldLock[]): WaitGraph {
   }
   const all = [...edges.values()];
   const sessions = [...new Set(all.flatMap(({ from, to }) => [to, from]))];
-  const blocksWhom = new Map<number, number[]>();
-  for (const { from, to } of all) blocksWhom.set(to, [...(blocksWhom.get(to) ?? []), from]);
-  const reached = sessions.map((session) => ({ session, reach: reachOf(session, blocksWhom) }));
+  const waitersByHolder = new Map<number, number[]>();
+  for (const { from, to } of all) waitersByHolder.set(to, [...(waitersByHolder.get(to) ?? []), from]);
+  const reached = sessions.map((session) => ({ session, reach: findBlocked(session, waitersByHolder) }));
   const circular = new Set(reached.filter(({ reach, session }) => reach.has(session)).map(({ session }) => session));
-  const columns = columnsOf(sessions, all, circular);
+  const columns = assignColumns(sessions, all, circular);
   const rows = new Map<number, number>();
   const nodes = reached
     .toSorted((a, b) => b.reach.size - a.reach.size || a.session - b.session)
@@ -54,41 +52,41 @@ export function waitGraph(locks: readonly HeldLock[]): WaitGraph {
       const column = columns.get(session) ?? 0;
       const row = rows.get(column) ?? 0;
       rows.set(column, row + 1);
-      const isInCircle = circular.has(session);
-      return { session, column, row, blocks: reach.size - (isInCircle ? 1 : 0), isInCircle };
+      const isInCycle = circular.has(session);
+      return { session, column, row, blocks: reach.size - (isInCycle ? 1 : 0), isInCycle };
     });
   return { nodes, edges: all };
 }
 
-/** The longest way to somebody who waits for nobody. What goes round in a circle has no length, and is not gone. */
-function columnsOf(
+/** Assigns columns by longest path. Ignores edges between sessions in cycles, so that the loop terminates. */
+function assignColumns(
   sessions: readonly number[],
   edges: readonly WaitEdge[],
   circular: ReadonlySet<number>,
 ): ReadonlyMap<number, number> {
   const columns = new Map(sessions.map((session) => [session, 0]));
-  const ways = edges.filter(({ from, to }) => !(circular.has(from) && circular.has(to)));
-  let isLonger = true;
-  while (isLonger) {
-    isLonger = false;
-    for (const { from, to } of ways) {
+  const acyclicEdges = edges.filter(({ from, to }) => !(circular.has(from) && circular.has(to)));
+  let hasChanged = true;
+  while (hasChanged) {
+    hasChanged = false;
+    for (const { from, to } of acyclicEdges) {
       const column = (columns.get(to) ?? 0) + 1;
       if (column <= (columns.get(from) ?? 0)) continue;
       columns.set(from, column);
-      isLonger = true;
+      hasChanged = true;
     }
   }
   return columns;
 }
 
-/** Everybody that is found from there on; itself only by a circle. */
-function reachOf(session: number, blocksWhom: ReadonlyMap<number, readonly number[]>): Set<number> {
+/** Returns the sessions that transitively wait for `session`. Includes `session` itself if it is in a cycle. */
+function findBlocked(session: number, waitersByHolder: ReadonlyMap<number, readonly number[]>): Set<number> {
   const reach = new Set<number>();
-  const open = [...(blocksWhom.get(session) ?? [])];
+  const open = [...(waitersByHolder.get(session) ?? [])];
   for (let next = open.pop(); next !== undefined; next = open.pop()) {
     if (reach.has(next)) continue;
     reach.add(next);
-    open.push(...(blocksWhom.get(next) ?? []));
+    open.push(...(waitersByHolder.get(next) ?? []));
   }
   return reach;
 }

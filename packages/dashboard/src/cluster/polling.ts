@@ -1,0 +1,132 @@
+import { type ReadonlySignal, signal } from '@preact/signals';
+import { useEffect, useState } from 'preact/hooks';
+import { client } from './connection.ts';
+
+const count = signal(0);
+
+/**
+ * The refresh clock. Watch progress notifications advance it about once a second, so polling pauses automatically while
+ * the page is disconnected.
+ */
+export const tick: ReadonlySignal<number> = count;
+
+const periodMs = 1_000;
+
+// The key is arbitrary. The watch exists only for its progress notifications.
+client.watch('\u0001', refreshNow, { progressMs: periodMs });
+client.on('state', (state) => {
+  if (state === 'ready') refreshNow();
+});
+
+/** Refreshes all live queries immediately, for example after a user action. */
+export function refreshNow(): void {
+  count.value++;
+}
+
+export interface QueryResult<T> {
+  /** The latest result for the current query key, or `undefined` while loading. */
+  readonly value: T | undefined;
+  /** The error of the latest attempt, or `null` if it succeeded. */
+  readonly error: unknown;
+}
+
+/**
+ * Runs a query on every `tick` while the tab is visible, with at most one request in flight. `queryKey` must change
+ * whenever an input of `fetchValue` does.
+ */
+export function useQuery<T>(queryKey: string, fetchValue: (signal: AbortSignal) => Promise<T>): QueryResult<T> {
+  const [result, setResult] = useState<QueryResult<T> & { readonly queryKey: string }>({
+    value: undefined,
+    error: null,
+    queryKey,
+  });
+  useEffect(() => {
+    const abort = new AbortController();
+    let isInFlight = false;
+    const refresh = async (): Promise<void> => {
+      if (isInFlight || document.hidden) return;
+      isInFlight = true;
+      try {
+        const value = await fetchValue(abort.signal);
+        if (!abort.signal.aborted) setResult({ value, error: null, queryKey });
+      } catch (error) {
+        if (!abort.signal.aborted) {
+          setResult((last) => ({ value: last.queryKey === queryKey ? last.value : undefined, error, queryKey }));
+        }
+      }
+      isInFlight = false;
+    };
+    const stop = tick.subscribe(() => void refresh());
+    return () => {
+      stop();
+      abort.abort();
+    };
+  }, [queryKey]);
+  return result.queryKey === queryKey ? result : { value: undefined, error: null };
+}
+
+export interface Scan<T> {
+  readonly found: readonly T[];
+  readonly scanned: number;
+  /** False until the first pass completes. */
+  readonly isDone: boolean;
+  /** The error of the latest pass, or `null` if it succeeded. */
+  readonly error: unknown;
+}
+
+export const maxMatches = 1_000;
+const debounceMs = 200;
+const progressInterval = 5_000;
+/** After a pass, the scan idles for this multiple of its duration, so it loads the cluster at most 10% of the time. */
+const idleFactor = 9;
+
+const initialState = { found: [], scanned: 0, isDone: false, error: null } as const;
+
+/**
+ * Filters a full listing in the browser, and repeats the scan to stay current. `queryKey` must change whenever an input
+ * of the callbacks does. `null` disables the scan.
+ */
+export function useScan<T>(
+  queryKey: string | null,
+  listAll: () => AsyncIterable<T>,
+  predicate: (item: T) => boolean,
+): Scan<T> {
+  const [scan, setScan] = useState<Scan<T> & { readonly queryKey: string | null }>({ ...initialState, queryKey });
+  useEffect(() => {
+    if (queryKey === null) return undefined;
+    let isDisposed = false;
+    let isFirst = true;
+    let dueMs = Number.POSITIVE_INFINITY;
+    const runScan = async (): Promise<void> => {
+      const startedMs = performance.now();
+      dueMs = Number.POSITIVE_INFINITY;
+      const found: T[] = [];
+      let scanned = 0;
+      const show = (isDone: boolean): void => setScan({ queryKey, found: [...found], scanned, isDone, error: null });
+      try {
+        for await (const item of listAll()) {
+          if (isDisposed) return;
+          if (predicate(item)) found.push(item);
+          if (++scanned % progressInterval === 0 && isFirst) show(false);
+          if (found.length === maxMatches) break;
+        }
+        if (!isDisposed) show(true);
+        isFirst = false;
+      } catch (error) {
+        if (!isDisposed)
+          setScan((last) => ({ ...(last.queryKey === queryKey ? last : initialState), queryKey, error }));
+      }
+      dueMs = performance.now() + idleFactor * (performance.now() - startedMs);
+    };
+    const timer = setTimeout(() => void runScan(), debounceMs);
+    const stop = tick.subscribe(() => {
+      if (performance.now() >= dueMs && !document.hidden) void runScan();
+    });
+    return () => {
+      isDisposed = true;
+      clearTimeout(timer);
+      stop();
+    };
+  }, [queryKey]);
+  return scan.queryKey === queryKey ? scan : initialState;
+}

@@ -1,0 +1,64 @@
+import type { JSX } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import { connection } from './cluster/connection.ts';
+import { status } from './cluster/status.ts';
+import { Callout } from './design/feedback.tsx';
+import { Clock } from './design/time.tsx';
+
+/** Failing over to another member is normally faster than this, and should not flash a warning. */
+const graceMs = 700;
+
+function useDisconnected(): boolean {
+  const { sinceMs, state } = connection.value;
+  const [isPastGrace, setPastGrace] = useState(false);
+  useEffect(() => {
+    setPastGrace(false);
+    if (state === 'ready') return undefined;
+    const timer = setTimeout(() => setPastGrace(true), graceMs);
+    return () => clearTimeout(timer);
+  }, [state, sinceMs]);
+  return isPastGrace && state !== 'ready';
+}
+
+export function ConnectionStatus(): JSX.Element {
+  const { member, state } = connection.value;
+  const isDisconnected = useDisconnected();
+  const [tone, text] = isDisconnected
+    ? ['bad', 'Disconnected']
+    : state === 'ready'
+      ? ['', `Connected to member ${member}`]
+      : ['warn', 'Connecting'];
+  return (
+    <output class="connection-status" id="link">
+      <span class={`status-dot ${tone}`} />
+      {text}
+    </output>
+  );
+}
+
+/** Warns that the page is disconnected or the cluster has no leader, so stale data is not mistaken for health. */
+export function OutageBanner(): JSX.Element | null {
+  const { sinceMs } = connection.value;
+  const isDisconnected = useDisconnected();
+  const cluster = status.value;
+  if (isDisconnected) {
+    return (
+      <Callout tone="bad">
+        <strong>
+          Disconnected since <Clock at={sinceMs} />.
+        </strong>{' '}
+        No member is reachable. Reconnecting automatically.{' '}
+        {cluster === null ? '' : 'The data below may be out of date.'}
+      </Callout>
+    );
+  }
+  if (cluster !== null && !cluster.hasQuorum) {
+    return (
+      <Callout tone="bad">
+        <strong>No leader.</strong> Writes, locks and linearizable reads wait until a majority of the voters can reach
+        each other.
+      </Callout>
+    );
+  }
+  return null;
+}

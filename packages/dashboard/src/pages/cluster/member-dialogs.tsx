@@ -1,0 +1,125 @@
+import { type AddedMember, addMember, setMemberRole } from '@conclave/client/admin';
+import type { JSX } from 'preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { client } from '../../cluster/connection.ts';
+import { refreshNow } from '../../cluster/polling.ts';
+import type { MemberStatus } from '../../cluster/status.ts';
+import { CopyButton, Field, ReasonField, Segments, TextField } from '../../design/controls.tsx';
+import { Dialog } from '../../design/dialog.tsx';
+import { Callout, notify } from '../../design/feedback.tsx';
+
+export type MemberAction = 'lead' | 'promote' | 'remove';
+
+export interface MemberDialogProps {
+  readonly action: MemberAction;
+  readonly member: MemberStatus;
+  readonly onClose: () => void;
+}
+
+export function MemberDialog({ action, member, onClose }: MemberDialogProps): JSX.Element {
+  const [reason, setReason] = useState('');
+  const [typed, setTyped] = useState('');
+  const { id, name } = member;
+  const options = reason.trim() === '' ? {} : { reason: reason.trim() };
+  if (action === 'lead') {
+    const transfer = async (): Promise<void> => {
+      const { leader } = await client.transferLeader(id);
+      notify(`Member ${leader} is now the leader.`);
+      refreshNow();
+    };
+    return (
+      <Dialog title={`Make ${name} the leader?`} action="Transfer leadership" onClose={onClose} onSubmit={transfer}>
+        <p>Writes are queued briefly during the transfer.</p>
+      </Dialog>
+    );
+  }
+  const setRole = async (): Promise<void> => {
+    await setMemberRole(client, id, action === 'promote' ? 'voter' : 'removed', options);
+    notify(action === 'promote' ? `${name} will become a voter once it has caught up.` : `${name} is being removed.`);
+    refreshNow();
+  };
+  if (action === 'promote') {
+    return (
+      <Dialog title={`Promote ${name} to voter?`} action="Promote" onClose={onClose} onSubmit={setRole}>
+        <p>It becomes a voter once it has caught up. Adding a voter can increase the quorum size.</p>
+        <ReasonField value={reason} onInput={setReason} />
+      </Dialog>
+    );
+  }
+  return (
+    <Dialog
+      title={`Permanently remove ${name}?`}
+      action="Remove member"
+      danger
+      disabled={typed !== name}
+      onClose={onClose}
+      onSubmit={setRole}
+    >
+      <p>This cannot be undone. To replace this member, first add the new delivery and wait until it is a voter.</p>
+      <ReasonField value={reason} onInput={setReason} />
+      <TextField label={`Type ${name} to confirm`} value={typed} onInput={setTyped} />
+    </Dialog>
+  );
+}
+
+type Role = 'voter' | 'learner';
+
+export function AddMember({ onClose }: { readonly onClose: () => void }): JSX.Element {
+  const [added, setAdded] = useState<AddedMember | null>(null);
+  const [clientUrl, setClientUrl] = useState('');
+  const [peerUrl, setPeerUrl] = useState('');
+  const [name, setName] = useState('');
+  const [role, setRole] = useState<Role>('voter');
+  if (added !== null) return <JoinCommand added={added} onClose={onClose} />;
+  const add = async (): Promise<void> => {
+    const named = name.trim() === '' ? {} : { name: name.trim() };
+    setAdded(await addMember(client, { clientUrl: clientUrl.trim(), peerUrl: peerUrl.trim(), role, ...named }));
+    refreshNow();
+  };
+  return (
+    <Dialog title="Add a member" action="Create join token" onClose={onClose} onDone={() => {}} onSubmit={add}>
+      <p>Enter the addresses of the new member. The next step shows the command that starts it.</p>
+      <TextField
+        label="Client URL"
+        placeholder="ws://10.0.0.4:7400"
+        required
+        value={clientUrl}
+        onInput={setClientUrl}
+      />
+      <TextField label="Peer URL" placeholder="ws://10.0.0.4:7500" required value={peerUrl} onInput={setPeerUrl} />
+      <TextField label="Name" hint="Optional. Defaults to member-ID." value={name} maxLength={128} onInput={setName} />
+      <Field label="Role" isGroup>
+        <Segments
+          label="Role"
+          options={{ voter: 'Voter', learner: 'Learner (non-voting)' }}
+          value={role}
+          onChange={setRole}
+        />
+      </Field>
+    </Dialog>
+  );
+}
+
+function JoinCommand({ added, onClose }: { readonly added: AddedMember; readonly onClose: () => void }): JSX.Element {
+  const element = useRef<HTMLDialogElement>(null);
+  useEffect(() => {
+    element.current?.showModal();
+  }, []);
+  const command = `conclave server --data DIR --join ${added.token}`;
+  return (
+    <dialog ref={element} aria-label={`Start member ${added.id}`} onClose={onClose}>
+      <form method="dialog">
+        <h2>Start member {added.id}</h2>
+        <p>Run this on the new machine, replacing DIR with its data directory. Use the same command to restart it.</p>
+        <pre class="command">{command}</pre>
+        <Callout tone="warn">
+          This token is shown only once. Keep it secret: anyone who has it can join as this member.
+        </Callout>
+        <footer>
+          <CopyButton text={command} />
+          <button class="button primary">Done</button>
+        </footer>
+      </form>
+    </dialog>
+  );
+}

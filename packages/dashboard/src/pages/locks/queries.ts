@@ -1,0 +1,49 @@
+import { type LeaseInfo, type LockListing, leaseTimesLeft, listLocks } from '@conclave/client/admin';
+import { useRef } from 'preact/hooks';
+import { client } from '../../cluster/connection.ts';
+import { type Scan, useQuery, useScan } from '../../cluster/polling.ts';
+import { type LivePagedList, usePagedList } from '../../cluster/use-paged-list.ts';
+import { compareKeys } from '../keys/folder-listing.ts';
+import { formatKey } from '../keys/key-name.ts';
+
+export const kinds = { lock: 'Lock', election: 'Election', semaphore: 'Semaphore' } as const;
+
+/** Rare kinds come first, so that they are not buried under thousands of locks. */
+const kindOrder = ['election', 'semaphore', 'lock'] as const;
+
+/** Lists locks of all kinds. Replaces `name` with the unambiguous form from `formatKey`. */
+async function* listLocksAfter(after: LockListing | null): AsyncGenerator<LockListing, void, void> {
+  for (const kind of kindOrder.slice(after === null ? 0 : kindOrder.indexOf(after.kind))) {
+    const options = kind === after?.kind ? { kind, after: after.nameBytes } : { kind };
+    for await (const lock of listLocks(client, options)) yield { ...lock, name: formatKey(lock.nameBytes) };
+  }
+}
+
+function order(a: LockListing, b: LockListing): number {
+  if (a.kind !== b.kind) return kindOrder.indexOf(a.kind) - kindOrder.indexOf(b.kind);
+  return compareKeys(a.nameBytes, b.nameBytes);
+}
+
+export function useLocks(): LivePagedList<LockListing> {
+  return usePagedList(listLocksAfter, order);
+}
+
+/** Scans all locks for those that match. See `useScan`. */
+export function useLocksWhere(queryKey: string | null, predicate: (lock: LockListing) => boolean): Scan<LockListing> {
+  return useScan(queryKey, () => listLocksAfter(null), predicate);
+}
+
+/** Returns the remaining TTL by session ID: `null` if the session has ended, absent if not loaded yet. */
+export function useTimesLeft(sessions: readonly LeaseInfo[]): ReadonlyMap<number, number | null> {
+  const known = useRef<ReadonlyMap<number, number | null>>(new Map());
+  const ids = useRef<readonly number[]>([]);
+  ids.current = sessions.map(({ id }) => id);
+  // Keep results in a ref, so that rows do not go blank when scrolling changes the query key.
+  useQuery(`time left ${ids.current[0] ?? ''} ${ids.current.length}`, async (signal) => {
+    const requested = ids.current;
+    const left = await leaseTimesLeft(client, requested, { signal });
+    known.current = new Map(requested.map((id, at) => [id, left[at] ?? null]));
+    return left;
+  });
+  return known.current;
+}
