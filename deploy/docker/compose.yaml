@@ -1,7 +1,7 @@
-# Three members on one machine, to try it: one machine that fails takes all three.
+# A three-member cluster on one machine, for evaluation only.
 #   docker compose -f deploy/docker/compose.yaml up --build
 #   npx conclave status          (ws://localhost:7401 to 7403, the dashboard at http://localhost:7401)
-# Neither encryption nor authentication: ports are published on this machine only, and peers talk on a network of their own.
+# There is no TLS or authentication, so client ports bind to localhost and peer ports are not published.
 x-member: &member
   build:
     context: ../..
@@ -20,7 +20,7 @@ x-environment: &environment
     1=ws://localhost:7401,ws://conclave-1:7500
     2=ws://localhost:7402,ws://conclave-2:7500
     3=ws://localhost:7403,ws://conclave-3:7500
-  # For HTTP requests from other containers on the network. Programs with the SDK may use any name.
+  # For HTTP requests from other containers on the network. SDK clients can use any name.
   CONCLAVE_ALLOW_HOSTS: conclave-1 conclave-2 conclave-3
   CONCLAVE_LISTEN_PEER: 0.0.0.0:7500
   CONCLAVE_INSECURE: 'true'

@@ -1,5 +1,5 @@
 # Three members in the namespace `conclave`: kubectl apply -f conclave.yaml
-# Change the image, the storage class and sizes. The names of the members below follow from the StatefulSet's, the service's and the namespace's.
+# Adjust the image, storage class and sizes. If you rename the StatefulSet, Service or Namespace, update the member URLs.
 # Programs in the cluster connect to ws://conclave.conclave.svc:7400.
 apiVersion: v1
 kind: Namespace
@@ -27,7 +27,7 @@ data:
       "insecure": true
     }
 ---
-# Gives each member its name. Members find each other by it before they are ready: without that none would ever be.
+# Headless service. It publishes unready pods, because members must reach each other to become ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -51,10 +51,10 @@ metadata:
 spec:
   serviceName: conclave
   replicas: 3
-  # All at once the first time: one alone has no majority, and would never be ready. Updates go one by one all the same.
+  # Start all pods together, because a lone member has no quorum and never becomes ready. Updates still roll one by one.
   podManagementPolicy: Parallel
   updateStrategy: { type: RollingUpdate }
-  # Time to catch up before the next one is stopped.
+  # Let a restarted member catch up before the next one stops.
   minReadySeconds: 10
   selector:
     matchLabels: { app: conclave }
@@ -95,7 +95,7 @@ spec:
           ports:
             - { name: clients, containerPort: 7400 }
             - { name: peers, containerPort: 7500 }
-          # Whether the process answers. Not whether there is a quorum: a restart does not bring one back.
+          # Liveness ignores quorum, because a restart does not restore it.
           livenessProbe:
             httpGet: { path: /livez, port: clients }
             periodSeconds: 10
@@ -106,7 +106,7 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 2
-          # Loading a large state takes its time.
+          # Allow five minutes to load a large state.
           startupProbe:
             httpGet: { path: /livez, port: clients }
             periodSeconds: 2
@@ -128,12 +128,12 @@ spec:
     - metadata:
         name: data
       spec:
-        # SSDs: every write waits for an fdatasync.
+        # Use SSDs: every write waits for fdatasync.
         accessModes: [ReadWriteOnce]
         resources:
           requests: { storage: 10Gi }
 ---
-# Drains take one member at a time.
+# Node drains evict at most one member at a time.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -144,7 +144,7 @@ spec:
   selector:
     matchLabels: { app: conclave }
 ---
-# There is neither encryption nor authentication yet: peers among themselves, clients from namespaces that say so.
+# There is no TLS or authentication yet. Admit only members, and clients in namespaces labeled conclave-client=true.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

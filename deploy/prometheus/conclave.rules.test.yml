@@ -3,7 +3,7 @@ rule_files: [conclave.rules.yml]
 evaluation_interval: 15s
 
 tests:
-  - name: a cluster of which no member knows a leader, after half a minute and not before
+  - name: NoLeader fires after 30 seconds
     interval: 15s
     input_series:
       - { series: 'conclave_has_leader{job="conclave",instance="a"}', values: '1x4 0x20' }
@@ -17,10 +17,10 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, cluster: orders }
             exp_annotations:
-              summary: Cluster orders has no leader, so nothing can be written
+              summary: Cluster orders has no leader and cannot accept writes
               runbook: docs/runbooks/no-leader.md
 
-  - name: one member that knows a leader is enough
+  - name: NoLeader does not fire while any member has a leader
     interval: 15s
     input_series:
       - { series: 'conclave_has_leader{job="conclave",instance="a"}', values: '0x30' }
@@ -30,7 +30,7 @@ tests:
     alert_rule_test:
       - { eval_time: 5m, alertname: ConclaveNoLeader, exp_alerts: [] }
 
-  - name: of three members one down leaves no room for another, of five it does
+  - name: one member down puts quorum at risk with three members, but not with five
     interval: 1m
     input_series:
       - { series: 'up{job="conclave",instance="a"}', values: '1x20' }
@@ -42,14 +42,14 @@ tests:
         alertname: ConclaveMemberDown
         exp_alerts:
           - exp_labels: { severity: warning, job: conclave, instance: c }
-            exp_annotations: { summary: Member c does not answer, runbook: docs/runbooks/member-down.md }
-      - { eval_time: 2m, alertname: ConclaveOneFailureFromStandstill, exp_alerts: [] }
+            exp_annotations: { summary: Member c is unreachable, runbook: docs/runbooks/member-down.md }
+      - { eval_time: 2m, alertname: ConclaveQuorumAtRisk, exp_alerts: [] }
       - eval_time: 10m
-        alertname: ConclaveOneFailureFromStandstill
+        alertname: ConclaveQuorumAtRisk
         exp_alerts:
           - exp_labels: { severity: critical, job: conclave }
             exp_annotations:
-              summary: With one member less there would be no majority
+              summary: The cluster cannot tolerate another member failure
               runbook: docs/runbooks/member-down.md
   - interval: 1m
     input_series:
@@ -59,16 +59,16 @@ tests:
       - { series: 'up{job="conclave",instance="d"}', values: '1x20' }
       - { series: 'up{job="conclave",instance="e"}', values: '0x20' }
     alert_rule_test:
-      - { eval_time: 10m, alertname: ConclaveOneFailureFromStandstill, exp_alerts: [] }
+      - { eval_time: 10m, alertname: ConclaveQuorumAtRisk, exp_alerts: [] }
   - interval: 1m
     input_series:
       - { series: 'up{job="conclave",instance="a"}', values: '1x20' }
       - { series: 'up{job="conclave",instance="b"}', values: '1x20' }
       - { series: 'up{job="conclave",instance="c"}', values: '1x20' }
     alert_rule_test:
-      - { eval_time: 10m, alertname: ConclaveOneFailureFromStandstill, exp_alerts: [] }
+      - { eval_time: 10m, alertname: ConclaveQuorumAtRisk, exp_alerts: [] }
 
-  - name: leaders that come and go
+  - name: frequent leader changes fire an alert
     interval: 1m
     input_series:
       - { series: 'conclave_leader_changes_total{job="conclave",instance="a"}', values: '0x5 1 2 3 4 5 6x20' }
@@ -80,10 +80,10 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: conclave }
             exp_annotations:
-              summary: Leaders changed 6 times within 15 minutes
+              summary: Leadership changed 6 times within 15 minutes
               runbook: docs/runbooks/leader-changes.md
 
-  - name: alarms of members
+  - name: member alarms fire alerts
     interval: 1m
     input_series:
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="diskLow",about="1"}', values: '1x10' }
@@ -97,36 +97,36 @@ tests:
         alertname: ConclaveDiskLow
         exp_alerts:
           - exp_labels: { severity: warning, job: conclave, instance: a, kind: diskLow, about: '1' }
-            exp_annotations: { summary: The disk of a is nearly full, runbook: docs/runbooks/disk-low.md }
+            exp_annotations: { summary: Disk on a is nearly full, runbook: docs/runbooks/disk-low.md }
       - eval_time: 0m
         alertname: ConclaveWritesRefused
         exp_alerts:
           - exp_labels: { severity: critical, job: conclave, instance: a, kind: writesRefused, about: '1' }
             exp_annotations:
-              summary: Disks are low, so the cluster refuses what would let it grow
+              summary: The cluster is rejecting writes because disk space is low
               runbook: docs/runbooks/writes-refused.md
       - eval_time: 0m
         alertname: ConclaveDataLost
         exp_alerts:
           - exp_labels: { severity: critical, job: conclave, instance: a, kind: dataLost, about: '3' }
             exp_annotations:
-              summary: The disk of member 3 has lost what was acknowledged
+              summary: Member 3 has lost acknowledged data
               runbook: docs/runbooks/data-lost.md
       - eval_time: 0m
         alertname: ConclaveMassExpiry
         exp_alerts:
           - exp_labels: { severity: warning, job: conclave, instance: a, kind: massExpiry }
             exp_annotations:
-              summary: Many sessions or leases ended together
+              summary: Many sessions or leases expired at once
               runbook: docs/runbooks/mass-expiry.md
       - { eval_time: 4m, alertname: ConclaveClockSkew, exp_alerts: [] }
       - eval_time: 6m
         alertname: ConclaveClockSkew
         exp_alerts:
           - exp_labels: { severity: warning, job: conclave, instance: a, kind: clockSkew, about: '2' }
-            exp_annotations: { summary: The clock of member 2 is wrong, runbook: docs/runbooks/clock-skew.md }
+            exp_annotations: { summary: Clock on member 2 is out of sync, runbook: docs/runbooks/clock-skew.md }
 
-  - name: a disk that fills up within four hours, and one that does not
+  - name: DiskFullSoon fires only for a disk that fills within four hours
     interval: 1m
     input_series:
       - { series: 'conclave_disk_free_bytes{instance="a"}', values: '10000000000-50000000x120' }
@@ -138,10 +138,10 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
-              summary: At this rate the disk of a is full within four hours
+              summary: Disk on a is predicted to fill within four hours
               runbook: docs/runbooks/disk-low.md
 
-  - name: a slow disk, by what one write in a hundred takes
+  - name: DiskSlow fires on p99 sync latency
     interval: 1m
     input_series:
       - { series: 'conclave_log_sync_duration_seconds_bucket{instance="a",le="0.1"}', values: '0+95x30' }
@@ -157,10 +157,10 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
-              summary: One write of the log in a hundred takes 220ms or more on a
+              summary: p99 log sync latency on a is 220ms
               runbook: docs/runbooks/disk-slow.md
 
-  - name: slow mutations, by what one in a hundred takes
+  - name: WritesSlow fires on p99 write latency
     interval: 1m
     input_series:
       - { series: 'conclave_write_duration_seconds_bucket{instance="a",le="0.25"}', values: '0+95x30' }
@@ -176,26 +176,26 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
-              summary: One mutation in a hundred takes 450ms or more through a
+              summary: p99 write latency on a is 450ms
               runbook: docs/runbooks/slow-requests.md
 
-  - name: an event loop that is late, and one of another program
+  - name: EventLoopLag ignores other jobs
     interval: 1m
     input_series:
       - { series: 'nodejs_eventloop_lag_p99_seconds{job="conclave",instance="a"}', values: '0.2x20' }
       - { series: 'nodejs_eventloop_lag_p99_seconds{job="conclave",instance="b"}', values: '0.05x20' }
       - { series: 'nodejs_eventloop_lag_p99_seconds{job="shop",instance="c"}', values: '0.2x20' }
     alert_rule_test:
-      - { eval_time: 4m, alertname: ConclaveEventLoopLate, exp_alerts: [] }
+      - { eval_time: 4m, alertname: ConclaveEventLoopLag, exp_alerts: [] }
       - eval_time: 10m
-        alertname: ConclaveEventLoopLate
+        alertname: ConclaveEventLoopLag
         exp_alerts:
           - exp_labels: { severity: warning, job: conclave, instance: a }
             exp_annotations:
-              summary: The event loop of a is late by 200ms
+              summary: p99 event loop lag on a is 200ms
               runbook: docs/runbooks/slow-requests.md
 
-  - name: more than one request in a hundred refused
+  - name: RequestsRefused fires above 1% of requests
     interval: 1m
     input_series:
       - { series: 'conclave_requests_refused_total{instance="a",code="OVERLOADED"}', values: '0+5x30' }
@@ -210,12 +210,12 @@ tests:
         alertname: ConclaveRequestsRefused
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
-            exp_annotations: { summary: a refuses 5% of what it is asked, runbook: docs/runbooks/slow-requests.md }
+            exp_annotations: { summary: a is rejecting 5% of requests, runbook: docs/runbooks/slow-requests.md }
 
-  - name: a backup that is older than a day
+  - name: failed and day-old backups fire alerts
     interval: 1m
     input_series:
-      # Of a day before these histories begin, less 400 s.
+      # The backup turns one day old 400 seconds into the test.
       - { series: 'conclave_backup_verified_timestamp_seconds{instance="a"}', values: '-86000x30' }
       - { series: 'conclave_backup_failed{instance="a"}', values: '0x15 1x15' }
     alert_rule_test:

@@ -1,5 +1,5 @@
-# Alerts on the metrics of every member of a Conclave cluster (docs/metrics.md). Each has a runbook in docs/runbooks.
-# Tested: promtool test rules conclave.rules.test.yml
+# Alerting rules for Conclave. See docs/metrics.md for the metrics and docs/runbooks for how to respond.
+# To test: promtool test rules conclave.rules.test.yml
 groups:
   - name: conclave
     rules:
@@ -8,7 +8,7 @@ groups:
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: Cluster {{ $labels.cluster }} has no leader, so nothing can be written
+          summary: Cluster {{ $labels.cluster }} has no leader and cannot accept writes
           runbook: docs/runbooks/no-leader.md
 
       - alert: ConclaveMemberDown
@@ -16,10 +16,10 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: Member {{ $labels.instance }} does not answer
+          summary: Member {{ $labels.instance }} is unreachable
           runbook: docs/runbooks/member-down.md
 
-      - alert: ConclaveOneFailureFromStandstill
+      - alert: ConclaveQuorumAtRisk
         expr: >-
           count by (job) (up{job="conclave"} == 1) <= floor(count by (job) (up{job="conclave"}) / 2) + 1
           and count by (job) (up{job="conclave"}) > 2
@@ -27,7 +27,7 @@ groups:
         for: 3m
         labels: { severity: critical }
         annotations:
-          summary: With one member less there would be no majority
+          summary: The cluster cannot tolerate another member failure
           runbook: docs/runbooks/member-down.md
 
       - alert: ConclaveLeaderChanges
@@ -35,7 +35,7 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: Leaders changed {{ $value | humanize }} times within 15 minutes
+          summary: Leadership changed {{ $value | humanize }} times within 15 minutes
           runbook: docs/runbooks/leader-changes.md
 
       - alert: ConclaveDiskLow
@@ -43,7 +43,7 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: The disk of {{ $labels.instance }} is nearly full
+          summary: Disk on {{ $labels.instance }} is nearly full
           runbook: docs/runbooks/disk-low.md
 
       - alert: ConclaveDiskFullSoon
@@ -51,14 +51,14 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: At this rate the disk of {{ $labels.instance }} is full within four hours
+          summary: Disk on {{ $labels.instance }} is predicted to fill within four hours
           runbook: docs/runbooks/disk-low.md
 
       - alert: ConclaveWritesRefused
         expr: conclave_alarm{kind="writesRefused"} == 1
         labels: { severity: critical }
         annotations:
-          summary: Disks are low, so the cluster refuses what would let it grow
+          summary: The cluster is rejecting writes because disk space is low
           runbook: docs/runbooks/writes-refused.md
 
       - alert: ConclaveDiskSlow
@@ -66,7 +66,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: One write of the log in a hundred takes {{ $value | humanizeDuration }} or more on {{ $labels.instance }}
+          summary: p99 log sync latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}
           runbook: docs/runbooks/disk-slow.md
 
       - alert: ConclaveWritesSlow
@@ -74,7 +74,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: One mutation in a hundred takes {{ $value | humanizeDuration }} or more through {{ $labels.instance }}
+          summary: p99 write latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}
           runbook: docs/runbooks/slow-requests.md
 
       - alert: ConclaveRequestsRefused
@@ -86,22 +86,22 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} refuses {{ $value | humanizePercentage }} of what it is asked"
+          summary: "{{ $labels.instance }} is rejecting {{ $value | humanizePercentage }} of requests"
           runbook: docs/runbooks/slow-requests.md
 
-      - alert: ConclaveEventLoopLate
+      - alert: ConclaveEventLoopLag
         expr: nodejs_eventloop_lag_p99_seconds{job="conclave"} > 0.1
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: The event loop of {{ $labels.instance }} is late by {{ $value | humanizeDuration }}
+          summary: p99 event loop lag on {{ $labels.instance }} is {{ $value | humanizeDuration }}
           runbook: docs/runbooks/slow-requests.md
 
       - alert: ConclaveMassExpiry
         expr: conclave_alarm{kind="massExpiry"} == 1
         labels: { severity: warning }
         annotations:
-          summary: Many sessions or leases ended together
+          summary: Many sessions or leases expired at once
           runbook: docs/runbooks/mass-expiry.md
 
       - alert: ConclaveClockSkew
@@ -109,14 +109,14 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: The clock of member {{ $labels.about }} is wrong
+          summary: Clock on member {{ $labels.about }} is out of sync
           runbook: docs/runbooks/clock-skew.md
 
       - alert: ConclaveDataLost
         expr: conclave_alarm{kind="dataLost"} == 1
         labels: { severity: critical }
         annotations:
-          summary: The disk of member {{ $labels.about }} has lost what was acknowledged
+          summary: Member {{ $labels.about }} has lost acknowledged data
           runbook: docs/runbooks/data-lost.md
 
       # From the textfile that `conclave snapshot schedule` writes.

@@ -1,4 +1,4 @@
-import { connectionsFor } from '@conclave/load';
+import { defaultConnections } from '@conclave/load';
 import { type BareAppend, measureBareAppend } from './bare-append.ts';
 import { measureBarePath } from './bare-path.ts';
 import { ConclaveCluster } from './conclave-cluster.ts';
@@ -64,7 +64,7 @@ export async function measureSpine({ directory, say, seconds }: SpineOptions): P
   await warmUp(cluster);
   const warmupSeconds = Math.min(1, seconds / 2);
   const task = (work: Task['work'], outstanding: number): Task => {
-    const connections = connectionsFor(outstanding);
+    const connections = defaultConnections(outstanding);
     return { work, outstanding, connections, valueBytes, keys, seconds, warmupSeconds };
   };
   const appends: BareAppend[] = [];

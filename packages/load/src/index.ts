@@ -1,4 +1,4 @@
-export type { Work } from './options.ts';
-export { connectionsFor, type LoadOptions, works } from './options.ts';
-export type { LoadProgress, LoadReport, Verified } from './report.ts';
+export type { WorkloadName } from './options.ts';
+export { defaultConnections, type LoadOptions, workloadNames } from './options.ts';
+export type { LoadProgress, LoadReport, Verification } from './report.ts';
 export { runLoad } from './run-load.ts';

@@ -1,4 +1,4 @@
-/** The keys of one run, by number. */
+/** Maps between key numbers and key names for one run. */
 export class Keys {
   readonly #prefix: string;
   readonly count: number;
@@ -8,12 +8,12 @@ export class Keys {
     this.count = count;
   }
 
-  /** Of fixed width, so that neighbours in number are neighbours in order. `count` itself names the end behind the last. */
+  /** Zero-pads the number so that names sort numerically. `name(count)` is the exclusive end of the range. */
   name(key: number): string {
     return this.#prefix + String(key).padStart(7, '0');
   }
 
-  numberOf(name: string): number {
+  parse(name: string): number {
     return Number(name.slice(this.#prefix.length));
   }
 
@@ -21,8 +21,8 @@ export class Keys {
     return Math.floor(Math.random() * this.count);
   }
 
-  /** One that belongs to the worker: nobody else writes it. */
-  randomOf(worker: number, workers: number): number {
+  /** Returns a random key from the worker's own partition. */
+  randomOwnedBy(worker: number, workers: number): number {
     const own = Math.floor((this.count - 1 - worker) / workers) + 1;
     return worker + workers * Math.floor(Math.random() * own);
   }

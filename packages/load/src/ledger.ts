@@ -1,28 +1,28 @@
 import { bounds } from './bounds.ts';
-import type { Verified } from './report.ts';
+import type { Verification } from './report.ts';
 
-/** What a key shows when the run is over. */
-export interface Shown {
+/** The state of a key after the run. */
+export interface StoredEntry {
   readonly value: Uint8Array;
-  /** Writes since it came into being. */
+  /** Number of writes since the key was created. */
   readonly version: number;
 }
 
 /**
- * What was written, so that it can be looked for afterwards. A key belongs to one worker, which has one write under way: so the last
- * acknowledged write of a key is known exactly, and what it may show instead is only a write of unknown outcome. And as nobody else writes
- * the keys of a run, a key's version counts the writes that took effect: one acknowledged and then overwritten is missed as well.
+ * Records writes in order to detect lost and duplicated ones afterward.
  *
- * Memory: 24 bytes a key, and 8 and some for each write of unknown outcome, up to `maxRememberedUnknown`.
+ * Each key has a single writer with one write in flight. Its final value must therefore come from the last acknowledged
+ * write or from a write with unknown outcome. Its version counts the applied writes, which reveals a lost write even if
+ * the key was overwritten later.
  */
 export class Ledger {
-  readonly #mark: Uint8Array = crypto.getRandomValues(new Uint8Array(8));
+  readonly #runId: Uint8Array = crypto.getRandomValues(new Uint8Array(8));
   readonly #lastAcknowledged: Float64Array;
   readonly #acknowledged: Uint32Array;
   readonly #unknown: Uint32Array;
   readonly #written: Uint32Array;
-  /** By key: numbers of its writes of which nobody knows. */
-  readonly #doubtful = new Map<number, number[]>();
+  /** Sequence numbers of the writes with unknown outcome, by key. */
+  readonly #unknownSequences = new Map<number, number[]>();
   readonly #unchecked = new Set<number>();
   #remembered = 0;
   #next = 1;
@@ -35,71 +35,66 @@ export class Ledger {
     this.#written = new Uint32Array(keys);
   }
 
-  /** Acknowledged writes. */
-  get acknowledgedCount(): number {
-    return this.#total;
-  }
-
-  /** Begins a write of a key: makes `value` one that no other write has, where there is room, and returns its number. */
+  /** Returns a new sequence number, and stamps it into `value` if there is room. */
   begin(key: number, value: Uint8Array): number {
     const sequence = this.#next++;
     this.#written[key] = (this.#written[key] as number) + 1;
-    if (value.length >= bounds.minVerifiableBytes) stamp(value, this.#mark, sequence);
+    if (value.length >= bounds.minVerifiableBytes) stamp(value, this.#runId, sequence);
     return sequence;
   }
 
-  acknowledged(key: number, sequence: number): void {
+  acknowledge(key: number, sequence: number): void {
     this.#total++;
     this.#acknowledged[key] = (this.#acknowledged[key] as number) + 1;
     this.#lastAcknowledged[key] = sequence;
   }
 
-  /** It may have happened, and it may still happen, whatever was acknowledged meanwhile. */
-  doubted(key: number, sequence: number): void {
+  /** Records a write with unknown outcome. It may still be applied after later writes. */
+  recordUnknown(key: number, sequence: number): void {
     this.#unknown[key] = (this.#unknown[key] as number) + 1;
     if (this.#remembered >= bounds.maxRememberedUnknown) {
       this.#unchecked.add(key);
       return;
     }
     this.#remembered++;
-    const others = this.#doubtful.get(key);
-    if (others === undefined) this.#doubtful.set(key, [sequence]);
+    const others = this.#unknownSequences.get(key);
+    if (others === undefined) this.#unknownSequences.set(key, [sequence]);
     else others.push(sequence);
   }
 
-  /** Compares with what the keys show. A key that is not in `shown` does not exist. */
-  compare(shown: ReadonlyMap<number, Shown>): Verified {
+  /** Checks the final state against the recorded writes. Keys absent from `stored` do not exist. */
+  compare(stored: ReadonlyMap<number, StoredEntry>): Verification {
     let missing = 0;
     let repeated = 0;
     for (let key = 0; key < this.#written.length; key++) {
       if (this.#written[key] === 0 || this.#unchecked.has(key)) continue;
       const acknowledged = this.#acknowledged[key] as number;
-      const entry = shown.get(key);
+      const entry = stored.get(key);
       const version = entry?.version ?? 0;
       const lost = Math.max(0, acknowledged - version);
-      // Right in number, and yet not the last one: it was overwritten by an older one, or is not ours.
-      missing += lost === 0 && acknowledged > 0 && !this.#mayShow(key, entry) ? 1 : lost;
+      // The version can be correct while the value is stale or comes from another run.
+      missing += lost === 0 && acknowledged > 0 && !this.#isExpectedValue(key, entry) ? 1 : lost;
       repeated += Math.max(0, version - acknowledged - (this.#unknown[key] as number));
     }
     return { acknowledged: this.#total, missing, repeated, unchecked: this.#unchecked.size };
   }
 
-  #mayShow(key: number, entry: Shown | undefined): boolean {
-    const sequence = entry === undefined ? null : stampOf(entry.value, this.#mark);
+  #isExpectedValue(key: number, entry: StoredEntry | undefined): boolean {
+    const sequence = entry === undefined ? null : readStamp(entry.value, this.#runId);
     if (sequence === null) return false;
-    return sequence === this.#lastAcknowledged[key] || (this.#doubtful.get(key)?.includes(sequence) ?? false);
+    return sequence === this.#lastAcknowledged[key] || (this.#unknownSequences.get(key)?.includes(sequence) ?? false);
   }
 }
 
-function stamp(value: Uint8Array, mark: Uint8Array, sequence: number): void {
-  value.set(mark);
+function stamp(value: Uint8Array, runId: Uint8Array, sequence: number): void {
+  value.set(runId);
   const view = new DataView(value.buffer, value.byteOffset);
-  view.setFloat64(mark.length, sequence);
+  view.setFloat64(runId.length, sequence);
 }
 
-/** Null: no write of this run. */
-function stampOf(value: Uint8Array, mark: Uint8Array): number | null {
+/** Returns the stamped sequence number, or `null` if this run did not write the value. */
+function readStamp(value: Uint8Array, runId: Uint8Array): number | null {
   if (value.length < bounds.minVerifiableBytes) return null;
-  if (!mark.every((byte, at) => value[at] === byte)) return null;
-  return new DataView(value.buffer, value.byteOffset).getFloat64(mark.length);
+  if (!runId.every((byte, at) => value[at] === byte)) return null;
+  return new DataView(value.buffer, value.byteOffset).getFloat64(runId.length);
 }

@@ -2,57 +2,62 @@ import type { Client } from '@conclave/client';
 import { bounds } from './bounds.ts';
 import type { LoadProgress } from './report.ts';
 
-/** What is measured, in the order in which a help text names them. */
-export const works = ['put', 'get', 'get-local', 'mixed', 'txn', 'lock', 'range', 'keepalive'] as const;
+export const workloadNames = ['put', 'get', 'get-local', 'mixed', 'txn', 'lock', 'range', 'keepalive'] as const;
 
 /**
- * `put`: writes of random keys. `get`: linearizable reads of random keys. `get-local`: the same from what the member has. `mixed`: nine reads
- * and one write of ten. `txn`: compare the key's revision, then write it. `lock`: acquire and release. `range`: 100 neighbouring entries.
- * `keepalive`: renews a lease.
+ * The operation to measure.
+ *
+ * - `put`: write a random key.
+ * - `get`, `get-local`: read a random key with linearizable or local consistency.
+ * - `mixed`: 90% `get` and 10% `put`.
+ * - `txn`: compare-and-swap a key.
+ * - `lock`: acquire and release a lock.
+ * - `range`: read 100 consecutive keys.
+ * - `keepalive`: renew a lease. Members batch renewals, so high rates need many outstanding operations.
  */
-export type Work = (typeof works)[number];
+export type WorkloadName = (typeof workloadNames)[number];
 
 export interface LoadOptions {
-  readonly work: Work;
+  readonly work: WorkloadName;
   /** Client URLs of members. */
   readonly endpoints: readonly string[];
-  /** Clients, each with a connection of its own. 1 up to 1 outstanding, 8 up to 64, 16 up to 256, 50 above, if not given. */
+  /** Number of clients. Defaults to between 1 and 50, depending on `outstanding`. */
   readonly connections?: number;
-  /** Operations that are under way at a time, over all connections. 1 if not given. */
+  /** Concurrent operations across all connections. Defaults to 1. */
   readonly outstanding?: number;
   readonly valueBytes?: number;
-  /** Different keys. At least as many as outstanding: each is written by one worker only. */
+  /** Number of distinct keys. Must be at least `outstanding`, because each key has a single writer. */
   readonly keys?: number;
-  /** Different lock names of the work `lock`; 1: everybody wants the same. As many as outstanding, if not given. */
+  /** Number of distinct locks. Defaults to `outstanding`, which means no contention. */
   readonly lockNames?: number;
-  /** Measured time. */
+  /** Length of the measurement window. Defaults to 10. */
   readonly seconds?: number;
-  /** Before it, with the same load. */
+  /** Time under load before the window opens. Defaults to 1. */
   readonly warmupSeconds?: number;
-  /** Operations per second of an open loop. Without it the loop is closed: a worker's next operation begins when its last has ended. */
+  /** Target operations per second (open loop). By default, each worker runs operations back to back. */
   readonly rate?: number;
-  /** Afterwards, looks for every acknowledged write. */
+  /** Checks every acknowledged write after the run. */
   readonly verify?: boolean;
-  /** In front of all keys and lock names. One that no other run has, if not given. */
+  /** Prefix for keys and lock names. Defaults to a random one. */
   readonly prefix?: string;
   /** Leaves the keys in the cluster. */
   readonly keep?: boolean;
-  /** They are there: an earlier run with this `prefix` and as many `keys` left them. Not with `verify`, which counts the versions of its own. */
+  /** Reuses the keys kept by an earlier run with the same `prefix` and `keys`. Incompatible with `verify`. */
   readonly filled?: boolean;
-  /** Ends the run early. What was measured until then is reported. */
+  /** Stops the run early with a partial report. */
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: LoadProgress) => void;
-  /** How often. 1,000 if not given. */
+  /** Interval between `onProgress` calls. Defaults to 1,000. */
   readonly progressMs?: number;
-  /** At both ends of the measured time, so that others can measure the same time: what the members use, for instance. */
+  /** Called when the measurement window opens and closes, for example to sample server CPU usage. */
   readonly onMeasuredTime?: (edge: 'begin' | 'end') => void;
-  /** How a client is made: `connect` of the SDK, with the endpoints, if not given. */
+  /** Overrides how clients are created. */
   readonly connect?: () => Promise<Client>;
 }
 
-/** Options with nothing left open. */
+/** Validated options with defaults applied. */
 export interface LoadSettings {
-  readonly work: Work;
+  readonly work: WorkloadName;
   readonly connections: number;
   readonly outstanding: number;
   readonly valueBytes: number;
@@ -67,47 +72,47 @@ export interface LoadSettings {
   readonly filled: boolean;
 }
 
-/** Throws RangeError, which names the option and its limits. */
-export function settle(options: LoadOptions): LoadSettings {
+/** @throws RangeError if an option is invalid. */
+export function resolveOptions(options: LoadOptions): LoadSettings {
   const { filled = false, verify = false, work } = options;
-  if (!works.includes(work)) throw new RangeError(`work: ${work}, it is one of ${works.join(', ')}`);
-  if (filled && options.prefix === undefined)
-    throw new RangeError('filled: needs the prefix of the keys that are there');
-  if (filled && verify) throw new RangeError('filled: not with verify, which counts what became of keys of its own');
-  const outstanding = whole('outstanding', options.outstanding ?? 1, 1, bounds.maxOutstanding);
-  const connections = options.connections ?? Math.min(outstanding, connectionsFor(outstanding));
+  if (!workloadNames.includes(work))
+    throw new RangeError(`work must be one of ${workloadNames.join(', ')}, got ${work}`);
+  if (filled && options.prefix === undefined) throw new RangeError('filled requires prefix');
+  if (filled && verify) throw new RangeError('filled cannot be combined with verify');
+  const outstanding = checkInteger('outstanding', options.outstanding ?? 1, 1, bounds.maxOutstanding);
+  const connections = options.connections ?? Math.min(outstanding, defaultConnections(outstanding));
   const minBytes = verify ? bounds.minVerifiableBytes : 0;
   const defaultKeys = Math.max(outstanding, 10_000);
   return {
     work,
     outstanding,
     verify,
-    connections: whole('connections', connections, 1, Math.min(outstanding, bounds.maxConnections)),
-    valueBytes: whole('valueBytes', options.valueBytes ?? 256, minBytes, bounds.maxValueBytes),
-    keys: whole('keys', options.keys ?? defaultKeys, outstanding, bounds.maxKeys),
-    lockNames: whole('lockNames', options.lockNames ?? outstanding, 1, outstanding),
-    seconds: within('seconds', options.seconds ?? 10, 0.01, bounds.maxSeconds),
-    warmupSeconds: within('warmupSeconds', options.warmupSeconds ?? 1, 0, bounds.maxSeconds),
-    rate: options.rate === undefined ? null : within('rate', options.rate, 0.001, bounds.maxRate),
+    connections: checkInteger('connections', connections, 1, Math.min(outstanding, bounds.maxConnections)),
+    valueBytes: checkInteger('valueBytes', options.valueBytes ?? 256, minBytes, bounds.maxValueBytes),
+    keys: checkInteger('keys', options.keys ?? defaultKeys, outstanding, bounds.maxKeys),
+    lockNames: checkInteger('lockNames', options.lockNames ?? outstanding, 1, outstanding),
+    seconds: checkRange('seconds', options.seconds ?? 10, 0.01, bounds.maxSeconds),
+    warmupSeconds: checkRange('warmupSeconds', options.warmupSeconds ?? 1, 0, bounds.maxSeconds),
+    rate: options.rate === undefined ? null : checkRange('rate', options.rate, 0.001, bounds.maxRate),
     prefix: options.prefix ?? `load/${crypto.randomUUID().slice(0, 8)}/`,
     keep: options.keep ?? false,
     filled,
   };
 }
 
-/** So many connections for so many operations under way, as the side by side with etcd has always counted. */
-export function connectionsFor(outstanding: number): number {
+/** Returns the default number of connections. The etcd comparison uses the same number for both systems. */
+export function defaultConnections(outstanding: number): number {
   if (outstanding === 1) return 1;
   if (outstanding <= 64) return 8;
   return outstanding <= 256 ? 16 : 50;
 }
 
-function whole(name: string, value: number, least: number, most: number): number {
-  if (!Number.isInteger(value)) throw new RangeError(`${name}: ${value}, it is a whole number`);
-  return within(name, value, least, most);
+function checkInteger(name: string, value: number, min: number, max: number): number {
+  if (!Number.isInteger(value)) throw new RangeError(`${name} must be an integer, got ${value}`);
+  return checkRange(name, value, min, max);
 }
 
-function within(name: string, value: number, least: number, most: number): number {
-  if (value >= least && value <= most) return value;
-  throw new RangeError(`${name}: ${value}, it is between ${least} and ${most}`);
+function checkRange(name: string, value: number, min: number, max: number): number {
+  if (value >= min && value <= max) return value;
+  throw new RangeError(`${name} must be from ${min} to ${max}, got ${value}`);
 }

@@ -1,46 +1,46 @@
-/** What became of the acknowledged writes. */
-export interface Verified {
+/** The result of checking the final state against the acknowledged writes. */
+export interface Verification {
   /** Writes that the cluster has acknowledged, warm-up included. */
   readonly acknowledged: number;
-  /** Of those, how many it does not show any more. 0, or the cluster has broken its first promise. */
+  /** Acknowledged writes that were lost. Any value above 0 violates P1. */
   readonly missing: number;
-  /** Writes that took effect more often than they were made. 0, or exactly once is broken. */
+  /** Writes that were applied more than once. Any value above 0 violates P4. */
   readonly repeated: number;
-  /** Keys left out, because too many writes of unknown outcome could not all be remembered. */
+  /** Keys that were skipped because too many writes had an unknown outcome. */
   readonly unchecked: number;
 }
 
 export interface LoadReport {
   readonly work: string;
   readonly opsPerSecond: number;
-  /** From the intended start to the answer, of operations that were answered. */
+  /** Latency of successful operations, measured from their scheduled start. */
   readonly p50Ms: number;
   readonly p90Ms: number;
   readonly p99Ms: number;
   readonly maxMs: number;
-  /** Acknowledged in the measured time. */
+  /** Operations acknowledged within the measurement window. */
   readonly operations: number;
-  /** Operations of the whole run that failed. */
+  /** Failed operations, warm-up included. Retries inside the SDK do not count. */
   readonly errors: number;
   readonly errorsByCode: Readonly<Record<string, number>>;
-  /** Those of the errors of which nobody knows whether they took effect. */
+  /** Failed operations that may have been applied. */
   readonly unknown: number;
   /** The longest time without an acknowledged operation, from the first one to the end of the run. */
   readonly longestGapMs: number;
-  /** Of an open loop: operations that should have begun and did not, because all workers were waiting. */
+  /** Open loop only: scheduled operations that never started because all workers were busy. */
   readonly notStarted: number;
-  /** CPU of this process, user and system, for each operation of the measured time. */
+  /** User and system CPU time of this process per measured operation. */
   readonly clientCpuMicrosPerOp: number;
-  /** Null: it was not asked for, or the work writes nothing. */
-  readonly verified: Verified | null;
+  /** `null` if `verify` is off or the workload writes no keys. */
+  readonly verified: Verification | null;
 }
 
 export interface LoadProgress {
-  readonly phase: 'fill' | 'warm-up' | 'measure' | 'verify' | 'tidy';
+  readonly phase: 'fill' | 'warm-up' | 'measure' | 'verify' | 'cleanup';
   readonly elapsedMs: number;
-  /** Acknowledged since the start, warm-up included. */
+  /** Operations acknowledged so far, warm-up included. */
   readonly operations: number;
-  /** Acknowledged per second since the last progress. */
+  /** Throughput since the previous progress report. */
   readonly opsPerSecond: number;
   readonly errors: number;
 }

@@ -3,13 +3,13 @@ import { test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { Harness, until } from '../../client/testing/harness.ts';
 import type { TestNetwork } from '../../client/testing/network.ts';
-import { type LoadOptions, works } from './options.ts';
+import { type LoadOptions, workloadNames } from './options.ts';
 import type { LoadReport } from './report.ts';
 import { runLoad } from './run-load.ts';
 
 const small = { endpoints: [], warmupSeconds: 0, outstanding: 8, connections: 2, keys: 64 } as const;
 
-/** A run that ends when so many operations were acknowledged in its measured time, however long that takes. */
+/** Stops after a number of operations instead of a duration, so that tests do not depend on machine speed. */
 async function runUntil(operations: number, options: Omit<LoadOptions, 'endpoints'>): Promise<LoadReport> {
   const stopping = new AbortController();
   return runLoad({
@@ -29,8 +29,8 @@ const opener =
   async () =>
     (await harness.client()).client;
 
-for (const work of works) {
-  test(`${work}: operations are counted, and every acknowledged write is there`, async (context) => {
+for (const work of workloadNames) {
+  test(`${work}: the run is measured, verified and cleaned up`, async (context) => {
     const connect = opener(await Harness.start(context));
     const report = await runUntil(50, { work, connect, verify: true });
     assert.ok(report.operations > 0);
@@ -47,7 +47,7 @@ for (const work of works) {
   });
 }
 
-test('keys that an earlier run left are read as they are', async (context) => {
+test('keys from an earlier run are reused without being rewritten', async (context) => {
   const connect = opener(await Harness.start(context));
   const left = { work: 'get', prefix: 'p/', keep: true, connect } as const;
   await runUntil(50, left);
@@ -63,19 +63,19 @@ test('keys that an earlier run left are read as they are', async (context) => {
   assert.deepEqual(await versions(), written);
 });
 
-test('a lock that everybody wants passes from one to the next', async (context) => {
+test('workers take turns on a contended lock', async (context) => {
   const connect = opener(await Harness.start(context));
   const report = await runUntil(50, { work: 'lock', lockNames: 1, connect });
   assert.ok(report.operations > 0);
   assert.equal(report.errors, 0);
 });
 
-test('a write that is gone when the run is over is found missing', async (context) => {
+test('verification detects a deleted key', async (context) => {
   const open = opener(await Harness.start(context));
   let opened = 0;
   const connect = async (): Promise<Client> => {
     const client = await open();
-    // The connection behind those of the load is the one that verifies.
+    // The extra connection is the one used for verification.
     if (++opened > small.connections) await client.delete('p/0000007');
     return client;
   };
@@ -83,7 +83,7 @@ test('a write that is gone when the run is over is found missing', async (contex
   assert.ok((report.verified?.missing ?? 0) > 0);
 });
 
-test('when the leader dies under load, the load goes on and nothing acknowledged is missing', async (context) => {
+test('the load survives a leader crash without losing writes', async (context) => {
   const harness = await Harness.start(context);
   const networks: TestNetwork[] = [];
   const failovers: Promise<void>[] = [];
@@ -93,12 +93,12 @@ test('when the leader dies under load, the load goes on and nothing acknowledged
     for (const network of networks) await network.kill(killed);
     await until(() => harness.cluster.leader !== null);
   };
-  let enough = 50;
+  let target = 50;
   const report = await runLoad({
     ...small,
     work: 'put',
     verify: true,
-    // Until the new leader has served for a while, however long that takes.
+    // onProgress ends the run once the new leader has served some writes.
     seconds: 600,
     connections: 1,
     signal: stopping.signal,
@@ -109,11 +109,11 @@ test('when the leader dies under load, the load goes on and nothing acknowledged
     },
     progressMs: 5,
     onProgress: ({ operations, phase }) => {
-      if (phase !== 'measure' || operations < enough) return;
+      if (phase !== 'measure' || operations < target) return;
       if (failovers.length > 0) return stopping.abort();
       failovers.push(failover());
-      // More than was under way when it died.
-      enough = operations + 50;
+      // Exceed the number in flight at the crash, so that the new leader must serve some.
+      target = operations + 50;
     },
   });
   await Promise.all(failovers);
@@ -124,11 +124,11 @@ test('when the leader dies under load, the load goes on and nothing acknowledged
   assert.ok(report.longestGapMs > 0);
 });
 
-test('an operation that fails is counted by its code, and the load goes on', async (context) => {
+test('failed operations are counted by code and do not stop the run', async (context) => {
   const open = opener(await Harness.start(context));
   const other = await open();
   const stopping = new AbortController();
-  let enough = Number.POSITIVE_INFINITY;
+  let target = Number.POSITIVE_INFINITY;
   const { errors, errorsByCode, operations, unknown } = await runUntil(50, {
     work: 'get',
     prefix: 'p/',
@@ -139,34 +139,34 @@ test('an operation that fails is counted by its code, and the load goes on', asy
       if (edge === 'begin') void other.delete('p/0000007');
     },
     onProgress: (progress) => {
-      if (progress.errors > 0) enough = Math.min(enough, progress.operations + 50);
-      if (progress.operations >= enough) stopping.abort();
+      if (progress.errors > 0) target = Math.min(target, progress.operations + 50);
+      if (progress.operations >= target) stopping.abort();
     },
   });
   assert.ok(errors > 0 && operations >= 50);
   assert.deepEqual({ errorsByCode, unknown }, { errorsByCode: { ABSENT: errors }, unknown: 0 });
 });
 
-test('large values are tidied up within what one log entry may change', async (context) => {
+test('cleanup of large values stays within the log entry limit', async (context) => {
   const connect = opener(await Harness.start(context));
   await runUntil(30, { work: 'get', connect, keys: 30, valueBytes: 1_000_000 });
   assert.deepEqual((await (await connect()).list({ prefix: 'load/' })).entries, []);
 });
 
-test('an open loop of more than the cluster can do says how many operations never began', async (context) => {
+test('an overloaded open loop reports operations that never started', async (context) => {
   const connect = opener(await Harness.start(context));
   const report = await runUntil(50, { work: 'put', connect, outstanding: 1, connections: 1, rate: 100_000 });
   assert.ok(report.operations > 0);
   assert.ok(report.notStarted > 0);
 });
 
-test('a signal ends the run, and what was measured until then is reported', async (context) => {
+test('aborting the run returns a partial report', async (context) => {
   const connect = opener(await Harness.start(context));
   const report = await runUntil(50, { work: 'put', connect });
   assert.ok(report.operations >= 50);
 });
 
-test('a mistake that no repetition mends ends the run with its error', async (context) => {
+test('a fatal error rejects the run', async (context) => {
   const connect = opener(await Harness.start(context));
   await assert.rejects(runUntil(50, { work: 'put', connect, prefix: 'k'.repeat(5_000) }), {
     code: 'TOO_LARGE',

@@ -1,37 +1,34 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, connect } from '@conclave/client';
 import { bounds } from './bounds.ts';
-import { fill } from './fill.ts';
 import { Keys } from './keys.ts';
-import { Ledger } from './ledger.ts';
+import { Ledger, type StoredEntry } from './ledger.ts';
 import { Measurement } from './measurement.ts';
-import { type LoadOptions, type LoadSettings, settle } from './options.ts';
-import type { LoadProgress, LoadReport, Verified } from './report.ts';
+import { type LoadOptions, type LoadSettings, resolveOptions } from './options.ts';
+import type { LoadProgress, LoadReport, Verification } from './report.ts';
 import { ClosedLoop, OpenLoop, type Schedule } from './schedule.ts';
-import { tidy, verify } from './verify.ts';
-import { workloadOf } from './workloads/of-work.ts';
-import type { Run, Worker, Workload } from './workloads/workload.ts';
+import { createWorkload, type Run, type Worker, type Workload } from './workloads.ts';
 
 /**
- * Puts a cluster under load and says what it did with it. Rejects when the options are wrong (RangeError), when no member can be reached at
- * the start, and when the keys cannot be verified; whatever else goes wrong is counted.
+ * Runs a workload against a cluster. Failed operations are counted in the report. Rejects if the options are invalid
+ * (`RangeError`), or if setup, verification or cleanup fails.
  */
 export async function runLoad(options: LoadOptions): Promise<LoadReport> {
-  const settings = settle(options);
+  const settings = resolveOptions(options);
   const open = options.connect ?? (async () => connect({ endpoints: options.endpoints }));
   const keys = new Keys(settings.prefix, settings.keys);
   const run: Run = { settings, keys, ledger: new Ledger(settings.keys) };
   const clients: Client[] = [];
   try {
-    // One after the other: a connection that is refused is told before the next is tried.
+    // Connect sequentially, to fail fast if the cluster is unreachable.
     for (let at = 0; at < settings.connections; at++) clients.push(await open());
-    return await loadThrough(clients, run, open, options);
+    return await runPhases(clients, run, open, options);
   } finally {
     await Promise.all(clients.map(async (client) => client.close()));
   }
 }
 
-async function loadThrough(
+async function runPhases(
   clients: readonly Client[],
   run: Run,
   open: () => Promise<Client>,
@@ -39,31 +36,31 @@ async function loadThrough(
 ): Promise<LoadReport> {
   const { onProgress = () => {} } = options;
   const { settings } = run;
-  const workload = workloadOf(settings.work, run);
+  const workload = createWorkload(settings.work, run);
   const workers = Array.from({ length: settings.outstanding }, (_, index): Worker => {
     const client = clients[index % clients.length] as Client;
     return { index, client, value: randomText(settings.valueBytes) };
   });
-  const tell = (phase: LoadProgress['phase']): void =>
+  const reportPhase = (phase: LoadProgress['phase']): void =>
     onProgress({ phase, elapsedMs: 0, operations: 0, opsPerSecond: 0, errors: 0 });
   if (workload.needsKeys && !settings.filled) {
-    tell('fill');
+    reportPhase('fill');
     await fill(run, workers);
   }
   await Promise.all(workers.map(async (worker) => workload.prepare?.(worker)));
   const report = await measure(workload, workers, settings, clients, options);
   if (!workload.writes && !workload.needsKeys) return report;
-  // Through a connection of its own: what a client believes of its own writes proves nothing.
+  // Verify through a new client, which shares no state with the writers.
   const other = await open();
   try {
-    let verified: Verified | null = null;
+    let verified: Verification | null = null;
     if (settings.verify && workload.writes) {
-      tell('verify');
+      reportPhase('verify');
       verified = await verify(other, run.keys, run.ledger);
     }
     if (!settings.keep) {
-      tell('tidy');
-      await tidy(other, run.keys, settings.valueBytes);
+      reportPhase('cleanup');
+      await cleanUp(other, run.keys, settings.valueBytes);
     }
     return { ...report, verified };
   } finally {
@@ -84,12 +81,12 @@ async function measure(
   let isOver = false;
   let failure: { readonly error: unknown } | null = null;
   const stopping = new AbortController();
-  const over = (): void => {
+  const stop = (): void => {
     isOver = true;
     stopping.abort();
   };
-  signal?.addEventListener('abort', over);
-  if (signal?.aborted === true) over();
+  signal?.addEventListener('abort', stop);
+  if (signal?.aborted === true) stop();
   const schedule: Schedule =
     settings.rate === null
       ? new ClosedLoop(() => isOver)
@@ -100,7 +97,7 @@ async function measure(
         await loop(worker, workload, schedule, measurement);
       } catch (error) {
         failure ??= { error };
-        over();
+        stop();
       }
     }),
   );
@@ -113,15 +110,15 @@ async function measure(
   const { system, user } = process.cpuUsage(cpu);
   onMeasuredTime('end');
   measurement.end(endMs);
-  over();
-  signal?.removeEventListener('abort', over);
+  stop();
+  signal?.removeEventListener('abort', stop);
   stopProgress();
-  await drained(loops, clients);
+  await drain(loops, clients);
   if (failure !== null) throw (failure as { readonly error: unknown }).error;
-  return reportOf(settings, measurement, { startMs, endMs, schedule, cpuMicros: system + user });
+  return buildReport(settings, measurement, { startMs, endMs, schedule, cpuMicros: system + user });
 }
 
-/** Letters that no compression makes much of: a value of one letter would cost the members' disks nothing. */
+/** Uses random letters, because highly compressible values would understate the disk cost. */
 function randomText(bytes: number): Uint8Array {
   return Uint8Array.from({ length: bytes }, () => 0x61 + Math.floor(Math.random() * 26));
 }
@@ -132,16 +129,16 @@ async function loop(worker: Worker, workload: Workload, schedule: Schedule, meas
     if (intendedMs === null) return;
     try {
       await workload.operate(worker);
-      measurement.succeeded(intendedMs, performance.now());
+      measurement.recordSuccess(intendedMs, performance.now());
     } catch (error) {
-      measurement.failed(error);
+      measurement.recordFailure(error);
       await sleep(bounds.pauseAfterErrorMs);
     }
   }
 }
 
-/** What is under way may end; not for ever: without their clients the last ones fail, outcome unknown. */
-async function drained(loops: Promise<unknown>, clients: readonly Client[]): Promise<void> {
+/** Waits for in-flight operations. After `drainMs`, closes the clients to fail the remaining ones. */
+async function drain(loops: Promise<unknown>, clients: readonly Client[]): Promise<void> {
   const stopping = new AbortController();
   const isDrained = await Promise.race([
     loops.then(() => true),
@@ -153,7 +150,7 @@ async function drained(loops: Promise<unknown>, clients: readonly Client[]): Pro
   await loops;
 }
 
-/** Resolves then, or as soon as the signal aborts. */
+/** Sleeps, but resolves early if the signal aborts. */
 async function pause(ms: number, signal: AbortSignal): Promise<void> {
   await sleep(Math.max(0, ms), undefined, { signal }).catch(() => {});
 }
@@ -187,28 +184,64 @@ interface Span {
   readonly cpuMicros: number;
 }
 
-function reportOf({ work }: LoadSettings, measurement: Measurement, span: Span): LoadReport {
+function buildReport({ work }: LoadSettings, measurement: Measurement, span: Span): LoadReport {
   const { errors, errorsByCode, fromMs, gap, latency, measured, unknown } = measurement;
   const { cpuMicros, endMs, schedule, startMs } = span;
   const measuredMs = endMs - fromMs;
   return {
     work,
-    opsPerSecond: measuredMs > 0 ? rounded((measured / measuredMs) * 1_000) : 0,
-    p50Ms: rounded(latency.percentileMs(50)),
-    p90Ms: rounded(latency.percentileMs(90)),
-    p99Ms: rounded(latency.percentileMs(99)),
-    maxMs: rounded(latency.maxMs),
+    opsPerSecond: measuredMs > 0 ? round((measured / measuredMs) * 1_000) : 0,
+    p50Ms: round(latency.percentileMs(50)),
+    p90Ms: round(latency.percentileMs(90)),
+    p99Ms: round(latency.percentileMs(99)),
+    maxMs: round(latency.maxMs),
     operations: measured,
     errors,
     errorsByCode: Object.fromEntries(errorsByCode),
     unknown,
-    longestGapMs: rounded(gap.longestMs(startMs, endMs)),
+    longestGapMs: round(gap.longestMs(startMs, endMs)),
     notStarted: schedule.notStarted(endMs),
-    clientCpuMicrosPerOp: measured > 0 ? rounded(cpuMicros / measured) : 0,
+    clientCpuMicrosPerOp: measured > 0 ? round(cpuMicros / measured) : 0,
     verified: null,
   };
 }
 
-function rounded(value: number): number {
+function round(value: number): number {
   return Math.round(value * 1_000) / 1_000;
+}
+
+/** Writes every key once, through the client of the worker that owns it. */
+async function fill({ keys, ledger, settings }: Run, workers: readonly Worker[]): Promise<void> {
+  const { connections, outstanding, valueBytes } = settings;
+  const writers = Math.min(keys.count, connections * bounds.fillOutstanding);
+  await Promise.all(
+    Array.from({ length: writers }, async (_, writer) => {
+      const value = new Uint8Array(valueBytes);
+      for (let key = writer; key < keys.count; key += writers) {
+        const sequence = ledger.begin(key, value);
+        await workers[key % outstanding]?.client.put(keys.name(key), value);
+        ledger.acknowledge(key, sequence);
+      }
+    }),
+  );
+}
+
+/** Reads all keys linearizably at one revision and checks them against the ledger. */
+async function verify(client: Client, keys: Keys, ledger: Ledger): Promise<Verification> {
+  const stored = new Map<number, StoredEntry>();
+  const all = { from: keys.name(0), to: keys.name(keys.count) };
+  for await (const { key, value, version } of client.list(all, { timeoutMs: bounds.verifyTimeoutMs })) {
+    stored.set(keys.parse(key), { value: value.subarray(0, bounds.minVerifiableBytes), version });
+  }
+  return ledger.compare(stored);
+}
+
+/** Deletes the run's keys in batches that fit in one log entry. */
+async function cleanUp(client: Client, keys: Keys, valueBytes: number): Promise<void> {
+  const byBytes = Math.floor(bounds.bytesPerDeletion / (valueBytes + keys.name(0).length));
+  const batchSize = Math.max(1, Math.min(bounds.keysPerDeletion, byBytes));
+  for (let from = 0; from < keys.count; from += batchSize) {
+    const to = Math.min(keys.count, from + batchSize);
+    await client.delete({ from: keys.name(from), to: keys.name(to) }, { timeoutMs: bounds.cleanupTimeoutMs });
+  }
 }

@@ -4,21 +4,20 @@ import { ClosedLoop, OpenLoop } from './schedule.ts';
 
 const never = (): boolean => false;
 
-test('an open loop that fell behind counts from when operations should have begun', async () => {
+test('a late open loop measures from the scheduled times', async () => {
   const startMs = performance.now() - 10_000;
   const loop = new OpenLoop(10, startMs, startMs + 60_000, never);
-  // Ten seconds late, and still one by one at their own times: not from now.
   for (let n = 0; n < 5; n++) assert.equal(await loop.next(), startMs + n * 100);
 });
 
-test('an open loop that is in time waits, and counts from the time it waited for', async () => {
+test('an open loop waits for each scheduled time', async () => {
   const startMs = performance.now() + 5;
   const loop = new OpenLoop(200, startMs, startMs + 1_000, never);
   assert.equal(await loop.next(), startMs);
   assert.equal(await loop.next(), startMs + 5);
 });
 
-test('nothing begins before its time, or its latency would be too short', async () => {
+test('an open loop never starts an operation early', async () => {
   const startMs = performance.now();
   const loop = new OpenLoop(2_000, startMs, startMs + 100, never);
   const early: number[] = [];
@@ -31,7 +30,7 @@ test('nothing begins before its time, or its latency would be too short', async 
   assert.deepEqual(early, []);
 });
 
-test('an open loop ends at its end, and tells how many operations never began', async () => {
+test('an open loop stops at its end time and counts unstarted operations', async () => {
   const startMs = performance.now() - 1_000;
   const loop = new OpenLoop(10, startMs, startMs + 500, never);
   for (let n = 0; n < 3; n++) await loop.next();
@@ -42,7 +41,7 @@ test('an open loop ends at its end, and tells how many operations never began', 
   assert.equal(await loop.next(), null);
 });
 
-test('a loop that is over begins nothing', async () => {
+test('a stopped loop starts no operations', async () => {
   const startMs = performance.now();
   assert.equal(await new OpenLoop(10, startMs, startMs + 500, () => true).next(), null);
   assert.equal(new ClosedLoop(() => true).next(), null);

@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** When the next operation is meant to begin. */
+/** Decides when each operation starts. */
 export interface Schedule {
-  /** Resolves when it may begin, with the time from which its latency counts; null: the run is over. */
+  /** Waits until the next operation is due and returns its scheduled time, or `null` if the run is over. */
   next(): Promise<number | null> | number | null;
-  /** Operations that should have begun until then and did not. */
+  /** Counts the operations that were due by `untilMs` but never started. */
   notStarted(untilMs: number): number;
 }
 
-/** The next begins when the last has ended: the load follows the cluster. */
+/** Starts an operation as soon as a worker is free. */
 export class ClosedLoop implements Schedule {
   readonly #isOver: () => boolean;
 
@@ -26,16 +26,15 @@ export class ClosedLoop implements Schedule {
 }
 
 /**
- * Operations begin at fixed times, whatever the cluster does. Latency counts from that time also when no worker was free then: a cluster
- * that stands still for a second has made everybody wait who came meanwhile, and not only those who had asked before ("coordinated
- * omission"). Timers are late by up to a millisecond; that counts too.
+ * Starts operations at a fixed rate. Latency counts from the scheduled time even if no worker was free, which avoids
+ * coordinated omission. It also includes up to a millisecond of timer delay.
  */
 export class OpenLoop implements Schedule {
   readonly #startMs: number;
   readonly #endMs: number;
   readonly #intervalMs: number;
   readonly #isOver: () => boolean;
-  #given = 0;
+  #issued = 0;
 
   constructor(ratePerSecond: number, startMs: number, endMs: number, isOver: () => boolean) {
     this.#startMs = startMs;
@@ -45,20 +44,20 @@ export class OpenLoop implements Schedule {
   }
 
   async next(): Promise<number | null> {
-    const atMs = this.#startMs + this.#given * this.#intervalMs;
+    const atMs = this.#startMs + this.#issued * this.#intervalMs;
     if (this.#isOver() || atMs >= this.#endMs) return null;
-    this.#given++;
-    // A timer may fire up to two milliseconds early: it counts whole ones, and from when the event loop last looked at the clock.
+    this.#issued++;
+    // Timers can fire up to 2 ms early, because they use the event loop's cached, whole-millisecond clock.
     for (let waitMs = atMs - performance.now(); waitMs > 0; waitMs = atMs - performance.now()) {
       await sleep(Math.ceil(waitMs));
     }
     if (!this.#isOver()) return atMs;
-    this.#given--;
+    this.#issued--;
     return null;
   }
 
   notStarted(untilMs: number): number {
     const endMs = Math.min(untilMs, this.#endMs);
-    return Math.max(0, Math.ceil((endMs - this.#startMs) / this.#intervalMs) - this.#given);
+    return Math.max(0, Math.ceil((endMs - this.#startMs) / this.#intervalMs) - this.#issued);
   }
 }

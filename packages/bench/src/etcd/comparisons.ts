@@ -1,4 +1,4 @@
-import { connectionsFor } from '@conclave/load';
+import { defaultConnections } from '@conclave/load';
 import type { ConclaveCluster } from '../conclave-cluster.ts';
 import { loadConclave, standingKeys } from '../conclave-load.ts';
 import { measureHandOvers } from '../contend/hand-overs.ts';
@@ -39,7 +39,7 @@ function load(
   work: Task['work'],
   outstanding: number,
   criteria: Comparison['criteria'],
-  connections = connectionsFor(outstanding),
+  connections = defaultConnections(outstanding),
 ): Comparison {
   return {
     name: `${work}, ${outstanding} outstanding`,

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connectionsFor } from '@conclave/load';
+import { defaultConnections } from '@conclave/load';
 import { type Memory, memoryOf } from '../process-usage.ts';
 import { restartAll } from '../restart/restart-all.ts';
 import { conclave, ServerCluster } from '../server-cluster.ts';
@@ -103,7 +103,7 @@ async function largeStateOfEtcd({ directory, generator, say }: LargeStateOptions
   const memories = cluster.pids.map(memoryOf);
   const { after_s, before_s, during_s, save_s } = await generator.run<Saved>(cluster, 'snapshot', {
     out: outstanding,
-    conns: connectionsFor(outstanding),
+    conns: defaultConnections(outstanding),
     keys: 10_000,
     val: valueBytes,
     warm: '3s',

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { connectionsFor, runLoad } from '@conclave/load';
+import { defaultConnections, runLoad } from '@conclave/load';
 import { Workplace } from '../file-system.ts';
 import { usageFromNow } from '../process-usage.ts';
 import { conclave, ServerCluster } from '../server-cluster.ts';
@@ -11,7 +11,7 @@ const rounds = 3;
 /** What large revisions may cost of the rate, beside what the machine makes of two equal runs. */
 const minRatio = 0.85;
 
-type Work = 'put' | 'get';
+type WorkloadName = 'put' | 'get';
 
 export interface RevisionsOptions {
   /** Of each run. */
@@ -26,7 +26,7 @@ interface Speed {
 }
 
 interface Compared {
-  readonly work: Work;
+  readonly work: WorkloadName;
   readonly small: Speed;
   readonly large: Speed;
   readonly ratio: number;
@@ -71,13 +71,13 @@ export async function measureRevisions({ directory, say, seconds }: RevisionsOpt
   return { fileSystem: workplace.fileSystem, revision, compared, minRatio, met };
 }
 
-async function speedOf({ endpoints, pids }: ServerCluster, work: Work, seconds: number): Promise<Speed> {
+async function speedOf({ endpoints, pids }: ServerCluster, work: WorkloadName, seconds: number): Promise<Speed> {
   let used = usageFromNow([]);
   let memberMicros = Number.NaN;
   const { operations, opsPerSecond } = await runLoad({
     work,
     outstanding,
-    connections: connectionsFor(outstanding),
+    connections: defaultConnections(outstanding),
     endpoints,
     seconds,
     warmupSeconds: seconds,

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { connectionsFor } from '@conclave/load';
+import { defaultConnections } from '@conclave/load';
 import { ConclaveCluster } from '../conclave-cluster.ts';
 import { loadConclave, warmUp } from '../conclave-load.ts';
 import { Workplace } from '../file-system.ts';
@@ -92,7 +92,7 @@ async function measure(
 ): Promise<{ readonly perSecond: number; readonly cost: PutCost }> {
   const all: { readonly perSecond: number; readonly cost: PutCost }[] = [];
   const [leader = 0] = cluster.pids;
-  const task = { work: 'put', outstanding, connections: connectionsFor(outstanding), valueBytes, keys } as const;
+  const task = { work: 'put', outstanding, connections: defaultConnections(outstanding), valueBytes, keys } as const;
   for (let run = 0; run < runs; run++) {
     let mainMicros = 0;
     const result = await loadConclave(cluster, { ...task, seconds, warmupSeconds: seconds / 4 }, (edge) => {

@@ -1,4 +1,4 @@
-import { type LoadReport, runLoad, type Work, works } from '@conclave/load';
+import { type LoadReport, runLoad, type WorkloadName, workloadNames } from '@conclave/load';
 import { endpointOptions, parseEndpoints } from '../client.ts';
 import type { Arguments, Command } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
@@ -6,7 +6,7 @@ import { printJson, printTable } from '../output.ts';
 
 export const bench: Command = {
   name: 'bench',
-  usage: works.join('|'),
+  usage: workloadNames.join('|'),
   summary: [
     'Measure throughput and latency under load.',
     '',
@@ -67,10 +67,10 @@ async function load(parsed: Arguments, signal: AbortSignal): Promise<LoadReport>
   }
 }
 
-function parseWorkload({ positionals }: Arguments): Work {
+function parseWorkload({ positionals }: Arguments): WorkloadName {
   const [text, ...more] = positionals;
-  const work = works.find((name) => name === text);
-  if (work === undefined || more.length > 0) throw new UsageError(`expected a workload: ${works.join(', ')}`);
+  const work = workloadNames.find((name) => name === text);
+  if (work === undefined || more.length > 0) throw new UsageError(`expected a workload: ${workloadNames.join(', ')}`);
   return work;
 }
 
