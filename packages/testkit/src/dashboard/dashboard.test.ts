@@ -1,6 +1,5 @@
 // End-to-end tests in Chromium. They share one cluster and one page, and depend on running in order.
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
 import { grantLease, inspectLock, revokeLease } from '@conclave/client/admin';
@@ -11,8 +10,7 @@ import { requires } from '../processes/requires.ts';
 import { type TemporaryDirectory, temporaryDirectory } from '../processes/temporary-directory.ts';
 import { TestCluster } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
-import { root } from '../workspace/packages.ts';
-import { buildDashboard } from './built-dashboard.ts';
+import { buildDashboard, saveScreenshot } from './harness.ts';
 
 const skip = requires('chromium');
 const options = { skip, timeout: 180_000 };
@@ -64,11 +62,6 @@ after(async () => {
   await cluster?.[Symbol.asyncDispose]();
   profile?.[Symbol.dispose]();
 });
-
-/** Saves a screenshot for manual review in a directory that git ignores. */
-async function saveScreenshot(target: Page, name: string): Promise<void> {
-  await target.screenshot({ path: join(root, 'packages/dashboard/screenshots', `${name}.png`) });
-}
 
 function dashboardUrl(member: number): string {
   return `${cluster.endpoint(member).replace('ws:', 'http:')}/`;

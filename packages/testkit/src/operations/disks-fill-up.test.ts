@@ -3,8 +3,7 @@ import { test } from 'node:test';
 import { ConclaveError } from '@conclave/client';
 import { type AlarmKind, alarmMeanings } from '@conclave/client/admin';
 import type { Page } from 'playwright-core';
-import { buildDashboard } from '../dashboard/built-dashboard.ts';
-import { keepPicture } from '../dashboard/pictures.ts';
+import { buildDashboard, saveScreenshot } from '../dashboard/harness.ts';
 import { openBrowser } from '../processes/browser.ts';
 import { runConclave } from '../processes/conclave-program.ts';
 import { requires } from '../processes/requires.ts';
@@ -49,7 +48,7 @@ test('two low disks of three block writes and raise alarms everywhere, and freei
       );
     }
   };
-  await page.getByText('All is well').waitFor();
+  await page.getByText('No active alarms').waitFor();
 
   disks.byMember.get(1)?.fillExcept(remainingBytes);
   await page.getByRole('region', { name: alarmMeanings.diskLow.means }).waitFor();
@@ -57,17 +56,17 @@ test('two low disks of three block writes and raise alarms everywhere, and freei
 
   disks.byMember.get(2)?.fillExcept(remainingBytes);
   await waitForAlarms('diskLow', 'writesRefused');
-  await keepPicture(page, 'disks-low');
+  await saveScreenshot(page, 'disks-low');
   await page.setViewportSize({ width: 390, height: 844 });
-  await keepPicture(page, 'disks-low-phone');
+  await saveScreenshot(page, 'disks-low-phone');
   const rejection = await client.put('k', 'v', { timeoutMs: 1_000 }).catch((error: unknown) => error);
   assert.equal(ConclaveError.is(rejection, 'NO_SPACE') && rejection.outcome, 'not-applied', String(rejection));
   assert.match(String(rejection), /disk space is low/);
 
   for (const disk of disks.byMember.values()) disk.free();
   await waitForAlarms();
-  await page.getByText('All is well').waitFor();
-  await keepPicture(page, 'disks-have-room');
+  await page.getByText('No active alarms').waitFor();
+  await saveScreenshot(page, 'disks-have-room');
   await client.put('k', 'after');
   for (const { child, id } of cluster.processes) assert.equal(child.end, undefined, `member ${id}\n${child.output()}`);
   assert.equal(cluster.processes.length, cluster.ids.length, 'a member was restarted');

@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { test } from 'node:test';
 import { addMember, snapshotDeliveries } from '@conclave/client/admin';
-import { buildDashboard } from '../dashboard/built-dashboard.ts';
-import { keepPicture } from '../dashboard/pictures.ts';
+import { buildDashboard, saveScreenshot } from '../dashboard/harness.ts';
 import { openBrowser } from '../processes/browser.ts';
 import { runConclave } from '../processes/conclave-program.ts';
 import { requires } from '../processes/requires.ts';
@@ -41,7 +40,7 @@ test('the dashboard and the CLI show the snapshot progress of a joining member',
   const { id, token } = await addMember(client, { clientUrl, peerUrl });
   address.peerProxy?.set(slow);
   cluster.join(id, token, address);
-  const progress = page.locator(`[data-member="${id}"]`).getByRole('progressbar', { name: 'Takes a snapshot' });
+  const progress = page.locator(`[data-member="${id}"]`).getByRole('progressbar', { name: 'Receiving snapshot' });
   await progress.waitFor();
   const readPercent = async (): Promise<number> => Number(await progress.getAttribute('value'));
   const first = await readPercent();
@@ -50,7 +49,7 @@ test('the dashboard and the CLI show the snapshot progress of a joining member',
     waitTimeoutMs,
     () => `progress is stuck at ${first}%`,
   );
-  await keepPicture(page, 'joining');
+  await saveScreenshot(page, 'joining');
   for (const command of [['status'], ['member', 'list']]) {
     const { stdout } = await runConclave([...command, '--endpoints', cluster.endpoint(1)]);
     assert.match(stdout, /\d+% of a snapshot \(\d+ MiB\)/, command.join(' '));

@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import type { Page } from 'playwright-core';
 import { waitFor } from '../processes/wait-for.ts';
 import { root } from '../workspace/packages.ts';
 
@@ -41,4 +42,9 @@ async function build(): Promise<boolean> {
 function latestMtime(source: string): number {
   const files = readdirSync(source, { recursive: true, encoding: 'utf8' }).filter((path) => !path.includes('.test.'));
   return Math.max(...files.map((path) => statSync(join(source, path)).mtimeMs));
+}
+
+/** Saves a screenshot for manual review in a directory that git ignores. */
+export async function saveScreenshot(page: Page, name: string): Promise<void> {
+  await page.screenshot({ path: join(folder, 'screenshots', `${name}.png`) });
 }
