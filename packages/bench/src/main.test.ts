@@ -5,9 +5,9 @@ import { test } from 'node:test';
 
 const main = join(import.meta.dirname, 'main.ts');
 
-for (const parameters of [[], ['spin'], ['spine', 'twice'], ['spine', '--seconds', '0'], ['etcd', '--fast']]) {
-  test(`bench ${parameters.join(' ')}: cannot run, says how it can, and exits with 2`, () => {
-    const { status, stderr, stdout } = spawnSync(process.execPath, [...process.execArgv, main, ...parameters], {
+for (const args of [[], ['spin'], ['spine', 'twice'], ['spine', '--seconds', '0'], ['etcd', '--fast']]) {
+  test(`bench ${args.join(' ')}: prints the usage and exits with 2`, () => {
+    const { status, stderr, stdout } = spawnSync(process.execPath, [...process.execArgv, main, ...args], {
       encoding: 'utf8',
     });
     assert.equal(status, 2);
@@ -16,7 +16,7 @@ for (const parameters of [[], ['spin'], ['spine', 'twice'], ['spine', '--seconds
   });
 }
 
-test('bench --help says how it can run, and that is no failure', () => {
+test('bench --help prints the usage and exits with 0', () => {
   const { status, stderr, stdout } = spawnSync(process.execPath, [...process.execArgv, main, '--help'], {
     encoding: 'utf8',
   });

@@ -1,27 +1,24 @@
-// `npm run bench -- spine | compaction | sessions | contend | soak | watchers | rolling | snapshot | catch-up | listing
-// | scaling | transfer | restart | revisions | fan-out | hostile` and `npm run bench:etcd`. Exit codes: 0 all targets
-// met, 1 some missed, 2 it could not run.
+// Entry point for `npm run bench` and `npm run bench:etcd`.
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { CannotRunError } from './cannot-run.ts';
-import { catchUpText, measureCatchUp } from './catch-up/catch-up.ts';
-import { compactionText, measureCompaction } from './compaction/compaction.ts';
-import { contendText, measureContention } from './contend/contend.ts';
-import { sideBySideText } from './etcd/report.ts';
-import { compareWithEtcd } from './etcd/side-by-side.ts';
-import { hostileText, measureHostile } from './hostile/hostile.ts';
-import { listingText, measureListing } from './listing/listing.ts';
-import { measureRestart, restartText } from './restart/restart.ts';
-import { measureRevisions, revisionsText } from './revisions/revisions.ts';
-import { measureRolling, rollingText } from './rolling/rolling.ts';
-import { measureScaling, scalingText } from './scaling/scaling.ts';
-import { measureSessions, sessionsText } from './sessions/sessions.ts';
-import { measureSnapshot, snapshotText } from './snapshot/snapshot.ts';
-import { measureSoak, soakText } from './soak/soak.ts';
-import { measureSpine, spineText } from './spine.ts';
-import { measureTransfers, transferText } from './transfer/transfer.ts';
-import { audiencesText, measureAudiences } from './watchers/audiences.ts';
-import { measureWatchers, watchersText } from './watchers/watchers.ts';
+import { formatCatchUp, measureCatchUp } from './benchmarks/catch-up.ts';
+import { formatCompaction, measureCompaction } from './benchmarks/compaction.ts';
+import { formatContention, measureContention } from './benchmarks/contend.ts';
+import { formatFanOutScaling, measureFanOutScaling } from './benchmarks/fan-out.ts';
+import { formatHostile, measureHostile } from './benchmarks/hostile.ts';
+import { formatListing, measureListing } from './benchmarks/listing.ts';
+import { formatRestart, measureRestart } from './benchmarks/restart.ts';
+import { formatRevisions, measureRevisions } from './benchmarks/revisions.ts';
+import { formatRolling, measureRolling } from './benchmarks/rolling.ts';
+import { formatScaling, measureScaling } from './benchmarks/scaling.ts';
+import { formatSessions, measureSessions } from './benchmarks/sessions.ts';
+import { formatSnapshot, measureSnapshot } from './benchmarks/snapshot.ts';
+import { formatSoak, measureSoak } from './benchmarks/soak.ts';
+import { formatSpine, measureSpine } from './benchmarks/spine.ts';
+import { formatTransfers, measureTransfers } from './benchmarks/transfer.ts';
+import { formatWatchers, measureWatchers } from './benchmarks/watchers.ts';
+import { compareWithEtcd, formatComparison } from './etcd/side-by-side.ts';
+import { CannotRunError } from './harness/machine.ts';
 
 const usage = `usage: npm run bench -- spine [--seconds N] [--directory DIR] [--json]
        npm run bench -- compaction [--keys N] [--seconds N] [--directory DIR] [--json]
@@ -41,13 +38,13 @@ const usage = `usage: npm run bench -- spine [--seconds N] [--directory DIR] [--
        npm run bench -- hostile [--only TEXT,...] [--same-address] [--seconds N] [--directory DIR] [--json]
        npm run bench:etcd -- [--quick] [--only TEXT] [--directory DIR] [--json]`;
 
-/** On the disk of the working copy, in a folder that nobody commits. */
+/** A git-ignored directory on the same disk as the working copy. */
 const defaultDirectory = join(import.meta.dirname, '../../../node_modules/.cache/conclave-bench');
 
-/** One process opens them all, and each may take a descriptor. */
+/** Each session may need its own connection, and thus a file descriptor. */
 const maxSessions = 15_000;
 
-const say = (text: string): void => console.error(text);
+const progress = (text: string): void => console.error(text);
 
 interface Outcome {
   readonly report: object;
@@ -55,110 +52,109 @@ interface Outcome {
   readonly isMet: boolean;
 }
 
-/** `met`: of a report with several targets by their names. */
-function outcome<Report extends { readonly met: boolean | Readonly<Record<string, boolean>> }>(
+/** A report with several named targets passes only if all of them are met. */
+function toOutcome<Report extends { readonly met: boolean | Readonly<Record<string, boolean>> }>(
   report: Report,
-  textOf: (report: Report) => string,
+  format: (report: Report) => string,
 ): Outcome {
   const isMet = typeof report.met === 'boolean' ? report.met : Object.values(report.met).every(Boolean);
-  return { report, text: textOf(report), isMet };
+  return { report, text: format(report), isMet };
 }
 
-/** Each says which flags it takes, and what they are when they are not given. */
 const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Outcome>>> = {
   spine: async ({ directory, seconds: given }) => {
-    const seconds = secondsOf(given ?? '4');
-    return outcome(await measureSpine({ directory, say, seconds }), spineText);
+    const seconds = parseSeconds(given ?? '4');
+    return toOutcome(await measureSpine({ directory, progress, seconds }), formatSpine);
   },
   compaction: async (values) => {
     const { directory } = values;
-    const seconds = secondsOf(values.seconds ?? '4');
-    const keys = wholeOf('keys', values.keys, 1_000, 10_000_000);
-    return outcome(await measureCompaction({ directory, say, seconds, keys }), compactionText);
+    const seconds = parseSeconds(values.seconds ?? '4');
+    const keys = parseInteger('keys', values.keys, 1_000, 10_000_000);
+    return toOutcome(await measureCompaction({ directory, progress, seconds, keys }), formatCompaction);
   },
   sessions: async (values) => {
     const { directory } = values;
-    const connections = wholeOf('connections', values.connections ?? '100', 1, maxSessions);
-    const sessions = wholeOf('sessions', values.sessions, connections, maxSessions);
-    const ttlMs = wholeOf('ttl-ms', values['ttl-ms'], 1_000, 300_000);
-    const seconds = secondsOf(values.seconds ?? '20');
-    const options = { directory, say, seconds, connections, sessions, ttlMs };
-    return outcome(await measureSessions(options), sessionsText);
+    const connections = parseInteger('connections', values.connections ?? '100', 1, maxSessions);
+    const sessions = parseInteger('sessions', values.sessions, connections, maxSessions);
+    const ttlMs = parseInteger('ttl-ms', values['ttl-ms'], 1_000, 300_000);
+    const seconds = parseSeconds(values.seconds ?? '20');
+    const options = { directory, progress, seconds, connections, sessions, ttlMs };
+    return toOutcome(await measureSessions(options), formatSessions);
   },
   contend: async (values) => {
     const { directory } = values;
-    const clients = wholeOf('clients', values.clients, 2, 1_000);
-    const seconds = secondsOf(values.seconds ?? '10');
-    return outcome(await measureContention({ directory, say, seconds, clients }), contendText);
+    const clients = parseInteger('clients', values.clients, 2, 1_000);
+    const seconds = parseSeconds(values.seconds ?? '10');
+    return toOutcome(await measureContention({ directory, progress, seconds, clients }), formatContention);
   },
   soak: async ({ directory, operations: given = '1000000' }) => {
-    const operations = wholeOf('operations', given, 1_000, 100_000_000);
-    return outcome(await measureSoak({ directory, say, operations }), soakText);
+    const operations = parseInteger('operations', given, 1_000, 100_000_000);
+    return toOutcome(await measureSoak({ directory, progress, operations }), formatSoak);
   },
   watchers: async (values) => {
     const { directory } = values;
-    const connections = wholeOf('connections', values.connections ?? '100', 2, 1_000);
-    const watches = wholeOf('watches', values.watches, 1, 4_096);
-    const rate = wholeOf('rate', values.rate, 1, 100_000);
-    const seconds = secondsOf(values.seconds ?? '20');
-    const options = { directory, say, seconds, connections, rate, watches };
-    return outcome(await measureWatchers(options), watchersText);
+    const connections = parseInteger('connections', values.connections ?? '100', 2, 1_000);
+    const watches = parseInteger('watches', values.watches, 1, 4_096);
+    const rate = parseInteger('rate', values.rate, 1, 100_000);
+    const seconds = parseSeconds(values.seconds ?? '20');
+    const options = { directory, progress, seconds, connections, rate, watches };
+    return toOutcome(await measureWatchers(options), formatWatchers);
   },
   rolling: async (values) => {
     const { directory } = values;
-    const rate = wholeOf('rate', values.rate, 1, 100_000);
-    return outcome(await measureRolling({ directory, say, rate }), rollingText);
+    const rate = parseInteger('rate', values.rate, 1, 100_000);
+    return toOutcome(await measureRolling({ directory, progress, rate }), formatRolling);
   },
   transfer: async ({ directory, rounds: given }) => {
-    const rounds = wholeOf('rounds', given, 1, 1_000);
-    return outcome(await measureTransfers({ directory, say, rounds }), transferText);
+    const rounds = parseInteger('rounds', given, 1, 1_000);
+    return toOutcome(await measureTransfers({ directory, progress, rounds }), formatTransfers);
   },
   snapshot: async (values) => {
     const { directory } = values;
-    const seconds = secondsOf(values.seconds ?? '10');
-    const keys = wholeOf('keys', values.keys, 1_000, 10_000_000);
-    return outcome(await measureSnapshot({ directory, say, seconds, keys }), snapshotText);
+    const seconds = parseSeconds(values.seconds ?? '10');
+    const keys = parseInteger('keys', values.keys, 1_000, 10_000_000);
+    return toOutcome(await measureSnapshot({ directory, progress, seconds, keys }), formatSnapshot);
   },
   'catch-up': async ({ directory, operations: given = '500000' }) => {
-    const writes = wholeOf('operations', given, 70_000, 100_000_000);
-    return outcome(await measureCatchUp({ directory, say, writes }), catchUpText);
+    const writes = parseInteger('operations', given, 70_000, 100_000_000);
+    return toOutcome(await measureCatchUp({ directory, progress, writes }), formatCatchUp);
   },
   listing: async (values) => {
     const { directory } = values;
-    const keys = wholeOf('keys', values.keys, 1_000, 10_000_000);
-    return outcome(await measureListing({ directory, say, keys }), listingText);
+    const keys = parseInteger('keys', values.keys, 1_000, 10_000_000);
+    return toOutcome(await measureListing({ directory, progress, keys }), formatListing);
   },
   scaling: async ({ directory, seconds: given }) => {
-    const seconds = secondsOf(given ?? '3');
-    return outcome(await measureScaling({ directory, say, seconds }), scalingText);
+    const seconds = parseSeconds(given ?? '3');
+    return toOutcome(await measureScaling({ directory, progress, seconds }), formatScaling);
   },
   restart: async (values) => {
     const { directory } = values;
-    const keys = wholeOf('keys', values.keys, 1_000, 10_000_000);
-    return outcome(await measureRestart({ directory, say, keys }), restartText);
+    const keys = parseInteger('keys', values.keys, 1_000, 10_000_000);
+    return toOutcome(await measureRestart({ directory, progress, keys }), formatRestart);
   },
   revisions: async ({ directory, seconds: given }) => {
-    const seconds = secondsOf(given ?? '4');
-    return outcome(await measureRevisions({ directory, say, seconds }), revisionsText);
+    const seconds = parseSeconds(given ?? '4');
+    return toOutcome(await measureRevisions({ directory, progress, seconds }), formatRevisions);
   },
   'fan-out': async ({ directory, seconds: given }) => {
-    const seconds = secondsOf(given ?? '4');
-    return outcome(await measureAudiences({ directory, say, seconds }), audiencesText);
+    const seconds = parseSeconds(given ?? '4');
+    return toOutcome(await measureFanOutScaling({ directory, progress, seconds }), formatFanOutScaling);
   },
   hostile: async ({ directory, only, 'same-address': sameAddress, seconds: given }) => {
-    const seconds = secondsOf(given ?? '5');
-    return outcome(await measureHostile({ directory, only, sameAddress, say, seconds }), hostileText);
+    const seconds = parseSeconds(given ?? '5');
+    return toOutcome(await measureHostile({ directory, only, sameAddress, progress, seconds }), formatHostile);
   },
   etcd: async ({ directory, only, quick }) => {
-    const found = await compareWithEtcd({ directory, say, quick, only });
-    // The rows come first in the line.
+    const found = await compareWithEtcd({ directory, progress, quick, only });
+    // Put the rows first in the JSON output.
     const { rows, ...others } = found;
-    return { report: { rows, ...others }, text: sideBySideText(found), isMet: rows.every(({ met }) => met) };
+    return { report: { rows, ...others }, text: formatComparison(found), isMet: rows.every(({ met }) => met) };
   },
 };
 
 async function main(): Promise<number> {
-  const { positionals, values } = flags();
+  const { positionals, values } = parseFlags();
   if (values.help) {
     console.log(usage);
     return 0;
@@ -168,7 +164,6 @@ async function main(): Promise<number> {
   if (command === undefined) throw new CannotRunError(usage);
   const { isMet, report, text } = await command(values);
   console.log(text);
-  // The comparison's last line is for programs, always.
   if (values.json || name === 'etcd') console.log(JSON.stringify(report));
   return isMet ? 0 : 1;
 }
@@ -176,7 +171,7 @@ async function main(): Promise<number> {
 interface Flags {
   readonly positionals: readonly string[];
   readonly values: {
-    /** Each command has its own measure of it. */
+    /** The default depends on the benchmark. */
     readonly seconds?: string;
     readonly keys: string;
     readonly connections?: string;
@@ -196,7 +191,7 @@ interface Flags {
   };
 }
 
-function flags(): Flags {
+function parseFlags(): Flags {
   try {
     return parseArgs({
       allowPositionals: true,
@@ -224,17 +219,16 @@ function flags(): Flags {
   }
 }
 
-/** Of each run. */
-function secondsOf(text: string): number {
+function parseSeconds(text: string): number {
   const seconds = Number(text);
   if (seconds >= 0.5 && seconds <= 600) return seconds;
-  throw new CannotRunError(`--seconds ${text}: it is between 0.5 and 600\n${usage}`);
+  throw new CannotRunError(`--seconds must be from 0.5 to 600, got ${text}\n${usage}`);
 }
 
-function wholeOf(flag: string, text: string, low: number, high: number): number {
+function parseInteger(flag: string, text: string, low: number, high: number): number {
   const number = Number(text);
   if (Number.isInteger(number) && number >= low && number <= high) return number;
-  throw new CannotRunError(`--${flag} ${text}: it is a whole number from ${low} to ${high}\n${usage}`);
+  throw new CannotRunError(`--${flag} must be an integer from ${low} to ${high}, got ${text}\n${usage}`);
 }
 
 try {

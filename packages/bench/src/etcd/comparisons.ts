@@ -1,40 +1,38 @@
 import { defaultConnections } from '@conclave/load';
-import type { ConclaveCluster } from '../conclave-cluster.ts';
-import { loadConclave, standingKeys } from '../conclave-load.ts';
-import { measureHandOvers } from '../contend/hand-overs.ts';
-import type { Extent, Measured, Task } from '../measured.ts';
-import { measureKeepalives } from '../sessions/keepalives.ts';
-import { shown } from '../table.ts';
-import { measureFanOut } from '../watchers/fan-out.ts';
+import { measureHandovers } from '../benchmarks/contend.ts';
+import { measureFanOut } from '../benchmarks/fan-out.ts';
+import type { DevCluster } from '../harness/dev-cluster.ts';
+import { formatNumber } from '../harness/format.ts';
+import { loadConclave, prefilledKeys, type RunResult, type RunSize, type Task } from '../harness/load.ts';
 import type { EtcdCluster } from './etcd-cluster.ts';
 import type { EtcdLoad } from './etcd-load.ts';
+import { measureKeepalives } from './keepalives.ts';
 import { atLeast, atMost, type Criterion } from './rows.ts';
 
-/** Both clusters, up side by side. */
-export interface Sides {
-  readonly ours: ConclaveCluster;
+export interface Systems {
+  readonly ours: DevCluster;
   readonly etcd: EtcdCluster;
   readonly generator: EtcdLoad;
 }
 
-/** One load that both systems are put under, and what is read from it. */
+/** A workload to run on both systems, and the targets to evaluate. */
 export interface Comparison {
   readonly name: string;
-  /** Takes long before anything is measured: a quick run does it once. */
-  readonly isDear?: true;
-  readonly criteria: readonly Criterion<Measured>[];
-  readonly ours: (sides: Sides, extent: Extent) => Promise<Measured>;
-  readonly etcd: (sides: Sides, extent: Extent) => Promise<Measured>;
-  /** Something of ours alone that belongs beside it, in words. */
-  readonly aside?: (sides: Sides, extent: Extent) => Promise<string>;
+  /** Quick mode runs this comparison only once. */
+  readonly hasSlowSetup?: true;
+  readonly criteria: readonly Criterion<RunResult>[];
+  readonly ours: (systems: Systems, size: RunSize) => Promise<RunResult>;
+  readonly etcd: (systems: Systems, size: RunSize) => Promise<RunResult>;
+  /** Takes an additional Conclave-only measurement and returns a note for the report. */
+  readonly note?: (systems: Systems, size: RunSize) => Promise<string>;
 }
 
 const third = 1 / 3;
-const rate = ({ perSecond }: Measured): number => perSecond;
-const p50 = ({ p50Ms }: Measured): number => p50Ms;
-const p99 = ({ p99Ms }: Measured): number => p99Ms;
+const rate = ({ perSecond }: RunResult): number => perSecond;
+const p50 = ({ p50Ms }: RunResult): number => p50Ms;
+const p99 = ({ p99Ms }: RunResult): number => p99Ms;
 
-/** The same work of both load generators. */
+/** Defines a comparison for a workload that both load generators implement. */
 function load(
   work: Task['work'],
   outstanding: number,
@@ -44,62 +42,58 @@ function load(
   return {
     name: `${work}, ${outstanding} outstanding`,
     criteria,
-    ours: async ({ ours }, extent) =>
-      loadConclave(ours, { ...extent, ...standingKeys, work, outstanding, connections }),
-    etcd: async ({ etcd, generator }, extent) =>
-      generator.measure(etcd, work, extent, { out: outstanding, conns: connections }),
+    ours: async ({ ours }, size) => loadConclave(ours, { ...size, ...prefilledKeys, work, outstanding, connections }),
+    etcd: async ({ etcd, generator }, size) =>
+      generator.measure(etcd, work, size, { out: outstanding, conns: connections }),
   };
 }
 
 const contenders = 50;
 
-const handOver: Comparison = {
+const handover: Comparison = {
   name: `contended lock, ${contenders} clients`,
   criteria: [atMost('contended lock, hand-over p50 ms', 0.5, p50)],
-  ours: async ({ ours }, extent) => measureHandOvers(ours, { ...extent, clients: contenders }),
-  etcd: async ({ etcd, generator }, extent) =>
-    generator.measure(etcd, 'lock', extent, { mode: 'contended', out: contenders, conns: contenders }),
+  ours: async ({ ours }, size) => measureHandovers(ours, { ...size, clients: contenders }),
+  etcd: async ({ etcd, generator }, size) =>
+    generator.measure(etcd, 'lock', size, { mode: 'contended', out: contenders, conns: contenders }),
 };
 
-/**
- * So many that the rate is what the members bear: a keepalive is nothing that anybody waits for, and ours are answered some tens of milliseconds
- * later, together with others.
- */
+/** Conclave batches keepalives for tens of milliseconds, so it takes many leases to saturate the members. */
 const fleet = { leases: 10_000, connections: 100 };
 
 const keepalives: Comparison = {
-  name: `keepalives of ${shown(fleet.leases)} leases`,
-  isDear: true,
+  name: `keepalives of ${formatNumber(fleet.leases)} leases`,
+  hasSlowSetup: true,
   criteria: [atLeast('lease keepalives/s, one message each', 3, rate)],
-  ours: async ({ ours }, extent) => measureKeepalives(ours, { ...extent, ...fleet, together: 1 }),
-  etcd: async ({ etcd, generator }, extent) => {
+  ours: async ({ ours }, size) => measureKeepalives(ours, { ...size, ...fleet, batchSize: 1 }),
+  etcd: async ({ etcd, generator }, size) => {
     const { connections: conns, leases: n } = fleet;
-    return generator.measure(etcd, 'lease', extent, { mode: 'ka', out: n, n, conns });
+    return generator.measure(etcd, 'lease', size, { mode: 'ka', out: n, n, conns });
   },
-  aside: async ({ ours }, extent) => {
-    const together = fleet.leases / fleet.connections;
-    const { perSecond, serverMicrosPerOp } = await measureKeepalives(ours, { ...extent, ...fleet, together });
-    return `keepalives of ours with all ${together} leases of a connection in one message, as the SDK does it for sessions: ${shown(perSecond)} leases a second, ${shown(serverMicrosPerOp)} µs of CPU each in all members`;
+  note: async ({ ours }, size) => {
+    const batchSize = fleet.leases / fleet.connections;
+    const { perSecond, serverMicrosPerOp } = await measureKeepalives(ours, { ...size, ...fleet, batchSize });
+    return `Conclave with ${batchSize} leases per keepalive, as the SDK batches them: ${formatNumber(perSecond)} renewals/s, ${formatNumber(serverMicrosPerOp)} µs of server CPU each`;
   },
 };
 
-const audience = { watchers: 10_000, connections: 100 };
+const watchLoad = { watchers: 10_000, connections: 100 };
 
 function watch(undelivered: number, criteria: Comparison['criteria']): Comparison {
   return {
-    name: `${shown(audience.watchers)} watchers, ${undelivered} undelivered`,
-    isDear: true,
+    name: `${formatNumber(watchLoad.watchers)} watchers, ${undelivered} undelivered`,
+    hasSlowSetup: true,
     criteria,
-    ours: async ({ ours }, extent) => measureFanOut(ours, { ...extent, ...audience, undelivered }),
-    etcd: async ({ etcd, generator }, extent) => {
-      const { connections: conns, watchers: n } = audience;
-      return generator.measure(etcd, 'watch', extent, { n, conns, window: undelivered });
+    ours: async ({ ours }, size) => measureFanOut(ours, { ...size, ...watchLoad, undelivered }),
+    etcd: async ({ etcd, generator }, size) => {
+      const { connections: conns, watchers: n } = watchLoad;
+      return generator.measure(etcd, 'watch', size, { n, conns, window: undelivered });
     },
   };
 }
 
-/** In this order: reads are measured on what the writes left, once it has settled. */
-export const writing: readonly Comparison[] = [
+/** These run first. The read comparisons follow once etcd has settled. */
+export const writeComparisons: readonly Comparison[] = [
   load('put', 1, [atLeast('put/s at 1', 1.1, rate), atMost('put p50 ms at 1', 1, p50)]),
   load('put', 64, [atLeast('put/s at 64', 3, rate), atMost('put p99 ms at 64', third, p99)]),
   load('put', 256, [
@@ -108,9 +102,9 @@ export const writing: readonly Comparison[] = [
     atMost('server CPU µs per put at 256', 0.4, ({ serverMicrosPerOp }) => serverMicrosPerOp),
   ]),
   load('put', 1_000, [atLeast('put/s at 1000', 3.5, rate), atMost('put p99 ms at 1000', third, p99)]),
-  // A client each: a connection and a session of its own.
+  // One connection and session per worker.
   load('lock', 128, [atLeast('lock+unlock/s with 128 clients', 4, rate)], 128),
-  handOver,
+  handover,
   keepalives,
   watch(1, [
     atLeast('events/s, 10,000 watchers, 1 undelivered', 4, rate),
@@ -119,7 +113,7 @@ export const writing: readonly Comparison[] = [
   watch(32, [atLeast('events/s, 10,000 watchers, 32 undelivered', 2.5, rate)]),
 ];
 
-export const reading: readonly Comparison[] = [
+export const readComparisons: readonly Comparison[] = [
   load('get', 64, [atLeast('linearizable get/s at 64', 5, rate)]),
   load('get', 256, [atLeast('linearizable get/s at 256', 7, rate)]),
   load('get', 1_000, [atLeast('linearizable get/s at 1000', 8, rate)]),

@@ -1,20 +1,20 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Timing } from '../conclave-cluster.ts';
-import { freePorts } from '../free-ports.ts';
-import { output, RunningProcess } from '../running-process.ts';
+import type { Timing } from '../harness/dev-cluster.ts';
+import { freePorts } from '../harness/machine.ts';
+import { RunningProcess, runCommand } from '../harness/running-process.ts';
 
 const command = '/usr/bin/etcd';
 const memberCount = 3;
 const host = '127.0.0.1';
-const readyPatienceMs = 20_000;
-const answerPatienceMs = 2_000;
-/** Now and then a member takes requests and never answers any: its gateway did not reach the member itself when it began. */
+const readyTimeoutMs = 20_000;
+const requestTimeoutMs = 2_000;
+/** Occasionally etcd's HTTP gateway fails to connect to its own member at startup and then hangs, so retry. */
 const maxStarts = 3;
 const pollMs = 50;
 
-/** Its own limit of 2 GiB is below what a long run writes. */
+/** A long run exceeds etcd's default quota of 2 GiB. */
 const quotaBytes = 8 * 2 ** 30;
 
 interface Status {
@@ -28,9 +28,9 @@ interface Member {
   running: RunningProcess;
 }
 
-/** As it says itself: `etcd Version: 3.4.23`. */
+/** Returns a line such as `etcd Version: 3.4.23`. */
 export async function etcdVersion(): Promise<string> {
-  const [line = ''] = (await output(command, ['--version'])).split('\n');
+  const [line = ''] = (await runCommand(command, ['--version'])).split('\n');
   return line;
 }
 
@@ -73,12 +73,12 @@ export class EtcdCluster implements AsyncDisposable {
           'election-timeout': String(timing.electionMs),
         }),
       };
-      const parameters = Object.entries(flags).flatMap(([name, value]) => [`--${name}`, value]);
-      const start = (): RunningProcess => new RunningProcess(command, parameters, join(directory, `etcd-${at}.log`));
+      const args = Object.entries(flags).flatMap(([name, value]) => [`--${name}`, value]);
+      const start = (): RunningProcess => new RunningProcess(command, args, join(directory, `etcd-${at}.log`));
       return { url: client(at), start, running: start() };
     });
     try {
-      const leader = await leaderOf(members);
+      const leader = await waitForLeader(members);
       return new EtcdCluster([leader, ...members.filter((member) => member !== leader)]);
     } catch (error) {
       await Promise.all(members.map(async ({ running }) => running.stop()));
@@ -94,29 +94,29 @@ export class EtcdCluster implements AsyncDisposable {
     return [...this.#members.keys()];
   }
 
-  /** `host:port`, that of whoever led at the start first. */
+  /** `host:port` addresses, starting with the initial leader. */
   get endpoints(): readonly string[] {
     return this.#members.map(({ url }) => url.slice('http://'.length));
   }
 
-  /** In the same order. */
+  /** In the same order as `endpoints`. */
   get pids(): readonly number[] {
     return this.#members.map(({ running }) => running.pid);
   }
 
   /**
-   * Puts it into its best state for reads. etcd 3.4 copies its whole backend read buffer for every read, and after a burst of writes that
-   * buffer keeps the burst's size until a commit that touches no key; granting a lease makes such a commit.
+   * Restores etcd's best read performance. etcd 3.4 copies its backend read buffer on every read, and the buffer stays
+   * large after a write burst until a commit that touches no key. A lease grant is such a commit.
    */
   async settle(): Promise<void> {
     for (let grant = 0; grant < 3; grant++) {
       await sleep(400);
-      await ask(`http://${this.endpoints[0]}`, 'lease/grant', { TTL: 5 });
+      await post(`http://${this.endpoints[0]}`, 'lease/grant', { TTL: 5 });
     }
     await sleep(500);
   }
 
-  /** SIGTERM, and waits for its end. */
+  /** Sends SIGTERM and waits for the member to exit. */
   async stop(id: number): Promise<void> {
     await this.#members[id]?.running.stop();
   }
@@ -126,10 +126,10 @@ export class EtcdCluster implements AsyncDisposable {
     if (member !== undefined) member.running = member.start();
   }
 
-  /** Whether this member answers a linearizable read. */
+  /** Returns whether the member serves a linearizable read. */
   async read(id: number, key: string): Promise<boolean> {
     try {
-      await ask(`http://${this.endpoints[id]}`, 'kv/range', { key: btoa(key) });
+      await post(`http://${this.endpoints[id]}`, 'kv/range', { key: btoa(key) });
       return true;
     } catch {
       // Not up yet.
@@ -137,25 +137,25 @@ export class EtcdCluster implements AsyncDisposable {
     }
   }
 
-  /** Nobody needs what they leave, and members that are asked to end at the same time wait for each other for seven seconds. */
+  /** Uses SIGKILL, because a simultaneous graceful shutdown takes seven seconds and the data is discarded anyway. */
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.#members.map(async ({ running }) => running.stop('SIGKILL')));
   }
 }
 
-/** Resolves when all members answer and agree who leads. */
-async function leaderOf(members: readonly Member[]): Promise<Member> {
-  const endMs = performance.now() + readyPatienceMs;
+/** Waits until all members respond and agree on a leader. */
+async function waitForLeader(members: readonly Member[]): Promise<Member> {
+  const endMs = performance.now() + readyTimeoutMs;
   for (;;) {
-    const ended = members.find(({ running }) => running.hasEnded);
-    if (ended !== undefined) throw new Error(`an etcd member has ended:\n${ended.running.lastWords}`);
+    const ended = members.find(({ running }) => running.hasExited);
+    if (ended !== undefined) throw new Error(`an etcd member exited:\n${ended.running.logTail}`);
     try {
       const statuses = await Promise.all(
-        members.map(async ({ url }) => (await ask(url, 'maintenance/status', {})) as Status),
+        members.map(async ({ url }) => (await post(url, 'maintenance/status', {})) as Status),
       );
       const at = statuses.findIndex(({ header, leader }) => leader === header.member_id);
       const leader = members[at];
-      if (leader !== undefined && statuses.every((one) => one.leader === statuses[at]?.leader)) return leader;
+      if (leader !== undefined && statuses.every((status) => status.leader === statuses[at]?.leader)) return leader;
     } catch (error) {
       if (performance.now() > endMs) throw new Error('etcd was not ready in time', { cause: error });
     }
@@ -164,10 +164,10 @@ async function leaderOf(members: readonly Member[]): Promise<Member> {
   }
 }
 
-async function ask(url: string, method: string, request: Readonly<Record<string, unknown>>): Promise<unknown> {
-  // One that begins just then may take a request and never answer it.
-  const signal = AbortSignal.timeout(answerPatienceMs);
+async function post(url: string, method: string, request: Readonly<Record<string, unknown>>): Promise<unknown> {
+  // A member that is still starting can accept a request and never respond.
+  const signal = AbortSignal.timeout(requestTimeoutMs);
   const response = await fetch(`${url}/v3/${method}`, { method: 'POST', body: JSON.stringify(request), signal });
-  if (!response.ok) throw new Error(`etcd: ${method} was answered with ${response.status}`);
+  if (!response.ok) throw new Error(`etcd: ${method} failed with status ${response.status}`);
   return response.json();
 }

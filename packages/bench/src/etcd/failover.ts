@@ -1,19 +1,19 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ConclaveCluster, type Timing } from '../conclave-cluster.ts';
-import { silenceMs } from '../silence.ts';
+import { DevCluster, type Timing } from '../harness/dev-cluster.ts';
+import { longestGapAfter } from '../harness/statistics.ts';
 import { EtcdCluster } from './etcd-cluster.ts';
 import type { EtcdLoad } from './etcd-load.ts';
-import { atMost, type Row, rowsOf } from './rows.ts';
+import { atMost, evaluate, type Row } from './rows.ts';
 
-/** What both have by default; said to both, so that it stays equal. */
+/** These are the defaults of both systems, pinned so that they stay equal. */
 const timing: Timing = { heartbeatMs: 100, electionMs: 1_000 };
 
-/** Two at each member. Each pauses for 5 ms after a write, and gives one up after 100 ms, on the side of etcd: ours sends it again by itself. */
+/** Two per member. The etcd writers time out after 100 ms and retry. The Conclave SDK retries on its own. */
 const writers = 6;
 const pauseMs = 5;
-const undisturbedMs = 1_000;
+const beforeKillMs = 1_000;
 /** Longer than an election with a split vote. */
 const afterKillMs = 3_500;
 
@@ -21,27 +21,27 @@ export interface FailoverOptions {
   readonly directory: string;
   readonly generator: EtcdLoad;
   readonly rounds: number;
-  readonly say: (text: string) => void;
+  readonly progress: (text: string) => void;
 }
 
-/** Fresh clusters each time, one after the other. */
-export async function compareFailovers({ directory, generator, rounds, say }: FailoverOptions): Promise<Row[]> {
+/** Measures write downtime after the leader is killed, on a new cluster for each round. */
+export async function compareFailovers({ directory, generator, rounds, progress }: FailoverOptions): Promise<Row[]> {
   const ours: number[] = [];
   const etcd: number[] = [];
   for (let round = 1; round <= rounds; round++) {
-    say(`kill -9 of the leader, ${round} of ${rounds}`);
-    etcd.push(await failoverOfEtcd(join(directory, `failover-etcd-${round}`), generator));
-    ours.push(await failoverOfOurs(join(directory, `failover-${round}`)));
+    progress(`kill -9 of the leader, ${round} of ${rounds}`);
+    etcd.push(await measureEtcd(join(directory, `failover-etcd-${round}`), generator));
+    ours.push(await measureConclave(join(directory, `failover-${round}`)));
   }
-  return rowsOf(
-    [atMost('time without writes after kill -9 of the leader, ms', 0.5, (silence: number) => silence)],
+  return evaluate(
+    [atMost('time without writes after kill -9 of the leader, ms', 0.5, (gapMs: number) => gapMs)],
     ours,
     etcd,
   );
 }
 
-async function failoverOfOurs(directory: string): Promise<number> {
-  await using cluster = await ConclaveCluster.start(made(directory), { timing });
+async function measureConclave(directory: string): Promise<number> {
+  await using cluster = await DevCluster.start(createDirectory(directory), { timing });
   const next = cluster.clients();
   const clients = await Promise.all(Array.from({ length: writers }, async () => next()));
   const acknowledgedMs: number[] = [];
@@ -53,23 +53,23 @@ async function failoverOfOurs(directory: string): Promise<number> {
       await sleep(pauseMs);
     }
   });
-  // Those at the dead member wait for it until their clients are closed.
-  for (const one of writing) one.catch(() => {});
+  // Writes still in flight reject when their clients close.
+  for (const writer of writing) writer.catch(() => {});
   const killedMs = await killLater(cluster.pids);
   await sleep(afterKillMs);
   stopping.abort();
   const endMs = Date.now();
   await Promise.all(clients.map(async (client) => client.close()));
-  return silenceMs(acknowledgedMs, killedMs, endMs);
+  return longestGapAfter(acknowledgedMs, killedMs, endMs);
 }
 
-async function failoverOfEtcd(directory: string, generator: EtcdLoad): Promise<number> {
-  await using cluster = await EtcdCluster.start(made(directory), timing);
+async function measureEtcd(directory: string, generator: EtcdLoad): Promise<number> {
+  await using cluster = await EtcdCluster.start(createDirectory(directory), timing);
   const log = join(directory, 'acknowledged');
-  const endMs = Date.now() + undisturbedMs + afterKillMs;
+  const endMs = Date.now() + beforeKillMs + afterKillMs;
   const writing = generator.run(cluster, 'failover', {
     out: writers,
-    dur: `${undisturbedMs + afterKillMs}ms`,
+    dur: `${beforeKillMs + afterKillMs}ms`,
     log,
   });
   const killedMs = await killLater(cluster.pids);
@@ -78,18 +78,18 @@ async function failoverOfEtcd(directory: string, generator: EtcdLoad): Promise<n
     .trim()
     .split('\n')
     .map((nanoseconds) => Number(nanoseconds) / 1e6);
-  return silenceMs(acknowledgedMs, killedMs, endMs);
+  return longestGapAfter(acknowledgedMs, killedMs, endMs);
 }
 
-/** When the writers have written for a while. */
+/** Kills the leader after a period of normal writes, and returns the time of the kill. */
 async function killLater([leader]: readonly number[]): Promise<number> {
-  await sleep(undisturbedMs);
+  await sleep(beforeKillMs);
   const killedMs = Date.now();
   process.kill(leader as number, 'SIGKILL');
   return killedMs;
 }
 
-function made(directory: string): string {
+function createDirectory(directory: string): string {
   mkdirSync(directory);
   return directory;
 }

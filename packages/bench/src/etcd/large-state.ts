@@ -1,116 +1,118 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defaultConnections } from '@conclave/load';
-import { type Memory, memoryOf } from '../process-usage.ts';
-import { restartAll } from '../restart/restart-all.ts';
-import { conclave, ServerCluster } from '../server-cluster.ts';
-import { besidePuts, outstanding, rateShare } from '../snapshot/beside-puts.ts';
-import { fill, filledPrefix } from '../snapshot/contents.ts';
-import { shown } from '../table.ts';
+import { restartAll } from '../benchmarks/restart.ts';
+import { fill, filledPrefix } from '../harness/dataset.ts';
+import { formatNumber } from '../harness/format.ts';
+import { type Memory, readMemory } from '../harness/process-usage.ts';
+import { conclave, ServerCluster } from '../harness/server-cluster.ts';
+import { backgroundOutstanding, measurePutImpact, retainedThroughput } from '../harness/steady-puts.ts';
 import { EtcdCluster } from './etcd-cluster.ts';
 import type { EtcdLoad } from './etcd-load.ts';
-import { atLeast, atMost, type Row, rowsOf } from './rows.ts';
+import { atLeast, atMost, evaluate, type Row } from './rows.ts';
 
 const keys = 1_000_000;
 const valueBytes = 256;
-/** After the filling: both still write, merge and collect. */
+/** Lets compaction and garbage collection finish after the fill. */
 const settleMs = 10_000;
-/** Of the puts alone, before and after the snapshot. */
+/** Duration of the baseline measurements before and after the snapshot. */
 const putSeconds = 5;
 const mib = 2 ** 20;
 
 interface LargeState {
-  /** Of each member. */
   readonly memories: readonly Memory[];
-  /** Of each member, from the start of its process until it has answered a linearizable read. */
+  /** Time from each member's process start to its first linearizable read. */
   readonly restartSeconds: readonly number[];
-  /** What puts keep of their rate while a snapshot is saved. */
-  readonly rateShare: number;
+  /** Fraction of put throughput retained during a snapshot. */
+  readonly retainedThroughput: number;
   readonly saveSeconds: number;
 }
 
 export interface LargeStateOptions {
   readonly directory: string;
   readonly generator: EtcdLoad;
-  readonly say: (text: string) => void;
+  readonly progress: (text: string) => void;
 }
 
-/** A million keys in each, one after the other: what they take, how soon a member is back, and what a snapshot costs those who write. */
+/** Compares memory use, restart time and snapshot overhead with a million keys. */
 export async function compareLargeStates(
   options: LargeStateOptions,
 ): Promise<{ readonly rows: readonly Row[]; readonly notes: readonly string[] }> {
-  options.say(`${keys} keys in etcd`);
-  const etcd = await largeStateOfEtcd(options);
-  options.say('the same in ours');
-  const ours = await largeStateOfOurs(options);
-  const own = ({ memories }: LargeState): string => memories.map(({ ownBytes }) => shown(ownBytes / mib)).join(', ');
+  options.progress(`${keys} keys in etcd`);
+  const etcd = await measureEtcd(options);
+  options.progress(`${keys} keys in Conclave`);
+  const ours = await measureConclave(options);
+  const own = ({ memories }: LargeState): string =>
+    memories.map(({ anonymousBytes }) => formatNumber(anonymousBytes / mib)).join(', ');
   const rows = [
-    ...rowsOf(
+    ...evaluate(
       [atMost('memory of a member with 1,000,000 keys, MiB', 1, ({ residentBytes }: Memory) => residentBytes / mib)],
       ours.memories,
       etcd.memories,
     ),
-    ...rowsOf(
+    ...evaluate(
       [atMost('restart of a member with 1,000,000 keys, s', 1, (seconds: number) => seconds)],
       ours.restartSeconds,
       etcd.restartSeconds,
     ),
-    ...rowsOf(
+    ...evaluate(
       [
         {
           ...atLeast('put/s while a snapshot is saved, relative to without', 0.7, (share: number) => share),
           isRatio: true,
         },
       ],
-      [ours.rateShare],
-      [etcd.rateShare],
+      [ours.retainedThroughput],
+      [etcd.retainedThroughput],
     ),
   ];
   const notes = [
-    `of that memory, MiB without files that are mapped, of each member: ours ${own(ours)}; etcd ${own(etcd)}`,
-    `the snapshot of these keys took, beside the puts: ours ${shown(ours.saveSeconds)} s; etcd ${shown(etcd.saveSeconds)} s`,
+    `MiB per member, excluding mapped files: Conclave ${own(ours)}; etcd ${own(etcd)}`,
+    `snapshot duration under load: Conclave ${formatNumber(ours.saveSeconds)} s; etcd ${formatNumber(etcd.saveSeconds)} s`,
   ];
   return { rows, notes };
 }
 
-async function largeStateOfOurs({ directory, say }: LargeStateOptions): Promise<LargeState> {
+async function measureConclave({ directory, progress }: LargeStateOptions): Promise<LargeState> {
   await using cluster = await ServerCluster.plan('large', directory);
   await cluster.start();
   await using client = await cluster.connect();
   await fill(client, keys);
   await sleep(settleMs);
-  const memories = cluster.pids.map(memoryOf);
+  const memories = cluster.pids.map(readMemory);
   const file = join(directory, 'large.snapshot');
-  const { workSeconds, ...rates } = await besidePuts(cluster, putSeconds, say, async () =>
+  const { workSeconds, ...rates } = await measurePutImpact(cluster, putSeconds, progress, async () =>
     conclave('snapshot', 'save', file, '--endpoints', cluster.endpoints.join(',')),
   );
   const restartSeconds = await restartAll(cluster, `${filledPrefix}0`);
-  return { memories, restartSeconds, rateShare: rateShare(rates), saveSeconds: workSeconds };
+  return { memories, restartSeconds, retainedThroughput: retainedThroughput(rates), saveSeconds: workSeconds };
 }
 
-/** What the generator's `snapshot` prints. */
-interface Saved {
+/** The output of `ebench snapshot`. */
+interface SnapshotResult {
   readonly before_s: number;
   readonly during_s: number;
   readonly after_s: number;
   readonly save_s: number;
 }
 
-async function largeStateOfEtcd({ directory, generator, say }: LargeStateOptions): Promise<LargeState> {
+async function measureEtcd({ directory, generator, progress }: LargeStateOptions): Promise<LargeState> {
   await using cluster = await EtcdCluster.start(directory);
   await generator.fill(cluster, keys, valueBytes);
   await sleep(settleMs);
-  const memories = cluster.pids.map(memoryOf);
-  const { after_s, before_s, during_s, save_s } = await generator.run<Saved>(cluster, 'snapshot', {
-    out: outstanding,
-    conns: defaultConnections(outstanding),
+  const memories = cluster.pids.map(readMemory);
+  const { after_s, before_s, during_s, save_s } = await generator.run<SnapshotResult>(cluster, 'snapshot', {
+    out: backgroundOutstanding,
+    conns: defaultConnections(backgroundOutstanding),
     keys: 10_000,
     val: valueBytes,
     warm: '3s',
     dur: `${putSeconds}s`,
     file: join(directory, 'large.etcd'),
   });
-  say(`${shown(before_s)} puts a second alone, ${shown(during_s)} meanwhile, for ${shown(save_s)} s`);
+  progress(
+    `${formatNumber(before_s)} puts/s before, ${formatNumber(during_s)} during the ${formatNumber(save_s)} s snapshot`,
+  );
   const restartSeconds = await restartAll(cluster, 'k0000000');
-  return { memories, restartSeconds, rateShare: (2 * during_s) / (before_s + after_s), saveSeconds: save_s };
+  return { memories, restartSeconds, retainedThroughput: (2 * during_s) / (before_s + after_s), saveSeconds: save_s };
 }

@@ -1,33 +1,31 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ConclaveCluster } from '../conclave-cluster.ts';
-import { fillKeys, loadConclave, standingKeys, warmUp } from '../conclave-load.ts';
-import type { Extent, Measured } from '../measured.ts';
-import { corePercentsFromNow } from '../process-usage.ts';
-import { median, sum } from '../statistics.ts';
-import { countSyncs } from '../sync-count.ts';
-import { shown } from '../table.ts';
-import { type Comparison, reading, type Sides, writing } from './comparisons.ts';
+import { DevCluster } from '../harness/dev-cluster.ts';
+import { formatNumber } from '../harness/format.ts';
+import { fillKeys, loadConclave, prefilledKeys, type RunResult, type RunSize, warmUp } from '../harness/load.ts';
+import { countSyncs, trackCpuPercent } from '../harness/process-usage.ts';
+import { median, sum } from '../harness/statistics.ts';
+import { type Comparison, readComparisons, type Systems, writeComparisons } from './comparisons.ts';
 import { EtcdCluster } from './etcd-cluster.ts';
 import type { EtcdLoad } from './etcd-load.ts';
-import { type Row, rowsOf } from './rows.ts';
+import { evaluate, type Row } from './rows.ts';
 
 const idleSeconds = 1;
 
 export interface LoadsOptions {
   readonly directory: string;
   readonly generator: EtcdLoad;
-  readonly extent: Extent;
+  readonly size: RunSize;
   readonly rounds: number;
-  readonly dearRounds: number;
-  readonly wants: (name: string) => boolean;
-  readonly say: (text: string) => void;
+  readonly slowSetupRounds: number;
+  readonly isSelected: (name: string) => boolean;
+  readonly progress: (text: string) => void;
 }
 
-/** Medians of what a load did. */
+/** The median results of one comparison. */
 export interface Measurement {
   readonly name: string;
-  readonly ours: Measured;
-  readonly etcd: Measured;
+  readonly ours: RunResult;
+  readonly etcd: RunResult;
 }
 
 export interface LoadsReport {
@@ -37,86 +35,89 @@ export interface LoadsReport {
   readonly errors: number;
 }
 
-/**
- * Three members of each, both up, one under load at a time: etcd, ours, etcd, ours, for each work, so that what else this machine does
- * meets both alike.
- */
+/** Keeps both clusters running and alternates the load between them, so background noise affects both. */
 export async function compareLoads(options: LoadsOptions): Promise<LoadsReport> {
-  const { dearRounds, directory, extent, generator, rounds, say, wants } = options;
+  const { slowSetupRounds, directory, size, generator, rounds, progress, isSelected } = options;
   await using etcd = await EtcdCluster.start(directory);
-  await using ours = await ConclaveCluster.start(directory);
-  const sides: Sides = { ours, etcd, generator };
-  const notes = [await rest(sides)];
-  say('warming up');
-  await generator.fill(etcd, extent.keys, extent.valueBytes);
+  await using ours = await DevCluster.start(directory);
+  const systems: Systems = { ours, etcd, generator };
+  const notes = [await measureIdleCpu(systems)];
+  progress('warming up');
+  await generator.fill(etcd, size.keys, size.valueBytes);
   await warmUp(ours);
-  await fillKeys(ours, extent);
+  await fillKeys(ours, size);
   const rows: Row[] = [];
   const measurements: Measurement[] = [];
   let errors = 0;
-  for (const comparisons of [writing, reading]) {
-    const wanted = comparisons.filter(({ name }) => wants(name));
-    if (comparisons === reading && wanted.length > 0) await etcd.settle();
-    for (const comparison of wanted) {
-      say(comparison.name);
-      const runs = await inTurn(comparison, sides, extent, comparison.isDear === true ? dearRounds : rounds);
+  for (const comparisons of [writeComparisons, readComparisons]) {
+    const selected = comparisons.filter(({ name }) => isSelected(name));
+    if (comparisons === readComparisons && selected.length > 0) await etcd.settle();
+    for (const comparison of selected) {
+      progress(comparison.name);
+      const runs = await runAlternating(
+        comparison,
+        systems,
+        size,
+        comparison.hasSlowSetup === true ? slowSetupRounds : rounds,
+      );
       errors += [...runs.ours, ...runs.etcd].reduce((all, run) => all + run.errors, 0);
-      rows.push(...rowsOf(comparison.criteria, runs.ours, runs.etcd));
-      measurements.push({ name: comparison.name, ours: middle(runs.ours), etcd: middle(runs.etcd) });
-      if (comparison.aside !== undefined) notes.push(await comparison.aside(sides, extent));
+      rows.push(...evaluate(comparison.criteria, runs.ours, runs.etcd));
+      measurements.push({ name: comparison.name, ours: medianResult(runs.ours), etcd: medianResult(runs.etcd) });
+      if (comparison.note !== undefined) notes.push(await comparison.note(systems, size));
     }
   }
-  if (wants(syncs)) {
-    say(syncs);
-    notes.push(await countedSyncs(sides, extent));
+  if (isSelected(syncs)) {
+    progress(syncs);
+    notes.push(await compareSyncs(systems, size));
   }
   return { rows, measurements, notes, errors };
 }
 
 export const syncs = 'syncs';
 
-async function inTurn(
+async function runAlternating(
   comparison: Comparison,
-  sides: Sides,
-  extent: Extent,
+  systems: Systems,
+  size: RunSize,
   rounds: number,
-): Promise<{ readonly ours: readonly Measured[]; readonly etcd: readonly Measured[] }> {
-  const runs: { readonly ours: Measured[]; readonly etcd: Measured[] } = { ours: [], etcd: [] };
+): Promise<{ readonly ours: readonly RunResult[]; readonly etcd: readonly RunResult[] }> {
+  const runs: { readonly ours: RunResult[]; readonly etcd: RunResult[] } = { ours: [], etcd: [] };
   for (let round = 0; round < rounds; round++) {
-    runs.etcd.push(await comparison.etcd(sides, extent));
-    runs.ours.push(await comparison.ours(sides, extent));
+    runs.etcd.push(await comparison.etcd(systems, size));
+    runs.ours.push(await comparison.ours(systems, size));
   }
   return runs;
 }
 
-function middle(runs: readonly Measured[]): Measured {
-  const of = (name: keyof Measured): number => median(runs.map((run) => run[name]));
+function medianResult(runs: readonly RunResult[]): RunResult {
+  const pick = (name: keyof RunResult): number => median(runs.map((run) => run[name]));
   return {
-    perSecond: of('perSecond'),
-    p50Ms: of('p50Ms'),
-    p99Ms: of('p99Ms'),
-    errors: of('errors'),
-    serverMicrosPerOp: of('serverMicrosPerOp'),
-    clientMicrosPerOp: of('clientMicrosPerOp'),
+    perSecond: pick('perSecond'),
+    p50Ms: pick('p50Ms'),
+    p99Ms: pick('p99Ms'),
+    errors: pick('errors'),
+    serverMicrosPerOp: pick('serverMicrosPerOp'),
+    clientMicrosPerOp: pick('clientMicrosPerOp'),
   };
 }
 
-/** What each takes while it does nothing: the other one bears it. */
-async function rest({ etcd, ours }: Sides): Promise<string> {
-  const percents = [ours, etcd].map(({ pids }) => corePercentsFromNow(pids));
+/** Reports idle CPU usage, which each cluster imposes on the other's measurements. */
+async function measureIdleCpu({ etcd, ours }: Systems): Promise<string> {
+  const percents = [ours, etcd].map(({ pids }) => trackCpuPercent(pids));
   await sleep(idleSeconds * 1_000);
-  const [own, other] = percents.map((of) => shown(sum(of())));
-  return `at rest, all members, of one core: ours ${own} %; etcd ${other} %`;
+  const [own, other] = percents.map((read) => formatNumber(sum(read())));
+  return `idle CPU of all members, as a share of one core: Conclave ${own}%, etcd ${other}%`;
 }
 
-async function countedSyncs({ etcd, generator, ours }: Sides, extent: Extent): Promise<string> {
+async function compareSyncs({ etcd, generator, ours }: Systems, size: RunSize): Promise<string> {
   const load = { outstanding: 256, connections: 16 };
   const own = await countSyncs(ours.pids, async () =>
-    loadConclave(ours, { ...extent, ...load, ...standingKeys, work: 'put' }),
+    loadConclave(ours, { ...size, ...load, ...prefilledKeys, work: 'put' }),
   );
   const other = await countSyncs(etcd.pids, async () =>
-    generator.measure(etcd, 'put', extent, { out: load.outstanding, conns: load.connections }),
+    generator.measure(etcd, 'put', size, { out: load.outstanding, conns: load.connections }),
   );
-  const list = ({ perSecond }: typeof own | typeof other): string => perSecond.map((one) => shown(one)).join(', ');
-  return `syncs per second of each member, leader first, ${load.outstanding} puts outstanding, under strace: ours ${list(own)}; etcd ${list(other)}`;
+  const list = ({ perSecond }: typeof own | typeof other): string =>
+    perSecond.map((value) => formatNumber(value)).join(', ');
+  return `syncs per second of each member, leader first, ${load.outstanding} puts outstanding, under strace: Conclave ${list(own)}; etcd ${list(other)}`;
 }

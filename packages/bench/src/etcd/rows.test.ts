@@ -1,21 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Measured } from '../measured.ts';
-import { atLeast, atMost, rowsOf } from './rows.ts';
+import type { RunResult } from '../harness/load.ts';
+import { atLeast, atMost, evaluate } from './rows.ts';
 
-const measured = (perSecond: number, p99Ms: number): Measured => {
+const measured = (perSecond: number, p99Ms: number): RunResult => {
   return { perSecond, p50Ms: 1, p99Ms, errors: 0, serverMicrosPerOp: 1, clientMicrosPerOp: 1 };
 };
 
 const criteria = [
-  atLeast('put/s', 3, ({ perSecond }: Measured) => perSecond),
-  atMost('put p99', 0.5, ({ p99Ms }: Measured) => p99Ms),
+  atLeast('put/s', 3, ({ perSecond }: RunResult) => perSecond),
+  atMost('put p99', 0.5, ({ p99Ms }: RunResult) => p99Ms),
 ];
 
-test('a ratio is of medians, its span of the runs that followed each other', () => {
+test('the ratio compares medians, and its range compares paired runs', () => {
   const ours = [measured(300, 5), measured(100, 6), measured(200, 4)];
   const etcd = [measured(100, 10), measured(50, 10), measured(40, 10)];
-  const [rate, p99] = rowsOf(criteria, ours, etcd);
+  const [rate, p99] = evaluate(criteria, ours, etcd);
   assert.deepEqual(rate, {
     work: 'put/s',
     ours: 200,
@@ -40,13 +40,13 @@ test('a ratio is of medians, its span of the runs that followed each other', () 
   });
 });
 
-test('what was not measured is not met', () => {
-  const [rate] = rowsOf(criteria, [measured(Number.NaN, 1)], [measured(1, 1)]);
+test('a missing measurement misses the target', () => {
+  const [rate] = evaluate(criteria, [measured(Number.NaN, 1)], [measured(1, 1)]);
   assert.equal(rate?.met, false);
 });
 
-test('where a ratio of our own is to be reached, that is what counts, and etcd has its own beside it', () => {
-  const [kept] = rowsOf(
+test("a metric that is already a ratio is not divided by etcd's value", () => {
+  const [kept] = evaluate(
     [{ ...atLeast('kept', 0.7, (share: number) => share), isRatio: true }],
     [0.8, 0.6, 0.75],
     [0.5],

@@ -1,13 +1,13 @@
-import { median } from '../statistics.ts';
+import { median } from '../harness/statistics.ts';
 
-/** One line of the report: what is compared, and which ratio of ours to etcd's is to be reached. */
+/** A metric and its target ratio of Conclave to etcd. */
 export interface Criterion<M> {
   readonly work: string;
   readonly better: 'higher' | 'lower';
-  /** The least ratio where higher is better, the largest where lower is. */
+  /** A minimum if higher is better, otherwise a maximum. */
   readonly target: number;
-  readonly of: (measured: M) => number;
-  /** What is measured is a ratio itself, of two of our own measurements: it is what counts, and etcd's stands beside it. */
+  readonly select: (measured: M) => number;
+  /** The metric is already a ratio, so the target applies to it directly. etcd's value is only informational. */
   readonly isRatio?: true;
 }
 
@@ -15,9 +15,9 @@ export interface Row {
   readonly work: string;
   readonly ours: number;
   readonly etcd: number;
-  /** Of the medians. */
+  /** Conclave's median divided by etcd's. */
   readonly ratio: number;
-  /** The smallest and the largest ratio of two runs that followed each other. */
+  /** The range of the ratio across paired runs. */
   readonly min: number;
   readonly max: number;
   readonly target: number;
@@ -25,35 +25,35 @@ export interface Row {
   readonly met: boolean;
 }
 
-export function atLeast<M>(work: string, target: number, of: Criterion<M>['of']): Criterion<M> {
-  return { work, better: 'higher', target, of };
+export function atLeast<M>(work: string, target: number, select: Criterion<M>['select']): Criterion<M> {
+  return { work, better: 'higher', target, select };
 }
 
-export function atMost<M>(work: string, target: number, of: Criterion<M>['of']): Criterion<M> {
-  return { work, better: 'lower', target, of };
+export function atMost<M>(work: string, target: number, select: Criterion<M>['select']): Criterion<M> {
+  return { work, better: 'lower', target, select };
 }
 
-/** `ours[n]` and `etcd[n]` were measured one after the other. */
-export function rowsOf<M>(criteria: readonly Criterion<M>[], ours: readonly M[], etcd: readonly M[]): Row[] {
-  return criteria.map(({ better, isRatio = false, of, target, work }) => {
-    const a = ours.map(of);
-    const b = etcd.map(of);
+/** Evaluates each criterion. `ours[n]` and `etcd[n]` must be a pair of adjacent runs. */
+export function evaluate<M>(criteria: readonly Criterion<M>[], ours: readonly M[], etcd: readonly M[]): Row[] {
+  return criteria.map(({ better, isRatio = false, select, target, work }) => {
+    const a = ours.map(select);
+    const b = etcd.map(select);
     const ratios = isRatio ? a : a.map((value, at) => value / (b[at] ?? Number.NaN));
     const ratio = isRatio ? median(a) : median(a) / median(b);
     return {
       work,
-      ours: rounded(median(a)),
-      etcd: rounded(median(b)),
-      ratio: rounded(ratio),
-      min: rounded(Math.min(...ratios)),
-      max: rounded(Math.max(...ratios)),
-      target: rounded(target),
+      ours: round(median(a)),
+      etcd: round(median(b)),
+      ratio: round(ratio),
+      min: round(Math.min(...ratios)),
+      max: round(Math.max(...ratios)),
+      target: round(target),
       better,
       met: better === 'higher' ? ratio >= target : ratio <= target,
     };
   });
 }
 
-function rounded(value: number): number {
+function round(value: number): number {
   return Math.round(value * 1_000) / 1_000;
 }

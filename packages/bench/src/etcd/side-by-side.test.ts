@@ -1,15 +1,26 @@
 import assert from 'node:assert/strict';
 import { tmpdir } from 'node:os';
 import { test } from 'node:test';
-import { CannotRunError } from '../cannot-run.ts';
-import { compareWithEtcd } from './side-by-side.ts';
+import { CannotRunError } from '../harness/machine.ts';
+import { checkPackages, compareWithEtcd } from './side-by-side.ts';
 
-test('what is not compared is refused before anything starts, with the names of what is', async () => {
-  const say = (text: string): void => assert.fail(`it went on: ${text}`);
+test('an unknown --only value is rejected up front with the valid names', async () => {
+  const progress = (text: string): void => assert.fail(`unexpected progress: ${text}`);
   await assert.rejects(
-    compareWithEtcd({ quick: true, only: 'large state', directory: tmpdir(), say }),
+    compareWithEtcd({ quick: true, only: 'large state', directory: tmpdir(), progress }),
     (error) =>
       error instanceof CannotRunError &&
-      /--only large state: there are put, 1 outstanding; .*; failover$/.test(error.message),
+      /--only large state matches none of: put, 1 outstanding; .*; failover$/.test(error.message),
   );
+});
+
+test('the error lists missing packages and the install command', () => {
+  assert.throws(
+    () => checkPackages((file) => file === '/usr/bin/go'),
+    (error) =>
+      error instanceof CannotRunError &&
+      error.message ===
+        'missing Debian packages: etcd-server, golang-etcd-server-dev (apt-get install etcd-server golang-etcd-server-dev)',
+  );
+  checkPackages(() => true);
 });

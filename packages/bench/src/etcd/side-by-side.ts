@@ -1,71 +1,82 @@
-import { loadavg } from 'node:os';
-import { measureBareAppend } from '../bare-append.ts';
-import { CannotRunError } from '../cannot-run.ts';
-import { Workplace } from '../file-system.ts';
-import { reading, writing } from './comparisons.ts';
+import { existsSync } from 'node:fs';
+import { cpus, loadavg } from 'node:os';
+import { measureBareAppend } from '../harness/baselines.ts';
+import { formatMarkdownTable, formatNumber, formatVerdict } from '../harness/format.ts';
+import type { RunResult } from '../harness/load.ts';
+import { CannotRunError, RunDirectory } from '../harness/machine.ts';
+import { readComparisons, writeComparisons } from './comparisons.ts';
 import { etcdVersion } from './etcd-cluster.ts';
 import { EtcdLoad } from './etcd-load.ts';
 import { compareFailovers } from './failover.ts';
 import { compareLargeStates } from './large-state.ts';
 import { compareLoads, type Measurement, syncs } from './loads.ts';
-import { checkPackages } from './requirements.ts';
 import type { Row } from './rows.ts';
 
 const valueBytes = 256;
 const appendSeconds = 1;
 const failover = 'failover';
 const largeState = 'large state';
-const loads: readonly string[] = [...writing.map(({ name }) => name), ...reading.map(({ name }) => name), syncs];
+const loads: readonly string[] = [
+  ...writeComparisons.map(({ name }) => name),
+  ...readComparisons.map(({ name }) => name),
+  syncs,
+];
 
-/** Short enough that all of it stays below four minutes; or long enough to trust a difference. */
-const extents = {
-  quick: { rounds: 2, dearRounds: 1, failovers: 1, seconds: 1.6, warmupSeconds: 1, keys: 4_000 },
-  full: { rounds: 3, dearRounds: 3, failovers: 3, seconds: 5, warmupSeconds: 3, keys: 100_000 },
+/** A quick run finishes within four minutes. A full run gives more reliable numbers. */
+const runSizes = {
+  quick: { rounds: 2, slowSetupRounds: 1, failovers: 1, seconds: 1.6, warmupSeconds: 1, keys: 4_000 },
+  full: { rounds: 3, slowSetupRounds: 3, failovers: 3, seconds: 5, warmupSeconds: 3, keys: 100_000 },
 } as const;
 
 export interface SideBySideOptions {
-  /** Without the large state, and shorter. */
+  /** Uses shorter runs and skips the large state. */
   readonly quick: boolean;
-  /** Nothing but what has this in its name. */
+  /** Runs only the comparisons whose name contains this string. */
   readonly only: string;
   readonly directory: string;
-  readonly say: (text: string) => void;
+  readonly progress: (text: string) => void;
 }
 
 export interface SideBySideReport {
   readonly quick: boolean;
   readonly etcdVersion: string;
   readonly fileSystem: string;
-  /** Of the last minute, before and after: what else the machine does shows in it. */
+  /** One-minute load average before and after the run. */
   readonly loadAverages: readonly (number | undefined)[];
   readonly appendP50Ms: number;
   readonly rows: readonly Row[];
   readonly measurements: readonly Measurement[];
-  /** What stands beside the rows, in words. */
   readonly notes: readonly string[];
   readonly errors: number;
 }
 
-/** Throws CannotRunError when a package or a disk is missing, or nothing has such a name. */
-export async function compareWithEtcd({ directory, only, quick, say }: SideBySideOptions): Promise<SideBySideReport> {
+/** @throws CannotRunError if a prerequisite is missing or `only` matches nothing. */
+export async function compareWithEtcd({
+  directory,
+  only,
+  quick,
+  progress,
+}: SideBySideOptions): Promise<SideBySideReport> {
   const names = [...loads, failover, ...(quick ? [] : [largeState])];
-  const wants = (name: string): boolean => names.includes(name) && name.includes(only);
-  if (!names.some(wants)) throw new CannotRunError(`--only ${only}: there are ${names.join('; ')}`);
+  const isSelected = (name: string): boolean => names.includes(name) && name.includes(only);
+  if (!names.some(isSelected)) throw new CannotRunError(`--only ${only} matches none of: ${names.join('; ')}`);
   checkPackages();
-  using workplace = new Workplace(directory);
-  const { dearRounds, failovers, rounds, ...extent } = { ...(quick ? extents.quick : extents.full), valueBytes };
+  using runDirectory = new RunDirectory(directory);
+  const { slowSetupRounds, failovers, rounds, ...size } = { ...(quick ? runSizes.quick : runSizes.full), valueBytes };
   const [loadBefore] = loadavg();
-  say('building the load generator of etcd');
+  progress('building the etcd load generator');
   const generator = await EtcdLoad.build();
-  const { file } = await measureBareAppend(workplace.directory, appendSeconds);
-  const shared = { directory: workplace.directory, generator, say };
+  const { file } = await measureBareAppend(runDirectory.path, appendSeconds);
+  const shared = { directory: runDirectory.path, generator, progress };
   const rows: Row[] = [];
   const notes: string[] = [];
-  const compared = loads.some(wants) ? await compareLoads({ ...shared, extent, rounds, dearRounds, wants }) : null;
+  const compared = loads.some(isSelected)
+    ? await compareLoads({ ...shared, size, rounds, slowSetupRounds, isSelected })
+    : null;
   rows.push(...(compared?.rows ?? []));
   notes.push(...(compared?.notes ?? []));
-  if (wants(failover)) rows.push(...(await compareFailovers({ ...shared, rounds: failovers })));
-  if (wants(largeState)) {
+  if (isSelected(failover)) rows.push(...(await compareFailovers({ ...shared, rounds: failovers })));
+  if (isSelected(largeState)) {
     const large = await compareLargeStates(shared);
     rows.push(...large.rows);
     notes.push(...large.notes);
@@ -73,7 +84,7 @@ export async function compareWithEtcd({ directory, only, quick, say }: SideBySid
   return {
     quick,
     etcdVersion: await etcdVersion(),
-    fileSystem: workplace.fileSystem,
+    fileSystem: runDirectory.fileSystem,
     loadAverages: [loadBefore, loadavg()[0]],
     appendP50Ms: file.p50Ms,
     rows,
@@ -81,4 +92,56 @@ export async function compareWithEtcd({ directory, only, quick, say }: SideBySid
     notes,
     errors: compared?.errors ?? 0,
   };
+}
+
+/** Required Debian packages, each detected by one of its files. */
+const packages = [
+  { name: 'etcd-server', file: '/usr/bin/etcd' },
+  { name: 'golang-go', file: '/usr/bin/go' },
+  { name: 'golang-etcd-server-dev', file: '/usr/share/gocode/src/go.etcd.io/etcd/clientv3' },
+] as const;
+
+/** @throws CannotRunError if a package is missing. */
+export function checkPackages(exists: (file: string) => boolean = existsSync): void {
+  const missing = packages.filter(({ file }) => !exists(file)).map(({ name }) => name);
+  if (missing.length === 0) return;
+  throw new CannotRunError(
+    `missing Debian ${missing.length === 1 ? 'package' : 'packages'}: ${missing.join(', ')} (apt-get install ${missing.join(' ')})`,
+  );
+}
+
+/** Formats the report as Markdown for docs/performance.md. */
+export function formatComparison(report: SideBySideReport): string {
+  const { appendP50Ms, errors, fileSystem, loadAverages, measurements, notes, quick, rows } = report;
+  const ratios = rows.map((row) => [
+    row.work,
+    formatNumber(row.ours),
+    formatNumber(row.etcd),
+    formatNumber(row.ratio),
+    `${formatNumber(row.min)} … ${formatNumber(row.max)}`,
+    `${row.better === 'higher' ? '≥' : '≤'} ${formatNumber(row.target)}`,
+    formatVerdict(row.met),
+  ]);
+  const missed = rows.filter(({ met }) => !met).length;
+  const both = (ours: RunResult, etcd: RunResult, name: keyof RunResult): string =>
+    `${formatNumber(ours[name])} / ${formatNumber(etcd[name])}`;
+  const loads = measurements.map(({ etcd, name, ours }) => [
+    name,
+    both(ours, etcd, 'perSecond'),
+    both(ours, etcd, 'p50Ms'),
+    both(ours, etcd, 'p99Ms'),
+    both(ours, etcd, 'serverMicrosPerOp'),
+    both(ours, etcd, 'clientMicrosPerOp'),
+  ]);
+  const head = ['Conclave / etcd', 'ops/s', 'p50 ms', 'p99 ms', 'members, CPU µs/op', 'client, CPU µs/op'];
+  return [
+    formatMarkdownTable(['metric', 'Conclave', 'etcd', 'ratio', 'range', 'target', ''], ratios),
+    ...(loads.length === 0 ? [] : ['', formatMarkdownTable(head, loads)]),
+    '',
+    `- ${quick ? 'quick' : 'full'} run on ${new Date().toISOString().slice(0, 10)}: ${cpus().length} cores, Node.js ${process.versions.node}, ${report.etcdVersion}; load average ${loadAverages.map((value) => formatNumber(value ?? null)).join(' before and ')} after`,
+    `- file system ${fileSystem}; fdatasync of an append of 300 bytes: p50 ${formatNumber(appendP50Ms)} ms`,
+    ...notes.map((note) => `- ${note}`),
+    `- failed operations: ${errors}`,
+    ...(missed === 0 ? [] : [`- ${missed} of ${rows.length} targets missed (see docs/performance.md)`]),
+  ].join('\n');
 }

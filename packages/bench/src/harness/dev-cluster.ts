@@ -1,0 +1,85 @@
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Client, connect } from '@conclave/client';
+import { RunningProcess } from './running-process.ts';
+
+const command = join(import.meta.dirname, '../../../cli/bin/conclave.js');
+
+type Status = Awaited<ReturnType<Client['status']>>;
+
+const statusTimeoutMs = 10_000;
+const pollMs = 50;
+
+/** Waits until the status includes a leader and every member's PID, which takes a moment after startup. */
+async function waitForFullStatus(endpoints: readonly string[]): Promise<Status> {
+  await using client = await connect({ endpoints });
+  const endMs = performance.now() + statusTimeoutMs;
+  for (;;) {
+    const status = await client.status();
+    const isComplete = status.leader !== null && status.members.every(({ pid }) => pid !== null);
+    if (isComplete) return status;
+    if (performance.now() > endMs) throw new Error('timed out waiting for all members to report');
+    await sleep(pollMs);
+  }
+}
+
+/** Raft timing, applicable to both Conclave and etcd. */
+export interface Timing {
+  readonly heartbeatMs: number;
+  readonly electionMs: number;
+}
+
+export interface ClusterOptions {
+  readonly members?: number;
+  readonly timing?: Timing;
+}
+
+/** A cluster started with `conclave dev` on free ports. */
+export class DevCluster implements AsyncDisposable {
+  readonly #dev: RunningProcess;
+  /** Client URLs, starting with the initial leader. */
+  readonly endpoints: readonly string[];
+  /** In the same order as `endpoints`. */
+  readonly pids: readonly number[];
+
+  static async start(directory: string, { members: count = 3, timing }: ClusterOptions = {}): Promise<DevCluster> {
+    const data = join(directory, 'conclave');
+    const times =
+      timing === undefined ? [] : ['--heartbeat-ms', `${timing.heartbeatMs}`, '--election-ms', `${timing.electionMs}`];
+    const args = [command, 'dev', '--port', '0', '--json', '--data', data, '--members', `${count}`, ...times];
+    const dev = new RunningProcess(process.execPath, args, join(directory, 'conclave.log'));
+    try {
+      const { endpoints } = JSON.parse(await dev.firstLine()) as { readonly endpoints: readonly string[] };
+      const { leader, members } = await waitForFullStatus(endpoints);
+      const leaderFirst = members.toSorted((a, b) => Number(b.id === leader) - Number(a.id === leader));
+      const pids = leaderFirst.map(({ pid }) => pid as number);
+      return new DevCluster(
+        dev,
+        leaderFirst.map(({ clientUrl }) => clientUrl),
+        pids,
+      );
+    } catch (error) {
+      await dev.stop();
+      throw error;
+    }
+  }
+
+  private constructor(dev: RunningProcess, endpoints: readonly string[], pids: readonly number[]) {
+    this.#dev = dev;
+    this.endpoints = endpoints;
+    this.pids = pids;
+  }
+
+  /**
+   * Returns a factory that assigns clients to members round-robin, like the etcd load generator. The SDK's random
+   * choice would make single-connection runs incomparable.
+   */
+  clients(): () => Promise<Client> {
+    let next = 0;
+    return async () => connect({ endpoints: [this.endpoints[next++ % this.endpoints.length] as string] });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#dev.stop();
+  }
+}

@@ -1,0 +1,112 @@
+/** The result of one run, in a form common to Conclave and etcd. */
+export interface RunResult {
+  readonly perSecond: number;
+  readonly p50Ms: number;
+  readonly p99Ms: number;
+  readonly errors: number;
+  /** CPU of all members together, per operation. */
+  readonly serverMicrosPerOp: number;
+  readonly clientMicrosPerOp: number;
+}
+
+/** The duration and data size of a run. */
+export interface RunSize {
+  readonly valueBytes: number;
+  readonly keys: number;
+  readonly seconds: number;
+  readonly warmupSeconds: number;
+}
+
+/** A workload that both load generators implement. */
+export interface Task extends RunSize {
+  readonly work: 'put' | 'get' | 'mixed' | 'lock';
+  readonly outstanding: number;
+  readonly connections: number;
+}
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type LoadReport, runLoad } from '@conclave/load';
+import type { DevCluster } from './dev-cluster.ts';
+import { trackUsage, type Usage } from './process-usage.ts';
+import { sum } from './statistics.ts';
+
+export interface ConclaveRunResult extends RunResult {
+  readonly report: LoadReport;
+  /** Resource usage of each member during the measurement window, leader first. */
+  readonly members: readonly Usage[];
+}
+
+/** Options that reuse the keys from `fillKeys`, so that one run's cleanup does not disturb the next run. */
+export const prefilledKeys = { prefix: 'bench/', keep: true, filled: true } as const;
+
+/** Runs a workload through the SDK in this process and records the members' resource usage. */
+export async function loadConclave(
+  cluster: DevCluster,
+  task: Task & Partial<typeof prefilledKeys>,
+  onMeasuredTime: (edge: 'begin' | 'end') => void = () => {},
+): Promise<ConclaveRunResult> {
+  let used = trackUsage([]);
+  let members: readonly Usage[] = [];
+  const report = await runLoad({
+    ...task,
+    endpoints: cluster.endpoints,
+    connect: cluster.clients(),
+    onMeasuredTime: (edge) => {
+      if (edge === 'begin') used = trackUsage(cluster.pids);
+      else members = used();
+      onMeasuredTime(edge);
+    },
+  });
+  const cpuMicros = members.reduce((all, member) => all + member.cpuMicros, 0);
+  return {
+    perSecond: report.opsPerSecond,
+    p50Ms: report.p50Ms,
+    p99Ms: report.p99Ms,
+    errors: report.errors,
+    serverMicrosPerOp: cpuMicros / report.operations,
+    clientMicrosPerOp: report.clientCpuMicrosPerOp,
+    report,
+    members,
+  };
+}
+
+const warmUpSeconds = 2;
+
+/** Runs some load so that the JIT has compiled the members' hot paths. */
+export async function warmUp(cluster: DevCluster): Promise<void> {
+  const load = { outstanding: 64, seconds: warmUpSeconds, warmupSeconds: 0, endpoints: cluster.endpoints };
+  for (const work of ['put', 'get'] as const) await runLoad({ ...load, work, connect: cluster.clients() });
+}
+
+/** Writes every key once. */
+export async function fillKeys(cluster: DevCluster, { keys, valueBytes }: RunSize): Promise<void> {
+  const shortest = { outstanding: 64, seconds: 0.01, warmupSeconds: 0 };
+  const kept = { ...prefilledKeys, filled: false };
+  await runLoad({
+    work: 'get',
+    ...shortest,
+    ...kept,
+    keys,
+    valueBytes,
+    endpoints: cluster.endpoints,
+    connect: cluster.clients(),
+  });
+}
+
+/** Measures throughput and CPU cost of a load that is already running. Calls `operations` once at the end. */
+export async function measureFor(
+  { pids }: DevCluster,
+  seconds: number,
+  operations: () => number,
+): Promise<Pick<RunResult, 'perSecond' | 'serverMicrosPerOp' | 'clientMicrosPerOp'>> {
+  const [startMs, used] = [performance.now(), trackUsage([process.pid, ...pids])];
+  await sleep(seconds * 1_000);
+  const tookSeconds = (performance.now() - startMs) / 1_000;
+  const count = operations();
+  const [clientMicros = Number.NaN, ...memberMicros] = used().map(({ cpuMicros }) => cpuMicros);
+  return {
+    perSecond: count / tookSeconds,
+    serverMicrosPerOp: sum(memberMicros) / count,
+    clientMicrosPerOp: clientMicros / count,
+  };
+}

@@ -1,0 +1,140 @@
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Client, connect } from '@conclave/client';
+import { freePorts } from './machine.ts';
+import { RunningProcess, runCommand } from './running-process.ts';
+
+const command = join(import.meta.dirname, '../../../cli/bin/conclave.js');
+const members = 3;
+
+/** Allows for loading a million keys on a busy machine. */
+const readyTimeoutMs = 120_000;
+const probeTimeoutMs = 1_000;
+const pollMs = 50;
+
+/** Runs the CLI and returns its stdout. */
+export async function conclave(...args: readonly string[]): Promise<string> {
+  return runCommand(process.execPath, [command, ...args]);
+}
+
+/** Three independent `conclave server` processes that can be stopped, restarted or restored individually. */
+export class ServerCluster implements AsyncDisposable {
+  readonly ids: readonly number[] = Array.from({ length: members }, (_, at) => at + 1);
+  readonly #name: string;
+  readonly #directory: string;
+  readonly #ports: readonly number[];
+  readonly #running = new Map<number, RunningProcess>();
+
+  private constructor(name: string, directory: string, ports: readonly number[]) {
+    this.#name = name;
+    this.#directory = directory;
+    this.#ports = ports;
+  }
+
+  /** Allocates ports without starting any member. */
+  static async plan(name: string, directory: string): Promise<ServerCluster> {
+    return new ServerCluster(name, directory, await freePorts(2 * members));
+  }
+
+  get endpoints(): readonly string[] {
+    return this.ids.map((id) => this.#clientUrl(id));
+  }
+
+  get pids(): readonly number[] {
+    return [...this.#running.values()].map(({ pid }) => pid);
+  }
+
+  directoryOf(id: number): string {
+    return join(this.#directory, `${this.#name}-${id}`);
+  }
+
+  /** Returns the flags that identify a member to `conclave server` and `conclave snapshot restore`. */
+  identityFlags(id: number): readonly string[] {
+    const founders = this.ids.flatMap((peer) => [
+      '--member',
+      `${peer}=${this.#clientUrl(peer)},ws://127.0.0.1:${this.#ports[members + peer - 1]}`,
+    ]);
+    return ['--data', this.directoryOf(id), '--id', `${id}`, '--cluster', this.#name, ...founders];
+  }
+
+  async connect(): Promise<Client> {
+    return connect({ endpoints: this.endpoints });
+  }
+
+  /** Starts all members, and waits until each is ready. */
+  async start(): Promise<void> {
+    for (const id of this.ids) this.run(id);
+    for (const id of this.ids) await this.ready(id);
+  }
+
+  run(id: number): void {
+    const args = [command, 'server', ...this.identityFlags(id), '--log-level', 'warn'];
+    this.#running.set(id, new RunningProcess(process.execPath, args, `${this.directoryOf(id)}.log`));
+  }
+
+  /** Sends SIGTERM and waits for the member to exit. */
+  async stop(id: number): Promise<void> {
+    await this.#member(id).stop();
+  }
+
+  /** Waits for `/readyz` to succeed. Rejects if the member exits or times out. */
+  async ready(id: number): Promise<void> {
+    const url = `${this.#httpUrl(id)}/readyz`;
+    const endMs = performance.now() + readyTimeoutMs;
+    while (!(await probe(url))) {
+      const member = this.#member(id);
+      if (member.hasExited) throw new Error(`member ${id} exited:\n${member.logTail}`);
+      if (performance.now() > endMs) throw new Error(`member ${id} is not ready in time:\n${member.logTail}`);
+      await sleep(pollMs);
+    }
+  }
+
+  /** Returns whether the member serves a linearizable read. */
+  async read(id: number, key: string): Promise<boolean> {
+    return probe(`${this.#httpUrl(id)}/v1/keys/${encodeURIComponent(key)}`);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all([...this.#running.values()].map(async (member) => member.stop()));
+  }
+
+  #clientUrl(id: number): string {
+    return `ws://127.0.0.1:${this.#ports[id - 1]}`;
+  }
+
+  #httpUrl(id: number): string {
+    return this.#clientUrl(id).replace('ws:', 'http:');
+  }
+
+  #member(id: number): RunningProcess {
+    const member = this.#running.get(id);
+    if (member === undefined) throw new Error(`member ${id} was never started`);
+    return member;
+  }
+}
+
+async function probe(url: string): Promise<boolean> {
+  try {
+    return (await fetch(url, { signal: AbortSignal.timeout(probeTimeoutMs) })).ok;
+  } catch {
+    // Not up yet.
+    return false;
+  }
+}
+
+/** A member within this many entries of the others counts as caught up. */
+const maxLagEntries = 1_000;
+const catchUpTimeoutMs = 60_000;
+const catchUpPollMs = 100;
+
+/** Waits until a restarted member has caught up, so that it is safe to stop the next one. */
+export async function waitForCatchUp(operator: Client, id: number): Promise<void> {
+  const endMs = performance.now() + catchUpTimeoutMs;
+  for (;;) {
+    const { members } = await operator.status();
+    const own = members.find((member) => member.id === id)?.applied ?? Number.NEGATIVE_INFINITY;
+    if (members.every(({ applied }) => applied !== null && own >= applied - maxLagEntries)) return;
+    if (performance.now() > endMs) throw new Error(`member ${id} did not catch up within ${catchUpTimeoutMs} ms`);
+    await sleep(catchUpPollMs);
+  }
+}

@@ -1,0 +1,53 @@
+/** Returns NaN for an empty list. */
+export function median(values: readonly number[]): number {
+  return percentile(values, 50);
+}
+
+/** Interpolates linearly between ranks. Returns NaN for an empty list. */
+export function percentile(values: readonly number[], percent: number): number {
+  const sorted = values.toSorted((a, b) => a - b);
+  const at = ((sorted.length - 1) * percent) / 100;
+  const below = sorted[Math.floor(at)];
+  const above = sorted[Math.ceil(at)];
+  if (below === undefined || above === undefined) return Number.NaN;
+  return below + (above - below) * (at - Math.floor(at));
+}
+
+export function sum(values: readonly number[]): number {
+  return values.reduce((all, value) => all + value, 0);
+}
+
+/** Returns the longest gap between acknowledgments that ends after `disruptionMs`, including one still open at `endMs`. */
+export function longestGapAfter(acknowledgedMs: readonly number[], disruptionMs: number, endMs: number): number {
+  let longestMs = 0;
+  let lastMs: number | null = null;
+  for (const nowMs of [...acknowledgedMs.toSorted((a, b) => a - b), endMs]) {
+    if (lastMs !== null && nowMs > disruptionMs) longestMs = Math.max(longestMs, nowMs - lastMs);
+    lastMs = nowMs;
+  }
+  return longestMs;
+}
+
+/** Tracks the longest time that a sampled counter did not grow. */
+export class StallTracker {
+  #count = 0;
+  #grewMs = 0;
+  #nowMs = 0;
+  #longestMs = 0;
+
+  sample(count: number, nowMs: number): void {
+    this.#nowMs = nowMs;
+    this.#longestMs = Math.max(this.#longestMs, nowMs - this.#grewMs);
+    if (count === this.#count) return;
+    this.#count = count;
+    this.#grewMs = nowMs;
+  }
+
+  /** Returns the longest stall since the previous call and starts a new interval. */
+  takeMs(): number {
+    const longestMs = this.#longestMs;
+    this.#longestMs = 0;
+    this.#grewMs = this.#nowMs;
+    return longestMs;
+  }
+}

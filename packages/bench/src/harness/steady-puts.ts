@@ -1,0 +1,112 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type LoadReport, runLoad } from '@conclave/load';
+import { formatNumber } from './format.ts';
+import { trackCpuPercent } from './process-usage.ts';
+import type { ServerCluster } from './server-cluster.ts';
+import { sum } from './statistics.ts';
+
+const maxSeconds = 3_600;
+const progressMs = 100;
+
+/** A closed-loop background load whose throughput can be sampled over any interval. */
+export class SteadyPuts implements AsyncDisposable {
+  readonly #stopping = new AbortController();
+  readonly #ended: Promise<LoadReport>;
+  /** The latest progress report, up to `progressMs` old. */
+  #seen = { operations: 0, elapsedMs: 0 };
+
+  constructor(endpoints: readonly string[], outstanding: number) {
+    this.#ended = runLoad({
+      work: 'put',
+      endpoints,
+      outstanding,
+      seconds: maxSeconds,
+      keep: true,
+      signal: this.#stopping.signal,
+      progressMs,
+      onProgress: ({ elapsedMs, operations, phase }) => {
+        if (phase === 'warm-up' || phase === 'measure') this.#seen = { operations, elapsedMs };
+      },
+    });
+    // stop() reports the error.
+    this.#ended.catch(() => {});
+  }
+
+  /** Returns the puts per second while `work` is pending. */
+  async rateDuring(work: Promise<unknown>): Promise<number> {
+    const before = this.#seen;
+    await work;
+    // Wait for a progress report that covers the end of the work.
+    await sleep(progressMs);
+    return ((this.#seen.operations - before.operations) / (this.#seen.elapsedMs - before.elapsedMs)) * 1_000;
+  }
+
+  /** Waits until `operations` puts have been acknowledged in total. Rejects if the load ends first. */
+  async acknowledged(operations: number): Promise<void> {
+    const early = this.#ended.then(() => {
+      throw new Error(`the load ended before reaching ${operations} puts`);
+    });
+    while (this.#seen.operations < operations) await Promise.race([sleep(progressMs), early]);
+    // From here on, the end of the load is not an error.
+    early.catch(() => {});
+  }
+
+  /** Rejects if the load failed. */
+  async stop(): Promise<LoadReport> {
+    this.#stopping.abort();
+    return this.#ended;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop().catch(() => {});
+  }
+}
+
+export const backgroundOutstanding = 64;
+const warmupMs = 3_000;
+
+interface Puts {
+  readonly perSecond: number;
+  /** Combined CPU usage of the members, as a percentage of one core. */
+  readonly memberPercent: number;
+}
+
+export interface PutImpact {
+  readonly before: Puts;
+  readonly during: Puts;
+  readonly after: Puts;
+  readonly errors: number;
+  readonly workSeconds: number;
+}
+
+/** Measures put throughput before, during and after `work`. */
+export async function measurePutImpact<T>(
+  cluster: ServerCluster,
+  seconds: number,
+  progress: (text: string) => void,
+  work: () => Promise<T>,
+): Promise<PutImpact & { readonly result: T }> {
+  await using puts = new SteadyPuts(cluster.endpoints, backgroundOutstanding);
+  await sleep(warmupMs);
+  const before = await putsDuring(cluster, puts, sleep(seconds * 1_000));
+  progress(`${formatNumber(before.perSecond)} puts/s before`);
+  const startMs = performance.now();
+  const working = work();
+  const during = await putsDuring(cluster, puts, working);
+  const workSeconds = (performance.now() - startMs) / 1_000;
+  progress(`${formatNumber(during.perSecond)} puts/s during the next ${formatNumber(workSeconds)} s`);
+  const after = await putsDuring(cluster, puts, sleep(seconds * 1_000));
+  const { errors } = await puts.stop();
+  return { before, during, after, errors, workSeconds, result: await working };
+}
+
+async function putsDuring({ pids }: ServerCluster, puts: SteadyPuts, work: Promise<unknown>): Promise<Puts> {
+  const percents = trackCpuPercent(pids);
+  const perSecond = await puts.rateDuring(work);
+  return { perSecond, memberPercent: sum(percents()) };
+}
+
+/** Returns the fraction of throughput retained. Averaging before and after cancels out drift in machine load. */
+export function retainedThroughput({ after, before, during }: Pick<PutImpact, 'before' | 'during' | 'after'>): number {
+  return (2 * during.perSecond) / (before.perSecond + after.perSecond);
+}
