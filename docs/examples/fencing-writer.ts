@@ -1,5 +1,5 @@
-// One of the two writers of fencing-demo.ts: takes the lock, makes sure that it holds it, and writes. With `stops` the worst happens
-// in between: the whole process stops (a long garbage collection, a paused machine, a closed lid) until somebody wakes it.
+// A writer for fencing-demo.ts. It acquires the lock, checks that it holds it, and writes. With `stops`, the process
+// pauses between the check and the write, as it might in a long garbage collection or on a suspended machine.
 //
 //   fencing-writer.ts NAME STORE_URL TTL_MS [stops]
 import { connect } from '@conclave/client';
@@ -13,4 +13,4 @@ console.log(`${name} holds the lock, with fence ${lock.fence}`);
 lock.assertHeld();
 if (stops === 'stops') process.kill(process.pid, 'SIGSTOP');
 const { status } = await fetch(store, { method: 'PUT', body: JSON.stringify({ writer: name, fence: lock.fence }) });
-console.log(`${name} writes under fence ${lock.fence}: ${status === 204 ? 'let through' : 'refused'}`);
+console.log(`${name} writes under fence ${lock.fence}: ${status === 204 ? 'accepted' : 'rejected'}`);

@@ -1,5 +1,5 @@
-// http.ts at work: a service that keeps texts in files, which know no transactions. PUT /NAME with the fence of the lock NAME; GET /NAME.
-// The fences are in a database beside the files, so that a restart forgets none.
+// A file server built on http.ts. PUT /NAME requires the fence of the lock NAME, and GET /NAME reads the file. The
+// fences are stored in SQLite, so they survive a restart.
 //
 //   file-service.ts FOLDER [PORT]
 
@@ -33,7 +33,7 @@ const put = fenced<Put, ServerResponse>(
 
 const server = createServer((request, response) => {
   if (request.method === 'PUT') {
-    // Before the gate: a holder that is stopped in the middle of sending must not hold up the next one.
+    // Read the body first. Otherwise, a holder that pauses while uploading would block the next holder.
     text(request).then(
       (body) => put(Object.assign(request, { body }), response),
       () => response.destroy(),

@@ -1,19 +1,16 @@
-// Fencing in an HTTP service: a wrapper around a handler that refuses a request whose fence is smaller than one that was here before.
+// Fencing in an HTTP service: a handler wrapper that rejects requests with a stale fence.
 //
-// Protects: what the handlers of one process do until their promises resolve.
-// Does not: what a handler leaves running behind its promise; a resource that several processes serve, each with a gate of its own. There
-// the fence belongs into the transaction of the database behind them, and this wrapper only saves the way there.
+// It protects the work that a handler finishes before its promise resolves, within one process. If several processes
+// serve the same resource, check the fence in their shared database instead.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
-/** Remembers the largest fence of each lock. False: this one is smaller. */
+/** Stores the largest fence seen for each lock. */
 export interface Fences {
+  /** Records the fence, or returns false if it is stale. */
   claim(lock: string, fence: number): boolean;
 }
 
-/**
- * Begins anew with each start of the process, and then lets the first request in whatever its fence is: for a service whose state begins anew as
- * well. Otherwise keep the fences where the state is kept.
- */
+/** Loses all fences on restart. Use it only if the protected state is also in memory. */
 export class FencesInMemory implements Fences {
   readonly #largest = new Map<string, number>();
 
@@ -29,19 +26,19 @@ export type Next = (error?: unknown) => void;
 
 export interface GateOptions<Request> {
   readonly fences: Fences;
-  /** The resource says which lock protects it, never the request's sender. */
+  /** Returns the lock that protects the requested resource. Never let the client choose it. */
   readonly lockOf: (request: Request) => string;
 }
 
-/** Requests of one lock that wait for those before them. */
+/** Maximum number of queued requests per lock. */
 const maxWaiting = 100;
 
 /**
- * `handler` behind a gate, in the shape that node:http and Express take. It runs for one request of a lock at a time: were a later
- * holder's let in while an earlier one's still runs, that one could write last. One for all resources that share locks. What may take as long
- * as the client likes, such as reading the body, belongs in front of it.
+ * Wraps `handler` for node:http or Express. Requests for one lock run one at a time, because an old holder's slow
+ * request could otherwise write after the new holder's. Use a single wrapper for all routes that share a lock, and read
+ * the request body before calling it.
  *
- * Answers without asking the handler: 428 no fence, 400 not a fence, 409 a smaller one, 503 too many wait.
+ * Responds with 428 if the fence is missing, 400 if it is malformed, 409 if it is stale, and 503 if the queue is full.
  */
 export function fenced<Request extends IncomingMessage, Response extends ServerResponse>(
   { fences, lockOf }: GateOptions<Request>,
@@ -49,19 +46,20 @@ export function fenced<Request extends IncomingMessage, Response extends ServerR
 ): (request: Request, response: Response, next?: Next) => void {
   const queues = new Map<string, { waiting: number; last: Promise<void> }>();
 
-  async function pass(request: Request, response: Response): Promise<void> {
+  async function enqueue(request: Request, response: Response): Promise<void> {
     const header = request.headers['conclave-fence'];
-    if (header === undefined) return refuse(response, 428, { error: 'the header Conclave-Fence is missing' });
+    if (header === undefined) return sendError(response, 428, { error: 'the Conclave-Fence header is missing' });
     const fence = typeof header === 'string' && /^[1-9]\d*$/.test(header) ? Number(header) : Number.NaN;
-    if (!Number.isSafeInteger(fence)) return refuse(response, 400, { error: 'Conclave-Fence is not a fence' });
+    if (!Number.isSafeInteger(fence))
+      return sendError(response, 400, { error: 'Conclave-Fence must be a positive integer' });
     const lock = lockOf(request);
     const queue = queues.get(lock) ?? { waiting: 0, last: Promise.resolve() };
-    if (queue.waiting === maxWaiting) return refuse(response, 503, { error: 'too many wait', lock });
+    if (queue.waiting === maxWaiting) return sendError(response, 503, { error: 'too many queued requests', lock });
     queue.waiting += 1;
     queues.set(lock, queue);
     const turn = queue.last.then(async () => {
       if (fences.claim(lock, fence)) await handler(request, response);
-      else refuse(response, 409, { error: 'stale fence', lock, fence });
+      else sendError(response, 409, { error: 'stale fence', lock, fence });
     });
     queue.last = turn
       .catch(() => {})
@@ -74,17 +72,17 @@ export function fenced<Request extends IncomingMessage, Response extends ServerR
 
   async function run(request: Request, response: Response, next: Next | undefined): Promise<void> {
     try {
-      await pass(request, response);
+      await enqueue(request, response);
     } catch (error) {
       if (next !== undefined) next(error);
       else if (response.headersSent) response.destroy();
-      else refuse(response, 500, { error: 'failed' });
+      else sendError(response, 500, { error: 'failed' });
     }
   }
 
   return (request, response, next) => void run(request, response, next);
 }
 
-function refuse(response: ServerResponse, status: number, body: Readonly<Record<string, unknown>>): void {
+function sendError(response: ServerResponse, status: number, body: Readonly<Record<string, unknown>>): void {
   response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
 }

@@ -1,25 +1,25 @@
-// Fencing in an object store: the fence is part of the object, and a put holds only for the version that was read.
+// Fencing in an object store: the fence is stored inside the object, and every put is conditional on the ETag.
 //
-// Protects: an object that is written only through `updateFenced` with the same lock.
-// Does not: several objects together; an object that was deleted (write a value that says so instead).
+// It protects one object that is written only through `updateFenced` with the same lock. Deleting the object deletes
+// its fence, so write a tombstone value instead.
 //
-// Inside the object, not in its metadata: the ETag of S3 is a digest of the content alone. A later holder that writes the same content again
-// changes the metadata and not the ETag, and a late writer's If-Match would still fit.
+// The fence cannot go in the metadata, because an S3 ETag covers only the content. If a new holder wrote the same
+// content, the ETag would not change, and a stale writer's If-Match would still succeed.
 import { type FencedBy, StaleFence } from './stale-fence.ts';
 
-/** What S3, R2 and Azure offer with If-Match, and GCS with x-goog-if-generation-match. */
+/** Conditional writes: If-Match on S3, R2 and Azure, or x-goog-if-generation-match on GCS. */
 export interface ObjectStore {
   get(key: string): Promise<{ readonly content: string; readonly etag: string } | null>;
-  /** `etag`: of the version that it replaces; null: there is none. False: another one is there. */
+  /** Returns false unless the object still has this ETag. A `null` ETag means that the object must not exist. */
   put(key: string, content: string, etag: string | null): Promise<boolean>;
 }
 
-/** Far more writers than the holder of a lock should have to do with. */
+/** Conflicts are rare under a lock, so a few attempts are enough. */
 const maxAttempts = 10;
 
 /**
- * Writes what `update` makes of the present value (null: none yet). It is called again when somebody else wrote in between. Throws StaleFence. When
- * a put fails otherwise its outcome is unknown: it may still arrive, until somebody else has written.
+ * Replaces the value with the result of `update`, which receives `null` for a new object and runs again after a
+ * conflict. Throws `StaleFence`. After a network error, the put may still take effect until the next successful write.
  */
 export async function updateFenced<T>(
   store: ObjectStore,
@@ -35,10 +35,10 @@ export async function updateFenced<T>(
     const content = JSON.stringify({ fence: lock.fence, value });
     if (await store.put(key, content, object?.etag ?? null)) return value;
   }
-  throw new Error(`${key}: ${maxAttempts} times somebody else wrote in between`);
+  throw new Error(`${key}: update failed after ${maxAttempts} conflicts`);
 }
 
-/** Over plain HTTP. With an SDK: GetObject, and PutObject with IfMatch or IfNoneMatch. */
+/** Uses plain HTTP. With an SDK, use GetObject, and PutObject with IfMatch or IfNoneMatch. */
 export function objectStoreAt(url: string): ObjectStore {
   return {
     get: async (key) => {
@@ -53,7 +53,7 @@ export function objectStoreAt(url: string): ObjectStore {
       const condition: Record<string, string> = etag === null ? { 'if-none-match': '*' } : { 'if-match': etag };
       const response = await fetch(`${url}/${key}`, { method: 'PUT', body: content, headers: condition });
       await response.text();
-      // 412: another version. 409: another put at the same moment. 404: deleted since.
+      // The object was deleted (404), is being written (409), or has changed (412).
       if ([404, 409, 412].includes(response.status)) return false;
       if (!response.ok) throw new Error(`PUT ${key}: ${response.status}`);
       return true;

@@ -1,4 +1,4 @@
-// `update` changes what its callback changed, and not one byte more.
+// A config `update` preserves every byte that its callback did not change.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Client, StandardSchema } from '@conclave/client';
@@ -22,7 +22,7 @@ before(async () => {
 });
 after(async () => cluster?.close());
 
-async function updated(text: string, change: (document: Document) => Document | void): Promise<string | undefined> {
+async function applyUpdate(text: string, change: (document: Document) => Document | void): Promise<string | undefined> {
   await client.put('config/d', text);
   await using document = await client.config('d', schema);
   await document.update(change);
@@ -44,25 +44,25 @@ for (const [what, stored, later] of [
     const inPlace = (document: Document): void => {
       document.n = 2;
     };
-    assert.equal(await updated(stored, inPlace), later);
-    assert.equal(await updated(stored, (document) => ({ ...document, n: 2 })), later);
+    assert.equal(await applyUpdate(stored, inPlace), later);
+    assert.equal(await applyUpdate(stored, (document) => ({ ...document, n: 2 })), later);
   });
 }
 
-test('elements that an update moves or removes take their long numbers along', async () => {
+test('array elements keep their full-precision numbers when an update moves them', async () => {
   const [a, b] = ['{"id":1,"long":12345678901234567890}', '{"id":2,"long":12345678901234567891}'];
   const reverse = (document: Document): void => {
     document['list'] = (document['list'] as unknown[]).toReversed();
   };
-  assert.equal(await updated(`{"list":[${a},${b}]}`, reverse), `{"list":[${b},${a}]}`);
+  assert.equal(await applyUpdate(`{"list":[${a},${b}]}`, reverse), `{"list":[${b},${a}]}`);
   const shift = (document: Document): void => void (document['list'] as unknown[]).shift();
-  assert.equal(await updated(`{"list":[${a},${b}]}`, shift), `{"list":[${b}]}`);
+  assert.equal(await applyUpdate(`{"list":[${a},${b}]}`, shift), `{"list":[${b}]}`);
 });
 
-test('a result that JSON would store as something else is refused', async () => {
+test('an update rejects values that JSON cannot represent', async () => {
   for (const value of [Number.NaN, Number.POSITIVE_INFINITY, new Set([1]), new Map(), 5n, () => 1]) {
     const change = (document: Document): void => void (document['x'] = value);
-    await assert.rejects(updated('{"n":1}', change), { code: 'INVALID_ARGUMENT', message: /\/x must be / });
+    await assert.rejects(applyUpdate('{"n":1}', change), { code: 'INVALID_ARGUMENT', message: /\/x must be / });
   }
   assert.equal((await client.get('config/d'))?.text(), '{"n":1}');
 });
@@ -76,7 +76,7 @@ test('a rollback restores the exact bytes, whether they are JSON or not', async 
   }
 });
 
-test('a difference in the last digit of a number is a difference, and notation is none', async () => {
+test('a diff compares numbers at full precision and ignores notation', async () => {
   const differences = async (earlier: string, later: string): Promise<number> => {
     await client.put('config/h', earlier);
     await client.put('config/h', later);

@@ -1,4 +1,4 @@
-// Two processes with the identity of one member could vote twice. The one that comes later does not get that far.
+// Two processes with the same member identity could vote twice, so the second one must be rejected.
 import assert from 'node:assert/strict';
 import { cpSync, renameSync, rmSync } from 'node:fs';
 import { after, before, test } from 'node:test';
@@ -14,31 +14,31 @@ before(async () => {
 });
 after(async () => cluster?.[Symbol.asyncDispose]());
 
-/** Starts a second process of a member, on ports of its own. */
-async function startAgain(id: number, directory: string): Promise<Child> {
+/** Starts a second process for the member, on different ports. */
+async function startDuplicate(id: number, directory: string): Promise<Child> {
   const [clientPort, peerPort] = await stablePorts(2);
   const ports = ['--listen', `127.0.0.1:${clientPort}`, '--listen-peer', `127.0.0.1:${peerPort}`];
   const command = cluster.commandOf(id).map((one) => (one === cluster.directoryOf(id) ? directory : one));
   return conclave([...command, ...ports]);
 }
 
-test('a second process in the same directory ends, and the first one goes on', async () => {
+test('a second process on the same data directory exits without disturbing the first', async () => {
   const leader = await cluster.leader();
-  await using second = await startAgain(leader, cluster.directoryOf(leader));
+  await using second = await startDuplicate(leader, cluster.directoryOf(leader));
   assert.notEqual((await second.waitForExit(waitTimeoutMs)).code, 0);
   assert.equal(await cluster.leader(), leader);
 });
 
-test('a copy of the directory of the leader, made while it runs, is refused by the others and named in the log', async () => {
+test("peers reject a process that runs on a copy of the leader's directory", async () => {
   const leader = await cluster.leader();
   const copy = `${cluster.directoryOf(leader)}-copy`;
   cpSync(cluster.directoryOf(leader), copy, { recursive: true });
-  await using second = await startAgain(leader, copy);
+  await using second = await startDuplicate(leader, copy);
   await second.line(new RegExp(`another process already runs as member ${leader}`), waitTimeoutMs);
   assert.equal(await cluster.leader(), leader);
 });
 
-test('an old copy that replaces the directory of a member is noticed, and does not vote for what it has forgotten', async () => {
+test('a member detects that its directory was replaced by an old copy', async () => {
   const [member = 0] = await cluster.followers();
   const [directory, copy] = [cluster.directoryOf(member), `${cluster.directoryOf(member)}-old`];
   await using client = await cluster.connect();

@@ -1,5 +1,4 @@
-// Every failure is a ConclaveError with the code and the details that docs/errors.md promises, whichever call it comes
-// from.
+// Every API call fails with a ConclaveError that has the code and details listed in docs/errors.md.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Client, StandardSchema } from '@conclave/client';
@@ -19,19 +18,19 @@ before(async () => {
 });
 after(async () => cluster?.close());
 
-async function drained(items: AsyncIterable<unknown>): Promise<void> {
+async function drain(items: AsyncIterable<unknown>): Promise<void> {
   for await (const _ of items);
 }
 
-test('every read of a compacted revision names the oldest one that is left', async () => {
+test('every read of a compacted revision reports the oldest readable revision', async () => {
   for (const value of ['1', '2', '3']) await client.put('config/d', value);
   const { revision: oldest } = await client.put('config/d', '4');
   await client.perform({ type: 'compact', revision: oldest });
   const reads = {
     get: async () => client.get('config/d', { revision: 1 }),
     list: async () => client.list({ all: true }, { revision: 1 }),
-    pages: async () => drained(client.list({ all: true }, { revision: 1 })),
-    watch: async () => drained(client.watch({ all: true }, { from: 1 })),
+    pages: async () => drain(client.list({ all: true }, { revision: 1 })),
+    watch: async () => drain(client.watch({ all: true }, { from: 1 })),
     handler: async () => client.watch({ all: true }, () => {}, { from: 1 }).done,
     diff: async () => configDiff(client, 'd', { from: 1 }),
     rollback: async () => rollbackConfig(client, 'd', { to: 1 }),
@@ -41,7 +40,7 @@ test('every read of a compacted revision names the oldest one that is left', asy
   }
 });
 
-test('what is too large is refused with the limit in the details', async () => {
+test('size errors include the limit in their details', async () => {
   const large = 'x'.repeat(1_000_000);
   await assert.rejects(client.put('k', large + large), { code: 'TOO_LARGE', details: { limit: 1_048_576 } });
   await assert.rejects(client.put(large, ''), { code: 'TOO_LARGE', details: { limit: 4_096 } });
@@ -51,27 +50,27 @@ test('what is too large is refused with the limit in the details', async () => {
   await assert.rejects(client.mirror('k', { maxBytes: 1 }), { code: 'LIMIT_EXCEEDED', details: { limit: 1 } });
 });
 
-const calls: Readonly<Record<string, (of: Client, signal?: AbortSignal) => Promise<unknown>>> = {
-  get: async (of, signal) => of.get('k', withSignal(signal)),
-  txn: async (of, signal) => of.txn({ then: [{ put: 'k', value: '' }] }, withSignal(signal)),
-  lock: async (of, signal) => of.lock('k', withSignal(signal)),
-  campaign: async (of, signal) => of.election('k').campaign('', withSignal(signal)),
-  observe: async (of, signal) => drained(of.election('k').observe(withSignal(signal))),
-  watch: async (of, signal) => drained(of.watch('k', withSignal(signal))),
-  mirror: async (of, signal) => of.mirror('k', withSignal(signal)),
-  config: async (of, signal) => of.config('d', anything, withSignal(signal)),
-  backup: async (of, signal) => drained(of.backup(withSignal(signal))),
-  once: async (of, signal) => once(of, 'k', async () => {}, withSignal(signal)),
-  history: async (of, signal) => keyHistory(of, 'k', withSignal(signal)),
-  members: async (of, signal) => listMembers(of, withSignal(signal)),
-  leases: async (of, signal) => drained(listLeases(of, withSignal(signal))),
+const calls: Readonly<Record<string, (caller: Client, signal?: AbortSignal) => Promise<unknown>>> = {
+  get: async (caller, signal) => caller.get('k', withSignal(signal)),
+  txn: async (caller, signal) => caller.txn({ then: [{ put: 'k', value: '' }] }, withSignal(signal)),
+  lock: async (caller, signal) => caller.lock('k', withSignal(signal)),
+  campaign: async (caller, signal) => caller.election('k').campaign('', withSignal(signal)),
+  observe: async (caller, signal) => drain(caller.election('k').observe(withSignal(signal))),
+  watch: async (caller, signal) => drain(caller.watch('k', withSignal(signal))),
+  mirror: async (caller, signal) => caller.mirror('k', withSignal(signal)),
+  config: async (caller, signal) => caller.config('d', anything, withSignal(signal)),
+  backup: async (caller, signal) => drain(caller.backup(withSignal(signal))),
+  once: async (caller, signal) => once(caller, 'k', async () => {}, withSignal(signal)),
+  history: async (caller, signal) => keyHistory(caller, 'k', withSignal(signal)),
+  members: async (caller, signal) => listMembers(caller, withSignal(signal)),
+  leases: async (caller, signal) => drain(listLeases(caller, withSignal(signal))),
 };
 
 function withSignal(signal: AbortSignal | undefined): { readonly signal?: AbortSignal } {
   return signal === undefined ? {} : { signal };
 }
 
-test('every call that the caller cancels says so, with the reason of the caller', async () => {
+test('every aborted call fails with CANCELLED and the abort reason as its cause', async () => {
   const reason = new Error('the request was closed');
   for (const [name, call] of Object.entries(calls)) {
     const cancelled = { name: 'ConclaveError', code: 'CANCELLED', cause: reason };
@@ -79,7 +78,7 @@ test('every call that the caller cancels says so, with the reason of the caller'
   }
 });
 
-test('every call of a closed client says that the client is closed', async () => {
+test('every call on a closed client fails with CLIENT_CLOSED', async () => {
   const closed = await cluster.connect();
   await closed.close();
   for (const [name, call] of Object.entries(calls)) {

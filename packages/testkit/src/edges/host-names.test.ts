@@ -1,4 +1,4 @@
-// Programs reach a member under any name. Pages of other origins do not, whatever name they use.
+// Non-browser clients can connect under any host name. Web pages from other origins cannot connect at all.
 import assert from 'node:assert/strict';
 import { get, type IncomingMessage } from 'node:http';
 import { after, before, test } from 'node:test';
@@ -22,11 +22,8 @@ async function request(path: string, headers: Readonly<Record<string, string>>):
 const pingFrame = Buffer.from([0x89, 0x80, 0, 0, 0, 0]);
 const pongOpcode = 0xa;
 
-/**
- * Opens a WebSocket and sends a ping. Resolves with `null` if the member answers it, and otherwise with the reason for
- * which it closes.
- */
-async function refusal(host: string, origin?: string): Promise<string | null> {
+/** Opens a WebSocket and sends a ping. Returns `null` on a pong, or else the reason for the rejection. */
+async function tryWebSocket(host: string, origin?: string): Promise<string | null> {
   const headers = {
     host,
     connection: 'Upgrade',
@@ -53,13 +50,13 @@ async function refusal(host: string, origin?: string): Promise<string | null> {
   });
 }
 
-test('a program connects through a service, a load balancer on another port, and a name with a dot at its end', async () => {
+test('a client without an Origin header connects under any host name', async () => {
   for (const host of ['conclave.conclave.svc', 'lb.example:443', 'db.example.:7401', '[::1]:7401', 'LOCALHOST']) {
-    assert.equal(await refusal(host), null, host);
+    assert.equal(await tryWebSocket(host), null, host);
   }
 });
 
-test('a page of another origin does not connect, also if its host name points to the member', async () => {
+test('a page from another origin is rejected, even if its host name resolves to the member', async () => {
   const { host } = new URL(cluster.endpoint(1));
   for (const [name, origin] of [
     [host, 'http://evil.example'],
@@ -67,12 +64,12 @@ test('a page of another origin does not connect, also if its host name points to
     ['evil.example', 'http://evil.example'],
     ['evil.example', ''],
   ] as const) {
-    assert.match((await refusal(name, origin)) ?? 'connected', /--allow-(origin|host)/, `${origin} to ${name}`);
+    assert.match((await tryWebSocket(name, origin)) ?? 'connected', /--allow-(origin|host)/, `${origin} to ${name}`);
   }
-  assert.equal(await refusal(host, `http://${host}`), null);
+  assert.equal(await tryWebSocket(host, `http://${host}`), null);
 });
 
-test('an HTTP request under an unknown name is refused with the reason and the remedy, and one under an address is not', async () => {
+test('HTTP requests are accepted for IP addresses, and rejected with a hint for unknown host names', async () => {
   for (const host of ['evil.example', '127.0.0.1.evil.example', '2130706433']) {
     const [status, text] = await request('/v1/keys?prefix=', { host });
     assert.equal(status, 403, host);

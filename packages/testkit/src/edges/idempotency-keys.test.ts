@@ -1,5 +1,4 @@
-// An idempotency key belongs to the request that it came with first. Every client can guess or repeat the key of
-// another one.
+// An idempotency key is bound to its first request, because any client could guess or reuse another client's key.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { TestCluster } from '../processes/test-cluster.ts';
@@ -11,13 +10,13 @@ before(async () => {
 });
 after(async () => cluster?.[Symbol.asyncDispose]());
 
-interface Answer {
+interface Reply {
   readonly status: number;
   readonly revision?: number;
   readonly message?: string;
 }
 
-async function send(method: 'PUT' | 'DELETE', key: string, idempotencyKey: string, body?: object): Promise<Answer> {
+async function send(method: 'PUT' | 'DELETE', key: string, idempotencyKey: string, body?: object): Promise<Reply> {
   const response = await fetch(`${cluster.endpoint(1).replace('ws:', 'http:')}/v1/keys/${key}`, {
     method,
     headers: { 'content-type': 'application/json', 'idempotency-key': idempotencyKey },
@@ -26,7 +25,7 @@ async function send(method: 'PUT' | 'DELETE', key: string, idempotencyKey: strin
   return { status: response.status, ...((await response.json()) as object) };
 }
 
-test('a repeated request gets the first answer and writes nothing, also if its JSON is written differently', async () => {
+test('a duplicate request gets the original response, even if its JSON is encoded differently', async () => {
   const first = await send('PUT', 'paid', 'order-1', { value: 'yes' });
   assert.equal(first.status, 200);
   assert.deepEqual(await send('PUT', 'paid', 'order-1', { value: 'yes' }), first);
@@ -39,19 +38,19 @@ for (const [difference, method, key, body] of [
   ['condition', 'PUT', 'a', { value: '1', ifRevision: 0 }],
   ['method', 'DELETE', 'a', undefined],
 ] as const) {
-  test(`a request that differs in its ${difference} is refused under a used key, and writes nothing`, async () => {
+  test(`a request with a used idempotency key and a different ${difference} is rejected`, async () => {
     const name = `for-${difference}`;
     const { revision } = await send('PUT', 'a', name, { value: '1' });
-    const refused = await send(method, key, name, body);
-    assert.equal(refused.status, 400);
-    assert.match(refused.message ?? '', /idempotency key was used before/);
+    const rejected = await send(method, key, name, body);
+    assert.equal(rejected.status, 400);
+    assert.match(rejected.message ?? '', /idempotency key was used before/);
     await using client = await cluster.connect();
     assert.equal((await client.list({ all: true })).revision, revision);
   });
 }
 
-test('a key that is too long is refused, and the member goes on', async () => {
-  const refused = await send('PUT', 'a', 'x'.repeat(5_000), { value: '1' });
-  assert.deepEqual([refused.status, refused.message], [400, 'Idempotency-Key must have 1 to 128 bytes, got 5000']);
+test('an overlong idempotency key is rejected without harming the member', async () => {
+  const rejected = await send('PUT', 'a', 'x'.repeat(5_000), { value: '1' });
+  assert.deepEqual([rejected.status, rejected.message], [400, 'Idempotency-Key must have 1 to 128 bytes, got 5000']);
   assert.equal((await send('PUT', 'a', 'short', { value: '1' })).status, 200);
 });

@@ -1,4 +1,4 @@
-// A value that is missing, as from an unset variable or a misspelled field, never means "all" or "always".
+// A missing value, such as an unset variable or a misspelled field, never means "all keys" or "no condition".
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Client, Selector } from '@conclave/client';
@@ -14,15 +14,15 @@ before(async () => {
 });
 after(async () => cluster?.close());
 
-/** From JSON, as most missing values are, so that the compiler cannot see it. */
+/** An `undefined` that the compiler cannot see. */
 const { missing } = JSON.parse('{}');
-const refused = { code: 'INVALID_ARGUMENT' };
+const rejected = { code: 'INVALID_ARGUMENT' };
 
 async function values(): Promise<string[]> {
   return (await client.list({ all: true })).entries.map((entry) => entry.text());
 }
 
-test('no deletion takes an incomplete selector for every key, alone or in a transaction', async () => {
+test('a delete with an incomplete selector is rejected, alone or in a transaction', async () => {
   const selectors: readonly unknown[] = [
     missing,
     null,
@@ -40,13 +40,13 @@ test('no deletion takes an incomplete selector for every key, alone or in a tran
     { prefix: 'a', all: true },
   ];
   for (const selector of selectors as readonly Selector[]) {
-    await assert.rejects(client.delete(selector), refused);
-    await assert.rejects(client.txn({ then: [{ delete: selector }] }), refused);
+    await assert.rejects(client.delete(selector), rejected);
+    await assert.rejects(client.txn({ then: [{ delete: selector }] }), rejected);
   }
   assert.deepEqual(await values(), ['kept', 'kept', 'kept']);
 });
 
-test('a write whose condition is missing is refused instead of written unconditionally', async () => {
+test('a write with an undefined condition is rejected', async () => {
   const writes = [
     async () => client.put('a', 'lost', { ifRevision: missing }),
     async () => client.delete('a', { ifRevision: missing }),
@@ -55,23 +55,23 @@ test('a write whose condition is missing is refused instead of written unconditi
     async () =>
       client.txn({ if: [{ key: 'a', target: 'mod', op: '=', value: missing }], then: [{ put: 'a', value: 'lost' }] }),
   ];
-  for (const write of writes) await assert.rejects(write(), refused);
+  for (const write of writes) await assert.rejects(write(), rejected);
   assert.deepEqual(await values(), ['kept', 'kept', 'kept']);
 });
 
-test('a key that should end with a session or a lease is not written without one', async () => {
-  await assert.rejects(client.put('a', 'for ever', { session: missing }), refused);
-  await assert.rejects(client.put('a', 'for ever', { lease: missing }), refused);
-  await assert.rejects(client.txn({ then: [{ put: 'a', value: 'for ever', session: missing }] }), refused);
+test('a put with an undefined session or lease is rejected', async () => {
+  await assert.rejects(client.put('a', 'permanent', { session: missing }), rejected);
+  await assert.rejects(client.put('a', 'permanent', { lease: missing }), rejected);
+  await assert.rejects(client.txn({ then: [{ put: 'a', value: 'permanent', session: missing }] }), rejected);
   assert.deepEqual(await values(), ['kept', 'kept', 'kept']);
 });
 
-test('a client whose namespace is missing does not see the whole cluster', async () => {
-  assert.throws(() => client.namespace(missing), refused);
-  await assert.rejects(cluster.connect({ namespace: missing }), refused);
+test('an undefined namespace is rejected', async () => {
+  assert.throws(() => client.namespace(missing), rejected);
+  await assert.rejects(cluster.connect({ namespace: missing }), rejected);
 });
 
-test('{ all: true } in a namespace deletes the keys of the namespace, also of the last one that there can be', async () => {
+test('{ all: true } deletes only the keys of its namespace, even for the prefix 0xff', async () => {
   const last = client.namespace(Uint8Array.of(0xff));
   await last.put('x', '');
   assert.equal((await last.delete({ all: true })).deleted, 1);

@@ -1,4 +1,4 @@
-// A program that reads the output of the command gets the data, all of it, and nothing else.
+// Piped CLI output contains exactly the requested data.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -13,34 +13,34 @@ before(async () => {
 });
 after(async () => cluster?.[Symbol.asyncDispose]());
 
-function piped(...args: readonly string[]): Buffer {
+function runPiped(...args: readonly string[]): Buffer {
   const env = { ...process.env, ...cluster.environment };
   return execFileSync(process.execPath, conclaveArguments(args), { env, maxBuffer: 2 ** 22 });
 }
 
-test('every value comes through a pipe as it is stored: empty, with line ends and a byte order mark, of the largest size', async () => {
+test('get writes the exact bytes to a pipe, for empty, binary and maximum-size values', async () => {
   await using client = await cluster.connect();
   for (const value of [Buffer.alloc(0), Buffer.from('\ufeffa\r\nb\0\n\n'), randomBytes(1_048_576)]) {
     await client.put('k', value);
-    assert.deepEqual(piped('get', 'k'), value);
+    assert.deepEqual(runPiped('get', 'k'), value);
   }
 });
 
-test('a key with a line end in it takes one line of a list', async () => {
+test('list escapes newlines, so each key takes one line', async () => {
   await using client = await cluster.connect();
   await client.put('lines/a\nb', 'c\nd');
-  assert.equal(piped('list', 'lines/').toString(), 'lines/a\\nb\tc\\nd\n');
-  assert.equal(piped('list', 'lines/', '--keys-only').toString(), 'lines/a\\nb\n');
+  assert.equal(runPiped('list', 'lines/').toString(), 'lines/a\\nb\tc\\nd\n');
+  assert.equal(runPiped('list', 'lines/', '--keys-only').toString(), 'lines/a\\nb\n');
 });
 
-test('keys that are not UTF-8 are told apart in a list, and can be named as they are shown there', async () => {
+test('list --json shows non-UTF-8 keys in base64, which get accepts', async () => {
   await using client = await cluster.connect();
   for (const last of [0xfe, 0xff]) await client.put(Uint8Array.of(0x7a, last), `${last}`);
-  const { entries } = JSON.parse(piped('list', 'z', '--json').toString()) as {
+  const { entries } = JSON.parse(runPiped('list', 'z', '--json').toString()) as {
     readonly entries: readonly { readonly key: string; readonly keyEncoding: string }[];
   };
   assert.deepEqual(
-    entries.map(({ key, keyEncoding }) => [keyEncoding, piped('get', '--base64', key).toString()]),
+    entries.map(({ key, keyEncoding }) => [keyEncoding, runPiped('get', '--base64', key).toString()]),
     [
       ['base64', '254'],
       ['base64', '255'],
@@ -48,7 +48,7 @@ test('keys that are not UTF-8 are told apart in a list, and can be named as they
   );
 });
 
-test('an argument from an unset variable is refused by every command that would delete, release or overwrite something', async () => {
+test('destructive commands reject an empty argument', async () => {
   for (const args of [
     ['delete', '--prefix', ''],
     ['lock', 'release', 'k', '--force', '--fence', ''],

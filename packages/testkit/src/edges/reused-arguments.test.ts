@@ -1,5 +1,4 @@
-// Programs reuse their buffers and batches as soon as a call has returned its promise. What was passed must count, not
-// what is there later.
+// Callers may reuse buffers and arrays as soon as a call returns its promise, so the client must copy them first.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
@@ -14,7 +13,7 @@ before(async () => {
 });
 after(async () => cluster?.close());
 
-test('a transaction writes the batch that it was given, although the caller empties the array at once', async () => {
+test('txn is unaffected when the caller clears its array after the call', async () => {
   const batch = [1, 2, 3].map((at) => ({ put: `batch/${at}`, value: 'x' }));
   const flushed = client.txn({ then: batch });
   batch.length = 0;
@@ -22,7 +21,7 @@ test('a transaction writes the batch that it was given, although the caller empt
   assert.equal((await client.list({ prefix: 'batch/' }, { countOnly: true })).count, 3);
 });
 
-test('put, txn and campaign write the bytes that they were given, although the caller reuses its buffer at once', async () => {
+test('put, txn and campaign are unaffected when the caller reuses its buffer', async () => {
   const buffer = Buffer.alloc(6);
   const reused = async <T>(call: (bytes: Uint8Array) => Promise<T>): Promise<T> => {
     buffer.write('before');
@@ -39,7 +38,7 @@ test('put, txn and campaign write the bytes that they were given, although the c
   assert.deepEqual(written, ['before', 'before', 'before']);
 });
 
-test('lock and lockAll hold the names that they were given, although the caller changes them at once', async () => {
+test('lock and lockAll are unaffected when the caller changes the names after the call', async () => {
   const name = Buffer.from('one');
   const single = client.lock(name);
   name.write('two');

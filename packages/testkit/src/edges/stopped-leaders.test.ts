@@ -1,4 +1,4 @@
-// A leader that is told to stop hands over first. Nobody has to notice by its silence that it has gone.
+// A leader transfers leadership before it shuts down, so the cluster does not wait for an election timeout.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { connect } from '@conclave/client';
@@ -13,7 +13,7 @@ before(async () => {
 after(async () => cluster?.[Symbol.asyncDispose]());
 
 for (const signal of ['SIGTERM', 'SIGINT'] as const) {
-  test(`a leader that gets ${signal} hands over, while every write succeeds and a lock stays held`, async () => {
+  test(`a leader transfers leadership on ${signal} without failing a write or losing a lock`, async () => {
     const stopped = await cluster.leader();
     await using client = await cluster.connect();
     await using lock = await client.lock('kept');
@@ -34,7 +34,7 @@ for (const signal of ['SIGTERM', 'SIGINT'] as const) {
   });
 }
 
-test('a rolling restart, in which each member stops as soon as the one before is ready, fails no write', async () => {
+test('no write fails during a rolling restart', async () => {
   await using client = await cluster.connect();
   const restarting = new AbortController();
   const writes = (async () => {

@@ -1,4 +1,4 @@
-// What JavaScript passes without a compiler: refused by name, or taken for exactly what it is.
+// Arguments from untyped JavaScript are never coerced. An invalid one fails with an error that names it.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { runInNewContext } from 'node:vm';
@@ -21,13 +21,13 @@ function untyped(value: unknown): never {
   return value as never;
 }
 
-function detached(): Uint8Array {
+function detachedBytes(): Uint8Array {
   const bytes = Uint8Array.of(1, 2, 3);
   structuredClone(bytes.buffer, { transfer: [bytes.buffer] });
   return bytes;
 }
 
-test('a value that is neither text nor bytes is refused, and what was stored stays', async () => {
+test('put rejects a value that is not a string or a Uint8Array', async () => {
   await client.put('k', 'kept');
   const bytes = new ArrayBuffer(2);
   // A promise is what a forgotten `await` passes. The last one is a Buffer that went through JSON.
@@ -38,7 +38,7 @@ test('a value that is neither text nor bytes is refused, and what was stored sta
   assert.equal((await client.get('k'))?.text(), 'kept');
 });
 
-test('bytes of another realm are bytes, as in tests that run in a context of their own', async () => {
+test('a Uint8Array from another realm is accepted', async () => {
   await client.put('realm', untyped(runInNewContext('Uint8Array.of(1, 2, 3)')));
   assert.deepEqual((await client.get('realm'))?.value, Uint8Array.of(1, 2, 3));
 });
@@ -63,7 +63,7 @@ for (const [call, message] of [
     async () => client.put('k', '', untyped({ ttlMs: 5_000 })),
     'put has no TTL option: to let a key expire, pass a session or a lease',
   ],
-  [async () => client.put('k', detached()), 'value must have its bytes, got an array whose buffer is detached'],
+  [async () => client.put('k', detachedBytes()), 'value must have its bytes, got an array whose buffer is detached'],
   [async () => differences('{}', untyped({})), 'after must be the text of a document, or null, got an object'],
   [async () => keyHistory(untyped({}), 'k'), 'client must be a client created by connect(), got an object'],
 ] as const) {

@@ -1,5 +1,4 @@
-// A file that the user names is written where it is, and stays what it is. `operations/written-files.test.ts` has the
-// same for backups.
+// Writing to a user-supplied path preserves symlinks, permissions and special files.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { lstatSync, mkdirSync, readlinkSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -16,7 +15,7 @@ function path(name: string): string {
   return join(directory.path, name);
 }
 
-test('a cache behind links, as in a mounted volume, is written to the file at their end, also if there is none yet', async () => {
+test('the file cache follows symlinks, even to a target that does not exist yet', async () => {
   symlinkSync('second', path('first'));
   symlinkSync('target', path('second'));
   for (const text of ['new', 'replaced']) {
@@ -26,7 +25,7 @@ test('a cache behind links, as in a mounted volume, is written to the file at th
   assert.deepEqual([readlinkSync(path('first')), readlinkSync(path('second'))], ['second', 'target']);
 });
 
-test('a cache keeps the permissions that its file has, and a new one is readable for its owner only', async () => {
+test('the file cache keeps existing permissions and creates new files with mode 0600', async () => {
   writeFileSync(path('shared'), '', { mode: 0o640 });
   for (const [name, mode] of [
     ['shared', 0o640],
@@ -37,7 +36,7 @@ test('a cache keeps the permissions that its file has, and a new one is readable
   }
 });
 
-test('what is no file is refused as a cache, and stays', async () => {
+test('the file cache rejects a path that is not a regular file and leaves it intact', async () => {
   symlinkSync('loop', path('loop'));
   execFileSync('mkfifo', [path('pipe')]);
   for (const name of ['pipe', 'loop', '.']) {

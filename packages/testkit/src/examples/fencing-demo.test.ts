@@ -5,7 +5,7 @@ import { program } from './program.ts';
 
 const ttlMs = '1000';
 
-test("a stopped holder's late write is let through without the fence, and refused with it", {
+test("a paused holder's late write is accepted without the fence, and rejected with it", {
   timeout: 120_000,
 }, async () => {
   await using cluster = await TestCluster.start();
@@ -14,20 +14,20 @@ test("a stopped holder's late write is let through without the fence, and refuse
   const lines = demo.lines.map(({ text }) => text.replace(/fence \d+/, 'fence N'));
   const until = (verdict: string): string[] => [
     'ada holds the lock, with fence N',
-    'ada is stopped before she writes (SIGSTOP); the ttl of her lock is 1000 ms',
+    'ada is paused before she writes (SIGSTOP); her lock has a TTL of 1000 ms',
     'bob holds the lock, with fence N',
-    'bob writes under fence N: let through',
-    'ada is woken (SIGCONT), and does not know that time has passed',
+    'bob writes under fence N: accepted',
+    'ada resumes (SIGCONT), unaware that her lock has expired',
     `ada writes under fence N: ${verdict}`,
   ];
   assert.deepEqual(lines, [
     '— Without the fence —',
-    ...until('let through'),
-    'the store holds what ada wrote: what bob wrote under the lock is lost',
+    ...until('accepted'),
+    "the store has ada's value: bob's write is lost",
     '',
     '— With the fence —',
-    ...until('refused'),
-    "the store holds what bob wrote: ada's late write changed nothing",
+    ...until('rejected'),
+    "the store has bob's value: ada's late write changed nothing",
     '',
   ]);
 });

@@ -27,7 +27,7 @@ export function analyzeHistory({ options, records, unusedCheckers = [] }: Histor
   const checks = checkHistory(records, options).map(
     (verdict): Check => ({
       name: verdict.checker,
-      checked: verdict.judged,
+      checked: verdict.checked,
       violations: [
         ...verdict.violations.map(({ message, rule }) => `[${rule}] ${message}`),
         ...(isComplete ? verdict.undecided.map((question) => `[undecided] ${question}`) : []),

@@ -1,4 +1,4 @@
-// One text in each of the stores that docs/examples/fencing has a recipe for, written through the recipe and past it.
+// One interface over all recipes in docs/examples/fencing. An account is a single string in a store.
 import { createClient } from '@redis/client';
 import wasm from 'node-sqlite3-wasm';
 import { Pool } from 'pg';
@@ -9,9 +9,9 @@ import * as sqlite from '../../../../docs/examples/fencing/sqlite.ts';
 import { type FencedBy, StaleFence } from '../../../../docs/examples/fencing/stale-fence.ts';
 
 export interface Account extends AsyncDisposable {
-  /** Through the recipe. Calls `between` where the recipe is in the middle of it: after its first look, and before its write. Throws StaleFence. */
+  /** Writes with the recipe, or throws `StaleFence`. Calls `between` just before the recipe's write step. */
   write(lock: FencedBy, text: string, between?: () => void): Promise<void>;
-  /** As one would without a fence. */
+  /** Writes without fencing. */
   overwrite(text: string): Promise<void>;
   read(): Promise<string | null>;
 }
@@ -19,7 +19,7 @@ export interface Account extends AsyncDisposable {
 export const kinds = ['sqlite', 'postgres', 'redis', 'http', 'object-store'] as const;
 export type Kind = (typeof kinds)[number];
 
-/** `location`: a file or an address. */
+/** `location` is a file path or a URL. */
 export async function openAccount(kind: Kind, location: string): Promise<Account> {
   switch (kind) {
     case 'sqlite':
@@ -54,7 +54,7 @@ function sqliteAccount(file: string): Account {
 
 async function postgresAccount(connectionString: string): Promise<Account> {
   const pool = new Pool({ connectionString, max: 4 });
-  // Told of idle connections that the server ends, at the end of the test at the latest.
+  // The pool emits an error when the server closes an idle connection, as it does during teardown.
   pool.on('error', () => {});
   await pool.query('CREATE TABLE IF NOT EXISTS accounts (id int PRIMARY KEY, text text NOT NULL)');
   await pool.query(postgres.createFences);
@@ -76,7 +76,7 @@ async function postgresAccount(connectionString: string): Promise<Account> {
 
 async function redisAccount(url: string): Promise<Account> {
   const redis = createClient({ url });
-  // Told of a server that is restarted; calls wait until it is back.
+  // The client emits errors while the server restarts. Commands wait for the reconnect.
   redis.on('error', () => {});
   await redis.connect();
   const key = '{account}:text';
@@ -92,7 +92,6 @@ async function redisAccount(url: string): Promise<Account> {
   };
 }
 
-/** `url`: of the text. */
 function httpAccount(url: string): Account {
   const put = async (text: string, fence: number): Promise<number> => {
     const response = await fetch(url, { method: 'PUT', body: text, headers: { 'conclave-fence': `${fence}` } });
@@ -119,7 +118,6 @@ function httpAccount(url: string): Account {
   };
 }
 
-/** `url`: of the bucket. */
 function objectAccount(url: string): Account {
   const store = objectStoreAt(url);
   return {

@@ -1,5 +1,5 @@
-// An object store in this process with the conditions of S3: PUT with If-Match or If-None-Match: * is answered 412 when another version is
-// there, and 404 when none is. The ETag of an object is the MD5 of its content, whatever its metadata is.
+// An in-process object store with S3's conditional PUT (If-Match and If-None-Match: *). As in S3, the ETag is the MD5
+// of the content and ignores metadata.
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingHttpHeaders, type Server } from 'node:http';
@@ -9,7 +9,7 @@ import { text } from 'node:stream/consumers';
 interface StoredObject {
   readonly content: string;
   readonly etag: string;
-  /** `x-amz-meta-…` */
+  /** The `x-amz-meta-*` headers. */
   readonly metadata: Readonly<Record<string, string>>;
 }
 

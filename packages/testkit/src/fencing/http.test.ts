@@ -28,12 +28,12 @@ async function serve(listener: Listener): Promise<Service> {
   return { url: `http://127.0.0.1:${port}`, [Symbol.asyncDispose]: stop };
 }
 
-interface Answer {
+interface Reply {
   readonly status: number;
   readonly body: string;
 }
 
-async function put(url: string, fence: number | string | null, body = ''): Promise<Answer> {
+async function put(url: string, fence: number | string | null, body = ''): Promise<Reply> {
   const headers = fence === null ? {} : { 'conclave-fence': `${fence}` };
   const response = await fetch(url, { method: 'PUT', body, headers });
   return { status: response.status, body: await response.text() };
@@ -41,7 +41,7 @@ async function put(url: string, fence: number | string | null, body = ''): Promi
 
 const lockOf = ({ url = '' }: IncomingMessage): string => url;
 
-test('what carries no fence, or something else, does not reach the handler', async () => {
+test('a request with a missing or malformed fence does not reach the handler', async () => {
   let handled = 0;
   const gate = fenced({ fences: new FencesInMemory(), lockOf }, async (_, response) => {
     handled += 1;
@@ -57,7 +57,7 @@ test('what carries no fence, or something else, does not reach the handler', asy
   assert.equal(handled, 1);
 });
 
-test('a smaller fence is answered 409, with the lock and the fence in the body; another lock has its own', async () => {
+test('a stale fence gets 409 with details, and other locks are unaffected', async () => {
   const gate = fenced({ fences: new FencesInMemory(), lockOf }, async (_, response) => void response.end());
   await using service = await serve(gate);
   assert.equal((await put(`${service.url}/a`, 6)).status, 200);
@@ -68,7 +68,7 @@ test('a smaller fence is answered 409, with the lock and the fence in the body; 
   assert.equal((await put(`${service.url}/b`, 5)).status, 200);
 });
 
-/** A service that writes when it is told to, and whether `gate` lets a later holder's request in before. */
+/** A handler that blocks each request until the test calls `finish`. */
 class SlowService {
   written = '';
   readonly started: string[] = [];
@@ -82,7 +82,7 @@ class SlowService {
     response.writeHead(204).end();
   }
 
-  async hasStarted(content: string): Promise<void> {
+  async waitForStart(content: string): Promise<void> {
     await waitFor(
       () => this.started.includes(content),
       waitTimeoutMs,
@@ -95,7 +95,7 @@ class SlowService {
   }
 }
 
-test("a later holder's request waits until an earlier one's is done, also when its client has gone away", async () => {
+test("a new holder's request waits for the old holder's handler, even if that client disconnected", async () => {
   const slow = new SlowService();
   const claims: number[] = [];
   const memory = new FencesInMemory();
@@ -114,7 +114,7 @@ test("a later holder's request waits until an earlier one's is done, also when i
   const earlier = openRequest(service.url, { method: 'PUT', headers: { 'conclave-fence': '5' } });
   earlier.on('error', () => {});
   earlier.end('early');
-  await slow.hasStarted('early');
+  await slow.waitForStart('early');
   earlier.destroy();
   const later = put(service.url, 6, 'later');
   const late = put(service.url, 5, 'late');
@@ -123,9 +123,9 @@ test("a later holder's request waits until an earlier one's is done, also when i
     waitTimeoutMs,
     () => `${arrived} have arrived`,
   );
-  assert.deepEqual(claims, [5], 'the later one has not had its turn');
+  assert.deepEqual(claims, [5], 'the new holder is still queued');
   slow.finish('early');
-  await slow.hasStarted('later');
+  await slow.waitForStart('later');
   assert.equal(slow.written, 'early');
   slow.finish('later');
   assert.equal((await later).status, 204);
@@ -133,7 +133,7 @@ test("a later holder's request waits until an earlier one's is done, also when i
   assert.equal(slow.written, 'later');
 });
 
-test('without turns the earlier handler writes last, though its fence was compared', async () => {
+test('without serialization, a stale handler can pass the fence check and still write last', async () => {
   const slow = new SlowService();
   const fences = new FencesInMemory();
   await using service = await serve((request, response) => {
@@ -141,9 +141,9 @@ test('without turns the earlier handler writes last, though its fence was compar
     else slow.handle(request, response).catch(() => response.destroy());
   });
   const earlier = put(service.url, 5, 'early');
-  await slow.hasStarted('early');
+  await slow.waitForStart('early');
   const later = put(service.url, 6, 'later');
-  await slow.hasStarted('later');
+  await slow.waitForStart('later');
   slow.finish('later');
   await later;
   slow.finish('early');
@@ -151,7 +151,7 @@ test('without turns the earlier handler writes last, though its fence was compar
   assert.equal(slow.written, 'early');
 });
 
-test('those who wait for one lock are bounded, and another lock does not wait', async () => {
+test('each lock has its own bounded queue', async () => {
   const slow = new SlowService();
   const gate = fenced({ fences: new FencesInMemory(), lockOf }, async (request, response) =>
     slow.handle(request, response),
@@ -169,7 +169,7 @@ test('those who wait for one lock are bounded, and another lock does not wait', 
   );
   assert.equal((await put(`${service.url}/a`, 6, 'one too many')).status, 503);
   const other = put(`${service.url}/b`, 1, 'b');
-  await slow.hasStarted('b');
+  await slow.waitForStart('b');
   slow.finish('b');
   assert.equal((await other).status, 204);
   const turns = (): string[] => slow.started.filter((content) => content !== 'b');
@@ -185,7 +185,7 @@ test('those who wait for one lock are bounded, and another lock does not wait', 
   assert.deepEqual(new Set(statuses), new Set([204]));
 });
 
-test('in a chain of handlers of Express shape it takes its place, and an error goes on to the next', async () => {
+test('the wrapper works as Express middleware and passes errors to next()', async () => {
   const failure = new Error('disk full');
   const gate = fenced({ fences: new FencesInMemory(), lockOf }, async (request, response) => {
     if ((await text(request)) === 'fail') throw failure;
@@ -214,7 +214,7 @@ test('in a chain of handlers of Express shape it takes its place, and an error g
   assert.equal((await put(service.url, 5)).status, 204, 'a handler that failed does not hold up the next');
 });
 
-test('with the fences in a database a service that was killed still refuses a late write', async () => {
+test('fences in a database survive a crash of the service', async () => {
   using directory = temporaryDirectory();
   const start = () => program('fencing/file-service.ts', [directory.path, '0']);
   {
@@ -227,18 +227,18 @@ test('with the fences in a database a service that was killed still refuses a la
   const url = await waitForOutput(again, /served at (\S+)/);
   assert.equal((await put(`${url}/report`, 5, 'late')).status, 409);
   assert.equal(await (await fetch(`${url}/report`)).text(), 'in time');
-  assert.equal((await put(`${url}/report`, 6, 'goes on')).status, 204);
-  assert.equal(await (await fetch(`${url}/report`)).text(), 'goes on');
+  assert.equal((await put(`${url}/report`, 6, 'continued')).status, 204);
+  assert.equal(await (await fetch(`${url}/report`)).text(), 'continued');
 });
 
-test('a holder that is stopped in the middle of its request holds up nobody, and is refused when it goes on', {
+test('a holder that pauses while uploading blocks no other holder and is rejected when it resumes', {
   timeout: 30_000,
 }, async () => {
   using directory = temporaryDirectory();
   await using service = program('fencing/file-service.ts', [directory.path, '0']);
   const url = `${await waitForOutput(service, /served at (\S+)/)}/report`;
   assert.equal((await put(url, 5, 'first')).status, 204);
-  // The service says `continue` when it has the headers.
+  // The server sends 100 Continue once it has received the headers.
   const headers = { 'conclave-fence': '5', 'content-length': '4', expect: '100-continue' };
   const stopped = openRequest(url, { method: 'PUT', headers });
   stopped.flushHeaders();
@@ -252,7 +252,7 @@ test('a holder that is stopped in the middle of its request holds up nobody, and
   assert.equal(await (await fetch(url)).text(), 'in time');
 });
 
-test('with the fences in memory a service that begins anew lets a late write in', async () => {
+test('fences in memory are lost on restart, so a late write is accepted', async () => {
   for (const fence of [6, 5]) {
     const gate = fenced({ fences: new FencesInMemory(), lockOf }, async (_, response) => void response.end());
     await using service = await serve(gate);

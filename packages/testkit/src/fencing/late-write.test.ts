@@ -1,5 +1,5 @@
-// A holder is really stopped (SIGSTOP), its lock really granted on by a real cluster, and its write really late: for each store that
-// docs/examples/fencing has a recipe for.
+// End-to-end test of each recipe: a holder is paused with SIGSTOP, a real cluster grants its lock to another client,
+// and the holder then resumes and writes.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
@@ -10,7 +10,7 @@ import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { root } from '../workspace/packages.ts';
 import { type Account, type Kind, kinds, openAccount } from './accounts.ts';
-import { lacks, type Store, startStore } from './stores.ts';
+import { type Store, skipReason, startStore } from './stores.ts';
 
 const ttlMs = 1_000;
 
@@ -25,14 +25,18 @@ after(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
-interface Stage extends AsyncDisposable {
+interface Scenario extends AsyncDisposable {
   readonly store: Store;
   readonly account: Account;
-  /** The holder that is stopped. */
+  /** The paused holder. */
   readonly late: Child;
 }
 
-async function stage(kind: Kind, fencing: 'fenced' | 'unfenced', place: 'before' | 'between'): Promise<Stage> {
+async function startPausedHolder(
+  kind: Kind,
+  fencing: 'fenced' | 'unfenced',
+  place: 'before' | 'between',
+): Promise<Scenario> {
   const store = await startStore(kind);
   const account = await openAccount(kind, store.location);
   const file = join(import.meta.dirname, 'writer.process.ts');
@@ -55,76 +59,79 @@ async function stage(kind: Kind, fencing: 'fenced' | 'unfenced', place: 'before'
   }
 }
 
-/** Wakes the late holder; answers the last that it says. */
-async function wake(late: Child): Promise<string> {
+/** Resumes the paused holder and returns its last line of output. */
+async function resumeHolder(late: Child): Promise<string> {
   late.resume();
   assert.equal((await late.waitForExit(waitTimeoutMs)).code, 0, late.output());
   return late.lines.at(-1)?.text ?? '';
 }
 
 for (const kind of kinds) {
-  test(`${kind}: the late write of a stopped holder is refused, and the present holder goes on`, {
-    skip: lacks(kind),
+  test(`${kind}: a paused holder's late write is rejected, and the new holder continues`, {
+    skip: skipReason(kind),
   }, async () => {
-    await using on = await stage(kind, 'fenced', 'before');
+    await using scenario = await startPausedHolder(kind, 'fenced', 'before');
     await using lock = await client.lock('account');
-    await on.account.write(lock, 'in time');
-    assert.equal(await wake(on.late), 'was refused');
-    assert.equal(await on.account.read(), 'in time');
-    await on.account.write(lock, 'goes on');
-    assert.equal(await on.account.read(), 'goes on');
+    await scenario.account.write(lock, 'in time');
+    assert.equal(await resumeHolder(scenario.late), 'rejected');
+    assert.equal(await scenario.account.read(), 'in time');
+    await scenario.account.write(lock, 'continued');
+    assert.equal(await scenario.account.read(), 'continued');
   });
 
-  test(`${kind}: without the fence the late write goes through, and what the present holder wrote is lost`, {
-    skip: lacks(kind),
+  test(`${kind}: without fencing, the late write overwrites the new holder's value`, {
+    skip: skipReason(kind),
   }, async () => {
-    await using on = await stage(kind, 'unfenced', 'before');
+    await using scenario = await startPausedHolder(kind, 'unfenced', 'before');
     await using lock = await client.lock('account');
-    await on.account.write(lock, 'in time');
-    assert.equal(await wake(on.late), 'has written');
-    assert.equal(await on.account.read(), 'late');
+    await scenario.account.write(lock, 'in time');
+    assert.equal(await resumeHolder(scenario.late), 'written');
+    assert.equal(await scenario.account.read(), 'late');
   });
 }
 
 for (const kind of ['redis', 'object-store'] as const) {
-  test(`${kind}: stopped between its look and its write, the late holder is refused as well`, {
-    skip: lacks(kind),
+  test(`${kind}: a holder that pauses between its read and its write is rejected`, {
+    skip: skipReason(kind),
   }, async () => {
-    await using on = await stage(kind, 'fenced', 'between');
+    await using scenario = await startPausedHolder(kind, 'fenced', 'between');
     await using lock = await client.lock('account');
-    await on.account.write(lock, 'in time');
-    assert.equal(await wake(on.late), 'was refused');
-    assert.equal(await on.account.read(), 'in time');
+    await scenario.account.write(lock, 'in time');
+    assert.equal(await resumeHolder(scenario.late), 'rejected');
+    assert.equal(await scenario.account.read(), 'in time');
   });
 }
 
-test('postgres: a holder that is stopped inside its transaction delays the next one until the server ends it, and writes nothing', {
-  skip: lacks('postgres'),
+test('postgres: a holder that pauses in its transaction blocks the next one until the server aborts it', {
+  skip: skipReason('postgres'),
   timeout: 60_000,
 }, async () => {
-  await using on = await stage('postgres', 'fenced', 'between');
+  await using scenario = await startPausedHolder('postgres', 'fenced', 'between');
   await using lock = await client.lock('account');
-  // Waits for the row of the fence, until the server ends the transaction that stands still.
-  await on.account.write(lock, 'in time');
-  assert.match(await wake(on.late), /^failed: error: terminating connection due to idle-in-transaction timeout/);
-  assert.equal(await on.account.read(), 'in time');
+  // Blocks on the fence row until the idle transaction times out.
+  await scenario.account.write(lock, 'in time');
+  assert.match(
+    await resumeHolder(scenario.late),
+    /^failed: error: terminating connection due to idle-in-transaction timeout/,
+  );
+  assert.equal(await scenario.account.read(), 'in time');
 });
 
-test('sqlite: a holder that is stopped inside its transaction keeps all others out; woken, it comes before them', async () => {
-  await using on = await stage('sqlite', 'fenced', 'between');
+test('sqlite: a holder that pauses in its transaction blocks the database and commits first', async () => {
+  await using scenario = await startPausedHolder('sqlite', 'fenced', 'between');
   await using lock = await client.lock('account');
-  await assert.rejects(on.account.write(lock, 'in time'), /database is locked/);
-  assert.equal(await wake(on.late), 'has written');
+  await assert.rejects(scenario.account.write(lock, 'in time'), /database is locked/);
+  assert.equal(await resumeHolder(scenario.late), 'written');
   const written = await waitFor(
-    async () => on.account.write(lock, 'in time').then(() => true),
+    async () => scenario.account.write(lock, 'in time').then(() => true),
     waitTimeoutMs,
-    () => 'locked still',
+    () => 'the database is still locked',
   );
   assert.equal(written, true);
-  assert.equal(await on.account.read(), 'in time');
+  assert.equal(await scenario.account.read(), 'in time');
 });
 
-test('who holds several locks claims under the name of the one that protects what is written: that of the handle is another', async () => {
+test('a lockAll holder is fenced only if it uses the individual lock name', async () => {
   await using store = await startStore('sqlite');
   await using account = await openAccount('sqlite', store.location);
   const both = await client.lockAll(['account', 'other']);
@@ -135,5 +142,5 @@ test('who holds several locks claims under the name of the one that protects wha
   await account.write(alone, 'alone');
   await assert.rejects(account.write(earlier, 'late'), StaleFence);
   assert.equal(both.name, 'account, other');
-  await account.write(both, 'late, and let through');
+  await account.write(both, 'late but accepted');
 });

@@ -8,8 +8,8 @@ const earlier = { name: 'report', fence: 5 };
 const later = { name: 'report', fence: 6 };
 const key = 'report';
 
-/** Does something once, behind a get and before the put that follows. */
-function interrupted(store: ObjectStore, interruption: () => Promise<unknown>): ObjectStore {
+/** Wraps the store so that `interruption` runs just before the first put. */
+function withInterruption(store: ObjectStore, interruption: () => Promise<unknown>): ObjectStore {
   let isDone = false;
   return {
     get: async (name) => store.get(name),
@@ -26,36 +26,36 @@ function interrupted(store: ObjectStore, interruption: () => Promise<unknown>): 
 const count = (value: number | null): number => (value ?? 0) + 1;
 
 for (const before of [0, 1]) {
-  test(`a late put fails on the version that it read, and is refused at its second look (${before} objects before)`, async () => {
+  test(`a late put conflicts, and its retry finds the newer fence (${before} earlier writes)`, async () => {
     await using bucket = await Bucket.start();
     const store = objectStoreAt(bucket.url);
     for (let at = 0; at < before; at++) await updateFenced(store, earlier, key, count);
-    const late = interrupted(store, async () => updateFenced(store, later, key, count));
+    const late = withInterruption(store, async () => updateFenced(store, later, key, count));
     await assert.rejects(updateFenced(late, earlier, key, count), StaleFence);
     assert.equal(bucket.contentOf(key), JSON.stringify({ fence: 6, value: before + 1 }));
   });
 }
 
-test('two updates under one fence are both kept, whatever comes in between', async () => {
+test('two concurrent updates with the same fence both take effect', async () => {
   await using bucket = await Bucket.start();
   const store = objectStoreAt(bucket.url);
-  const first = interrupted(store, async () => updateFenced(store, later, key, count));
+  const first = withInterruption(store, async () => updateFenced(store, later, key, count));
   assert.equal(await updateFenced(first, later, key, count), 2);
   assert.equal(bucket.contentOf(key), JSON.stringify({ fence: 6, value: 2 }));
 });
 
-test('a late put fails also when the later holder wrote the same value again', async () => {
+test('a late put fails even if the new holder wrote the same value', async () => {
   await using bucket = await Bucket.start();
   const store = objectStoreAt(bucket.url);
   await updateFenced(store, earlier, key, () => 'same');
-  const late = interrupted(store, async () => updateFenced(store, later, key, () => 'same'));
+  const late = withInterruption(store, async () => updateFenced(store, later, key, () => 'same'));
   await assert.rejects(
     updateFenced(late, earlier, key, () => 'late'),
     StaleFence,
   );
 });
 
-test('with the fence in the metadata that late put goes through: the ETag is that of the content', async () => {
+test('a fence in the metadata does not stop a late put, because the ETag ignores metadata', async () => {
   await using bucket = await Bucket.start();
   const url = `${bucket.url}/${key}`;
   const put = async (content: string, fence: number, condition: Record<string, string>): Promise<number> => {

@@ -1,4 +1,4 @@
-// Two transactions at the same time. Which isolation level the recipe of docs/examples/fencing/postgres.ts needs, and that a mere look does not do.
+// Tests the PostgreSQL recipe with concurrent transactions under each isolation level.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Pool, type PoolClient } from 'pg';
@@ -18,7 +18,7 @@ before(async () => {
   if (skip !== false) return;
   server = await PostgresServer.start();
   pool = new Pool({ connectionString: server.url, max: connections });
-  // Told of idle connections that the server ends, which is at the end here.
+  // The pool emits an error when the server closes an idle connection, as it does during teardown.
   pool.on('error', () => {});
   await pool.query(createFences);
   await pool.query('CREATE TABLE writes (place bigserial PRIMARY KEY, lock text NOT NULL, fence bigint NOT NULL)');
@@ -31,7 +31,7 @@ after(async () => {
 
 const append = 'INSERT INTO writes (lock, fence) VALUES ($1, $2)';
 
-/** Of a lock, in the order of writing. pg gives a bigint as text. */
+/** Returns the fences of a lock's writes, in write order. pg returns a bigint as a string. */
 async function fencesOf(lock: string): Promise<number[]> {
   const { rows } = await pool.query<{ readonly fence: string }>(
     'SELECT fence FROM writes WHERE lock = $1 ORDER BY place',
@@ -40,17 +40,16 @@ async function fencesOf(lock: string): Promise<number[]> {
   return rows.map(({ fence }) => Number(fence));
 }
 
-/** Some connection waits for another's row. */
-async function somebodyWaits(): Promise<void> {
+async function waitForBlockedQuery(): Promise<void> {
   const waiting = `SELECT 1 FROM pg_stat_activity WHERE wait_event_type = 'Lock'`;
   await waitFor(
     async () => (await pool.query(waiting)).rowCount !== 0,
     waitTimeoutMs,
-    () => 'nobody waits for a row',
+    () => 'no connection is blocked on a row lock',
   );
 }
 
-/** A transaction of one's own, rolled back if it is not committed. */
+/** Runs `work` in a transaction without the recipe. */
 async function transaction<T>(level: string, work: (client: PoolClient) => Promise<T>): Promise<T> {
   const client = await pool.connect();
   try {
@@ -67,9 +66,9 @@ async function transaction<T>(level: string, work: (client: PoolClient) => Promi
 }
 
 for (const isFirst of [false, true]) {
-  const when = isFirst ? ', also when it is the first ever' : '';
+  const when = isFirst ? ' (no fence row yet)' : '';
 
-  test(`a later holder waits for the open transaction of an earlier one, and sees what that one wrote${when}`, {
+  test(`a new holder waits for the old holder's transaction and sees its writes${when}`, {
     skip,
   }, async () => {
     const name = `waits ${isFirst}`;
@@ -79,13 +78,13 @@ for (const isFirst of [false, true]) {
       later = withFence(pool, { name, fence: 6 }, async (own) =>
         own.query('SELECT fence FROM writes WHERE lock = $1', [name]),
       ).then(({ rows }) => assert.deepEqual(rows, [{ fence: '5' }]));
-      await somebodyWaits();
+      await waitForBlockedQuery();
       await client.query(append, [name, 5]);
     });
     await later;
   });
 
-  test(`an earlier holder that waits for the open transaction of a later one is refused${when}`, { skip }, async () => {
+  test(`an old holder that waits for the new holder's transaction is rejected${when}`, { skip }, async () => {
     const name = `refused ${isFirst}`;
     if (!isFirst) await withFence(pool, { name, fence: 4 }, async () => {});
     let earlier: Promise<unknown> | undefined;
@@ -94,7 +93,7 @@ for (const isFirst of [false, true]) {
         withFence(pool, { name, fence: 5 }, async (own) => own.query(append, [name, 5])),
         StaleFence,
       );
-      await somebodyWaits();
+      await waitForBlockedQuery();
       await client.query(append, [name, 6]);
     });
     await earlier;
@@ -103,7 +102,7 @@ for (const isFirst of [false, true]) {
 }
 
 for (const level of ['REPEATABLE READ', 'SERIALIZABLE']) {
-  test(`under ${level} the claim that waited fails with 40001: safe, and to be tried again`, { skip }, async () => {
+  test(`under ${level}, a blocked claim fails with 40001 and can be retried`, { skip }, async () => {
     const name = `claim under ${level}`;
     await withFence(pool, { name, fence: 4 }, async () => {});
     const claimUnder = async (fence: number): Promise<unknown> =>
@@ -111,7 +110,7 @@ for (const level of ['REPEATABLE READ', 'SERIALIZABLE']) {
     let waiting: Promise<unknown> | undefined;
     await withFence(pool, { name, fence: 5 }, async () => {
       waiting = assert.rejects(claimUnder(6), { code: '40001' });
-      await somebodyWaits();
+      await waitForBlockedQuery();
     });
     await waiting;
     await claimUnder(6);
@@ -122,68 +121,68 @@ for (const level of ['REPEATABLE READ', 'SERIALIZABLE']) {
   });
 }
 
-for (const [level, isRefused] of [
+for (const [level, isRejected] of [
   ['READ COMMITTED', false],
   ['REPEATABLE READ', false],
   ['SERIALIZABLE', true],
 ] as const) {
-  const outcome = isRefused ? 'is refused at its commit' : 'lets the late write through';
+  const outcome = isRejected ? 'fails with 40001' : 'lets the late write through';
   test(`a SELECT of the fence before the write ${outcome} under ${level}`, { skip }, async () => {
     const name = `look under ${level}`;
-    const look = async (client: PoolClient, fence: number): Promise<void> => {
+    const checkFence = async (client: PoolClient, fence: number): Promise<void> => {
       const { rows } = await client.query<{ readonly fence: string }>('SELECT fence FROM fences WHERE lock = $1', [
         name,
       ]);
-      assert.ok(Number(rows[0]?.fence) <= fence, 'it is refused');
+      assert.ok(Number(rows[0]?.fence) <= fence, 'the fence check should pass');
     };
     await withFence(pool, { name, fence: 5 }, async () => {});
     const late = transaction(level, async (client) => {
-      await look(client, 5);
+      await checkFence(client, 5);
       await transaction(level, async (own) => {
-        await look(own, 6);
+        await checkFence(own, 6);
         await own.query('UPDATE fences SET fence = 6 WHERE lock = $1', [name]);
         const { rows } = await own.query('SELECT fence FROM writes WHERE lock = $1', [name]);
         assert.deepEqual(rows, []);
         await own.query(append, [name, 6]);
       });
-      // What the later holder read would be another: one of the two has to fail.
+      // Each transaction now reads what the other writes, so SERIALIZABLE must abort one.
       await client.query('SELECT fence FROM writes WHERE lock = $1', [name]);
       await client.query(append, [name, 5]);
     });
-    if (isRefused) await assert.rejects(late, { code: '40001' });
+    if (isRejected) await assert.rejects(late, { code: '40001' });
     else await late;
-    assert.deepEqual(await fencesOf(name), isRefused ? [6] : [6, 5]);
+    assert.deepEqual(await fencesOf(name), isRejected ? [6] : [6, 5]);
   });
 }
 
-test('whatever the order in which holders come at once, no write follows one under a larger fence', {
+test('concurrent holders never write in decreasing fence order', {
   skip,
 }, async () => {
-  const name = 'crowd';
-  // Each fence comes twice, far from where it belongs.
+  const name = 'concurrent';
+  // Fences 1 to 200, twice each, in scrambled order.
   const holders = Array.from({ length: 400 }, (_, at) => 1 + ((at * 149) % 200));
   const outcomes = await Promise.all(
     holders.map(async (fence) =>
       withFence(pool, { name, fence }, async (client) => client.query(append, [name, fence])).then(
-        () => 'taken',
+        () => 'accepted',
         (error: unknown) => {
-          if (error instanceof StaleFence) return 'refused';
+          if (error instanceof StaleFence) return 'rejected';
           throw error;
         },
       ),
     ),
   );
   const written = await fencesOf(name);
-  assert.equal(written.length, outcomes.filter((outcome) => outcome === 'taken').length);
+  assert.equal(written.length, outcomes.filter((outcome) => outcome === 'accepted').length);
   assert.deepEqual(
     written,
     written.toSorted((a, b) => a - b),
   );
   assert.equal(written.at(-1), 200);
-  assert.ok(outcomes.includes('refused'), 'nobody came late');
+  assert.ok(outcomes.includes('rejected'), 'expected at least one stale write');
 });
 
-test('work that fails writes nothing, and claims nothing', { skip }, async () => {
+test('failed work rolls back both its writes and the fence', { skip }, async () => {
   const name = 'fails';
   const failing = withFence(pool, { name, fence: 6 }, async (client) => {
     await client.query(append, [name, 6]);
@@ -194,7 +193,7 @@ test('work that fails writes nothing, and claims nothing', { skip }, async () =>
   assert.deepEqual(await fencesOf(name), [5]);
 });
 
-test('a connection that breaks between two statements fails the work, and not the process', {
+test('a connection that breaks between statements fails the call without crashing the process', {
   skip,
   timeout: 30_000,
 }, async () => {
@@ -202,7 +201,7 @@ test('a connection that breaks between two statements fails the work, and not th
   const broken = withFence(pool, { name, fence: 6 }, async (client) => {
     await client.query(append, [name, 6]);
     const { rows } = await client.query<{ readonly pid: number }>('SELECT pg_backend_pid() AS pid');
-    // Not by `once`, which would listen for errors itself.
+    // `events.once` would add its own error listener and hide the crash.
     const ended = new Promise<void>((resolve) => client.once('end', resolve));
     await pool.query('SELECT pg_terminate_backend($1)', [rows[0]?.pid]);
     await ended;

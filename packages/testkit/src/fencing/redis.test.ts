@@ -10,19 +10,19 @@ const skip = requires('redis');
 const earlier = { name: 'orders/42', fence: 5 };
 const later = { name: 'orders/42', fence: 6 };
 
-async function connected({ url }: RedisServer) {
+async function connectRedis({ url }: RedisServer) {
   const redis = createClient({ url });
-  // Told of a server that is restarted; calls wait until it is back.
+  // The client emits errors while the server restarts. Commands wait for the reconnect.
   redis.on('error', () => {});
   await redis.connect();
   return Object.assign(redis, { [Symbol.asyncDispose]: async () => redis.close() });
 }
 
-test('after its read an earlier holder writes nothing any more: what the later one writes builds on what is there', {
+test('a fenced read locks out the previous holder', {
   skip,
 }, async () => {
   await using server = await RedisServer.start();
-  await using redis = await connected(server);
+  await using redis = await connectRedis(server);
   await setFenced(redis, earlier, 'count', '1');
   assert.equal(await getFenced(redis, later, 'count'), '1');
   await assert.rejects(setFenced(redis, earlier, 'count', '2'), StaleFence);
@@ -31,19 +31,19 @@ test('after its read an earlier holder writes nothing any more: what the later o
   assert.equal(await getFenced(redis, later, 'count'), '11');
 });
 
-test('a read without the fence leaves room for a late write, which is then lost', { skip }, async () => {
+test('an unfenced read allows a lost update', { skip }, async () => {
   await using server = await RedisServer.start();
-  await using redis = await connected(server);
+  await using redis = await connectRedis(server);
   await setFenced(redis, earlier, 'count', '1');
   const read = Number(await redis.get('{orders/42}:count'));
   await setFenced(redis, earlier, 'count', '2');
   await setFenced(redis, later, 'count', `${read + 10}`);
-  assert.equal(await redis.get('{orders/42}:count'), '11', 'neither 12 nor a refusal');
+  assert.equal(await redis.get('{orders/42}:count'), '11', 'the write of 2 was accepted and then lost');
 });
 
-test('locks do not know each other, and keys under one lock share its fence', { skip }, async () => {
+test('each lock has one fence for all its keys', { skip }, async () => {
   await using server = await RedisServer.start();
-  await using redis = await connected(server);
+  await using redis = await connectRedis(server);
   await setFenced(redis, later, 'a', '1');
   await setFenced(redis, { name: 'orders/43', fence: 1 }, 'a', '2');
   await assert.rejects(setFenced(redis, earlier, 'b', '3'), StaleFence);
@@ -51,11 +51,11 @@ test('locks do not know each other, and keys under one lock share its fence', { 
 
 for (const durable of [true, false]) {
   const title = durable
-    ? 'with appendfsync always a Redis that was killed still refuses a late write'
-    : 'a Redis that keeps nothing on its disk has forgotten the fence when it comes back, and lets a late write in';
+    ? 'with appendfsync always, the fence survives a crash'
+    : 'without persistence, a crash loses the fence and a late write is accepted';
   test(title, { skip }, async () => {
     await using server = await RedisServer.start({ durable });
-    await using redis = await connected(server);
+    await using redis = await connectRedis(server);
     await setFenced(redis, later, 'text', 'in time');
     await server.restart();
     const late = setFenced(redis, earlier, 'text', 'late');

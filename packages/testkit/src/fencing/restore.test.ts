@@ -8,9 +8,9 @@ import { conclave, runConclave } from '../processes/conclave-program.ts';
 import { stablePorts } from '../processes/stable-ports.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
 import { type Account, kinds, openAccount } from './accounts.ts';
-import { lacks, startStore } from './stores.ts';
+import { skipReason, startStore } from './stores.ts';
 
-/** Answers the fence under which it was written. */
+/** Returns the fence that it used. */
 async function writeUnderLock(endpoint: string, accounts: readonly Account[], text: string): Promise<number> {
   await using client = await connect({ endpoints: [endpoint] });
   await using lock = await client.lock('account');
@@ -18,7 +18,7 @@ async function writeUnderLock(endpoint: string, accounts: readonly Account[], te
   return lock.fence;
 }
 
-/** An account in each store. */
+/** Opens an account in each kind of store. */
 async function openAll(): Promise<AsyncDisposable & { readonly accounts: readonly Account[] }> {
   const accounts: Account[] = [];
   const opened: AsyncDisposable[] = [];
@@ -45,8 +45,8 @@ async function command(...args: string[]): Promise<void> {
   assert.equal(code, 0, stderr);
 }
 
-test('after a restore from an older backup the new holder is taken by every store, and the holders of before are refused', {
-  skip: lacks('postgres') || lacks('redis'),
+test('after a restore from an old backup, every store accepts the new holder and rejects earlier ones', {
+  skip: skipReason('postgres') || skipReason('redis'),
 }, async () => {
   await using everything = await openAll();
   const { accounts } = everything;
@@ -58,21 +58,21 @@ test('after a restore from an older backup the new holder is taken by every stor
   const backup = join(directory.path, 'orders.snapshot');
   const restored = join(directory.path, 'restored');
 
-  let behindBackup: number;
+  let afterBackup: number;
   {
     await using server = conclave(serverOf(join(directory.path, 'first')));
     await writeUnderLock(endpoint, accounts, 'before the backup');
     await command('snapshot', 'save', backup, '--endpoints', endpoint);
-    behindBackup = await writeUnderLock(endpoint, accounts, 'behind the backup');
+    afterBackup = await writeUnderLock(endpoint, accounts, 'after the backup');
     await server.kill();
   }
 
   await command('snapshot', 'restore', backup, '--data', restored, ...identity);
   await using again = conclave(serverOf(restored));
   const afterRestore = await writeUnderLock(endpoint, accounts, 'after the restore');
-  assert.ok(afterRestore > behindBackup, `${afterRestore} after ${behindBackup}`);
+  assert.ok(afterRestore > afterBackup, `${afterRestore} after ${afterBackup}`);
   for (const account of accounts) {
-    await assert.rejects(account.write({ name: 'account', fence: behindBackup }, 'late'), StaleFence);
+    await assert.rejects(account.write({ name: 'account', fence: afterBackup }, 'late'), StaleFence);
     assert.equal(await account.read(), 'after the restore');
   }
   await again.kill();

@@ -18,7 +18,7 @@ function open(file: string): Database {
   return Object.assign(database, { [Symbol.dispose]: () => database.close() });
 }
 
-test('work that fails writes nothing, and claims nothing', () => {
+test('failed work rolls back both its writes and the fence', () => {
   using directory = temporaryDirectory();
   using database = open(join(directory.path, 'a.db'));
   const failing = (): void =>
@@ -31,7 +31,7 @@ test('work that fails writes nothing, and claims nothing', () => {
   assert.deepEqual(database.all('SELECT count FROM counts'), [{ count: 2 }]);
 });
 
-test('the fence of one connection is that of all, and is found again when the file is opened anew', () => {
+test('the fence is shared between connections and survives reopening the file', () => {
   using directory = temporaryDirectory();
   const file = join(directory.path, 'a.db');
   {

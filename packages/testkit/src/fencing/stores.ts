@@ -1,4 +1,4 @@
-// The store of each kind as a real server, where it is one.
+// Starts the backing store for each recipe.
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -13,12 +13,12 @@ import type { Kind } from './accounts.ts';
 import { Bucket } from './bucket.ts';
 
 export interface Store extends AsyncDisposable {
-  /** As `openAccount` takes it. */
+  /** The file path or URL to pass to `openAccount`. */
   readonly location: string;
 }
 
-/** The reason to skip, or false. */
-export function lacks(kind: Kind): string | false {
+/** Returns why the store's tests must be skipped, or false. */
+export function skipReason(kind: Kind): string | false {
   return kind === 'postgres' || kind === 'redis' ? requires(kind) : false;
 }
 
@@ -46,7 +46,7 @@ export async function startStore(kind: Kind): Promise<Store> {
   }
 }
 
-/** One text: PUT comes through the gate, POST past it. */
+/** Serves one string. PUT is fenced and POST is not. */
 async function startService(): Promise<Store> {
   let content: string | null = null;
   const write = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {

@@ -1,5 +1,4 @@
-// A holder to whom the worst happens: it takes the lock `account`, makes sure that it holds it, and is stopped before it writes, or in the middle
-// of that, until somebody wakes it.
+// Acquires the lock `account`, then pauses itself with SIGSTOP before or during its write.
 //
 //   writer.process.ts KIND LOCATION TTL_MS fenced|unfenced before|between
 import { connect } from '@conclave/client';
@@ -20,7 +19,7 @@ if (place === 'before') stop();
 try {
   if (fencing === 'fenced') await account.write(lock, 'late', place === 'between' ? stop : undefined);
   else await account.overwrite('late');
-  console.log('has written');
+  console.log('written');
 } catch (error) {
-  console.log(error instanceof StaleFence ? 'was refused' : `failed: ${String(error)}`);
+  console.log(error instanceof StaleFence ? 'rejected' : `failed: ${String(error)}`);
 }

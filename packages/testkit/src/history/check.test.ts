@@ -24,38 +24,38 @@ function lines(records: readonly HistoryRecord[]): string {
   return records.map((record) => `${JSON.stringify(record)}\n`).join('');
 }
 
-function everything(): HistoryRecord[] {
+function validHistory(): HistoryRecord[] {
   const store = { operations: 400, keys: 6, clients: 5, unknown: 0.05, withRevisions: true };
   const { records, truth } = simulateStore(1, store);
   return [...records, ...simulateLocks(1, { locks: 2, holdsPerLock: 20 }), ...simulateWatch(1, 'w1', truth)];
 }
 
-test('check.ts exits 0 with a verdict of each checker when nothing is wrong', () => {
-  const { status, output } = check(lines(everything()));
+test('check.ts prints each verdict and exits 0 for a valid history', () => {
+  const { status, output } = check(lines(validHistory()));
   assert.equal(status, 0, output);
   for (const checker of ['linearizability', 'revisions', 'locks', 'fences', 'truth', 'watches']) {
-    assert.match(output, new RegExp(`^${checker}: [1-9]\\d* judged, 0 violations$`, 'm'));
+    assert.match(output, new RegExp(`^${checker}: [1-9]\\d* checked, 0 violations$`, 'm'));
   }
 });
 
 test('check.ts exits 1 and explains a violation', () => {
   const ghost = { client: 'x', op: 'get', key: 'a/0', in: {}, call_ns: 1, return_ns: 2, status: 'ok' } as const;
-  const { status, output } = check(lines([...everything(), { ...ghost, out: { value: 'ghost' } }]));
+  const { status, output } = check(lines([...validHistory(), { ...ghost, out: { value: 'ghost' } }]));
   assert.equal(status, 1);
-  assert.match(output, /\[never-written\] a\/0: a value was read which nobody ever wrote/);
+  assert.match(output, /\[never-written\] a\/0: a value was read that was never written/);
 });
 
 test('check.ts exits 2 when there is no verdict', () => {
   assert.equal(check('{}').status, 2);
-  assert.match(check('{}').output, /line 1: op must be a string, is missing/);
-  assert.equal(check(lines(everything()), '--max-configurations', '2').status, 2);
+  assert.match(check('{}').output, /line 1: op must be a string, got nothing/);
+  assert.equal(check(lines(validHistory()), '--max-configurations', '2').status, 2);
   assert.equal(check('', '--truth-from', 'x').status, 2);
 });
 
 test('assertHistory throws with every violation', () => {
-  assertHistory(everything());
-  const gone = everything().filter((record) => record.op !== 'event' || record.rev !== 50);
-  assert.throws(() => assertHistory(gone), {
+  assertHistory(validHistory());
+  const incomplete = validHistory().filter((record) => record.op !== 'event' || record.rev !== 50);
+  assert.throws(() => assertHistory(incomplete), {
     name: 'HistoryViolation',
     message: /^revisions \(acknowledged-missing\)/m,
   });

@@ -1,5 +1,5 @@
-// Judges a history file: `node --import tsx --conditions=conclave-source packages/testkit/src/history/check.ts FILE`.
-// Exit code 0: nothing wrong; 1: a violation; 2: no verdict (usage, unreadable file, or too much to decide).
+// Checks a history file: `node --import tsx --conditions=conclave-source packages/testkit/src/history/check.ts FILE`.
+// Exits with 0 if it is valid, 1 on a violation, and 2 on bad input or an undecided search.
 import { parseArgs } from 'node:util';
 import { type CheckOptions, checkHistory } from './checkers.ts';
 import { readHistory } from './reader.ts';
@@ -25,17 +25,17 @@ function main(): number {
   const [path] = positionals;
   if (path === undefined || positionals.length > 1) throw new Error(usage);
   const options: CheckOptions = {
-    truthFrom: positive('--truth-from', values['truth-from'] ?? '1'),
+    truthFrom: parsePositive('--truth-from', values['truth-from'] ?? '1'),
     stoppedClients: new Set(values.stopped?.split(',')),
     ...(values['max-configurations'] !== undefined && {
-      maxConfigurations: positive('--max-configurations', values['max-configurations']),
+      maxConfigurations: parsePositive('--max-configurations', values['max-configurations']),
     }),
   };
   const records = readHistory(path);
   let violations = 0;
   let undecided = 0;
   for (const verdict of checkHistory(records, options)) {
-    console.log(`${verdict.checker}: ${verdict.judged} judged, ${verdict.violations.length} violations`);
+    console.log(`${verdict.checker}: ${verdict.checked} checked, ${verdict.violations.length} violations`);
     for (const { rule, message } of verdict.violations) console.log(`  [${rule}] ${message.replaceAll('\n', '\n  ')}`);
     for (const what of verdict.undecided) console.log(`  [undecided] ${what}`);
     violations += verdict.violations.length;
@@ -45,9 +45,9 @@ function main(): number {
   return undecided > 0 ? 2 : 0;
 }
 
-function positive(option: string, text: string): number {
+function parsePositive(option: string, text: string): number {
   const number = Number(text);
   if (!Number.isSafeInteger(number) || number < 1)
-    throw new Error(`${option} must be a positive integer, is ${text}\n${usage}`);
+    throw new Error(`${option} must be a positive integer, got ${text}\n${usage}`);
   return number;
 }

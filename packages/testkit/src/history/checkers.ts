@@ -1,4 +1,3 @@
-// All checkers over one history.
 import { checkFences } from './fences.ts';
 import { checkLinearizability, type LinearizabilityOptions } from './linearizability.ts';
 import { checkLocks, type LockOptions } from './locks.ts';
@@ -25,7 +24,7 @@ export class HistoryViolation extends Error {
   override readonly name = 'HistoryViolation';
 }
 
-/** For a test: throws when a checker reports a violation or cannot decide, and says which. */
+/** Throws `HistoryViolation` if any checker finds a violation or cannot decide. */
 export function assertHistory(records: readonly HistoryRecord[], options: CheckOptions = {}): void {
   const report = checkHistory(records, options).flatMap(({ checker, violations, undecided }) => [
     ...violations.map(({ rule, message }) => `${checker} (${rule}): ${message}`),

@@ -18,14 +18,14 @@ function rules(records: readonly HistoryRecord[]): string[] {
   return violations.map(({ rule }) => rule);
 }
 
-test('histories of a register that takes effect between call and return are linearizable', () => {
+test('histories of an atomic register are linearizable', () => {
   for (const seed of seeds) {
     const { records } = simulateStore(seed, { ...settings, withRevisions: seed % 2 === 0 });
     assert.deepEqual(checkLinearizability(records).violations, [], `seed ${seed}`);
   }
 });
 
-test('many unknown outcomes and much contention stay decidable', () => {
+test('histories with heavy contention and many unknown outcomes are decidable', () => {
   for (const seed of seeds.slice(0, 20)) {
     const hard = { operations: 800, keys: 2, clients: 12, unknown: 0.25, withRevisions: false };
     const verdict = checkLinearizability(simulateStore(seed, hard).records);
@@ -33,32 +33,32 @@ test('many unknown outcomes and much contention stay decidable', () => {
   }
 });
 
-test('twenty thousand operations are judged', () => {
+test('a history of 20,000 operations is decidable', () => {
   const many = { operations: 20_000, keys: 30, clients: 16, unknown: 0.02, withRevisions: false };
   const verdict = checkLinearizability(simulateStore(7, many).records);
   assert.deepEqual([verdict.violations, verdict.undecided], [[], []]);
-  assert.ok(verdict.judged >= 20_000);
+  assert.ok(verdict.checked >= 20_000);
 });
 
-interface Planted {
+interface Fault {
   readonly name: string;
   readonly rule: string;
-  /** The wrong history, or undefined when there is no place for this fault. */
-  readonly plant: (records: readonly HistoryRecord[], random: Random) => HistoryRecord[] | undefined;
+  /** Returns the corrupted history, or `undefined` if the fault does not apply to this one. */
+  readonly inject: (records: readonly HistoryRecord[], random: Random) => HistoryRecord[] | undefined;
 }
 
 type OkRecord<Op extends 'get' | 'put' | 'cas' | 'delete'> = Extract<OperationRecord<Op>, { status: 'ok' }>;
 
-function answered<Op extends 'get' | 'put' | 'cas' | 'delete'>(
+function successful<Op extends 'get' | 'put' | 'cas' | 'delete'>(
   records: readonly HistoryRecord[],
   op: Op,
 ): OkRecord<Op>[] {
   return records.filter((record) => record.op === op && 'status' in record && record.status === 'ok') as OkRecord<Op>[];
 }
 
-/** A put of a value that was certainly overwritten before `beforeNs`. */
+/** Finds a put whose value was certainly overwritten before `beforeNs`. */
 function overwritten(records: readonly HistoryRecord[], key: string, beforeNs: number): OkRecord<'put'> | undefined {
-  const puts = answered(records, 'put').filter((put) => put.key === key && put.return_ns < beforeNs);
+  const puts = successful(records, 'put').filter((put) => put.key === key && put.return_ns < beforeNs);
   return puts.find((put) => puts.some((later) => later.call_ns > put.return_ns));
 }
 
@@ -75,21 +75,21 @@ function firstOf<T, R>(items: readonly T[], random: Random, make: (item: T) => R
   return undefined;
 }
 
-const faults: readonly Planted[] = [
+const faults: readonly Fault[] = [
   {
     name: 'a stale read',
     rule: 'not-linearizable',
-    plant: (records, random) =>
-      firstOf(answered(records, 'get'), random, (get) => {
+    inject: (records, random) =>
+      firstOf(successful(records, 'get'), random, (get) => {
         const old = overwritten(records, get.key, get.call_ns);
         return old && replace(records, get, { ...get, out: { value: old.in.value } });
       }),
   },
   {
-    name: 'an acknowledged write that is missing: the key reads as before it',
+    name: 'a lost acknowledged write',
     rule: 'not-linearizable',
-    plant: (records, random) =>
-      firstOf(answered(records, 'put'), random, (put) => {
+    inject: (records, random) =>
+      firstOf(successful(records, 'put'), random, (put) => {
         const endNs = Math.max(...records.map((record) => ('return_ns' in record ? (record.return_ns ?? 0) : 0)));
         const old = overwritten(records, put.key, put.call_ns);
         if (old === undefined) return undefined;
@@ -107,8 +107,8 @@ const faults: readonly Planted[] = [
   {
     name: 'a lost update: two swaps from one value',
     rule: 'not-linearizable',
-    plant: (records, random) =>
-      firstOf(answered(records, 'cas'), random, (cas) => {
+    inject: (records, random) =>
+      firstOf(successful(records, 'cas'), random, (cas) => {
         if (!cas.out.swapped || cas.in.expect === null) return undefined;
         const twin = { ...cas, client: 'twin', in: { ...cas.in, value: 'twin' }, out: { swapped: true } };
         return [...records, { ...twin, call_ns: cas.return_ns + 1, return_ns: cas.return_ns + 2 }];
@@ -117,18 +117,18 @@ const faults: readonly Planted[] = [
   {
     name: 'a swap on a wrong value',
     rule: 'not-linearizable',
-    plant: (records, random) =>
-      firstOf(answered(records, 'cas'), random, (cas) => {
+    inject: (records, random) =>
+      firstOf(successful(records, 'cas'), random, (cas) => {
         const old = overwritten(records, cas.key, cas.call_ns);
         if (cas.out.swapped || old === undefined) return undefined;
         return replace(records, cas, { ...cas, in: { ...cas.in, expect: old.in.value }, out: { swapped: true } });
       }),
   },
   {
-    name: 'a double effect: a value comes back after another was read',
+    name: 'a write that takes effect again after being overwritten',
     rule: 'not-linearizable',
-    plant: (records, random) =>
-      firstOf(answered(records, 'get'), random, (get) => {
+    inject: (records, random) =>
+      firstOf(successful(records, 'get'), random, (get) => {
         const old = overwritten(records, get.key, get.call_ns);
         if (old === undefined || get.out.value === null) return undefined;
         const again = { ...get, client: 'again', out: { value: old.in.value } };
@@ -138,23 +138,23 @@ const faults: readonly Planted[] = [
   {
     name: 'a read of a value that was never written',
     rule: 'never-written',
-    plant: (records, random) =>
-      firstOf(answered(records, 'get'), random, (get) => replace(records, get, { ...get, out: { value: 'ghost' } })),
+    inject: (records, random) =>
+      firstOf(successful(records, 'get'), random, (get) => replace(records, get, { ...get, out: { value: 'ghost' } })),
   },
   {
     name: 'a read of a value that only a failed operation would have written',
     rule: 'never-written',
-    plant: (records, random) =>
+    inject: (records, random) =>
       firstOf(records, random, (failed) => {
         if (failed.op !== 'put' || failed.status !== 'fail') return undefined;
-        const read = answered(records, 'get').find((get) => get.key === failed.key && get.call_ns > failed.call_ns);
+        const read = successful(records, 'get').find((get) => get.key === failed.key && get.call_ns > failed.call_ns);
         return read && replace(records, read, { ...read, out: { value: failed.in.value } });
       }),
   },
   {
     name: 'a stale read of a value that was never committed',
     rule: 'never-written',
-    plant: (records, random) =>
+    inject: (records, random) =>
       firstOf(records, random, (get) =>
         get.op === 'get_stale' && get.status === 'ok'
           ? replace(records, get, { ...get, out: { value: 'ghost' } })
@@ -162,39 +162,39 @@ const faults: readonly Planted[] = [
       ),
   },
   {
-    name: 'a previous value that was not there',
+    name: 'a wrong previous value',
     rule: 'not-linearizable',
-    plant: (records, random) =>
-      firstOf(answered(records, 'put'), random, (put) => {
+    inject: (records, random) =>
+      firstOf(successful(records, 'put'), random, (put) => {
         const old = overwritten(records, put.key, put.call_ns);
         return old && replace(records, put, { ...put, out: { prev: old.in.value } });
       }),
   },
 ];
 
-for (const { name, rule, plant } of faults) {
-  test(`reported: ${name}`, () => {
-    let planted = 0;
+for (const { name, rule, inject } of faults) {
+  test(`detects ${name}`, () => {
+    let injected = 0;
     for (const seed of seeds) {
-      const wrong = plant(simulateStore(seed, settings).records, new Random(seed));
+      const wrong = inject(simulateStore(seed, settings).records, new Random(seed));
       if (wrong === undefined) continue;
-      planted++;
+      injected++;
       assert.ok(rules(wrong).includes(rule), `seed ${seed}: ${rules(wrong).join() || 'nothing'} was reported`);
     }
-    assert.ok(planted >= seeds.length / 4, `planted only ${planted} times`);
+    assert.ok(injected >= seeds.length / 4, `injected only ${injected} times`);
   });
 }
 
-test('a violation shows few operations, and they have no order by themselves', () => {
+test('a violation is shrunk to a few operations', () => {
   const sizes: number[] = [];
   for (const seed of seeds.slice(0, 20)) {
-    const wrong = faults[0]?.plant(simulateStore(seed, settings).records, new Random(seed));
+    const wrong = faults[0]?.inject(simulateStore(seed, settings).records, new Random(seed));
     if (wrong === undefined) continue;
     const message = checkLinearizability(wrong).violations[0]?.message ?? '';
     sizes.push(message.split('\n').length - 1);
   }
   const median = sizes.toSorted((a, b) => a - b)[sizes.length >> 1] ?? 0;
-  assert.ok(median > 0 && median <= 12, `median window: ${median} of 50 operations a key`);
+  assert.ok(median > 0 && median <= 12, `median window: ${median} of 50 operations per key`);
 });
 
 test('a search over its budget is undecided, not a violation', () => {
@@ -208,7 +208,7 @@ function readOf(value: Json, call_ns: number): HistoryRecord {
   return { client: 'd', op: 'get', key: 'k', in: {}, call_ns, return_ns: call_ns + 1, status: 'ok', out: { value } };
 }
 
-test('an unknown operation may take effect late, never, but only once and not before its call', () => {
+test('an operation with an unknown outcome takes effect at most once, and not before its call', () => {
   const put = { client: 'c', op: 'put', key: 'k', in: { value: 1 }, call_ns: 10, status: 'unknown' } as const;
   assert.deepEqual(rules([put, readOf(null, 20), readOf(1, 30), readOf(1, 40)]), []);
   assert.deepEqual(rules([put, readOf(null, 20), readOf(null, 30)]), []);
@@ -261,12 +261,12 @@ function tinyRecords(plan: typeof tinyHistory extends fc.Arbitrary<infer T> ? T 
         return_ns: each.call + each.length,
       };
       const { value: found, ...rest } = out as { value?: Json };
-      // A swap's value in the answer is what was written; the definition below leaves it unsaid.
-      const answer =
+      // A successful swap reports the written value, which the brute-force checker ignores.
+      const response =
         op === 'cas' && (out as { swapped: boolean }).swapped
           ? rest
           : { ...rest, ...(found !== undefined && { value: found }) };
-      return each.status === 'ok' ? { ...base, status: 'ok', out: answer } : { ...base, status: each.status };
+      return each.status === 'ok' ? { ...base, status: 'ok', out: response } : { ...base, status: each.status };
     })
     .filter((record) => isKeyRecord(record as HistoryRecord)) as KeyRecord[];
 }
@@ -283,7 +283,7 @@ for (const unique of [false, true]) {
         else found.no++;
         const { kind } = search(movesOfKey(records, init), init === null ? 0 : 1, defaultMaxConfigurations);
         assert.equal(kind, expected ? 'explained' : 'impossible', canonical(records as never));
-        // The whole checker agrees: what it takes away as never written it reports.
+        // The full checker must agree too, although it handles never-written values before the search.
         const init_: HistoryRecord[] = init === null ? [] : [{ op: 'init', key: 'k', in: { value: init } }];
         const { violations } = checkLinearizability([...init_, ...records]);
         assert.equal(violations.length === 0, expected, canonical(records as never));

@@ -1,13 +1,13 @@
-// Every key is a linearizable register. Keys are judged apart (Herlihy and Wing: linearizability is local), which is what makes
-// long histories cheap. What revisions say across keys is in revisions.ts.
+// Checks that every key is a linearizable register. Linearizability is local (Herlihy and Wing), so each key is checked
+// separately, which keeps long histories cheap. revisions.ts checks the order across keys.
 import { canonical, type HistoryRecord, type Json, type KeyOperationName, type OperationRecord } from './record.ts';
 import { absent, anything, type KeyRecord, movesOfKey } from './register.ts';
 import { defaultMaxConfigurations, search } from './search.ts';
-import { showRecord, showRecords, type Verdict, type Violation } from './verdict.ts';
-import { shrink, wrongBeginning, wrongEnd } from './window.ts';
+import { shortestFailingPrefix, shortestFailingSuffix, shrink } from './shrink.ts';
+import { formatRecord, formatRecords, type Verdict, type Violation } from './verdict.ts';
 
 export interface LinearizabilityOptions {
-  /** Per key. Beyond it the key is reported as undecided. */
+  /** Search budget per key. A key that exceeds it is reported as undecided. */
   readonly maxConfigurations?: number;
 }
 
@@ -20,21 +20,21 @@ export function checkLinearizability(records: readonly HistoryRecord[], options:
   const maxConfigurations = options.maxConfigurations ?? defaultMaxConfigurations;
   const violations: Violation[] = [];
   const undecided: string[] = [];
-  let judged = 0;
-  for (const [key, history] of historiesOfKeys(records)) {
-    judged += history.records.length;
-    const invented = readsOfNeverWritten(history);
-    for (const violation of invented.violations)
+  let checked = 0;
+  for (const [key, history] of groupByKey(records)) {
+    checked += history.records.length;
+    const phantoms = findPhantomReads(history);
+    for (const violation of phantoms.violations)
       violations.push({ ...violation, message: `${key}: ${violation.message}` });
-    const rest = history.records.filter((record) => !invented.reads.has(record));
+    const rest = history.records.filter((record) => !phantoms.reads.has(record));
     const outcome = search(movesOfKey(rest, history.init), stateOf(history.init), maxConfigurations);
     if (outcome.kind === 'undecided')
-      undecided.push(`${key}: no answer after ${outcome.configurations} configurations`);
+      undecided.push(`${key}: undecided after ${outcome.configurations} configurations`);
     if (outcome.kind === 'impossible') {
       violations.push({ rule: 'not-linearizable', message: explain(key, rest, history.init, maxConfigurations) });
     }
   }
-  return { checker: 'linearizability', judged, violations, undecided };
+  return { checker: 'linearizability', checked, violations, undecided };
 }
 
 export function isKeyRecord(record: HistoryRecord): record is KeyRecord {
@@ -42,7 +42,7 @@ export function isKeyRecord(record: HistoryRecord): record is KeyRecord {
   return names.includes(record.op);
 }
 
-function historiesOfKeys(records: readonly HistoryRecord[]): Map<string, KeyHistory> {
+function groupByKey(records: readonly HistoryRecord[]): Map<string, KeyHistory> {
   const histories = new Map<string, KeyHistory>();
   for (const record of records) {
     if (record.op !== 'init' && !isKeyRecord(record)) continue;
@@ -58,21 +58,21 @@ function isWrite(record: KeyRecord): record is OperationRecord<'put' | 'cas' | '
   return record.status !== 'fail' && record.op !== 'get' && record.op !== 'get_stale';
 }
 
-/** The first value has the first number (see movesOfKey). */
+/** `movesOfKey` assigns state 1 to the initial value. */
 function stateOf(init: Json): number {
   return init === null ? absent : 1;
 }
 
-/** Reads of values that no operation can have left: never written, written only by a failed operation, or written later. */
-function readsOfNeverWritten(history: KeyHistory): { reads: Set<KeyRecord>; violations: Violation[] } {
+/** Finds reads of values that were never written, written only by a failed operation, or written after the read. */
+function findPhantomReads(history: KeyHistory): { reads: Set<KeyRecord>; violations: Violation[] } {
   const firstWriteNs = new Map<string, number>();
-  const refused = new Map<string, KeyRecord>();
+  const failedWrites = new Map<string, KeyRecord>();
   if (history.init !== null) firstWriteNs.set(canonical(history.init), Number.NEGATIVE_INFINITY);
   for (const record of history.records) {
     if (record.op !== 'put' && record.op !== 'cas') continue;
     const value = canonical(record.in.value);
     if (record.status === 'fail' || (record.status === 'ok' && record.op === 'cas' && !record.out.swapped)) {
-      refused.set(value, record);
+      failedWrites.set(value, record);
       continue;
     }
     firstWriteNs.set(value, Math.min(firstWriteNs.get(value) ?? Number.POSITIVE_INFINITY, record.call_ns));
@@ -85,14 +85,14 @@ function readsOfNeverWritten(history: KeyHistory): { reads: Set<KeyRecord>; viol
     const writtenNs = firstWriteNs.get(canonical(seen));
     if (writtenNs !== undefined && writtenNs <= record.return_ns) continue;
     reads.add(record);
-    const failed = refused.get(canonical(seen));
+    const failed = failedWrites.get(canonical(seen));
     const why =
       writtenNs !== undefined
         ? 'before it was written'
         : failed !== undefined
-          ? `which only an operation without effect would have written:\n  ${showRecord(failed)}`
-          : 'which nobody ever wrote';
-    violations.push({ rule: 'never-written', message: `a value was read ${why}\n  ${showRecord(record)}` });
+          ? `that only a failed operation tried to write:\n  ${formatRecord(failed)}`
+          : 'that was never written';
+    violations.push({ rule: 'never-written', message: `a value was read ${why}\n  ${formatRecord(record)}` });
   }
   return { reads, violations };
 }
@@ -112,26 +112,26 @@ function valueSeen(record: KeyRecord): Json | undefined {
   }
 }
 
-/** The shortest wrong beginning, of it the shortest wrong end, and of that the reads that are needed. */
+/** Describes a violation, shrunk to the shortest failing prefix, then suffix, then the reads that matter. */
 function explain(key: string, records: readonly KeyRecord[], init: Json, maxConfigurations: number): string {
-  const isWrongFrom =
+  const failsFrom =
     (state: number) =>
     (some: readonly KeyRecord[]): boolean =>
       search(movesOfKey(some, init), state, maxConfigurations).kind === 'impossible';
-  const beginning = wrongBeginning(records, isWrongFrom(stateOf(init)));
-  const fromAnything = isWrongFrom(anything);
-  const standsAlone = fromAnything(beginning);
-  const isWrong = standsAlone ? fromAnything : isWrongFrom(stateOf(init));
-  const window = standsAlone ? wrongEnd(beginning, isWrong) : beginning;
+  const beginning = shortestFailingPrefix(records, failsFrom(stateOf(init)));
+  const fromAnything = failsFrom(anything);
+  const failsFromAnyState = fromAnything(beginning);
+  const fails = failsFromAnyState ? fromAnything : failsFrom(stateOf(init));
+  const window = failsFromAnyState ? shortestFailingSuffix(beginning, fails) : beginning;
   const writes = window.filter(isWrite);
   const reads = window.filter((record) => record.op === 'get');
-  const neededReads = shrink(reads, (some) => isWrong([...writes, ...some]));
-  // An unknown write that nobody saw is no part of the contradiction.
+  const neededReads = shrink(reads, (some) => fails([...writes, ...some]));
+  // Try to drop writes with an unknown outcome that no operation observed.
   const seen = new Set([...writes, ...neededReads].map((record) => canonical(valueSeen(record) ?? null)));
   const needed = writes.filter(
     (record) => record.status === 'ok' || record.op === 'delete' || seen.has(canonical(record.in.value)),
   );
-  const shown = [...(isWrong([...needed, ...neededReads]) ? needed : writes), ...neededReads];
-  const value = standsAlone ? 'whatever the value was before' : `the value was ${JSON.stringify(init)} before`;
-  return `${key}: no order explains these ${shown.length} operations (${value})\n${showRecords(shown)}`;
+  const shown = [...(fails([...needed, ...neededReads]) ? needed : writes), ...neededReads];
+  const value = failsFromAnyState ? 'for any initial value' : `initial value ${JSON.stringify(init)}`;
+  return `${key}: no order explains these ${shown.length} operations (${value})\n${formatRecords(shown)}`;
 }

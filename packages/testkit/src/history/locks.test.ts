@@ -18,12 +18,12 @@ function rules(records: readonly HistoryRecord[]): string[] {
   return [...checkLocks(records).violations, ...checkFences(records).violations].map(({ rule }) => rule);
 }
 
-function ofHold(record: HistoryRecord, { key, in: { owner }, out: { token } }: Acquired): boolean {
+function belongsTo(record: HistoryRecord, { key, in: { owner }, out: { token } }: Acquired): boolean {
   if (record.op !== 'release' && record.op !== 'lapse' && record.op !== 'lost') return false;
   return record.key === key && record.in.owner === owner && record.in.token === token;
 }
 
-test('histories of locks that are held by one after the other are right', () => {
+test('valid lock histories have no violations', () => {
   for (const seed of seeds) {
     const records = simulateLocks(seed, settings);
     const verdict = checkLocks(records);
@@ -34,16 +34,16 @@ test('histories of locks that are held by one after the other are right', () => 
 
 const faults: readonly {
   readonly name: string;
-  /** More than one when what contradicts it first may be a grant or the look of an onlooker. */
+  /** Acceptable rules. Which one fires depends on whether a grant or an observer exposes the fault first. */
   readonly rules: readonly string[];
-  readonly plant: (records: readonly HistoryRecord[], holds: readonly Acquired[]) => HistoryRecord[] | undefined;
+  readonly inject: (records: readonly HistoryRecord[], holds: readonly Acquired[]) => HistoryRecord[] | undefined;
 }[] = [
   {
     name: 'a second holder while the first has neither released nor lapsed',
     rules: ['two-holders'],
-    plant: (records, holds) => {
+    inject: (records, holds) => {
       const hold = holds.find((each) =>
-        records.some((r) => r.op === 'release' && ofHold(r, each) && r.status === 'ok'),
+        records.some((r) => r.op === 'release' && belongsTo(r, each) && r.status === 'ok'),
       );
       const next = hold && holds[holds.indexOf(hold) + 1];
       if (hold === undefined || next === undefined || next.key !== hold.key) return undefined;
@@ -54,35 +54,35 @@ const faults: readonly {
   {
     name: 'a grant although the lease of the holder never lapsed',
     rules: ['two-holders', 'not-a-lock'],
-    plant: (records, holds) => {
-      const hold = holds.find((each) => records.some((r) => r.op === 'lapse' && ofHold(r, each)));
+    inject: (records, holds) => {
+      const hold = holds.find((each) => records.some((r) => r.op === 'lapse' && belongsTo(r, each)));
       if (hold === undefined || holds[holds.indexOf(hold) + 1]?.key !== hold.key) return undefined;
-      return records.filter((record) => record.op !== 'lapse' || !ofHold(record, hold));
+      return records.filter((record) => record.op !== 'lapse' || !belongsTo(record, hold));
     },
   },
   {
     name: 'a grant before the lease could lapse',
     rules: ['two-holders', 'not-a-lock'],
-    plant: (records, holds) => {
-      const hold = holds.find((each) => records.some((r) => r.op === 'lapse' && ofHold(r, each)));
+    inject: (records, holds) => {
+      const hold = holds.find((each) => records.some((r) => r.op === 'lapse' && belongsTo(r, each)));
       const next = hold && holds[holds.indexOf(hold) + 1];
       if (next === undefined || next.key !== hold?.key) return undefined;
-      return records.map((r) => (r.op === 'lapse' && ofHold(r, hold) ? { ...r, call_ns: next.return_ns + 1 } : r));
+      return records.map((r) => (r.op === 'lapse' && belongsTo(r, hold) ? { ...r, call_ns: next.return_ns + 1 } : r));
     },
   },
   {
-    name: 'a token that is given twice',
+    name: 'a token that is issued twice',
     rules: ['token-reused'],
-    plant: (records, holds) => {
+    inject: (records, holds) => {
       const [first, second] = holds;
       if (first === undefined || second === undefined) return undefined;
       return records.map((record) => (record === second ? { ...second, out: first.out } : record));
     },
   },
   {
-    name: 'a token that is smaller than one before',
+    name: 'a token that is smaller than an earlier one',
     rules: ['token-order'],
-    plant: (records, holds) => {
+    inject: (records, holds) => {
       const last = holds.findLast(({ key }) => key === holds[0]?.key);
       return records.map((record) => (record === last ? { ...last, out: { token: 0 } } : record));
     },
@@ -90,7 +90,7 @@ const faults: readonly {
   {
     name: 'a holder that is seen after its release',
     rules: ['not-a-lock'],
-    plant: (records, holds) => {
+    inject: (records, holds) => {
       const hold = holds.at(-1) as Acquired;
       const endNs = 1e9;
       const release = {
@@ -99,64 +99,71 @@ const faults: readonly {
         key: hold.key,
         in: { owner: hold.in.owner, token: hold.out.token },
       } as const;
-      const look = { client: 'eye', op: 'holder', key: hold.key, in: {}, status: 'ok', out: release.in } as const;
+      const observation = {
+        client: 'observer',
+        op: 'holder',
+        key: hold.key,
+        in: {},
+        status: 'ok',
+        out: release.in,
+      } as const;
       return [
-        ...records.filter((record) => !ofHold(record, hold)),
+        ...records.filter((record) => !belongsTo(record, hold)),
         { ...release, status: 'ok', out: { released: true }, call_ns: endNs, return_ns: endNs + 1 },
-        { ...look, call_ns: endNs + 2, return_ns: endNs + 3 },
+        { ...observation, call_ns: endNs + 2, return_ns: endNs + 3 },
       ];
     },
   },
   {
-    name: 'a holder with a token that nobody acquired',
+    name: 'a holder with a token that was never issued',
     rules: ['token-invented'],
-    plant: (records, holds) => {
+    inject: (records, holds) => {
       const hold = holds[0] as Acquired;
-      const out = { owner: 'nobody', token: hold.out.token };
-      const look = { client: 'eye', op: 'holder', key: hold.key, in: {}, status: 'ok', out } as const;
-      return [...records, { ...look, call_ns: 1, return_ns: 2 }];
+      const out = { owner: 'ghost', token: hold.out.token };
+      const observation = { client: 'observer', op: 'holder', key: hold.key, in: {}, status: 'ok', out } as const;
+      return [...records, { ...observation, call_ns: 1, return_ns: 2 }];
     },
   },
   {
-    name: 'a loss that is never told',
+    name: 'a holder that is never notified of its loss',
     rules: ['lost-late'],
-    plant: (records, holds) => {
-      const hold = holds.find((each) => records.some((r) => r.op === 'lost' && ofHold(r, each)));
+    inject: (records, holds) => {
+      const hold = holds.find((each) => records.some((r) => r.op === 'lost' && belongsTo(r, each)));
       if (hold === undefined || holds[holds.indexOf(hold) + 1]?.key !== hold.key) return undefined;
-      return records.filter((record) => record.op !== 'lost' || !ofHold(record, hold));
+      return records.filter((record) => record.op !== 'lost' || !belongsTo(record, hold));
     },
   },
   {
-    name: 'a loss that is told after the next grant',
+    name: 'a holder that is notified only after the next grant',
     rules: ['lost-late'],
-    plant: (records, holds) => {
-      const hold = holds.find((each) => records.some((r) => r.op === 'lost' && ofHold(r, each)));
+    inject: (records, holds) => {
+      const hold = holds.find((each) => records.some((r) => r.op === 'lost' && belongsTo(r, each)));
       const next = hold && holds[holds.indexOf(hold) + 1];
       if (next === undefined || next.key !== hold?.key) return undefined;
-      return records.map((r) => (r.op === 'lost' && ofHold(r, hold) ? { ...r, call_ns: next.return_ns + 1 } : r));
+      return records.map((r) => (r.op === 'lost' && belongsTo(r, hold) ? { ...r, call_ns: next.return_ns + 1 } : r));
     },
   },
   {
     name: 'a resource that accepts a smaller token after a larger one',
     rules: ['fence-passed'],
-    plant: (records, holds) => {
+    inject: (records, holds) => {
       const [first] = holds;
       const late = records.findLast((record) => record.op === 'use' && record.key === first?.key);
       if (first === undefined || late?.op !== 'use') return undefined;
-      const inOfFirst = { owner: first.in.owner, token: first.out.token };
+      const firstHold = { owner: first.in.owner, token: first.out.token };
       const out = { accepted: true, seq: 1e6 };
       const time = { call_ns: 1e9, return_ns: 1e9 + 1 };
       return [
         ...records,
-        { client: first.client, op: 'use', key: first.key, in: inOfFirst, out, ...time, status: 'ok' },
+        { client: first.client, op: 'use', key: first.key, in: firstHold, out, ...time, status: 'ok' },
       ];
     },
   },
   {
-    name: 'a use with a token that nobody was given',
+    name: 'a use of a token that was never issued',
     rules: ['token-invented'],
-    plant: (records, holds) => {
-      const use = { client: 'c', op: 'use', key: holds[0]?.key ?? '', in: { owner: 'nobody', token: 1e6 } } as const;
+    inject: (records, holds) => {
+      const use = { client: 'c', op: 'use', key: holds[0]?.key ?? '', in: { owner: 'ghost', token: 1e6 } } as const;
       return [
         ...records,
         { ...use, out: { accepted: true, seq: 1e6 }, call_ns: 1e9, return_ns: 1e9 + 1, status: 'ok' },
@@ -165,25 +172,25 @@ const faults: readonly {
   },
 ];
 
-for (const { name, rules: expected, plant } of faults) {
-  test(`reported: ${name}`, () => {
-    let planted = 0;
+for (const { name, rules: expected, inject } of faults) {
+  test(`detects ${name}`, () => {
+    let injected = 0;
     for (const seed of seeds) {
       const records = simulateLocks(seed, settings);
       const holds = acquired(records).toSorted((a, b) => a.key.localeCompare(b.key) || a.out.token - b.out.token);
-      const wrong = plant(records, holds);
+      const wrong = inject(records, holds);
       if (wrong === undefined) continue;
-      planted++;
+      injected++;
       assert.ok(
         rules(wrong).some((rule) => expected.includes(rule)),
         `seed ${seed}: ${rules(wrong).join() || 'nothing'} was reported`,
       );
     }
-    assert.ok(planted >= seeds.length / 4, `planted only ${planted} times`);
+    assert.ok(injected >= seeds.length / 4, `injected only ${injected} times`);
   });
 }
 
-test('a refused late user, a crashed holder and a stopped holder are no violations', () => {
+test('a rejected late write, a crashed holder and a paused holder are not violations', () => {
   const hold = { owner: 'o', token: 1 };
   const next = { owner: 'p', token: 2 };
   const grants: HistoryRecord[] = [
@@ -237,7 +244,7 @@ test('a refused late user, a crashed holder and a stopped holder are no violatio
 test('a violation shows the two holds and not the whole history', () => {
   const records = simulateLocks(2, { locks: 1, holdsPerLock: 300 });
   const holds = acquired(records).toSorted((a, b) => a.out.token - b.out.token);
-  const wrong = faults[0]?.plant(records, holds) as HistoryRecord[];
+  const wrong = faults[0]?.inject(records, holds) as HistoryRecord[];
   const violation = checkLocks(wrong).violations.find(({ rule }) => rule === 'two-holders');
   assert.ok(violation !== undefined && violation.message.split('\n').length <= 5, violation?.message);
 });

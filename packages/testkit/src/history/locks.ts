@@ -1,14 +1,14 @@
-// Every lock is a linearizable lock whose holds may also end by themselves once their lease may have lapsed; its tokens only grow;
-// and a holder whose lock was given to somebody else was told before that.
+// Checks that each lock is linearizable, allowing a hold to end once its lease may have expired. Also checks that
+// tokens only grow, and that a holder learns of its loss before the next grant.
 import type { CrashRecord, HistoryRecord, LapseRecord, LostRecord, OperationRecord } from './record.ts';
 import { defaultMaxConfigurations, type Move, search } from './search.ts';
-import { showRecord, showRecords, type Verdict, type Violation } from './verdict.ts';
-import { shrink, wrongBeginning } from './window.ts';
+import { shortestFailingPrefix, shrink } from './shrink.ts';
+import { formatRecord, formatRecords, type Verdict, type Violation } from './verdict.ts';
 
 export interface LockOptions {
-  /** Per lock. Beyond it the lock is reported as undecided. */
+  /** Search budget per lock. A lock that exceeds it is reported as undecided. */
   readonly maxConfigurations?: number;
-  /** Clients that were stopped (SIGSTOP) for longer than their TTL: nobody can tell them anything in time. */
+  /** Clients that were paused (SIGSTOP) for longer than their TTL and so could not be notified in time. */
   readonly stoppedClients?: ReadonlySet<string>;
 }
 
@@ -19,23 +19,23 @@ export function checkLocks(records: readonly HistoryRecord[], options: LockOptio
   const maxConfigurations = options.maxConfigurations ?? defaultMaxConfigurations;
   const violations: Violation[] = [];
   const undecided: string[] = [];
-  let judged = 0;
+  let checked = 0;
   for (const [lock, all] of lockHistories(records)) {
-    judged += all.length;
+    checked += all.length;
     const acquired = all.filter(isAcquired).toSorted((a, b) => a.call_ns - b.call_ns);
-    const wrong = [...tokensGrow(acquired), ...invented(all)];
-    violations.push(...wrong.map(({ rule, message }) => ({ rule, message: `${lock}: ${message}` })));
-    violations.push(...toldInTime(acquired, all, records, options.stoppedClients ?? new Set()));
-    // With wrong tokens there is nothing to order holds by.
-    if (wrong.length > 0) continue;
-    const isWrong = (some: readonly LockRecord[]): boolean =>
+    const tokenViolations = [...checkTokensGrow(acquired), ...checkTokensIssued(all)];
+    violations.push(...tokenViolations.map(({ rule, message }) => ({ rule, message: `${lock}: ${message}` })));
+    violations.push(...checkLossNotifications(acquired, all, records, options.stoppedClients ?? new Set()));
+    // The search orders holds by token, so it needs valid tokens.
+    if (tokenViolations.length > 0) continue;
+    const fails = (some: readonly LockRecord[]): boolean =>
       search(movesOfLock(some), 0, maxConfigurations).kind === 'impossible';
     const outcome = search(movesOfLock(all), 0, maxConfigurations);
     if (outcome.kind === 'undecided')
-      undecided.push(`${lock}: no answer after ${outcome.configurations} configurations`);
-    if (outcome.kind === 'impossible') violations.push(explain(lock, all, isWrong));
+      undecided.push(`${lock}: undecided after ${outcome.configurations} configurations`);
+    if (outcome.kind === 'impossible') violations.push(explain(lock, all, fails));
   }
-  return { checker: 'locks', judged, violations, undecided };
+  return { checker: 'locks', checked, violations, undecided };
 }
 
 function lockHistories(records: readonly HistoryRecord[]): Map<string, LockRecord[]> {
@@ -53,7 +53,7 @@ function isAcquired(record: HistoryRecord): record is Acquired {
   return record.op === 'acquire' && record.status === 'ok';
 }
 
-function* tokensGrow(acquired: readonly Acquired[]): Generator<Violation> {
+function* checkTokensGrow(acquired: readonly Acquired[]): Generator<Violation> {
   const byReturn = acquired.toSorted((a, b) => a.return_ns - b.return_ns);
   const byToken = new Map<number, Acquired>();
   let returned = 0;
@@ -61,7 +61,7 @@ function* tokensGrow(acquired: readonly Acquired[]): Generator<Violation> {
   for (const next of acquired) {
     const twin = byToken.get(next.out.token);
     if (twin !== undefined) {
-      yield { rule: 'token-reused', message: `two holds have token ${next.out.token}\n${showRecords([twin, next])}` };
+      yield { rule: 'token-reused', message: `two holds have token ${next.out.token}\n${formatRecords([twin, next])}` };
     }
     byToken.set(next.out.token, next);
     for (; returned < byReturn.length; returned++) {
@@ -70,25 +70,25 @@ function* tokensGrow(acquired: readonly Acquired[]): Generator<Violation> {
       if (largest === undefined || earlier.out.token > largest.out.token) largest = earlier;
     }
     if (largest !== undefined && largest.out.token > next.out.token) {
-      const message = `token ${next.out.token} was given after token ${largest.out.token}`;
-      yield { rule: 'token-order', message: `${message}\n${showRecords([largest, next])}` };
+      const message = `token ${next.out.token} was issued after token ${largest.out.token}`;
+      yield { rule: 'token-order', message: `${message}\n${formatRecords([largest, next])}` };
     }
   }
 }
 
-/** Somebody holds or releases with a token that no acquire can have given him. */
-function* invented(records: readonly LockRecord[]): Generator<Violation> {
-  const granted = new Set(records.filter(isAcquired).map(({ in: { owner }, out }) => name(owner, out.token)));
+/** Reports observed or released holds whose token no acquire can have returned. */
+function* checkTokensIssued(records: readonly LockRecord[]): Generator<Violation> {
+  const granted = new Set(records.filter(isAcquired).map(({ in: { owner }, out }) => holdId(owner, out.token)));
   for (const record of records) {
-    const hold = holdNamed(record);
-    if (hold === undefined || granted.has(name(hold.owner, hold.token))) continue;
+    const hold = provenHold(record);
+    if (hold === undefined || granted.has(holdId(hold.owner, hold.token))) continue;
     if (possibleGrants(records, hold.owner).some(({ call_ns }) => call_ns <= hold.byNs)) continue;
-    yield { rule: 'token-invented', message: `a hold that no acquire can have begun\n  ${showRecord(record)}` };
+    yield { rule: 'token-invented', message: `a hold has no matching acquire\n  ${formatRecord(record)}` };
   }
 }
 
-/** The hold whose existence an answer proves. A refused release proves nothing. */
-function holdNamed(record: LockRecord): { owner: string; token: number; byNs: number } | undefined {
+/** Returns the hold whose existence the record proves. An unsuccessful release proves nothing. */
+function provenHold(record: LockRecord): { owner: string; token: number; byNs: number } | undefined {
   if (record.op === 'holder' && record.status === 'ok') {
     const { owner, token } = record.out;
     return owner === undefined || token === undefined ? undefined : { owner, token, byNs: record.return_ns };
@@ -110,14 +110,14 @@ interface KnownHold {
   readonly token: number;
   callNs: number;
   returnNs: number;
-  /** Nobody got the answer of its acquire, so nobody relies on it: it may end at any time. */
+  /** The acquire's response was lost. No client relies on this hold, so it may end at any time. */
   readonly unanswered: boolean;
 }
 
-/** States: 2 × rank of the last hold by token, plus 1 while it lasts. A hold of smaller rank can never follow. */
+/** The state is twice the token rank of the latest hold, plus 1 while it is held. Ranks can only increase. */
 function movesOfLock(records: readonly LockRecord[]): Move[] {
   const holds = knownHolds(records);
-  const rankOf = new Map(holds.map((hold, index) => [name(hold.owner, hold.token), index + 1]));
+  const rankOf = new Map(holds.map((hold, index) => [holdId(hold.owner, hold.token), index + 1]));
   const moves: Move[] = [];
   const required = (callNs: number, returnNs: number, apply: Move['apply'], isRead = false): void => {
     moves.push({ callNs, returnNs, optionalEffect: undefined, isRead, apply });
@@ -143,7 +143,7 @@ function movesOfLock(records: readonly LockRecord[]): Move[] {
     }
     if (record.op === 'acquire' || record.status === 'fail') continue;
     if (record.op === 'release') {
-      const rank = rankOf.get(name(record.in.owner, record.in.token));
+      const rank = rankOf.get(holdId(record.in.owner, record.in.token));
       if (rank === undefined) continue;
       if (record.status !== 'ok') {
         mayEnd(rank, record.call_ns);
@@ -158,7 +158,7 @@ function movesOfLock(records: readonly LockRecord[]): Move[] {
       required(record.call_ns, record.return_ns, apply, !released);
     } else if (record.status === 'ok') {
       const { owner, token } = record.out;
-      const rank = owner === undefined || token === undefined ? undefined : rankOf.get(name(owner, token));
+      const rank = owner === undefined || token === undefined ? undefined : rankOf.get(holdId(owner, token));
       const isExplained = (state: number): boolean => (rank === undefined ? state % 2 === 0 : state === 2 * rank + 1);
       required(record.call_ns, record.return_ns, (state) => (isExplained(state) ? state : undefined), true);
     }
@@ -166,28 +166,28 @@ function movesOfLock(records: readonly LockRecord[]): Move[] {
   return moves;
 }
 
-/** By token: acquires that were answered, and those that were not but whose hold somebody saw. */
+/** Returns the holds that were acknowledged or observed, sorted by token. */
 function knownHolds(records: readonly LockRecord[]): KnownHold[] {
   const holds = new Map<string, KnownHold>();
   for (const record of records.filter(isAcquired)) {
     const { owner } = record.in;
     const { token } = record.out;
     const [callNs, returnNs] = [record.call_ns, record.return_ns];
-    holds.set(name(owner, token), { owner, token, callNs, returnNs, unanswered: false });
+    holds.set(holdId(owner, token), { owner, token, callNs, returnNs, unanswered: false });
   }
   for (const record of records) {
-    const seen = holdNamed(record);
+    const seen = provenHold(record);
     if (seen === undefined) continue;
-    const known = holds.get(name(seen.owner, seen.token));
+    const known = holds.get(holdId(seen.owner, seen.token));
     if (known?.unanswered === true) known.returnNs = Math.min(known.returnNs, seen.byNs);
     if (known !== undefined) continue;
     const calls = possibleGrants(records, seen.owner).map(({ call_ns }) => call_ns);
     if (calls.length === 0) continue;
     const { owner, token, byNs: returnNs } = seen;
-    holds.set(name(owner, token), { owner, token, callNs: Math.min(...calls), returnNs, unanswered: true });
+    holds.set(holdId(owner, token), { owner, token, callNs: Math.min(...calls), returnNs, unanswered: true });
   }
   const ordered = [...holds.values()].toSorted((a, b) => a.token - b.token);
-  // Which of an owner's unanswered acquires it was is not known, but it came after every hold of a smaller token.
+  // Any of the owner's unanswered acquires may have created the hold, but only after all holds with smaller tokens.
   let latestCallNs = 0;
   for (const hold of ordered) {
     if (hold.unanswered) hold.callNs = Math.max(hold.callNs, latestCallNs);
@@ -196,34 +196,34 @@ function knownHolds(records: readonly LockRecord[]): KnownHold[] {
   return ordered;
 }
 
-/** Whole holds can be left out of a history of a lock without making a right one wrong. */
+/** Shrinks a violation by removing whole holds, which cannot make a valid history invalid. */
 function explain(
   lock: string,
   records: readonly LockRecord[],
-  isWrong: (some: readonly LockRecord[]) => boolean,
+  fails: (some: readonly LockRecord[]) => boolean,
 ): Violation {
   const groups = new Map<string, LockRecord[]>();
-  for (const record of wrongBeginning(records, isWrong)) {
-    const hold = isAcquired(record) ? { owner: record.in.owner, token: record.out.token } : holdNamed(record);
-    const group = hold === undefined ? groupOf(record) : name(hold.owner, hold.token);
+  for (const record of shortestFailingPrefix(records, fails)) {
+    const hold = isAcquired(record) ? { owner: record.in.owner, token: record.out.token } : provenHold(record);
+    const group = hold === undefined ? groupOf(record) : holdId(hold.owner, hold.token);
     groups.set(group, [...(groups.get(group) ?? []), record]);
   }
-  const shown = shrink([...groups.values()], (some) => isWrong(some.flat())).flat();
+  const shown = shrink([...groups.values()], (some) => fails(some.flat())).flat();
   const rule = shown.filter(isAcquired).length > 1 ? 'two-holders' : 'not-a-lock';
-  return { rule, message: `${lock}: no order of holds explains these\n${showRecords(shown)}` };
+  return { rule, message: `${lock}: no order of holds explains these operations\n${formatRecords(shown)}` };
 }
 
 function groupOf(record: LockRecord): string {
-  if (record.op === 'release' || record.op === 'lapse') return name(record.in.owner, record.in.token ?? 0);
+  if (record.op === 'release' || record.op === 'lapse') return holdId(record.in.owner, record.in.token ?? 0);
   if (record.op === 'acquire') return `acquire of ${record.in.owner}`;
   return `${record.op} ${record.call_ns}`;
 }
 
 /**
- * A holder that neither asked for its release nor was killed has heard that the lock is gone before the next grant was answered.
- * (The grant lies somewhere between its call and its return, so nothing stricter can be told from outside.)
+ * Checks that a holder that neither released nor crashed was notified before the next acquire returned. A stricter
+ * check is impossible, because the exact time of the grant is not observable.
  */
-function* toldInTime(
+function* checkLossNotifications(
   acquired: readonly Acquired[],
   lockRecords: readonly LockRecord[],
   records: readonly HistoryRecord[],
@@ -232,12 +232,12 @@ function* toldInTime(
   const lock = acquired[0]?.key;
   const lost = new Map<string, LostRecord>();
   for (const record of records) {
-    if (record.op === 'lost' && record.key === lock) lost.set(name(record.in.owner, record.in.token), record);
+    if (record.op === 'lost' && record.key === lock) lost.set(holdId(record.in.owner, record.in.token), record);
   }
   const released = new Map<string, number>();
   for (const record of lockRecords) {
     if (record.op !== 'release') continue;
-    const hold = name(record.in.owner, record.in.token);
+    const hold = holdId(record.in.owner, record.in.token);
     released.set(hold, Math.min(released.get(hold) ?? Number.POSITIVE_INFINITY, record.call_ns));
   }
   const crashes = records.filter((record): record is CrashRecord => record.op === 'crash');
@@ -245,18 +245,18 @@ function* toldInTime(
   for (const [index, hold] of byToken.entries()) {
     const next = byToken[index + 1];
     if (next === undefined || stopped.has(hold.client)) continue;
-    const own = name(hold.in.owner, hold.out.token);
+    const own = holdId(hold.in.owner, hold.out.token);
     const deadlineNs = next.return_ns;
     if ((released.get(own) ?? Number.POSITIVE_INFINITY) <= deadlineNs) continue;
     if (crashes.some(({ client, call_ns }) => client === hold.client && call_ns <= deadlineNs)) continue;
-    const told = lost.get(own);
-    if (told !== undefined && told.call_ns <= deadlineNs) continue;
-    const what = told === undefined ? 'was never told' : 'was told too late';
-    const shown = showRecords(told === undefined ? [hold, next] : [hold, next, told]);
-    yield { rule: 'lost-late', message: `${hold.key}: a holder ${what} that somebody else holds its lock\n${shown}` };
+    const notification = lost.get(own);
+    if (notification !== undefined && notification.call_ns <= deadlineNs) continue;
+    const what = notification === undefined ? 'was never notified' : 'was notified too late';
+    const shown = formatRecords(notification === undefined ? [hold, next] : [hold, next, notification]);
+    yield { rule: 'lost-late', message: `${hold.key}: a holder ${what} that it lost the lock\n${shown}` };
   }
 }
 
-function name(owner: string, token: number): string {
+function holdId(owner: string, token: number): string {
   return `${token} ${owner}`;
 }

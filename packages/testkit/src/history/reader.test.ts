@@ -4,7 +4,7 @@ import { parseHistory } from './reader.ts';
 
 const get = '{"client":"c1","op":"get","key":"k","in":{},"out":{"value":1},"call_ns":1,"return_ns":2,"status":"ok"}';
 
-test('a right line of each kind is read', () => {
+test('valid records are parsed', () => {
   const lines = [
     get,
     '{"op":"init","key":"k","in":{"value":1}}',
@@ -19,31 +19,28 @@ test('a right line of each kind is read', () => {
 });
 
 for (const [name, line, expected] of [
-  ['no JSON', '{"op":', /^file, line 2: not JSON/],
-  ['no object', '[]', /^file, line 2: record must be an object, is \[\]/],
-  ['an unknown operation', '{"op":"toString"}', /^file, line 2: op "toString" is none of get, /],
+  ['invalid JSON', '{"op":', /^file, line 2: not JSON/],
+  ['a record that is not an object', '[]', /^file, line 2: record must be an object, got \[\]/],
+  ['an unknown operation', '{"op":"toString"}', /^file, line 2: op "toString" is not one of get, /],
   [
-    'a missing status',
+    'an invalid status',
     get.replace('"ok"', '"good"'),
-    /^file, line 2: status must be "ok", "fail" or "unknown", is "good"/,
+    /^file, line 2: status must be "ok", "fail" or "unknown", got "good"/,
   ],
   [
-    'no value',
+    'a missing value',
     get.replace('"value":1', ''),
-    /^file, line 2: out\.value must be a value, or null for "absent", is missing/,
+    /^file, line 2: out\.value must be a value, or null for "absent", got nothing/,
   ],
-  ['a time that is a string', get.replace(':1,"return', ':"1","return'), /call_ns must be an integer.*, is "1"/],
-  ['a return before its call', get.replace('_ns":2', '_ns":0'), /return_ns 0 lies before call_ns 1/],
+  ['a time that is a string', get.replace(':1,"return', ':"1","return'), /call_ns must be an integer.*, got "1"/],
+  ['a return before its call', get.replace('_ns":2', '_ns":0'), /return_ns 0 is before call_ns 1/],
   ['a written null', '{"op":"init","key":"k","in":{"value":null}}', /in\.value must be a value other than null/],
 ] as const) {
-  test(`refused with line and field: ${name}`, () => {
+  test(`the error gives the line and field for ${name}`, () => {
     assert.throws(() => parseHistory(`${get}\n${line}\n`, 'file'), { name: 'HistoryError', message: expected });
   });
 }
 
-test('a torn last line is named as such', () => {
-  assert.throws(
-    () => parseHistory(`${get}\n{"op":"ge`, 'file'),
-    /line 2: not JSON \(the last line: was its writer killed\?\)/,
-  );
+test('the error points out a truncated last line', () => {
+  assert.throws(() => parseHistory(`${get}\n{"op":"ge`, 'file'), /line 2: not JSON \(the last line may be truncated\)/);
 });

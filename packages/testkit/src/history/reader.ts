@@ -1,4 +1,4 @@
-// Reads a history file. A file that another harness wrote is the normal case, so every refusal names the line and the field.
+// Parses and validates a history file. Files may come from other tools, so every error gives the line and the field.
 import { readFileSync } from 'node:fs';
 import type { HistoryRecord } from './record.ts';
 
@@ -6,7 +6,7 @@ export class HistoryError extends Error {
   override readonly name = 'HistoryError';
 }
 
-/** Undefined when the value is right, else what was expected. */
+/** Returns `undefined` for a valid value, or else a description of what was expected. */
 type Rule = (value: unknown) => string | undefined;
 type Shape = Readonly<Record<string, Rule>>;
 
@@ -49,7 +49,7 @@ const operations: Readonly<Record<string, { readonly in: Shape; readonly out: Sh
   use: { in: hold, out: { accepted: flag, seq: number } },
 };
 
-/** What the harness says, and what watches received. */
+/** Records written by the harness and by watches. */
 const others: Readonly<Record<string, { readonly fields: Shape; readonly in?: Shape }>> = {
   init: { fields: { key: text }, in: { value: present } },
   lapse: {
@@ -81,7 +81,7 @@ export function readHistory(path: string): HistoryRecord[] {
   return parseHistory(readFileSync(path, 'utf8'), path);
 }
 
-/** `name` stands in front of every error. Blank lines are skipped but counted. */
+/** Parses JSON Lines, skipping blank lines. `name` is the prefix for error messages. */
 export function parseHistory(content: string, name: string): HistoryRecord[] {
   const records: HistoryRecord[] = [];
   const lines = content.split('\n');
@@ -92,34 +92,34 @@ export function parseHistory(content: string, name: string): HistoryRecord[] {
     try {
       value = JSON.parse(line);
     } catch (cause) {
-      const torn = index === lines.length - 1 ? ' (the last line: was its writer killed?)' : '';
+      const torn = index === lines.length - 1 ? ' (the last line may be truncated)' : '';
       throw new HistoryError(`${where}: not JSON${torn}`, { cause });
     }
-    records.push(checked(value, where));
+    records.push(validateRecord(value, where));
   }
   return records;
 }
 
-function checked(value: unknown, where: string): HistoryRecord {
-  const record = object(value, where, 'record');
+function validateRecord(value: unknown, where: string): HistoryRecord {
+  const record = expectObject(value, where, 'record');
   const op = record['op'];
-  if (typeof op !== 'string') throw new HistoryError(`${where}: op must be a string, is ${shown(op)}`);
+  if (typeof op !== 'string') throw new HistoryError(`${where}: op must be a string, got ${formatValue(op)}`);
   const operation = Object.hasOwn(operations, op) ? operations[op] : undefined;
-  if (operation !== undefined) return checkedOperation(record, operation, op, where);
+  if (operation !== undefined) return validateOperation(record, operation, op, where);
   const other = Object.hasOwn(others, op) ? others[op] : undefined;
   if (other === undefined) {
     const known = [...Object.keys(operations), ...Object.keys(others)].join(', ');
-    throw new HistoryError(`${where}: op ${shown(op)} is none of ${known}`);
+    throw new HistoryError(`${where}: op ${formatValue(op)} is not one of ${known}`);
   }
   expectShape(other.fields, record, '', where);
-  if (other.in !== undefined) expectShape(other.in, object(record['in'], where, 'in'), 'in.', where);
+  if (other.in !== undefined) expectShape(other.in, expectObject(record['in'], where, 'in'), 'in.', where);
   if ((op === 'event' || op === 'wevent') && record['type'] === 'put') {
     expectShape({ value: present }, record, '', where);
   }
   return record as never;
 }
 
-function checkedOperation(
+function validateOperation(
   record: Readonly<Record<string, unknown>>,
   shape: { readonly in: Shape; readonly out: Shape },
   op: string,
@@ -127,15 +127,15 @@ function checkedOperation(
 ): HistoryRecord {
   const key = op === 'renew' ? nothing : text;
   expectShape({ client: text, key, status, call_ns: number, return_ns: optional(number) }, record, '', where);
-  const input = object(record['in'] ?? {}, where, 'in');
+  const input = expectObject(record['in'] ?? {}, where, 'in');
   expectShape(shape.in, input, 'in.', where);
   if (record['status'] === 'ok') {
     expectShape({ return_ns: number }, record, '', where);
-    const out = object(record['out'] ?? {}, where, 'out');
+    const out = expectObject(record['out'] ?? {}, where, 'out');
     expectShape(shape.out, out, 'out.', where);
     if ((record['return_ns'] as number) < (record['call_ns'] as number)) {
       throw new HistoryError(
-        `${where}: return_ns ${shown(record['return_ns'])} lies before call_ns ${shown(record['call_ns'])}`,
+        `${where}: return_ns ${formatValue(record['return_ns'])} is before call_ns ${formatValue(record['call_ns'])}`,
       );
     }
     return { ...record, in: input, out } as never;
@@ -143,22 +143,22 @@ function checkedOperation(
   return { ...record, in: input } as never;
 }
 
-function object(value: unknown, where: string, field: string): Readonly<Record<string, unknown>> {
+function expectObject(value: unknown, where: string, field: string): Readonly<Record<string, unknown>> {
   if (value !== null && typeof value === 'object' && !Array.isArray(value)) return value as Record<string, unknown>;
-  throw new HistoryError(`${where}: ${field} must be an object, is ${shown(value)}`);
+  throw new HistoryError(`${where}: ${field} must be an object, got ${formatValue(value)}`);
 }
 
 function expectShape(shape: Shape, value: Readonly<Record<string, unknown>>, path: string, where: string): void {
   for (const [field, rule] of Object.entries(shape)) {
     const expected = rule(value[field]);
     if (expected === undefined) continue;
-    throw new HistoryError(`${where}: ${path}${field} must be ${expected}, is ${shown(value[field])}`);
+    throw new HistoryError(`${where}: ${path}${field} must be ${expected}, got ${formatValue(value[field])}`);
   }
 }
 
 const maxShownCharacters = 60;
 
-function shown(value: unknown): string {
-  const json = JSON.stringify(value) ?? 'missing';
+function formatValue(value: unknown): string {
+  const json = JSON.stringify(value) ?? 'nothing';
   return json.length > maxShownCharacters ? `${json.slice(0, maxShownCharacters)}…` : json;
 }

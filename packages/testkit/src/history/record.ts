@@ -1,12 +1,11 @@
-// What a test records of its clients, so that any checker can judge it. docs/testing.md explains the format; the field names are
-// those of the file, one JSON object a line.
+// The history format: what clients observed during a test, one JSON object per line. The field names match the file.
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 
-/** An object without a member that matters. */
+/** An object whose fields are ignored. */
 type Nothing = Readonly<Record<string, Json>>;
 
-/** Operations of one transaction share it, so that they may share a revision. */
+/** Operations with the same `txn` value belong to one transaction and share a revision. */
 interface InTransaction {
   readonly txn?: Json;
 }
@@ -16,7 +15,7 @@ export interface Hold {
   readonly token: number;
 }
 
-/** Null stands for "absent" wherever a value stands. */
+/** Input and output of each operation. A `null` value means that the key is absent. */
 export interface OperationShapes {
   readonly get: { in: InTransaction; out: { readonly value: Json; readonly rev?: number } };
   /** A read in a mode that may be stale. */
@@ -25,7 +24,7 @@ export interface OperationShapes {
     in: InTransaction & { readonly value: Json };
     out: { readonly rev?: number; readonly prev?: Json };
   };
-  /** `expect: null`: must not exist. `out.value`: what was found, or what was written. */
+  /** `expect: null` requires the key to be absent. `out.value` is the value after the operation. */
   readonly cas: {
     in: InTransaction & { readonly expect: Json; readonly value: Json };
     out: { readonly swapped: boolean; readonly rev?: number; readonly value?: Json };
@@ -37,9 +36,9 @@ export interface OperationShapes {
   };
   readonly release: { in: Hold; out: { readonly released: boolean } };
   readonly holder: { in: Nothing; out: Partial<Hold> };
-  /** The whole session: its key is null. */
+  /** Renews a whole session, so its key is `null`. */
   readonly renew: { in: { readonly owner: string }; out: Nothing };
-  /** The fenced resource's verdict; `seq` in its own order. */
+  /** An access to a fenced resource. `seq` is the order in which the resource handled it. */
   readonly use: { in: Hold; out: { readonly accepted: boolean; readonly seq: number } };
 }
 
@@ -55,42 +54,42 @@ export interface Call<Op extends OperationName> {
   readonly call_ns: number;
 }
 
-export interface Answered<Op extends OperationName> extends Call<Op> {
+export interface OkOperation<Op extends OperationName> extends Call<Op> {
   readonly status: 'ok';
   readonly return_ns: number;
   readonly out: OperationShapes[Op]['out'];
 }
 
-/** `fail`: it certainly did not take effect and never will. `unknown`: it may take effect at any time after its call, or never. */
-export interface Unanswered<Op extends OperationName> extends Call<Op> {
+/** A `fail` operation never takes effect. An `unknown` one may take effect at any time after its call, or never. */
+export interface ErrorOperation<Op extends OperationName> extends Call<Op> {
   readonly status: 'fail' | 'unknown';
   readonly return_ns?: number;
   readonly error?: string;
 }
 
 export type OperationRecord<Op extends OperationName = OperationName> = Op extends OperationName
-  ? Answered<Op> | Unanswered<Op>
+  ? OkOperation<Op> | ErrorOperation<Op>
   : never;
 
-/** A value that was there before the run. */
+/** A key's value before the run. */
 export interface InitRecord {
   readonly op: 'init';
   readonly key: string;
   readonly in: { readonly value: Json };
 }
 
-/** From `call_ns` on the lease may end: the call of the last acknowledged renewal or acquire, plus the TTL. */
+/** The lease may expire from `call_ns` on, which is one TTL after the last acknowledged renewal or acquire was sent. */
 export interface LapseRecord {
   readonly op: 'lapse';
   readonly client?: string;
   readonly key: string;
-  /** Without a token: whatever the owner holds, for an acquire whose answer was lost. */
+  /** Without a token, the record covers all of the owner's holds. Used when an acquire's response was lost. */
   readonly in: { readonly owner: string; readonly token?: number | null };
   readonly call_ns: number;
   readonly status?: 'unknown';
 }
 
-/** The client library told the application that the lock is gone. */
+/** The client library notified the application that it lost the lock. */
 export interface LostRecord {
   readonly op: 'lost';
   readonly client: string;
@@ -113,13 +112,13 @@ interface Change {
   readonly value?: Json;
 }
 
-/** One line of a dump of the final history. `client` names the dump, so that the dumps of all members can be compared. */
+/** One event in a member's dump of the final history. `client` identifies the member. */
 export interface EventRecord extends Change {
   readonly op: 'event';
   readonly client?: string;
 }
 
-/** A selector is a prefix, or one key, or a range `from` ≤ key < `to`; all keys without any of them. */
+/** The start of a watch. It selects a prefix, one key, the range [from, to), or by default all keys. */
 export interface WatchRecord {
   readonly op: 'watch';
   readonly watch: string;
@@ -134,9 +133,9 @@ export interface WatchRecord {
 export interface WatchEventRecord extends Change {
   readonly op: 'wevent';
   readonly watch: string;
-  /** Events that arrived together. */
+  /** Events that arrived together have the same batch number. */
   readonly batch?: number;
-  /** What was there before; null: nothing, or it is forgotten. Not there: nobody asked for it. */
+  /** The previous value, if the watch requested it. `null` if the key was absent or the value was compacted. */
   readonly prev?: Json;
 }
 
@@ -183,7 +182,7 @@ export type HistoryRecord =
   | EventRecord
   | WatchStreamRecord;
 
-/** Values are compared as JSON, where the order of an object's members means nothing. */
+/** Returns JSON with sorted object keys, for comparing values. */
 export function canonical(value: Json): string {
   return JSON.stringify(value, (_, inner: Json) =>
     inner !== null && typeof inner === 'object' && !Array.isArray(inner)

@@ -5,7 +5,7 @@ import { temporaryDirectory } from '../processes/temporary-directory.ts';
 import { readHistory } from './reader.ts';
 import { HistoryRecorder } from './recorder.ts';
 
-test('what was recorded is what is read back, in memory and in the file', async () => {
+test('the history file matches the records in memory', async () => {
   using directory = temporaryDirectory();
   const path = join(directory.path, 'history.jsonl');
   const recorder = new HistoryRecorder({ path });
@@ -25,7 +25,7 @@ test('what was recorded is what is read back, in memory and in the file', async 
   assert.throws(() => new HistoryRecorder({ path }), { code: 'EEXIST' });
 });
 
-test('after an unknown outcome the client goes on under a new name, after a failure under its own', async () => {
+test('a client gets a new name after an unknown outcome but not after a failure', async () => {
   const recorder = new HistoryRecorder();
   const client = recorder.client('c');
   const put = (message: string): Promise<unknown> =>
@@ -39,17 +39,17 @@ test('after an unknown outcome the client goes on under a new name, after a fail
   await assert.rejects(put('refused'), /refused/);
   await assert.rejects(put('timeout'), /timeout/);
   await assert.rejects(put('refused'), /refused/);
-  const told = recorder.records.map(
+  const outcomes = recorder.records.map(
     (record) => 'status' in record && 'client' in record && [record.client, record.status],
   );
-  assert.deepEqual(told, [
+  assert.deepEqual(outcomes, [
     ['c', 'fail'],
     ['c', 'unknown'],
     ['c.2', 'fail'],
   ]);
 });
 
-test('what is in flight when the run ends is recorded as unknown, and a late answer changes nothing', () => {
+test('closing records in-flight operations as unknown and ignores late responses', () => {
   const recorder = new HistoryRecorder();
   const operation = recorder.begin('c', 'delete', 'k', {});
   recorder.close();

@@ -1,4 +1,4 @@
-// Records what clients saw. Lines are written as they happen and synchronously, so that a run that dies leaves everything it saw.
+// Records client operations. Each line is written synchronously, so the history survives a crash of the test.
 import { closeSync, openSync, writeSync } from 'node:fs';
 import type { Call, HistoryRecord, OperationName, OperationRecord, OperationShapes } from './record.ts';
 
@@ -8,7 +8,7 @@ export function monotonicNs(): number {
 }
 
 export interface RecorderOptions {
-  /** One file for one run; it must not exist yet. Without it the history stays in memory. */
+  /** File to create. Without it, the history is kept only in memory. */
   readonly path?: string;
   readonly nowNs?: () => number;
 }
@@ -33,18 +33,18 @@ export class HistoryRecorder implements Disposable {
     return this.#nowNs();
   }
 
-  /** A logical client: after an operation with an unknown outcome it goes on under a new name, because that one may still run. */
+  /** Returns a sequential client. After an unknown outcome it takes a new name, since that operation may still run. */
   client(name: string): RecordedClient {
     return new RecordedClient(this, name);
   }
 
   append(record: HistoryRecord): void {
-    if (this.#closed) throw new Error(`the history is closed; ${record.op} came too late`);
+    if (this.#closed) throw new Error(`cannot record ${record.op}: the history is closed`);
     this.#records.push(record);
     if (this.#file !== undefined) writeSync(this.#file, `${JSON.stringify(record)}\n`);
   }
 
-  /** Call it before the first byte is sent, and exactly one of `ok`, `fail` and `unknown` when the answer is decoded. */
+  /** Call this before sending the request. Finish the operation with `ok`, `fail` or `unknown`. */
   begin<Op extends OperationName>(
     client: string,
     op: Op,
@@ -64,7 +64,7 @@ export class HistoryRecorder implements Disposable {
     return inFlight;
   }
 
-  /** What is still in flight is written down as unknown: a call is never left out. */
+  /** Records all in-flight operations as unknown and closes the file. */
   close(): void {
     if (this.#closed) return;
     for (const operation of this.#inFlight) operation.unknown('in flight when the run ended');
@@ -93,18 +93,18 @@ export class OperationInFlight<Op extends OperationName> {
     this.#end({ ...this.call, out, status: 'ok', return_ns: this.#nowNs() });
   }
 
-  /** Only when it certainly did not take effect and never will. */
+  /** Use only if the operation certainly did not take effect and never will. */
   fail(error: string): void {
     this.#end({ ...this.call, error, status: 'fail', return_ns: this.#nowNs() });
   }
 
-  /** Everything else; when in doubt. */
+  /** Use for any error after which the operation may still take effect. */
   unknown(error: string): void {
     this.#end({ ...this.call, error, status: 'unknown', return_ns: this.#nowNs() });
   }
 
   #end(record: object): void {
-    // The run may have ended, and said unknown, before the answer came.
+    // Closing the recorder may already have settled the operation as unknown.
     if (this.#settled) return;
     this.#settled = true;
     this.#settle(record as OperationRecord);
@@ -114,7 +114,7 @@ export class OperationInFlight<Op extends OperationName> {
 export class RecordedClient {
   readonly #recorder: HistoryRecorder;
   readonly #name: string;
-  #life = 1;
+  #generation = 1;
 
   constructor(recorder: HistoryRecorder, name: string) {
     this.#recorder = recorder;
@@ -122,12 +122,12 @@ export class RecordedClient {
   }
 
   get name(): string {
-    return this.#life === 1 ? this.#name : `${this.#name}.${this.#life}`;
+    return this.#generation === 1 ? this.#name : `${this.#name}.${this.#generation}`;
   }
 
   /**
-   * Records one call. `isFailure` decides which errors say that nothing happened and never will; all others are unknown.
-   * The error is thrown on.
+   * Runs and records one call, and rethrows its error. `isFailure` identifies the errors that guarantee no effect. All
+   * other errors are recorded as unknown.
    */
   async record<Op extends OperationName>(
     op: Op,
@@ -146,7 +146,7 @@ export class RecordedClient {
         operation.fail(String(error));
       } else {
         operation.unknown(String(error));
-        this.#life++;
+        this.#generation++;
       }
       throw error;
     }

@@ -17,7 +17,7 @@ function rules(records: readonly HistoryRecord[]): string[] {
   return checkRevisions(records).violations.map(({ rule }) => rule);
 }
 
-test('histories whose revisions are those of the effects are right, with and without revisions in the answers', () => {
+test('valid histories have no violations, with or without revisions in the responses', () => {
   for (const seed of seeds) {
     for (const withRevisions of [true, false]) {
       const { records } = simulateStore(seed, { ...settings, withRevisions });
@@ -26,18 +26,18 @@ test('histories whose revisions are those of the effects are right, with and wit
   }
 });
 
-/** Each gets the records, and for its choices a number; it returns undefined when there is no place for the fault. */
+/** `inject` corrupts a history at the position `choice`, or returns `undefined` if the fault does not apply. */
 const faults: readonly {
   readonly name: string;
   readonly rule: string;
   readonly withRevisions?: boolean;
-  readonly plant: (records: readonly HistoryRecord[], choice: number) => HistoryRecord[] | undefined;
+  readonly inject: (records: readonly HistoryRecord[], choice: number) => HistoryRecord[] | undefined;
 }[] = [
   ...[true, false].map((withRevisions) => ({
-    name: `an acknowledged write that the final history lacks (revisions in the answers: ${withRevisions})`,
+    name: `an acknowledged write that the final history lacks (withRevisions: ${withRevisions})`,
     rule: 'acknowledged-missing',
     withRevisions,
-    plant: (records: readonly HistoryRecord[], choice: number) => {
+    inject: (records: readonly HistoryRecord[], choice: number) => {
       const write = puts(records)[choice] as Write;
       return records.filter(
         (record) => record.op !== 'event' || record.type !== 'put' || record.value !== write.in.value,
@@ -47,7 +47,7 @@ const faults: readonly {
   {
     name: 'an acknowledged deletion that the final history lacks',
     rule: 'acknowledged-missing',
-    plant: (records) => {
+    inject: (records) => {
       const gone = records.find((r) => r.op === 'delete' && r.status === 'ok' && r.out.existed === true);
       if (gone?.op !== 'delete' || gone.status !== 'ok') return undefined;
       return records.filter((r) => r.op !== 'event' || r.type !== 'delete' || r.rev !== gone.out.rev);
@@ -56,15 +56,15 @@ const faults: readonly {
   {
     name: 'a write that took effect twice',
     rule: 'double-effect',
-    plant: (records, choice) => {
+    inject: (records, choice) => {
       const write = puts(records)[choice] as Write;
       return [...records, { op: 'event', rev: 10_000, key: write.key, type: 'put', value: write.in.value }];
     },
   },
   {
-    name: 'a value in the final history that nobody wrote',
+    name: 'a value in the final history that was never written',
     rule: 'never-written',
-    plant: (records, choice) => [
+    inject: (records, choice) => [
       ...records,
       { op: 'event', rev: 10_000, key: (puts(records)[choice] as Write).key, type: 'put', value: 'ghost' },
     ],
@@ -72,15 +72,15 @@ const faults: readonly {
   {
     name: 'a later write with a smaller revision',
     rule: 'revision-order',
-    plant: (records, choice) => {
+    inject: (records, choice) => {
       const late = puts(records).toSorted((a, b) => b.call_ns - a.call_ns)[choice % 10] as Write;
       return records.map((record) => (record === late ? { ...late, out: { rev: 2 } } : record));
     },
   },
   {
-    name: 'a read of an older revision than one that was acknowledged before',
+    name: 'a read at a revision older than an acknowledged one',
     rule: 'revision-order',
-    plant: (records) => {
+    inject: (records) => {
       const endNs = Math.max(...records.map((record) => ('call_ns' in record ? record.call_ns : 0))) + 100_000;
       const base = { client: 'late', op: 'get', key: 'none', in: {}, status: 'ok' } as const;
       return [...records, { ...base, out: { value: null, rev: 5 }, call_ns: endNs, return_ns: endNs + 1 }];
@@ -89,7 +89,7 @@ const faults: readonly {
   {
     name: 'two writes at one revision without a transaction',
     rule: 'revision-shared',
-    plant: (records, choice) => {
+    inject: (records, choice) => {
       const [a, b] = [puts(records)[choice] as Write, puts(records)[choice + 7] as Write];
       if (a.in.txn !== undefined && b.in.txn === a.in.txn) return undefined;
       return records.map((record) => (record === b ? { ...b, out: a.out } : record));
@@ -98,16 +98,16 @@ const faults: readonly {
   {
     name: 'a transaction with two revisions',
     rule: 'transaction-torn',
-    plant: (records) => {
+    inject: (records) => {
       const txns = puts(records).filter((put) => put.in.txn !== undefined);
       const twin = txns.find((put) => txns.some((other) => other !== put && other.in.txn === put.in.txn));
       return twin && records.map((record) => (record === twin ? { ...twin, out: { rev: 9_999 } } : record));
     },
   },
   {
-    name: 'a read whose value is not that of its revision',
+    name: 'a read whose value does not match its revision',
     rule: 'read-revision',
-    plant: (records) => {
+    inject: (records) => {
       const read = records.find((record) => {
         if (record.op !== 'get' || record.status !== 'ok' || record.out.value === null) return false;
         return puts(records).filter((put) => put.key === record.key && put.return_ns < record.call_ns).length > 2;
@@ -120,20 +120,20 @@ const faults: readonly {
   },
 ];
 
-for (const { name, rule, withRevisions = true, plant } of faults) {
-  test(`reported: ${name}`, () => {
-    let planted = 0;
+for (const { name, rule, withRevisions = true, inject } of faults) {
+  test(`detects ${name}`, () => {
+    let injected = 0;
     for (const seed of seeds) {
-      const wrong = plant(simulateStore(seed, { ...settings, withRevisions }).records, seed);
+      const wrong = inject(simulateStore(seed, { ...settings, withRevisions }).records, seed);
       if (wrong === undefined) continue;
-      planted++;
+      injected++;
       assert.ok(rules(wrong).includes(rule), `seed ${seed}: ${rules(wrong).join() || 'nothing'} was reported`);
     }
-    assert.ok(planted >= seeds.length / 4, `planted only ${planted} times`);
+    assert.ok(injected >= seeds.length / 4, `injected only ${injected} times`);
   });
 }
 
-test('a dump that begins after a compaction is not blamed for what was compacted', () => {
+test('writes before truthFrom may be missing from the dump', () => {
   const { records } = simulateStore(5, settings);
   const from = 60;
   const compacted = records.filter((record) => record.op !== 'event' || record.rev >= from);

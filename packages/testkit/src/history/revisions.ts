@@ -1,20 +1,20 @@
-// What revisions say across keys: acknowledged writes get them in the order of real time, a read reflects the revision that it
-// names, and the final history (the truth dump) holds every acknowledged write exactly once and nothing that nobody wrote.
+// Checks revisions across keys. They must follow real time, and each read must match the revision that it reports. The
+// final history must contain every acknowledged write exactly once, and no value that was never written.
 import { isKeyRecord } from './linearizability.ts';
 import { canonical, type EventRecord, type HistoryRecord, type Json } from './record.ts';
 import type { KeyRecord } from './register.ts';
-import { dumps } from './truth.ts';
-import { showRecord, type Verdict, type Violation } from './verdict.ts';
+import { collectDumps } from './truth.ts';
+import { formatRecord, type Verdict, type Violation } from './verdict.ts';
 
 export interface RevisionOptions {
-  /** Where the truth dump begins; larger than 1 when history was compacted before it was taken. */
+  /** First revision in the dump of the final history. Greater than 1 after a compaction. */
   readonly truthFrom?: number;
 }
 
-type Answered = Extract<KeyRecord, { status: 'ok' }>;
+type OkOperation = Extract<KeyRecord, { status: 'ok' }>;
 
 interface Stamped {
-  readonly record: Answered;
+  readonly record: OkOperation;
   readonly rev: number;
   readonly isWrite: boolean;
 }
@@ -22,30 +22,30 @@ interface Stamped {
 export function checkRevisions(records: readonly HistoryRecord[], options: RevisionOptions = {}): Verdict {
   const operations = records.filter(isKeyRecord);
   const stamped = operations.flatMap(stamp);
-  const truth = dumps(records)[0]?.events;
+  const truth = collectDumps(records)[0]?.events;
   const violations = [
-    ...realTimeOrder(stamped),
-    ...sharedRevisions(stamped),
-    ...readsAtTheirRevision(stamped, truth),
-    ...(truth === undefined ? [] : againstTruth(records, truth, options.truthFrom ?? 1)),
+    ...checkRealTimeOrder(stamped),
+    ...checkSharedRevisions(stamped),
+    ...checkReads(stamped, truth),
+    ...(truth === undefined ? [] : checkAgainstTruth(records, truth, options.truthFrom ?? 1)),
   ];
-  return { checker: 'revisions', judged: stamped.length + (truth?.length ?? 0), violations, undecided: [] };
+  return { checker: 'revisions', checked: stamped.length + (truth?.length ?? 0), violations, undecided: [] };
 }
 
 function stamp(record: KeyRecord): Stamped[] {
   if (record.status !== 'ok' || record.op === 'get_stale' || record.out.rev === undefined) return [];
-  return [{ record, rev: record.out.rev, isWrite: changed(record) }];
+  return [{ record, rev: record.out.rev, isWrite: changedKey(record) }];
 }
 
-/** A swap that lost and a deletion of nothing answer with a revision, too, but changed nothing. */
-function changed(record: Answered): boolean {
+/** A failed swap and a delete of a missing key report a revision without creating it. */
+function changedKey(record: OkOperation): boolean {
   if (record.op === 'put') return true;
   if (record.op === 'cas') return record.out.swapped;
   return record.op === 'delete' && record.out.existed === true;
 }
 
-/** Whoever was called after another had returned has a larger revision if it wrote, and no smaller one if it read. */
-function* realTimeOrder(stamped: readonly Stamped[]): Generator<Violation> {
+/** After an operation returns revision r, later writes must exceed r and later reads must be at least r. */
+function* checkRealTimeOrder(stamped: readonly Stamped[]): Generator<Violation> {
   const byReturn = stamped.toSorted((a, b) => a.record.return_ns - b.record.return_ns);
   let returned = 0;
   let latest: Stamped | undefined;
@@ -56,13 +56,13 @@ function* realTimeOrder(stamped: readonly Stamped[]): Generator<Violation> {
       if (latest === undefined || earlier.rev > latest.rev) latest = earlier;
     }
     if (latest === undefined || next.rev > latest.rev || (next.rev === latest.rev && !next.isWrite)) continue;
-    const message = `revision ${next.rev} was given after revision ${latest.rev} had been answered\n${show(latest, next)}`;
+    const message = `an operation got revision ${next.rev} after ${latest.rev} was acknowledged\n${formatOperations(latest, next)}`;
     yield { rule: 'revision-order', message };
   }
 }
 
 /** One revision belongs to one write or to one transaction, and a transaction has one revision. */
-function* sharedRevisions(stamped: readonly Stamped[]): Generator<Violation> {
+function* checkSharedRevisions(stamped: readonly Stamped[]): Generator<Violation> {
   const byRevision = new Map<number, Stamped>();
   const byTransaction = new Map<string, Stamped>();
   for (const write of stamped.filter(({ isWrite }) => isWrite)) {
@@ -73,29 +73,29 @@ function* sharedRevisions(stamped: readonly Stamped[]): Generator<Violation> {
       other !== undefined &&
       (txn === undefined || otherTxn === undefined || canonical(txn) !== canonical(otherTxn))
     ) {
-      const message = `two writes that are not of one transaction have revision ${write.rev}\n${show(other, write)}`;
+      const message = `writes from different transactions share revision ${write.rev}\n${formatOperations(other, write)}`;
       yield { rule: 'revision-shared', message };
     }
     byRevision.set(write.rev, write);
     if (txn === undefined) continue;
     const sibling = byTransaction.get(canonical(txn));
     if (sibling !== undefined && sibling.rev !== write.rev) {
-      yield { rule: 'transaction-torn', message: `one transaction, two revisions\n${show(sibling, write)}` };
+      yield {
+        rule: 'transaction-torn',
+        message: `a transaction has two revisions\n${formatOperations(sibling, write)}`,
+      };
     }
     byTransaction.set(canonical(txn), write);
   }
 }
 
-/** A read that names a revision has the value of the key's last write up to it. */
-function* readsAtTheirRevision(
-  stamped: readonly Stamped[],
-  truth: readonly EventRecord[] | undefined,
-): Generator<Violation> {
-  const writes = byKey(
+/** A read must return the key's last write at or before the revision that it reports. */
+function* checkReads(stamped: readonly Stamped[], truth: readonly EventRecord[] | undefined): Generator<Violation> {
+  const writes = groupBy(
     stamped.filter(({ isWrite }) => isWrite),
     ({ record }) => record.key,
   );
-  const events = byKey(truth ?? [], ({ key }) => key);
+  const events = groupBy(truth ?? [], ({ key }) => key);
   const writerOf = new Map<string, Stamped>();
   for (const write of stamped) {
     const value = write.isWrite ? valueWritten(write.record) : null;
@@ -106,8 +106,8 @@ function* readsAtTheirRevision(
     const { value } = read.record.out;
     const event = lastUpTo(events.get(read.record.key) ?? [], read.rev);
     if (event !== undefined && canonical(event.value ?? null) !== canonical(value)) {
-      const message = `a read at revision ${read.rev} is not what the final history has there`;
-      yield { rule: 'read-revision', message: `${message}\n  ${showRecord(event)}\n  ${showRecord(read.record)}` };
+      const message = `a read at revision ${read.rev} contradicts the final history`;
+      yield { rule: 'read-revision', message: `${message}\n  ${formatRecord(event)}\n  ${formatRecord(read.record)}` };
       continue;
     }
     const write = lastUpTo(writes.get(read.record.key) ?? [], read.rev);
@@ -115,16 +115,16 @@ function* readsAtTheirRevision(
     const writer = writerOf.get(`${read.record.key} ${canonical(value)}`);
     if (writer === undefined || writer.rev === write.rev) continue;
     const message = `a read at revision ${read.rev} has the value of revision ${writer.rev}, not that of ${write.rev}`;
-    yield { rule: 'read-revision', message: `${message}\n${show(writer, write, read)}` };
+    yield { rule: 'read-revision', message: `${message}\n${formatOperations(writer, write, read)}` };
   }
 }
 
-function* againstTruth(
+function* checkAgainstTruth(
   records: readonly HistoryRecord[],
   truth: readonly EventRecord[],
   truthFrom: number,
 ): Generator<Violation> {
-  const putsOf = byKey(
+  const putsOf = groupBy(
     truth.filter(({ type }) => type === 'put'),
     ({ key, value }) => `${key} ${canonical(value ?? null)}`,
   );
@@ -137,27 +137,27 @@ function* againstTruth(
     }
     if (!isKeyRecord(record)) continue;
     keys.add(record.key);
-    if (record.op === 'delete' && record.status === 'ok' && changed(record) && record.out.rev !== undefined) {
-      if (record.out.rev >= truthFrom && !deletes.has(`${record.out.rev} ${record.key}`)) yield missing(record);
+    if (record.op === 'delete' && record.status === 'ok' && changedKey(record) && record.out.rev !== undefined) {
+      if (record.out.rev >= truthFrom && !deletes.has(`${record.out.rev} ${record.key}`)) yield missingWrite(record);
     }
     if (record.op !== 'put' && record.op !== 'cas') continue;
     const name = `${record.key} ${canonical(record.in.value)}`;
     const writers = known.get(name) ?? { possible: 0, records: [] };
     known.set(name, writers);
     writers.records.push(record);
-    if (record.status === 'fail' || (record.status === 'ok' && !changed(record))) continue;
+    if (record.status === 'fail' || (record.status === 'ok' && !changedKey(record))) continue;
     writers.possible++;
     if (record.status !== 'ok' || (record.out.rev ?? truthFrom) < truthFrom) continue;
     const { rev } = record.out;
     const found = putsOf.get(name) ?? [];
-    if (!found.some((event) => rev === undefined || event.rev === rev)) yield missing(record);
+    if (!found.some((event) => rev === undefined || event.rev === rev)) yield missingWrite(record);
   }
   for (const [name, events] of putsOf) {
     const writers = known.get(name);
     const event = events[0] as EventRecord;
-    // Other keys belong to somebody whose calls are not in this history.
+    // Skip keys that no recorded client used, and values written before the dump starts.
     if (!keys.has(event.key) || (writers === undefined && truthFrom > 1 && event.rev <= truthFrom)) continue;
-    const lines = [...events, ...(writers?.records ?? [])].map((line) => `\n  ${showRecord(line)}`).join('');
+    const lines = [...events, ...(writers?.records ?? [])].map((line) => `\n  ${formatRecord(line)}`).join('');
     if ((writers?.possible ?? 0) === 0) {
       yield { rule: 'never-written', message: `the final history has a value that no operation wrote${lines}` };
     } else if (events.length > (writers?.possible ?? 0)) {
@@ -166,16 +166,16 @@ function* againstTruth(
   }
 }
 
-function missing(record: KeyRecord): Violation {
-  const message = `an acknowledged write is not in the final history\n  ${showRecord(record)}`;
+function missingWrite(record: KeyRecord): Violation {
+  const message = `an acknowledged write is not in the final history\n  ${formatRecord(record)}`;
   return { rule: 'acknowledged-missing', message };
 }
 
-function valueWritten(record: Answered): Json {
+function valueWritten(record: OkOperation): Json {
   return record.op === 'put' || record.op === 'cas' ? record.in.value : null;
 }
 
-function byKey<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, T[]> {
+function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, T[]> {
   const groups = new Map<string, T[]>();
   for (const item of items) {
     const group = groups.get(keyOf(item));
@@ -191,6 +191,6 @@ function lastUpTo<T extends { readonly rev: number }>(items: readonly T[], rev: 
   return last;
 }
 
-function show(...stamped: readonly Stamped[]): string {
-  return stamped.map(({ record }) => `  ${showRecord(record)}`).join('\n');
+function formatOperations(...stamped: readonly Stamped[]): string {
+  return stamped.map(({ record }) => `  ${formatRecord(record)}`).join('\n');
 }

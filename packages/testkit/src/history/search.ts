@@ -1,27 +1,25 @@
-// Is there an order of these operations that a sequential object explains and that respects real time? The algorithm of Wing and
-// Gong (1993) with Lowe's memory of configurations (2017), as in Porcupine, with four changes that keep histories of tens of
-// thousands of operations and many unknown outcomes small:
+// Searches for a sequential order of operations that respects real time. This is the algorithm of Wing and Gong (1993)
+// with Lowe's memoization (2017), as in Porcupine. Four pruning rules make long histories with many unknown outcomes
+// tractable:
 //
-//  - A read that is possible now is taken at once and without an alternative: whatever order takes it later also explains the
-//    history with it moved to here. (Not so a deletion of what is absent now: later it may be the one that deletes.)
-//  - Unknown operations of the same effect are interchangeable, so the earliest called is tried first and the others are not
-//    alternatives to it.
-//  - An unknown operation is spent only right before an operation that is impossible without it: one that is spent earlier can
-//    be put off until then, and one that nothing needs can be left out.
-//  - A configuration is worse than one that reached the same state with the same operations done and fewer unknown ones spent.
+//  - A read that is possible now is taken without backtracking, because moving it earlier keeps any order valid. This
+//    does not hold for a delete of an absent key, which might delete something later.
+//  - Unknown operations with the same effect are interchangeable, so only the earliest one is tried.
+//  - An unknown operation is used only right before an operation that needs it. It can always be postponed until then.
+//  - A configuration is skipped if the same state and completed operations were reached with fewer unknown operations.
 
-/** One operation as the search sees it. States are numbers, so that they are cheap to remember. */
+/** One operation in the search. States are numbers, so that they are cheap to memoize. */
 export interface Move {
   readonly callNs: number;
   /** Infinity for an optional move. */
   readonly returnNs: number;
-  /** An operation of unknown outcome: it may be left out. Moves with the same text have the same effect. */
+  /** Set if the outcome is unknown, so the move may be skipped. Equal strings mean equal effects. */
   readonly optionalEffect: string | undefined;
-  /** The only state that it is possible in, when there is only one: a search over thousands of optional moves looks at few. */
+  /** The only state that allows this move, if there is just one. Used to index the optional moves. */
   readonly onlyFrom?: number;
-  /** A read: it changes no state that it is possible in. */
+  /** Whether the move leaves the state unchanged. */
   readonly isRead: boolean;
-  /** The state after it, or undefined when its result cannot come from `state`. */
+  /** Returns the next state, or `undefined` if the recorded result is impossible in `state`. */
   apply(state: number): number | undefined;
 }
 
@@ -30,7 +28,7 @@ export interface Outcome {
   readonly configurations: number;
 }
 
-/** A choice among the moves possible now. `effect` is -1 for a required move, else the class of an optional one. */
+/** A possible next move: an index into either the required moves or the effect groups. The other index is -1. */
 interface Choice {
   readonly required: number;
   readonly effect: number;
@@ -38,11 +36,11 @@ interface Choice {
 }
 
 interface Frame {
-  /** Every required move below this index is done … */
+  /** All required moves below this index are done. */
   readonly done: number;
-  /** … and these above it, ascending. As many as were concurrent, so the configuration stays small. */
+  /** Completed moves above `done`, ascending. Only concurrent moves appear here, so the list stays short. */
   readonly ahead: readonly number[];
-  /** How many optional moves of each effect are spent. */
+  /** Number of optional moves used, per effect. */
   readonly spent: readonly number[];
   readonly choices: readonly Choice[];
   next: number;
@@ -50,7 +48,7 @@ interface Frame {
 
 export const defaultMaxConfigurations = 1_000_000;
 
-/** Explores at most `maxConfigurations`; beyond that the answer is `undecided`. */
+/** Returns `undecided` after exploring `maxConfigurations`. */
 export function search(moves: readonly Move[], initial: number, maxConfigurations: number): Outcome {
   const required = moves.filter((move) => move.optionalEffect === undefined).toSorted(byCall);
   const effects = new Effects(moves);
@@ -79,7 +77,7 @@ export function search(moves: readonly Move[], initial: number, maxConfiguration
   return { kind: 'impossible', configurations };
 }
 
-/** What may come next: no move may be overtaken by one that was called after it returned. Times that are equal are concurrent. */
+/** Computes the possible next moves. A move cannot precede one that returned strictly before it was called. */
 function frameAt(
   required: readonly Move[],
   effects: Effects,
@@ -112,7 +110,7 @@ function frameAt(
     if (move.isRead && next === state) return frame([choice]);
     choices.push(choice);
   }
-  // What returns first is the likeliest to have come first.
+  // Try the move that returned first, because it most likely took effect first.
   choices.sort((a, b) => (required[a.required] as Move).returnNs - (required[b.required] as Move).returnNs);
   const candidates = pending.map((index) => required[index] as Move).filter(({ callNs }) => callNs <= firstReturnNs);
   const unspent = (effect: number): Move | undefined => {
@@ -142,7 +140,7 @@ function skipDone(done: number, ahead: readonly number[]): [number, readonly num
   return [done, count === 0 ? ahead : ahead.slice(count)];
 }
 
-/** The optional moves, those of one effect together in the order of their calls. */
+/** The optional moves, grouped by effect and sorted by call time. */
 class Effects {
   readonly groups: readonly (readonly Move[])[];
   readonly #fromAny: number[] = [];
@@ -174,25 +172,25 @@ function byCall(a: Move, b: Move): number {
   return a.callNs - b.callNs;
 }
 
-/** The configurations met so far, each with the smallest expenses of optional moves that reached it. */
+/** Visited configurations, each with the minimal counts of optional moves that reached it. */
 class Configurations {
   readonly #spentBy = new Map<string, (readonly number[])[]>();
 
-  /** False when this one, or one that had spent no more, was here before. */
+  /** Returns false if the configuration was already reached with no more optional moves. */
   add(configuration: string, spent: readonly number[]): boolean {
     const known = this.#spentBy.get(configuration);
     if (known === undefined) {
       this.#spentBy.set(configuration, [spent]);
       return true;
     }
-    if (known.some((other) => noMore(other, spent))) return false;
-    const kept = known.filter((other) => !noMore(spent, other));
+    if (known.some((other) => isAtMost(other, spent))) return false;
+    const kept = known.filter((other) => !isAtMost(spent, other));
     kept.push(spent);
     this.#spentBy.set(configuration, kept);
     return true;
   }
 }
 
-function noMore(a: readonly number[], b: readonly number[]): boolean {
+function isAtMost(a: readonly number[], b: readonly number[]): boolean {
   return a.every((count, index) => count <= (b[index] as number));
 }

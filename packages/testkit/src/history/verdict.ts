@@ -1,33 +1,32 @@
-// What a checker says, and how it shows the records it speaks of.
+// Checker results, and the formatting of records in violation messages.
 import type { HistoryRecord, Json } from './record.ts';
 
 export interface Violation {
-  /** The rule that was broken, as listed in docs/testing.md. */
+  /** Identifier of the violated rule, such as `two-holders`. */
   readonly rule: string;
-  /** For a reader who has the history before him. */
   readonly message: string;
 }
 
 export interface Verdict {
   readonly checker: string;
-  /** How many records it judged: a verdict over nothing proves nothing. */
-  readonly judged: number;
+  /** Number of records checked, so that callers can detect a vacuous pass. */
+  readonly checked: number;
   readonly violations: readonly Violation[];
-  /** What could not be decided within the budget or for want of records. */
+  /** Checks that ran out of budget or lacked the necessary records. */
   readonly undecided: readonly string[];
 }
 
 const maxShownRecords = 16;
 
-/** The records that contradict each other, one a line, in the order of their calls. */
-export function showRecords(records: readonly HistoryRecord[]): string {
+/** Formats one record per line, sorted by call time. */
+export function formatRecords(records: readonly HistoryRecord[]): string {
   const ordered = records.toSorted((a, b) => callNs(a) - callNs(b));
-  const shown = ordered.slice(0, maxShownRecords).map((record) => `  ${showRecord(record)}`);
+  const shown = ordered.slice(0, maxShownRecords).map((record) => `  ${formatRecord(record)}`);
   if (ordered.length > maxShownRecords) shown.push(`  … and ${ordered.length - maxShownRecords} more`);
   return shown.join('\n');
 }
 
-export function showRecord(record: HistoryRecord): string {
+export function formatRecord(record: HistoryRecord): string {
   const parts: string[] = [];
   if ('client' in record && record.client !== undefined) parts.push(record.client);
   if ('watch' in record) parts.push(record.watch);

@@ -10,7 +10,7 @@ import { checkWatches } from './watches.ts';
 const seeds = Array.from({ length: 60 }, (_, index) => index + 1);
 const settings = { operations: 300, keys: 6, clients: 6, unknown: 0.05, withRevisions: true };
 
-function right(seed: number): { stream: WatchStreamRecord[]; truth: EventRecord[] } {
+function validStream(seed: number): { stream: WatchStreamRecord[]; truth: EventRecord[] } {
   const { truth } = simulateStore(seed, settings);
   return { stream: simulateWatch(seed, 'w1', truth), truth };
 }
@@ -19,16 +19,16 @@ function rules(stream: readonly HistoryRecord[], truth: readonly EventRecord[]):
   return checkWatches([...stream, ...truth]).violations.map(({ rule }) => rule);
 }
 
-test('watches that deliver whole revisions in order are right, with resumption, progress and compaction', () => {
+test('valid watch streams have no violations, including resumption, progress and compaction', () => {
   for (const seed of seeds) {
-    const { stream, truth } = right(seed);
+    const { stream, truth } = validStream(seed);
     assert.deepEqual(checkWatches([...stream, ...truth]).violations, [], `seed ${seed}`);
     assert.deepEqual(checkWatches(stream).violations, [], `seed ${seed} without the truth`);
-    assert.deepEqual(checkWatches(stream).undecided, ['there is no truth dump, so gaps were not looked for']);
+    assert.deepEqual(checkWatches(stream).undecided, ['gaps were not checked, because the final history is missing']);
   }
 });
 
-interface Place {
+interface InjectionSite {
   readonly stream: readonly WatchStreamRecord[];
   readonly truth: readonly EventRecord[];
   /** The index of an event that is neither the first nor the last. */
@@ -36,51 +36,49 @@ interface Place {
   readonly event: WatchEventRecord;
 }
 
-function edit({ stream, at }: Place, removed: number, ...inserted: WatchStreamRecord[]): WatchStreamRecord[] {
+function edit({ stream, at }: InjectionSite, removed: number, ...inserted: WatchStreamRecord[]): WatchStreamRecord[] {
   return stream.toSpliced(at, removed, ...inserted);
 }
 
 const faults: readonly {
   readonly name: string;
   readonly rules: readonly string[];
-  /** Without a truth dump it cannot be told. */
+  /** Whether detecting the fault requires the final history. */
   readonly needsTruth?: boolean;
-  readonly plant: (place: Place) => WatchStreamRecord[] | undefined;
+  readonly inject: (site: InjectionSite) => WatchStreamRecord[] | undefined;
 }[] = [
   {
     name: 'an event that is missing',
     rules: ['watch-gap', 'watch-split', 'progress-early'],
     needsTruth: true,
-    // Before a compaction it would be excused.
-    plant: (place) => (place.stream[place.at + 1]?.op === 'wcompacted' ? undefined : edit(place, 1)),
+    // A gap right before a compaction is allowed.
+    inject: (site) => (site.stream[site.at + 1]?.op === 'wcompacted' ? undefined : edit(site, 1)),
   },
   {
-    name: 'two events that changed places',
+    name: 'two swapped events',
     rules: ['watch-order', 'watch-duplicate', 'watch-gap', 'watch-split'],
-    plant: (place) => {
-      const next = place.stream[place.at + 1];
-      return next?.op === 'wevent' && next.rev > place.event.rev ? edit(place, 2, next, place.event) : undefined;
+    inject: (site) => {
+      const next = site.stream[site.at + 1];
+      return next?.op === 'wevent' && next.rev > site.event.rev ? edit(site, 2, next, site.event) : undefined;
     },
   },
   {
-    name: 'an event that comes twice in a row',
+    name: 'an event delivered twice in a row',
     rules: ['watch-duplicate'],
-    plant: (place) => edit(place, 1, place.event, place.event),
+    inject: (site) => edit(site, 1, site.event, site.event),
   },
   {
-    name: 'an event that comes again later',
+    name: 'an event delivered again later',
     rules: ['watch-duplicate', 'watch-order'],
-    plant: (place) => {
-      const later = place.stream.findIndex(
-        (r, index) => index > place.at && r.op === 'wevent' && r.rev > place.event.rev,
-      );
-      return later < 0 ? undefined : place.stream.toSpliced(later + 1, 0, { ...place.event, batch: 1e6 });
+    inject: (site) => {
+      const later = site.stream.findIndex((r, index) => index > site.at && r.op === 'wevent' && r.rev > site.event.rev);
+      return later < 0 ? undefined : site.stream.toSpliced(later + 1, 0, { ...site.event, batch: 1e6 });
     },
   },
   {
     name: 'a revision that is split between two batches',
     rules: ['watch-split'],
-    plant: ({ stream, at, event }) => {
+    inject: ({ stream, at, event }) => {
       const next = stream[at + 1];
       if (next?.op !== 'wevent' || next.rev !== event.rev) return undefined;
       return stream.map((r, index) => (index > at && r.op === 'wevent' ? { ...r, batch: (r.batch ?? 0) + 1 } : r));
@@ -89,42 +87,42 @@ const faults: readonly {
   {
     name: 'progress before an event that it covers',
     rules: ['progress-early', 'watch-order'],
-    plant: (place) => {
-      const previous = place.stream[place.at - 1];
-      if (previous?.op === 'wevent' && previous.rev === place.event.rev) return undefined;
-      return edit(place, 0, { op: 'wprogress', watch: 'w1', rev: place.event.rev });
+    inject: (site) => {
+      const previous = site.stream[site.at - 1];
+      if (previous?.op === 'wevent' && previous.rev === site.event.rev) return undefined;
+      return edit(site, 0, { op: 'wprogress', watch: 'w1', rev: site.event.rev });
     },
   },
   {
     name: 'a value that was not written',
     rules: ['watch-invented'],
     needsTruth: true,
-    plant: (place) => (place.event.type === 'put' ? edit(place, 1, { ...place.event, value: 'ghost' }) : undefined),
+    inject: (site) => (site.event.type === 'put' ? edit(site, 1, { ...site.event, value: 'ghost' }) : undefined),
   },
   {
     name: 'a resumption that skips an event',
     rules: ['watch-gap', 'watch-split'],
     needsTruth: true,
-    plant: (place) => edit(place, 1, { op: 'wresume', watch: 'w1', start_rev: place.event.rev + 1 }),
+    inject: (site) => edit(site, 1, { op: 'wresume', watch: 'w1', start_rev: site.event.rev + 1 }),
   },
   {
-    name: 'compaction as an excuse for what was delivered already',
+    name: 'a compaction error for revisions that were already delivered',
     rules: ['compaction-untrue'],
-    plant: (place) => edit(place, 0, { op: 'wcompacted', watch: 'w1', compact_rev: 1 }),
+    inject: (site) => edit(site, 0, { op: 'wcompacted', watch: 'w1', compact_rev: 1 }),
   },
   {
-    name: 'an event that the watch did not ask for',
+    name: 'an event that does not match the filter',
     rules: ['watch-filter'],
-    plant: ({ stream, event }) => {
+    inject: ({ stream, event }) => {
       const [first, ...rest] = stream;
       return first?.op === 'watch' ? [{ ...first, key: `not ${event.key}` }, ...rest] : undefined;
     },
   },
   {
-    name: 'an end that is not caught up',
+    name: 'a watch that ends without catching up',
     rules: ['watch-gap'],
     needsTruth: true,
-    plant: ({ stream, at, event }) => {
+    inject: ({ stream, at, event }) => {
       const previous = stream[at - 1];
       if (previous?.op === 'wevent' && previous.rev === event.rev) return undefined;
       return [...stream.slice(0, at), { op: 'wend', watch: 'w1', caught_up_rev: event.rev }];
@@ -133,36 +131,36 @@ const faults: readonly {
 ];
 
 for (const fault of faults) {
-  test(`reported: ${fault.name}`, () => {
-    let planted = 0;
+  test(`detects ${fault.name}`, () => {
+    let injected = 0;
     for (const seed of seeds) {
-      const { stream, truth } = right(seed);
-      const places = stream.flatMap((event, at) =>
+      const { stream, truth } = validStream(seed);
+      const sites = stream.flatMap((event, at) =>
         event.op === 'wevent' && at > 3 ? [{ stream, truth, at, event }] : [],
       );
-      if (places.length === 0) continue;
-      const start = new Random(seed).integer(0, places.length - 1);
-      const wrong = [...places.slice(start), ...places.slice(0, start)].map(fault.plant).find((s) => s !== undefined);
+      if (sites.length === 0) continue;
+      const start = new Random(seed).integer(0, sites.length - 1);
+      const wrong = [...sites.slice(start), ...sites.slice(0, start)].map(fault.inject).find((s) => s !== undefined);
       if (wrong === undefined) continue;
-      planted++;
+      injected++;
       const [reported] = rules(wrong, truth);
       assert.ok(reported !== undefined && fault.rules.includes(reported), `seed ${seed}: ${reported ?? 'nothing'}`);
       if (fault.needsTruth !== true) assert.ok(rules(wrong, []).length > 0, `seed ${seed}: nothing without the truth`);
     }
-    assert.ok(planted >= seeds.length / 4, `planted only ${planted} times`);
+    assert.ok(injected >= seeds.length / 4, `injected only ${injected} times`);
   });
 }
 
-test('dumps of all members must be the same, and a difference is shown', () => {
-  const { truth } = right(1);
+test('dumps that differ between members are reported with the first difference', () => {
+  const { truth } = validStream(1);
   assert.deepEqual(checkTruth([...dump('n1', truth), ...dump('n2', truth)]).violations, []);
   const missing = checkTruth([...dump('n1', truth), ...dump('n2', truth.toSpliced(20, 1))]).violations;
   assert.match(missing[0]?.message ?? '', /dumps of n1 and n2 differ at event 21/);
   assert.deepEqual(checkTruth([...dump('n1', truth), ...dump('n2', truth.slice(0, -1))]).violations.length, 1);
 });
 
-test('a dump that goes back in time or changes a key twice at once is wrong', () => {
-  const { truth } = right(1);
+test('a dump must be in revision order and change each key once per revision', () => {
+  const { truth } = validStream(1);
   const [first, second] = truth as [EventRecord, EventRecord];
   assert.deepEqual(
     checkTruth([second, first]).violations.map(({ rule }) => rule),

@@ -1,5 +1,5 @@
-// A watch misses nothing, repeats nothing, reorders nothing, never splits a revision, resumes where it was, and says when history
-// was compacted. Gaps can only be told against the truth dump.
+// Checks that a watch never misses, repeats or reorders events, never splits a revision, resumes where it stopped, and
+// reports compaction correctly. Detecting gaps requires a dump of the final history.
 import {
   canonical,
   type EventRecord,
@@ -9,18 +9,18 @@ import {
   type WatchRecord,
   type WatchStreamRecord,
 } from './record.ts';
-import { dumps, essence } from './truth.ts';
-import { showRecord, type Verdict, type Violation } from './verdict.ts';
+import { collectDumps, eventId } from './truth.ts';
+import { formatRecord, type Verdict, type Violation } from './verdict.ts';
 
 export interface WatchOptions {
-  /** Where the truth dump begins; larger than 1 when history was compacted before it was taken. */
+  /** First revision in the dump of the final history. Greater than 1 after a compaction. */
   readonly truthFrom?: number;
-  /** What was there before a change may be forgotten of changes up to this revision. */
+  /** Events up to this revision may lack their previous value. */
   readonly compactedTo?: number;
 }
 
 export function checkWatches(records: readonly HistoryRecord[], options: WatchOptions = {}): Verdict {
-  const truth = dumps(records)[0]?.events;
+  const truth = collectDumps(records)[0]?.events;
   const streams = new Map<string, WatchStreamRecord[]>();
   for (const record of records) {
     if (!('watch' in record)) continue;
@@ -29,41 +29,41 @@ export function checkWatches(records: readonly HistoryRecord[], options: WatchOp
     else stream.push(record);
   }
   const violations: Violation[] = [];
-  let judged = 0;
+  let checked = 0;
   for (const [name, stream] of streams) {
-    judged += stream.length;
+    checked += stream.length;
     const [start] = stream;
     if (start?.op !== 'watch') {
       violations.push({ rule: 'watch-unknown', message: `${name}: its first record is not "watch"` });
       continue;
     }
-    const judge = new StreamJudge(start, truth, options);
-    for (const record of stream.slice(1)) judge.take(record);
-    violations.push(...judge.violations.map(({ rule, message }) => ({ rule, message: `${name}: ${message}` })));
+    const checker = new StreamChecker(start, truth, options);
+    for (const record of stream.slice(1)) checker.check(record);
+    violations.push(...checker.violations.map(({ rule, message }) => ({ rule, message: `${name}: ${message}` })));
   }
   const undecided =
-    truth === undefined && streams.size > 0 ? ['there is no truth dump, so gaps were not looked for'] : [];
-  return { checker: 'watches', judged, violations, undecided };
+    truth === undefined && streams.size > 0 ? ['gaps were not checked, because the final history is missing'] : [];
+  return { checker: 'watches', checked, violations, undecided };
 }
 
-/** After so many, a stream is wrong enough. */
+/** The checker stops reading a stream after this many violations. */
 const maxViolations = 5;
 
-class StreamJudge {
+class StreamChecker {
   readonly violations: Violation[] = [];
   readonly #watch: WatchRecord;
-  /** What the watch has to deliver, or undefined without a truth dump. */
-  readonly #due: readonly EventRecord[] | undefined;
-  /** Where each event stands in `#due`. */
-  readonly #places = new Map<string, number>();
-  /** What was there before each event of the truth, by `essence`. */
+  /** The events that the watch must deliver, or `undefined` without a dump. */
+  readonly #expected: readonly EventRecord[] | undefined;
+  /** Each event's index in `#expected`. */
+  readonly #indexes = new Map<string, number>();
+  /** Each event's previous value, by `eventId`. */
   readonly #previous: ReadonlyMap<string, Json>;
   readonly #compactedTo: number;
-  /** How many of `#due` have been delivered, or were excused. */
+  /** Number of expected events that were delivered or skipped. */
   #delivered = 0;
-  /** Everything up to this revision is settled: nothing of it may come any more. */
+  /** No more events may arrive at or below this revision. */
   #settledRev: number;
-  /** The revision that is being delivered; its events must all lie in one batch. */
+  /** The most recent event. All events of its revision must be in the same batch. */
   #current: WatchEventRecord | undefined;
   readonly #keysOfCurrent = new Set<string>();
   #lastBatch: number | undefined;
@@ -77,25 +77,25 @@ class StreamJudge {
     this.#watch = watch;
     this.#previous = previousValues(truth ?? [], truthFrom);
     this.#compactedTo = compactedTo;
-    this.#due = truth?.filter((event) => event.rev >= watch.start_rev && selects(watch, event));
-    for (const [place, event] of (this.#due ?? []).entries()) this.#places.set(essence(event), place);
+    this.#expected = truth?.filter((event) => event.rev >= watch.start_rev && selects(watch, event));
+    for (const [index, event] of (this.#expected ?? []).entries()) this.#indexes.set(eventId(event), index);
     this.#settledRev = Math.max(watch.start_rev, truth === undefined ? 0 : Math.min(truthFrom, watch.start_rev)) - 1;
   }
 
-  take(record: WatchStreamRecord): void {
+  check(record: WatchStreamRecord): void {
     if (this.violations.length >= maxViolations) return;
     switch (record.op) {
       case 'watch':
-        this.#wrong('watch-unknown', 'begins twice', record);
+        this.#report('watch-unknown', 'the watch started twice', record);
         break;
       case 'wevent':
-        this.#event(record);
+        this.#checkEvent(record);
         break;
       case 'wprogress':
         this.#settle(
           record.rev,
           'progress-early',
-          `progress said ${record.rev}, but this had not been delivered`,
+          `progress reached ${record.rev} before this event was delivered`,
           record,
         );
         break;
@@ -103,42 +103,41 @@ class StreamJudge {
         this.#settle(
           record.caught_up_rev,
           'watch-gap',
-          `it ended at ${record.caught_up_rev} without delivering this`,
+          `the watch ended at ${record.caught_up_rev} without delivering this event`,
           record,
         );
         break;
       case 'wcompacted':
-        this.#compacted(record.compact_rev, record);
+        this.#checkCompaction(record.compact_rev, record);
         break;
       case 'wresume':
-        this.#resume(record.start_rev, record);
+        this.#checkResume(record.start_rev, record);
         break;
     }
   }
 
-  #event(event: WatchEventRecord): void {
-    if (!selects(this.#watch, event)) this.#wrong('watch-filter', 'an event that it did not ask for', event);
-    if (event.rev < this.#watch.start_rev) this.#wrong('watch-filter', 'an event from before its start', event);
+  #checkEvent(event: WatchEventRecord): void {
+    if (!selects(this.#watch, event)) this.#report('watch-filter', 'an event does not match the filter', event);
+    if (event.rev < this.#watch.start_rev) this.#report('watch-filter', 'an event precedes the start revision', event);
     const current = this.#current;
     if (event.rev === current?.rev) {
-      if (this.#keysOfCurrent.has(event.key))
-        return this.#wrong('watch-duplicate', 'an event came twice', current, event);
-      if (event.batch !== current.batch) this.#wrong('watch-split', 'one revision in two batches', current, event);
+      if (this.#keysOfCurrent.has(event.key)) return this.#report('watch-duplicate', 'duplicate event', current, event);
+      if (event.batch !== current.batch) this.#report('watch-split', 'one revision in two batches', current, event);
     } else {
       if (current !== undefined && event.rev < current.rev) {
         return this.#wasDelivered(event)
-          ? this.#wrong('watch-duplicate', 'an event came again', current, event)
-          : this.#wrong('watch-order', 'it went back in time', current, event);
+          ? this.#report('watch-duplicate', 'duplicate event', current, event)
+          : this.#report('watch-order', 'events are out of order', current, event);
       }
       if (event.rev <= this.#settledRev) {
-        return this.#wrong(
+        return this.#report(
           'watch-order',
-          `an event came after everything up to ${this.#settledRev} had been said to be there`,
+          `an event arrived after the watch was complete up to revision ${this.#settledRev}`,
           event,
         );
       }
       if (event.batch !== undefined && this.#lastBatch !== undefined && event.batch < this.#lastBatch) {
-        this.#wrong('watch-order', 'a batch came after a later one', event);
+        this.#report('watch-order', 'batches are out of order', event);
       }
       this.#keysOfCurrent.clear();
     }
@@ -150,96 +149,96 @@ class StreamJudge {
   }
 
   #wasDelivered(event: WatchEventRecord): boolean {
-    return (this.#places.get(essence(event)) ?? this.#delivered) < this.#delivered;
+    return (this.#indexes.get(eventId(event)) ?? this.#delivered) < this.#delivered;
   }
 
-  /** The next event of the truth, or what was left out before it. */
+  /** Matches the event against the final history and reports any event that was skipped before it. */
   #match(event: WatchEventRecord): void {
-    if (this.#due === undefined) return;
-    const place = this.#places.get(essence(event));
-    if (place === undefined || place < this.#delivered) {
-      return this.#wrong('watch-invented', 'an event that the final history does not have here', event);
+    if (this.#expected === undefined) return;
+    const index = this.#indexes.get(eventId(event));
+    if (index === undefined || index < this.#delivered) {
+      return this.#report('watch-invented', 'an event does not match the final history', event);
     }
     this.#checkPrevious(event);
-    const missing = this.#due.slice(this.#delivered, place).find(({ rev }) => rev > (this.#compactRev ?? -1));
-    this.#delivered = place + 1;
+    const missing = this.#expected.slice(this.#delivered, index).find(({ rev }) => rev > (this.#compactRev ?? -1));
+    this.#delivered = index + 1;
     if (missing === undefined) return;
     const torn = missing.rev === event.rev;
-    this.#wrong(
+    this.#report(
       torn ? 'watch-split' : 'watch-gap',
-      torn ? 'a revision without this' : 'it left this out',
+      torn ? 'a revision is missing this event' : 'the watch skipped this event',
       missing,
       event,
     );
   }
 
   #checkPrevious(event: WatchEventRecord): void {
-    const was = this.#previous.get(essence(event));
-    if (event.prev === undefined || was === undefined || canonical(event.prev) === canonical(was)) return;
+    const before = this.#previous.get(eventId(event));
+    if (event.prev === undefined || before === undefined || canonical(event.prev) === canonical(before)) return;
     if (event.prev === null && event.rev <= this.#compactedTo) return;
-    this.#wrong('watch-previous', `before it there was ${canonical(was)}`, event);
+    this.#report('watch-previous', `the previous value should be ${canonical(before)}`, event);
   }
 
-  /** Everything up to `rev` must be there. */
+  /** Checks that all events up to `rev` have been delivered. */
   #settle(rev: number, rule: string, what: string, record: WatchStreamRecord): void {
-    const next = this.#due?.[this.#delivered];
+    const next = this.#expected?.[this.#delivered];
     if (next !== undefined && next.rev <= rev && next.rev > (this.#compactRev ?? -1))
-      this.#wrong(rule, what, next, record);
+      this.#report(rule, what, next, record);
     this.#skipTo(rev);
     this.#settledRev = Math.max(this.#settledRev, rev);
   }
 
-  /** Honest when the watch still needed a revision that is gone; what is gone need not come. */
-  #compacted(compactRev: number, record: WatchStreamRecord): void {
+  /** A compaction error is valid only if the watch still needed a compacted revision. It then permits a gap. */
+  #checkCompaction(compactRev: number, record: WatchStreamRecord): void {
     const needed = Math.max(this.#settledRev, this.#current?.rev ?? 0) + 1;
     if (compactRev < needed) {
-      const what = `compaction up to ${compactRev} was named as the reason, but it needed only ${needed} and later`;
-      this.#wrong('compaction-untrue', what, record);
+      const what = `the watch failed on a compaction up to ${compactRev}, but it needed only ${needed} and later`;
+      this.#report('compaction-untrue', what, record);
       return;
     }
-    const next = this.#due?.[this.#delivered];
+    const next = this.#expected?.[this.#delivered];
     if (next !== undefined && next.rev === this.#current?.rev) {
-      this.#wrong('watch-split', 'it was compacted in the middle of a revision', next, record);
+      this.#report('watch-split', 'a compaction error split a revision', next, record);
     }
     this.#compactRev = compactRev;
   }
 
-  /** After a compaction the client chooses where to go on; otherwise it goes on where it was. */
-  #resume(startRev: number, record: WatchStreamRecord): void {
+  /** A watch must resume where it stopped. After a compaction, it may resume at any later revision. */
+  #checkResume(startRev: number, record: WatchStreamRecord): void {
     const reached = Math.max(this.#settledRev, this.#current?.rev ?? 0);
     if (this.#compactRev !== undefined && startRev > reached + 1) {
       this.#skipTo(startRev - 1);
     } else {
-      const next = this.#due?.[this.#delivered];
+      const next = this.#expected?.[this.#delivered];
       if (next !== undefined && next.rev < startRev) {
-        this.#wrong('watch-gap', `it resumed at ${startRev} without having delivered this`, next, record);
+        this.#report('watch-gap', `the watch resumed at ${startRev} and skipped this event`, next, record);
         this.#skipTo(startRev - 1);
       }
     }
     this.#settledRev = Math.max(this.#settledRev, startRev - 1);
-    // One compaction excuses one gap.
+    // A compaction permits only one gap.
     this.#compactRev = undefined;
-    // Another stream, perhaps of another member: its batches are counted anew.
+    // Batch numbers restart in the new stream.
     this.#lastBatch = undefined;
   }
 
   #skipTo(rev: number): void {
-    if (this.#due === undefined) return;
-    while ((this.#due[this.#delivered]?.rev ?? Number.POSITIVE_INFINITY) <= rev) this.#delivered++;
+    if (this.#expected === undefined) return;
+    while ((this.#expected[this.#delivered]?.rev ?? Number.POSITIVE_INFINITY) <= rev) this.#delivered++;
   }
 
-  #wrong(rule: string, what: string, ...shown: readonly HistoryRecord[]): void {
-    this.violations.push({ rule, message: [what, ...shown.map((record) => `  ${showRecord(record)}`)].join('\n') });
+  #report(rule: string, what: string, ...shown: readonly HistoryRecord[]): void {
+    this.violations.push({ rule, message: [what, ...shown.map((record) => `  ${formatRecord(record)}`)].join('\n') });
   }
 }
 
-/** Of a dump that begins later, only of keys that it has shown. */
+/** Maps each event to its previous value. In a compacted dump, that is unknown for the first event of each key. */
 function previousValues(truth: readonly EventRecord[], truthFrom: number): Map<string, Json> {
   const present = new Map<string, Json>();
   const previous = new Map<string, Json>();
   for (const event of truth) {
-    const was = present.get(event.key) ?? (truthFrom === 1 || present.has(event.key) ? null : undefined);
-    if (was !== undefined) previous.set(essence(event), was);
+    const before = present.get(event.key) ?? (truthFrom === 1 || present.has(event.key) ? null : undefined);
+    if (before !== undefined) previous.set(eventId(event), before);
     present.set(event.key, event.type === 'put' ? (event.value ?? null) : null);
   }
   return previous;

@@ -1,4 +1,4 @@
-// The watches of a member under any order of writes, credit, compaction and time, judged by the checker of recorded histories.
+// Runs the watch checker on one member's watches under random writes, flow control, compaction and timing.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Operation, WatchCreate } from '@conclave/protocol';
@@ -10,7 +10,7 @@ import { checkWatches } from '../history/watches.ts';
 import { RecordedStream, RecordedWorld } from './recorded-world.ts';
 
 const keys = ['a/1', 'a/2', 'b/1', 'b/2'];
-const written = fc.constantFrom(...keys);
+const anyKey = fc.constantFrom(...keys);
 
 const selections: readonly [Omit<WatchRecord, 'op' | 'watch' | 'start_rev'>, WatchCreate['selectors']][] = [
   [{}, [{ key: key('a'), end: key('') }]],
@@ -30,18 +30,18 @@ const selections: readonly [Omit<WatchRecord, 'op' | 'watch' | 'start_rev'>, Wat
 ];
 
 const step = fc.oneof(
-  { weight: 8, arbitrary: fc.tuple(fc.constant('put' as const), written, fc.nat({ max: 3 })) },
-  { weight: 2, arbitrary: fc.tuple(fc.constant('remove' as const), written, fc.constant(0)) },
-  { weight: 2, arbitrary: fc.tuple(fc.constant('txn' as const), written, fc.nat({ max: 9 })) },
-  { weight: 3, arbitrary: fc.tuple(fc.constant('watch' as const), written, fc.nat({ max: 200 })) },
-  { weight: 4, arbitrary: fc.tuple(fc.constant('credit' as const), written, fc.integer({ min: 1, max: 400 })) },
-  { weight: 3, arbitrary: fc.tuple(fc.constant('ask' as const), written, fc.nat({ max: 6 })) },
-  { weight: 2, arbitrary: fc.tuple(fc.constantFrom('compact', 'sweep', 'checkpoint'), written, fc.nat({ max: 9 })) },
-  { weight: 5, arbitrary: fc.tuple(fc.constant('turn' as const), written, fc.constant(0)) },
-  { weight: 2, arbitrary: fc.tuple(fc.constant('pass' as const), written, fc.integer({ min: 1, max: 300 })) },
+  { weight: 8, arbitrary: fc.tuple(fc.constant('put' as const), anyKey, fc.nat({ max: 3 })) },
+  { weight: 2, arbitrary: fc.tuple(fc.constant('remove' as const), anyKey, fc.constant(0)) },
+  { weight: 2, arbitrary: fc.tuple(fc.constant('txn' as const), anyKey, fc.nat({ max: 9 })) },
+  { weight: 3, arbitrary: fc.tuple(fc.constant('watch' as const), anyKey, fc.nat({ max: 200 })) },
+  { weight: 4, arbitrary: fc.tuple(fc.constant('credit' as const), anyKey, fc.integer({ min: 1, max: 400 })) },
+  { weight: 3, arbitrary: fc.tuple(fc.constant('progress' as const), anyKey, fc.nat({ max: 6 })) },
+  { weight: 2, arbitrary: fc.tuple(fc.constantFrom('compact', 'sweep', 'checkpoint'), anyKey, fc.nat({ max: 9 })) },
+  { weight: 5, arbitrary: fc.tuple(fc.constant('turn' as const), anyKey, fc.constant(0)) },
+  { weight: 2, arbitrary: fc.tuple(fc.constant('pass' as const), anyKey, fc.integer({ min: 1, max: 300 })) },
 );
 
-test('watches are ordered, unique, atomic, reliable, resumable and bookmarkable, with what was there before and nothing else', () => {
+test('watches deliver every event once, in order and in whole revisions, with correct progress and previous values', () => {
   let [events, compactions, progress] = [0, 0, 0];
   fc.assert(
     fc.property(fc.array(step, { minLength: 30, maxLength: 150, size: 'max' }), (steps) => {
@@ -50,27 +50,28 @@ test('watches are ordered, unique, atomic, reliable, resumable and bookmarkable,
       const streams: RecordedStream[] = [];
       const write = (operation: Operation): number => world.do(operation);
       let compactedTo = 0;
-      for (const [at, [what, of, number]] of steps.entries()) {
+      for (const [at, [action, target, number]] of steps.entries()) {
         const { machine } = world.storing;
         const stream = streams[at % Math.max(1, streams.length)];
-        if (what === 'put') write(put(of, `${number}`));
-        else if (what === 'remove') write(remove(one(of)));
-        else if (what === 'txn')
-          write(txn(keys.map((each) => (each === of ? remove(one(each)) : put(each, `${number}`)))));
-        else if (what === 'turn') world.turn();
-        else if (what === 'pass') world.pass(number);
-        else if (what === 'credit') stream?.credit(number);
-        else if (what === 'ask') stream?.askForProgress(number === 0 ? 0 : Math.max(0, machine.revision + number - 3));
-        else if (what === 'checkpoint') world.storing.checkpoint();
-        else if (what === 'sweep') machine.sweep(number);
-        else if (what === 'compact') {
+        if (action === 'put') write(put(target, `${number}`));
+        else if (action === 'remove') write(remove(one(target)));
+        else if (action === 'txn')
+          write(txn(keys.map((each) => (each === target ? remove(one(each)) : put(each, `${number}`)))));
+        else if (action === 'turn') world.turn();
+        else if (action === 'pass') world.pass(number);
+        else if (action === 'credit') stream?.credit(number);
+        else if (action === 'progress')
+          stream?.requestProgress(number === 0 ? 0 : Math.max(0, machine.revision + number - 3));
+        else if (action === 'checkpoint') world.storing.checkpoint();
+        else if (action === 'sweep') machine.sweep(number);
+        else if (action === 'compact') {
           compactedTo = Math.max(compactedTo, machine.revision - number);
           if (compactedTo > 0) write(compact(compactedTo));
         } else {
           const [watch, selectors] = selections[number % selections.length]!;
           const types: WatchCreate['events'] = watch.types?.[0] ?? 'all';
           const progressMs = number % 2 === 0 ? 100 : null;
-          // From what is still there, or from what is yet to come.
+          // Start at a retained or a future revision.
           const start = Math.max(1, compactedTo, machine.revision + 4 - (number % 12));
           const options = { selectors, events: types, previous: true, progressMs, creditBytes: 1 + number * 3 };
           streams.push(

@@ -1,4 +1,4 @@
-// What went wrong with watches and revisions in etcd, by the numbers of its issues: each is a test of its own here.
+// Regression tests for watch and revision bugs that were found in etcd.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decodeEvents, type WatchStart } from '@conclave/protocol';
@@ -11,7 +11,7 @@ import { plainEvents } from '../../../state-machine/testing/plain.ts';
 
 const from = (revision: number): { readonly from: WatchStart } => ({ from: { at: 'revision', revision } });
 
-test('etcd #13766: a crash between any two moments of a checkpoint leaves the revision and the history that all others have', () => {
+test('etcd #13766: a crash during a checkpoint does not change the revision or the history', () => {
   const log = Array.from({ length: 40 }, (_, n) => {
     const operation = n % 7 === 3 ? remove(one('k0')) : txn([put('k0', `${n}`), put(`k${(n % 3) + 1}`, `${n}`)]);
     return { term: 1, command: command(operation, { wallTimeMs: n }) };
@@ -25,7 +25,7 @@ test('etcd #13766: a crash between any two moments of a checkpoint leaves the re
       member.apply(entry);
       if (at % 5 === 0) member.checkpoint();
     }
-    // On its way to the disk, and never there.
+    // This checkpoint never becomes durable.
     member.beginCheckpoint();
     const applied = member.restart();
     for (const entry of log.slice(applied)) member.apply(entry);
@@ -34,7 +34,7 @@ test('etcd #13766: a crash between any two moments of a checkpoint leaves the re
   }
 });
 
-test('etcd #15220: progress that was asked for is told behind the events that it stands for', () => {
+test('etcd #15220: requested progress is sent after the events that it covers', () => {
   const world = new WatchWorld();
   for (const value of ['1', '2', '3']) world.do(put('a', value));
   const client = world.client();
@@ -49,7 +49,7 @@ test('etcd #15220: progress that was asked for is told behind the events that it
   assert.deepEqual(client.told(1), ['1: a=1', '2: a=2', '3: a=3', '4: a=4', 'progress 4']);
 });
 
-test('etcd #15271: a member that gets a snapshot sends no watch back in time', async (context) => {
+test('etcd #15271: installing a snapshot does not move a watch backward', async (context) => {
   const cluster = await TestCluster.start(3, undefined, { keptLog: { entries: 5, bytes: 1_000 } });
   context.after(() => cluster.stop());
   const turn = async (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
@@ -83,11 +83,11 @@ test('etcd #15271: a member that gets a snapshot sends no watch back in time', a
   cluster.isolate(cut);
   const count = 400;
   for (let n = 11; n <= count; n++) await writer.ask(put('k', `${n}`));
-  // Until a checkpoint has cut the log, what it lacks would come as entries.
+  // Wait until the leader has truncated its log, so that it must send a snapshot.
   const has = cluster.member(cut)!.raft.lastIndex;
   while (cluster.member(leader)!.raft.base.index <= has) await turn();
   cluster.rejoin(cut);
-  // It is sent away before the state is another one, and goes on where it was.
+  // The member disconnects the client before it replaces its state, and the client resumes the watch.
   await first.wait('goodbye');
   while ((cluster.member(cut)?.status.revision ?? 0) < count || cluster.member(cut)?.unready !== null) await turn();
   const seen = revisionsOf(first);
@@ -100,28 +100,28 @@ test('etcd #15271: a member that gets a snapshot sends no watch back in time', a
   );
 });
 
-test('etcd #17247: a transaction whose records are on their way to the disk is told once', () => {
+test('etcd #17247: a transaction is delivered once while its checkpoint is in flight', () => {
   const world = new WatchWorld();
   const told: string[][] = [];
-  const look = (): void => {
+  const replayFromStart = (): void => {
     const client = world.client();
     client.watch(1, from(1));
     world.settle();
     told.push(client.told(1));
   };
   world.do(txn([put('a', '1'), put('b', '1')]));
-  look();
+  replayFromStart();
   world.storing.beginCheckpoint();
-  look();
+  replayFromStart();
   world.do(txn([put('a', '2'), remove(one('b'))]));
-  look();
+  replayFromStart();
   world.storing.finishCheckpoint();
-  look();
+  replayFromStart();
   const [first, second] = ['1: a=1 b=1', '2: a=2 -b'];
   assert.deepEqual(told, [[first], [first], [first, second], [first, second]]);
 });
 
-test('etcd #17529: of hundreds of watches on one connection that is slow none is starved, and none loses an event without a word', () => {
+test('etcd #17529: hundreds of watches on a slow connection neither starve nor silently lose events', () => {
   const world = new WatchWorld();
   const client = world.client();
   const count = 800;
@@ -132,7 +132,7 @@ test('etcd #17529: of hundreds of watches on one connection that is slow none is
     world.do(put('a', `${n}`));
     if (n === 10) world.do(compact(5));
     world.pass(10);
-    // Some take more than others, and not each time: what they lack is more than they can take.
+    // Grant uneven credit, too little for any watch to catch up.
     for (const id of ids)
       if (id % 3 !== 0 && n % 4 === id % 4)
         client.client.credit({ type: 'watchCredit', watch: id, bytes: (id % 50) + 80 });
@@ -151,16 +151,16 @@ test('etcd #17529: of hundreds of watches on one connection that is slow none is
       `watch ${id}`,
     );
   }
-  assert.equal(ended > 0 && ended < count, true, `${ended} of ${count} were told that history is gone`);
+  assert.equal(ended > 0 && ended < count, true, `${ended} of ${count} watches ended with COMPACTED`);
 });
 
-test('etcd #17529: watches that lack something all the time, and take a little of it, starve none that lacks more', () => {
+test('etcd #17529: watches that always lag do not starve one that is further behind', () => {
   const world = new WatchWorld();
   const client = world.client();
   const history = 400;
   const write = (): number => world.do(put('a', 'value'));
   for (let n = 1; n <= history; n++) write();
-  // Each further behind than the one before it: no two are served by one reading. They are more than have their turn at once.
+  // Each watch starts at a different revision and needs its own read. One turn cannot serve them all.
   const busy = Array.from({ length: 150 }, (_, at) => at + 1);
   for (const id of busy) client.watch(id, { ...from(history - id), creditBytes: 1 });
   world.settle();
@@ -174,10 +174,10 @@ test('etcd #17529: watches that lack something all the time, and take a little o
     world.turn();
   }
   assert.equal(client.told(starving).length >= history, true, `${client.told(starving).length} of ${history}`);
-  for (const id of busy) assert.equal(client.told(id).length < 30, true, `watch ${id} lacks nothing any more`);
+  for (const id of busy) assert.equal(client.told(id).length < 30, true, `watch ${id} should still be behind`);
 });
 
-test('etcd #18089: a watch from the compacted revision is told of the deletion that was made there', () => {
+test('etcd #18089: a watch from the compacted revision receives a deletion at that revision', () => {
   const world = new WatchWorld();
   for (const value of ['1', '2', '3']) world.do(put('a', value));
   world.do(remove(one('a')));
@@ -191,7 +191,7 @@ test('etcd #18089: a watch from the compacted revision is told of the deletion t
   assert.deepEqual(client.told(1), ['4: -a', '5: a=5']);
 });
 
-test('etcd #19179: a watch that is opened while the compaction of its revision is being carried out misses no deletion', () => {
+test('etcd #19179: a watch that starts during a compaction sweep misses no deletion', () => {
   const world = new WatchWorld();
   const keys = ['a', 'b', 'c', 'd'];
   for (const name of keys) world.do(put(name, '1'));
@@ -212,7 +212,7 @@ test('etcd #19179: a watch that is opened while the compaction of its revision i
   for (const client of clients) assert.deepEqual([client.told(1), client.told(2)], [['5: -a -b -c'], ['5: -b -c']]);
 });
 
-test('etcd #20221: a watch from a revision that is yet to come is told of nothing before it, and no progress but that it lacks nothing', () => {
+test('etcd #20221: a watch from a future revision receives no earlier events and no premature progress', () => {
   const world = new WatchWorld();
   const client = world.client();
   world.do(put('a', '1'));

@@ -1,4 +1,4 @@
-// The watches of one member, driven step by step, and what they were told as a history that the watch checker can judge.
+// Records one member's watch streams as a history for the watch checker.
 import { decodeEvents, type KeyEvent, type Operation, type WatchCreate } from '@conclave/protocol';
 import { type Watching, WatchWorld } from '../../../member/testing/watching.ts';
 import type { EventRecord, HistoryRecord, Json, WatchRecord } from '../history/record.ts';
@@ -28,7 +28,7 @@ export class RecordedWorld extends WatchWorld {
   }
 }
 
-/** A watch that goes on where it was, or where history begins, when it is told that what it needs is gone. */
+/** A watch that resumes at the oldest retained revision after a compaction error. */
 export class RecordedStream {
   readonly records: HistoryRecord[];
   readonly #watching: Watching;
@@ -57,11 +57,11 @@ export class RecordedStream {
     this.#watching.client.credit({ type: 'watchCredit', watch: this.#id, bytes });
   }
 
-  askForProgress(revision: number): void {
+  requestProgress(revision: number): void {
     this.#watching.client.progress({ type: 'progressRequest', watches: [this.#id], revision });
   }
 
-  /** Takes down what came since the last time. */
+  /** Records the messages received since the last call. */
   read(): void {
     const watch = this.#name;
     for (const message of this.#watching.messages.slice(this.#read)) {

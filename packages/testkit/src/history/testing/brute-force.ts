@@ -1,4 +1,4 @@
-// Linearizability by definition, for a handful of operations of one key: every subset of the unknown ones, every order.
+// Brute-force linearizability check for tiny histories. It tries every subset of unknown operations in every order.
 import { canonical, type Json } from '../record.ts';
 import type { KeyRecord } from '../register.ts';
 
@@ -17,7 +17,7 @@ function hasOrder(pending: readonly KeyRecord[], value: Json): boolean {
   return pending.some((record) => {
     const overtakes = pending.some((other) => other.status === 'ok' && other.return_ns < record.call_ns);
     if (overtakes) return false;
-    const after = take(record, value);
+    const after = applyOperation(record, value);
     return (
       after !== undefined &&
       hasOrder(
@@ -28,8 +28,8 @@ function hasOrder(pending: readonly KeyRecord[], value: Json): boolean {
   });
 }
 
-/** The value after it, or undefined when its answer is impossible. */
-function take(record: KeyRecord, value: Json): Json | undefined {
+/** Returns the value after the operation, or `undefined` if its result is impossible. */
+function applyOperation(record: KeyRecord, value: Json): Json | undefined {
   const out = record.status === 'ok' ? record.out : undefined;
   switch (record.op) {
     case 'get':

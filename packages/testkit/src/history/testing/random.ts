@@ -1,4 +1,4 @@
-// Randomness from a seed, so that a failing history can be made again.
+// A seeded random number generator, so that failures are reproducible.
 
 export class Random {
   #state: number;
@@ -7,7 +7,7 @@ export class Random {
     this.#state = seed >>> 0;
   }
 
-  /** In [0, 1): mulberry32. */
+  /** Returns a number in [0, 1), using mulberry32. */
   next(): number {
     this.#state = (this.#state + 0x6d2b79f5) >>> 0;
     let t = this.#state;
@@ -29,7 +29,7 @@ export class Random {
     return items[this.integer(0, items.length - 1)] as T;
   }
 
-  /** Without an end, in any order; every item comes before any comes again. */
+  /** Yields the items forever, reshuffled for each round. */
   *turns<T>(items: readonly T[]): Generator<T, never> {
     for (;;) {
       const left = [...items];

@@ -1,5 +1,5 @@
-// Histories of locks that are right by construction: one hold after the other, each ending by release, by a release whose answer
-// was lost, by a lapse or by a crash, while others wait, look and fail.
+// Generates lock histories that are valid by construction. Holds are sequential and end by a release, an unacknowledged
+// release, an expiry or a crash. Other clients observe the lock or fail to acquire it.
 import type { HistoryRecord } from '../record.ts';
 import { Random } from './random.ts';
 
@@ -25,7 +25,7 @@ export function simulateLocks(seed: number, settings: LockSettings): HistoryReco
   return records;
 }
 
-/** From a grant at `nowNs` to a moment after its end, which it returns. */
+/** Records one hold that is granted at `nowNs`. Returns a time after its end. */
 function simulateHold(
   random: Random,
   records: HistoryRecord[],
@@ -39,15 +39,15 @@ function simulateHold(
   const hold = { owner, token };
   const call_ns = nowNs - random.integer(1, 900);
   const return_ns = nowNs + random.integer(1, 400);
-  const look = (atNs: number, out: { owner?: string; token?: number }): void => {
+  const observe = (atNs: number, out: { owner?: string; token?: number }): void => {
     const [from, to] = [atNs - random.integer(0, 200), atNs + random.integer(0, 200)];
-    records.push({ client: 'eye', op: 'holder', key, in: {}, call_ns: from, return_ns: to, status: 'ok', out });
+    records.push({ client: 'observer', op: 'holder', key, in: {}, call_ns: from, return_ns: to, status: 'ok', out });
   };
-  if (random.chance(0.3)) look(nowNs - 1, {});
+  if (random.chance(0.3)) observe(nowNs - 1, {});
 
   if (random.chance(0.1)) {
     records.push({ client, op: 'acquire', key, in: { owner, ttl_ns: ttlNs }, call_ns, status: 'unknown' });
-    if (random.chance(0.5)) look(nowNs + 100, hold);
+    if (random.chance(0.5)) observe(nowNs + 100, hold);
     return nowNs + ttlNs;
   }
   const input = { owner, ttl_ns: ttlNs };
@@ -57,7 +57,7 @@ function simulateHold(
     records.push({ client, op: 'use', key, in: hold, call_ns: atNs, return_ns: atNs + 50, status: 'ok', out });
   };
   use(return_ns + 1, true);
-  if (random.chance(0.5)) look(return_ns + 300, hold);
+  if (random.chance(0.5)) observe(return_ns + 300, hold);
   if (random.chance(0.2)) {
     const tried = { owner: 'other', ttl_ns: ttlNs };
     records.push({
@@ -82,8 +82,8 @@ function simulateHold(
   if (way < 0.5) {
     const effectNs = releaseNs + random.integer(100, 300);
     const returnNs = effectNs + random.integer(1, 600);
-    const answer = { return_ns: returnNs, status: 'ok', out: { released: true } } as const;
-    records.push({ client, op: 'release', key, in: hold, call_ns: releaseNs, ...answer });
+    const response = { return_ns: returnNs, status: 'ok', out: { released: true } } as const;
+    records.push({ client, op: 'release', key, in: hold, call_ns: releaseNs, ...response });
     if (random.chance(0.2)) {
       const again = {
         call_ns: returnNs + 10,

@@ -1,5 +1,5 @@
-// Histories that are right by construction: clients of a store that takes each operation at one moment between its call and its
-// return. What the planted faults are planted in.
+// Generates key histories that are valid by construction, because each operation takes effect at a single instant. The
+// checker tests inject faults into them.
 import type { EventRecord, HistoryRecord, InitRecord, Json, KeyOperationName, OperationRecord } from '../record.ts';
 import { Random } from './random.ts';
 
@@ -7,7 +7,7 @@ export interface StoreSettings {
   readonly operations: number;
   readonly keys: number;
   readonly clients: number;
-  /** Of all operations; half of these take effect, some of them long after. */
+  /** Fraction of operations with an unknown outcome. Half of them take effect, some much later. */
   readonly unknown: number;
   readonly withRevisions: boolean;
 }
@@ -53,15 +53,15 @@ export function simulateStore(seed: number, settings: StoreSettings): StoreHisto
     else values.set(key, value);
   };
 
-  for (const plan of plansOf(random, settings)) {
+  for (const plan of planOperations(random, settings)) {
     const { client, callNs: call_ns, returnNs: return_ns, status } = plan;
     const takesEffect = status === 'ok' || (status === 'unknown' && random.chance(0.5));
-    const revised = (rev: number): { rev?: number } => (settings.withRevisions ? { rev } : {});
+    const revisionField = (rev: number): { rev?: number } => (settings.withRevisions ? { rev } : {});
     const end = (op: KeyOperationName, key: string, input: object, out: object): void => {
-      const answer = status === 'ok' ? { out, status, return_ns } : { status, return_ns };
-      records.push({ client, op, key, in: input, call_ns, ...answer } as OperationRecord);
+      const response = status === 'ok' ? { out, status, return_ns } : { status, return_ns };
+      records.push({ client, op, key, in: input, call_ns, ...response } as OperationRecord);
     };
-    const fresh = (key: string): Json => {
+    const newValue = (key: string): Json => {
       const value = random.chance(0.2) ? { by: client, n: ++unique } : `${key} ${++unique}`;
       everWritten.set(key, [...(everWritten.get(key) ?? []), value].slice(-8));
       return value;
@@ -70,29 +70,34 @@ export function simulateStore(seed: number, settings: StoreSettings): StoreHisto
     const found = values.get(key) ?? null;
     const kind = random.next();
     if (kind < 0.4) {
-      end('get', key, {}, { value: found, ...revised(revision - 1) });
+      end('get', key, {}, { value: found, ...revisionField(revision - 1) });
     } else if (kind < 0.45) {
       end('get_stale', key, {}, { value: found });
     } else if (kind < 0.7) {
-      const value = fresh(key);
+      const value = newValue(key);
       if (takesEffect) change(key, revision++, value);
-      end('put', key, { value }, { ...revised(revision - 1), ...(random.chance(0.3) && { prev: found }) });
+      end('put', key, { value }, { ...revisionField(revision - 1), ...(random.chance(0.3) && { prev: found }) });
     } else if (kind < 0.85) {
       const expect = random.chance(0.6) ? found : random.pick([null, ...(everWritten.get(key) ?? [])]);
       const swapped = JSON.stringify(expect) === JSON.stringify(found);
-      const value = fresh(key);
+      const value = newValue(key);
       if (takesEffect && swapped) change(key, revision++, value);
       const reported = random.chance(0.5) && { value: swapped ? value : found };
-      end('cas', key, { expect, value }, { swapped, ...revised(revision - 1), ...reported });
+      end('cas', key, { expect, value }, { swapped, ...revisionField(revision - 1), ...reported });
     } else if (kind < 0.92) {
       if (takesEffect && found !== null) change(key, revision++, null);
-      end('delete', key, {}, { ...(random.chance(0.5) && { existed: found !== null }), ...revised(revision - 1) });
+      end(
+        'delete',
+        key,
+        {},
+        { ...(random.chance(0.5) && { existed: found !== null }), ...revisionField(revision - 1) },
+      );
     } else {
       const txn = `t${++unique}`;
       for (const each of new Set([key, random.pick(keys), random.pick(keys)])) {
-        const value = fresh(each);
+        const value = newValue(each);
         if (takesEffect) change(each, revision, value);
-        end('put', each, { value, txn }, revised(revision));
+        end('put', each, { value, txn }, revisionField(revision));
       }
       if (takesEffect) revision++;
     }
@@ -100,21 +105,21 @@ export function simulateStore(seed: number, settings: StoreSettings): StoreHisto
   return { records: [...records, ...truth], truth };
 }
 
-/** In the order of their effects. */
-function plansOf(random: Random, settings: StoreSettings): Plan[] {
+/** Returns the timing of each operation, sorted by when it takes effect. */
+function planOperations(random: Random, settings: StoreSettings): Plan[] {
   const freeNs = Array.from({ length: settings.clients }, () => random.integer(1, longestOperationNs));
-  const lives = freeNs.map(() => 1);
+  const generations = freeNs.map(() => 1);
   const plans: Plan[] = [];
   for (let index = 0; index < settings.operations; index++) {
-    const who = random.integer(0, settings.clients - 1);
-    const callNs = (freeNs[who] as number) + random.integer(1, longestOperationNs / 2);
+    const clientIndex = random.integer(0, settings.clients - 1);
+    const callNs = (freeNs[clientIndex] as number) + random.integer(1, longestOperationNs / 2);
     const returnNs = callNs + random.integer(2, longestOperationNs);
     const status = random.chance(settings.unknown) ? 'unknown' : random.chance(0.03) ? 'fail' : 'ok';
     const latestNs = status === 'unknown' && random.chance(0.3) ? callNs + 30 * longestOperationNs : returnNs;
-    const client = `c${who}.${lives[who] as number}`;
+    const client = `c${clientIndex}.${generations[clientIndex] as number}`;
     plans.push({ client, callNs, effectNs: random.integer(callNs, latestNs), returnNs, status });
-    freeNs[who] = returnNs;
-    if (status === 'unknown') lives[who] = (lives[who] as number) + 1;
+    freeNs[clientIndex] = returnNs;
+    if (status === 'unknown') generations[clientIndex] = (generations[clientIndex] as number) + 1;
   }
   return plans.toSorted((a, b) => a.effectNs - b.effectNs);
 }

@@ -1,4 +1,4 @@
-// Watches over a final history that are right by construction: batches of whole revisions, progress, resumption, compaction.
+// Generates valid watch streams from a final history, including progress, resumption and compaction.
 import type { EventRecord, WatchRecord, WatchStreamRecord } from '../record.ts';
 import { Random } from './random.ts';
 
@@ -25,7 +25,7 @@ export function simulateWatch(seed: number, name: string, truth: readonly EventR
   while (rev <= lastRev) {
     const until = Math.min(lastRev, rev + random.integer(0, 3));
     for (const event of truth) {
-      if (event.rev < rev || event.rev > until || !selected(start, event)) continue;
+      if (event.rev < rev || event.rev > until || !isSelected(start, event)) continue;
       const { client: _, ...rest } = event;
       stream.push({ ...rest, op: 'wevent', watch: name, batch });
       delivered = event.rev;
@@ -53,7 +53,7 @@ export function simulateWatch(seed: number, name: string, truth: readonly EventR
   return stream;
 }
 
-function selected(watch: WatchRecord, { key, type }: EventRecord): boolean {
+function isSelected(watch: WatchRecord, { key, type }: EventRecord): boolean {
   if (watch.types?.includes(type) === false) return false;
   if (watch.key !== undefined) return watch.key === key;
   if (watch.prefix !== undefined) return key.startsWith(watch.prefix);

@@ -1,10 +1,10 @@
-// Different bytes are different keys and names, also if both decode to the same text.
+// Keys and names are compared as bytes, even if they decode to the same string.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { createTestCluster, type TestCluster } from '@conclave/client/testing';
 
-/** As text, all three are U+FFFD. */
+/** All three decode to U+FFFD. */
 const [first, second, replacement] = [Uint8Array.of(0xfe), Uint8Array.of(0xff), '\ufffd'];
 
 let cluster: TestCluster;
@@ -17,7 +17,7 @@ before(async () => {
 });
 after(async () => cluster?.close());
 
-test('a mirror keeps keys apart that look the same as text', async () => {
+test('a mirror distinguishes keys that decode to the same string', async () => {
   const keys = [first, second, replacement];
   for (const [at, key] of keys.entries()) await client.put(key, `${at}`);
   await using mirror = await client.mirror(keys);
@@ -28,13 +28,13 @@ test('a mirror keeps keys apart that look the same as text', async () => {
   assert.deepEqual(values(), [undefined, '1', '2']);
 });
 
-test('elections and semaphores with such names have a leader and permits each', async () => {
+test('elections and semaphores distinguish names that decode to the same string', async () => {
   const leaderships = [
-    await client.election(first).campaign('of the first'),
-    await rival.election(second).campaign('of the second'),
+    await client.election(first).campaign('leader of the first'),
+    await rival.election(second).campaign('leader of the second'),
   ];
-  assert.equal((await rival.election(first).leader())?.text(), 'of the first');
-  assert.equal((await client.election(second).leader())?.text(), 'of the second');
+  assert.equal((await rival.election(first).leader())?.text(), 'leader of the first');
+  assert.equal((await client.election(second).leader())?.text(), 'leader of the second');
   const permits = [
     await client.semaphore(first, { permits: 1 }).tryAcquire(),
     await rival.semaphore(second, { permits: 1 }).tryAcquire(),
@@ -44,7 +44,7 @@ test('elections and semaphores with such names have a leader and permits each', 
   for (const permit of permits) await permit?.release();
 });
 
-test('an owner holds the locks of two such namespaces under two fences', async () => {
+test('reentrant locks distinguish namespaces that decode to the same string', async () => {
   const owner = {};
   const locks = [
     await client.namespace(first).lock('same', { owner }),
@@ -54,11 +54,11 @@ test('an owner holds the locks of two such namespaces under two fences', async (
   for (const lock of locks) await lock.release();
 });
 
-test('half a surrogate pair, which UTF-8 cannot carry, is refused as a key, a name and a value', async () => {
+test('a lone surrogate is rejected in keys, names and values', async () => {
   const half = 'a\ud83d';
-  const refused = { code: 'INVALID_ARGUMENT', message: /well-formed Unicode/ };
-  await assert.rejects(client.put(half, ''), refused);
-  await assert.rejects(client.put('a', half), refused);
-  await assert.rejects(client.lock(half), refused);
-  assert.throws(() => client.namespace(half), refused);
+  const rejected = { code: 'INVALID_ARGUMENT', message: /well-formed Unicode/ };
+  await assert.rejects(client.put(half, ''), rejected);
+  await assert.rejects(client.put('a', half), rejected);
+  await assert.rejects(client.lock(half), rejected);
+  assert.throws(() => client.namespace(half), rejected);
 });

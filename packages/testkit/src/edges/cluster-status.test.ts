@@ -1,4 +1,4 @@
-// What the command says about the cluster does not depend on which member is asked first, and how that member is.
+// `conclave status` describes the whole cluster, regardless of the role or health of the first endpoint.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { runConclave } from '../processes/conclave-program.ts';
@@ -22,27 +22,27 @@ before(async () => {
 });
 after(async () => cluster?.[Symbol.asyncDispose]());
 
-async function statusOf(...endpoints: readonly string[]): Promise<Status> {
+async function fetchStatus(...endpoints: readonly string[]): Promise<Status> {
   const { code, stderr, stdout } = await runConclave(['status', '--json', '--endpoints', endpoints.join(',')]);
   assert.equal(code, 0, stderr);
   return JSON.parse(stdout) as Status;
 }
 
 test('one follower as the only endpoint is enough to see the leader and all members', async () => {
-  const { answers, leader: seen, unanswered } = await statusOf(cluster.endpoint(followers[0] ?? 0));
+  const { answers, leader: seen, unanswered } = await fetchStatus(cluster.endpoint(followers[0] ?? 0));
   assert.deepEqual([seen, answers.map(({ member }) => member), unanswered], [leader, cluster.ids, []]);
 });
 
-test('an endpoint of a member that is long gone does not hide the cluster, and is named', async () => {
+test('status reports a dead endpoint and still finds the leader', async () => {
   const [port] = await stablePorts(1);
   const gone = `ws://127.0.0.1:${port}`;
-  const { leader: seen, unanswered } = await statusOf(gone, cluster.endpoint(leader));
+  const { leader: seen, unanswered } = await fetchStatus(gone, cluster.endpoint(leader));
   assert.deepEqual([seen, unanswered.map(({ url }) => url)], [leader, [gone]]);
 });
 
-test('a frozen member that is the first endpoint does not hide the cluster, and is named', async () => {
+test('status reports a frozen first endpoint and still finds the leader', async () => {
   const [frozen = 0, other = 0] = followers;
   using _paused = cluster.pause(frozen);
-  const { leader: seen, unanswered } = await statusOf(cluster.endpoint(frozen), cluster.endpoint(other));
+  const { leader: seen, unanswered } = await fetchStatus(cluster.endpoint(frozen), cluster.endpoint(other));
   assert.deepEqual([seen, unanswered.map(({ url }) => url)], [leader, [cluster.endpoint(frozen)]]);
 });
