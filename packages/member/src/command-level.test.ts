@@ -2,22 +2,16 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberId } from '@conclave/core';
 import { commandVersion } from '@conclave/protocol';
-import { TestCluster } from '../testing/cluster.ts';
+import { TestCluster, until } from '../testing/cluster.ts';
 import { bytes, put, RawClient } from '../testing/raw-client.ts';
 import { type Commands, commandsOf } from './command-level.ts';
 import type { Member } from './member.ts';
 
-const pollMs = 5;
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setTimeout(resolve, pollMs));
-}
-
-/** A later release, in which a put means something new. */
+/** A later release, in which `put` requires the next level. */
 const next = commandVersion + 1;
 const later: Commands = { known: next, levelOf: (type) => (type === 'put' ? next : 1) };
 
-async function through(cluster: TestCluster, id: number): Promise<RawClient> {
+async function connectTo(cluster: TestCluster, id: number): Promise<RawClient> {
   await until(() => cluster.leader !== null);
   const client = new RawClient(cluster.member(id) as Member);
   await client.wait('welcome');
@@ -26,7 +20,7 @@ async function through(cluster: TestCluster, id: number): Promise<RawClient> {
 
 const remove = { type: 'delete', range: { key: bytes('k'), end: null }, returnPrevious: false } as const;
 
-test('the level of a cluster rises by itself when the last member runs a release that knows more, and not before', async (context) => {
+test('the cluster level rises automatically when the last member is upgraded, and not before', async (context) => {
   const cluster = await TestCluster.start();
   context.after(() => cluster.stop());
   const levels = (): number[] => cluster.ids.map((id) => cluster.member(id)?.status.level ?? 0);
@@ -39,15 +33,15 @@ test('the level of a cluster rises by itself when the last member runs a release
   await until(() => levels().every((level) => level === commandVersion));
   await upgrade(1);
   await upgrade(2);
-  const [newer, older] = [await through(cluster, 1), await through(cluster, 3)];
-  // A leader that knows more is the one that could raise it.
+  const [newer, older] = [await connectTo(cluster, 1), await connectTo(cluster, 3)];
+  // Only an upgraded leader could raise the level too early.
   if (cluster.leader === 3) await cluster.member(3)?.transferLeader(1 as MemberId);
   await until(() => cluster.leader === 1 || cluster.leader === 2);
-  // Everybody has been heard of, and still the one that knows least decides.
-  const heard = (): boolean =>
+  // Even with reports from all members, the oldest release determines the level.
+  const allReported = (): boolean =>
     cluster.member(cluster.leader ?? 0)?.status.members.every(({ role }) => role !== 'unreachable') ?? false;
   for (let round = 0; round < 30; round++) {
-    await until(heard);
+    await until(allReported);
     await newer.ask(remove);
   }
   assert.deepEqual(levels(), [commandVersion, commandVersion, commandVersion]);
@@ -59,22 +53,22 @@ test('the level of a cluster rises by itself when the last member runs a release
 
   await upgrade(3);
   await until(() => levels().every((level) => level === next));
-  for (const id of cluster.ids) await (await through(cluster, id)).ask(put('k', 'as it is now'));
-  // Kept over restarts, and by members that replace others.
+  for (const id of cluster.ids) await (await connectTo(cluster, id)).ask(put('k', 'as it is now'));
+  // The level survives a restart.
   await cluster.kill(2);
   await cluster.restart(2);
   await until(() => cluster.member(2)?.status.level === next);
 });
 
-test('a release that knows less than the cluster does not start on its state', async (context) => {
+test('a release refuses to start on a state with a higher level than it supports', async (context) => {
   const cluster = await TestCluster.start(1);
   context.after(() => cluster.stop());
   cluster.commands.set(1, later);
   await cluster.kill(1);
   await cluster.restart(1);
   await until(() => cluster.member(1)?.status.level === next);
-  // A backup begins with a checkpoint: the level is in the state, and not only in the log.
-  const client = await through(cluster, 1);
+  // A backup forces a checkpoint, which moves the level from the log into the state store.
+  const client = await connectTo(cluster, 1);
   client.send({ type: 'backupRead', id: 1, chunk: 0 });
   await client.wait('backupChunk');
   await cluster.kill(1);
@@ -87,7 +81,7 @@ test('a release that knows less than the cluster does not start on its state', a
   );
 });
 
-test('everything that this release proposes it knows itself', () => {
+test('this release supports the levels of the commands that it proposes', () => {
   const { known, levelOf } = commandsOf({});
   for (const type of ['put', 'txn', 'clusterSet', 'clusterLevel'] as const) assert.ok(levelOf(type) <= known);
 });

@@ -1,37 +1,37 @@
 import { commandVersion, levelOf, type Mutation, ProtocolError } from '@conclave/protocol';
-import type { MemberSettings } from './settings.ts';
 
-/** What a release knows of commands. A member gets its own in its settings, so that tests can run an older release beside a newer one. */
+/** The commands that a release supports. Tests override it to run different releases in one cluster. */
 export interface Commands {
-  /** The newest. */
+  /** The highest supported level. */
   readonly known: number;
-  /** The level at which a mutation may be proposed. */
+  /** Returns the cluster level that a mutation requires. */
   readonly levelOf: (type: Mutation['type']) => number;
 }
 
 const ownCommands: Commands = { known: commandVersion, levelOf };
 
-export function commandsOf(settings: Pick<MemberSettings, 'commands'>): Commands {
+export function commandsOf(settings: { readonly commands?: Commands }): Commands {
   return settings.commands ?? ownCommands;
 }
 
-/** Throws UNSUPPORTED_VERSION for what the cluster does not do yet. A member that lags behind may refuse what would be taken elsewhere already. */
-export function mustHaveLevel(type: Mutation['type'], level: number, commands: Commands): void {
+/** Throws `UNSUPPORTED_VERSION` if the command needs a higher level than this member has applied so far. */
+export function assertCommandEnabled(type: Mutation['type'], level: number, commands: Commands): void {
   const needed = commands.levelOf(type);
   if (needed <= level) return;
   throw new ProtocolError(
     'UNSUPPORTED_VERSION',
-    `${type} needs a cluster at level ${needed}, and this one is at ${level}: it rises when all members run a release that knows it`,
+    `${type} needs a cluster at level ${needed}, and this one is at ${level}: upgrade all members first`,
     'not-applied',
     { level, needed },
   );
 }
 
-/** Throws when the state is of a cluster that may hold commands which this release does not know. */
-export function refuseNewerState(level: number, settings: Pick<MemberSettings, 'commands'>): void {
+/** Throws if the cluster's log may contain commands that this release cannot apply. */
+export function assertLevelSupported(level: number, settings: { readonly commands?: Commands }): void {
   const { known } = commandsOf(settings);
   if (level <= known) return;
   throw new Error(
-    `the cluster is at level ${level}, and this release knows level ${known}: run the release that wrote this state, or a newer one`,
+    `the cluster is at level ${level}, and this release knows level ${known}: ` +
+      'run the release that wrote this state, or a newer one',
   );
 }

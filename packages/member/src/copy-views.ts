@@ -1,8 +1,9 @@
 /**
- * Plain data as it is, in memory of its own. Bytes that were decoded are views, and the smallest keeps the whole frame that it came in: what stays for long
- * lets go of it.
+ * Deep-copies plain data, giving each byte array its own buffer.
+ *
+ * Decoded byte arrays are views, and even a tiny one keeps its whole frame in memory. Long-lived data must be copied.
  */
-export function owned<Value>(value: Value): Value {
+export function copyViews<Value>(value: Value): Value {
   return copyOf(value) as Value;
 }
 

@@ -1,87 +1,122 @@
-// Everything that a member knows of the world comes in here: so the same code runs as a process, in the simulator and in a browser tab.
+// Everything that a member needs from its host. The same code runs in a process, in the simulator and in a browser.
 import type { MemberId, Prng } from '@conclave/core';
+import type { ErrorCode } from '@conclave/protocol';
 import type { Storage } from '@conclave/storage';
-import type { TracedRequest } from './gateway/request-trace.ts';
-import type { PeerRoute } from './peers/directory.ts';
 
 export interface Clock {
-  /** Monotonic milliseconds of any origin. Decides. */
+  /** Monotonic time in milliseconds, used for all timeouts. Its rate must be within 1% of other hosts' clocks. */
   nowMs(): number;
-  /** Milliseconds since 1970. For people to read. */
+  /** Unix time in milliseconds. Safety never depends on it. */
   wallMs(): number;
 }
 
 export type Cancel = () => void;
 
 export interface Timers {
+  /** Must not fire early, apart from rounding. */
   after(delayMs: number, run: () => void): Cancel;
-  /** After everything that has arrived by now was read: what comes in together is worked on together. */
+  /** Runs after all input that has already arrived was read, like `setImmediate`. */
   soon(run: () => void): void;
 }
 
-/** What the process around a member can say of itself. */
+/** Information about the process that runs the member. */
 export interface Host {
-  /** Of Conclave. */
+  /** The Conclave version. */
   readonly version: string;
-  /** What it runs on. */
+  /** Name and version of the JavaScript runtime. */
   readonly runtime: string;
-  /** Asked about once a second. */
+  /** Called about once a second. */
   usage(): ProcessUsage;
 }
 
 export interface ProcessUsage {
-  /** The longest that the event loop was late since this was last asked. */
+  /** Longest event loop delay since the previous call. */
   readonly loopLagMs: number;
   readonly memoryBytes: number;
-  /** Files of the log, and of the state. Null: not known. */
+  /** Size of the log and of the state on disk, or `null` if unknown. */
   readonly logBytes: number | null;
   readonly stateBytes: number | null;
 }
 
-/** Values and secrets never go in here. */
+/** Values and secrets must never be logged. */
 export interface Logger {
-  info(facts: Readonly<Record<string, unknown>>, message: string): void;
-  warn(facts: Readonly<Record<string, unknown>>, message: string): void;
-  error(facts: Readonly<Record<string, unknown>>, message: string): void;
+  info(fields: Readonly<Record<string, unknown>>, message: string): void;
+  warn(fields: Readonly<Record<string, unknown>>, message: string): void;
+  error(fields: Readonly<Record<string, unknown>>, message: string): void;
 }
 
 /**
- * `control`: heartbeats, votes, acknowledgements. `bulk`: entries, and the requests that lead to them. `snapshot`: whole states. Each keeps its
- * order, and none waits behind another.
+ * An independent, ordered stream to a peer. Large transfers on one channel do not delay the others.
+ *
+ * - `control`: heartbeats, votes and acknowledgments
+ * - `bulk`: log entries and forwarded writes
+ * - `snapshot`: snapshot chunks
  */
 export type Channel = 'control' | 'bulk' | 'snapshot';
 export const channels: readonly Channel[] = ['control', 'bulk', 'snapshot'];
 
-/** Frames to the other members. Frames of one channel arrive in order or not at all. */
+/** A peer to connect to, with its candidate addresses, most likely first. */
+export interface PeerRoute {
+  readonly id: MemberId;
+  readonly urls: readonly string[];
+}
+
+/**
+ * Sends frames to other members. The frames of one channel arrive whole and in order, or not at all.
+ *
+ * On a new link, each side first sends `Member.hello`, and delivers frames only after `Member.admit` has resolved. When
+ * a link breaks, both sides must call `Member.peerLost`, even if it reconnects immediately.
+ */
 export interface PeerTransport {
-  /** False when the frame was dropped: the peer is not connected, or too much waits for it already. */
+  /** Returns false if the frame was dropped because the peer is not connected or the buffer is full. */
   send(to: MemberId, channel: Channel, frame: Uint8Array): boolean;
-  /** Bytes that were sent to it in this channel and have not left yet. 0 while it is not connected. */
+  /** Returns the size of the send buffer, or 0 if the peer is not connected. */
   bufferedBytes(to: MemberId, channel: Channel): number;
-  /** With whom to be connected from now on; connections with all others are closed. Called when that, or an address, has changed. */
+  /** Sets the peers to stay connected to, and closes the links to all others. */
   reach(peers: readonly PeerRoute[]): void;
 }
 
-/** One client's connection. The member writes whole frames and says whether it can take more. */
+/** A message-oriented connection to one client. */
 export interface ClientSocket {
   send(frame: Uint8Array): void;
-  /** Bytes that were sent and have not left yet. */
+  /** Bytes in the send buffer. */
   readonly bufferedBytes: number;
   /** Remote IP address. Without it the client counts as local. */
   readonly address?: string | undefined;
-  /**
-   * Remote port. Connections with the same address and port count as one where clients share something. By default they
-   * all differ.
-   */
+  /** Remote port. Connections with the same address and port share their limits. By default each has its own. */
   readonly port?: number | undefined;
-  /** Stops and goes on reading: what the client sends waits in its own buffers. */
+  /** Stops reading from the socket. Frames that were already read may still be delivered. */
   pause(): void;
   resume(): void;
-  /** Closes after what was sent. */
+  /** Closes the connection after sending the buffered frames. */
   close(): void;
 }
 
-/** What of its storage a member uses. `state` is another object after each snapshot that replaced it. */
+/**
+ * The stage of a traced write.
+ *
+ * - `queue`: waiting in this member's queue
+ * - `forward`: sent to the leader, which has not reported a log index yet
+ * - `commit`: in the log, but not known to be committed
+ * - `apply`: committed, but not applied yet
+ */
+export type Phase = 'queue' | 'forward' | 'commit' | 'apply';
+
+/** A completed request that its client traces. Times come from the member's monotonic clock. */
+export interface TracedRequest {
+  /** W3C trace context of the caller's span. It is not validated. */
+  readonly traceparent: string;
+  /** Type of the operation. */
+  readonly type: string;
+  readonly beganMs: number;
+  readonly endedMs: number;
+  /** Each phase ends when the next one begins. Empty for reads. */
+  readonly phases: readonly { readonly phase: Phase; readonly beganMs: number }[];
+  /** `null` if the request succeeded. */
+  readonly code: ErrorCode | null;
+}
+
+/** The member's storage. Do not cache `state`: installing a snapshot replaces it. */
 export type Store = Pick<Storage, 'log' | 'state' | 'snapshots' | 'space' | 'restoreReserve'>;
 
 export interface Environment {
@@ -91,15 +126,15 @@ export interface Environment {
   readonly log: Logger;
   readonly transport: PeerTransport;
   readonly store: Store;
-  /** Without it the member takes no samples of itself. */
+  /** If omitted, the member collects no samples and raises no alarms. */
   readonly host?: Host;
-  /** Told of each request whose caller traces it, when it is answered. Without it clients do not say which these are. */
+  /** Receives each traced request when it completes. If omitted, clients send no trace context. */
   readonly traced?: (request: TracedRequest) => void;
   /** SHA-256. */
   readonly hash: (bytes: Uint8Array) => Uint8Array;
   /**
-   * Something happened after which this member must not go on: it has stopped everything, and the process ends. After a LostAcknowledgedError
-   * the disk must first be marked, so that no later process votes on it.
+   * Called after the member has stopped because of an unrecoverable error. The host must end the process. After a
+   * `LostAcknowledgedError` it must first quarantine the data directory, so that no later process votes with it.
    */
   readonly onFatal: (error: Error) => void;
 }

@@ -5,7 +5,7 @@ import { decodeEvents, limits, type Operation } from '@conclave/protocol';
 import { TestCluster } from '../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../testing/raw-client.ts';
 
-/** One for each member of a cluster that is gone when the test is over. */
+/** Starts a cluster for this test, and connects one client to each member. */
 async function clientsOf(context: TestContext): Promise<[RawClient, RawClient, RawClient]> {
   const cluster = await TestCluster.start();
   context.after(() => cluster.stop());
@@ -43,7 +43,7 @@ test('a write through any member is read through any other, and a watch sees it'
   assert.deepEqual(seen, [1, 2, 3]);
 });
 
-test('a lock goes to the first that asked, then to the next when it is released or its session expires', async (context) => {
+test('a lock passes to the next waiter when it is released or its session expires', async (context) => {
   const [a, b, c] = await clientsOf(context);
   const name = { kind: 'lock', name: bytes('deploy') } as const;
   const claims = [{ mode: 'exclusive', name }] as const;
@@ -59,19 +59,19 @@ test('a lock goes to the first that asked, then to the next when it is released 
   await a.ask({ type: 'lockRelease', sequence: 1, fence, successor: null }, { session: first, sequence: 2 });
   const granted = await b.wait('granted');
   assert.ok(granted.fence > fence);
-  // Nobody renews the second session: it expires, and the third gets the lock.
+  // The second session is never renewed, so it expires and the third gets the lock.
   const last = await c.wait('granted');
   assert.ok(last.fence > granted.fence);
   assert.equal((await b.wait('sessionEnded')).cause, 'expired');
 });
 
-test('who waits for a renewal when a member stops is told that nothing was confirmed, before it is sent away', async (context) => {
+test('a stopping member fails pending keepalives before it says goodbye', async (context) => {
   const cluster = await TestCluster.start();
   context.after(() => cluster.stop());
   for (const id of cluster.ids) {
     const other = new RawClient(cluster.member(id) as Member);
     await other.wait('welcome');
-    // Its keepalives are gathered for seconds.
+    // The longest TTL has the longest batching delay, so the keepalive stays pending.
     const session = await other.openSession(limits.maxTtlMs);
     other.send({ type: 'keepalive', id: 99, leases: [session], holds: [] }, { type: 'statusRequest', id: 100 });
     await other.wait('status');
@@ -88,18 +88,18 @@ test('who waits for a renewal when a member stops is told that nothing was confi
   }
 });
 
-test('only the channel of heartbeats says that a leader may have ended: the others break without anybody asking for votes', async (context) => {
-  // Long enough that nobody misses a leader on a machine that is busy with other things.
+test('only the loss of the control channel makes a follower suspect its leader', async (context) => {
+  // A long election timeout avoids spurious elections on a busy machine.
   const cluster = await TestCluster.start(3, undefined, { electionMs: 2_000, heartbeatMs: 200 });
   context.after(() => cluster.stop());
   const turn = async (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
   while (!cluster.ids.every((id) => (cluster.member(id)?.status.leader ?? null) !== null)) await turn();
   const leader = cluster.leader as MemberId;
   const follower = cluster.member(cluster.ids.find((id) => id !== leader) ?? 0) as Member;
-  /** How many times it must be said before the follower has no leader; `most` when it still has one then. */
-  const timesUntilItActs = async (channel: Channel, most: number): Promise<number> => {
+  /** Reports the channel as lost until the follower drops its leader. Returns the number of reports. */
+  const timesUntilItActs = async (channel: Channel, max: number): Promise<number> => {
     let times = 0;
-    for (; times < most && follower.status.leader !== null; times++) {
+    for (; times < max && follower.status.leader !== null; times++) {
       follower.peerLost(leader, channel);
       await turn();
     }

@@ -1,14 +1,13 @@
-import type { ErrorCode } from '@conclave/protocol';
-import { Histogram } from './stats/histogram.ts';
+import type { ErrorCode, Timings } from '@conclave/protocol';
 
-/** What a member counts while it works: all of it since its start. Whoever reads takes differences. */
+/** Counters and histograms since the start of the member. The server package exports them as metrics. */
 export class Meters {
-  /** Mutations of this member's clients, from the arrival of the frame to the answer. */
+  /** Latency of the writes and reads of this member's clients. */
   readonly writes: Histogram = new Histogram();
   readonly reads: Histogram = new Histogram();
-  /** Synced writes of the log. */
+  /** Duration of synced log writes. */
   readonly syncs: Histogram = new Histogram();
-  /** Requests that this member itself answered by an error: nobody asked the state. */
+  /** Requests that this member failed. Errors from the state machine do not count. */
   refused = 0;
   readonly refusals: Map<ErrorCode, number> = new Map();
   /** Events sent, once for each watch. */
@@ -16,8 +15,77 @@ export class Meters {
   /** Time for which a client was held back by its quota. */
   throttledMs = 0;
 
-  refuse(code: ErrorCode): void {
+  countRefusal(code: ErrorCode): void {
     this.refused++;
     this.refusals.set(code, (this.refusals.get(code) ?? 0) + 1);
+  }
+}
+
+/** Buckets per power of two of microseconds. The relative error is at most 1/16. */
+const bucketsPerDoubling = 16;
+const subBits = 4;
+/** Longer durations are clamped to this value, about 35 minutes. */
+const maxMicroseconds = 0x7fff_ffff;
+const buckets = (31 - subBits + 1) * bucketsPerDoubling;
+
+/** A cumulative histogram of durations. Recording does not allocate. */
+export class Histogram {
+  readonly counts: Float64Array = new Float64Array(buckets);
+  count = 0;
+  sumMs = 0;
+
+  record(ms: number): void {
+    const bucket = bucketOf(ms);
+    this.counts[bucket] = (this.counts[bucket] ?? 0) + 1;
+    this.count++;
+    this.sumMs += ms;
+  }
+
+  /** Returns the number of durations up to and including the bucket of `ms`. */
+  atMost(ms: number): number {
+    let count = 0;
+    for (let bucket = bucketOf(ms); bucket >= 0; bucket--) count += this.counts[bucket] ?? 0;
+    return count;
+  }
+}
+
+function bucketOf(ms: number): number {
+  const microseconds = Math.min(Math.max(0, ms) * 1_000, maxMicroseconds) | 0;
+  if (microseconds < bucketsPerDoubling) return microseconds;
+  const shift = 31 - Math.clz32(microseconds) - subBits;
+  return (shift + 1) * bucketsPerDoubling + ((microseconds >>> shift) & (bucketsPerDoubling - 1));
+}
+
+/** Returns the midpoint of a bucket. */
+function microsecondsOf(bucket: number): number {
+  if (bucket < bucketsPerDoubling) return bucket;
+  const shift = Math.floor(bucket / bucketsPerDoubling) - 1;
+  const lowest = (bucketsPerDoubling + (bucket % bucketsPerDoubling)) * 2 ** shift;
+  return lowest + Math.floor(2 ** shift / 2);
+}
+
+/** Computes the quantiles of the durations that a histogram recorded between two calls of `take`. */
+export class HistogramWindow {
+  readonly #histogram: Histogram;
+  readonly #before: Float64Array = new Float64Array(buckets);
+  #countBefore = 0;
+
+  constructor(histogram: Histogram) {
+    this.#histogram = histogram;
+  }
+
+  take(): Timings {
+    const { count: now, counts } = this.#histogram;
+    const count = now - this.#countBefore;
+    this.#countBefore = now;
+    if (count === 0) return { count, p50Us: null, p99Us: null };
+    let [seen, p50Us, p99Us] = [0, null as number | null, null as number | null];
+    for (let bucket = 0; bucket < buckets && p99Us === null; bucket++) {
+      seen += (counts[bucket] ?? 0) - (this.#before[bucket] ?? 0);
+      if (p50Us === null && seen >= count * 0.5) p50Us = microsecondsOf(bucket);
+      if (seen >= count * 0.99) p99Us = microsecondsOf(bucket);
+    }
+    this.#before.set(counts);
+    return { count, p50Us, p99Us };
   }
 }

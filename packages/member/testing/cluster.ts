@@ -2,7 +2,7 @@ import type { MemberSettings } from '@conclave/member';
 import { clientUrls, MemberCluster, type World } from '@conclave/member/testing';
 
 const heartbeatMs = 30;
-/** Nobody misses a leader that is there, also on a machine that is busy with other things. */
+/** Long enough to avoid spurious elections on a busy machine. */
 const electionMs = 300;
 
 const realTime: World = {
@@ -24,9 +24,13 @@ const realTime: World = {
 /** Settings of all members. */
 type TestClusterOptions = Partial<Pick<MemberSettings, 'electionMs' | 'heartbeatMs' | 'keptLog'>>;
 
-/** Members in real time, and in a hurry. */
+/** Polls until `condition` holds. */
+export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
+  while (!(await condition())) await new Promise((resolve) => setTimeout(resolve, 5));
+}
+
+/** An in-process cluster in real time, with short timeouts. */
 export class TestCluster extends MemberCluster {
-  /** `urls`: where the members are said to serve clients, one each. */
   static async start(
     count = 3,
     urls: readonly string[] = clientUrls(count),

@@ -1,11 +1,13 @@
 import type { Prng } from '@conclave/core';
 import { type CommandHeader, encodeCommand, encodeOperation, type LeaseId, type Operation } from '@conclave/protocol';
 import { StateMachine } from '@conclave/state-machine';
-import { LeaseKeeper } from '../src/leader/lessor.ts';
-import type { Barrier } from '../src/replication/read-barrier.ts';
+import { TermDurations } from '../src/leader/cluster-clock.ts';
+import { ExpiryAlarm } from '../src/leader/expiry-alarm.ts';
+import { Lessor } from '../src/leader/lessor.ts';
 import type { CheckpointPace } from '../src/settings.ts';
+import { stubContext } from './stubs.ts';
 
-interface Planned {
+interface Timer {
   readonly atMs: number;
   readonly order: number;
   readonly run: () => void;
@@ -14,67 +16,65 @@ interface Planned {
 
 interface Entry {
   readonly term: number;
-  /** Null: the entry that opens a term. */
+  /** `null` for the no-op entry that starts a term. */
   readonly command: Uint8Array | null;
-  readonly applied: (ended: boolean) => void;
+  readonly applied: () => void;
 }
 
-export interface OfficesOptions {
+export interface LeaseClusterOptions {
   readonly heartbeatMs: number;
   readonly pace: CheckpointPace;
-  /** How long leadership takes to be confirmed, and an entry to be committed, at most. */
+  /** Maximum delay for confirming leadership and for committing an entry. */
   readonly delayMs: number;
   readonly prng: Prng;
 }
 
-const members = 3;
-
-const nothing = (): void => {};
+const ignore = (): void => {};
 
 /**
- * Leaders one after the other, over one log: real keepers and a real state machine under virtual time, and nothing of Raft but what they rely on. What
- * a deposed leader has proposed and not committed is lost from some place on; its renewals are not confirmed any more.
+ * A series of leaders in virtual time, with real lessors, a real state machine and a minimal model of Raft. An election
+ * drops a random suffix of the uncommitted log, and fails the old leader's barriers.
  */
-export class Offices {
-  readonly #options: OfficesOptions;
+export class LeaseCluster {
+  readonly #options: LeaseClusterOptions;
   readonly machine: StateMachine = new StateMachine({ values: { read: () => undefined } });
-  /** Leases and sessions by the time at which their expiry was applied. */
+  /** The time at which each lease's expiry was applied. */
   readonly expired: Map<LeaseId, number> = new Map();
-  /** Entries that took note of the time of leases. */
+  /** Number of applied checkpoint entries. */
   checkpoints = 0;
   nowMs = 0;
-  /** Nothing is committed by itself. */
-  holds = false;
-  #plan: Planned[] = [];
+  /** While true, only `commitOne` commits entries. */
+  isCommitPaused = false;
+  #timers: Timer[] = [];
   #order = 0;
   #term = 0;
   #log: Entry[] = [];
-  /** Of each member; one of them leads. */
-  readonly #keepers: readonly LeaseKeeper[];
-  #leader = 0;
+  readonly #terms = new TermDurations();
+  #lessor: Lessor;
   #clusterTimeMs = 0;
   #committing = false;
 
-  constructor(options: OfficesOptions) {
+  constructor(options: LeaseClusterOptions) {
     this.#options = options;
-    this.#keepers = Array.from({ length: members }, (_, at) => this.#keeperOf(at));
+    this.#lessor = this.#createLessor(0);
   }
 
   after(delayMs: number, run: () => void): () => void {
-    const planned = { atMs: this.nowMs + delayMs, order: this.#order++, run, cancelled: false };
-    this.#plan.push(planned);
+    const timer = { atMs: this.nowMs + delayMs, order: this.#order++, run, cancelled: false };
+    this.#timers.push(timer);
     return () => {
-      planned.cancelled = true;
+      timer.cancelled = true;
     };
   }
 
   runFor(durationMs: number): void {
     const untilMs = this.nowMs + durationMs;
     for (;;) {
-      let next: Planned | null = null;
-      this.#plan = this.#plan.filter(({ cancelled }) => !cancelled);
-      for (const one of this.#plan) {
-        if (next === null || one.atMs < next.atMs || (one.atMs === next.atMs && one.order < next.order)) next = one;
+      let next: Timer | null = null;
+      this.#timers = this.#timers.filter(({ cancelled }) => !cancelled);
+      for (const other of this.#timers) {
+        if (next === null || other.atMs < next.atMs || (other.atMs === next.atMs && other.order < next.order))
+          next = other;
       }
       if (next === null || next.atMs > untilMs) break;
       next.cancelled = true;
@@ -84,57 +84,52 @@ export class Offices {
     this.nowMs = untilMs;
   }
 
-  /** Another leader is elected. It keeps time from when its state holds everything from before; it takes proposals from now on. */
+  /** Elects a new leader. It accepts proposals immediately, and starts its lessor when its first entry is applied. */
   elect(): void {
-    this.#keeper.leaveOffice();
+    this.#lessor.stop();
     this.#log.length = Math.floor(this.#options.prng.next() * (this.#log.length + 1));
     this.#term++;
-    this.#leader = (this.#leader + 1) % members;
-    this.#append({ term: this.#term, command: null, applied: nothing });
+    this.#lessor = this.#createLessor(this.#term);
+    this.#append({ term: this.#term, command: null, applied: ignore });
   }
 
-  get #keeper(): LeaseKeeper {
-    return this.#keepers[this.#leader] as LeaseKeeper;
-  }
-
-  #keeperOf(member: number): LeaseKeeper {
-    const clock = { nowMs: () => this.nowMs, wallMs: () => 0 };
-    const timers = { after: this.after.bind(this), soon: (run: () => void) => void this.after(0, run) };
-    const log = { info: nothing, warn: nothing, error: nothing };
-    const barrier: Pick<Barrier, 'wait'> = {
-      wait: (done) => {
-        const term = this.#term;
-        const leads = this.#leader === member;
-        this.after(this.#delay(), () => done(leads && this.#term === term));
-      },
-    };
-    const { heartbeatMs, pace: leaseCheckpoints } = this.#options;
-    const settings = { heartbeatMs, leaseCheckpoints };
-    return new LeaseKeeper(this.machine, barrier, { clock, timers, log }, settings, (decide) => {
-      const term = this.#term;
-      // What is to be decided waits for its turn, as in the queue of proposals.
+  #createLessor(term: number): Lessor {
+    const context = stubContext({
+      machine: this.machine,
+      clock: { nowMs: () => this.nowMs },
+      timers: { after: (delayMs, run) => this.after(delayMs, run), soon: (run) => this.after(0, run) },
+      settings: { heartbeatMs: this.#options.heartbeatMs, leaseCheckpoints: this.#options.pace },
+    });
+    const proposeInternal = (build: () => Operation | null): void => {
+      // The delay models the time in the proposal queue.
       this.after(this.#delay(), () => {
-        const operation = this.#term === term ? decide() : null;
-        if (operation !== null) this.#append({ term, command: this.#command(operation), applied: nothing });
+        const operation = this.#term === term ? build() : null;
+        if (operation === null) return;
+        this.#append({ term, command: this.#command(encodeOperation(operation)), applied: ignore });
       });
+    };
+    return new Lessor(context, term, {
+      barrier: { wait: (done) => this.after(this.#delay(), () => done(this.#term === term)) },
+      proposer: { proposeInternal },
+      expiryAlarm: new ExpiryAlarm(context.log),
     });
   }
 
-  get isInOffice(): boolean {
-    return this.#keeper.isInOffice;
+  get isLeaderReady(): boolean {
+    return this.machine.applied.term === this.#term;
   }
 
   renew(lease: LeaseId, done: (ttlMs: number | null, confirmed: boolean) => void): void {
-    this.#keeper.renew([lease], (ttlsMs) => done(ttlsMs?.[0] ?? null, ttlsMs !== null));
+    this.#lessor.renew([lease], (ttlsMs) => done(ttlsMs?.[0] ?? null, ttlsMs !== null));
   }
 
-  /** `settle` is told whether it was answered, when it is applied; never, if it was lost with its leader. */
-  mutate(operation: Operation, identity: CommandHeader['identity'], settle: (isAnswered: boolean) => void): void {
+  /** Proposes a write. `onApplied` is never called if an election drops it. */
+  mutate(operation: Operation, identity: CommandHeader['identity'], onApplied: () => void): void {
     const term = this.#term;
     this.after(this.#delay(), () => {
       if (this.#term !== term || term === 0) return;
-      if (identity.by === 'session') this.#keeper.signOfLife(identity.session);
-      this.#append({ term, command: this.#command(encodeOperation(operation), identity), applied: settle });
+      if (identity.by === 'session') this.#lessor.touch(identity.session);
+      this.#append({ term, command: this.#command(encodeOperation(operation), identity), applied: onApplied });
     });
   }
 
@@ -161,8 +156,8 @@ export class Offices {
     this.#commit();
   }
 
-  /** Entries that are not committed. */
-  get waiting(): number {
+  /** Number of uncommitted entries. */
+  get uncommitted(): number {
     return this.#log.length;
   }
 
@@ -171,31 +166,32 @@ export class Offices {
     if (entry !== undefined) this.#apply(entry);
   }
 
-  release(): void {
-    this.holds = false;
+  resumeCommits(): void {
+    this.isCommitPaused = false;
     this.#commit();
   }
 
   #commit(): void {
-    if (this.holds || this.#committing || this.#log.length === 0) return;
+    if (this.isCommitPaused || this.#committing || this.#log.length === 0) return;
     this.#committing = true;
     this.after(this.#delay(), () => {
       this.#committing = false;
-      if (!this.holds) this.commitOne();
+      if (!this.isCommitPaused) this.commitOne();
       this.#commit();
     });
   }
 
-  #apply({ applied: settle, command, term }: Entry): void {
+  #apply({ applied: onApplied, command, term }: Entry): void {
     const applied = this.machine.apply(this.machine.applied.index + 1, term, command);
     for (const change of applied.deadlines) {
       if (change.type === 'leaseEnded') this.expired.set(change.lease, this.nowMs);
       if (change.type === 'leasesCheckpointed') this.checkpoints++;
     }
-    for (const keeper of this.#keepers) {
-      if (keeper === this.#keeper && term === this.#term && !keeper.isInOffice) keeper.takeOffice(term);
-      else keeper.changed(term, applied.deadlines);
+    const isNewTerm = this.#terms.observe(term, this.machine.clusterTimeMs);
+    if (term === this.#term) {
+      if (isNewTerm) this.#lessor.start(this.#terms.previousMs);
+      else this.#lessor.applied(applied.deadlines);
     }
-    settle(applied.response !== null && applied.response.type !== 'error');
+    onApplied();
   }
 }

@@ -1,11 +1,13 @@
-// What leases cost, many of them. From the root:
+// Measures the time and memory that many leases take. Run it from the repository root:
 //   node --import tsx --conditions=conclave-source --expose-gc packages/member/testing/measure.ts [leases]
 import { encodeOperation, type Operation } from '@conclave/protocol';
 import { StateMachine } from '@conclave/state-machine';
 import { command } from '../../state-machine/testing/member.ts';
-import { LeaseKeeper } from '../src/leader/lessor.ts';
+import { ExpiryAlarm } from '../src/leader/expiry-alarm.ts';
+import { Lessor } from '../src/leader/lessor.ts';
 import { TestCluster } from './cluster.ts';
 import { RawClient } from './raw-client.ts';
+import { stubContext } from './stubs.ts';
 
 const count = Number(process.argv[2] ?? 100_000);
 const perKeepalive = 1_024;
@@ -17,7 +19,7 @@ function heapBytes(): number {
   return process.memoryUsage().heapUsed;
 }
 
-function timed<T>(what: string, per: number, run: () => T): T {
+function measure<T>(what: string, per: number, run: () => T): T {
   const began = performance.now();
   const result = run();
   const tookMs = performance.now() - began;
@@ -25,8 +27,8 @@ function timed<T>(what: string, per: number, run: () => T): T {
   return result;
 }
 
-function grown(what: string, from: number): void {
-  console.log(`${what}: ${Math.round((heapBytes() - from) / count)} B of heap a lease`);
+function printHeapGrowth(what: string, from: number): void {
+  console.log(`${what}: ${Math.round((heapBytes() - from) / count)} B of heap per lease`);
 }
 
 function* chunks(): Iterable<number[]> {
@@ -39,25 +41,26 @@ function onOneMember(operation: Operation, what: string): void {
   const same = command(operation);
   let before = heapBytes();
   const machine = new StateMachine({ values: { read: () => undefined } });
-  timed(`${what} in the state`, count, () => {
+  measure(`${what} in the state`, count, () => {
     for (let index = 1; index <= count; index++) machine.apply(index, 1, vary(same, operation, index));
   });
   machine.checkpointDurable(machine.takeCheckpoint().token);
-  grown(`${what} in the state`, before);
+  printHeapGrowth(`${what} in the state`, before);
 
   before = heapBytes();
-  const clock = { nowMs: () => performance.now(), wallMs: () => 0 };
-  const timers = { after: () => () => {}, soon: () => {} };
-  const log = { info: () => {}, warn: () => {}, error: () => {} };
-  const barrier = { wait: (done: (confirmed: boolean) => void) => done(true) };
-  const keeper = new LeaseKeeper(machine, barrier, { clock, timers, log }, { heartbeatMs: 100 }, () => {});
-  timed('a leader takes office', count, () => keeper.takeOffice(1));
-  grown('the deadlines of a leader', before);
-  let renewed = 0;
-  timed('the leader renews each', count, () => {
-    for (const leases of chunks()) keeper.renew(leases, (ttlsMs) => (renewed += ttlsMs?.length ?? 0));
+  const context = stubContext({ machine, clock: { nowMs: () => performance.now() } });
+  const lessor = new Lessor(context, 1, {
+    barrier: { wait: (done) => done(true) },
+    proposer: { proposeInternal: () => {} },
+    expiryAlarm: new ExpiryAlarm(context.log),
   });
-  timed('all are listed', count, () => {
+  measure('a new leader loads all', count, () => lessor.start(0));
+  printHeapGrowth('the deadlines of a leader', before);
+  let renewed = 0;
+  measure('the leader renews each', count, () => {
+    for (const leases of chunks()) lessor.renew(leases, (ttlsMs) => (renewed += ttlsMs?.length ?? 0));
+  });
+  measure('all are listed', count, () => {
     for (let after = 0, more = true; more; ) {
       const page = machine.query({ type: 'leases', after, limit: 0 });
       if (page.type !== 'leases') throw new Error('no list');
@@ -68,7 +71,7 @@ function onOneMember(operation: Operation, what: string): void {
   if (renewed !== count) throw new Error(`${renewed} renewed`);
 }
 
-/** Each session has a secret of its own. */
+/** Gives each session a different secret. */
 function vary(same: Uint8Array, operation: Operation, index: number): Uint8Array {
   if (operation.type !== 'sessionOpen') return same;
   const secretHash = new Uint8Array(32);
@@ -105,7 +108,8 @@ async function throughFollower(): Promise<void> {
     client.received.length = 0;
     const us = (user + system) / count;
     console.log(
-      `each renewed through a follower: ${Math.round(performance.now() - from)} ms, ${us.toFixed(2)} us of processor each, in all three members and the client`,
+      `all renewed through a follower: ${Math.round(performance.now() - from)} ms, ` +
+        `${us.toFixed(2)} us of CPU each (three members and the client)`,
     );
   }
   await cluster.stop();

@@ -39,7 +39,7 @@ export function someSecret(): Uint8Array {
   return Uint8Array.from({ length: 16 }, () => integerBetween({ next: Math.random }, 0, 256));
 }
 
-/** A client that speaks frames, without the SDK. */
+/** A client that uses the wire protocol directly, without the SDK. */
 export class RawClient {
   readonly received: MemberMessage[] = [];
   readonly #wake: (() => void)[] = [];
@@ -99,19 +99,18 @@ export class RawClient {
     this.#connection.receive(frame);
   }
 
-  /** Its connection is gone. */
   close(): void {
     this.#connection.closed();
   }
 
   async wait<T extends MemberMessage['type']>(
     type: T,
-    fits: (message: Extract<MemberMessage, { type: T }>) => boolean = () => true,
+    matches: (message: Extract<MemberMessage, { type: T }>) => boolean = () => true,
   ): Promise<Extract<MemberMessage, { type: T }>> {
     for (;;) {
       const found = this.received.find(
         (message): message is Extract<MemberMessage, { type: T }> =>
-          message.type === type && fits(message as Extract<MemberMessage, { type: T }>),
+          message.type === type && matches(message as Extract<MemberMessage, { type: T }>),
       );
       if (found !== undefined) return found;
       await new Promise<void>((resolve) => this.#wake.push(resolve));
@@ -140,33 +139,33 @@ export class RawClient {
           : ({ by: 'session', acknowledgedBelow: 1, epoch: 0, ...identity } as const);
       this.send({ type: 'mutate', id, identity: by, reason: null, deadlineMs: null, operation: encoded });
     }
-    return decodeResult((await this.answer('result', id)).result);
+    return decodeResult((await this.response('result', id)).result);
   }
 
-  /** To the request `id`. Rejects when it is an error. */
-  async answer<T extends 'result' | 'sessionsResumed' | 'keepaliveResponse'>(
+  /** Waits for the response to request `id`. Rejects if it is an error. */
+  async response<T extends 'result' | 'sessionsResumed' | 'keepaliveResponse'>(
     type: T,
     id: number,
   ): Promise<Extract<MemberMessage, { type: T }>> {
-    const answered = this.wait<MemberMessage['type']>(type, (message) => 'id' in message && message.id === id);
-    const refused = this.wait('error', (message) => message.id === id);
-    const answer = await Promise.race([answered, refused]);
-    if (answer.type === 'error') throw new Error(`${answer.error.code} ${answer.error.message}`);
-    return answer as Extract<MemberMessage, { type: T }>;
+    const succeeded = this.wait<MemberMessage['type']>(type, (message) => 'id' in message && message.id === id);
+    const failed = this.wait('error', (message) => message.id === id);
+    const result = await Promise.race([succeeded, failed]);
+    if (result.type === 'error') throw new Error(`${result.error.code} ${result.error.message}`);
+    return result as Extract<MemberMessage, { type: T }>;
   }
 
   async openSession(ttlMs: number, secret: Uint8Array = someSecret()): Promise<number> {
     const id = this.#nextId++;
     this.send({ type: 'sessionOpen', id, ttlMs, secret, metadata: {} });
-    const result = decodeResult((await this.answer('result', id)).result);
+    const result = decodeResult((await this.response('result', id)).result);
     assert.equal(result.type, 'sessionOpen');
     return result.type === 'sessionOpen' ? result.session : 0;
   }
 
-  /** Its time to live, confirmed; null when it was not taken. */
+  /** Returns the session's TTL, or `null` if the claim was rejected. */
   async resume(claim: SessionClaim): Promise<number | null> {
     const id = this.#nextId++;
     this.send({ type: 'sessionResume', id, sessions: [claim] });
-    return (await this.answer('sessionsResumed', id)).sessions[0]?.ttlMs ?? null;
+    return (await this.response('sessionsResumed', id)).sessions[0]?.ttlMs ?? null;
   }
 }

@@ -1,7 +1,6 @@
-// A state machine and the watches of one member above it, without the rest: time passes when the test says so.
+// A state machine and a watch hub in virtual time, without the rest of a member.
 
 import {
-  ConnectionShare,
   decodeEntries,
   decodeEvents,
   decodeMemberFrame,
@@ -14,12 +13,10 @@ import { Member as Storing } from '../../state-machine/testing/member.ts';
 import type { Throttle } from '../src/admission/throttle.ts';
 import type { ClientSocket, Timers } from '../src/environment.ts';
 import { Outbox } from '../src/gateway/outbox.ts';
-import { Dispatch } from '../src/gateway/outbox-flusher.ts';
-import { Meters } from '../src/meters.ts';
-import { bounds } from '../src/settings.ts';
+import { OutboxFlusher } from '../src/gateway/outbox-flusher.ts';
 import { WatchClient } from '../src/watch/watch-client.ts';
 import { WatchHub } from '../src/watch/watch-hub.ts';
-import { disabledThrottle } from './throttle.ts';
+import { disabledThrottle, stubContext } from './stubs.ts';
 
 const enoughBytes = 1_000_000;
 
@@ -27,8 +24,8 @@ export function key(text: string): Uint8Array {
   return new TextEncoder().encode(text);
 }
 
-/** `a=1` for a put, `-a` for a deletion; `a=1(0)` with what was there before. */
-function shown(event: KeyEvent): string {
+/** Formats a put as `a=1` and a deletion as `-a`. A previous value follows in parentheses. */
+function formatEvent(event: KeyEvent): string {
   const text = (bytes: Uint8Array | null | undefined): string => (bytes ? new TextDecoder().decode(bytes) : '');
   const before = event.previous === null ? '' : `(${text(event.previous.value)})`;
   if (event.type === 'delete') return `-${text(event.key)}${before}`;
@@ -40,9 +37,7 @@ export class WatchWorld {
   readonly storing: Storing = new Storing();
   readonly hub: WatchHub;
   readonly throttle: Throttle;
-  readonly dispatch: Dispatch;
-  /** Memory of the watches of all clients. */
-  readonly table: ConnectionShare = new ConnectionShare(bounds.maxWatchBytes / bounds.watchBlockBytes);
+  readonly flusher: OutboxFlusher;
   #nowMs = 0;
   #soon: (() => void)[] = [];
   #timers: { readonly atMs: number; readonly run: () => void }[] = [];
@@ -58,25 +53,25 @@ export class WatchWorld {
     };
     const clock = { nowMs: () => this.#nowMs, wallMs: () => 0 };
     this.throttle = disabledThrottle();
-    this.dispatch = new Dispatch(clock, timers);
-    this.hub = new WatchHub(this.storing.machine, clock, timers, new Meters());
+    this.flusher = new OutboxFlusher(clock, timers);
+    this.hub = new WatchHub(stubContext({ machine: this.storing.machine, clock, timers }));
   }
 
-  /** Applied, and told to the watches; nobody is sent anything before the next turn. Answers the revision. */
+  /** Applies and publishes an operation, and returns the revision. Clients receive the events in the next turn. */
   do(operation: Operation): number {
     const { events, response } = this.storing.do(operation);
     if (response?.type === 'error') throw new Error(response.message);
     if (events !== null) this.hub.publish(events);
-    this.hub.advanced();
+    this.hub.appliedUpTo();
     return this.storing.machine.revision;
   }
 
-  /** One round of the event loop. */
+  /** Runs one turn of the event loop. */
   turn(): void {
     for (const run of this.#soon.splice(0)) run();
   }
 
-  /** Until nobody has anything to do. */
+  /** Runs turns until no work is scheduled. */
   settle(): void {
     while (this.#soon.length > 0) this.turn();
   }
@@ -101,11 +96,11 @@ export class WatchWorld {
 
 let nextPort = 1;
 
-/** One connection, and what it was sent. */
+/** One connection and the messages that it received. */
 export class Watching {
   readonly messages: MemberMessage[] = [];
   readonly client: WatchClient;
-  /** What its socket says that waits in it. */
+  /** Simulated size of the socket's send buffer. */
   bufferedBytes = 0;
 
   constructor(world: WatchWorld) {
@@ -118,11 +113,11 @@ export class Watching {
     };
     Object.defineProperty(socket, 'bufferedBytes', { get: () => this.bufferedBytes });
     const address = { host: 'test', port: nextPort++ };
-    const outbox = new Outbox(socket, world, address, () => {});
-    this.client = new WatchClient(world.hub, outbox, world.table, address);
+    const outbox = new Outbox(world, { socket, client: address, onOverflow: () => {} });
+    this.client = new WatchClient(world.hub, outbox, address);
   }
 
-  /** Of all keys from now on, unless it says otherwise. */
+  /** Creates a watch, by default on all keys from `a` upward, starting now. */
   watch(id: number, options: Partial<WatchCreate> = {}): void {
     this.client.create({
       type: 'watchCreate',
@@ -139,19 +134,21 @@ export class Watching {
     });
   }
 
-  /** What watch `id` was told, in order: `3: a=1 -b`, `progress 3`, `state 3: a=1`, `synced 3`, `ended COMPACTED`. */
+  /** Lists the messages of a watch, like `3: a=1 -b`, `progress 3`, `state 3: a=1`, `synced 3` or `ended COMPACTED`. */
   told(id: number): string[] {
     return this.messages.flatMap((message) => {
       if (message.type === 'watchEvents' && message.watches.includes(id)) {
         const { events, revision } = decodeEvents(message.bytes);
-        return [`${revision}: ${events.map(shown).join(' ')}`];
+        return [`${revision}: ${events.map(formatEvent).join(' ')}`];
       }
       if (message.type === 'watchProgress' && message.watches.includes(id)) return [`progress ${message.revision}`];
       if (!('watch' in message) || message.watch !== id) return [];
       if (message.type === 'watchSynced') return [`synced ${message.revision}`];
       if (message.type === 'watchEnded') return [`ended ${message.error?.code ?? ''}`];
       if (message.type !== 'watchSnapshot') return [];
-      const entries = decodeEntries(message.entries).map((entry) => shown({ type: 'put', entry, previous: null }));
+      const entries = decodeEntries(message.entries).map((entry) =>
+        formatEvent({ type: 'put', entry, previous: null }),
+      );
       return [`state ${message.revision}: ${entries.join(' ')}`];
     });
   }

@@ -3,7 +3,7 @@ import { bounds } from '../settings.ts';
 import type { Stage, Throttle } from './throttle.ts';
 
 /**
- * Charges the requests or the answers of one connection to its client.
+ * Charges the requests or the responses of one connection to its client.
  *
  * A quiet connection is exempt from these two quotas. That keeps sessions alive and operators served when they
  * share an address with a flood, as all programs behind one proxy do.
@@ -25,7 +25,7 @@ export class Budget {
     this.#canBeQuiet = port !== 0;
   }
 
-  /** Returns whether a frame or an answer of about `bytes` may be worked on now. */
+  /** Returns whether a frame or a response of about `bytes` may be processed now. */
   allows(bytes: number): boolean {
     if (!this.#throttle.isExhausted(this.client, this.#stage)) return true;
     return bytes <= bounds.maxQuietBytes && this.#isQuiet();

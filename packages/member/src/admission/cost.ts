@@ -9,9 +9,9 @@ export const costMs = {
   writtenByte: 0.000_02,
   /** One compare or operation of a transaction, or one lock of a request for several. */
   step: 0.02,
-  /** Confirming and answering a small read. */
+  /** Confirming and serving a small read. */
   read: 0.02,
-  /** Asking the leader about one lease. */
+  /** Renewing or querying one lease on the leader. */
   lease: 0.002,
   /** Encoding and sending one byte to a client. */
   sentByte: 0.000_005,

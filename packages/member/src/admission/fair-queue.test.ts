@@ -6,7 +6,7 @@ import { FairQueue } from './fair-queue.ts';
 const [a, b, c] = [{ name: 'a' }, { name: 'b' }, { name: 'c' }];
 const all = Number.POSITIVE_INFINITY;
 
-test('who asks for much waits behind himself only', () => {
+test('a long flow does not delay other flows', () => {
   const queue = new FairQueue<string>(() => 1);
   for (let at = 0; at < 100; at++) queue.add(a, `a${at}`);
   queue.add(b, 'b0');
@@ -16,7 +16,7 @@ test('who asks for much waits behind himself only', () => {
   assert.equal(queue.length, 97);
 });
 
-test('lanes give as many bytes each: who asks for large things gets no more than who asks for small ones', () => {
+test('flows get equal weight, whatever the size of their items', () => {
   const queue = new FairQueue<number>((bytes) => bytes);
   for (let at = 0; at < 10; at++) queue.add(a, 1_000);
   for (let at = 0; at < 1_000; at++) queue.add(b, 10);
@@ -25,7 +25,7 @@ test('lanes give as many bytes each: who asks for large things gets no more than
   assert.equal(taken.filter((bytes) => bytes === 10).length, 300);
 });
 
-test('whoever came too short of a bound goes first the next time, and nothing is too large to be taken', () => {
+test('a flow that missed a batch goes first in the next, and an oversized item is still taken', () => {
   const queue = new FairQueue<string>(({ length }) => length);
   queue.add(a, 'aaaaaaaa');
   queue.add(a, 'aaaaaaaa');
@@ -36,8 +36,8 @@ test('whoever came too short of a bound goes first the next time, and nothing is
   assert.deepEqual(queue.take(10, 2), ['aaaaaaaa']);
 });
 
-test('a lane keeps its order, nothing is lost or given twice, and none waits for more than its turn', () => {
-  const lanes = [a, b, c];
+test('flows keep their order, no item is lost or duplicated, and no flow misses its turn', () => {
+  const flows = [a, b, c];
   const step = fc.oneof(
     fc.record({ add: fc.integer({ min: 0, max: 2 }) }),
     fc.record({ take: fc.integer({ min: 1, max: 5 }), bytes: fc.constantFrom(1, 4, 10, all) }),
@@ -50,31 +50,31 @@ test('a lane keeps its order, nothing is lost or given twice, and none waits for
       const queue = new FairQueue<number>(bytesOf);
       const model: number[][] = [[], [], []];
       let next = 0;
-      for (const one of steps) {
-        if ('add' in one) {
-          model[one.add]?.push(next);
-          queue.add(lanes[one.add] as object, next++);
-        } else if ('drop' in one) {
-          assert.deepEqual(queue.removeLane(lanes[one.drop] as object), model[one.drop]);
-          model[one.drop] = [];
-        } else if ('remove' in one) {
-          const unwanted = (item: number): boolean => item % one.remove === 0;
-          const expected = model.flat().filter(unwanted);
-          assert.deepEqual(new Set(queue.remove(unwanted)), new Set(expected));
-          for (const [at, lane] of model.entries()) model[at] = lane.filter((item) => !unwanted(item));
+      for (const action of steps) {
+        if ('add' in action) {
+          model[action.add]?.push(next);
+          queue.add(flows[action.add] as object, next++);
+        } else if ('drop' in action) {
+          assert.deepEqual(queue.removeFlow(flows[action.drop] as object), model[action.drop]);
+          model[action.drop] = [];
+        } else if ('remove' in action) {
+          const matches = (item: number): boolean => item % action.remove === 0;
+          const expected = model.flat().filter(matches);
+          assert.deepEqual(new Set(queue.remove(matches)), new Set(expected));
+          for (const [at, flow] of model.entries()) model[at] = flow.filter((item) => !matches(item));
         } else {
-          const waiting = model.filter((lane) => lane.length > 0);
-          const taken = queue.take(one.take, one.bytes);
+          const waiting = model.filter((flow) => flow.length > 0);
+          const taken = queue.take(action.take, action.bytes);
           const before = taken.slice(0, -1).reduce((sum, item) => sum + bytesOf(item), 0);
-          assert.ok(taken.length === 0 || before < one.bytes, 'only the last goes beyond the bytes');
-          const isFull = before + bytesOf(taken.at(-1) ?? 0) >= one.bytes;
-          if (!isFull) assert.equal(taken.length, Math.min(one.take, waiting.flat().length));
-          for (const lane of waiting) {
-            const mine = taken.filter((item) => lane.includes(item));
-            assert.deepEqual(mine, lane.slice(0, mine.length));
-            if (!isFull && one.take >= waiting.length) assert.ok(mine.length > 0);
+          assert.ok(taken.length === 0 || before < action.bytes, 'only the last item may exceed the weight');
+          const isFull = before + bytesOf(taken.at(-1) ?? 0) >= action.bytes;
+          if (!isFull) assert.equal(taken.length, Math.min(action.take, waiting.flat().length));
+          for (const flow of waiting) {
+            const mine = taken.filter((item) => flow.includes(item));
+            assert.deepEqual(mine, flow.slice(0, mine.length));
+            if (!isFull && action.take >= waiting.length) assert.ok(mine.length > 0);
           }
-          for (const [at, lane] of model.entries()) model[at] = lane.filter((item) => !taken.includes(item));
+          for (const [at, flow] of model.entries()) model[at] = flow.filter((item) => !taken.includes(item));
         }
         assert.equal(queue.length, model.flat().length);
       }

@@ -1,9 +1,10 @@
-type Lane = object | string;
+/** Identifies a source of items, such as a connection. */
+export type Flow = object | string | number;
 
-/** First in, first out within each lane. The lanes take turns, and get equal shares by number and by weight. */
+/** First in, first out within each flow. Flows take turns, and get equal shares by count and by weight. */
 export class FairQueue<Item> {
-  /** In the order of their turns. */
-  readonly #lanes = new Map<Lane, Item[]>();
+  /** The first flow in the map is served next. */
+  readonly #flows = new Map<Flow, Item[]>();
   readonly #weightOf: (item: Item) => number;
   #length = 0;
 
@@ -15,9 +16,9 @@ export class FairQueue<Item> {
     return this.#length;
   }
 
-  add(lane: Lane, item: Item): void {
-    const queue = this.#lanes.get(lane);
-    if (queue === undefined) this.#lanes.set(lane, [item]);
+  add(flow: Flow, item: Item): void {
+    const queue = this.#flows.get(flow);
+    if (queue === undefined) this.#flows.set(flow, [item]);
     else queue.push(item);
     this.#length++;
   }
@@ -25,48 +26,48 @@ export class FairQueue<Item> {
   /** Takes up to `max` items and `maxWeight`. The last item may exceed the weight, so that none is too large. */
   take(max: number, maxWeight: number): Item[] {
     const taken: Item[] = [];
-    // What one lane may give at a time, so that a turn ends with the lanes as even as they began.
-    const share = Math.max(1, Math.floor(max / this.#lanes.size));
-    const shareWeight = maxWeight / this.#lanes.size;
+    // Limit what each flow contributes per visit, so that the first flow cannot fill the batch.
+    const share = Math.max(1, Math.floor(max / this.#flows.size));
+    const shareWeight = maxWeight / this.#flows.size;
     let weight = 0;
-    // A lane that has given goes to the end of the round, or out of it.
-    for (const [lane, queue] of this.#lanes) {
+    // A flow with items left moves to the end of the map, where the loop reaches it again.
+    for (const [flow, queue] of this.#flows) {
       if (taken.length >= max || weight >= maxWeight) break;
-      const most = Math.min(share, max - taken.length, queue.length);
+      const limit = Math.min(share, max - taken.length, queue.length);
       const upTo = weight + Math.min(shareWeight, maxWeight - weight);
-      let given = 0;
-      while (given < most && weight < upTo) weight += this.#weightOf(queue[given++] as Item);
-      for (const item of queue.splice(0, given)) taken.push(item);
-      this.#lanes.delete(lane);
-      if (queue.length > 0) this.#lanes.set(lane, queue);
+      let count = 0;
+      while (count < limit && weight < upTo) weight += this.#weightOf(queue[count++] as Item);
+      for (const item of queue.splice(0, count)) taken.push(item);
+      this.#flows.delete(flow);
+      if (queue.length > 0) this.#flows.set(flow, queue);
     }
     this.#length -= taken.length;
     return taken;
   }
 
   *items(): Iterable<Item> {
-    for (const queue of this.#lanes.values()) yield* queue;
+    for (const queue of this.#flows.values()) yield* queue;
   }
 
-  hasLane(lane: Lane): boolean {
-    return this.#lanes.has(lane);
+  hasFlow(flow: Flow): boolean {
+    return this.#flows.has(flow);
   }
 
-  removeLane(lane: Lane): Item[] {
-    const items = this.#lanes.get(lane) ?? [];
-    this.#lanes.delete(lane);
+  removeFlow(flow: Flow): Item[] {
+    const items = this.#flows.get(flow) ?? [];
+    this.#flows.delete(flow);
     this.#length -= items.length;
     return items;
   }
 
-  remove(unwanted: (item: Item) => boolean): Item[] {
+  remove(matches: (item: Item) => boolean): Item[] {
     const removed: Item[] = [];
-    for (const [lane, queue] of this.#lanes) {
-      const kept = queue.filter((item) => !unwanted(item));
+    for (const [flow, queue] of this.#flows) {
+      const kept = queue.filter((item) => !matches(item));
       if (kept.length === queue.length) continue;
-      for (const item of queue) if (unwanted(item)) removed.push(item);
-      if (kept.length === 0) this.#lanes.delete(lane);
-      else this.#lanes.set(lane, kept);
+      for (const item of queue) if (matches(item)) removed.push(item);
+      if (kept.length === 0) this.#flows.delete(flow);
+      else this.#flows.set(flow, kept);
     }
     this.#length -= removed.length;
     return removed;

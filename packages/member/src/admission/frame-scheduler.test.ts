@@ -6,7 +6,7 @@ import { bounds } from '../settings.ts';
 import { FrameQueue } from './frame-queue.ts';
 import { FrameScheduler } from './frame-scheduler.ts';
 
-/** What it takes to handle one message. */
+/** Simulated time to handle one message. */
 const messageMs = 0.02;
 
 class World {
@@ -31,14 +31,14 @@ class World {
 
   connection(client = 'a'): Connected {
     const handled: number[] = [];
-    const said: string[] = [];
+    const calls: string[] = [];
     const handle = (message: ClientMessage): void => {
       this.nowMs += messageMs;
       this.room.window--;
       this.room.quota--;
       if ('id' in message) handled.push(message.id);
     };
-    const socket = { pause: () => said.push('pause'), resume: () => said.push('resume') };
+    const socket = { pause: () => calls.push('pause'), resume: () => calls.push('resume') };
     const queue = new FrameQueue({
       clock: this.#clock,
       scheduler: this.#scheduler,
@@ -46,12 +46,12 @@ class World {
       budget: { client, allows: () => this.room.quota > 0, charge: () => {} },
       window: { hasRoom: () => this.room.window > 0 },
       handle,
-      failed: (error) => said.push(String(error)),
+      failed: (error) => calls.push(String(error)),
     });
-    return { queue, handled, said };
+    return { queue, handled, calls };
   }
 
-  /** One round of the event loop, after its sockets were read. */
+  /** Runs one turn of the event loop. */
   turn(): void {
     for (const run of this.#soon.splice(0)) run();
   }
@@ -69,9 +69,9 @@ class World {
 
 interface Connected {
   readonly queue: FrameQueue;
-  /** Ids of the messages that were handled. */
+  /** IDs of the messages that were handled. */
   readonly handled: number[];
-  readonly said: string[];
+  readonly calls: string[];
 }
 
 function frame(count: number, from = 1): Uint8Array {
@@ -80,23 +80,23 @@ function frame(count: number, from = 1): Uint8Array {
 
 test('frames are handled in order, and a socket is not read while its frames wait', () => {
   const world = new World();
-  const { handled, queue, said } = world.connection();
+  const { handled, queue, calls } = world.connection();
   for (let at = 0; at < 3; at++) queue.receive(frame(1_000, 1 + at * 1_000));
-  assert.deepEqual(said, ['pause']);
+  assert.deepEqual(calls, ['pause']);
   assert.equal(handled.length < 1_000, true);
   world.settle();
   assert.deepEqual(
     handled,
     Array.from({ length: 3_000 }, (_, at) => at + 1),
   );
-  assert.deepEqual(said, ['pause', 'resume']);
+  assert.deepEqual(calls, ['pause', 'resume']);
 });
 
-test('connections that flood share a slice of each turn, and a small frame of another one is handled in the same turn', () => {
+test('flooding connections share a time slice, and a small frame from another is handled in the same turn', () => {
   const world = new World();
   const flooding = Array.from({ length: 24 }, () => world.connection());
   for (const { queue } of flooding) queue.receive(frame(1_000));
-  // Until each of them has used some time.
+  // Let every flooding connection use some time.
   for (let turn = 0; turn < 10; turn++) world.turn();
   for (let turn = 0; turn < 10; turn++) {
     const other = world.connection();
@@ -118,22 +118,22 @@ test('connections that flood share a slice of each turn, and a small frame of an
 
 test('nothing is handled for a connection that has closed', () => {
   const world = new World();
-  const { handled, queue, said } = world.connection();
+  const { handled, queue, calls } = world.connection();
   queue.receive(frame(1_000));
   const { length } = handled;
   queue.close();
   queue.receive(frame(1));
   world.settle();
   assert.equal(handled.length, length);
-  assert.deepEqual(said, ['pause']);
+  assert.deepEqual(calls, ['pause']);
 });
 
-test('a frame that cannot be read ends what was received with it', () => {
+test('a malformed frame fails its connection', () => {
   const world = new World();
-  const { handled, queue, said } = world.connection();
+  const { handled, queue, calls } = world.connection();
   queue.receive(Uint8Array.of(0xc1));
-  assert.equal(said.length, 1);
-  assert.match(said[0] ?? '', /ProtocolError/);
+  assert.equal(calls.length, 1);
+  assert.match(calls[0] ?? '', /ProtocolError/);
   assert.deepEqual(handled, []);
 });
 
@@ -159,28 +159,28 @@ for (const limit of ['window', 'quota'] as const) {
         assert.deepEqual(handled, round);
       }
     }
-    for (const { said } of connections) assert.deepEqual(said, ['pause', 'resume']);
+    for (const { calls } of connections) assert.deepEqual(calls, ['pause', 'resume']);
   });
 }
 
 test('frames that were blocked for too long end their connection, and are never handled', () => {
   const world = new World();
   world.room.window = 0;
-  const { handled, queue, said } = world.connection();
+  const { handled, queue, calls } = world.connection();
   queue.receive(frame(1));
   world.nowMs += bounds.maxFrameWaitMs + 1;
   world.room.window = 1;
   world.tick();
   assert.deepEqual(handled, []);
-  assert.match(said.at(-1) ?? '', /could not be started within 60000 ms/);
+  assert.match(calls.at(-1) ?? '', /could not be started within 60000 ms/);
 });
 
 test('a large frame is decoded a message at a time, and nothing after a fault in it is handled', () => {
   const world = new World();
-  const { handled, queue, said } = world.connection();
+  const { handled, queue, calls } = world.connection();
   queue.receive(frame(1_000).subarray(0, -1));
   queue.receive(frame(1));
   world.settle();
   assert.equal(handled.length, 999);
-  assert.match(said.at(-1) ?? '', /frame: \[999\]/);
+  assert.match(calls.at(-1) ?? '', /frame: \[999\]/);
 });

@@ -2,13 +2,13 @@ import { type ClientAddress, ConnectionShare } from '@conclave/protocol';
 import { bounds } from '../settings.ts';
 import { SharedBlocks } from './shared-blocks.ts';
 
-/** The requests of all clients that are not answered yet, and their bytes. */
+/** The pending requests of all clients, by count and by bytes. */
 export class RequestTables {
   readonly requests: ConnectionShare = new ConnectionShare(bounds.maxRequests / bounds.requestBlock);
   readonly bytes: ConnectionShare = new ConnectionShare(bounds.maxRequestBytes / bounds.requestBlockBytes);
 }
 
-/** Counts the unanswered requests of one connection. The window shrinks when other connections need the room. */
+/** Counts the pending requests of one connection. The window shrinks when other connections need the room. */
 export class RequestWindow {
   readonly #shareOfRequests: SharedBlocks;
   readonly #shareOfBytes: SharedBlocks;
@@ -21,7 +21,7 @@ export class RequestWindow {
     this.#shareOfBytes = new SharedBlocks(tables.bytes, client, bounds.requestBlockBytes);
   }
 
-  /** Number of requests that are not answered. */
+  /** Number of pending requests. */
   get requests(): number {
     return this.#requests;
   }
@@ -32,18 +32,18 @@ export class RequestWindow {
     return this.#shareOfRequests.hasRoom(this.#requests + 1) && this.#shareOfBytes.hasRoom(this.#bytes + bytes);
   }
 
-  /** Returns the function to call when the request has been answered. */
+  /** Adds a request. Returns the function to call when it completes. */
   enter(bytes: number): () => void {
     this.#change(1, bytes);
-    let isAnswered = false;
+    let isDone = false;
     return () => {
-      if (isAnswered || this.#isClosed) return;
-      isAnswered = true;
+      if (isDone || this.#isClosed) return;
+      isDone = true;
       this.#change(-1, -bytes);
     };
   }
 
-  /** The socket is gone, and its requests do not count any more. */
+  /** Releases the share of a closed connection. */
   close(): void {
     if (this.#isClosed) return;
     this.#change(-this.#requests, -this.#bytes);

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberId } from '@conclave/core';
+import { idleDriver, stubContext } from '../../testing/stubs.ts';
 import type { Timers } from '../environment.ts';
+import { Meters } from '../meters.ts';
 import { decodePeerFrame, encodePeerFrames } from '../peers/codec.ts';
-import type { UsageReport } from '../peers/messages.ts';
+import type { PeerMessage, UsageReport } from '../peers/messages.ts';
 import { bounds } from '../settings.ts';
 import { Scheduler } from '../testing/scheduler.ts';
 import { Budget } from './budget.ts';
@@ -22,7 +24,7 @@ interface Demand {
 /** The throttles of three members in virtual time. Their event loops lag unless a test says otherwise. */
 class Cluster {
   readonly time = new Scheduler();
-  readonly meters = { throttledMs: 0 };
+  readonly meters = new Meters();
   readonly warnings: unknown[] = [];
   lagMs = 2 * bounds.maxLoopLagMs;
   readonly #throttles: readonly Throttle[];
@@ -37,17 +39,14 @@ class Cluster {
       soon: (run) => time.after(0, run),
     };
     const clock = { nowMs: () => time.now, wallMs: () => 0 };
-    const log = { info: () => {}, warn: (facts: unknown) => this.warnings.push(facts), error: () => {} };
+    const log = { info: () => {}, warn: (fields: unknown) => this.warnings.push(fields), error: () => {} };
+    const context = stubContext({ clock, timers, log, meters, settings: { throttle: isEnabled } });
     this.#throttles = ids.map(
-      (id) =>
-        new Throttle(
-          { clock, timers, log, meters, writesAllowed: () => {}, broadcast: (report) => this.#send(id, report) },
-          isEnabled,
-        ),
+      (id) => new Throttle(context, { broadcast: (report) => this.#send(id, report) }, idleDriver),
     );
   }
 
-  #send(from: MemberId, report: UsageReport): void {
+  #send(from: MemberId, report: PeerMessage): void {
     const [frame = new Uint8Array()] = encodePeerFrames([report], bounds.peerFrameBytes);
     for (const to of ids.filter((id) => id !== from)) {
       this.#throttles[to - 1]?.receive(from, decodePeerFrame(frame, from, to)[0] as UsageReport);
@@ -146,14 +145,14 @@ test('a quiet connection of a throttled address is served, and the debt of a cli
   assert.equal(flood.budget.allows(100), true);
 });
 
-test('the large answers of a client do not hold up its requests', () => {
+test('the large responses of a client do not hold up its requests', () => {
   const cluster = new Cluster();
-  const [answers, requests] = cluster.steady(
-    cluster.connect(1, 'reader', 1, 'answers'),
+  const [responses, requests] = cluster.steady(
+    cluster.connect(1, 'reader', 1, 'responses'),
     cluster.connect(1, 'reader', 0.01),
     cluster.connect(1, 'other', 0.01),
   );
-  assertNear(answers, bounds.minThrottledRate);
+  assertNear(responses, bounds.minThrottledRate);
   assert.equal(requests, 1);
 });
 

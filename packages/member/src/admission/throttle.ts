@@ -1,21 +1,15 @@
 import type { MemberId } from '@conclave/core';
-import type { Cancel, Environment } from '../environment.ts';
-import type { Meters } from '../meters.ts';
+import type { MemberContext } from '../component.ts';
+import type { Cancel } from '../environment.ts';
 import type { UsageReport } from '../peers/messages.ts';
+import type { Peers } from '../peers/peers.ts';
+import type { RaftDriver } from '../replication/raft-driver.ts';
 import { bounds } from '../settings.ts';
 import { Usage } from './usage.ts';
 
-/** Reading requests, regular writes, express writes and large answers are paced separately, so none starves another. */
-export type Stage = 'requests' | 'writes' | 'express' | 'answers';
-const stages: readonly Stage[] = ['requests', 'writes', 'express', 'answers'];
-
-export interface ThrottleServices extends Pick<Environment, 'clock' | 'log' | 'timers'> {
-  readonly meters: Pick<Meters, 'throttledMs'>;
-  /** Sends a report to all other members. */
-  readonly broadcast: (report: UsageReport) => void;
-  /** Called when writes that waited for their quota may go ahead. The other stages poll. */
-  readonly writesAllowed: () => void;
-}
+/** Requests, regular writes, express writes and large responses are paced separately, so none starves another. */
+export type Stage = 'requests' | 'writes' | 'express' | 'responses';
+const stages: readonly Stage[] = ['requests', 'writes', 'express', 'responses'];
 
 /** A token bucket for each stage of the dominant client. */
 interface Quota {
@@ -40,7 +34,9 @@ const rateDecrease = 0.5;
  * client that is alone is not paced, and neither are clients with similar loads. See docs/decisions/admission.md.
  */
 export class Throttle {
-  readonly #services: ThrottleServices;
+  readonly #context: MemberContext;
+  readonly #peers: Pick<Peers, 'broadcast'>;
+  readonly #driver: Pick<RaftDriver, 'wake'>;
   readonly #usage = new Usage();
   #isEnabled: boolean;
   #quota: Quota | null = null;
@@ -50,9 +46,11 @@ export class Throttle {
   #hasLagged = false;
   #warnedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(services: ThrottleServices, isEnabled: boolean) {
-    this.#services = services;
-    this.#isEnabled = isEnabled;
+  constructor(context: MemberContext, peers: Pick<Peers, 'broadcast'>, driver: Pick<RaftDriver, 'wake'>) {
+    this.#context = context;
+    this.#peers = peers;
+    this.#driver = driver;
+    this.#isEnabled = context.settings.throttle ?? true;
   }
 
   /** Monotonic time at which the current period began: a coarse clock that costs nothing to read. */
@@ -74,7 +72,7 @@ export class Throttle {
   record(client: string, costMs: number): void {
     if (!this.#isEnabled) return;
     if (this.#timer === null) {
-      this.#periodBeganMs = this.#services.clock.nowMs();
+      this.#periodBeganMs = this.#context.clock.nowMs();
       this.#scheduleTick();
     }
     // A flood could fill all queues before the period ends.
@@ -92,7 +90,7 @@ export class Throttle {
   }
 
   receive(peer: MemberId, report: UsageReport): void {
-    this.#usage.receive(peer, report, this.#services.clock.nowMs());
+    this.#usage.receive(peer, report, this.#context.clock.nowMs());
   }
 
   stop(): void {
@@ -102,7 +100,7 @@ export class Throttle {
   }
 
   #scheduleTick(): void {
-    const { clock, timers } = this.#services;
+    const { clock, timers } = this.#context;
     const delayMs = this.#quota === null ? bounds.throttlePeriodMs : bounds.throttleTickMs;
     const sinceMs = clock.nowMs();
     this.#timer?.();
@@ -112,7 +110,8 @@ export class Throttle {
       const wereWritesHeld = this.#quota !== null && this.#quota.balanceMs.writes <= 0;
       this.#refill(nowMs - sinceMs);
       if (this.#quota === null || nowMs - this.#periodBeganMs >= bounds.throttlePeriodMs) this.#endPeriod(nowMs);
-      if (wereWritesHeld) this.#services.writesAllowed();
+      // Waiting writes need a turn of the driver. The other stages poll.
+      if (wereWritesHeld) this.#driver.wake();
       if (this.#usage.isIdle && this.#quota === null) this.#timer = null;
       else this.#scheduleTick();
     });
@@ -125,7 +124,7 @@ export class Throttle {
     const empty = stages.filter((stage) => balanceMs[stage] <= 0);
     for (const stage of empty) quota.exhausted.add(stage);
     if (empty.length > 0) {
-      this.#services.meters.throttledMs += elapsedMs;
+      this.#context.meters.throttledMs += elapsedMs;
       this.#warn(client);
     }
     const maxMs = rate * bounds.throttlePeriodMs;
@@ -134,7 +133,7 @@ export class Throttle {
 
   #endPeriod(nowMs: number): void {
     const report = this.#usage.endPeriod(nowMs);
-    if (report !== null) this.#services.broadcast(report);
+    if (report !== null) this.#peers.broadcast(report);
     if (this.#quota !== null) this.#adjust(this.#quota, nowMs);
     this.#limitIfDominant(this.#usage.top);
     this.#periodBeganMs = nowMs;
@@ -158,10 +157,10 @@ export class Throttle {
 
   #limitIfDominant(client: string): void {
     if (this.#quota?.client === client) return;
-    const load = this.#usage.loadOf(client, this.#services.clock.nowMs());
+    const load = this.#usage.loadOf(client, this.#context.clock.nowMs());
     if (load === null || !load.isDominant) return;
     const rate = Math.max(load.rate, load.guaranteedRate);
-    const balanceMs = { requests: 0, writes: 0, express: 0, answers: 0 };
+    const balanceMs = { requests: 0, writes: 0, express: 0, responses: 0 };
     this.#quota = { client, rate, balanceMs, spent: new Set(), exhausted: new Set() };
     this.#scheduleTick();
   }
@@ -169,6 +168,6 @@ export class Throttle {
   #warn(client: string): void {
     if (this.#periodBeganMs - this.#warnedMs < bounds.throttleWarningIntervalMs) return;
     this.#warnedMs = this.#periodBeganMs;
-    this.#services.log.warn({ client }, 'throttling a client that causes most of the load');
+    this.#context.log.warn({ client }, 'throttling a client that causes most of the load');
   }
 }

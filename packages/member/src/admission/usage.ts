@@ -4,11 +4,11 @@ import { bounds } from '../settings.ts';
 
 /** How the load of one client compares to that of the others. Rates are milliseconds of work per millisecond. */
 export interface Load {
-  /** It causes more work in the cluster than all other clients together, and more than a short burst does. */
+  /** The client causes more work in the cluster than all others together, and more than a short burst would. */
   readonly isDominant: boolean;
-  /** Its recent rate on this member. */
+  /** The client's recent rate on this member. */
   readonly rate: number;
-  /** The rate that it keeps on this member, however much the member lags. */
+  /** The rate that the client keeps on this member, however much the member lags. */
   readonly guaranteedRate: number;
   /** Another client has sent a request to some member in the latest period. */
   readonly areOthersWaiting: boolean;

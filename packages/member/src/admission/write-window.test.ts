@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { disabledThrottle } from '../../testing/throttle.ts';
-import { Mutation, Writer } from '../gateway/writes/mutation.ts';
+import { disabledThrottle } from '../../testing/stubs.ts';
+import { Mutation } from '../gateway/writes/mutation.ts';
 import { bounds } from '../settings.ts';
-import { WriteWindow } from './write-window.ts';
+import { type Write, Writer, WriteWindow } from './write-window.ts';
 
 const megabyte = new Uint8Array(1_000_000);
 
 function write(writer: Writer, bytes: number, steps = 0): Mutation {
   const operation = megabyte.subarray(0, bytes);
   const intent = { identity: { by: 'none' }, author: null, reason: null, client: null, operation } as const;
-  return new Mutation(intent, { from: 'client', writer, settle: () => {} }, Number.POSITIVE_INFINITY, steps);
+  return new Mutation(intent, { from: 'client', writer, respond: () => {} }, Number.POSITIVE_INFINITY, steps);
 }
 
 /** Submits 2,000 writes, and returns those that went ahead. */
-function flood(window: WriteWindow, writer: Writer, bytes: number, steps = 0): Mutation[] {
+function flood(window: WriteWindow<Write>, writer: Writer, bytes: number, steps = 0): Mutation[] {
   return Array.from({ length: 2_000 }, () => write(writer, bytes, steps)).filter((one) => window.enter(writer, one));
 }
 
@@ -38,7 +38,7 @@ test('a small write of another connection does not wait for a flood, and a large
   assert.equal(window.admit().includes(large), true);
 });
 
-test('a client with many connections gets half of the express places, and no more turns than another client', () => {
+test('a client with many connections gets half of the express slots, and no more turns than another client', () => {
   const window = new WriteWindow(disabledThrottle());
   const [flooding, other] = [new Writer('a'), new Writer('b')];
   const inFlight = flood(window, flooding, 1_000_000);

@@ -1,14 +1,29 @@
 import { FairShare } from '@conclave/protocol';
-import type { Mutation, Writer } from '../gateway/writes/mutation.ts';
 import { bounds } from '../settings.ts';
 import { FairQueue } from './fair-queue.ts';
 import type { Throttle } from './throttle.ts';
 
 type Quotas = Pick<Throttle, 'deduct' | 'isExhausted' | 'record'>;
 
+/** A client connection, as the write window sees it. */
+export class Writer {
+  readonly client: string;
+  expressWrites = 0;
+
+  constructor(client: string) {
+    this.client = client;
+  }
+}
+
+export interface Write {
+  readonly costMs: number;
+  /** `null` until the write is admitted. A `reserved` write bypasses the window. */
+  slot: 'express' | 'regular' | 'reserved' | null;
+}
+
 /** The waiting writes of one client. */
-interface Line {
-  readonly queue: FairQueue<Mutation>;
+interface Line<Item> {
+  readonly queue: FairQueue<Item>;
   /** Negative after a large write, which the client pays for by skipping turns (deficit round robin). */
   creditMs: number;
 }
@@ -18,14 +33,14 @@ interface Line {
  *
  * The log is first in, first out, so a new write waits for every write in it. The window keeps that line short. Further
  * writes wait here, where clients take turns, and so do the connections of each client. The first small writes of a
- * connection use separate express places. The writes of a throttled client wait here too, so its keepalives pass them.
+ * connection use separate express slots. The writes of a throttled client wait here too, so its keepalives pass them.
  */
-export class WriteWindow {
+export class WriteWindow<Item extends Write> {
   readonly #throttle: Quotas;
   /** Writes that are not admitted yet, by client. The first client is next. */
-  readonly #waiting = new Map<string, Line>();
+  readonly #waiting = new Map<string, Line<Item>>();
   readonly #express = new FairShare(bounds.maxExpressWrites);
-  /** Cost of the writes in regular places. */
+  /** Cost of the writes in regular slots. */
   #regularMs = 0;
 
   constructor(throttle: Quotas) {
@@ -33,26 +48,26 @@ export class WriteWindow {
   }
 
   /** Returns true if the write may go ahead now. Otherwise it waits, and `admit` returns it later. */
-  enter(writer: Writer, mutation: Mutation): boolean {
+  enter(writer: Writer, write: Item): boolean {
     const { client } = writer;
-    if (mutation.place === 'reserved') return true;
-    if (this.#hasExpressPlace(writer, mutation)) {
+    if (write.slot === 'reserved') return true;
+    if (this.#hasExpressSlot(writer, write)) {
       writer.expressWrites++;
       this.#express.take(client);
-      this.#place(client, mutation, 'express');
-    } else if (this.#hasRoomFor(client) && !this.canAdmit) this.#place(client, mutation, 'regular');
+      this.#assignSlot(client, write, 'express');
+    } else if (this.#hasRoomFor(client) && !this.canAdmit) this.#assignSlot(client, write, 'regular');
     else {
-      const line = this.#waiting.get(client) ?? { queue: new FairQueue<Mutation>(({ costMs }) => costMs), creditMs: 0 };
+      const line = this.#waiting.get(client) ?? { queue: new FairQueue<Item>(({ costMs }) => costMs), creditMs: 0 };
       this.#waiting.set(client, line);
-      line.queue.add(writer, mutation);
+      line.queue.add(writer, write);
     }
-    return mutation.place !== null;
+    return write.slot !== null;
   }
 
-  /** Frees the place of a write that was answered or abandoned. */
-  leave(writer: Writer, { costMs, place }: Mutation): void {
-    if (place === 'regular') this.#regularMs -= costMs;
-    if (place !== 'express') return;
+  /** Frees the slot of a write that completed or was dropped. */
+  leave(writer: Writer, { costMs, slot }: Item): void {
+    if (slot === 'regular') this.#regularMs -= costMs;
+    if (slot !== 'express') return;
     writer.expressWrites--;
     this.#express.release(writer.client);
   }
@@ -64,18 +79,18 @@ export class WriteWindow {
   }
 
   /** Returns the waiting writes that fit now. The last one may exceed the window, so no write is too large. */
-  admit(): readonly Mutation[] {
-    const admitted: Mutation[] = [];
+  admit(): readonly Item[] {
+    const admitted: Item[] = [];
     // A client that had its turn moves to the end, where the loop reaches it again.
     for (const [client, line] of this.#waiting) {
       if (this.#isFull) break;
       if (!this.#hasRoomFor(client)) continue;
       const { queue } = line;
       line.creditMs += bounds.writeTurnMs;
-      for (const mutation of queue.take(queue.length, line.creditMs)) {
-        line.creditMs -= mutation.costMs;
-        this.#place(client, mutation, 'regular');
-        admitted.push(mutation);
+      for (const write of queue.take(queue.length, line.creditMs)) {
+        line.creditMs -= write.costMs;
+        this.#assignSlot(client, write, 'regular');
+        admitted.push(write);
       }
       this.#waiting.delete(client);
       if (queue.length > 0) this.#waiting.set(client, line);
@@ -83,18 +98,18 @@ export class WriteWindow {
     return admitted;
   }
 
-  *waiting(): Iterable<Mutation> {
+  *items(): Iterable<Item> {
     for (const { queue } of this.#waiting.values()) yield* queue.items();
   }
 
-  /** Removes and returns the waiting writes that are `unwanted`. */
-  remove(unwanted: (mutation: Mutation) => boolean): Mutation[] {
-    return [...this.#waiting.values()].flatMap(({ queue }) => queue.remove(unwanted));
+  /** Removes and returns the waiting writes that match. */
+  remove(matches: (write: Item) => boolean): Item[] {
+    return [...this.#waiting.values()].flatMap(({ queue }) => queue.remove(matches));
   }
 
   /** Removes and returns the waiting writes of one connection. */
-  removeWriter(writer: Writer): Mutation[] {
-    return this.#waiting.get(writer.client)?.queue.removeLane(writer) ?? [];
+  removeWriter(writer: Writer): Item[] {
+    return this.#waiting.get(writer.client)?.queue.removeFlow(writer) ?? [];
   }
 
   get #isFull(): boolean {
@@ -105,17 +120,17 @@ export class WriteWindow {
     return !this.#isFull && !this.#throttle.isExhausted(client, 'writes');
   }
 
-  #hasExpressPlace(writer: Writer, { costMs }: Mutation): boolean {
+  #hasExpressSlot(writer: Writer, { costMs }: Item): boolean {
     const { client, expressWrites } = writer;
     if (expressWrites >= bounds.expressWritesPerConnection || costMs > bounds.maxExpressWriteMs) return false;
-    const wouldOvertake = this.#waiting.get(client)?.queue.hasLane(writer) ?? false;
+    const wouldOvertake = this.#waiting.get(client)?.queue.hasFlow(writer) ?? false;
     return !wouldOvertake && this.#express.hasRoom(client) && !this.#throttle.isExhausted(client, 'express');
   }
 
-  #place(client: string, mutation: Mutation, place: 'express' | 'regular'): void {
-    mutation.place = place;
-    if (place === 'regular') this.#regularMs += mutation.costMs;
-    this.#throttle.record(client, mutation.costMs);
-    this.#throttle.deduct(client, place === 'express' ? place : 'writes', mutation.costMs);
+  #assignSlot(client: string, write: Item, slot: 'express' | 'regular'): void {
+    write.slot = slot;
+    if (slot === 'regular') this.#regularMs += write.costMs;
+    this.#throttle.record(client, write.costMs);
+    this.#throttle.deduct(client, slot === 'express' ? slot : 'writes', write.costMs);
   }
 }

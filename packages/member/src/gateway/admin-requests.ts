@@ -1,128 +1,116 @@
+import type { MemberId } from '@conclave/core';
 import {
   type BackupRead,
-  type ClientMessage,
+  type ClusterStatus,
   encodeStatsResult,
+  type MemberMessage,
   ProtocolError,
   type StatsRequest,
   type StatsResult,
   type TransferLeader,
   wireLimits,
 } from '@conclave/protocol';
-import type { RequestWindow } from '../admission/request-window.ts';
-import type { ClientServices } from '../client/client-services.ts';
-import { asError } from '../defect.ts';
+import { asError } from '../component.ts';
+import { TransferError } from '../replication/leader-transfers.ts';
 import { bounds } from '../settings.ts';
-import { TransferError } from '../transfer-refusal.ts';
+import type { ClientConnection } from './connection.ts';
+import type { Gateway } from './gateway.ts';
 import type { Outbox } from './outbox.ts';
 import type { ScheduledRequest } from './request-scheduler.ts';
-import type { Replies } from './responder.ts';
 
-export type ClusterRequest = Extract<
-  ClientMessage,
-  { type: 'statusRequest' | 'transferLeader' | 'backupRead' | 'statsSubscribe' | 'statsRequest' }
->;
-
-/** What a client asks about members, and not about the state that they replicate. */
-export class ClusterRequests {
-  readonly #services: ClientServices;
-  readonly #outbox: Outbox;
-  readonly #replies: Replies;
-  readonly #window: RequestWindow;
-
-  constructor(services: ClientServices, outbox: Outbox, replies: Replies, window: RequestWindow) {
-    this.#services = services;
-    this.#outbox = outbox;
-    this.#replies = replies;
-    this.#window = window;
-  }
-
-  take(message: ClusterRequest, bytes: number): void {
-    switch (message.type) {
-      case 'statusRequest':
-        return this.#schedule(message.id, bytes, bounds.smallAnswerBytes, (answered) => {
-          answered();
-          this.#outbox.add({ type: 'status', id: message.id, status: this.#services.status() });
-        });
-      case 'transferLeader':
-        return this.#transferLeader(message, bytes);
-      case 'backupRead':
-        return this.#readBackup(message, bytes);
-      case 'statsSubscribe':
-        return this.#services.stats.follow(this.#outbox, message.on);
-      case 'statsRequest':
-        return this.#ask(message, bytes);
-    }
-  }
-
-  /** The connection is gone. */
-  close(): void {
-    this.#services.backups.gone(this);
-    this.#services.stats.follow(this.#outbox, false);
-  }
-
-  /**
-   * Answers when this member has time and the client has room. `answer` gets the function to call when it has answered.
-   */
-  #schedule(id: number, bytes: number, answerBytes: number, answer: (answered: () => void) => void): void {
-    const answered = this.#window.enter(bytes);
-    const { clock, scheduler } = this.#services;
-    const request: ScheduledRequest = {
-      outbox: this.#outbox,
-      deadlineMs: clock.nowMs() + bounds.defaultDeadlineMs,
-      run: () => {
-        if (!this.#outbox.hasRoom(answerBytes)) return 'blocked';
-        answer(answered);
-        return 'done';
-      },
-      refuse: (error) => {
-        answered();
-        this.#replies.refuse(id, error);
-      },
-      stillWaits: () => {},
-    };
-    scheduler.submit(request, 'small');
-  }
-
-  #transferLeader({ id, to }: TransferLeader, bytes: number): void {
-    const leave = this.#window.enter(bytes);
-    this.#services
-      .transferLeader(to)
-      .then(
-        (leaderId) => this.#outbox.add({ type: 'transferred', id, leaderId }),
-        (error: unknown) => this.#replies.refuse(id, transferFailure(error)),
-      )
-      .finally(leave)
-      .catch((error: unknown) => this.#services.failed(asError(error)));
-  }
-
-  #readBackup({ chunk, id }: BackupRead, bytes: number): void {
-    this.#schedule(id, bytes, wireLimits.maxBackupChunkBytes, (answered) => {
-      this.#services.backups
-        .read(this, chunk)
-        .then(
-          (read) => this.#outbox.add({ type: 'backupChunk', id, bytes: read }),
-          (error: unknown) => this.#replies.refuse(id, error),
-        )
-        .finally(answered)
-        .catch((error: unknown) => this.#services.failed(asError(error)));
-    });
-  }
-
-  #ask({ id, query }: StatsRequest, bytes: number): void {
-    const reply = (answer: StatsResult): void =>
-      this.#outbox.add({ type: 'statsResponse', id, result: encodeStatsResult(answer) });
-    this.#schedule(id, bytes, bounds.smallAnswerBytes, (answered) => {
-      this.#services.stats
-        .ask(query)
-        .then(reply, (error: unknown) => this.#replies.refuse(id, error))
-        .finally(answered)
-        .catch((error: unknown) => this.#services.failed(asError(error)));
-    });
-  }
+/** The statistics that clients can read. */
+export interface StatsService {
+  readonly status: ClusterStatus;
+  /** Evaluates an encoded `StatsQuery`. Rejects with `ProtocolError`. */
+  query(encoded: Uint8Array): Promise<StatsResult>;
+  subscribe(outbox: Outbox): void;
+  unsubscribe(outbox: Outbox): void;
 }
 
-/** Leadership stays where it was. */
-function transferFailure(error: unknown): ProtocolError {
-  const isWrong = error instanceof TransferError && error.reason === 'invalid-target';
-  return new ProtocolError(isWrong ? 'INVALID_ARGUMENT' : 'UNAVAILABLE', asError(error).message);
+/** Handles one connection's requests for status, statistics, backups and leadership transfers. */
+export class AdminRequests {
+  readonly #gateway: Gateway;
+  readonly #stats: StatsService;
+  readonly #connection: ClientConnection;
+
+  constructor(gateway: Gateway, stats: StatsService, connection: ClientConnection) {
+    this.#gateway = gateway;
+    this.#stats = stats;
+    this.#connection = connection;
+  }
+
+  status({ id }: { readonly id: number }, bytes: number): void {
+    this.#schedule(id, bytes, bounds.smallResponseBytes, (leaveWindow) => {
+      leaveWindow();
+      this.#connection.outbox.add({ type: 'status', id, status: this.#stats.status });
+    });
+  }
+
+  transferLeader({ id, to }: TransferLeader, bytes: number): void {
+    const leaveWindow = this.#connection.window.enter(bytes);
+    const transfer = this.#gateway.replication.transfers.request(to as MemberId | null).catch((error: unknown) => {
+      const isInvalid = error instanceof TransferError && error.reason === 'invalid-target';
+      throw new ProtocolError(isInvalid ? 'INVALID_ARGUMENT' : 'UNAVAILABLE', asError(error).message);
+    });
+    this.#respond(id, leaveWindow, transfer, (leaderId) => ({ type: 'transferred', id, leaderId }));
+  }
+
+  readBackup({ chunk, id }: BackupRead, bytes: number): void {
+    this.#schedule(id, bytes, wireLimits.maxBackupChunkBytes, (leaveWindow) => {
+      const read = this.#gateway.backups.read(this.#connection, chunk);
+      this.#respond(id, leaveWindow, read, (data) => ({ type: 'backupChunk', id, bytes: data }));
+    });
+  }
+
+  queryStats({ id, query }: StatsRequest, bytes: number): void {
+    this.#schedule(id, bytes, bounds.smallResponseBytes, (leaveWindow) => {
+      const read = this.#stats.query(query);
+      this.#respond(id, leaveWindow, read, (stats) => ({
+        type: 'statsResponse',
+        id,
+        result: encodeStatsResult(stats),
+      }));
+    });
+  }
+
+  subscribeToStats(isOn: boolean): void {
+    if (isOn) this.#stats.subscribe(this.#connection.outbox);
+    else this.#stats.unsubscribe(this.#connection.outbox);
+  }
+
+  close(): void {
+    this.#gateway.backups.connectionClosed(this.#connection);
+    this.#stats.unsubscribe(this.#connection.outbox);
+  }
+
+  /** Calls `execute` when the member has time and the client has room for `responseBytes`. */
+  #schedule(id: number, bytes: number, responseBytes: number, execute: (leaveWindow: () => void) => void): void {
+    const { outbox, responder, window } = this.#connection;
+    const leaveWindow = window.enter(bytes);
+    const request: ScheduledRequest = {
+      outbox,
+      deadlineMs: this.#gateway.context.clock.nowMs() + bounds.defaultDeadlineMs,
+      run: () => {
+        if (!outbox.hasRoom(responseBytes)) return 'blocked';
+        execute(leaveWindow);
+        return 'done';
+      },
+      reject: (error) => {
+        leaveWindow();
+        responder.reject(id, error);
+      },
+    };
+    this.#gateway.scheduler.submit(request, 'small');
+  }
+
+  #respond<T>(id: number, leaveWindow: () => void, work: Promise<T>, toMessage: (value: T) => MemberMessage): void {
+    const { outbox, responder } = this.#connection;
+    work
+      .then(
+        (value) => outbox.add(toMessage(value)),
+        (error: unknown) => responder.reject(id, error),
+      )
+      .finally(leaveWindow)
+      .catch((error: unknown) => this.#gateway.context.events.failed(error));
+  }
 }

@@ -1,77 +1,66 @@
 import type { Index, Millis } from '@conclave/core';
 import { ProtocolError, wireLimits } from '@conclave/protocol';
-import type { StateMachine } from '@conclave/state-machine';
-import type { SnapshotExport, SnapshotStore } from '@conclave/storage';
-import { asError } from '../defect.ts';
-import type { Cancel, Clock, Timers } from '../environment.ts';
+import type { SnapshotExport } from '@conclave/storage';
+import { asError, type MemberContext } from '../component.ts';
+import type { Cancel } from '../environment.ts';
 import type { Checkpointer } from '../replication/checkpointer.ts';
-import type { Barrier } from '../replication/read-barrier.ts';
+import type { ReadBarrier } from '../replication/read-barrier.ts';
 import { bounds } from '../settings.ts';
 
-/** A backup that a client reads. */
 interface Backup {
-  /** The connection. */
+  /** The connection that reads the backup. */
   readonly reader: object;
   export: SnapshotExport | null;
   chunks: AsyncIterator<Uint8Array> | null;
-  /** The chunk that is due. */
+  /** Number of the next chunk. */
   next: number;
   isReading: boolean;
   readonly beganMs: Millis;
-  /** Not before then: other work of the member comes first. */
+  /** Earliest time for the next chunk. Pacing protects the latency of other requests. */
   chunkAtMs: Millis;
-  patience: Cancel | null;
+  cancelTimeout: Cancel | null;
 }
 
 /**
- * Backups of a running cluster, through any of its members: one at a time, read by a client chunk by chunk. A backup holds everything that was
- * acknowledged to anybody before it was asked for.
+ * Streams online backups to clients, one at a time and chunk by chunk. A backup contains every write that was
+ * acknowledged before it was requested.
  */
 export class Backups {
-  readonly #snapshots: () => SnapshotStore;
-  readonly #machine: StateMachine;
-  readonly #barrier: Pick<Barrier, 'wait'>;
-  readonly #checkpointer: Pick<Checkpointer, 'cover'>;
-  readonly #clock: Clock;
-  readonly #timers: Timers;
+  readonly #context: MemberContext;
+  readonly #barrier: Pick<ReadBarrier, 'wait'>;
+  readonly #checkpointer: Pick<Checkpointer, 'flushUpTo'>;
   #backup: Backup | null = null;
 
   constructor(
-    snapshots: () => SnapshotStore,
-    machine: StateMachine,
-    barrier: Pick<Barrier, 'wait'>,
-    checkpointer: Pick<Checkpointer, 'cover'>,
-    { clock, timers }: { readonly clock: Clock; readonly timers: Timers },
+    context: MemberContext,
+    barrier: Pick<ReadBarrier, 'wait'>,
+    checkpointer: Pick<Checkpointer, 'flushUpTo'>,
   ) {
-    this.#snapshots = snapshots;
-    this.#machine = machine;
+    this.#context = context;
     this.#barrier = barrier;
     this.#checkpointer = checkpointer;
-    this.#clock = clock;
-    this.#timers = timers;
   }
 
-  /** Chunk `chunk`, or null behind the last. The first one begins a backup. Rejects with ProtocolError. */
+  /** Returns a chunk, or `null` after the last one. Chunk 0 starts a backup. Rejects with `ProtocolError`. */
   async read(reader: object, chunk: number): Promise<Uint8Array | null> {
-    const backup = chunk === 0 ? this.#take(reader) : this.#backup;
+    const backup = chunk === 0 ? this.#acquire(reader) : this.#backup;
     if (backup === null || backup.reader !== reader || backup.next !== chunk || backup.isReading) {
-      const message = `chunk ${chunk} is not the next one of a backup that is under way on this connection`;
+      const message = `chunk ${chunk} is not the next chunk of a backup in progress on this connection`;
       throw new ProtocolError('INVALID_ARGUMENT', message);
     }
     backup.isReading = true;
-    backup.patience?.();
+    backup.cancelTimeout?.();
     try {
-      return await this.#next(backup);
+      return await this.#readChunk(backup);
     } catch (error) {
       this.#end(backup);
-      throw asRefusal(error);
+      throw toProtocolError(error);
     } finally {
       backup.isReading = false;
     }
   }
 
-  /** The connection is gone. */
-  gone(reader: object): void {
+  connectionClosed(reader: object): void {
     if (this.#backup?.reader === reader) this.#end(this.#backup);
   }
 
@@ -79,74 +68,74 @@ export class Backups {
     if (this.#backup !== null) this.#end(this.#backup);
   }
 
-  #take(reader: object): Backup {
-    const present = this.#backup;
-    const isOwn = present?.reader === reader && !present.isReading;
-    if (present !== null && !isOwn && !this.#isSlow(present)) {
-      throw new ProtocolError('OVERLOADED', 'a backup is being taken of this member already; the limit is 1');
+  #acquire(reader: object): Backup {
+    const current = this.#backup;
+    const isOwn = current?.reader === reader && !current.isReading;
+    if (current !== null && !isOwn && !this.#isSlow(current)) {
+      throw new ProtocolError('OVERLOADED', 'another backup of this member is in progress; the limit is 1');
     }
     this.stop();
-    const nowMs = this.#clock.nowMs();
-    const waiting = { export: null, chunks: null, next: 0, isReading: false, patience: null };
-    this.#backup = { reader, ...waiting, beganMs: nowMs, chunkAtMs: nowMs };
+    const nowMs = this.#context.clock.nowMs();
+    const initial = { export: null, chunks: null, next: 0, isReading: false, cancelTimeout: null };
+    this.#backup = { reader, ...initial, beganMs: nowMs, chunkAtMs: nowMs };
     return this.#backup;
   }
 
-  /** A reader that is too slow gives way to the next one: it could keep all others waiting for as long as it likes. */
+  /** A slow reader can be preempted. Otherwise it could block all other backups indefinitely. */
   #isSlow({ beganMs, next }: Backup): boolean {
-    const seconds = (this.#clock.nowMs() - beganMs - bounds.snapshotPatienceMs) / 1_000;
+    const seconds = (this.#context.clock.nowMs() - beganMs - bounds.snapshotTimeoutMs) / 1_000;
     return next * wireLimits.maxBackupChunkBytes < seconds * bounds.minBackupBytesPerSecond;
   }
 
-  async #next(backup: Backup): Promise<Uint8Array | null> {
-    backup.chunks ??= await this.#begin(backup);
-    const waitMs = backup.chunkAtMs - this.#clock.nowMs();
-    if (waitMs > 0) await new Promise<void>((resolve) => void this.#timers.after(waitMs, resolve));
-    if (this.#backup !== backup) throw ended();
-    backup.chunkAtMs = this.#clock.nowMs() + bounds.snapshotChunkIntervalMs;
+  async #readChunk(backup: Backup): Promise<Uint8Array | null> {
+    backup.chunks ??= await this.#export(backup);
+    const waitMs = backup.chunkAtMs - this.#context.clock.nowMs();
+    if (waitMs > 0) await new Promise<void>((resolve) => void this.#context.timers.after(waitMs, resolve));
+    if (this.#backup !== backup) throw abortedError();
+    backup.chunkAtMs = this.#context.clock.nowMs() + bounds.snapshotChunkIntervalMs;
     const { done, value } = await backup.chunks.next();
-    if (this.#backup !== backup) throw ended();
+    if (this.#backup !== backup) throw abortedError();
     backup.next++;
     if (done === true) {
       this.#end(backup);
       return null;
     }
-    backup.patience = this.#timers.after(bounds.snapshotPatienceMs, () => this.#end(backup));
+    backup.cancelTimeout = this.#context.timers.after(bounds.snapshotTimeoutMs, () => this.#end(backup));
     return value;
   }
 
-  async #begin(backup: Backup): Promise<AsyncIterator<Uint8Array>> {
+  async #export(backup: Backup): Promise<AsyncIterator<Uint8Array>> {
     const isConfirmed = await new Promise<boolean>((resolve) => this.#barrier.wait(resolve));
     if (!isConfirmed) throw new ProtocolError('UNAVAILABLE', 'leadership could not be confirmed');
-    await this.#checkpointer.cover(this.#machine.applied.index as Index);
-    if (this.#backup !== backup) throw ended();
-    const made = await this.#snapshots().export();
+    await this.#checkpointer.flushUpTo(this.#context.machine.applied.index as Index);
+    if (this.#backup !== backup) throw abortedError();
+    const exported = await this.#context.store.snapshots.export();
     if (this.#backup !== backup) {
-      await made.release();
-      throw ended();
+      await exported.release();
+      throw abortedError();
     }
-    backup.export = made;
-    return made.chunks()[Symbol.asyncIterator]();
+    backup.export = exported;
+    return exported.chunks()[Symbol.asyncIterator]();
   }
 
   #end(backup: Backup): void {
     if (this.#backup === backup) this.#backup = null;
-    backup.patience?.();
+    backup.cancelTimeout?.();
     void backup.chunks?.return?.();
-    // What cannot be let go is gone with the database.
+    // If this fails, closing the database releases the export.
     backup.export?.release().catch(() => undefined);
     backup.export = null;
   }
 }
 
-function ended(): ProtocolError {
-  return new ProtocolError('UNAVAILABLE', 'the backup was given up');
+function abortedError(): ProtocolError {
+  return new ProtocolError('UNAVAILABLE', 'the backup was aborted');
 }
 
-/** Whatever became of the state under it: the backup is at an end, and the member is not. */
-function asRefusal(error: unknown): ProtocolError {
+/** A storage error fails the backup, but not the member. */
+function toProtocolError(error: unknown): ProtocolError {
   if (error instanceof ProtocolError) return error;
   const { message } = asError(error);
-  const isGone = (error as { readonly code?: unknown }).code === 'closed';
-  return new ProtocolError(isGone ? 'UNAVAILABLE' : 'INTERNAL', `the backup ended: ${message}`);
+  const isClosed = (error as { readonly code?: unknown }).code === 'closed';
+  return new ProtocolError(isClosed ? 'UNAVAILABLE' : 'INTERNAL', `the backup failed: ${message}`);
 }

@@ -10,8 +10,8 @@ import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';
 setFlagsFromString('--expose-gc');
 const collect = runInNewContext('gc') as () => void;
 
-/** The sweep that lets go of it comes every few hundred milliseconds, on a machine that has time. */
-const patienceMs = 30_000;
+/** Frames are released by the second sweep, which can take long on a busy machine. */
+const timeoutMs = 30_000;
 
 const request = { id: 2, deadlineMs: 60_000 } as const;
 
@@ -44,8 +44,8 @@ const waiting: Readonly<Record<string, ClientMessage>> = {
   },
 };
 
-/** In a frame beside something large that is refused at once. */
-function sendIn2Megabytes(client: RawClient, message: ClientMessage): WeakRef<object> {
+/** Sends `message` in one frame with a large request that is rejected immediately. */
+function sendInLargeFrame(client: RawClient, message: ClientMessage): WeakRef<object> {
   const operation = new Uint8Array(1_500_000);
   const refused = { ...request, id: 1, type: 'query', consistency: 'local', minRevision: 0, operation } as const;
   const frame = encodeClientFrame([refused, message]);
@@ -53,23 +53,23 @@ function sendIn2Megabytes(client: RawClient, message: ClientMessage): WeakRef<ob
   return new WeakRef(frame.buffer);
 }
 
-test('what is small and waits does not keep the large frame in which it came', async (context) => {
+test('a small waiting request does not keep the large frame it arrived in alive', async (context) => {
   const cluster = await TestCluster.start(3);
   context.after(() => cluster.stop());
   const client = new RawClient(cluster.member(1) as Member);
   await client.wait('welcome');
   for (const id of [2, 3]) await cluster.kill(id);
   while (cluster.member(1)?.raft.leader !== null) await new Promise((resolve) => setTimeout(resolve, 10));
-  const frames = new Map(Object.entries(waiting).map(([what, message]) => [what, sendIn2Megabytes(client, message)]));
-  // The decoder remembers one frame, the last.
+  const frames = new Map(Object.entries(waiting).map(([what, message]) => [what, sendInLargeFrame(client, message)]));
+  // The decoder keeps a reference to the last frame, so send one more.
   client.send({ type: 'statusRequest', id: 3 });
   const kept = (): string[] => [...frames].filter(([, frame]) => frame.deref() !== undefined).map(([what]) => what);
-  const giveUpMs = performance.now() + patienceMs;
+  const giveUpMs = performance.now() + timeoutMs;
   while (kept().length > 0 && performance.now() < giveUpMs) {
     await new Promise((resolve) => setTimeout(resolve, 10));
     collect();
   }
   assert.deepEqual(kept(), []);
-  const answered = client.received.filter((answer) => 'id' in answer && answer.id === request.id);
+  const answered = client.received.filter((result) => 'id' in result && result.id === request.id);
   assert.deepEqual(answered, [], 'the write and the read still wait');
 });

@@ -1,67 +1,188 @@
-import { type ClientDetails, ProtocolError, type Revision } from '@conclave/protocol';
-import type { ClientServices } from '../client/client-services.ts';
-import type { ClientSocket } from '../environment.ts';
+import type { Entry, MemberId } from '@conclave/core';
+import { type MemberMessage, ProtocolError } from '@conclave/protocol';
+import type { Applied } from '@conclave/state-machine';
+import { FrameScheduler } from '../admission/frame-scheduler.ts';
+import { RequestTables } from '../admission/request-window.ts';
+import { Throttle } from '../admission/throttle.ts';
+import type { Component, Leadership, MemberContext } from '../component.ts';
+import type { Cancel, Channel, ClientSocket } from '../environment.ts';
+import type { Directory } from '../peers/directory.ts';
+import type { Peers } from '../peers/peers.ts';
+import type { Replication } from '../replication/replication.ts';
+import type { WatchHub } from '../watch/watch-hub.ts';
+import type { StatsService } from './admin-requests.ts';
+import { Backups } from './backups.ts';
 import { ClientConnection } from './connection.ts';
+import { OutboxFlusher } from './outbox-flusher.ts';
+import { ReadPipeline } from './reads/read-pipeline.ts';
+import { Staleness } from './reads/staleness.ts';
+import { RequestLog } from './request-log.ts';
+import { RequestScheduler } from './request-scheduler.ts';
+import { Attachments } from './sessions/attachments.ts';
+import { Keepalives } from './sessions/keepalives.ts';
+import { Renewals } from './sessions/renewals.ts';
+import { WritePipeline } from './writes/write-pipeline.ts';
 
-/** All clients of this member. */
-export class Connections {
-  readonly #makeServices: () => ClientServices;
-  /** One object for all connections. An object each is a hidden class each to V8, and every access to any of them a search. */
-  #services: ClientServices | null = null;
-  /** Whether somebody is here, whenever that changes. */
-  readonly #audience: (present: boolean) => void;
+const deadlineSweepMs = 250;
+
+/** The cluster as the welcome message describes it. */
+type ClusterView = Pick<
+  Extract<MemberMessage, { type: 'welcome' }>,
+  'clusterId' | 'incarnation' | 'memberId' | 'leaderId' | 'members' | 'revision'
+>;
+
+interface GatewayDependencies {
+  readonly peers: Peers;
+  readonly replication: Replication;
+  readonly watches: WatchHub;
+}
+
+/** Serves clients. Owns their connections and the pipelines that all connections share. */
+export class Gateway implements Component {
+  readonly context: MemberContext;
+  readonly replication: Replication;
+  readonly watches: WatchHub;
+  readonly writes: WritePipeline;
+  readonly reads: ReadPipeline;
+  readonly renewals: Renewals;
+  readonly keepalives: Keepalives;
+  readonly attachments: Attachments = new Attachments();
+  readonly backups: Backups;
+  readonly throttle: Throttle;
+  readonly frames: FrameScheduler;
+  readonly requestTables: RequestTables = new RequestTables();
+  readonly scheduler: RequestScheduler;
+  readonly flusher: OutboxFlusher;
+  readonly requestLog: RequestLog;
+  readonly #directory: Directory;
+  readonly #staleness: Staleness;
   readonly #connections = new Set<ClientConnection>();
-  #next = 1;
-  /** Where the members are, as clients know it. */
-  #told = '';
+  #nextConnection = 1;
+  #leaderId: MemberId | null = null;
+  /** The member list that connected clients have, as JSON. */
+  #announcedMembers = '';
+  #sweepTimer: Cancel | null = null;
 
-  /** `services` is called once, when somebody comes. */
-  constructor(services: () => ClientServices, audience: (present: boolean) => void) {
-    this.#makeServices = services;
-    this.#audience = audience;
+  constructor(context: MemberContext, { peers, replication, watches }: GatewayDependencies) {
+    const { clock, log, timers } = context;
+    const { barrier, checkpointer, driver, transfers } = replication;
+    const { links } = peers;
+    this.context = context;
+    this.replication = replication;
+    this.watches = watches;
+    this.#directory = peers.membership.directory;
+
+    this.throttle = new Throttle(context, peers, driver);
+    this.frames = new FrameScheduler(clock, timers);
+    this.flusher = new OutboxFlusher(clock, timers);
+    this.scheduler = new RequestScheduler(clock, timers, this.flusher);
+    this.requestLog = new RequestLog(clock, log);
+
+    this.writes = new WritePipeline(context, { driver, transfers, links, throttle: this.throttle });
+    this.#staleness = new Staleness(context, barrier);
+    this.reads = new ReadPipeline(context, barrier, this.#staleness, this.scheduler);
+    this.renewals = new Renewals(context, links);
+    this.keepalives = new Keepalives(context, this.renewals, barrier);
+    this.backups = new Backups(context, barrier, checkpointer);
+
+    links.on('usage', (peer, report) => this.throttle.receive(peer, report));
+    replication.attach(this.writes, this.flusher);
   }
 
-  get count(): number {
-    return this.#connections.size;
+  get connections(): ReadonlySet<ClientConnection> {
+    return this.#connections;
   }
 
-  /** `revision`: what the state has. */
-  details(revision: Revision): ClientDetails[] {
-    return [...this.#connections].map((connection) => connection.details(revision));
+  get cluster(): ClusterView {
+    const { machine, settings } = this.context;
+    return {
+      clusterId: settings.clusterId,
+      incarnation: machine.incarnation,
+      memberId: settings.id,
+      leaderId: this.#leaderId,
+      members: this.#directory.members.map(({ clientUrl, id, name }) => ({ id, name, clientUrl })),
+      revision: machine.revision,
+    };
   }
 
-  /** `unwelcome`: why it is sent away at once. */
-  connect(socket: ClientSocket, unwelcome: string | null): ClientConnection {
-    if (this.#services === null) {
-      this.#services = this.#makeServices();
-      this.#told = JSON.stringify(this.#services.cluster().members);
-    }
-    const connection = new ClientConnection(this.#services, socket, this.#next++);
-    if (this.#connections.add(connection).size === 1) this.#audience(true);
-    if (unwelcome !== null) connection.goodbye(new ProtocolError('UNAVAILABLE', unwelcome), null);
+  connect(socket: ClientSocket, stats: StatsService): ClientConnection {
+    const connection = new ClientConnection(this, stats, socket, this.#nextConnection++);
+    if (this.#connections.add(connection).size === 1) this.#setHasClients(true);
     return connection;
   }
 
-  closed(connection: ClientConnection): void {
-    if (this.#connections.delete(connection) && this.#connections.size === 0) this.#audience(false);
+  connectionClosed(connection: ClientConnection): void {
+    if (this.#connections.delete(connection) && this.#connections.size === 0) this.#setHasClients(false);
   }
 
-  /** Something of the members is different. Clients are told where they are. */
+  /** Only a member with clients needs prompt commit notices and a recent staleness bound. */
+  #setHasClients(present: boolean): void {
+    this.replication.driver.push({ type: 'waiters', present });
+    if (present) this.#staleness.start();
+    else this.#staleness.stop();
+  }
+
+  start(): void {
+    this.membersChanged();
+    this.#scheduleSweep();
+  }
+
+  /** One periodic sweep enforces all deadlines, which is cheaper than a timer per request. */
+  #scheduleSweep(): void {
+    this.#sweepTimer = this.context.timers.after(deadlineSweepMs, () => {
+      const nowMs = this.context.clock.nowMs();
+      this.writes.sweep(nowMs);
+      this.reads.sweep(nowMs);
+      this.scheduler.sweep(nowMs);
+      this.#scheduleSweep();
+    });
+  }
+
+  leadershipChanged(leadership: Leadership): void {
+    this.#leaderId = leadership.leaderId;
+    this.writes.leadershipChanged(leadership);
+    this.renewals.leadershipChanged(leadership);
+    this.reads.leadershipChanged(leadership);
+  }
+
+  applied(entry: Entry, result: Applied): void {
+    // The response comes first: it may attach the session that the notifications are for.
+    this.writes.waiters.applied(entry, result);
+    this.attachments.notify(result.notifications);
+  }
+
+  appliedUpTo(): void {
+    this.reads.stateAdvanced();
+  }
+
   membersChanged(): void {
-    if (this.#services === null) return;
-    const members = JSON.stringify(this.#services.cluster().members);
-    if (members === this.#told) return;
-    this.#told = members;
+    const members = JSON.stringify(this.cluster.members);
+    if (members === this.#announcedMembers) return;
+    this.#announcedMembers = members;
     for (const connection of this.#connections) connection.membersChanged();
   }
 
-  /** They have heard where the others are. */
-  sendAway(why: string): void {
-    this.membersChanged();
-    this.goodbye(new ProtocolError('UNAVAILABLE', why));
+  messagesLost(peer: MemberId, channel: Channel): void {
+    if (peer !== this.#leaderId) return;
+    this.renewals.leaderLinkLost(channel);
+    this.writes.leaderLinkLost(channel);
   }
 
-  goodbye(why: ProtocolError): void {
-    for (const connection of this.#connections) connection.goodbye(why, 0);
+  /** Disconnects all clients, after making sure that they know the other members. */
+  redirectClients(reason: string): void {
+    this.membersChanged();
+    this.#disconnectAll(new ProtocolError('UNAVAILABLE', reason));
+  }
+
+  stop(reason: ProtocolError): void {
+    this.#sweepTimer?.();
+    for (const part of [this.#staleness, this.throttle, this.backups]) part.stop();
+    // Fail pending requests before the goodbye, so that each client learns their exact outcome.
+    for (const part of [this.writes, this.keepalives, this.renewals, this.reads, this.scheduler]) part.stop();
+    this.#disconnectAll(reason);
+  }
+
+  #disconnectAll(reason: ProtocolError): void {
+    for (const connection of this.#connections) connection.goodbye(reason, 0);
   }
 }

@@ -1,21 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decodeMemberFrame, type MemberMessage, ProtocolError, wireLimits } from '@conclave/protocol';
-import { disabledThrottle } from '../../testing/throttle.ts';
+import { disabledThrottle } from '../../testing/stubs.ts';
 import type { ClientSocket, Timers } from '../environment.ts';
 import { bounds } from '../settings.ts';
 import { Outbox } from './outbox.ts';
-import { Dispatch } from './outbox-flusher.ts';
+import { OutboxFlusher } from './outbox-flusher.ts';
 
-interface Wire {
+interface Fixture {
   readonly outbox: Outbox;
   readonly frames: Uint8Array[];
   buffered: number;
-  overruns: number;
+  overflows: number;
   readonly turn: () => void;
 }
 
-function wire(): Wire {
+function setUp(): Fixture {
   const soon: (() => void)[] = [];
   const frames: Uint8Array[] = [];
   const clock = { nowMs: () => 0, wallMs: () => 0 };
@@ -29,12 +29,16 @@ function wire(): Wire {
     resume: () => {},
     close: () => {},
   };
-  const services = { dispatch: new Dispatch(clock, timers), throttle: disabledThrottle() };
-  const outbox = new Outbox(socket, services, { host: 'test', port: 1 }, () => result.overruns++);
+  const services = { flusher: new OutboxFlusher(clock, timers), throttle: disabledThrottle() };
+  const outbox = new Outbox(services, {
+    socket,
+    client: { host: 'test', port: 1 },
+    onOverflow: () => result.overflows++,
+  });
   const turn = (): void => {
     for (const run of soon.splice(0)) run();
   };
-  const result: Wire = { outbox, frames, buffered: 0, overruns: 0, turn };
+  const result: Fixture = { outbox, frames, buffered: 0, overflows: 0, turn };
   return result;
 }
 
@@ -50,7 +54,7 @@ const keepalive = (id: number): MemberMessage => ({
 });
 
 test('all messages of one turn leave in one frame, in order', () => {
-  const { frames, outbox, turn } = wire();
+  const { frames, outbox, turn } = setUp();
   for (const revision of [1, 2, 3]) outbox.add(progress(revision));
   assert.equal(frames.length, 0);
   turn();
@@ -58,8 +62,8 @@ test('all messages of one turn leave in one frame, in order', () => {
   assert.deepEqual(decodeMemberFrame(frames[0] as Uint8Array), [progress(1), progress(2), progress(3)]);
 });
 
-test('however much one turn answers, no frame is over a limit and nothing is lost', () => {
-  const { frames, outbox, turn } = wire();
+test('a very large turn is split into frames within the limits, and loses no message', () => {
+  const { frames, outbox, turn } = setUp();
   for (let id = 1; id <= 600; id++) outbox.add(keepalive(id));
   for (let revision = 1; revision <= 3_000; revision++) outbox.add(progress(revision));
   turn();
@@ -70,27 +74,27 @@ test('however much one turn answers, no frame is over a limit and nothing is los
   );
 });
 
-test("a message that cannot be told is its maker's trouble, and those beside it leave", () => {
-  const { frames, outbox, turn } = wire();
+test('a message that cannot be encoded throws in add, and the other messages are still sent', () => {
+  const { frames, outbox, turn } = setUp();
   outbox.add(progress(1));
   assert.throws(() => outbox.add(progress(-1)), ProtocolError);
   turn();
   assert.deepEqual(decodeMemberFrame(frames[0] as Uint8Array), [progress(1)]);
 });
 
-test('a client that takes nothing is congested first and overrun at last; a closed one is sent nothing', () => {
-  const it = wire();
-  it.buffered = bounds.maxClientBufferedBytes + 1;
-  assert.ok(it.outbox.isCongested);
-  it.outbox.add(progress(1));
-  it.turn();
-  assert.equal(it.overruns, 0);
-  it.buffered = bounds.maxClientBacklogBytes + 1;
-  it.outbox.add(progress(2));
-  it.turn();
-  assert.equal(it.overruns, 1);
-  it.outbox.add(progress(3));
-  it.outbox.close();
-  it.turn();
-  assert.equal(it.frames.length, 2);
+test('an unread outbox first becomes congested and then overflows, and a closed one sends nothing', () => {
+  const fixture = setUp();
+  fixture.buffered = bounds.maxClientBufferedBytes + 1;
+  assert.ok(fixture.outbox.isCongested);
+  fixture.outbox.add(progress(1));
+  fixture.turn();
+  assert.equal(fixture.overflows, 0);
+  fixture.buffered = bounds.maxClientBacklogBytes + 1;
+  fixture.outbox.add(progress(2));
+  fixture.turn();
+  assert.equal(fixture.overflows, 1);
+  fixture.outbox.add(progress(3));
+  fixture.outbox.close();
+  fixture.turn();
+  assert.equal(fixture.frames.length, 2);
 });

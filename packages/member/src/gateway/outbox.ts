@@ -5,115 +5,103 @@ import { SharedBlocks } from '../admission/shared-blocks.ts';
 import type { Throttle } from '../admission/throttle.ts';
 import type { ClientSocket } from '../environment.ts';
 import { bounds } from '../settings.ts';
-import type { Dispatch } from './outbox-flusher.ts';
+import type { WatchOutbox } from '../watch/watch-client.ts';
+import type { OutboxFlusher } from './outbox-flusher.ts';
 
-/** In front of the messages of a frame. */
+/** Size of the header that precedes the messages of a frame. */
 const frameHeaderBytes = 3;
 
-/** What a client's scanner takes in one frame; a list of leases or watches is many values and few bytes. */
-const maxFrameValues = 65_536;
-/** More than a message has beside its lists, and than an element of a list has. */
-const valuesPerMessage = 64;
-const valuesPerElement = 16;
+interface OutboxOptions {
+  readonly socket: ClientSocket;
+  readonly client: ClientAddress;
+  /** Called when the client reads so slowly that it must be disconnected. */
+  readonly onOverflow: (reason: string) => void;
+}
 
 export interface OutboxServices {
-  readonly dispatch: Dispatch;
+  readonly flusher: OutboxFlusher;
   readonly throttle: Throttle;
 }
 
 /**
- * Messages to one client. All of one turn leave in one frame, or in as few as the limits allow. It counts what the
- * client has not taken yet: whatever can wait is made only when there is room for it.
+ * Buffers the messages to one client, and applies backpressure when the client reads slowly.
+ *
+ * The messages of one turn leave in as few frames as possible. As unsent bytes pile up, responses wait (`hasRoom`),
+ * then watches fall behind (`isCongested`), and finally the client is disconnected (`flush` and `poll`).
  */
-export class Outbox {
-  /** Charged for the work of producing answers. */
+export class Outbox implements WatchOutbox {
+  /** Charged for the work of producing responses. */
   readonly budget: Budget;
   readonly #socket: ClientSocket;
-  readonly #dispatch: Dispatch;
+  readonly #flusher: OutboxFlusher;
   readonly #share: SharedBlocks;
-  readonly #overrun: (message: string) => void;
+  readonly #onOverflow: (message: string) => void;
   #messages: Uint8Array[] = [];
   #bytes = 0;
   /** `#bytes` without events, whose size the writers decide and not this client. */
   #chargedBytes = 0;
-  #values = 0;
-  /** Bytes in the socket at the last look. */
+  /** Bytes in the socket's buffer at the last flush or poll. */
   #inSocket = 0;
-  /** Bytes of answers that are being made. */
+  /** Bytes reserved for responses in progress. */
   #reserved = 0;
-  /** Bytes given to the socket so far. */
-  #given = 0;
-  /** How many of them the client had taken when it last took any, and when that was. `null` until the first look. */
-  #taken = 0;
-  #takenAtMs: number | null = null;
+  /** Total bytes written to the socket. */
+  #writtenBytes = 0;
+  /** Total bytes that have left the socket's buffer, and when that last increased (`null` before the first poll). */
+  #drainedBytes = 0;
+  #drainedAtMs: number | null = null;
   #isClosed = false;
 
-  /**
-   * `overrun` is called with the reason when the client must be disconnected because it does not take what it is sent.
-   */
-  constructor(
-    socket: ClientSocket,
-    { dispatch, throttle }: OutboxServices,
-    client: ClientAddress,
-    overrun: (message: string) => void,
-  ) {
-    this.budget = new Budget(throttle, client, 'answers');
+  constructor({ flusher, throttle }: OutboxServices, { client, onOverflow, socket }: OutboxOptions) {
+    this.budget = new Budget(throttle, client, 'responses');
     this.#socket = socket;
-    this.#dispatch = dispatch;
-    this.#share = new SharedBlocks(dispatch.unsent, client, bounds.unsentBlockBytes);
-    this.#overrun = overrun;
+    this.#flusher = flusher;
+    this.#share = new SharedBlocks(flusher.unsent, client, bounds.unsentBlockBytes);
+    this.#onOverflow = onOverflow;
   }
 
   get isClosed(): boolean {
     return this.#isClosed;
   }
 
-  /** The client takes less than it is sent, so watches wait. */
+  /** True while so much is unsent that watch events must wait. */
   get isCongested(): boolean {
     const bytes = this.#socket.bufferedBytes + this.#bytes;
     return bytes > bounds.maxClientBufferedBytes || !this.#share.hasRoom(bytes);
   }
 
-  /**
-   * Returns whether a small answer can be given at once: little waits for the client, and this turn has time for it.
-   */
-  takeSlot(): boolean {
-    return this.#inSocket + this.#bytes <= bounds.unsentBlockBytes && this.#dispatch.takeSlot();
+  /** Returns whether a small response may bypass the scheduler: little is unsent, and this turn has time left. */
+  tryFastPath(): boolean {
+    return this.#inSocket + this.#bytes <= bounds.unsentBlockBytes && this.#flusher.tryFastPath();
   }
 
-  /** Returns whether an answer of about `bytes` can be made now. */
+  /** Returns whether a response of about `bytes` can be produced now. */
   hasRoom(bytes: number): boolean {
     const unsent = this.#socket.bufferedBytes + this.#bytes + this.#reserved;
-    return unsent <= bounds.maxUnsentAnswerBytes && this.#share.hasRoom(unsent + bytes) && this.budget.allows(bytes);
+    return unsent <= bounds.maxUnsentResponseBytes && this.#share.hasRoom(unsent + bytes) && this.budget.allows(bytes);
   }
 
-  /** Keeps room for an answer until `unreserve` is called with the same number. */
+  /** Reserves room for a response until `unreserve` is called with the same number. */
   reserve(bytes: number): void {
     this.#reserved += bytes;
-    this.#count();
+    this.#updateUsage();
   }
 
   unreserve(bytes: number): void {
     this.#reserved -= bytes;
-    this.#count();
+    this.#updateUsage();
   }
 
-  /**
-   * Encodes at once, so that a message that cannot be encoded (ProtocolError) fails where it was made, and the length
-   * of the frame is known. Estimated, a thousand status answers of a large cluster made a frame over the limit.
-   */
+  /** Encodes the message immediately, so that frame sizes are exact and an encoding error reaches the caller. */
   add(message: MemberMessage): void {
     if (this.#isClosed) return;
     const bytes = encodeMemberMessage(message);
-    const values = valuesPerMessage + valuesPerElement * elementsOf(message);
-    const isFull = this.#messages.length >= wireLimits.maxFrameMessages || this.#values + values > maxFrameValues;
+    const isFull = this.#messages.length >= wireLimits.maxFrameMessages;
     if (isFull || this.#bytes + bytes.length > wireLimits.maxMemberFrameBytes - frameHeaderBytes) this.flush();
-    if (this.#messages.push(bytes) === 1) this.#dispatch.add(this);
-    this.#dispatch.added(bytes.length);
+    if (this.#messages.push(bytes) === 1) this.#flusher.add(this);
+    this.#flusher.added(bytes.length);
     this.#bytes += bytes.length;
     if (message.type !== 'watchEvents') this.#chargedBytes += bytes.length;
-    this.#values += values;
-    if (this.#bytes > bounds.unsentBlockBytes) this.#count();
+    if (this.#bytes > bounds.unsentBlockBytes) this.#updateUsage();
   }
 
   flush(): void {
@@ -121,83 +109,44 @@ export class Outbox {
     if (messages.length === 0 || this.#isClosed) return;
     this.#messages = [];
     this.#bytes = 0;
-    this.#values = 0;
     const frame = joinFrame(messages);
     this.budget.charge(this.#chargedBytes * costMs.sentByte);
     this.#chargedBytes = 0;
-    this.#given += frame.length;
+    this.#writtenBytes += frame.length;
     this.#socket.send(frame);
     this.#inSocket = this.#socket.bufferedBytes;
-    if (this.#share.isCounted || this.#inSocket > bounds.unsentBlockBytes) this.#count();
+    if (this.#share.isCounted || this.#inSocket > bounds.unsentBlockBytes) this.#updateUsage();
     if (this.#inSocket > bounds.maxClientBacklogBytes) {
-      this.#overrun(`${this.#inSocket} bytes wait for this client, the limit is ${bounds.maxClientBacklogBytes}`);
+      this.#onOverflow(`slow client: ${this.#inSocket} bytes are unsent, the limit is ${bounds.maxClientBacklogBytes}`);
     }
   }
 
-  /** Called regularly while bytes wait: looks how many the client has taken. */
-  look(nowMs: number): void {
+  /** Checks the client's progress. Called regularly while the outbox is backlogged. */
+  poll(nowMs: number): void {
     this.#inSocket = this.#socket.bufferedBytes;
-    this.#count();
-    const taken = this.#given - this.#inSocket;
-    if (taken > this.#taken || this.#inSocket === 0 || this.#takenAtMs === null) {
-      this.#taken = taken;
-      this.#takenAtMs = nowMs;
-    } else if (nowMs - this.#takenAtMs > bounds.maxUntakenMs) {
-      this.#overrun(`this client has taken none of ${this.#inSocket} bytes for ${bounds.maxUntakenMs} ms`);
+    this.#updateUsage();
+    const drainedBytes = this.#writtenBytes - this.#inSocket;
+    if (drainedBytes > this.#drainedBytes || this.#inSocket === 0 || this.#drainedAtMs === null) {
+      this.#drainedBytes = drainedBytes;
+      this.#drainedAtMs = nowMs;
+    } else if (nowMs - this.#drainedAtMs > bounds.maxClientStallMs) {
+      this.#onOverflow(`slow client: read none of ${this.#inSocket} bytes for ${bounds.maxClientStallMs} ms`);
     }
   }
 
-  #count(): void {
+  #updateUsage(): void {
     if (this.#isClosed) return;
-    if (!this.#share.isCounted) this.#takenAtMs = null;
+    if (!this.#share.isCounted) this.#drainedAtMs = null;
     this.#share.use(this.#inSocket + this.#bytes + this.#reserved);
-    this.#dispatch.watch(this, this.#share.isCounted);
+    this.#flusher.setBacklogged(this, this.#share.isCounted);
   }
 
-  /** Drops what was not sent. */
+  /** Drops unsent messages. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#messages = [];
     this.#share.use(0);
-    this.#dispatch.watch(this, false);
-  }
-}
-
-/** Elements of the lists that a message carries. */
-function elementsOf(message: MemberMessage): number {
-  switch (message.type) {
-    case 'leaseTimesResponse':
-      return message.leases.length;
-    case 'keepaliveResponse':
-      return message.leases.length + (message.lost?.length ?? 0) / valuesPerElement;
-    case 'sessionsResumed':
-      return message.sessions.length;
-    case 'welcome':
-      return message.sessions.length + message.members.length;
-    case 'membersChanged':
-      return message.members.length;
-    case 'status':
-      return message.status.members.length;
-    case 'watchEvents':
-    case 'watchProgress':
-      // One value each: of 4,096 watches, the most that there can be, one message must fit.
-      return message.watches.length / valuesPerElement;
-    case 'backupChunk':
-    case 'broken':
-    case 'contended':
-    case 'error':
-    case 'goodbye':
-    case 'granted':
-    case 'result':
-    case 'sessionEnded':
-    case 'statsResponse':
-    case 'statsUpdate':
-    case 'transferred':
-    case 'watchCreated':
-    case 'watchEnded':
-    case 'watchSnapshot':
-    case 'watchSynced':
-      return 0;
+    this.#flusher.setBacklogged(this, false);
   }
 }

@@ -7,48 +7,48 @@ import { get, put, RawClient } from '../../testing/raw-client.ts';
 import { bounds } from '../settings.ts';
 import { RequestLog } from './request-log.ts';
 
-test('a request that took long or was refused is named in the log by what its client names it by, and not by what is in it', async (context) => {
+test('slow and rejected requests are logged with their IDs, but without keys or values', async (context) => {
   const cluster = await TestCluster.start(1);
   context.after(() => cluster.stop());
   const client = new RawClient(cluster.member(1) as Member);
   const { revision } = await client.wait('welcome');
   const session = await client.openSession(60_000);
   await assert.rejects(client.ask(put('secret', 'secret'), { session: session + 1, sequence: 7 }), /FENCED/);
-  const goOn = cluster.stallDisk(1);
-  const asked = client.ask(put('secret', 'secret'), { session, sequence: 1 });
+  const resume = cluster.stallDisk(1);
+  const write = client.ask(put('secret', 'secret'), { session, sequence: 1 });
   const operation = encodeOperation(get('secret'));
   const read = { type: 'query', id: 99, consistency: 'local', minRevision: revision + 1, deadlineMs: null } as const;
   client.send({ ...read, operation });
   await new Promise((resolve) => setTimeout(resolve, bounds.slowRequestMs + 10));
-  goOn();
-  await asked;
-  await client.answer('result', 99);
-  const said = cluster.said.filter(({ facts }) => 'request' in facts);
+  resume();
+  await write;
+  await client.response('result', 99);
+  const logs = cluster.logs.filter(({ fields }) => 'request' in fields);
   assert.deepEqual(
-    said.map(({ facts: { author, code, operation: type, request, sequence, session: by }, message }) => {
+    logs.map(({ fields: { author, code, operation: type, request, sequence, session: by }, message }) => {
       return [message, author, request, by, sequence, type ?? code];
     }),
     [
-      ['refused a request', 'test', 2, session + 1, 7, 'FENCED'],
-      ['a slow request', 'test', 3, session, 1, 'put'],
-      ['a slow request', 'test', 99, undefined, undefined, 'range'],
+      ['rejected a request', 'test', 2, session + 1, 7, 'FENCED'],
+      ['slow request', 'test', 3, session, 1, 'put'],
+      ['slow request', 'test', 99, undefined, undefined, 'range'],
     ],
   );
-  assert.equal(Number(said[1]?.facts['tookMs']) >= bounds.slowRequestMs, true);
-  assert.doesNotMatch(JSON.stringify(said), /secret/);
+  assert.equal(Number(logs[1]?.fields['tookMs']) >= bounds.slowRequestMs, true);
+  assert.doesNotMatch(JSON.stringify(logs), /secret/);
 });
 
-test('a storm of refusals is some lines in a second, and how many there were beside them', () => {
+test('log lines are limited per second, and the next line counts those left out', () => {
   let nowMs = 0;
   const lines: Readonly<Record<string, unknown>>[] = [];
-  const warn = (facts: Readonly<Record<string, unknown>>): void => void lines.push(facts);
+  const warn = (fields: Readonly<Record<string, unknown>>): void => void lines.push(fields);
   const log = new RequestLog({ nowMs: () => nowMs, wallMs: () => 0 }, { info: warn, warn, error: warn });
-  const refuse = (request: number): void => log.refused({ request, author: null, address: undefined }, 'OVERLOADED');
-  for (let request = 1; request <= 1_000; request++) refuse(request);
+  const reject = (request: number): void => log.rejected({ request, author: null, address: undefined }, 'OVERLOADED');
+  for (let request = 1; request <= 1_000; request++) reject(request);
   assert.equal(lines.length, bounds.maxRequestsLogged);
   nowMs = 1_000;
-  refuse(1_001);
-  refuse(1_002);
+  reject(1_001);
+  reject(1_002);
   assert.deepEqual(
     lines.slice(-2).map(({ leftOut, request }) => [request, leftOut]),
     [

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ProtocolError } from '@conclave/protocol';
-import { disabledThrottle } from '../../testing/throttle.ts';
+import { disabledThrottle } from '../../testing/stubs.ts';
 import type { Throttle } from '../admission/throttle.ts';
 import type { ClientSocket, Timers } from '../environment.ts';
 import { bounds } from '../settings.ts';
 import { Outbox } from './outbox.ts';
-import { Dispatch } from './outbox-flusher.ts';
+import { OutboxFlusher } from './outbox-flusher.ts';
 import { type Progress, RequestScheduler, type ScheduledRequest } from './request-scheduler.ts';
 
 const stepMs = 0.5;
@@ -18,7 +18,7 @@ class World {
   turns = 0;
   readonly scheduler: RequestScheduler;
   readonly #throttle: Throttle;
-  readonly #dispatch: Dispatch;
+  readonly #flusher: OutboxFlusher;
   #soon: (() => void)[] = [];
   #timers: (() => void)[] = [];
   #connections = 0;
@@ -33,8 +33,8 @@ class World {
     };
     const clock = { nowMs: () => this.nowMs, wallMs: () => 0 };
     this.#throttle = disabledThrottle();
-    this.#dispatch = new Dispatch(clock, timers);
-    this.scheduler = new RequestScheduler(clock, timers, this.#dispatch);
+    this.#flusher = new OutboxFlusher(clock, timers);
+    this.scheduler = new RequestScheduler(clock, timers, this.#flusher);
   }
 
   /** A connection whose socket holds `unsent.bytes`. */
@@ -49,25 +49,23 @@ class World {
       close: () => {},
     };
     return new Outbox(
-      socket,
-      { dispatch: this.#dispatch, throttle: this.#throttle },
-      { host, port: ++this.#connections },
-      () => {},
+      { flusher: this.#flusher, throttle: this.#throttle },
+      { socket, client: { host, port: ++this.#connections }, onOverflow: () => {} },
     );
   }
 
-  /** One round of the event loop. */
+  /** Runs one turn of the event loop. */
   turn(): void {
     this.turns++;
     for (const run of this.#soon.splice(0)) run();
   }
 
-  /** Until nothing can go on. */
+  /** Runs turns until no work is scheduled. */
   settle(): void {
     while (this.#soon.length > 0) this.turn();
   }
 
-  ring(): void {
+  fireTimers(): void {
     for (const run of this.#timers.splice(0)) run();
     this.settle();
   }
@@ -77,23 +75,23 @@ class Work implements ScheduledRequest {
   readonly outbox: Outbox;
   readonly deadlineMs: number;
   readonly #world: World;
-  readonly #answerBytes: number;
+  readonly #responseBytes: number;
   #steps: number;
   doneInTurn: number | null = null;
   error: ProtocolError | null = null;
   begun = false;
 
-  constructor(world: World, outbox: Outbox, steps: number, answerBytes = megabyte, deadlineMs = 1e9) {
+  constructor(world: World, outbox: Outbox, steps: number, responseBytes = megabyte, deadlineMs = 1e9) {
     this.#world = world;
     this.outbox = outbox;
     this.#steps = steps;
-    this.#answerBytes = answerBytes;
+    this.#responseBytes = responseBytes;
     this.deadlineMs = deadlineMs;
   }
 
   run(hasTime: () => boolean): Progress {
-    if (!this.begun && !this.outbox.hasRoom(this.#answerBytes)) return 'blocked';
-    if (!this.begun) this.outbox.reserve(this.#answerBytes);
+    if (!this.begun && !this.outbox.hasRoom(this.#responseBytes)) return 'blocked';
+    if (!this.begun) this.outbox.reserve(this.#responseBytes);
     this.begun = true;
     do {
       this.#world.nowMs += stepMs;
@@ -104,11 +102,9 @@ class Work implements ScheduledRequest {
     return 'unfinished';
   }
 
-  refuse(error: ProtocolError): void {
+  reject(error: ProtocolError): void {
     this.error = error;
   }
-
-  stillWaits(): void {}
 }
 
 test('a turn ends after its slice, and a small request of another client is in the next one', () => {
@@ -116,7 +112,7 @@ test('a turn ends after its slice, and a small request of another client is in t
   const large = Array.from({ length: 20 }, () => new Work(world, world.outbox(), 100));
   for (const request of large) world.scheduler.submit(request, 'large');
   world.turn();
-  assert.equal(world.nowMs, bounds.answerSliceMs);
+  assert.equal(world.nowMs, bounds.responseSliceMs);
   const small = new Work(world, world.outbox(), 1, 100);
   world.scheduler.submit(small, 'small');
   world.turn();
@@ -135,11 +131,11 @@ test('clients take turns: one with a hundred large requests does not delay anoth
   const other = new Work(world, world.outbox(), 40);
   world.scheduler.submit(other, 'large');
   world.settle();
-  const alone = (40 * stepMs) / bounds.answerSliceMs;
+  const alone = (40 * stepMs) / bounds.responseSliceMs;
   assert.equal(other.doneInTurn !== null && other.doneInTurn <= 2 * alone, true, `in turn ${other.doneInTurn}`);
 });
 
-test('small requests without end do not stop a large one', () => {
+test('a stream of small requests does not starve a large one', () => {
   const world = new World();
   const large = new Work(world, world.outbox(), 5);
   world.scheduler.submit(large, 'large');
@@ -149,20 +145,20 @@ test('small requests without end do not stop a large one', () => {
   assert.equal(large.doneInTurn, 5);
 });
 
-test('a client that does not take its answers keeps its requests waiting until it has room', () => {
+test('the requests of a client that does not read wait until it has room', () => {
   const world = new World();
   const unsent = { bytes: 2 * megabyte };
   const request = new Work(world, world.outbox(unsent), 1);
   world.scheduler.submit(request, 'large');
   world.settle();
-  world.ring();
+  world.fireTimers();
   assert.equal(request.begun, false);
   unsent.bytes = 0;
-  world.ring();
+  world.fireTimers();
   assert.equal(request.doneInTurn !== null, true);
 });
 
-test('unread answers are bounded across all connections, and another host still has room', () => {
+test('unread responses are bounded across all connections, and another host still has room', () => {
   const world = new World();
   const requests = Array.from({ length: 1_000 }, () => new Work(world, world.outbox(), 1));
   for (const request of requests) world.scheduler.submit(request, 'large');
@@ -177,7 +173,7 @@ test('unread answers are bounded across all connections, and another host still 
   assert.equal(other.begun && small.begun, true);
 });
 
-test('few large commands are under way at a time, and the next begins when one has ended', () => {
+test('large commands in flight are limited, and the next starts when one completes', () => {
   const world = new World();
   const commands = Array.from({ length: 10 }, () => new Work(world, world.outbox(), 1));
   const begun = (): number => commands.filter((command) => command.begun).length;
@@ -189,7 +185,7 @@ test('few large commands are under way at a time, and the next begins when one h
   assert.equal(begun(), bounds.maxLargeCommands + 1);
 });
 
-test('requests end with their deadline, with their client, and with the member', () => {
+test('a request ends at its deadline, when its connection closes, or when the member stops', () => {
   const world = new World();
   const [stuck, gone] = [world.outbox({ bytes: 1e9 }), world.outbox({ bytes: 1e9 })];
   const early = new Work(world, stuck, 1, megabyte, 100);
@@ -197,9 +193,9 @@ test('requests end with their deadline, with their client, and with the member',
   const left = new Work(world, gone, 1, megabyte, 100);
   for (const request of [early, late, left]) world.scheduler.submit(request, 'large');
   world.settle();
-  world.scheduler.clientGone(gone);
-  world.scheduler.expire(100);
+  world.scheduler.connectionClosed(gone);
+  world.scheduler.sweep(100);
   assert.deepEqual([early.error?.code, late.error, left.error], ['DEADLINE_EXCEEDED', null, null]);
-  world.scheduler.abandon();
+  world.scheduler.stop();
   assert.equal(late.error?.code, 'UNAVAILABLE');
 });

@@ -2,22 +2,22 @@ import { ProtocolError } from '@conclave/protocol';
 import type { Clock, Timers } from '../environment.ts';
 import { bounds } from '../settings.ts';
 import type { Outbox } from './outbox.ts';
-import type { Dispatch } from './outbox-flusher.ts';
+import type { OutboxFlusher } from './outbox-flusher.ts';
 
-/** `blocked`: the client has no room for the answer. */
+/** `blocked` means that the client's outbox has no room for the response. */
 export type Progress = 'done' | 'unfinished' | 'blocked';
 
-/** A request that waits until this member has time for it, and its client has room for the answer. */
+/** A request that waits until this member has time for it and its client has room for the response. */
 export interface ScheduledRequest {
   readonly outbox: Outbox;
   /** Monotonic deadline in milliseconds. */
   readonly deadlineMs: number;
-  /** Works on the request as long as `hasTime` returns true, at least for a moment. */
+  /** Does at least one step of work, and continues while `hasTime` returns true. */
   run(hasTime: () => boolean): Progress;
-  /** Ends the request without a result. `run` is not called any more. */
-  refuse(error: ProtocolError): void;
-  /** Called regularly while the request waits: after a while it should not keep the frame that it came in. */
-  stillWaits(): void;
+  /** Fails the request. `run` is not called afterward. */
+  reject(error: ProtocolError): void;
+  /** Called on each sweep, so that a request that waits long can release the frame it arrived in. */
+  age?(): void;
 }
 
 /**
@@ -27,33 +27,33 @@ export interface ScheduledRequest {
 export type RequestClass = 'small' | 'large' | 'command';
 
 /**
- * Divides the time of this member among the requests of its clients, so that one that reads much delays others by no
- * more than a slice. Clients take turns. A client that does not take its answers keeps its requests waiting, and not
- * their answers.
+ * Runs requests in time slices, round robin by connection, so that large reads do not block other clients.
+ *
+ * If a client stops reading, its requests wait here. They take far less memory than their responses would.
  */
 export class RequestScheduler {
   readonly #clock: Clock;
   readonly #timers: Timers;
-  readonly #dispatch: Dispatch;
+  readonly #flusher: OutboxFlusher;
   readonly #classes: Readonly<Record<RequestClass, RoundRobin>>;
-  /** Large commands that were submitted and not answered. */
+  /** Number of large commands in flight. */
   #commands = 0;
   #isScheduled = false;
   #isRetryScheduled = false;
 
-  constructor(clock: Clock, timers: Timers, dispatch: Dispatch) {
+  constructor(clock: Clock, timers: Timers, flusher: OutboxFlusher) {
     this.#clock = clock;
     this.#timers = timers;
-    this.#dispatch = dispatch;
+    this.#flusher = flusher;
     this.#classes = { small: new RoundRobin(clock), large: new RoundRobin(clock), command: new RoundRobin(clock) };
   }
 
-  submit(request: ScheduledRequest, of: RequestClass): void {
-    this.#classes[of].add(request);
+  submit(request: ScheduledRequest, requestClass: RequestClass): void {
+    this.#classes[requestClass].add(request);
     this.#schedule();
   }
 
-  /** A large command was answered. */
+  /** Frees the slot of a large command. */
   commandEnded(): void {
     this.#commands--;
     this.#schedule();
@@ -73,58 +73,57 @@ export class RequestScheduler {
   #run(): void {
     this.#isScheduled = false;
     const { command, large, small } = this.#classes;
-    const untilMs = this.#clock.nowMs() + bounds.answerSliceMs;
-    const hasTime = (): boolean => this.#clock.nowMs() < untilMs && !this.#dispatch.isFull;
+    const untilMs = this.#clock.nowMs() + bounds.responseSliceMs;
+    const hasTime = (): boolean => this.#clock.nowMs() < untilMs && !this.#flusher.isFull;
     small.run(hasTime);
-    // Also after a turn full of small ones, so that they do not keep large ones waiting for ever.
+    // This does one step even if small requests used up the slice, so large requests cannot starve.
     large.run(hasTime);
     while (command.isReady && this.#commands < bounds.maxLargeCommands) {
       if (command.runOne(hasTime) === 'done') this.#commands++;
     }
-    this.#dispatch.flush();
+    this.#flusher.flush();
     this.#schedule();
     this.#scheduleRetry();
   }
 
-  /** Looks regularly whether clients have room again. */
+  /** Polls blocked connections for room. */
   #scheduleRetry(): void {
     const classes = Object.values(this.#classes);
     if (this.#isRetryScheduled || !classes.some(({ isBlocked }) => isBlocked)) return;
     this.#isRetryScheduled = true;
-    this.#timers.after(bounds.unsentLookMs, () => {
+    this.#timers.after(bounds.socketPollMs, () => {
       this.#isRetryScheduled = false;
-      for (const one of classes) one.unblock();
+      for (const rotation of classes) rotation.unblock();
       this.#schedule();
     });
   }
 
-  /** Called regularly: refuses the requests whose deadline has passed. */
-  expire(nowMs: number): void {
-    const message = 'earlier answers to this client, or large requests of others, took too long';
-    for (const one of Object.values(this.#classes)) {
-      for (const request of one.takeOverdue(nowMs)) request.refuse(new ProtocolError('DEADLINE_EXCEEDED', message));
-      one.forEach((request) => request.stillWaits());
+  /** Rejects the requests whose deadline has passed. */
+  sweep(nowMs: number): void {
+    const message = 'the request timed out behind unread responses or other large requests';
+    for (const rotation of Object.values(this.#classes)) {
+      for (const request of rotation.takeOverdue(nowMs))
+        request.reject(new ProtocolError('DEADLINE_EXCEEDED', message));
+      rotation.forEach((request) => request.age?.());
     }
   }
 
-  /** The client is gone, and nobody waits for its answers. */
-  clientGone(outbox: Outbox): void {
-    for (const one of Object.values(this.#classes)) one.remove(outbox);
+  connectionClosed(outbox: Outbox): void {
+    for (const rotation of Object.values(this.#classes)) rotation.remove(outbox);
   }
 
-  /** This member stops. */
-  abandon(): void {
+  stop(): void {
     const error = new ProtocolError('UNAVAILABLE', 'this member is stopping');
-    for (const one of Object.values(this.#classes)) {
-      for (const request of one.takeOverdue(Number.POSITIVE_INFINITY)) request.refuse(error);
+    for (const rotation of Object.values(this.#classes)) {
+      for (const request of rotation.takeOverdue(Number.POSITIVE_INFINITY)) request.reject(error);
     }
   }
 }
 
-/** The requests of each client in order, and the clients in turn. */
+/** One FIFO queue per connection, served in rotation. */
 class RoundRobin {
   readonly #clock: Clock;
-  /** In the order of their turns. */
+  /** The first connection in the map is served next. */
   readonly #ready = new Map<Outbox, ScheduledRequest[]>();
   readonly #blocked = new Map<Outbox, ScheduledRequest[]>();
 
@@ -159,7 +158,7 @@ class RoundRobin {
       const beganMs = this.#clock.nowMs();
       const progress = queue[0]?.run(hasTime) ?? 'done';
       if (progress !== 'blocked') outbox.budget.charge(this.#clock.nowMs() - beganMs);
-      // The answer may have been one too many for the client, which is gone now.
+      // The response may have overflowed the outbox and closed the connection.
       if (this.#ready.get(outbox) !== queue) return progress;
       if (progress === 'done') queue.shift();
       this.#ready.delete(outbox);

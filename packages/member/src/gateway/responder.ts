@@ -1,54 +1,52 @@
 import { encodeResult, type Identity, ProtocolError, toErrorBody } from '@conclave/protocol';
 import type { Response } from '@conclave/state-machine';
-import type { ClientServices } from '../client/client-services.ts';
+import type { Gateway } from './gateway.ts';
 import type { Outbox } from './outbox.ts';
-import type { Settled } from './writes/mutation.ts';
+import type { RequestInfo } from './request-log.ts';
 
-/** How the requests of one connection end. Those that end badly are named in the log, by what their client knows them by. */
-export class Replies {
-  readonly #services: Pick<ClientServices, 'meters' | 'stats'>;
+/** The state machine's response, or the error with which this member failed the request. */
+export type RequestResult = { readonly response: Response } | { readonly error: ProtocolError };
+
+/** Encodes the responses of one connection, and logs its slow and rejected requests. */
+export class Responder {
+  /** The name that the client gave in its hello. */
+  author: string | null = null;
+  readonly #gateway: Gateway;
   readonly #outbox: Outbox;
   readonly #address: string | undefined;
-  /** Known since the hello. */
-  author: string | null = null;
 
-  constructor(services: Pick<ClientServices, 'meters' | 'stats'>, outbox: Outbox, address: string | undefined) {
-    this.#services = services;
+  constructor(gateway: Gateway, outbox: Outbox, address: string | undefined) {
+    this.#gateway = gateway;
     this.#outbox = outbox;
     this.#address = address;
   }
 
-  /** `identity`: of a mutation. */
-  answer(
-    id: number,
-    answer: Settled | { readonly response: Response },
-    stalenessMs: number | null,
-    identity?: Identity,
-  ): void {
-    if ('error' in answer) {
-      this.#services.meters.refuse(answer.error.code);
-      return this.refuse(id, answer.error, identity);
+  respond(id: number, result: RequestResult, stalenessMs: number | null, identity?: Identity): void {
+    if ('error' in result) {
+      this.#gateway.context.meters.countRefusal(result.error.code);
+      return this.reject(id, result.error, identity);
     }
-    // The state's own word: nothing went wrong here.
-    if (answer.response.type === 'error') return this.#outbox.add({ type: 'error', id, error: answer.response });
+    // An error from the state machine is a regular outcome, so it is neither counted nor logged.
+    if (result.response.type === 'error') return this.#outbox.add({ type: 'error', id, error: result.response });
     try {
-      const result = encodeResult(answer.response);
-      this.#outbox.add({ type: 'result', id, stalenessMs, result });
+      this.#outbox.add({ type: 'result', id, stalenessMs, result: encodeResult(result.response) });
     } catch (error) {
-      this.refuse(id, error, identity);
+      this.reject(id, error, identity);
     }
   }
 
-  refuse(request: number, error: unknown, identity?: Identity): void {
+  /** Sends a `ProtocolError` to the client. Any other error is a bug and is rethrown. */
+  reject(id: number, error: unknown, identity?: Identity): void {
     if (!(error instanceof ProtocolError)) throw error;
-    const { author } = this;
-    this.#services.stats.requests.refused({ request, identity, author, address: this.#address }, error.code);
-    this.#outbox.add({ type: 'error', id: request, error: toErrorBody(error) });
+    this.#gateway.requestLog.rejected(this.#describe(id, identity), error.code);
+    this.#outbox.add({ type: 'error', id, error: toErrorBody(error) });
   }
 
-  /** `operation`: its type. */
-  slow(request: number, operation: string, tookMs: number, identity?: Identity): void {
-    const { author } = this;
-    this.#services.stats.requests.slow({ request, identity, author, address: this.#address }, operation, tookMs);
+  logSlow(id: number, operationType: string, tookMs: number, identity?: Identity): void {
+    this.#gateway.requestLog.slow(this.#describe(id, identity), operationType, tookMs);
+  }
+
+  #describe(request: number, identity: Identity | undefined): RequestInfo {
+    return { request, identity, author: this.author, address: this.#address };
   }
 }

@@ -51,22 +51,22 @@ for (const [name, messages] of [
   ['single keys', queries(get('large/1'))],
   ['transactions', commands()],
 ] as const) {
-  test(`large answers to ${name} are made when the client takes them, and all of them arrive`, async () => {
+  test(`large responses to ${name} are produced only as the client reads, and all of them arrive`, async () => {
     const { cluster, greedy, other } = await ready();
     greedy.stopReading();
     greedy.send(...messages);
     for (let at = 0; at < 20; at++) await other.ask(put('k', `${at}`));
     await other.ask(everything);
-    const most =
-      bounds.maxUnsentAnswerBytes + bounds.maxLargeCommands * limits.maxRangeBytes + bounds.maxAnswerBytesPerTurn;
-    assert.equal(greedy.unreadBytes <= most, true, `${greedy.unreadBytes} bytes`);
+    const max =
+      bounds.maxUnsentResponseBytes + bounds.maxLargeCommands * limits.maxRangeBytes + bounds.maxResponseBytesPerTurn;
+    assert.equal(greedy.unreadBytes <= max, true, `${greedy.unreadBytes} bytes`);
     greedy.readAgain();
-    for (let at = 0; at < requests; at++) await greedy.answer('result', idOf(at));
+    for (let at = 0; at < requests; at++) await greedy.response('result', idOf(at));
     await cluster.stop();
   });
 }
 
-test('a client that leaves with large requests waiting leaves nothing behind that others wait for', async () => {
+test('a client that disconnects with large requests pending does not block others', async () => {
   const { cluster, other } = await ready();
   const member = cluster.member(1);
   assert.ok(member !== undefined, 'member 1 runs');
@@ -81,6 +81,6 @@ test('a client that leaves with large requests waiting leaves nothing behind tha
     }
   }
   other.send(...commands());
-  for (let at = 0; at < requests; at++) await other.answer('result', idOf(at));
+  for (let at = 0; at < requests; at++) await other.response('result', idOf(at));
   await cluster.stop();
 });

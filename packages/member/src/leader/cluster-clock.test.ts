@@ -2,30 +2,31 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ClusterClock } from './cluster-clock.ts';
 
-function clockAt(): { readonly clock: ClusterClock; readonly pass: (durationMs: number) => number } {
+function clockAt(clusterTimeMs: number): {
+  readonly clock: ClusterClock;
+  readonly advance: (durationMs: number) => number;
+} {
   let nowMs = 5_000;
-  const clock = new ClusterClock({ nowMs: () => nowMs, wallMs: () => 0 });
+  const clock = new ClusterClock({ nowMs: () => nowMs, wallMs: () => 0 }, clusterTimeMs);
   return {
     clock,
-    pass: (durationMs) => {
+    advance: (durationMs) => {
       nowMs += durationMs;
       return clock.stamp().clusterTimeMs;
     },
   };
 }
 
-test('cluster time goes on from the last command of the leader before, by the own clock', () => {
-  const { clock, pass } = clockAt();
-  clock.goOnFrom(1_000);
-  assert.equal(pass(250), 1_250);
+test('cluster time continues from the last applied command on the local clock', () => {
+  const { advance } = clockAt(1_000);
+  assert.equal(advance(250), 1_250);
 });
 
-test('what was stamped by earlier leaders and applied only now puts it forward, and never back', () => {
-  const { clock, pass } = clockAt();
-  clock.goOnFrom(1_000);
-  pass(100);
-  clock.atLeast(3_000);
-  assert.equal(pass(10), 3_010);
-  clock.atLeast(2_000);
-  assert.equal(pass(10), 3_020);
+test('commands of earlier leaders move cluster time forward, but never back', () => {
+  const { clock, advance } = clockAt(1_000);
+  advance(100);
+  clock.advanceTo(3_000);
+  assert.equal(advance(10), 3_010);
+  clock.advanceTo(2_000);
+  assert.equal(advance(10), 3_020);
 });

@@ -1,17 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { limits } from '@conclave/protocol';
-import { TestCluster } from '../../testing/cluster.ts';
+import { TestCluster, until } from '../../testing/cluster.ts';
 import { bytes, put, RawClient } from '../../testing/raw-client.ts';
 import type { Member } from '../member.ts';
 
-const pollMs = 5;
-
-async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await condition())) await new Promise((resolve) => setTimeout(resolve, pollMs));
-}
-
-test('the leader has history compacted by the rules, on all members and on their disks, though a watcher needs it', async (context) => {
+test('history is compacted on the disks of all members, even if a slow watcher still needs it', async (context) => {
   const cluster = await TestCluster.start();
   context.after(() => cluster.stop());
   await until(() => cluster.leader !== null);
@@ -29,18 +23,20 @@ test('the leader has history compacted by the rules, on all members and on their
     events: 'all',
     progressMs: null,
     onCompaction: 'error',
-    // One event, and then it takes nothing more.
+    // The watch receives one event and then stalls.
     creditBytes: 1,
   });
   await client.wait('watchCreated');
   const value = 'x'.repeat(1_000);
   for (let n = 0; n < 200; n++) await client.ask(put('k', value));
-  // The first checkpoint may still be under way: few records on a disk do not say that there were more.
+  // Wait for the compaction first. The disks also have few records before the first checkpoint.
   await until(async () => {
-    const told = await client.ask({ type: 'history', key: bytes('k'), before: null, limit: 1 });
-    return told.type === 'history' && told.oldest > 2;
+    const result = await client.ask({ type: 'history', key: bytes('k'), before: null, limit: 1 });
+    return result.type === 'history' && result.oldest > 2;
   });
-  await until(async () => Math.max(...(await Promise.all(cluster.ids.map((id) => cluster.historyOf(id))))) <= 33);
+  await until(
+    async () => Math.max(...(await Promise.all(cluster.ids.map((id) => cluster.countHistoryRecords(id))))) <= 33,
+  );
   client.send({ type: 'watchCredit', watch: 1, bytes: limits.maxKeyBytes });
   const ended = await client.wait('watchEnded');
   assert.equal(ended.error?.code, 'COMPACTED');

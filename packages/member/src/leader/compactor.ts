@@ -1,44 +1,27 @@
-import { encodeOperation } from '@conclave/protocol';
-import type { StateMachine } from '@conclave/state-machine';
-import type { Cancel, Clock, Timers } from '../environment.ts';
-import type { Mutations } from '../gateway/writes/write-pipeline.ts';
-import { bounds, type MemberSettings } from '../settings.ts';
+import type { MemberContext } from '../component.ts';
+import type { Cancel } from '../environment.ts';
+import { bounds } from '../settings.ts';
 import type { ClusterClock } from './cluster-clock.ts';
-import type { LeaseKeeper } from './lessor.ts';
+import type { InternalProposer } from './leader.ts';
 
-interface World {
-  readonly settings: Pick<MemberSettings, 'commands'>;
-  readonly machine: Pick<StateMachine, 'isRetentionDue' | 'level'>;
-  readonly clock: Clock;
-  readonly timers: Timers;
-}
-
-/** The leader's part in compaction: it says when it is time, and the log says what that means. It waits for no watcher. */
-export class RetentionOffice {
-  readonly #world: World;
-  readonly #keeper: Pick<LeaseKeeper, 'isInOffice'>;
-  readonly #clusterClock: Pick<ClusterClock, 'stamp'>;
-  readonly #mutations: Pick<Mutations, 'proposeOwn'>;
+/** Proposes history compaction when the retention policy calls for it. It does not wait for slow watchers. */
+export class Compactor {
+  readonly #context: MemberContext;
+  readonly #clusterClock: ClusterClock;
+  readonly #proposer: InternalProposer;
   #timer: Cancel | null = null;
-  /** Not before it nothing has come of it, and it is proposed again. */
-  #patientUntilMs = 0;
+  /** Prevents a second proposal while the first one may still be in flight. */
+  #retryAtMs = 0;
 
-  /** `keeper`: whether this member leads, and its state holds everything from before. */
-  constructor(
-    world: World,
-    keeper: Pick<LeaseKeeper, 'isInOffice'>,
-    clusterClock: Pick<ClusterClock, 'stamp'>,
-    mutations: Pick<Mutations, 'proposeOwn'>,
-  ) {
-    this.#world = world;
-    this.#keeper = keeper;
+  constructor(context: MemberContext, clusterClock: ClusterClock, proposer: InternalProposer) {
+    this.#context = context;
     this.#clusterClock = clusterClock;
-    this.#mutations = mutations;
+    this.#proposer = proposer;
   }
 
   start(): void {
-    this.#timer = this.#world.timers.after(bounds.retentionLookMs, () => {
-      this.#look();
+    this.#timer = this.#context.timers.after(bounds.retentionCheckMs, () => {
+      this.#compactIfDue();
       this.start();
     });
   }
@@ -47,13 +30,12 @@ export class RetentionOffice {
     this.#timer?.();
   }
 
-  #look(): void {
-    const { clock, machine } = this.#world;
-    const mayPropose = this.#keeper.isInOffice;
-    if (!mayPropose || !machine.isRetentionDue(this.#clusterClock.stamp().clusterTimeMs)) this.#patientUntilMs = 0;
-    else if (clock.nowMs() >= this.#patientUntilMs) {
-      this.#patientUntilMs = clock.nowMs() + bounds.retentionRepeatMs;
-      this.#mutations.proposeOwn(encodeOperation({ type: 'retentionApply' }));
+  #compactIfDue(): void {
+    const { clock, machine } = this.#context;
+    if (!machine.isRetentionDue(this.#clusterClock.stamp().clusterTimeMs)) this.#retryAtMs = 0;
+    else if (clock.nowMs() >= this.#retryAtMs) {
+      this.#retryAtMs = clock.nowMs() + bounds.retentionRetryMs;
+      this.#proposer.proposeInternal(() => ({ type: 'retentionApply' }));
     }
   }
 }

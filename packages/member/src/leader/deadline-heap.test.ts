@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { DeadlineHeap } from './deadline-heap.ts';
 
-test('what is due comes out once, the earliest first, and as it was set last', () => {
+test('due keys are returned once, earliest first, by their latest deadline', () => {
   const step = fc.oneof(
     fc.record({ set: fc.integer({ min: 0, max: 9 }), atMs: fc.integer({ min: 0, max: 100 }) }),
     fc.record({ drop: fc.integer({ min: 0, max: 9 }) }),
@@ -13,17 +13,17 @@ test('what is due comes out once, the earliest first, and as it was set last', (
     fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
       const heap = new DeadlineHeap<number>();
       const model = new Map<number, number>();
-      for (const one of steps) {
-        if ('set' in one) {
-          heap.set(one.set, one.atMs);
-          model.set(one.set, one.atMs);
-        } else if ('drop' in one) {
-          heap.delete(one.drop);
-          model.delete(one.drop);
+      for (const action of steps) {
+        if ('set' in action) {
+          heap.set(action.set, action.atMs);
+          model.set(action.set, action.atMs);
+        } else if ('drop' in action) {
+          heap.delete(action.drop);
+          model.delete(action.drop);
         } else {
-          const due = [...model].filter(([, atMs]) => atMs <= one.untilMs).map(([key]) => key);
-          const taken = heap.takeDue(one.untilMs, one.max);
-          assert.equal(taken.length, Math.min(one.max, due.length));
+          const due = [...model].filter(([, atMs]) => atMs <= action.untilMs).map(([key]) => key);
+          const taken = heap.takeDue(action.untilMs, action.max);
+          assert.equal(taken.length, Math.min(action.max, due.length));
           const times = taken.map((key) => model.get(key) as number);
           assert.deepEqual(
             times,
@@ -34,17 +34,17 @@ test('what is due comes out once, the earliest first, and as it was set last', (
           for (const key of taken) model.delete(key);
         }
         assert.equal(heap.size, model.size);
-        assert.ok(heap.nextMs() <= Math.min(...model.values()), 'it never looks too late');
+        assert.ok(heap.nextMs() <= Math.min(...model.values()), 'nextMs is never too late');
       }
     }),
   );
 });
 
-test('leases that come and go quickly leave nothing behind', () => {
+test('short-lived keys do not accumulate in the heap', () => {
   const heap = new DeadlineHeap<number>();
   for (let key = 0; key < 100_000; key++) {
     heap.set(key, 300_000 + key);
     heap.delete(key);
   }
-  assert.ok(heap.storedEntries < 3_000, `${heap.storedEntries} entries of nothing`);
+  assert.ok(heap.storedEntries < 3_000, `${heap.storedEntries} stale entries`);
 });

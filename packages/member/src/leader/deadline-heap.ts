@@ -1,4 +1,4 @@
-/** The heap may hold so many entries that mean nothing any more, beside one for each that does. */
+/** The heap is rebuilt when its stale entries outnumber the live ones by this much. */
 const maxStaleEntries = 1_024;
 
 interface Due<Key> {
@@ -7,8 +7,10 @@ interface Due<Key> {
 }
 
 /**
- * What falls due first. Moving a deadline only writes it down: the heap still holds the earlier one, and puts it where it belongs when that
- * has come. So a renewal, which moves a deadline every few seconds for each of 100,000 leases, costs one write to a map.
+ * A min-heap of deadlines with lazy updates.
+ *
+ * Postponing a deadline only updates a map. The old heap entry is reinserted when it comes due. That keeps renewals
+ * cheap, even with 100,000 leases.
  */
 export class DeadlineHeap<Key> {
   readonly #deadlines = new Map<Key, number>();
@@ -18,7 +20,7 @@ export class DeadlineHeap<Key> {
     return this.#deadlines.size;
   }
 
-  /** What the heap takes in memory, for the test of its bound. */
+  /** Number of heap entries, including stale ones. For tests. */
   get storedEntries(): number {
     return this.#heap.length;
   }
@@ -27,11 +29,7 @@ export class DeadlineHeap<Key> {
     return this.#deadlines.get(key);
   }
 
-  keys(): Iterable<Key> {
-    return this.#deadlines.keys();
-  }
-
-  /** Later than before costs nothing; earlier is possible too. */
+  /** Takes O(1) to postpone a deadline, and O(log n) to add or advance one. */
   set(key: Key, atMs: number): void {
     const before = this.#deadlines.get(key);
     this.#deadlines.set(key, atMs);
@@ -40,7 +38,7 @@ export class DeadlineHeap<Key> {
 
   delete(key: Key): void {
     this.#deadlines.delete(key);
-    // Its entry stays until its time: of leases that come and go quickly there may be many.
+    // The heap entry stays until it comes due, so short-lived leases can leave many behind.
     if (this.#heap.length > 2 * this.#deadlines.size + maxStaleEntries) this.#rebuild();
   }
 
@@ -49,12 +47,12 @@ export class DeadlineHeap<Key> {
     this.#heap.length = 0;
   }
 
-  /** When to look again: nothing falls due before. */
+  /** Returns a lower bound for the earliest deadline. */
   nextMs(): number {
     return this.#heap[0]?.atMs ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Up to `max` of what is due at `nowMs`; what is taken has no deadline any more. */
+  /** Removes and returns up to `max` keys that are due at `nowMs`. */
   takeDue(nowMs: number, max: number): Key[] {
     const due: Key[] = [];
     while (due.length < max) {
@@ -69,7 +67,7 @@ export class DeadlineHeap<Key> {
         this.#deadlines.delete(first.key);
         due.push(first.key);
       }
-      // A smaller one is in the heap by itself.
+      // Otherwise the deadline was advanced, and has its own heap entry.
     }
     return due;
   }

@@ -2,48 +2,48 @@ import type { Logger } from '../environment.ts';
 import { bounds } from '../settings.ts';
 
 export interface MassExpiry {
-  readonly ended: number;
-  /** Leases that there were. */
-  readonly of: number;
-  /** Monotonic. */
+  readonly expired: number;
+  /** Number of leases at the start of the window. */
+  readonly total: number;
+  /** Monotonic time of the alarm. */
   readonly atMs: number;
 }
 
 /**
- * Says when a good part of all leases ends within a short time: a switch that broke, or a release that forgot to renew, and not so many clients that
- * went by themselves. Nothing is held back for it (docs/sessions.md): whoever waits for a dead client's lock is not told to wait for those of others.
+ * Warns when a large share of all leases expires within a short window, which suggests a network or deployment fault.
+ * It never delays an expiry.
  */
 export class ExpiryAlarm {
   #last: MassExpiry | null = null;
   readonly #log: Pick<Logger, 'warn'>;
   #sinceMs = Number.NEGATIVE_INFINITY;
-  #of = 0;
-  #ended = 0;
+  #total = 0;
+  #expired = 0;
   #isRaised = false;
 
   constructor(log: Pick<Logger, 'warn'>) {
     this.#log = log;
   }
 
-  /** Null: it was never raised. */
+  /** The latest alarm, or `null` if there has been none. */
   get last(): MassExpiry | null {
     return this.#last;
   }
 
-  /** So many are being ended, of all that there are. */
-  ending(count: number, of: number, nowMs: number): void {
+  /** Records that `count` of the `total` existing leases are expiring. */
+  record(count: number, total: number, nowMs: number): void {
     if (nowMs - this.#sinceMs >= bounds.expiryAlarmWindowMs) {
       this.#sinceMs = nowMs;
-      this.#of = of;
-      this.#ended = 0;
+      this.#total = total;
+      this.#expired = 0;
       this.#isRaised = false;
     }
-    this.#ended += count;
-    if (this.#isRaised || this.#ended < bounds.minExpiriesForAlarm) return;
-    if (this.#ended < this.#of * bounds.expiryAlarmShare) return;
+    this.#expired += count;
+    if (this.#isRaised || this.#expired < bounds.minExpiriesForAlarm) return;
+    if (this.#expired < this.#total * bounds.expiryAlarmShare) return;
     this.#isRaised = true;
-    this.#last = { ended: this.#ended, of: this.#of, atMs: nowMs };
+    this.#last = { expired: this.#expired, total: this.#total, atMs: nowMs };
     const withinMs = Math.round(nowMs - this.#sinceMs);
-    this.#log.warn({ ended: this.#ended, of: this.#of, withinMs }, 'many leases end together');
+    this.#log.warn({ expired: this.#expired, total: this.#total, withinMs }, 'many leases expired together');
   }
 }

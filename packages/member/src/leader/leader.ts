@@ -1,37 +1,104 @@
-import type { MemberId, Output } from '@conclave/core';
-import type { Parts } from '../parts.ts';
-import type { TermHistory } from '../stats/term-history.ts';
+import type { Entry, Term } from '@conclave/core';
+import type { Applied, StateMachine } from '@conclave/state-machine';
+import type { Component, LocalLeader, MemberContext } from '../component.ts';
+import type { WritePipeline } from '../gateway/writes/write-pipeline.ts';
+import type { Replication } from '../replication/replication.ts';
+import { ClusterClock, TermDurations } from './cluster-clock.ts';
+import { Compactor } from './compactor.ts';
+import { ExpiryAlarm } from './expiry-alarm.ts';
+import { Lessor } from './lessor.ts';
+import { MembershipReconciler } from './membership-reconciler.ts';
+import { SpaceGuard } from './space-guard.ts';
 
-/** Who leads, as core says it, told to every part of the member that it means something to. */
-export class Leadership {
-  readonly #parts: Parts;
-  readonly #terms: TermHistory;
-  leader: MemberId | null = null;
-  /** The term in which this member leads; null: it does not. */
-  ledTerm: number | null = null;
+/** Proposes the leader's own commands. */
+export type InternalProposer = Pick<WritePipeline, 'proposeInternal'>;
 
-  constructor(parts: Parts, terms: TermHistory) {
-    this.#parts = parts;
-    this.#terms = terms;
+/** Creates a `Leader` when this member wins an election, and disposes of it when the member steps down. */
+export class LeaderRole implements Component {
+  /** Outlives the leader, so that the alarm stays visible after a leadership change. */
+  readonly expiryAlarm: ExpiryAlarm;
+  readonly #context: MemberContext;
+  readonly #services: LeaderServices;
+  readonly #terms = new TermDurations();
+  #current: Leader | null = null;
+
+  constructor(context: MemberContext, replication: Replication, proposer: InternalProposer) {
+    this.#context = context;
+    this.expiryAlarm = new ExpiryAlarm(context.log);
+    this.#services = { replication, proposer, expiryAlarm: this.expiryAlarm };
   }
 
-  changed({ leader, role, term }: NonNullable<Output['leadership']>): void {
-    const { clock, clusterClock, keeper, log, machine, membership } = this.#parts;
-    const leads = role === 'leader';
-    const changed = leader !== this.leader;
-    this.leader = leader;
-    if (leads && this.ledTerm !== term) clusterClock.goOnFrom(machine.clusterTimeMs);
-    if (!leads || this.ledTerm !== term) {
-      keeper.leaveOffice();
-      membership.office.close();
+  get current(): Leader | null {
+    return this.#current;
+  }
+
+  /** Makes this member the leader of `term`, or steps down if `term` is `null`. */
+  transition(term: Term | null): Leader | null {
+    if (this.#current?.term !== term) {
+      this.#current?.dispose();
+      this.#current = term === null ? null : new Leader(this.#context, term, this.#services);
     }
-    this.ledTerm = leads ? term : null;
-    const { mutations, queries, renewals, snapshots, transfers } = this.#parts;
-    snapshots.leadershipChanged();
-    for (const part of [mutations, transfers, renewals]) part.leadership(leader, leads);
-    queries.leadership(leader !== null);
-    if (!changed) return;
-    this.#terms.leadership(leader, term, leads, clock.wallMs());
-    log.info({ term, role, leader }, leader === null ? 'there is no leader' : `member ${leader} leads`);
+    return this.#current;
+  }
+
+  applied({ term }: Entry, { deadlines }: Applied): void {
+    const isNewTerm = this.#terms.observe(term, this.#context.machine.clusterTimeMs);
+    const leader = this.#current;
+    if (leader?.term !== term) return;
+    if (isNewTerm) leader.start(this.#terms.previousMs);
+    else leader.lessor.applied(deadlines);
+  }
+
+  membersChanged(): void {
+    this.#current?.reconciler.reconcile();
+  }
+
+  stop(): void {
+    this.transition(null);
+  }
+}
+
+interface LeaderServices {
+  readonly replication: Replication;
+  readonly proposer: InternalProposer;
+  readonly expiryAlarm: ExpiryAlarm;
+}
+
+/** The duties of the leader during one term. No deadline or timer survives into a later term. */
+class Leader implements LocalLeader {
+  readonly term: Term;
+  readonly clock: ClusterClock;
+  readonly lessor: Lessor;
+  readonly space: SpaceGuard;
+  readonly reconciler: MembershipReconciler;
+  readonly #compactor: Compactor;
+  readonly #machine: StateMachine;
+
+  constructor(context: MemberContext, term: Term, { expiryAlarm, proposer, replication }: LeaderServices) {
+    this.term = term;
+    this.#machine = context.machine;
+    this.clock = new ClusterClock(context.clock, context.machine.clusterTimeMs);
+    this.lessor = new Lessor(context, term, { barrier: replication.barrier, proposer, expiryAlarm });
+    this.space = new SpaceGuard(context, replication);
+    this.reconciler = new MembershipReconciler(context, replication, proposer);
+    this.#compactor = new Compactor(context, this.clock, proposer);
+  }
+
+  /**
+   * Starts the duties that read the state. Called when the first entry of this term is applied, because only then does
+   * the state contain everything that earlier leaders committed (Raft §8).
+   */
+  start(previousTermMs: number): void {
+    this.clock.advanceTo(this.#machine.clusterTimeMs);
+    this.lessor.start(previousTermMs);
+    this.reconciler.start();
+    this.#compactor.start();
+  }
+
+  dispose(): void {
+    this.lessor.stop();
+    this.reconciler.stop();
+    this.#compactor.stop();
+    this.space.stop();
   }
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Prng } from '@conclave/core';
 import type { LeaseId } from '@conclave/protocol';
-import { Offices } from '../../testing/lease-cluster.ts';
+import { LeaseCluster } from '../../testing/lease-cluster.ts';
 import { defaultCheckpointPace } from '../settings.ts';
 
 const ttlMs = 300_000;
@@ -21,68 +21,68 @@ function prngOf(seed: number): Prng {
   };
 }
 
-function quiet(seed = 1): Offices {
-  const offices = new Offices({ heartbeatMs: 1_000, pace: defaultCheckpointPace, delayMs: 5, prng: prngOf(seed) });
-  offices.elect();
-  offices.runFor(100);
-  assert.ok(offices.isInOffice);
-  return offices;
+function startCluster(seed = 1): LeaseCluster {
+  const cluster = new LeaseCluster({ heartbeatMs: 1_000, pace: defaultCheckpointPace, delayMs: 5, prng: prngOf(seed) });
+  cluster.elect();
+  cluster.runFor(100);
+  assert.ok(cluster.isLeaderReady);
+  return cluster;
 }
 
-/** Leaders that are each in office for so long. */
-function changeOften(offices: Offices, everyMs: number, forMs: number): void {
+/** Elects a new leader every `everyMs`. */
+function changeOften(cluster: LeaseCluster, everyMs: number, forMs: number): void {
   for (let passedMs = 0; passedMs < forMs; passedMs += everyMs) {
-    offices.elect();
-    offices.runFor(everyMs);
+    cluster.elect();
+    cluster.runFor(everyMs);
   }
 }
 
-/** What the SDK does with its session, as docs/sessions.md says it. */
+/** A model of how the SDK tracks its session's deadline (docs/sessions.md). */
 class Client {
-  readonly #offices: Offices;
+  readonly #cluster: LeaseCluster;
   readonly session: LeaseId;
   readonly ttlMs: number;
   deadlineMs: number;
-  isFinal = false;
+  isLost = false;
   confirmations = 0;
   #silentUntilMs = 0;
   #sequence = 0;
   #epoch = 0;
 
-  constructor(offices: Offices, session: LeaseId, ttl: number, sentMs: number) {
-    this.#offices = offices;
+  constructor(cluster: LeaseCluster, session: LeaseId, ttl: number, sentMs: number) {
+    this.#cluster = cluster;
     this.session = session;
     this.ttlMs = ttl;
     this.deadlineMs = sentMs + ttl - ttl / 100;
   }
 
   check(): void {
-    this.isFinal ||= this.#offices.nowMs >= this.deadlineMs;
+    this.isLost ||= this.#cluster.nowMs >= this.deadlineMs;
   }
 
   renew(done: (confirmed: boolean) => void = () => {}): void {
-    const sentMs = this.#offices.nowMs;
-    this.#offices.renew(this.session, (left, confirmed) => {
+    const sentMs = this.#cluster.nowMs;
+    this.#cluster.renew(this.session, (left, confirmed) => {
       if (confirmed && left !== null) this.#confirmed(sentMs);
       done(confirmed);
     });
   }
 
-  /** Three times a ttl, and what was refused again after a twelfth. */
+  /** Renews every third of the TTL, and retries after a twelfth. */
   keepAlive(): void {
-    this.renew((confirmed) => void this.#offices.after(this.ttlMs / (confirmed ? 3 : 12), () => this.keepAlive()));
+    this.renew((confirmed) => void this.#cluster.after(this.ttlMs / (confirmed ? 3 : 12), () => this.keepAlive()));
   }
 
-  /** Silent for long, so that its time is noted, then one sign of life or a few. */
+  /** Alternates between bursts of activity and silences that are long enough for a checkpoint. */
   actNow(prng: Prng): void {
-    if (this.#offices.nowMs < this.#silentUntilMs) return;
+    if (this.#cluster.nowMs < this.#silentUntilMs) return;
     if (prng.next() < 0.5) this.renew();
     else this.mutate();
-    if (prng.next() < 0.7) this.#silentUntilMs = this.#offices.nowMs + prng.next() * this.ttlMs * 0.95;
+    if (prng.next() < 0.7) this.#silentUntilMs = this.#cluster.nowMs + prng.next() * this.ttlMs * 0.95;
   }
 
   mutate(): void {
-    const sentMs = this.#offices.nowMs;
+    const sentMs = this.#cluster.nowMs;
     const sequence = ++this.#sequence;
     const identity = {
       by: 'session',
@@ -91,156 +91,159 @@ class Client {
       acknowledgedBelow: sequence,
       epoch: this.#epoch,
     } as const;
-    const put = { type: 'compact', revision: 1 } as const;
-    // Its answer is an error, and comes from the log as any other does.
-    this.#offices.mutate(put, identity, () => this.#confirmed(sentMs));
+    // The operation itself fails, but any applied command counts as a keepalive.
+    this.#cluster.mutate({ type: 'compact', revision: 1 }, identity, () => this.#confirmed(sentMs));
   }
 
   #confirmed(sentMs: number): void {
     this.check();
     this.confirmations++;
-    if (!this.isFinal) this.deadlineMs = Math.max(this.deadlineMs, sentMs + this.ttlMs - this.ttlMs / 100);
+    if (!this.isLost) this.deadlineMs = Math.max(this.deadlineMs, sentMs + this.ttlMs - this.ttlMs / 100);
   }
 }
 
-test('a long lease that nobody renews ends, although leaders change more often than its ttl', () => {
-  for (const officeMs of [25_000, 70_000, 200_000]) {
-    const offices = quiet();
-    offices.mutate({ type: 'leaseGrant', ttlMs }, { by: 'none' }, () => {});
-    offices.runFor(100);
-    changeOften(offices, officeMs, 6 * ttlMs);
-    const endedMs = offices.expired.get(1);
-    assert.ok(endedMs !== undefined, `with offices of ${officeMs} ms it lives still`);
-    assert.ok(endedMs >= ttlMs, `with offices of ${officeMs} ms it ended after ${endedMs} ms`);
+test('an abandoned long lease expires even if terms are shorter than its TTL', () => {
+  for (const termMs of [25_000, 70_000, 200_000]) {
+    const cluster = startCluster();
+    cluster.mutate({ type: 'leaseGrant', ttlMs }, { by: 'none' }, () => {});
+    cluster.runFor(100);
+    changeOften(cluster, termMs, 6 * ttlMs);
+    const endedMs = cluster.expired.get(1);
+    assert.ok(endedMs !== undefined, `with terms of ${termMs} ms the lease never expired`);
+    assert.ok(endedMs >= ttlMs, `with terms of ${termMs} ms the lease expired after ${endedMs} ms`);
   }
 });
 
-test('a long session that is kept alive is never ended, however often leaders change', () => {
-  for (const [seed, officeMs] of [25_000, 70_000, 200_000].entries()) {
-    const offices = quiet(seed);
-    offices.mutate({ type: 'sessionOpen', ttlMs, secretHash, metadata: {} }, { by: 'none' }, () => {});
-    offices.runFor(1_000);
-    const client = new Client(offices, 1, ttlMs, 0);
+test('a long session that is kept alive never expires, however often the leader changes', () => {
+  for (const [seed, termMs] of [25_000, 70_000, 200_000].entries()) {
+    const cluster = startCluster(seed);
+    cluster.mutate({ type: 'sessionOpen', ttlMs, secretHash, metadata: {} }, { by: 'none' }, () => {});
+    cluster.runFor(1_000);
+    const client = new Client(cluster, 1, ttlMs, 0);
     client.keepAlive();
-    changeOften(offices, officeMs, 12 * ttlMs);
-    assert.deepEqual([...offices.expired], []);
-    assert.ok(offices.checkpoints > 0, 'its time was noted, and made void again');
+    changeOften(cluster, termMs, 12 * ttlMs);
+    assert.deepEqual([...cluster.expired], []);
+    assert.ok(cluster.checkpoints > 0, 'no checkpoint was written');
   }
 });
 
-test('in quiet times only those are noted who have missed a renewal, and short leases never', () => {
-  const offices = quiet();
-  for (const ttl of [ttlMs, 60_000]) offices.mutate({ type: 'leaseGrant', ttlMs: ttl }, { by: 'none' }, () => {});
-  offices.runFor(100);
+test('under stable leadership, leases that are renewed on time are not checkpointed', () => {
+  const cluster = startCluster();
+  for (const ttl of [ttlMs, 60_000]) cluster.mutate({ type: 'leaseGrant', ttlMs: ttl }, { by: 'none' }, () => {});
+  cluster.runFor(100);
   const renewals = (): void => {
-    for (const lease of [1, 2]) offices.renew(lease, () => {});
-    // Cluster time is that of commands.
-    offices.mutate({ type: 'compact', revision: 1 }, { by: 'none' }, () => {});
-    offices.after(20_000, renewals);
+    for (const lease of [1, 2]) cluster.renew(lease, () => {});
+    // Only commands advance cluster time.
+    cluster.mutate({ type: 'compact', revision: 1 }, { by: 'none' }, () => {});
+    cluster.after(20_000, renewals);
   };
   renewals();
-  // Longer than the longest ttl: from now on nobody can be left over from before.
-  offices.runFor(ttlMs + 1_000);
-  const before = offices.checkpoints;
-  offices.runFor(3 * ttlMs);
-  assert.equal(offices.checkpoints - before, 0);
-  offices.elect();
-  offices.runFor(100_000);
-  assert.equal(offices.checkpoints - before, 0, 'the office before this one was long enough');
-  offices.elect();
-  offices.runFor(100_000);
-  assert.ok(offices.checkpoints > before, 'the one before this one was not');
+  // Leadership counts as stable after the longest possible TTL.
+  cluster.runFor(ttlMs + 1_000);
+  const before = cluster.checkpoints;
+  cluster.runFor(3 * ttlMs);
+  assert.equal(cluster.checkpoints - before, 0);
+  cluster.elect();
+  cluster.runFor(100_000);
+  assert.equal(cluster.checkpoints - before, 0, 'the previous term was long');
+  cluster.elect();
+  cluster.runFor(100_000);
+  assert.ok(cluster.checkpoints > before, 'the previous term was short');
 });
 
-test('a renewal of what was noted is answered only when that is void', () => {
-  const offices = quiet();
-  offices.mutate({ type: 'leaseGrant', ttlMs }, { by: 'none' }, () => {});
-  offices.runFor(60_000);
-  assert.ok((offices.machine.deadlines().leases[0]?.remainingMs ?? ttlMs) < ttlMs - 40_000);
-  let noted: number | null | undefined;
-  offices.renew(1, () => {
-    noted = offices.machine.deadlines().leases[0]?.remainingMs;
+test('a renewal is confirmed only after the checkpoint of its lease is cleared', () => {
+  const cluster = startCluster();
+  cluster.mutate({ type: 'leaseGrant', ttlMs }, { by: 'none' }, () => {});
+  cluster.runFor(60_000);
+  assert.ok((cluster.machine.deadlines().leases[0]?.remainingMs ?? ttlMs) < ttlMs - 40_000);
+  let remainingMs: number | null | undefined;
+  cluster.renew(1, () => {
+    remainingMs = cluster.machine.deadlines().leases[0]?.remainingMs;
   });
-  offices.runFor(1_000);
-  assert.equal(noted, null);
+  cluster.runFor(1_000);
+  assert.equal(remainingMs, null);
 });
 
-/** A ttl of some seconds, looked at so often that everything falls together. */
-const hastyPace = { aboveTtlMs: 1_000, everyMs: 250, quietAfterMs: 20_000 };
-const hastyTtlMs = 6_000;
+/** Frequent checkpoints and a short TTL, to provoke races. */
+const fastPace = { aboveTtlMs: 1_000, everyMs: 250, quietAfterMs: 20_000 };
+const shortTtlMs = 6_000;
 const maxDelayMs = 2_400;
 
-/** A session of which the log says that a second is left. */
-function sessionWithASecondLeft(): { readonly offices: Offices; readonly client: Client } {
-  const offices = new Offices({ heartbeatMs: 50, pace: hastyPace, delayMs: 1, prng: prngOf(1) });
-  offices.elect();
-  offices.runFor(20);
-  offices.mutate({ type: 'sessionOpen', ttlMs: hastyTtlMs, secretHash, metadata: {} }, { by: 'none' }, () => {});
-  offices.runFor(5_500);
-  assert.equal(offices.machine.deadlines().leases[0]?.remainingMs, 1_000);
-  return { offices, client: new Client(offices, 1, hastyTtlMs, 0) };
+/** Returns a session whose checkpoint says that one second remains. */
+function sessionWithASecondLeft(): { readonly cluster: LeaseCluster; readonly client: Client } {
+  const cluster = new LeaseCluster({ heartbeatMs: 50, pace: fastPace, delayMs: 1, prng: prngOf(1) });
+  cluster.elect();
+  cluster.runFor(20);
+  cluster.mutate({ type: 'sessionOpen', ttlMs: shortTtlMs, secretHash, metadata: {} }, { by: 'none' }, () => {});
+  cluster.runFor(5_500);
+  assert.equal(cluster.machine.deadlines().leases[0]?.remainingMs, 1_000);
+  return { cluster, client: new Client(cluster, 1, shortTtlMs, 0) };
 }
 
-test('what is noted and not yet applied keeps a renewal waiting, also when a mutation made void what was noted before', () => {
-  const { client, offices } = sessionWithASecondLeft();
+test('a checkpoint in flight blocks a renewal, even after a write cleared the previous checkpoint', () => {
+  const { client, cluster } = sessionWithASecondLeft();
   client.renew();
-  offices.runFor(20);
-  offices.runFor(2_000);
-  assert.ok((offices.machine.deadlines().leases[0]?.remainingMs ?? hastyTtlMs) < hastyTtlMs);
-  offices.holds = true;
+  cluster.runFor(20);
+  cluster.runFor(2_000);
+  assert.ok((cluster.machine.deadlines().leases[0]?.remainingMs ?? shortTtlMs) < shortTtlMs);
+  cluster.isCommitPaused = true;
   client.mutate();
-  offices.runFor(3_000);
-  assert.equal(offices.waiting, 2, 'the mutation, and behind it a note of the time since');
-  offices.commitOne();
-  assert.equal(offices.machine.deadlines().leases[0]?.remainingMs, null);
+  cluster.runFor(3_000);
+  assert.equal(cluster.uncommitted, 2, 'the write, followed by a new checkpoint');
+  cluster.commitOne();
+  assert.equal(cluster.machine.deadlines().leases[0]?.remainingMs, null);
   let confirmed = false;
   client.renew((done) => {
     confirmed = done;
   });
-  offices.runFor(200);
+  cluster.runFor(200);
   assert.equal(confirmed, false);
-  offices.release();
-  offices.runFor(200);
+  cluster.resumeCommits();
+  cluster.runFor(200);
   assert.equal(confirmed, true);
 });
 
-test('no session ends before its client has given it up, whatever is noted, renewed and lost', () => {
+test('no session expires before its client considers it lost, under random renewals and elections', () => {
   let confirmed = 0;
   for (let seed = 0; seed < seeds; seed++) {
     const prng = prngOf(seed);
-    const offices = new Offices({
+    const cluster = new LeaseCluster({
       heartbeatMs: 50,
-      pace: hastyPace,
+      pace: fastPace,
       delayMs: 20 + maxDelayMs * prng.next() ** 2,
       prng,
     });
-    offices.elect();
+    cluster.elect();
     const clients: Client[] = [];
-    const sentMs = offices.nowMs;
+    const sentMs = cluster.nowMs;
     for (let n = 1; n <= 4; n++) {
       const open = {
         type: 'sessionOpen',
-        ttlMs: hastyTtlMs,
+        ttlMs: shortTtlMs,
         secretHash: new Uint8Array(32).fill(n),
         metadata: {},
       } as const;
-      offices.mutate(open, { by: 'none' }, () => {
-        clients.push(new Client(offices, n, hastyTtlMs, sentMs));
+      cluster.mutate(open, { by: 'none' }, () => {
+        clients.push(new Client(cluster, n, shortTtlMs, sentMs));
       });
     }
-    const untilMs = offices.nowMs + 60_000;
-    let electionMs = hastyTtlMs;
-    while (offices.nowMs < untilMs) {
-      offices.runFor(prng.next() * 100);
-      if (offices.nowMs >= electionMs) {
-        offices.elect();
-        electionMs = offices.nowMs + (0.2 + prng.next() ** 2) * hastyTtlMs;
+    const untilMs = cluster.nowMs + 60_000;
+    let electionMs = shortTtlMs;
+    while (cluster.nowMs < untilMs) {
+      cluster.runFor(prng.next() * 100);
+      if (cluster.nowMs >= electionMs) {
+        cluster.elect();
+        electionMs = cluster.nowMs + (0.2 + prng.next() ** 2) * shortTtlMs;
       }
       for (const client of clients) {
         client.check();
-        if (client.isFinal) continue;
-        const endedMs = offices.expired.get(client.session);
-        assert.equal(endedMs, undefined, `seed ${seed}: session ${client.session} of a client that believes in it`);
+        if (client.isLost) continue;
+        const endedMs = cluster.expired.get(client.session);
+        assert.equal(
+          endedMs,
+          undefined,
+          `seed ${seed}: session ${client.session} expired before its client's deadline`,
+        );
         client.actNow(prng);
       }
     }

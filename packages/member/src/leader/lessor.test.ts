@@ -1,153 +1,172 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decodeOperation, type LeaseId } from '@conclave/protocol';
-import { LeaseKeeper } from './lessor.ts';
+import type { LeaseId } from '@conclave/protocol';
+import { stubContext } from '../../testing/stubs.ts';
+import { ExpiryAlarm } from './expiry-alarm.ts';
+import type { InternalProposer } from './leader.ts';
+import { Lessor } from './lessor.ts';
 
 const heartbeatMs = 100;
 const generation = 1;
 const term = 7;
 
-interface Planned {
+interface Timer {
   readonly atMs: number;
   readonly run: () => void;
 }
 
-/** A leader's office under virtual time: its loop may stand still, and its majority may be slow. */
-class Office {
+/** A lessor in virtual time, with process pauses and a slow quorum. */
+class Fixture {
   nowMs = 0;
   /** How long a confirmation of leadership takes. */
   confirmationMs = 1;
   /** When the expiry of each lease was proposed. */
   readonly expired = new Map<LeaseId, number>();
   readonly warnings: string[] = [];
-  /** What is proposed is applied at once. */
+  /** Whether proposals are applied immediately. */
   applies = true;
-  readonly keeper: LeaseKeeper;
-  #plan: Planned[] = [];
+  readonly lessor: Lessor;
+  #timers: Timer[] = [];
 
   constructor(leases: readonly { readonly lease: LeaseId; readonly ttlMs: number }[]) {
-    const deadlines = { leases: leases.map((one) => ({ ...one, generation, remainingMs: null })), delays: [] };
-    const environment = {
+    const deadlines = { leases: leases.map((other) => ({ ...other, generation, remainingMs: null })), delays: [] };
+    const context = stubContext({
+      settings: { heartbeatMs },
+      machine: { deadlines: () => deadlines },
       clock: { nowMs: () => this.nowMs, wallMs: () => 0 },
       timers: {
         after: (delayMs: number, run: () => void) => this.#after(delayMs, run),
         soon: (run: () => void) => void this.#after(0, run),
       },
       log: { info: () => {}, warn: (_: unknown, message: string) => this.warnings.push(message), error: () => {} },
-    };
+    });
     const barrier = {
       wait: (done: (confirmed: boolean) => void) => void this.#after(this.confirmationMs, () => done(true)),
     };
-    this.keeper = new LeaseKeeper(
-      { clusterTimeMs: 0, deadlines: () => deadlines },
-      barrier,
-      environment,
-      { heartbeatMs },
-      (decide) => {
-        const operation = decodeOperation(decide() ?? new Uint8Array(0));
-        assert.ok(operation.type === 'leaseExpire' && operation.term === term && operation.generation === generation);
+    const proposer: InternalProposer = {
+      proposeInternal: (build) => {
+        const operation = build();
+        assert.ok(operation?.type === 'leaseExpire' && operation.term === term && operation.generation === generation);
         this.expired.set(operation.lease, this.nowMs);
-        if (this.applies) this.keeper.changed(term, [{ type: 'leaseEnded', lease: operation.lease }]);
+        if (this.applies) this.lessor.applied([{ type: 'leaseEnded', lease: operation.lease }]);
       },
-    );
-    this.keeper.takeOffice(term);
+    };
+    this.lessor = new Lessor(context, term, { barrier, proposer, expiryAlarm: new ExpiryAlarm(context.log) });
+    this.lessor.start(0);
   }
 
   #after(delayMs: number, run: () => void): () => void {
-    const planned = { atMs: this.nowMs + delayMs, run };
-    this.#plan.push(planned);
+    const timer = { atMs: this.nowMs + delayMs, run };
+    this.#timers.push(timer);
     return () => {
-      this.#plan = this.#plan.filter((one) => one !== planned);
+      this.#timers = this.#timers.filter((other) => other !== timer);
     };
   }
 
   runFor(durationMs: number): void {
     const untilMs = this.nowMs + durationMs;
     for (;;) {
-      const [next] = this.#plan.toSorted((a, b) => a.atMs - b.atMs);
+      const [next] = this.#timers.toSorted((a, b) => a.atMs - b.atMs);
       if (next === undefined || next.atMs > untilMs) break;
-      this.#plan = this.#plan.filter((one) => one !== next);
+      this.#timers = this.#timers.filter((other) => other !== next);
       this.nowMs = Math.max(this.nowMs, next.atMs);
       next.run();
     }
     this.nowMs = untilMs;
   }
 
-  /** Nothing runs meanwhile; what fell due runs late. */
-  standStill(durationMs: number): void {
+  /** Advances time without running timers. */
+  pause(durationMs: number): void {
     this.nowMs += durationMs;
   }
 }
 
-test('a loop that stands still now and then keeps nobody alive', () => {
-  const office = new Office([{ lease: 1, ttlMs: 10_000 }]);
-  // Six tenths of a second of every two: much longer than a heartbeat.
-  for (let n = 0; n < 10 && office.expired.size === 0; n++) {
-    office.runFor(1_400);
-    office.standStill(600);
+test('repeated short pauses do not keep a lease alive', () => {
+  const fixture = new Fixture([{ lease: 1, ttlMs: 10_000 }]);
+  // Each pause is much longer than a heartbeat, but far shorter than half the TTL.
+  for (let n = 0; n < 10 && fixture.expired.size === 0; n++) {
+    fixture.runFor(1_400);
+    fixture.pause(600);
   }
-  assert.ok((office.expired.get(1) ?? Number.POSITIVE_INFINITY) <= 12_000, `it expired at ${office.expired.get(1)}`);
+  assert.ok((fixture.expired.get(1) ?? Number.POSITIVE_INFINITY) <= 12_000, `it expired at ${fixture.expired.get(1)}`);
 });
 
-test('a majority that is always slow keeps nobody alive', () => {
-  const office = new Office([{ lease: 1, ttlMs: 10_000 }]);
-  office.confirmationMs = 900;
-  office.runFor(30_000);
-  assert.equal(office.expired.get(1), 10_900);
+test('a quorum that is always slow does not keep a lease alive', () => {
+  const fixture = new Fixture([{ lease: 1, ttlMs: 10_000 }]);
+  fixture.confirmationMs = 900;
+  fixture.runFor(30_000);
+  assert.equal(fixture.expired.get(1), 10_900);
 });
 
-test('a pause of more than half a ttl gives that lease its whole time again, and a longer one its own', () => {
-  const office = new Office([
+test('a pause restarts only the TTLs that are shorter than twice its length', () => {
+  const fixture = new Fixture([
     { lease: 1, ttlMs: 1_000 },
     { lease: 2, ttlMs: 5_000 },
   ]);
-  office.runFor(250);
-  office.standStill(1_000);
-  office.runFor(10_000);
-  assert.equal(office.expired.get(1), 1_250 + 1_000 + office.confirmationMs);
-  assert.equal(office.expired.get(2), 5_000 + office.confirmationMs);
-  assert.deepEqual(office.warnings, ['the event loop stood still: leases of short ttl live it again']);
+  fixture.runFor(250);
+  fixture.pause(1_000);
+  fixture.runFor(10_000);
+  assert.equal(fixture.expired.get(1), 1_250 + 1_000 + fixture.confirmationMs);
+  assert.equal(fixture.expired.get(2), 5_000 + fixture.confirmationMs);
+  assert.deepEqual(fixture.warnings, ['the event loop stalled: extending leases with short TTLs']);
 });
 
-test('a confirmation that took more than half a ttl expires nobody of that ttl', () => {
-  const office = new Office([
+test('a lease does not expire if confirming leadership took more than half its TTL', () => {
+  const fixture = new Fixture([
     { lease: 1, ttlMs: 1_000 },
     { lease: 2, ttlMs: 3_000 },
   ]);
-  office.confirmationMs = 1_200;
-  office.runFor(2_200);
-  assert.deepEqual([...office.expired], []);
-  office.confirmationMs = 1;
-  office.runFor(1_000 + 10);
-  assert.deepEqual([...office.expired.keys()], [2, 1]);
-  assert.equal(office.expired.get(1), 2_200 + 1_000 + 1);
+  fixture.confirmationMs = 1_200;
+  fixture.runFor(2_200);
+  assert.deepEqual([...fixture.expired], []);
+  fixture.confirmationMs = 1;
+  fixture.runFor(1_000 + 10);
+  assert.deepEqual([...fixture.expired.keys()], [2, 1]);
+  assert.equal(fixture.expired.get(1), 2_200 + 1_000 + 1);
 });
 
-test('a sign of life while leadership is confirmed saves the lease, and a renewal afterwards waits for the outcome', () => {
-  const office = new Office([{ lease: 1, ttlMs: 1_000 }]);
-  office.confirmationMs = 50;
-  office.runFor(1_020);
-  office.keeper.signOfLife(1);
-  office.runFor(500);
-  assert.equal(office.expired.size, 0);
-  office.applies = false;
-  office.runFor(1_000);
-  assert.equal(office.expired.get(1), 1_020 + 1_000 + 50);
+test('a write saves a lease until its expiry is proposed, and a later renewal waits for the outcome', () => {
+  const fixture = new Fixture([{ lease: 1, ttlMs: 1_000 }]);
+  fixture.confirmationMs = 50;
+  fixture.runFor(1_020);
+  fixture.lessor.touch(1);
+  fixture.runFor(500);
+  assert.equal(fixture.expired.size, 0);
+  fixture.applies = false;
+  fixture.runFor(1_000);
+  assert.equal(fixture.expired.get(1), 1_020 + 1_000 + 50);
   const renewed: unknown[] = [];
-  office.keeper.renew([1], (ttlsMs) => renewed.push(ttlsMs));
-  office.runFor(100);
+  fixture.lessor.renew([1], (ttlsMs) => renewed.push(ttlsMs));
+  fixture.runFor(100);
   assert.deepEqual(renewed, []);
-  office.keeper.changed(term, [{ type: 'leaseEnded', lease: 1 }]);
+  fixture.lessor.applied([{ type: 'leaseEnded', lease: 1 }]);
   assert.deepEqual(renewed, [[null]]);
 });
 
-test('it is reported, once, when a good part of all leases ends together, and nothing is held back', () => {
+test('stepping down fails the waiting renewals and proposes no further expiry', () => {
+  const fixture = new Fixture([
+    { lease: 1, ttlMs: 1_000 },
+    { lease: 2, ttlMs: 5_000 },
+  ]);
+  fixture.applies = false;
+  fixture.runFor(1_500);
+  const renewed: unknown[] = [];
+  fixture.lessor.renew([1], (ttlsMs) => renewed.push(ttlsMs));
+  fixture.runFor(100);
+  fixture.lessor.renew([2], (ttlsMs) => renewed.push(ttlsMs));
+  fixture.lessor.stop();
+  fixture.runFor(10_000);
+  assert.deepEqual(renewed, [null, null]);
+  assert.deepEqual([...fixture.expired.keys()], [1]);
+});
+
+test('a mass expiry is reported once and is not delayed', () => {
   const leases = Array.from({ length: 100 }, (_, n) => ({ lease: n + 1, ttlMs: n < 25 ? 1_000 : 60_000 }));
-  const office = new Office(leases);
-  office.runFor(2_000);
-  assert.equal(office.expired.size, 25);
-  assert.deepEqual(office.warnings, ['many leases end together']);
-  const few = new Office(leases.slice(10));
+  const fixture = new Fixture(leases);
+  fixture.runFor(2_000);
+  assert.equal(fixture.expired.size, 25);
+  assert.deepEqual(fixture.warnings, ['many leases expired together']);
+  const few = new Fixture(leases.slice(10));
   few.runFor(2_000);
   assert.deepEqual([few.expired.size, few.warnings], [15, []]);
 });

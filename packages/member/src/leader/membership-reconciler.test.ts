@@ -2,44 +2,39 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ConfigurationChange, configurationOf, type MemberId, type RaftStatus } from '@conclave/core';
 import type { Membership } from '@conclave/state-machine';
-import { TransferError } from '../transfer-refusal.ts';
-import { MembershipOffice } from './membership-reconciler.ts';
+import { stub, stubContext } from '../../testing/stubs.ts';
+import { TransferError } from '../replication/leader-transfers.ts';
+import type { Replication } from '../replication/replication.ts';
+import { MembershipReconciler } from './membership-reconciler.ts';
 
 type Role = Membership['members'][number]['role'];
 
-/** The office of leader 1 among three voters, of which 3 holds more of the log than 2, and what it does. */
-class Bench {
+/** The reconciler of leader 1. Member 3 has a longer log than member 2, and member 4 is a caught-up learner. */
+class Fixture {
   readonly changes: ConfigurationChange[] = [];
-  readonly handedTo: number[] = [];
+  readonly successors: number[] = [];
   roles: Record<number, Role>;
-  readonly office: MembershipOffice;
+  readonly reconciler: MembershipReconciler;
   readonly #voters: readonly number[];
   #fail: (error: Error) => void = () => {};
 
-  /** `voters`: all but 4, which has caught up to be one. */
   constructor(voters: readonly number[] = [1, 2, 3]) {
     this.#voters = voters;
     this.roles = { ...Object.fromEntries(voters.map((id) => [id, 'voter' as const])), 4: 'learner' };
-    this.office = new MembershipOffice({
-      timers: { after: () => () => {}, soon: (run) => run() },
-      log: { info: () => {}, warn: () => {}, error: () => {} },
-      lookEveryMs: 100,
-      electionMs: 1_000,
-      founders: [],
-      knows: 1,
-      commonLevel: () => 1,
-      raft: () => this.#raft(),
-      membership: () => this.#table(),
-      change: (change) => this.changes.push(change),
-      propose: () => {},
-      handOver: async (to) => {
-        this.handedTo.push(to);
-        return new Promise((_resolve, reject) => {
-          this.#fail = reject;
-        });
+    const context = stubContext({ raft: { status: () => this.#raft() }, machine: { membership: () => this.#table() } });
+    const replication = stub<Replication>({
+      changeConfiguration: (change) => this.changes.push(change),
+      transfers: {
+        begin: async (to) => {
+          this.successors.push(to ?? 0);
+          return new Promise((_resolve, reject) => {
+            this.#fail = reject;
+          });
+        },
       },
     });
-    this.office.open();
+    this.reconciler = new MembershipReconciler(context, replication, { proposeInternal: () => {} });
+    this.reconciler.start();
   }
 
   #raft(): RaftStatus {
@@ -59,9 +54,9 @@ class Bench {
     return { changedAt: 1, nextMember: 5, leaseReads: false, level: 1, members } as object as Membership;
   }
 
-  want(roles: Record<number, Role>): void {
+  setRoles(roles: Record<number, Role>): void {
     this.roles = { ...this.roles, ...roles };
-    this.office.changed();
+    this.reconciler.reconcile();
   }
 
   async transferFails(): Promise<void> {
@@ -71,37 +66,37 @@ class Bench {
 }
 
 for (const role of ['removed', 'learner'] as const) {
-  test(`a leader that is to be ${role} hands over to who lacks least of those that stay, and leaves the change to it`, () => {
-    const bench = new Bench();
-    bench.want({ 1: role });
-    assert.deepEqual([bench.handedTo, bench.changes], [[3], []]);
-    bench.office.changed();
-    assert.deepEqual([bench.handedTo, bench.changes], [[3], []], 'once');
+  test(`a leader whose desired role is ${role} first transfers leadership to the most up-to-date voter`, () => {
+    const fixture = new Fixture();
+    fixture.setRoles({ 1: role });
+    assert.deepEqual([fixture.successors, fixture.changes], [[3], []]);
+    fixture.reconciler.reconcile();
+    assert.deepEqual([fixture.successors, fixture.changes], [[3], []], 'once');
   });
 }
 
-test('it does not hand over to who leaves with it; with nobody else it makes the change itself', () => {
-  const leaving = new Bench();
-  leaving.want({ 1: 'removed', 3: 'removed' });
-  assert.deepEqual(leaving.handedTo, [2]);
-  const last = new Bench([1]);
-  last.want({ 1: 'removed', 4: 'voter' });
-  assert.deepEqual([last.handedTo, last.changes.map(({ promote, remove }) => [promote, remove])], [[], [[[4], [1]]]]);
+test('a departing voter is never the successor, and without a successor the leader makes the change', () => {
+  const leaving = new Fixture();
+  leaving.setRoles({ 1: 'removed', 3: 'removed' });
+  assert.deepEqual(leaving.successors, [2]);
+  const last = new Fixture([1]);
+  last.setRoles({ 1: 'removed', 4: 'voter' });
+  assert.deepEqual([last.successors, last.changes.map(({ promote, remove }) => [promote, remove])], [[], [[[4], [1]]]]);
 });
 
-test('when leadership stays all the same, it makes the change itself, as the paper says', async () => {
-  const bench = new Bench();
-  bench.want({ 1: 'removed' });
-  await bench.transferFails();
-  assert.deepEqual(bench.handedTo, [3]);
+test('if the transfer fails, the leader makes the change itself', async () => {
+  const fixture = new Fixture();
+  fixture.setRoles({ 1: 'removed' });
+  await fixture.transferFails();
+  assert.deepEqual(fixture.successors, [3]);
   assert.deepEqual(
-    bench.changes.map(({ remove }) => remove),
+    fixture.changes.map(({ remove }) => remove),
     [[1]],
   );
 });
 
-test('a leader that stays changes the others without handing anything over', () => {
-  const bench = new Bench();
-  bench.want({ 2: 'removed' });
-  assert.deepEqual([bench.handedTo, bench.changes.length], [[], 1]);
+test('a leader removes other members without transferring leadership', () => {
+  const fixture = new Fixture();
+  fixture.setRoles({ 2: 'removed' });
+  assert.deepEqual([fixture.successors, fixture.changes.length], [[], 1]);
 });

@@ -1,192 +1,129 @@
-import {
-  type ConfigurationChange,
-  type Failure,
-  isJoint,
-  type MemberId,
-  type ProposalId,
-  type RaftStatus,
-} from '@conclave/core';
-import { encodeOperation } from '@conclave/protocol';
-import type { Membership } from '@conclave/state-machine';
-import { asError } from '../defect.ts';
-import type { Cancel, Logger, Timers } from '../environment.ts';
-import type { MemberAddress } from '../settings.ts';
-import { successorAmong } from '../successor.ts';
-import { planChange, type Wanted } from './membership-plan.ts';
-
-/** Of the one change that is under way at most. Mutations, which share the numbers, count from 1. */
-export const changeId: ProposalId = 0;
-
-export interface OfficeWorld {
-  readonly timers: Timers;
-  readonly log: Logger;
-  /** How often it looks while something is left to do. */
-  readonly lookEveryMs: number;
-  /** A peer that was not heard of for longer cannot be reached. */
-  readonly electionMs: number;
-  readonly raft: () => RaftStatus;
-  readonly membership: () => Membership;
-  /** The members as the command line names them. */
-  readonly founders: readonly MemberAddress[];
-  /** The newest commands that all members know. Null: one of them was not heard of lately. */
-  readonly commonLevel: () => number | null;
-  /** The newest that this member knows. */
-  readonly knows: number;
-  /** Hands it to core, under `changeId`. */
-  readonly change: (change: ConfigurationChange) => void;
-  readonly propose: (operation: Uint8Array) => void;
-  /** Resolves when this member does not lead any more; rejects when it still does. */
-  readonly handOver: (to: MemberId) => Promise<void>;
-}
+import { type ConfigurationChange, type Failure, isJoint, type MemberId, membersOf } from '@conclave/core';
+import { commandsOf } from '../command-level.ts';
+import { asError, type MemberContext } from '../component.ts';
+import type { Cancel } from '../environment.ts';
+import { chooseSuccessor, replicatingPeers } from '../replication/leader-transfers.ts';
+import type { Replication } from '../replication/replication.ts';
+import type { InternalProposer } from './leader.ts';
+import { planChange } from './membership-plan.ts';
 
 /**
- * Brings the configuration of Raft to what the table of members asks for, on the leader only, one change at a time. It keeps nothing that
- * the next leader would miss: what is to be done is always the difference between the two.
+ * Moves the Raft configuration toward the replicated member table, one change at a time, and raises the command level.
+ *
+ * The remaining work is always the difference between the two, so a new leader continues where the last one stopped.
  */
-export class MembershipOffice {
-  readonly #world: OfficeWorld;
-  #isOpen = false;
-  /** Handed to core, which has not said yet what becomes of it. */
-  #isUnderWay = false;
-  /** Leadership was to go to another member before this one leaves, and stayed. */
-  #isStuck = false;
+export class MembershipReconciler {
+  readonly #context: MemberContext;
+  readonly #replication: Replication;
+  readonly #proposer: InternalProposer;
+  #isRunning = false;
+  /** Raft has not yet accepted or rejected the last change, or a leadership transfer is in progress. */
+  #isBusy = false;
+  #hasTransferFailed = false;
   #timer: Cancel | null = null;
-  #told: string | null = null;
-  /** Proposed already. */
-  #levelAsked = 0;
+  #loggedReason: string | null = null;
+  #proposedLevel = 0;
 
-  constructor(world: OfficeWorld) {
-    this.#world = world;
+  constructor(context: MemberContext, replication: Replication, proposer: InternalProposer) {
+    this.#context = context;
+    this.#replication = replication;
+    this.#proposer = proposer;
   }
 
-  /** This member leads, and its state holds everything from before. */
-  open(): void {
-    this.close();
-    this.#isOpen = true;
-    if (this.#world.membership().nextMember === 0) this.#seed();
-    this.#look();
+  start(): void {
+    this.#isRunning = true;
+    if (this.#context.machine.membership().nextMember === 0) this.#seedTable();
+    this.reconcile();
   }
 
-  close(): void {
-    this.#isOpen = false;
-    this.#isUnderWay = false;
-    this.#isStuck = false;
-    this.#told = null;
-    this.#levelAsked = 0;
+  stop(): void {
+    this.#isRunning = false;
+    this.#timer?.();
+  }
+
+  /** Takes the next safe step, and polls for as long as work remains. */
+  reconcile(): void {
     this.#timer?.();
     this.#timer = null;
-  }
-
-  /** The table or the configuration is another. */
-  changed(): void {
-    this.#look();
-  }
-
-  /** It is in force; that it is committed is told by `changed`. */
-  accepted(): void {
-    this.#isUnderWay = false;
-  }
-
-  refused({ detail, reason }: Pick<Failure, 'detail' | 'reason'>): void {
-    this.#isUnderWay = false;
-    if (!this.#isOpen) return;
-    if (reason === 'invalid-change' || reason === 'learner-required') {
-      this.#world.log.error({ reason, detail }, 'core refused a change of the members');
-    }
-    this.#lookAgain();
-  }
-
-  /** Whoever leads first puts the founders on record: from then on members come and go. */
-  #seed(): void {
-    const { founders, log, propose, raft } = this.#world;
-    const { learners, voters } = raft().configuration;
-    const roleOf = (id: MemberId): Wanted['roles'] extends ReadonlyMap<MemberId, infer R> ? R : never =>
-      voters.includes(id) ? 'voter' : 'learner';
-    const counted = new Set([...voters, ...learners]);
-    const members = founders
-      .filter(({ id }) => counted.delete(id))
-      .map(({ clientUrl, id, name, peerUrl }) => ({ member: id, name, clientUrl, peerUrl, role: roleOf(id) }));
-    if (counted.size > 0) {
-      log.error({ members: [...counted] }, 'the addresses of these members are not known: nobody is put on record');
-      return;
-    }
-    propose(encodeOperation({ type: 'memberSeed', members }));
-  }
-
-  #look(): void {
-    this.#timer?.();
-    this.#timer = null;
-    if (!this.#isOpen || this.#isUnderWay) return;
-    const { leaseReads, level, members, nextMember } = this.#world.membership();
-    const { configuration, id, peers } = this.#world.raft();
+    if (!this.#isRunning || this.#isBusy) return;
+    const { log, machine, raft, settings } = this.#context;
+    const { leaseReads, level, members, nextMember } = machine.membership();
+    const { configuration, id, peers } = raft.status();
     if (nextMember === 0 || isJoint(configuration)) return;
-    const mayRise = level < this.#world.knows;
-    if (mayRise) this.#raise(level);
+
+    const supportsHigherLevel = level < commandsOf(settings).known;
+    if (supportsHigherLevel) this.#raiseLevel(level, [id, ...membersOf(configuration)]);
+
     const roles = new Map(
       members.flatMap(({ member, role }) => (role === 'removed' ? [] : [[member as MemberId, role] as const])),
     );
-    const { electionMs } = this.#world;
-    const isThere = (peer: RaftStatus['peers'][number]): boolean =>
-      peer.state === 'replicate' && peer.sinceLastContactMs <= electionMs;
-    const reachable = new Set([id, ...peers.filter(isThere).map((peer) => peer.id)]);
+    const reachable = new Set([id, ...replicatingPeers(this.#context).map((peer) => peer.id)]);
     const caughtUp = new Set(peers.filter((peer) => peer.caughtUp).map((peer) => peer.id));
     const { change, waitsFor } = planChange(configuration, { roles, leaseReads }, { reachable, caughtUp });
-    this.#tell(waitsFor);
+    if (waitsFor !== null && waitsFor !== this.#loggedReason) log.warn({ waitsFor }, 'a membership change is waiting');
+    this.#loggedReason = waitsFor;
     if (change !== null) this.#begin(change);
-    if (change !== null || waitsFor !== null || mayRise) this.#lookAgain();
+    if (change !== null || waitsFor !== null || supportsHigherLevel) this.#scheduleRetry();
   }
 
-  /** When the last member runs a release that knows more, nobody has to say so. */
-  #raise(present: number): void {
-    const level = this.#world.commonLevel() ?? 0;
-    if (level <= present || level <= this.#levelAsked) return;
-    this.#levelAsked = level;
-    this.#world.log.info({ newLevel: level }, 'all members know newer commands: the cluster rises to their level');
-    this.#world.propose(encodeOperation({ type: 'clusterLevel', level }));
+  /** The first leader of a cluster copies the founding members from its settings into the member table. */
+  #seedTable(): void {
+    const { log, raft, settings } = this.#context;
+    const { learners, voters } = raft.status().configuration;
+    const roleOf = (id: MemberId): 'voter' | 'learner' => (voters.includes(id) ? 'voter' : 'learner');
+    const missing = new Set([...voters, ...learners]);
+    const members = settings.members
+      .filter(({ id }) => missing.delete(id))
+      .map(({ clientUrl, id, name, peerUrl }) => ({ member: id, name, clientUrl, peerUrl, role: roleOf(id) }));
+    if (missing.size === 0) this.#proposer.proposeInternal(() => ({ type: 'memberSeed', members }));
+    else log.error({ members: [...missing] }, 'cannot initialize the member table: some addresses are unknown');
+  }
+
+  /** Proposes the highest level that every member supports. A member without a recent report prevents that. */
+  #raiseLevel(current: number, members: readonly MemberId[]): void {
+    const level = Math.min(...members.map((id) => this.#replication.reports.get(id)?.maxLevel ?? 0));
+    if (level <= current || level <= this.#proposedLevel) return;
+    this.#proposedLevel = level;
+    this.#context.log.info({ newLevel: level }, 'all members support newer commands: raising the cluster level');
+    this.#proposer.proposeInternal(() => ({ type: 'clusterLevel', level }));
   }
 
   #begin(change: ConfigurationChange): void {
-    this.#isUnderWay = true;
-    const successor = this.#isStuck ? null : successorBefore(change, this.#world.raft(), this.#world.electionMs);
-    if (successor !== null) return this.#handOver(successor);
-    this.#world.log.info({ ...change }, 'changing the members');
-    this.#world.change(change);
-  }
-
-  /** Whoever leads next makes the change. If nobody does, this member leads until it has left, and names a successor then (Raft §6). */
-  #handOver(successor: MemberId): void {
-    this.#world.log.info({ successor }, 'this member is to leave the voters: it hands leadership over first');
-    this.#world.handOver(successor).catch((error: unknown) => {
-      if (!this.#isOpen) return;
-      this.#world.log.warn({ reason: asError(error).message }, 'leadership stays with a member that is to leave');
-      this.#isStuck = true;
-      this.#isUnderWay = false;
-      this.#look();
+    this.#isBusy = true;
+    const leaving = new Set([...(change.demote ?? []), ...(change.remove ?? [])]);
+    if (leaving.has(this.#context.settings.id) && !this.#hasTransferFailed) {
+      const successor = chooseSuccessor(this.#context, (peer) => !leaving.has(peer));
+      if (successor !== null) return this.#transferLeadership(successor);
+    }
+    this.#context.log.info({ ...change }, 'changing the members');
+    this.#replication.changeConfiguration(change, (failure) => {
+      this.#isBusy = false;
+      if (failure !== null && this.#isRunning) this.#handleRejection(failure);
     });
   }
 
-  #lookAgain(): void {
-    this.#timer ??= this.#world.timers.after(this.#world.lookEveryMs, () => this.#look());
+  #handleRejection({ detail, reason }: Failure): void {
+    if (reason === 'invalid-change' || reason === 'learner-required') {
+      this.#context.log.error({ reason, detail }, 'Raft rejected a membership change');
+    }
+    this.#scheduleRetry();
   }
 
-  /** Once for each reason: it is looked at often. */
-  #tell(waitsFor: string | null): void {
-    if (waitsFor !== null && waitsFor !== this.#told)
-      this.#world.log.warn({ waitsFor }, 'a change of the members waits');
-    this.#told = waitsFor;
+  /** Leaves the change to the successor. If the transfer fails, this leader commits its own removal (Raft §6). */
+  #transferLeadership(successor: MemberId): void {
+    const { log } = this.#context;
+    log.info({ successor }, 'transferring leadership before leaving the voters');
+    this.#replication.transfers.begin(successor).catch((error: unknown) => {
+      if (!this.#isRunning) return;
+      log.warn({ reason: asError(error).message }, 'the leadership transfer failed: leaving the voters as leader');
+      this.#hasTransferFailed = true;
+      this.#isBusy = false;
+      this.reconcile();
+    });
   }
-}
 
-/**
- * To whom the leader hands over before a change that takes its own vote: of those who vote afterwards, and before, who holds most of the
- * log. Null: it keeps its vote, or nobody is there.
- */
-function successorBefore(
-  { demote = [], remove = [] }: ConfigurationChange,
-  raft: RaftStatus,
-  electionMs: number,
-): MemberId | null {
-  const leaving = new Set([...demote, ...remove]);
-  if (!leaving.has(raft.id)) return null;
-  return successorAmong(raft, electionMs, (peer) => !leaving.has(peer));
+  #scheduleRetry(): void {
+    const { settings, timers } = this.#context;
+    this.#timer ??= timers.after(settings.heartbeatMs, () => this.reconcile());
+  }
 }

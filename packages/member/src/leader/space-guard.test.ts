@@ -5,9 +5,9 @@ import type { Operation, Result, TxnOperation } from '@conclave/protocol';
 import { TestCluster } from '../../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';
 
-/** A cluster, and a client of each of its members. */
-async function started(context: TestContext, count = 3): Promise<{ cluster: TestCluster; clients: RawClient[] }> {
-  // Long enough that nobody misses a leader on a busy machine: who leads is what is tested.
+/** Starts a cluster, and connects one client to each member. */
+async function setUp(context: TestContext, count = 3): Promise<{ cluster: TestCluster; clients: RawClient[] }> {
+  // These tests check which member leads, so a busy machine must not cause elections.
   const cluster = await TestCluster.start(count, undefined, { electionMs: 500, heartbeatMs: 50 });
   context.after(() => cluster.stop());
   const clients = cluster.ids.map((id) => new RawClient(cluster.member(id) as Member));
@@ -20,16 +20,15 @@ function isRefused(error: unknown): boolean {
   return error instanceof Error && error.message.startsWith('NO_SPACE disk space is low');
 }
 
-/** Far more than members need to look at their disks and to hear of those of others. */
+/** Far more attempts than members need to measure their disks and exchange reports. */
 const maxTries = 1_000;
 
-/** Between two attempts, which need not keep a processor busy. */
 async function pause(): Promise<void> {
   await new Promise((resolve) => setTimeout(resolve, 10));
 }
 
-/** Until nobody takes what would let the state grow. */
-async function untilShort(client: RawClient): Promise<void> {
+/** Writes until the cluster responds with `NO_SPACE`. */
+async function untilOutOfSpace(client: RawClient): Promise<void> {
   for (let tries = 0; tries < maxTries; tries++) {
     try {
       await client.ask(put('until', 'refused'));
@@ -42,7 +41,7 @@ async function untilShort(client: RawClient): Promise<void> {
   assert.fail('nothing was refused');
 }
 
-async function untilTaken(client: RawClient, operation: Operation): Promise<Result> {
+async function untilAccepted(client: RawClient, operation: Operation): Promise<Result> {
   for (;;) {
     try {
       return await client.ask(operation);
@@ -59,8 +58,8 @@ const remove = (key: string): Operation & TxnOperation => ({
   returnPrevious: false,
 });
 
-test('a leader whose disk is low hands over to a member that has room, and no write is refused', async (context) => {
-  const { clients, cluster } = await started(context);
+test('a leader with a low disk transfers leadership, and no write is rejected', async (context) => {
+  const { clients, cluster } = await setUp(context);
   const low = cluster.leader ?? 0;
   cluster.setDiskLow(low, true);
   let writes = 0;
@@ -68,7 +67,7 @@ test('a leader whose disk is low hands over to a member that has room, and no wr
     await clients[writes % clients.length]?.ask(put('k', `${writes++}`));
     await pause();
   }
-  assert.ok(cluster.said.some(({ by, message }) => by === low && message.startsWith('the disk is low: leadership')));
+  assert.ok(cluster.logs.some(({ by, message }) => by === low && message.startsWith('the disk is low: transferring')));
   const next = cluster.leader;
   for (const client of clients) await client.ask(put('k', 'after'));
   const isKnown = (id: number): boolean => {
@@ -76,17 +75,17 @@ test('a leader whose disk is low hands over to a member that has room, and no wr
     return members.every(({ diskLow, id: member }) => diskLow === (member === low));
   };
   while (!cluster.ids.every(isKnown)) await pause();
-  // A follower's low disk is nobody else's business: the one that has room goes on leading.
-  const looked = performance.now() + 1_500;
-  while (performance.now() < looked) {
+  // One follower with a low disk causes neither rejections nor another transfer.
+  const untilMs = performance.now() + 1_500;
+  while (performance.now() < untilMs) {
     await clients[0]?.ask(put('k', 'still'));
     await pause();
   }
   assert.equal(cluster.leader, next);
 });
 
-test('while no majority has room, what would let the state grow is refused through any member, and all else is taken', async (context) => {
-  const { clients, cluster } = await started(context);
+test('while no majority has space, only operations that grow the state are rejected, through any member', async (context) => {
+  const { clients, cluster } = await setUp(context);
   const [first] = clients as [RawClient];
   const session = await first.openSession(60_000);
   const name = { kind: 'lock', name: bytes('deploy') } as const;
@@ -98,13 +97,14 @@ test('while no majority has room, what would let the state grow is refused throu
   const lease = granted.type === 'leaseGrant' ? granted.lease : 0;
 
   for (const id of cluster.ids.slice(1)) cluster.setDiskLow(id, true);
-  for (const client of clients) await untilShort(client);
-  const asked: readonly Operation[] = [
+  for (const client of clients) await untilOutOfSpace(client);
+  const growing: readonly Operation[] = [
     put('k', 'v'),
     { type: 'txn', compares: [], then: [remove('before')], else: [put('x', 'y') as TxnOperation] },
     { type: 'leaseGrant', ttlMs: 60_000 },
   ];
-  for (const client of clients) for (const one of asked) await assert.rejects(client.ask(one), isRefused, one.type);
+  for (const client of clients)
+    for (const operation of growing) await assert.rejects(client.ask(operation), isRefused, operation.type);
   await assert.rejects(first.ask(acquire, { session, sequence: 2 }), isRefused);
   for (const client of clients) assert.equal((await client.ask(get('before'))).type, 'range');
 
@@ -121,11 +121,11 @@ test('while no majority has room, what would let the state grow is refused throu
   assert.equal((await first.ask(add)).type, 'memberAdd');
 
   for (const id of cluster.ids) cluster.setDiskLow(id, false);
-  for (const client of clients) assert.equal((await untilTaken(client, put('k', 'v'))).type, 'put');
+  for (const client of clients) assert.equal((await untilAccepted(client, put('k', 'v'))).type, 'put');
 });
 
-test('with one of three voters down, the low disk of another one makes writes wait; that one is down alone does not', async (context) => {
-  const { cluster } = await started(context);
+test('with one of three voters down, writes are rejected only if the disk of another is low', async (context) => {
+  const { cluster } = await setUp(context);
   const leader = cluster.leader ?? 0;
   const [low = 0, down = 0] = cluster.ids.filter((id) => id !== leader);
   await cluster.kill(down);
@@ -134,24 +134,24 @@ test('with one of three voters down, the low disk of another one makes writes wa
   const isGone = (): boolean =>
     cluster.member(leader)?.status.members.some(({ id, diskLow }) => id === down && diskLow === null) ?? false;
   while (!isGone()) await pause();
-  const looked = performance.now() + 1_500;
-  while (performance.now() < looked) {
+  const untilMs = performance.now() + 1_500;
+  while (performance.now() < untilMs) {
     await client.ask(put('k', 'one is down'));
     await pause();
   }
   cluster.setDiskLow(low, true);
-  await untilShort(client);
+  await untilOutOfSpace(client);
   cluster.setDiskLow(low, false);
-  assert.equal((await untilTaken(client, put('k', 'v'))).type, 'put');
+  assert.equal((await untilAccepted(client, put('k', 'v'))).type, 'put');
 });
 
-test('a single member whose disk is low refuses what would let the state grow, until it has room again', async (context) => {
-  const { clients, cluster } = await started(context, 1);
+test('a single member with a low disk rejects growth until it has space again', async (context) => {
+  const { clients, cluster } = await setUp(context, 1);
   const [client] = clients as [RawClient];
   cluster.setDiskLow(1, true);
-  await untilShort(client);
+  await untilOutOfSpace(client);
   assert.equal((await client.ask(remove('before'))).type, 'delete');
   await assert.rejects(client.ask(put('k', 'v')), isRefused);
   cluster.setDiskLow(1, false);
-  assert.equal((await untilTaken(client, put('k', 'v'))).type, 'put');
+  assert.equal((await untilAccepted(client, put('k', 'v'))).type, 'put');
 });

@@ -1,107 +1,134 @@
-import { type Configuration, type MemberId, type RaftStatus, votersOf } from '@conclave/core';
-import { asError } from '../defect.ts';
-import type { Clock, Logger, Store, Timers } from '../environment.ts';
-import type { Report } from '../peers/messages.ts';
-import { SpaceWatch } from '../replication/disk-monitor.ts';
+import { type MemberId, votersOf } from '@conclave/core';
+import { decodeOperation, type Operation, ProtocolError } from '@conclave/protocol';
+import { asError, type MemberContext } from '../component.ts';
+import { chooseSuccessor } from '../replication/leader-transfers.ts';
+import type { Replication } from '../replication/replication.ts';
 import { bounds } from '../settings.ts';
-import { successorAmong } from '../successor.ts';
-
-export interface DiskRoomWorld {
-  readonly clock: Clock;
-  readonly log: Logger;
-  readonly store: Pick<Store, 'space' | 'restoreReserve'>;
-  readonly timers: Timers;
-  readonly electionMs: number;
-  readonly raft: () => RaftStatus;
-  /** What the other members said of themselves lately. */
-  readonly reports: () => ReadonlyMap<MemberId, Pick<Report, 'diskLow'>>;
-  /** Resolves when this member does not lead any more; rejects when it still does. */
-  readonly handOver: (to: MemberId) => Promise<void>;
-  /** A defect. */
-  readonly failed: (error: Error) => void;
-}
 
 /**
- * Whether there is room for more, as whoever leads judges it. A leader whose own disk is low hands over to a voter that has room; one disk
- * does not make a cluster read-only. When a voter's disk is low, a majority must be known to have room, or nobody takes more: two disks that
- * fill up to the last byte would take the reads with them, and so would one beside a voter that is down. As long as no disk is known to be
- * low, silence is none: a cluster with a voter down, and one whose leader has not heard of anybody yet, takes writes.
+ * Rejects writes that would grow the state while the cluster is short of disk space.
+ *
+ * One low disk does not make the cluster read-only: a leader with a low disk transfers leadership. But once any voter's
+ * disk is low, a majority must be known to have space. A member stops when its disk fills up, so further writes could
+ * cost the quorum, and reads with it. While no disk is known to be low, missing reports do not block writes.
  */
-export class DiskRoom {
-  readonly #world: DiskRoomWorld;
-  readonly #watch: SpaceWatch;
-  #isShort = false;
-  #triedAtMs = Number.NEGATIVE_INFINITY;
+export class SpaceGuard {
+  readonly #context: MemberContext;
+  readonly #replication: Replication;
+  #isOutOfSpace = false;
+  #lastTransferMs = Number.NEGATIVE_INFINITY;
 
-  constructor(world: DiskRoomWorld) {
-    this.#world = world;
-    const { failed, log, store, timers } = world;
-    this.#watch = new SpaceWatch(store, timers, log, { looked: () => this.#consider(), failed });
+  constructor(context: MemberContext, replication: Replication) {
+    this.#context = context;
+    this.#replication = replication;
+    this.#update();
+    replication.disk.onMeasured = () => {
+      this.#update();
+      if (replication.disk.isLow && this.#quorumHasSpace()) this.#transferLeadership();
+    };
   }
 
-  start(): void {
-    this.#watch.start();
+  stop(): void {
+    this.#replication.disk.onMeasured = null;
   }
 
-  async stop(): Promise<void> {
-    await this.#watch.stop();
+  get isOutOfSpace(): boolean {
+    return this.#isOutOfSpace;
   }
 
-  /** This member's own disk is. */
-  get isLow(): boolean {
-    return this.#watch.isLow;
+  /** Returns whether the encoded operation may be proposed. It is decoded only when space is short. */
+  allows(operation: Uint8Array): boolean {
+    return !this.#isOutOfSpace || !growsState(operation);
   }
 
-  /** On this member's own disk. */
-  get freeBytes(): number {
-    return this.#watch.freeBytes;
+  #update(): void {
+    const wasOutOfSpace = this.#isOutOfSpace;
+    this.#isOutOfSpace = this.#replication.disk.isLow || !this.#quorumHasSpace();
+    if (wasOutOfSpace || !this.#isOutOfSpace) return;
+    const voters = votersOf(this.#context.raft.status().configuration);
+    const low = voters.filter((id) => this.#diskOf(id) === 'low');
+    const unreachable = voters.filter((id) => this.#diskOf(id) === 'unknown');
+    this.#context.log.error({ low, unreachable }, 'disks are low: rejecting writes that would grow the state');
   }
 
-  /** What the log may keep at most for members that take a snapshot. */
-  get spareBytes(): number {
-    return this.#watch.spareBytes;
+  #diskOf(member: MemberId): 'ok' | 'low' | 'unknown' {
+    const report = this.#replication.reports.get(member);
+    if (report === null) return 'unknown';
+    return report.diskLow ? 'low' : 'ok';
   }
 
-  /** As leader: take only what does not let the state grow. */
-  get isShort(): boolean {
-    return this.#isShort;
+  #quorumHasSpace(): boolean {
+    const { configuration } = this.#context.raft.status();
+    if (!votersOf(configuration).some((id) => this.#diskOf(id) === 'low')) return true;
+    return [configuration.voters, configuration.votersOutgoing].every(
+      (voters) => voters.length === 0 || 2 * voters.filter((id) => this.#diskOf(id) === 'ok').length > voters.length,
+    );
   }
 
-  /** About once a second, after the own disk was looked at. */
-  #consider(): void {
-    const { log, raft, reports } = this.#world;
-    const status = raft();
-    const said = reports();
-    // Null: not heard of lately.
-    const isLow = (id: MemberId): boolean | null => (id === status.id ? this.isLow : (said.get(id)?.diskLow ?? null));
-    const hasRoom = (id: MemberId): boolean => isLow(id) === false;
-    const low = votersOf(status.configuration).filter(isLow);
-    const mostHaveRoom = low.length === 0 || areMost(status.configuration, hasRoom);
-    const isShort = this.isLow || !mostHaveRoom;
-    const leads = status.role === 'leader';
-    if (leads && isShort && !this.#isShort) {
-      const unheard = votersOf(status.configuration).filter((id) => isLow(id) === null);
-      log.error({ low, unheard }, 'disks are low: what would let the state grow is refused');
-    }
-    this.#isShort = isShort;
-    if (leads && this.isLow && mostHaveRoom) this.#handOver(status, hasRoom);
-  }
-
-  #handOver(status: RaftStatus, hasRoom: (id: MemberId) => boolean): void {
-    const { clock, electionMs, handOver, log } = this.#world;
-    const nowMs = clock.nowMs();
-    if (nowMs - this.#triedAtMs < bounds.spaceHandOverMs) return;
-    const to = successorAmong(status, electionMs, hasRoom);
+  #transferLeadership(): void {
+    const { clock, log } = this.#context;
+    if (clock.nowMs() - this.#lastTransferMs < bounds.lowDiskTransferIntervalMs) return;
+    const to = chooseSuccessor(this.#context, (id) => this.#diskOf(id) === 'ok');
     if (to === null) return;
-    this.#triedAtMs = nowMs;
-    log.warn({ to }, 'the disk is low: leadership goes to a member that has room');
-    handOver(to).catch((error: unknown) => {
-      log.warn({ reason: asError(error).message }, 'leadership stays with a member whose disk is low');
+    this.#lastTransferMs = clock.nowMs();
+    log.warn({ to }, 'the disk is low: transferring leadership to a member with free space');
+    this.#replication.transfers.begin(to).catch((error: unknown) => {
+      log.warn({ reason: asError(error).message }, 'the disk is low, and the leadership transfer failed');
     });
   }
 }
 
-/** While the configuration is joint, of both sets of voters. */
-function areMost({ voters, votersOutgoing }: Configuration, test: (id: MemberId) => boolean): boolean {
-  return [voters, votersOutgoing].every((all) => all.length === 0 || 2 * all.filter(test).length > all.length);
+/**
+ * Whether an operation counts as growing the state. Deletions and releases free more than their log entry takes.
+ * Membership changes are exempt, so that a member with a full disk can be replaced.
+ */
+const grows: Readonly<Record<Exclude<Operation['type'], 'txn'>, boolean>> = {
+  put: true,
+  leaseGrant: true,
+  sessionOpen: true,
+  lockAcquire: true,
+  proclaim: true,
+  delete: false,
+  leaseRevoke: false,
+  sessionClose: false,
+  sessionAttach: false,
+  lockRelease: false,
+  lockBreak: false,
+  lockCancel: false,
+  lockConvert: false,
+  compact: false,
+  memberAdd: false,
+  memberUpdate: false,
+  memberRole: false,
+  clusterSet: false,
+  retentionSet: false,
+  retentionApply: false,
+  leaseExpire: false,
+  leaseCheckpoint: false,
+  lockDelayEnd: false,
+  memberSeed: false,
+  clusterLevel: false,
+  range: false,
+  history: false,
+  lease: false,
+  leaseKeys: false,
+  leases: false,
+  lock: false,
+  locks: false,
+  lockRequest: false,
+  members: false,
+};
+
+/** A transaction counts as growing if either branch contains a put. */
+function growsState(operation: Uint8Array): boolean {
+  let decoded: Operation;
+  try {
+    decoded = decodeOperation(operation);
+  } catch (error) {
+    // A member with a different release forwarded it. Assume the worst.
+    if (error instanceof ProtocolError) return true;
+    throw error;
+  }
+  if (decoded.type !== 'txn') return grows[decoded.type];
+  return [...decoded.then, ...decoded.else].some(({ type }) => type === 'put');
 }

@@ -122,7 +122,7 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
   fc.record({
     type: fc.constant('renew' as const),
     request: number,
-    looks: fc.boolean(),
+    isReadOnly: fc.boolean(),
     leases: fc.array(number, { maxLength: 9 }),
   }),
   fc.record({
@@ -136,17 +136,17 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
     commit: number,
     durable: number,
     pid: number,
-    knows: number,
+    maxLevel: number,
     diskLow: fc.boolean(),
   }),
   fc.record({ type: fc.constant('inspect' as const), request: number }),
   fc.record({ type: fc.constant('inspectSnapshots' as const), request: number }),
-  fc.record({ type: fc.constant('inspected' as const), request: number, answer: bytes }),
-  fc.record({ type: fc.constant('handOver' as const), request: number, to: fc.option(fc.constant(from)) }),
+  fc.record({ type: fc.constant('inspected' as const), request: number, result: bytes }),
+  fc.record({ type: fc.constant('transferRequest' as const), request: number, to: fc.option(fc.constant(from)) }),
   fc.record({
-    type: fc.constant('handOverEnded' as const),
+    type: fc.constant('transferResponse' as const),
     request: number,
-    refusal: fc.option(fc.constantFrom('not-leader' as const, 'transfer-timeout' as const)),
+    failure: fc.option(fc.constantFrom('not-leader' as const, 'transfer-timeout' as const)),
   }),
   fc.record({
     type: fc.constant('snapshotOffer' as const),
@@ -160,12 +160,12 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
     id: word,
     next: number,
     done: fc.boolean(),
-    refusal: text,
+    failure: text,
   }),
 );
 
-/** Views of a frame and bytes of their own say the same. */
-function plain(messages: readonly PeerMessage[]): string {
+/** Serializes messages, so that byte arrays are compared by content. */
+function serialize(messages: readonly PeerMessage[]): string {
   return JSON.stringify(messages, (_, value: unknown) =>
     value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value,
   );
@@ -177,42 +177,42 @@ function inOneFrame(messages: readonly PeerMessage[]): Uint8Array {
   return frame;
 }
 
-test('what one member encodes another reads, in order, whatever shares a frame; only its last message goes beyond the bound', () => {
+test('messages round-trip in order, and only the last one of a frame exceeds the target size', () => {
   fc.assert(
-    fc.property(fc.array(message, { maxLength: 8 }), fc.integer({ min: 1, max: 500 }), (messages, closedAtBytes) => {
-      const frames = encodePeerFrames(messages, closedAtBytes);
+    fc.property(fc.array(message, { maxLength: 8 }), fc.integer({ min: 1, max: 500 }), (messages, targetBytes) => {
+      const frames = encodePeerFrames(messages, targetBytes);
       const read = frames.map((frame) => decodePeerFrame(frame, from, to));
-      assert.equal(plain(read.flat()), plain(messages));
+      assert.equal(serialize(read.flat()), serialize(messages));
       for (const one of read) {
         assert.ok(one.length > 0);
-        if (one.length > 1) assert.ok(inOneFrame(one.slice(0, -1)).length < closedAtBytes);
+        if (one.length > 1) assert.ok(inOneFrame(one.slice(0, -1)).length < targetBytes);
       }
-      for (const frame of frames.slice(0, -1)) assert.ok(frame.length >= closedAtBytes);
+      for (const frame of frames.slice(0, -1)) assert.ok(frame.length >= targetBytes);
     }),
     { numRuns: 500 },
   );
 });
 
-test('a reason that begins with a byte order mark is the same reason on the other member', () => {
-  const told = { type: 'snapshotProgress', id: 's', next: 0, done: false, refusal: '\ufeffno room' } as const;
-  assert.deepEqual(decodePeerFrame(inOneFrame([told]), from, to), [told]);
+test('a leading byte order mark in a string is preserved', () => {
+  const progress = { type: 'snapshotProgress', id: 's', next: 0, done: false, failure: '\ufeffno room' } as const;
+  assert.deepEqual(decodePeerFrame(inOneFrame([progress]), from, to), [progress]);
 });
 
-test('a frame that is cut, or has a flipped bit, is read or refused, and nothing else', () => {
+test('a truncated or corrupted frame either decodes or throws PeerProtocolError', () => {
   fc.assert(
     fc.property(fc.array(message, { minLength: 1, maxLength: 4 }), fc.nat(), fc.nat(), (messages, at, bit) => {
       const frame = inOneFrame(messages);
       const cut = frame.subarray(0, at % frame.length);
       const flipped = frame.slice();
       flipped[at % frame.length] = (flipped[at % frame.length] as number) ^ (1 << (bit % 8));
-      for (const damaged of [cut, flipped]) readOrRefuse(damaged);
+      for (const damaged of [cut, flipped]) decodeOrReject(damaged);
     }),
     { numRuns: 500 },
   );
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 100 }), readOrRefuse), { numRuns: 1_000 });
+  fc.assert(fc.property(fc.uint8Array({ maxLength: 100 }), decodeOrReject), { numRuns: 1_000 });
 });
 
-function readOrRefuse(frame: Uint8Array): void {
+function decodeOrReject(frame: Uint8Array): void {
   for (const read of [() => decodePeerFrame(frame, from, to), () => decodeHello(frame)]) {
     try {
       read();
@@ -222,8 +222,8 @@ function readOrRefuse(frame: Uint8Array): void {
   }
 }
 
-test('a length that promises more than there is, is refused before anything is made of it', () => {
-  const renew = inOneFrame([{ type: 'renew', request: 1, looks: false, leases: [] }]);
+test('a count that exceeds the frame is rejected before anything is allocated', () => {
+  const renew = inOneFrame([{ type: 'renew', request: 1, isReadOnly: false, leases: [] }]);
   new DataView(renew.buffer, renew.byteOffset).setUint32(renew.length - 4, 0xffff_ffff);
   assert.throws(() => decodePeerFrame(renew, from, to), PeerProtocolError);
 });

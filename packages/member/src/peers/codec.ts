@@ -7,16 +7,15 @@ import {
   type Term,
 } from '@conclave/core';
 import { type ClientAddress, type ErrorCode, errorCodes, type Identity } from '@conclave/protocol';
-import { decodeText, encodeText } from '../peer/text.ts';
-import { type TransferRefusal, transferRefusals } from '../transfer-refusal.ts';
-import type { PeerMessage } from './messages.ts';
+import { asError } from '../component.ts';
+import { type PeerMessage, type TransferFailure, transferFailures } from './messages.ts';
 import { readRaft, writeRaft } from './raft-codec.ts';
-import { FrameReader, FrameWriter, PeerProtocolError } from './wire.ts';
+import { decodeUtf8, encodeUtf8, FrameReader, FrameWriter, PeerProtocolError } from './wire.ts';
 
-/** Of the frames between members; said in the hello of a link, and both sides must agree. */
+/** Sent in the hello. Both ends of a link must have the same version. */
 export const peerProtocolVersion = 1;
 
-/** On the wire between members: never renumber. */
+/** Part of the wire format: never renumber. */
 const tags = {
   raft: 1,
   forward: 2,
@@ -29,8 +28,8 @@ const tags = {
   snapshotChunk: 9,
   snapshotEnd: 10,
   snapshotProgress: 11,
-  handOver: 12,
-  handOverEnded: 13,
+  transferRequest: 12,
+  transferResponse: 13,
   usage: 14,
   stats: 20,
   inspect: 21,
@@ -44,12 +43,12 @@ const numberBytes = 8;
 const noContext = new Uint8Array(0);
 const writer = new FrameWriter();
 
-/** A frame is any number of messages, one behind the other: it is closed when it holds `closedAtBytes`, and the next one begun. */
-export function encodePeerFrames(messages: readonly PeerMessage[], closedAtBytes: number): Uint8Array[] {
+/** Packs messages into frames. A frame ends with the message that brings it to `targetBytes` or more. */
+export function encodePeerFrames(messages: readonly PeerMessage[], targetBytes: number): Uint8Array[] {
   const frames: Uint8Array[] = [];
   for (const message of messages) {
     writeMessage(message);
-    if (writer.length >= closedAtBytes) frames.push(writer.take());
+    if (writer.length >= targetBytes) frames.push(writer.take());
   }
   if (writer.length > 0) frames.push(writer.take());
   return frames;
@@ -63,8 +62,8 @@ function writeMessage(message: PeerMessage): void {
     case 'forward':
       writer.number(message.request);
       writeIdentity(message.identity);
-      writeText(message.author);
-      writeText(message.reason);
+      writeOptionalString(message.author);
+      writeOptionalString(message.reason);
       writeClient(message.client);
       return writer.bytes(message.operation);
     case 'proposed':
@@ -76,7 +75,7 @@ function writeMessage(message: PeerMessage): void {
       return writer.count(errorCodes[message.code].number);
     case 'renew':
       writer.number(message.request);
-      writer.byte(message.looks ? 1 : 0);
+      writer.byte(message.isReadOnly ? 1 : 0);
       writer.count(message.leases.length);
       for (const lease of message.leases) writer.number(lease);
       return;
@@ -84,7 +83,7 @@ function writeMessage(message: PeerMessage): void {
       writer.number(message.request);
       writer.byte(message.ttlsMs === null ? 0 : 1);
       writer.count(message.ttlsMs?.length ?? 0);
-      // A lease that lives has a ttl above 0, and more than 0 left.
+      // 0 stands for null. A live lease always has a positive TTL.
       for (const ttlMs of message.ttlsMs ?? []) writer.number(ttlMs ?? 0);
       return;
     case 'report':
@@ -92,48 +91,48 @@ function writeMessage(message: PeerMessage): void {
       writer.number(message.commit);
       writer.number(message.durable);
       writer.number(message.pid);
-      writer.number(message.knows);
+      writer.number(message.maxLevel);
       return writer.byte(message.diskLow ? 1 : 0);
     case 'usage':
-      writeText(message.top);
+      writeOptionalString(message.top);
       writer.number(message.topUs);
       writer.number(message.totalUs);
       writer.count(message.requesters.length);
-      return message.requesters.forEach(writeText);
-    case 'handOver':
+      return message.requesters.forEach(writeOptionalString);
+    case 'transferRequest':
       writer.number(message.request);
       return writer.number(message.to ?? 0);
-    case 'handOverEnded':
+    case 'transferResponse':
       writer.number(message.request);
-      return writer.byte(message.refusal === null ? 0 : transferRefusals[message.refusal].number);
+      return writer.byte(message.failure === null ? 0 : transferFailures[message.failure].number);
     case 'stats':
-      return writer.bytes(message.news);
+      return writer.bytes(message.update);
     case 'inspect':
     case 'inspectSnapshots':
       return writer.number(message.request);
     case 'inspected':
       writer.number(message.request);
-      return writer.bytes(message.answer);
+      return writer.bytes(message.result);
     case 'snapshotOffer': {
       const { configuration, id, position } = message.meta;
       writer.number(message.term);
-      writer.bytes(encodeText(id));
+      writer.bytes(encodeUtf8(id));
       writer.number(position.index);
       writer.number(position.term);
       return writer.bytes(encodeConfiguration({ configuration, context: noContext }));
     }
     case 'snapshotChunk':
-      writer.bytes(encodeText(message.id));
+      writer.bytes(encodeUtf8(message.id));
       writer.number(message.number);
       return writer.bytes(message.bytes);
     case 'snapshotEnd':
-      writer.bytes(encodeText(message.id));
+      writer.bytes(encodeUtf8(message.id));
       return writer.number(message.chunks);
     case 'snapshotProgress':
-      writer.bytes(encodeText(message.id));
+      writer.bytes(encodeUtf8(message.id));
       writer.number(message.next);
       writer.byte(message.done ? 1 : 0);
-      writeText(message.refusal);
+      writeOptionalString(message.failure);
   }
 }
 
@@ -150,16 +149,16 @@ function writeIdentity(identity: Identity): void {
 }
 
 function writeClient(client: ClientAddress | null): void {
-  writeText(client?.host ?? null);
+  writeOptionalString(client?.host ?? null);
   if (client !== null) writer.number(client.port);
 }
 
-function writeText(text: string | null): void {
+function writeOptionalString(text: string | null): void {
   writer.byte(text === null ? 0 : 1);
-  if (text !== null) writer.bytes(encodeText(text));
+  if (text !== null) writer.bytes(encodeUtf8(text));
 }
 
-/** Throws PeerProtocolError: nothing behind the fault can be trusted to mean what it says. */
+/** Throws `PeerProtocolError` if any part of the frame is malformed. */
 export function decodePeerFrame(bytes: Uint8Array, from: MemberId, to: MemberId): PeerMessage[] {
   const reader = new FrameReader(bytes);
   const messages: PeerMessage[] = [];
@@ -177,8 +176,8 @@ function readMessage(reader: FrameReader, from: MemberId, to: MemberId): PeerMes
         type: 'forward',
         request: reader.number(),
         identity: readIdentity(reader),
-        author: readText(reader),
-        reason: readText(reader),
+        author: readOptionalString(reader),
+        reason: readOptionalString(reader),
         client: readClient(reader),
         operation: reader.bytes(),
       };
@@ -188,8 +187,8 @@ function readMessage(reader: FrameReader, from: MemberId, to: MemberId): PeerMes
       return { type: 'declined', request: reader.number(), code: errorCodeOf(reader.count(0)) };
     case tags.renew: {
       const request = reader.number();
-      const looks = reader.byte() === 1;
-      return { type: 'renew', request, looks, leases: readNumbers(reader) };
+      const isReadOnly = reader.byte() === 1;
+      return { type: 'renew', request, isReadOnly, leases: readNumbers(reader) };
     }
     case tags.renewed: {
       const request = reader.number();
@@ -199,51 +198,51 @@ function readMessage(reader: FrameReader, from: MemberId, to: MemberId): PeerMes
     }
     case tags.report: {
       const [applied, commit, durable] = [reader.number(), reader.number(), reader.number()];
-      const [pid, knows] = [reader.number(), reader.number()];
-      return { type: 'report', applied, commit, durable, pid, knows, diskLow: reader.byte() === 1 };
+      const [pid, maxLevel] = [reader.number(), reader.number()];
+      return { type: 'report', applied, commit, durable, pid, maxLevel, diskLow: reader.byte() === 1 };
     }
     case tags.usage: {
-      const [top, topUs, totalUs] = [readText(reader) ?? '', reader.number(), reader.number()];
-      const requesters = Array.from({ length: reader.count(1) }, () => readText(reader) ?? '');
+      const [top, topUs, totalUs] = [readOptionalString(reader) ?? '', reader.number(), reader.number()];
+      const requesters = Array.from({ length: reader.count(1) }, () => readOptionalString(reader) ?? '');
       return { type: 'usage', top, topUs, totalUs, requesters };
     }
-    case tags.handOver: {
+    case tags.transferRequest: {
       const [request, target] = [reader.number(), reader.number()];
-      return { type: 'handOver', request, to: target === 0 ? null : (target as MemberId) };
+      return { type: 'transferRequest', request, to: target === 0 ? null : (target as MemberId) };
     }
-    case tags.handOverEnded:
-      return { type: 'handOverEnded', request: reader.number(), refusal: transferRefusalOf(reader.byte()) };
+    case tags.transferResponse:
+      return { type: 'transferResponse', request: reader.number(), failure: decodeTransferFailure(reader.byte()) };
     case tags.stats:
-      return { type: 'stats', news: reader.bytes() };
+      return { type: 'stats', update: reader.bytes() };
     case tags.inspect:
       return { type: 'inspect', request: reader.number() };
     case tags.inspectSnapshots:
       return { type: 'inspectSnapshots', request: reader.number() };
     case tags.inspected:
-      return { type: 'inspected', request: reader.number(), answer: reader.bytes() };
+      return { type: 'inspected', request: reader.number(), result: reader.bytes() };
     case tags.snapshotOffer: {
       const term = reader.number() as Term;
-      const id = decodeText(reader.bytes());
+      const id = decodeUtf8(reader.bytes());
       const position = { index: reader.number() as Index, term: reader.number() as Term };
       return { type: 'snapshotOffer', term, meta: { id, position, configuration: readConfiguration(reader) } };
     }
     case tags.snapshotChunk:
       return {
         type: 'snapshotChunk',
-        id: decodeText(reader.bytes()),
+        id: decodeUtf8(reader.bytes()),
         number: reader.number(),
         bytes: reader.bytes(),
       };
     case tags.snapshotEnd:
-      return { type: 'snapshotEnd', id: decodeText(reader.bytes()), chunks: reader.number() };
+      return { type: 'snapshotEnd', id: decodeUtf8(reader.bytes()), chunks: reader.number() };
     case tags.snapshotProgress: {
-      const id = decodeText(reader.bytes());
+      const id = decodeUtf8(reader.bytes());
       const next = reader.number();
       const done = reader.byte() === 1;
-      return { type: 'snapshotProgress', id, next, done, refusal: readText(reader) };
+      return { type: 'snapshotProgress', id, next, done, failure: readOptionalString(reader) };
     }
     default:
-      throw new PeerProtocolError(`tag ${tag} is no message between members`);
+      throw new PeerProtocolError(`unknown peer message tag ${tag}`);
   }
 }
 
@@ -263,18 +262,18 @@ function readIdentity(reader: FrameReader): Identity {
     case identityTags.key:
       return { by: 'key', key: reader.bytes() };
     default:
-      throw new PeerProtocolError(`tag ${tag} is no identity`);
+      throw new PeerProtocolError(`unknown identity tag ${tag}`);
   }
 }
 
 function readClient(reader: FrameReader): ClientAddress | null {
-  const host = readText(reader);
+  const host = readOptionalString(reader);
   return host === null ? null : { host, port: reader.number() };
 }
 
-function readText(reader: FrameReader): string | null {
+function readOptionalString(reader: FrameReader): string | null {
   if (reader.byte() === 0) return null;
-  return decodeText(reader.bytes());
+  return decodeUtf8(reader.bytes());
 }
 
 function readNumbers(reader: FrameReader): number[] {
@@ -282,22 +281,22 @@ function readNumbers(reader: FrameReader): number[] {
   return Array.from({ length: count }, () => reader.number());
 }
 
-function transferRefusalOf(number: number): TransferRefusal | null {
+function decodeTransferFailure(number: number): TransferFailure | null {
   if (number === 0) return null;
-  for (const [reason, { number: known }] of Object.entries(transferRefusals))
-    if (known === number) return reason as TransferRefusal;
-  throw new PeerProtocolError(`${number} is no refusal of a transfer`);
+  for (const [reason, { number: known }] of Object.entries(transferFailures))
+    if (known === number) return reason as TransferFailure;
+  throw new PeerProtocolError(`unknown transfer failure code ${number}`);
 }
 
 function readConfiguration(reader: FrameReader): Configuration {
   try {
     return decodeConfiguration(reader.bytes()).configuration;
   } catch (error) {
-    throw new PeerProtocolError(`a configuration: ${error instanceof Error ? error.message : String(error)}`);
+    throw new PeerProtocolError(`invalid configuration: ${asError(error).message}`);
   }
 }
 
 function errorCodeOf(number: number): ErrorCode {
   for (const [code, { number: known }] of Object.entries(errorCodes)) if (known === number) return code as ErrorCode;
-  throw new PeerProtocolError(`${number} is no error code`);
+  throw new PeerProtocolError(`unknown error code ${number}`);
 }

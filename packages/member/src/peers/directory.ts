@@ -1,127 +1,129 @@
 import { type Configuration, type MemberId, membersOf } from '@conclave/core';
 import type { Membership } from '@conclave/state-machine';
+import type { PeerRoute } from '../environment.ts';
 import type { MemberAddress } from '../settings.ts';
 
-/** A member to be connected to, and where it may be found, the likeliest address first. */
-export interface PeerRoute {
-  readonly id: MemberId;
-  readonly urls: readonly string[];
-}
-
 /**
- * `member`: on record, or counted by the configuration. `removed`: its id was given out and is nobody's any more, for ever. `unknown`: its
- * id was not given out, as far as is known here.
+ * The status of a member ID.
+ *
+ * - `member`: in the member table or in the Raft configuration
+ * - `removed`: assigned earlier and retired for good
+ * - `unknown`: never assigned, as far as this member knows
  */
-export type Standing = 'member' | 'removed' | 'unknown';
+export type IdStatus = 'member' | 'removed' | 'unknown';
 
-type Known = Membership['members'][number];
+type MemberRecord = Membership['members'][number];
 
 /**
- * Who is in the cluster, and where. The table of the replicated state is the truth as soon as there is one; before it the command line is.
- * Addresses can all have changed while nothing ran, so that no new ones could be put on record: therefore the command line's address, and
- * the one that a peer itself names when it connects, are tried too. A wrong one does no harm: the hello says who answers there.
+ * The members of the cluster and their addresses.
+ *
+ * The replicated member table is authoritative. Until it exists, the command line is. All addresses may change while
+ * the cluster is down, so routes also include the command line's address and the one that a peer announced. A wrong
+ * address is harmless, because the handshake identifies the peer.
  */
 export class Directory {
   readonly #id: MemberId;
-  readonly #given: ReadonlyMap<MemberId, MemberAddress>;
+  readonly #configured: ReadonlyMap<MemberId, MemberAddress>;
   readonly #announced = new Map<MemberId, string>();
-  #table: ReadonlyMap<MemberId, Known> = new Map();
+  #table: ReadonlyMap<MemberId, MemberRecord> = new Map();
   #nextMember = 0;
   #changedAt = 0;
-  #counted: ReadonlySet<MemberId>;
+  #raftMembers: ReadonlySet<MemberId>;
 
-  constructor(id: MemberId, given: readonly MemberAddress[], configuration: Configuration) {
+  constructor(id: MemberId, configured: readonly MemberAddress[], configuration: Configuration) {
     this.#id = id;
-    this.#given = new Map(given.map((address) => [address.id, address]));
-    this.#counted = new Set(membersOf(configuration));
+    this.#configured = new Map(configured.map((address) => [address.id, address]));
+    this.#raftMembers = new Set(membersOf(configuration));
   }
 
-  /** `counted`: everybody whom the configuration in force names, or to whom this leader still has something to say. */
-  update({ changedAt, members, nextMember }: Membership, counted: readonly MemberId[]): void {
-    this.#table = new Map(members.map((one) => [one.member as MemberId, one]));
+  /** `raftMembers` are all members that Raft still exchanges messages with. */
+  update({ changedAt, members, nextMember }: Membership, raftMembers: readonly MemberId[]): void {
+    this.#table = new Map(members.map((row) => [row.member as MemberId, row]));
     this.#nextMember = nextMember;
     this.#changedAt = changedAt;
-    this.#counted = new Set(counted);
+    this.#raftMembers = new Set(raftMembers);
   }
 
-  /** The cluster's members are on record. */
+  /** Whether the member table has been initialized. */
   get isSeeded(): boolean {
     return this.#nextMember > 0;
   }
 
-  /** Log index: the larger it is, the more the table knows. 0: it is empty. */
+  /** Log index of the table's last change, or 0 if it is empty. */
   get changedAt(): number {
     return this.#changedAt;
   }
 
-  /** Those who are to be in the cluster. */
+  /** The desired members of the cluster. */
   get members(): MemberAddress[] {
-    if (!this.isSeeded) return [...this.#given.values()];
+    if (!this.isSeeded) return [...this.#configured.values()];
     return [...this.#table.values()].filter(({ role }) => role !== 'removed').map(addressOf);
   }
 
-  /** Those and whoever is still counted, with what is known of them. */
-  get present(): MemberAddress[] {
+  /** The desired members, plus those whose removal is not complete. */
+  get participants(): MemberAddress[] {
     const all = new Map(this.members.map((address) => [address.id, address]));
-    for (const id of this.#counted) if (!all.has(id)) all.set(id, this.#last(id));
+    for (const id of this.#raftMembers) if (!all.has(id)) all.set(id, this.#lastKnownAddress(id));
     return [...all.values()].toSorted((a, b) => a.id - b.id);
   }
 
-  get own(): MemberAddress {
-    return this.present.find(({ id }) => id === this.#id) ?? this.#last(this.#id);
+  get self(): MemberAddress {
+    return this.participants.find(({ id }) => id === this.#id) ?? this.#lastKnownAddress(this.#id);
   }
 
-  /** Addresses of this process's command line that are not those on record. */
-  get contradictions(): { readonly given: MemberAddress; readonly recorded: MemberAddress }[] {
+  /** Members whose addresses on the command line differ from those in the table. */
+  get addressMismatches(): { readonly configured: MemberAddress; readonly recorded: MemberAddress }[] {
     return this.members.flatMap((recorded) => {
-      const given = this.#given.get(recorded.id);
-      if (given === undefined) return [];
-      const same = given.clientUrl === recorded.clientUrl && given.peerUrl === recorded.peerUrl;
-      return same ? [] : [{ given, recorded }];
+      const configured = this.#configured.get(recorded.id);
+      if (configured === undefined) return [];
+      const same = configured.clientUrl === recorded.clientUrl && configured.peerUrl === recorded.peerUrl;
+      return same ? [] : [{ configured, recorded }];
     });
   }
 
-  standingOf(member: MemberId): Standing {
-    if (this.#counted.has(member)) return 'member';
-    if (!this.isSeeded) return this.#given.has(member) ? 'member' : 'unknown';
-    const known = this.#table.get(member);
-    if (known !== undefined && known.role !== 'removed') return 'member';
+  statusOf(member: MemberId): IdStatus {
+    if (this.#raftMembers.has(member)) return 'member';
+    if (!this.isSeeded) return this.#configured.has(member) ? 'member' : 'unknown';
+    const record = this.#table.get(member);
+    if (record !== undefined && record.role !== 'removed') return 'member';
     return member < this.#nextMember ? 'removed' : 'unknown';
   }
 
-  /** What a member must prove to know when it is met for the first time. Null: nothing, or it is not known here. */
+  /** Returns the hash of the member's join secret, or `null` for a founding or unknown member. */
   joinSecretHashOf(member: MemberId): Uint8Array | null {
     return this.#table.get(member)?.joinSecretHash ?? null;
   }
 
-  /** The peer itself says that it is found there. Answers whether that is news. */
+  /** Records the address from a peer's hello. Returns true if it changed. */
   announce(peer: MemberId, peerUrl: string): boolean {
-    const isNews = this.#announced.get(peer) !== peerUrl;
+    const isNew = this.#announced.get(peer) !== peerUrl;
     this.#announced.set(peer, peerUrl);
-    return isNews;
+    return isNew;
   }
 
   get routes(): PeerRoute[] {
-    const ids = new Set([...this.present.map(({ id }) => id), ...this.#admitted()]);
+    const ids = new Set([...this.participants.map(({ id }) => id), ...this.#unknownPeers()]);
     ids.delete(this.#id);
     return [...ids].map((id) => {
-      const urls = [this.#table.get(id)?.peerUrl, this.#announced.get(id), this.#given.get(id)?.peerUrl];
+      const urls = [this.#table.get(id)?.peerUrl, this.#announced.get(id), this.#configured.get(id)?.peerUrl];
       return { id, urls: [...new Set(urls.filter((url) => url !== undefined))] };
     });
   }
 
-  /** Those who have come and are not known here yet: they know more. */
-  #admitted(): MemberId[] {
-    return [...this.#announced.keys()].filter((id) => this.standingOf(id) === 'unknown');
+  /** Returns the admitted peers that joined in a part of the log that this member has not applied yet. */
+  #unknownPeers(): MemberId[] {
+    return [...this.#announced.keys()].filter((id) => this.statusOf(id) === 'unknown');
   }
 
-  #last(id: MemberId): MemberAddress {
-    const known = this.#table.get(id);
-    if (known !== undefined) return addressOf(known);
-    return this.#given.get(id) ?? { id, name: `member-${id}`, clientUrl: '', peerUrl: this.#announced.get(id) ?? '' };
+  #lastKnownAddress(id: MemberId): MemberAddress {
+    const record = this.#table.get(id);
+    if (record !== undefined) return addressOf(record);
+    return (
+      this.#configured.get(id) ?? { id, name: `member-${id}`, clientUrl: '', peerUrl: this.#announced.get(id) ?? '' }
+    );
   }
 }
 
-function addressOf({ clientUrl, member, name, peerUrl }: Known): MemberAddress {
+function addressOf({ clientUrl, member, name, peerUrl }: MemberRecord): MemberAddress {
   return { id: member as MemberId, name, clientUrl, peerUrl };
 }

@@ -3,8 +3,10 @@ import { test } from 'node:test';
 import { type Acknowledged, configurationOf, type Index, type MemberId, type Term } from '@conclave/core';
 import type { LogStore } from '@conclave/storage';
 import { initMemoryStorage, MemoryDisk, openMemoryStorage } from '@conclave/storage/memory';
+import { stubContext } from '../../testing/stubs.ts';
+import type { MemberContext } from '../component.ts';
 import { Directory } from './directory.ts';
-import { Admission, decodeHello, encodeHello, type PeerHello } from './handshake.ts';
+import { decodeHello, encodeHello, PeerHandshake, type PeerHello } from './handshake.ts';
 
 const ids = [1, 2] as MemberId[];
 const [self, peer] = ids as [MemberId, MemberId];
@@ -23,7 +25,7 @@ function hello(changes: Partial<PeerHello> = {}): PeerHello {
     bootId: 7,
     acknowledged: pair(3, 10),
     membersChangedAt: 0,
-    knows: 1,
+    maxLevel: 1,
     peerUrl: 'ws://p2:1',
     joinSecret: null,
     ...changes,
@@ -43,57 +45,64 @@ function hash(bytes: Uint8Array): Uint8Array {
   return Uint8Array.from(bytes, (byte) => byte ^ 0xff);
 }
 
-async function admission(directory = new Directory(self, [], configuration), level = 1): Promise<Admission> {
-  return new Admission({ clusterId: 'c', id: self }, directory, await openLog(), hash, () => level);
+async function createHandshake(directory = new Directory(self, [], configuration), level = 1): Promise<PeerHandshake> {
+  return new PeerHandshake(contextFor(await openLog(), level), directory);
 }
 
-test('a hello is read as it was written', () => {
+function contextFor(log: LogStore, level: number): MemberContext {
+  return stubContext({ hash, settings: { clusterId: 'c', id: self }, machine: { level }, store: { log } });
+}
+
+test('a hello round-trips', () => {
   for (const joinSecret of [null, Uint8Array.of(1, 2)]) {
     assert.deepEqual(decodeHello(encodeHello(hello({ joinSecret }))), hello({ joinSecret }));
   }
 });
 
-test('a peer of another cluster, with another aim, or unknown is refused by name', async () => {
-  const door = await admission();
-  await assert.rejects(door.admit(hello({ clusterId: 'd' })), /of cluster d, this is c/);
-  await assert.rejects(door.admit(hello({ to: peer })), /means to talk to member 2, this is 1/);
-  await assert.rejects(door.admit(hello({ memberId: 9 as MemberId })), /member 9 is none of this cluster's/);
+test('a hello with the wrong cluster, the wrong receiver or an unknown sender is rejected', async () => {
+  const handshake = await createHandshake();
+  await assert.rejects(handshake.admit(hello({ clusterId: 'd' })), /belongs to cluster d, not c/);
+  await assert.rejects(handshake.admit(hello({ to: peer })), /dialed member 2, but reached member 1/);
+  await assert.rejects(handshake.admit(hello({ memberId: 9 as MemberId })), /member 9 is not a member/);
 });
 
-test('a peer that comes back with another store is refused: its disk was wiped', async () => {
-  const door = await admission();
-  await door.admit(hello());
+test('a peer that returns with a different store ID is rejected', async () => {
+  const handshake = await createHandshake();
+  await handshake.admit(hello());
   const other = '00000000-0000-4000-8000-000000000003';
-  await assert.rejects(door.admit(hello({ storeUuid: other, bootId: 8 })), /was its disk wiped/);
+  await assert.rejects(handshake.admit(hello({ storeUuid: other, bootId: 8 })), /was its disk wiped/);
 });
 
-test('a process whose disk brought back less than it once acknowledged is refused', async () => {
-  const door = await admission();
-  await door.admit(hello());
-  door.witness(peer, pair(3, 12));
-  await assert.rejects(door.admit(hello({ bootId: 8, acknowledged: pair(3, 11) })), /has lost what it acknowledged/);
-  await assert.rejects(door.admit(hello({ bootId: 8, acknowledged: pair(2, 50) })), { verdict: 'lost' });
-  await door.admit(hello({ bootId: 8, acknowledged: pair(3, 12) }));
+test('a restarted peer that recovered less than it had acknowledged is rejected', async () => {
+  const handshake = await createHandshake();
+  await handshake.admit(hello());
+  handshake.witness(peer, pair(3, 12));
+  await assert.rejects(
+    handshake.admit(hello({ bootId: 8, acknowledged: pair(3, 11) })),
+    /has lost acknowledged entries/,
+  );
+  await assert.rejects(handshake.admit(hello({ bootId: 8, acknowledged: pair(2, 50) })), { verdict: 'lost' });
+  await handshake.admit(hello({ bootId: 8, acknowledged: pair(3, 12) }));
 });
 
-test('a later hello of the same process is not held against what it has acknowledged since', async () => {
-  const door = await admission();
-  await door.admit(hello());
-  // Over the other channel, while this hello was on its way.
-  door.witness(peer, pair(3, 12));
-  await door.admit(hello({ acknowledged: pair(3, 11) }));
+test('a later hello of the same process may be older than its acknowledgments', async () => {
+  const handshake = await createHandshake();
+  await handshake.admit(hello());
+  // This acknowledgment overtakes the hello on another channel.
+  handshake.witness(peer, pair(3, 12));
+  await handshake.admit(hello({ acknowledged: pair(3, 11) }));
 });
 
-test('a late hello of a dead process, and be it many, does not get the one that lives condemned', async () => {
-  const door = await admission();
-  const living = { bootId: 8 };
-  await door.admit(hello(living));
+test('late hellos of dead processes do not get the live process rejected', async () => {
+  const handshake = await createHandshake();
+  const live = { bootId: 8 };
+  await handshake.admit(hello(live));
   for (let dead = 100; dead < 200; dead++) {
-    await door.admit(hello({ bootId: dead, acknowledged: pair(3, 10 + dead) }));
-    door.witness(peer, pair(3, 11 + dead));
-    await door.admit(hello({ ...living, acknowledged: pair(3, 10 + dead) }));
+    await handshake.admit(hello({ bootId: dead, acknowledged: pair(3, 10 + dead) }));
+    handshake.witness(peer, pair(3, 11 + dead));
+    await handshake.admit(hello({ ...live, acknowledged: pair(3, 10 + dead) }));
   }
-  await assert.rejects(door.admit(hello({ bootId: 9 })), { verdict: 'lost' }, 'whoever starts is still judged');
+  await assert.rejects(handshake.admit(hello({ bootId: 9 })), { verdict: 'lost' }, 'a new process is still checked');
 });
 
 const secret = Uint8Array.of(5, 6);
@@ -115,49 +124,55 @@ function seeded(counted: readonly number[] = [1]): Directory {
   return directory;
 }
 
-test('whoever joins proves it once, to everybody who meets it for the first time, and is known by its store from then on', async () => {
-  const door = await admission(seeded());
+test('a joining member needs its secret on first contact, and is identified by its store ID afterward', async () => {
+  const handshake = await createHandshake(seeded());
   const joining = { memberId: 3 as MemberId };
-  await assert.rejects(door.admit(hello(joining)), /does not prove who it is/);
-  await assert.rejects(door.admit(hello({ ...joining, joinSecret: Uint8Array.of(6, 5) })), /does not prove who it is/);
-  await door.admit(hello({ ...joining, joinSecret: secret }));
-  await door.admit(hello(joining));
+  await assert.rejects(handshake.admit(hello(joining)), /missing or wrong join token/);
+  await assert.rejects(
+    handshake.admit(hello({ ...joining, joinSecret: Uint8Array.of(6, 5) })),
+    /missing or wrong join token/,
+  );
+  await handshake.admit(hello({ ...joining, joinSecret: secret }));
+  await handshake.admit(hello(joining));
   const other = { storeUuid: '00000000-0000-4000-8000-000000000009', bootId: 8, joinSecret: secret };
-  await assert.rejects(door.admit(hello({ ...joining, ...other })), /was its disk wiped/);
+  await assert.rejects(handshake.admit(hello({ ...joining, ...other })), /was its disk wiped/);
 });
 
-test('a removed member is refused as such, also one that is no longer remembered, but not while the configuration counts it', async () => {
+test('a removed member is rejected, even if the table has forgotten it, once it has left the configuration', async () => {
   for (const memberId of [2, 4] as MemberId[]) {
-    const door = await admission(seeded());
-    await assert.rejects(door.admit(hello({ memberId, membersChangedAt: 99 })), { verdict: 'removed' });
-    await (await admission(seeded([1, memberId]))).admit(hello({ memberId }));
+    const handshake = await createHandshake(seeded());
+    await assert.rejects(handshake.admit(hello({ memberId, membersChangedAt: 99 })), { verdict: 'removed' });
+    await (await createHandshake(seeded([1, memberId]))).admit(hello({ memberId }));
   }
 });
 
-test('a member that is not known here is let in only if it knows more of the members', async () => {
-  const door = await admission(seeded());
+test('an unknown member is admitted only if its member table is newer', async () => {
+  const handshake = await createHandshake(seeded());
   const newer = { memberId: 5 as MemberId };
-  await assert.rejects(door.admit(hello({ ...newer, membersChangedAt: 40 })), /member 5 is none of this cluster's/);
-  await door.admit(hello({ ...newer, membersChangedAt: 41 }));
+  await assert.rejects(handshake.admit(hello({ ...newer, membersChangedAt: 40 })), /member 5 is not a member/);
+  await handshake.admit(hello({ ...newer, membersChangedAt: 41 }));
 });
 
-test('with a new peer the stores of removed members are forgotten: a cluster may replace its members without end', async () => {
+test('the store IDs of removed members are forgotten, so members can be replaced indefinitely', async () => {
   const log = await openLog();
   const directory = new Directory(self, [], configuration);
-  const door = new Admission({ clusterId: 'c', id: self }, directory, log, hash, () => 1);
+  const handshake = new PeerHandshake(contextFor(log, 1), directory);
   const present = (id: number): object => ({ ...table.members[0], member: id });
   for (let id = 2; id < 1_100; id++) {
     directory.update({ ...table, nextMember: id + 1, members: [present(1), present(id)] as never }, [self]);
-    await door.admit(hello({ memberId: id as MemberId }));
+    await handshake.admit(hello({ memberId: id as MemberId }));
   }
   assert.deepEqual([...log.peerStores.keys()], [1_099]);
-  await assert.rejects(door.admit(hello({ memberId: 500 as MemberId })), { verdict: 'removed' });
+  await assert.rejects(handshake.admit(hello({ memberId: 500 as MemberId })), { verdict: 'removed' });
 });
 
-test('two stores at once under one id: the second is refused, and that is no failure of this member', async () => {
-  const door = await admission();
+test('of two concurrent peers with one member ID, the second is rejected without a fatal error', async () => {
+  const handshake = await createHandshake();
   const other = '00000000-0000-4000-8000-000000000003';
-  const both = await Promise.allSettled([door.admit(hello()), door.admit(hello({ storeUuid: other, bootId: 8 }))]);
+  const both = await Promise.allSettled([
+    handshake.admit(hello()),
+    handshake.admit(hello({ storeUuid: other, bootId: 8 })),
+  ]);
   assert.deepEqual(
     both.map(({ status }) => status),
     ['fulfilled', 'rejected'],
@@ -165,8 +180,11 @@ test('two stores at once under one id: the second is refused, and that is no fai
   assert.equal(both[1]?.status === 'rejected' && (both[1].reason as Error).name, 'PeerRefusedError');
 });
 
-test('a member of a release that knows less than the cluster does is refused by name', async () => {
-  const door = await admission(undefined, 2);
-  await assert.rejects(door.admit(hello({ knows: 1 })), /knows commands up to level 1, and the cluster is at 2/);
-  await door.admit(hello({ knows: 2 }));
+test('a peer that does not support the cluster level is rejected', async () => {
+  const handshake = await createHandshake(undefined, 2);
+  await assert.rejects(
+    handshake.admit(hello({ maxLevel: 1 })),
+    /knows commands up to level 1, and the cluster is at 2/,
+  );
+  await handshake.admit(hello({ maxLevel: 2 }));
 });

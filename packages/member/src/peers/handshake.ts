@@ -1,42 +1,43 @@
 import type { Acknowledged, MemberId } from '@conclave/core';
 import { compareBytes } from '@conclave/protocol';
-import type { LogStore } from '@conclave/storage';
-import { decodeText, encodeText } from '../peer/text.ts';
+import type { MemberContext } from '../component.ts';
 import { peerProtocolVersion } from './codec.ts';
 import type { Directory } from './directory.ts';
-import { FrameReader, FrameWriter, PeerProtocolError } from './wire.ts';
+import { decodeUtf8, encodeUtf8, FrameReader, FrameWriter, PeerProtocolError } from './wire.ts';
 
 /** The first frame of each link between members, in both directions. */
 export interface PeerHello {
   readonly clusterId: string;
   readonly memberId: MemberId;
-  /** Of the receiver, as the sender knows it: a connection that reached somebody else is noticed. */
+  /** The intended receiver. It reveals a connection that reached the wrong member. */
   readonly to: MemberId;
   readonly storeUuid: string;
-  /** Drawn when the sender's process started. */
+  /** Random ID of the sender's process. */
   readonly bootId: number;
-  /** What the sender's disk says that it has acknowledged at most. */
+  /** The highest log position that the sender has acknowledged, according to its disk. */
   readonly acknowledged: Acknowledged;
-  /** How new the sender's record of the members is: a log index. */
+  /** Log index of the last change to the sender's member table. */
   readonly membersChangedAt: number;
-  /** The newest commands that the sender knows. */
-  readonly knows: number;
-  /** Where the sender is found. */
+  /** The highest command level that the sender supports. */
+  readonly maxLevel: number;
+  /** The sender's own address. */
   readonly peerUrl: string;
-  /** Of its join token. Null: a founding member. */
+  /** The secret from the sender's join token, or `null` for a founding member. */
   readonly joinSecret: Uint8Array | null;
 }
 
 /**
- * Final for the process that hears it. `removed`: it was a member, and never will be one again. `lost`: its disk has lost what it acknowledged; it must
- * not vote anywhere, also not among peers who know nothing of that.
+ * The reason for a permanent rejection.
+ *
+ * - `removed`: the member was removed from the cluster.
+ * - `lost`: its disk lost acknowledged entries. It must stop, because peers that do not know this would count its vote.
  */
 export type Verdict = 'removed' | 'lost';
 
-/** A peer that may not take part, and why: for the log of both. */
+/** A peer failed the handshake. Both members log the message. */
 export class PeerRefusedError extends Error {
   override readonly name = 'PeerRefusedError';
-  /** Null: it may come again. */
+  /** `null` if the peer may try again. */
   readonly verdict: Verdict | null;
 
   constructor(message: string, verdict: Verdict | null = null) {
@@ -45,15 +46,16 @@ export class PeerRefusedError extends Error {
   }
 }
 
-/** A peer knows better than this disk what it once acknowledged. */
+/** A peer has proof that this member's disk lost acknowledged entries. */
 export class LostAcknowledgedError extends Error {
   override readonly name = 'LostAcknowledgedError';
   readonly by: MemberId;
 
   constructor(by: MemberId) {
     super(
-      `this disk has lost what it acknowledged, says member ${by}: it must not vote. Was an old copy of the directory put back, or does the disk lie? ` +
-        'Replace this member by a new one: `conclave member replace`',
+      `this disk has lost acknowledged entries, according to member ${by}, so this member must not vote. ` +
+        'Was an old copy of the directory restored, or does the disk ignore syncs? ' +
+        'Replace the member with `conclave member replace`',
     );
     this.by = by;
   }
@@ -62,16 +64,16 @@ export class LostAcknowledgedError extends Error {
 export function encodeHello(hello: PeerHello): Uint8Array {
   const writer = new FrameWriter();
   writer.number(peerProtocolVersion);
-  writer.bytes(encodeText(hello.clusterId));
+  writer.bytes(encodeUtf8(hello.clusterId));
   writer.number(hello.memberId);
   writer.number(hello.to);
-  writer.bytes(encodeText(hello.storeUuid));
+  writer.bytes(encodeUtf8(hello.storeUuid));
   writer.number(hello.bootId);
   writer.number(hello.acknowledged.term);
   writer.number(hello.acknowledged.index);
   writer.number(hello.membersChangedAt);
-  writer.number(hello.knows);
-  writer.bytes(encodeText(hello.peerUrl));
+  writer.number(hello.maxLevel);
+  writer.bytes(encodeUtf8(hello.peerUrl));
   writer.byte(hello.joinSecret === null ? 0 : 1);
   if (hello.joinSecret !== null) writer.bytes(hello.joinSecret);
   return writer.take();
@@ -86,125 +88,119 @@ export function decodeHello(bytes: Uint8Array): PeerHello {
     );
   }
   return {
-    clusterId: decodeText(reader.bytes()),
+    clusterId: decodeUtf8(reader.bytes()),
     memberId: reader.number() as MemberId,
     to: reader.number() as MemberId,
-    storeUuid: decodeText(reader.bytes()),
+    storeUuid: decodeUtf8(reader.bytes()),
     bootId: reader.number(),
     acknowledged: { term: reader.number() as never, index: reader.number() as never },
     membersChangedAt: reader.number(),
-    knows: reader.number(),
-    peerUrl: decodeText(reader.bytes()),
+    maxLevel: reader.number(),
+    peerUrl: decodeUtf8(reader.bytes()),
     joinSecret: reader.byte() === 0 ? null : reader.bytes().slice(),
   };
 }
 
 /**
- * Processes of one member that are remembered, those last heard of. A hello may be on its way when its process dies, and arrive behind those of the next
- * one: that one must not count as new because of it. So many processes do not start and say hello while one link is being opened.
+ * Boot IDs remembered per peer. One is not enough: a dead process's hello can arrive after its successor's, and the
+ * successor must not then look like a new process.
  */
 const maxBoots = 16;
 
-/** Judges who connects. The second witness of every disk: what a member once acknowledged, its peers remember. */
-export class Admission {
-  readonly #own: { readonly clusterId: string; readonly id: MemberId };
+/** Decides whether a peer may connect. It remembers what each peer acknowledged, to detect disks that lose writes. */
+export class PeerHandshake {
+  readonly #context: MemberContext;
   readonly #directory: Directory;
-  readonly #log: LogStore;
-  readonly #hash: (bytes: Uint8Array) => Uint8Array;
-  readonly #level: () => number;
   readonly #witnessed = new Map<MemberId, Acknowledged>();
-  /** By member, the boot ids of those that were admitted: the latest last. */
+  /** The boot IDs that were admitted for each peer, newest last. */
   readonly #boots = new Map<MemberId, readonly number[]>();
 
-  constructor(
-    own: { readonly clusterId: string; readonly id: MemberId },
-    directory: Directory,
-    log: LogStore,
-    hash: (bytes: Uint8Array) => Uint8Array,
-    level: () => number,
-  ) {
-    this.#own = own;
+  constructor(context: MemberContext, directory: Directory) {
+    this.#context = context;
     this.#directory = directory;
-    this.#log = log;
-    this.#hash = hash;
-    this.#level = level;
   }
 
-  /** `peer` has acknowledged this to this member. */
+  /** Records an acknowledgment from `peer`. */
   witness(peer: MemberId, acknowledged: Acknowledged): void {
     const known = this.#witnessed.get(peer);
     if (known === undefined || isLess(known, acknowledged)) this.#witnessed.set(peer, acknowledged);
   }
 
-  /** Resolves when the peer may take part: its store is on record durably before its first message counts. Rejects with PeerRefusedError. */
+  /** Resolves when the peer is verified and its store ID is durable. Rejects with `PeerRefusedError`. */
   async admit(hello: PeerHello): Promise<void> {
     const { acknowledged, bootId, clusterId, memberId, storeUuid, to } = hello;
-    const { clusterId: own, id } = this.#own;
-    if (clusterId !== own) throw new PeerRefusedError(`member ${memberId} is of cluster ${clusterId}, this is ${own}`);
-    if (to !== id) throw new PeerRefusedError(`member ${memberId} means to talk to member ${to}, this is ${id}`);
-    this.#mustBelong(hello);
-    if (hello.knows < this.#level()) {
-      const what = `knows commands up to level ${hello.knows}, and the cluster is at ${this.#level()}: run a newer release`;
-      throw new PeerRefusedError(`member ${memberId} ${what}`);
+    const { machine, settings, store } = this.#context;
+    if (clusterId !== settings.clusterId) {
+      throw new PeerRefusedError(`member ${memberId} belongs to cluster ${clusterId}, not ${settings.clusterId}`);
     }
-    const known = this.#log.peerStores.get(memberId);
+    if (to !== settings.id) {
+      throw new PeerRefusedError(`member ${memberId} dialed member ${to}, but reached member ${settings.id}`);
+    }
+    this.#checkMembership(hello);
+    if (hello.maxLevel < machine.level) {
+      const problem = `knows commands up to level ${hello.maxLevel}, and the cluster is at ${machine.level}`;
+      throw new PeerRefusedError(`member ${memberId} ${problem}: run a newer release`);
+    }
+    const known = store.log.peerStores.get(memberId);
     if (known !== undefined && known !== storeUuid) {
-      // Short enough to be told whole where a WebSocket closes: 120 bytes.
-      const what = 'has another store than the one on record: was its disk wiped?';
-      throw new PeerRefusedError(`member ${memberId} ${what} See \`conclave member replace\``);
+      // The message must fit into a WebSocket close reason of 120 bytes.
+      const problem = 'has a different store ID than before: was its disk wiped?';
+      throw new PeerRefusedError(`member ${memberId} ${problem} See \`conclave member replace\``);
     }
     const witnessed = this.#witnessed.get(memberId);
-    // Only the first hello of a process says what its disk brought back: a later one may be overtaken, over the other channel, by what
-    // the same process has acknowledged since.
-    const isNews = this.#boots.get(memberId)?.includes(bootId) !== true;
-    if (isNews && witnessed !== undefined && isLess(acknowledged, witnessed)) {
-      const lost = `${acknowledged.index} in term ${acknowledged.term}, once it was ${witnessed.index} in term ${witnessed.term}`;
-      throw new PeerRefusedError(`member ${memberId} has lost what it acknowledged: its disk says ${lost}`, 'lost');
+    // Only the first hello of a process shows what its disk recovered. A later hello can be overtaken by newer
+    // acknowledgments on another channel.
+    const isNew = this.#boots.get(memberId)?.includes(bootId) !== true;
+    if (isNew && witnessed !== undefined && isLess(acknowledged, witnessed)) {
+      const problem = `its disk has ${formatPosition(acknowledged)}, expected ${formatPosition(witnessed)}`;
+      throw new PeerRefusedError(`member ${memberId} has lost acknowledged entries: ${problem}`, 'lost');
     }
     if (known === undefined) {
-      this.#mustProve(hello);
-      await this.#note(memberId, storeUuid);
+      this.#checkJoinSecret(hello);
+      await this.#recordStore(memberId, storeUuid);
     }
     const others = (this.#boots.get(memberId) ?? []).filter((boot) => boot !== bootId);
     this.#boots.set(memberId, [...others, bootId].slice(-maxBoots));
   }
 
-  /** What is known of removed members is forgotten by the way: their ids are nobody's any more, and refused as such before anything else. */
-  async #note(memberId: MemberId, storeUuid: string): Promise<void> {
-    const gone = [...this.#log.peerStores.keys()].filter((id) => this.#directory.standingOf(id) === 'removed');
-    for (const id of gone) {
+  /** Also forgets removed members. They are rejected by ID, so their records are no longer needed. */
+  async #recordStore(memberId: MemberId, storeUuid: string): Promise<void> {
+    const { log } = this.#context.store;
+    const removed = [...log.peerStores.keys()].filter((id) => this.#directory.statusOf(id) === 'removed');
+    for (const id of removed) {
       this.#witnessed.delete(id);
       this.#boots.delete(id);
     }
     try {
-      await this.#log.notePeerStore(memberId, storeUuid, gone);
+      await log.notePeerStore(memberId, storeUuid, removed);
     } catch (error) {
       const { code, message } = error as { readonly code?: unknown; readonly message?: unknown };
-      // Two at once under one id, or more members than can be: the storage has written nothing, and is as good as before.
+      // Storage reports these two before it writes anything, so they are not disk failures.
       const isRefusal = code === 'wrong-peer-store' || code === 'too-many-peers';
       throw isRefusal ? new PeerRefusedError(`member ${memberId}: ${String(message)}`) : error;
     }
   }
 
-  #mustBelong({ memberId, membersChangedAt }: PeerHello): void {
-    const standing = this.#directory.standingOf(memberId);
-    if (memberId === this.#own.id || standing === 'removed') {
-      const isRemoved = standing === 'removed';
-      const what = isRemoved ? 'was removed from this cluster' : 'is this one';
-      throw new PeerRefusedError(`member ${memberId} ${what}`, isRemoved ? 'removed' : null);
-    }
-    // Whoever knows more of the members than is known here cannot be judged here: it may be the leader who would tell.
-    if (standing === 'member' || membersChangedAt > this.#directory.changedAt) return;
-    throw new PeerRefusedError(`member ${memberId} is none of this cluster's`);
+  #checkMembership({ memberId, membersChangedAt }: PeerHello): void {
+    const status = this.#directory.statusOf(memberId);
+    if (status === 'removed') throw new PeerRefusedError(`member ${memberId} was removed from this cluster`, 'removed');
+    if (memberId === this.#context.settings.id)
+      throw new PeerRefusedError(`the peer uses this member's own ID ${memberId}`);
+    // An unknown peer with a newer member table may be the leader, from which this member has yet to learn of it.
+    if (status === 'member' || membersChangedAt > this.#directory.changedAt) return;
+    throw new PeerRefusedError(`member ${memberId} is not a member of this cluster`);
   }
 
-  /** The first time that it is met: its id alone could be anybody's. From then on its store is what it is known by. */
-  #mustProve({ joinSecret, memberId }: PeerHello): void {
-    const wanted = this.#directory.joinSecretHashOf(memberId);
-    if (wanted === null) return;
-    if (joinSecret !== null && compareBytes(this.#hash(joinSecret), wanted) === 0) return;
-    throw new PeerRefusedError(`member ${memberId} does not prove who it is: its join token is another`);
+  /** The join secret is checked on first contact. After that, the store ID identifies the peer. */
+  #checkJoinSecret({ joinSecret, memberId }: PeerHello): void {
+    const expected = this.#directory.joinSecretHashOf(memberId);
+    if (expected === null) return;
+    if (joinSecret !== null && compareBytes(this.#context.hash(joinSecret), expected) === 0) return;
+    throw new PeerRefusedError(`member ${memberId} has a missing or wrong join token`);
   }
+}
+function formatPosition({ index, term }: Acknowledged): string {
+  return `${index} in term ${term}`;
 }
 
 function isLess(a: Acknowledged, b: Acknowledged): boolean {

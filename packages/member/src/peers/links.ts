@@ -1,77 +1,74 @@
-import type { MemberId, Message, Prng } from '@conclave/core';
-import { type Channel, channels, type PeerTransport, type Timers } from '../environment.ts';
+import type { MemberId, Message } from '@conclave/core';
+import type { MemberContext } from '../component.ts';
+import { type Channel, channels } from '../environment.ts';
 import { bounds } from '../settings.ts';
 import { decodePeerFrame, encodePeerFrames } from './codec.ts';
 import type { PeerMessage, PeerRequestId } from './messages.ts';
 
-/** Where the requests of a life begin is drawn from so many: far apart, and no life makes so many that it leaves the safe integers. */
-const firstRequests = 2 ** 52;
+/** The first request ID is random below this bound, which leaves ample room within the safe integers. */
+const requestIdRange = 2 ** 52;
 
 type Outgoing = Record<Channel, PeerMessage[]>;
 
-/** What goes to the other members: collected over a turn, one frame for each channel, or a few of bounded size. */
+type Handler<Received = PeerMessage> = (from: MemberId, message: Received) => void;
+
+/** Sends and receives peer messages. The messages of one turn are batched into few frames per peer and channel. */
 export class PeerLinks {
-  readonly #id: MemberId;
-  readonly #transport: PeerTransport;
-  readonly #timers: Timers;
-  readonly #dropped: (peer: MemberId, channel: Channel) => void;
+  readonly #context: MemberContext;
+  readonly #handlers = new Map<PeerMessage['type'], Handler[]>();
   readonly #outgoing = new Map<MemberId, Outgoing>();
-  /** A flush is on its way: scheduled, or in the pump's turn. */
-  #flushExpected = false;
+  /** A flush is scheduled, or the current turn will end with one. */
+  #isFlushPending = false;
   #isEmpty = true;
   #nextRequest: PeerRequestId;
 
-  /** `dropped` is called when messages to a peer were not sent. */
-  constructor(
-    id: MemberId,
-    transport: PeerTransport,
-    timers: Timers,
-    prng: Prng,
-    dropped: (peer: MemberId, channel: Channel) => void,
-  ) {
-    this.#nextRequest = 1 + Math.floor(prng.next() * firstRequests);
-    this.#id = id;
-    this.#transport = transport;
-    this.#timers = timers;
-    this.#dropped = dropped;
+  constructor(context: MemberContext) {
+    this.#context = context;
+    this.#nextRequest = 1 + Math.floor(context.prng.next() * requestIdRange);
   }
 
-  decode(from: MemberId, frame: Uint8Array): PeerMessage[] {
-    return decodePeerFrame(frame, from, this.#id);
+  /** Registers a handler for one type of incoming message. */
+  on<Type extends PeerMessage['type']>(type: Type, handler: Handler<Extract<PeerMessage, { type: Type }>>): void {
+    this.#handlers.set(type, [...(this.#handlers.get(type) ?? []), handler as Handler]);
   }
 
-  /** Appends keep their order in a channel of their own, also empty ones: one that overtook the rest would look like a loss. */
+  /** Dispatches the messages of a frame. A malformed frame throws, and an exception in a handler is fatal. */
+  receive(from: MemberId, frame: Uint8Array): void {
+    const messages = decodePeerFrame(frame, from, this.#context.settings.id);
+    try {
+      for (const message of messages) {
+        const handlers = this.#handlers.get(message.type);
+        if (handlers === undefined) throw new Error(`no handler is registered for peer message ${message.type}`);
+        for (const handler of handlers) handler(from, message);
+      }
+    } catch (error) {
+      this.#context.events.failed(error);
+    }
+  }
+
+  /** Even empty appends use the bulk channel. If one overtook earlier appends, the follower would see a gap. */
   sendRaft(message: Message): void {
     this.#queue(message.to, message.type === 'append' ? 'bulk' : 'control', { type: 'raft', message });
   }
 
-  /**
-   * `proposed` goes ahead of the append that carries its entry, in the same channel: so a member knows that it waits for an entry before
-   * it sees it.
-   */
   send(to: MemberId, message: PeerMessage): void {
-    this.#queue(to, laneOf(message), message);
+    this.#queue(to, channelOf(message.type), message);
   }
 
-  /**
-   * For a request of this member to another one. No life of a member uses the numbers of another: what was asked before a restart may be
-   * answered behind it, and must not be taken for the answer to something else.
-   */
-  takeRequest(): PeerRequestId {
+  /** Returns a new request ID. IDs start at a random number, so a late response to a previous process matches none. */
+  nextRequestId(): PeerRequestId {
     return this.#nextRequest++;
   }
 
-  /** Of entries, and what leads to them: what was sent to `to` and has not left yet. */
   bulkBacklogBytes(to: MemberId): number {
-    return this.#transport.bufferedBytes(to, 'bulk');
+    return this.#context.transport.bufferedBytes(to, 'bulk');
   }
 
-  /** The pump flushes in its turn, and again when it ends: until then nothing is scheduled. */
-  turnBegins(): void {
-    this.#flushExpected = true;
+  /** Holds messages until `flush` or `uncork`. */
+  cork(): void {
+    this.#isFlushPending = true;
   }
 
-  /** Sends now. Called by the pump before it hands anything to the disk: replication does not wait for our own fdatasync. */
   flush(): void {
     if (this.#isEmpty) return;
     this.#isEmpty = true;
@@ -85,8 +82,8 @@ export class PeerLinks {
     }
   }
 
-  turnEnds(): void {
-    this.#flushExpected = false;
+  uncork(): void {
+    this.#isFlushPending = false;
     this.flush();
   }
 
@@ -98,28 +95,32 @@ export class PeerLinks {
     }
     outgoing[channel].push(message);
     this.#isEmpty = false;
-    if (this.#flushExpected) return;
-    this.#flushExpected = true;
-    this.#timers.soon(() => this.turnEnds());
+    if (this.#isFlushPending) return;
+    this.#isFlushPending = true;
+    this.#context.timers.soon(() => this.uncork());
   }
 
   #transmit(peer: MemberId, channel: Channel, messages: readonly PeerMessage[]): void {
     const frames = encodePeerFrames(messages, bounds.peerFrameBytes);
-    // Behind a frame that was dropped nothing of the same turn goes: it would look as if only that had been lost.
-    if (frames.every((frame) => this.#transport.send(peer, channel, frame))) return;
-    // The sender of a snapshot notices by itself, and nothing else waits for what is in that channel.
-    if (channel !== 'snapshot') this.#dropped(peer, channel);
+    // Stop at the first dropped frame. Sending later frames would leave a gap in the channel.
+    if (!frames.every((frame) => this.#context.transport.send(peer, channel, frame))) this.reportLoss(peer, channel);
+  }
+
+  reportLoss(peer: MemberId, channel: Channel): void {
+    // The snapshot sender detects and repairs losses by itself.
+    if (channel !== 'snapshot') this.#context.events.messagesLost(peer, channel);
   }
 }
 
-const otherLanes: Partial<Record<PeerMessage['type'], Channel>> = {
+const channelByType: Partial<Record<PeerMessage['type'], Channel>> = {
   forward: 'bulk',
+  // Shares the channel of appends, so a follower knows that it waits for an entry before the entry arrives.
   proposed: 'bulk',
   snapshotOffer: 'snapshot',
   snapshotChunk: 'snapshot',
   snapshotEnd: 'snapshot',
 };
 
-function laneOf({ type }: PeerMessage): Channel {
-  return otherLanes[type] ?? 'control';
+export function channelOf(type: PeerMessage['type']): Channel {
+  return channelByType[type] ?? 'control';
 }

@@ -1,12 +1,10 @@
-import type { MemberId, Message as RaftMessage } from '@conclave/core';
+import type { MemberId, Message as RaftMessage, SnapshotMeta, Term } from '@conclave/core';
 import type { ClientAddress, ErrorCode, Identity, LeaseId } from '@conclave/protocol';
-import type { SnapshotMessage } from '../snapshot/message.ts';
-import type { TransferRefusal } from '../transfer-refusal.ts';
 
-/** Numbers a request of one member to another, across all lives of the asking member. */
+/** Matches a response to its request. Unique across restarts of the sender. */
 export type PeerRequestId = number;
 
-/** A mutation on its way to the leader. Answered by `proposed` or `declined`; safe to send again, because of its identity. */
+/** A write that a follower sends to the leader. The response is `Proposed` or `Declined`. */
 export interface Forward {
   readonly type: 'forward';
   readonly request: PeerRequestId;
@@ -18,7 +16,7 @@ export interface Forward {
   readonly operation: Uint8Array;
 }
 
-/** It stands in the leader's log; whoever forwarded it sees it applied there, or sees another entry there instead. */
+/** The forwarded write is in the leader's log at this position. It may still be overwritten. */
 export interface Proposed {
   readonly type: 'proposed';
   readonly request: PeerRequestId;
@@ -26,41 +24,41 @@ export interface Proposed {
   readonly term: number;
 }
 
-/** It was not proposed, and will not be. */
+/** This attempt of the forwarded write did not reach the log, and never will. */
 export interface Declined {
   readonly type: 'declined';
   readonly request: PeerRequestId;
   readonly code: ErrorCode;
 }
 
-/** Renewals of leases and sessions, of all clients of the asking member together. */
+/** A batch of lease renewals from the sender's clients. */
 export interface Renew {
   readonly type: 'renew';
   readonly request: PeerRequestId;
-  /** Only how much time they have left: nothing is renewed. */
-  readonly looks: boolean;
+  /** Requests the remaining times without renewing. */
+  readonly isReadOnly: boolean;
   readonly leases: readonly LeaseId[];
 }
 
-/** Given only after a confirmation of leadership that began later. */
+/** The response to `Renew`. */
 export interface Renewed {
   readonly type: 'renewed';
   readonly request: PeerRequestId;
-  /** In the order of the request, or what is left of it; null for a lease that has ended. Null as a whole: leadership could not be confirmed. */
+  /** See `TtlCallback`. */
   readonly ttlsMs: readonly (number | null)[] | null;
 }
 
-/** How a member stands, told to all others about once a second: from this every member can show the whole cluster. */
+/** A member's progress, broadcast once a second so that every member can report on the whole cluster. */
 export interface Report {
   readonly type: 'report';
   readonly applied: number;
   readonly commit: number;
   readonly durable: number;
-  /** Process id; 0 where there is none. */
+  /** Process ID, or 0 if there is none. */
   readonly pid: number;
-  /** The newest commands that it knows. */
-  readonly knows: number;
-  /** Below its low-space watermark. */
+  /** The highest command level that the sender supports. */
+  readonly maxLevel: number;
+  /** Free space is below the low-space watermark. */
   readonly diskLow: boolean;
 }
 
@@ -76,44 +74,89 @@ export interface UsageReport {
   readonly requesters: readonly string[];
 }
 
-/** A client of the asking member wants leadership to move. */
-export interface HandOver {
-  readonly type: 'handOver';
+/** A client's request to transfer leadership, forwarded to the leader. */
+export interface TransferRequest {
+  readonly type: 'transferRequest';
   readonly request: PeerRequestId;
-  /** Null: to the voter that lacks least. */
+  /** `null` selects the most up-to-date voter. */
   readonly to: MemberId | null;
 }
 
-export interface HandOverEnded {
-  readonly type: 'handOverEnded';
+/** The reasons why a leadership transfer fails. The numbers are part of the wire format: never renumber. */
+export const transferFailures = {
+  'not-leader': { number: 1, text: 'the member that received the request is not the leader' },
+  transferring: { number: 2, text: 'a leadership transfer is already in progress' },
+  'invalid-target': { number: 3, text: 'leadership can only be transferred to another voter that is up' },
+  'transfer-timeout': { number: 4, text: 'the target did not take over within an election timeout' },
+  'target-unreachable': { number: 5, text: 'the target is unreachable' },
+  'target-behind': { number: 6, text: 'the target has not received or loaded its state yet' },
+} as const;
+
+export type TransferFailure = keyof typeof transferFailures;
+
+export interface TransferResponse {
+  readonly type: 'transferResponse';
   readonly request: PeerRequestId;
-  /** Why leadership stayed; null when it has moved. */
-  readonly refusal: TransferRefusal | null;
+  /** `null` if the transfer succeeded. */
+  readonly failure: TransferFailure | null;
 }
 
-/** How a member fares, told to all others about once a second: encoded `StatsUpdate`. */
+/** An encoded `StatsUpdate`, broadcast once a second. */
 export interface StatsReport {
   readonly type: 'stats';
-  readonly news: Uint8Array;
+  readonly update: Uint8Array;
 }
 
-/** A client of the asking member wants to know more of this one. */
+/** Requests the receiver's details, such as its clients and alarms. */
 export interface Inspect {
   readonly type: 'inspect';
   readonly request: PeerRequestId;
 }
 
-/** So does one who wants to know of the snapshots that this one, which leads, is sending. */
+/** Requests the progress of the snapshots that the leader is sending. */
 export interface InspectSnapshots {
   readonly type: 'inspectSnapshots';
   readonly request: PeerRequestId;
 }
 
-/** Encoded `StatsResult`. */
+/** The response to either inspection, with an encoded `StatsResult`. */
 export interface Inspected {
   readonly type: 'inspected';
   readonly request: PeerRequestId;
-  readonly answer: Uint8Array;
+  readonly result: Uint8Array;
+}
+
+/** Offers a snapshot to a member that needs entries the leader has compacted. Safe to repeat. */
+export interface SnapshotOffer {
+  readonly type: 'snapshotOffer';
+  readonly term: Term;
+  readonly meta: SnapshotMeta;
+}
+
+export interface SnapshotChunk {
+  readonly type: 'snapshotChunk';
+  readonly id: string;
+  readonly number: number;
+  readonly bytes: Uint8Array;
+}
+
+/** All chunks were sent. */
+export interface SnapshotEnd {
+  readonly type: 'snapshotEnd';
+  readonly id: string;
+  readonly chunks: number;
+}
+
+/** The receiver's response to an offer, a chunk or the end. */
+export interface SnapshotProgress {
+  readonly type: 'snapshotProgress';
+  readonly id: string;
+  /** Number of the next chunk that the receiver expects. */
+  readonly next: number;
+  /** The snapshot is complete and durable, or the receiver does not need it. */
+  readonly done: boolean;
+  /** The reason why the receiver gave up, or `null`. */
+  readonly failure: string | null;
 }
 
 export type PeerMessage =
@@ -125,10 +168,13 @@ export type PeerMessage =
   | Renewed
   | Report
   | UsageReport
-  | HandOver
-  | HandOverEnded
+  | TransferRequest
+  | TransferResponse
   | StatsReport
   | Inspect
   | InspectSnapshots
   | Inspected
-  | SnapshotMessage;
+  | SnapshotOffer
+  | SnapshotChunk
+  | SnapshotEnd
+  | SnapshotProgress;

@@ -1,73 +1,83 @@
-import type { Acknowledged, MemberId } from '@conclave/core';
-import type { LogStore } from '@conclave/storage';
+import { integerBetween, type MemberId, type Message as RaftMessage } from '@conclave/core';
 import { commandsOf } from '../command-level.ts';
-import { asError } from '../defect.ts';
-import type { Environment } from '../environment.ts';
-import type { MemberSettings } from '../settings.ts';
-import {
-  Admission,
-  encodeHello,
-  LostAcknowledgedError,
-  type PeerHello,
-  PeerRefusedError,
-  type Verdict,
-} from './handshake.ts';
-import type { Membership } from './membership.ts';
-import { Abstention } from './startup-vote-delay.ts';
+import type { Component, MemberContext } from '../component.ts';
+import { encodeHello, PeerHandshake, type PeerHello, PeerRefusedError } from './handshake.ts';
+import { PeerLinks } from './links.ts';
+import { Membership } from './membership.ts';
+import type { PeerMessage } from './messages.ts';
+import { StartupVoteDelay } from './startup-vote-delay.ts';
 
-type Own = MemberSettings & { readonly storeUuid: string; readonly bootId: number };
+/** The other members: who they are, whether they may connect, and the links to them. */
+export class Peers implements Component {
+  readonly links: PeerLinks;
+  readonly membership: Membership;
+  readonly voteDelay: StartupVoteDelay;
+  /** Peers that were rejected because their disk lost acknowledged entries. */
+  readonly withDataLoss: Set<MemberId> = new Set();
+  readonly #context: MemberContext;
+  readonly #handshake: PeerHandshake;
+  readonly #storeUuid: string;
+  readonly #bootId: number;
 
-/** Where links between members begin: what this member says of itself, and whom it lets in. */
-export class Door {
-  readonly #own: Own;
-  readonly #membership: Membership;
-  readonly #admission: Admission;
-  readonly #failed: (error: Error) => void;
-  readonly abstention: Abstention;
-
-  constructor(
-    own: Own,
-    membership: Membership,
-    log: LogStore,
-    { clock, hash }: Pick<Environment, 'clock' | 'hash'>,
-    failed: (error: Error) => void,
-  ) {
-    this.#own = own;
-    this.#membership = membership;
-    this.#admission = new Admission(own, membership.directory, log, hash, () => membership.level);
-    this.#failed = failed;
-    this.abstention = new Abstention(own, clock, () => membership.voters);
+  constructor(context: MemberContext, storeUuid: string) {
+    this.#context = context;
+    this.#storeUuid = storeUuid;
+    this.links = new PeerLinks(context);
+    this.#bootId = integerBetween(context.prng, 1, 2 ** 48);
+    this.membership = new Membership(context);
+    this.voteDelay = new StartupVoteDelay(context, this.membership);
+    this.#handshake = new PeerHandshake(context, this.membership.directory);
   }
 
-  hello(to: MemberId, acknowledged: Acknowledged): Uint8Array {
-    const { bootId, clusterId, id, joinSecret, peerUrl, storeUuid } = this.#own;
-    const { changedAt, own } = this.#membership.directory;
-    const who = { clusterId, memberId: id, to, storeUuid, bootId, acknowledged, knows: commandsOf(this.#own).known };
-    return encodeHello({ ...who, membersChangedAt: changedAt, peerUrl: peerUrl ?? own.peerUrl, joinSecret });
+  start(): void {
+    this.membership.reload();
   }
 
-  /** Rejects with PeerRefusedError when the peer may not take part. */
+  membersChanged(): void {
+    this.membership.reload();
+  }
+
+  hello(to: MemberId): Uint8Array {
+    const { raft, settings } = this.#context;
+    const { directory } = this.membership;
+    return encodeHello({
+      clusterId: settings.clusterId,
+      memberId: settings.id,
+      to,
+      storeUuid: this.#storeUuid,
+      bootId: this.#bootId,
+      acknowledged: raft.state.acknowledged,
+      maxLevel: commandsOf(settings).known,
+      membersChangedAt: directory.changedAt,
+      peerUrl: settings.peerUrl ?? directory.self.peerUrl,
+      joinSecret: settings.joinSecret,
+    });
+  }
+
+  /** Rejects with `PeerRefusedError` if the peer may not connect. */
   async admit(hello: PeerHello): Promise<void> {
     try {
-      await this.#admission.admit(hello);
+      await this.#handshake.admit(hello);
     } catch (error) {
-      // The peer's store could not be noted: the disk has failed, and a member that never leads or votes again would not notice otherwise.
-      if (!(error instanceof PeerRefusedError)) this.#failed(asError(error));
+      // Anything but a refusal is a disk failure. An idle member might never write again, so it must fail now.
+      if (!(error instanceof PeerRefusedError)) this.#context.events.failed(error);
+      else if (error.verdict === 'lost') this.withDataLoss.add(hello.memberId);
       throw error;
     }
-    this.#membership.announced(hello.memberId, hello.peerUrl);
+    this.withDataLoss.delete(hello.memberId);
+    this.membership.announce(hello.memberId, hello.peerUrl);
   }
 
-  acceptedBy(peer: MemberId): void {
-    this.abstention.acceptedBy(peer);
+  /** Passes incoming Raft messages to `deliver`, after the checks that protect against lost disk writes. */
+  onRaftMessage(deliver: (message: RaftMessage) => void): void {
+    this.links.on('raft', (from, { message }) => {
+      if (message.type === 'appendAccepted')
+        this.#handshake.witness(from, { term: message.term, index: message.match });
+      if (!this.voteDelay.shouldDrop(message)) deliver(message);
+    });
   }
 
-  told(by: MemberId, verdict: Verdict): void {
-    if (verdict === 'removed') this.#membership.toldRemoved(by);
-    else this.#failed(new LostAcknowledgedError(by));
-  }
-
-  witness(peer: MemberId, acknowledged: Acknowledged): void {
-    this.#admission.witness(peer, acknowledged);
+  broadcast(message: PeerMessage): void {
+    for (const { id } of this.membership.directory.routes) this.links.send(id, message);
   }
 }

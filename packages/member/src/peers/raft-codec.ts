@@ -1,7 +1,7 @@
 import type { Entry, EntryKind, Index, MemberId, Message, Term } from '@conclave/core';
 import { type FrameReader, type FrameWriter, PeerProtocolError } from './wire.ts';
 
-/** On the wire between members: never renumber. */
+/** Part of the wire format: never renumber. */
 const tags = {
   preVote: 1,
   preVoteResponse: 2,
@@ -18,11 +18,11 @@ const tags = {
   timeoutNow: 13,
 } as const satisfies Record<Message['type'], number>;
 
-/** Kind and length of the data. */
+/** An entry's kind, term and data length. */
 const minEntryBytes = 13;
 const maxEntryKind = 2;
 
-/** `from` and `to` are not written: a link has two ends, and both are known. */
+/** Omits `from` and `to`, which the link implies. */
 export function writeRaft(writer: FrameWriter, message: Message): void {
   writer.byte(tags[message.type]);
   writer.number(message.term);
@@ -71,7 +71,7 @@ export function writeRaft(writer: FrameWriter, message: Message): void {
   }
 }
 
-/** Their indices follow from the append's `prevIndex`: they are contiguous by definition. */
+/** Omits the indexes, which follow from `prevIndex`. */
 function writeEntries(writer: FrameWriter, entries: readonly Entry[]): void {
   writer.count(entries.length);
   for (const { kind, term, data } of entries) {
@@ -127,17 +127,17 @@ export function readRaft(reader: FrameReader, from: MemberId, to: MemberId): Mes
     case tags.timeoutNow:
       return { type: 'timeoutNow', ...envelope, lastIndex: index() };
     default:
-      throw new PeerProtocolError(`tag ${tag} is no Raft message`);
+      throw new PeerProtocolError(`unknown Raft message tag ${tag}`);
   }
 }
 
-/** Data are views of the frame: it is read once and belongs to its entries from then on. */
+/** The entries' data are views of the frame, so the caller must not reuse its buffer. */
 function readEntries(reader: FrameReader, prevIndex: Index): Entry[] {
   const count = reader.count(minEntryBytes);
   const entries: Entry[] = [];
   for (let at = 1; at <= count; at++) {
     const kind = reader.byte();
-    if (kind > maxEntryKind) throw new PeerProtocolError(`${kind} is no kind of entry`);
+    if (kind > maxEntryKind) throw new PeerProtocolError(`unknown entry kind ${kind}`);
     const term = reader.number() as Term;
     entries.push({ index: (prevIndex + at) as Index, term, kind: kind as EntryKind, data: reader.bytes() });
   }

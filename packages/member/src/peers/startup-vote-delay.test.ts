@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Index, MemberId, Message, Term } from '@conclave/core';
 import { TestCluster } from '../../testing/cluster.ts';
+import { stubContext } from '../../testing/stubs.ts';
 import { encodePeerFrames } from './codec.ts';
-import { Abstention } from './startup-vote-delay.ts';
+import { StartupVoteDelay } from './startup-vote-delay.ts';
 
 const [one, two, three, four] = [1, 2, 3, 4] as MemberId[] as [MemberId, MemberId, MemberId, MemberId];
 const term = 2 as Term;
@@ -11,70 +12,70 @@ const log = { from: two, to: one, term, lastIndex: 5 as Index, lastTerm: term, t
 const vote: Message = { ...log, type: 'vote' };
 const preVote: Message = { ...log, type: 'preVote', campaignTerm: 3 as Term };
 
-function started(): {
-  readonly abstention: Abstention;
+function setUp(): {
+  readonly delay: StartupVoteDelay;
   readonly voters: MemberId[];
   readonly wait: (ms: number) => void;
 } {
   let nowMs = 7_000;
   const voters = [one, two, three];
   const clock = { nowMs: () => nowMs, wallMs: () => 0 };
-  const abstention = new Abstention({ id: one, electionMs: 1_000 }, clock, () => voters);
-  return { abstention, voters, wait: (ms) => (nowMs += ms) };
+  const delay = new StartupVoteDelay(stubContext({ clock, settings: { id: one, electionMs: 1_000 } }), { voters });
+  return { delay, voters, wait: (ms) => (nowMs += ms) };
 }
 
-test('nobody has its vote before every voter has accepted it', () => {
-  const { abstention } = started();
-  abstention.acceptedBy(two);
-  abstention.acceptedBy(four);
-  assert.deepEqual([abstention.drops(vote), abstention.drops(preVote)], [true, true]);
-  abstention.acceptedBy(three);
-  assert.deepEqual([abstention.drops(vote), abstention.drops(preVote)], [false, false]);
+test('vote requests are dropped until every voter has accepted the hello', () => {
+  const { delay } = setUp();
+  delay.acceptedBy(two);
+  delay.acceptedBy(four);
+  assert.deepEqual([delay.shouldDrop(vote), delay.shouldDrop(preVote)], [true, true]);
+  delay.acceptedBy(three);
+  assert.deepEqual([delay.shouldDrop(vote), delay.shouldDrop(preVote)], [false, false]);
 });
 
-test('it waits an election timeout for those that cannot be reached, and no longer', () => {
-  const { abstention, wait } = started();
-  abstention.acceptedBy(two);
+test('the delay ends after one election timeout', () => {
+  const { delay, wait } = setUp();
+  delay.acceptedBy(two);
   wait(999);
-  assert.equal(abstention.drops(vote), true);
+  assert.equal(delay.shouldDrop(vote), true);
   wait(1);
-  assert.equal(abstention.drops(vote), false);
+  assert.equal(delay.shouldDrop(vote), false);
 });
 
-test('it is over once: a voter that comes later has it wait for nothing', () => {
-  const { abstention, voters } = started();
-  for (const peer of [two, three]) abstention.acceptedBy(peer);
-  assert.equal(abstention.drops(vote), false);
+test('a voter that is added later does not restart the delay', () => {
+  const { delay, voters } = setUp();
+  for (const peer of [two, three]) delay.acceptedBy(peer);
+  assert.equal(delay.shouldDrop(vote), false);
   voters.push(four);
-  assert.equal(abstention.drops(vote), false);
+  assert.equal(delay.shouldDrop(vote), false);
 });
 
-test('whoever else says something is heard, and a hand-over is no reason to vote early', () => {
-  const { abstention } = started();
-  assert.equal(abstention.drops({ type: 'voteResponse', from: two, to: one, term, granted: true }), false);
-  assert.equal(abstention.drops({ ...log, type: 'vote', transfer: true }), true);
+test('other messages pass, but a vote request for a leadership transfer does not', () => {
+  const { delay } = setUp();
+  assert.equal(delay.shouldDrop({ type: 'voteResponse', from: two, to: one, term, granted: true }), false);
+  assert.equal(delay.shouldDrop({ ...log, type: 'vote', transfer: true }), true);
 });
 
-test('a member alone waits for nobody', () => {
-  const { abstention, voters } = started();
+test('a single voter has no delay', () => {
+  const { delay, voters } = setUp();
   voters.splice(1);
-  assert.equal(abstention.drops(vote), false);
+  assert.equal(delay.shouldDrop(vote), false);
 });
 
-test('a member drops what it is asked too early: the term of the request is not heard of, either', async (context) => {
+test('a dropped vote request does not advance the term', async (context) => {
   const cluster = await TestCluster.start(3, undefined, { electionMs: 60_000 });
   context.after(() => cluster.stop());
   for (const id of [one, two, three]) await cluster.kill(id);
   await cluster.restart(one);
   const member = cluster.member(one);
   assert.ok(member !== undefined);
-  const ask = (asked: number): void => {
-    const message = { ...log, type: 'vote', term: asked as Term } as const;
+  const requestVote = (requestTerm: number): void => {
+    const message = { ...log, type: 'vote', term: requestTerm as Term } as const;
     for (const frame of encodePeerFrames([{ type: 'raft', message }], 1)) member.receivePeer(two, frame);
   };
-  ask(60);
+  requestVote(60);
   for (const peer of [two, three]) member.acceptedBy(peer);
-  ask(50);
+  requestVote(50);
   while (member.raft.term < 50) await new Promise((resolve) => setImmediate(resolve));
   assert.equal(member.raft.term, 50);
 });

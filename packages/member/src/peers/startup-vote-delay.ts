@@ -1,43 +1,41 @@
 import type { MemberId, Message } from '@conclave/core';
+import type { MemberContext } from '../component.ts';
 import type { Clock } from '../environment.ts';
+import type { Membership } from './membership.ts';
 
 /**
- * A member that has just started votes for nobody until those who may know better of its disk had their say: an old copy of its directory would be
- * found out by one voter, and elect another one that knows nothing in the moment before. Every voter has accepted this process's hello, or has not
- * within an election timeout, in which one that can be reached would have answered. Requests that come before are as lost as on the network,
- * which every campaign stands. A campaign of its own begins no earlier, unless it has already followed a leader and lost it.
+ * Keeps a member from voting right after it starts, until its peers have had a chance to check its disk.
+ *
+ * Only some peers may be able to detect that this member runs on an old copy of its data directory. Without the delay,
+ * it could first help to elect a candidate that lacks committed entries. The delay ends when every voter has accepted
+ * this member's hello, or after one election timeout. Raft tolerates the dropped vote requests like any message loss.
  */
-export class Abstention {
-  readonly #own: MemberId;
+export class StartupVoteDelay {
+  readonly #id: MemberId;
   readonly #clock: Clock;
-  readonly #voters: () => readonly MemberId[];
+  readonly #membership: Pick<Membership, 'voters'>;
   readonly #acceptedBy = new Set<MemberId>();
   readonly #untilMs: number;
   #isOver = false;
 
-  constructor(
-    { electionMs, id }: { readonly electionMs: number; readonly id: MemberId },
-    clock: Clock,
-    voters: () => readonly MemberId[],
-  ) {
-    this.#own = id;
+  constructor({ clock, settings }: MemberContext, membership: Pick<Membership, 'voters'>) {
+    this.#id = settings.id;
     this.#clock = clock;
-    this.#voters = voters;
-    this.#untilMs = clock.nowMs() + electionMs;
+    this.#membership = membership;
+    this.#untilMs = clock.nowMs() + settings.electionMs;
   }
 
   acceptedBy(peer: MemberId): void {
     if (!this.#isOver) this.#acceptedBy.add(peer);
   }
 
-  /** Whether a message is to be taken for lost. */
-  drops(message: Message): boolean {
+  shouldDrop(message: Message): boolean {
     if (this.#isOver || (message.type !== 'vote' && message.type !== 'preVote')) return false;
     this.#isOver = this.#clock.nowMs() >= this.#untilMs || this.#isAcceptedByAll();
     return !this.#isOver;
   }
 
   #isAcceptedByAll(): boolean {
-    return this.#voters().every((voter) => voter === this.#own || this.#acceptedBy.has(voter));
+    return this.#membership.voters.every((voter) => voter === this.#id || this.#acceptedBy.has(voter));
   }
 }

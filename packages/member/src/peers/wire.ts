@@ -1,12 +1,12 @@
-/** Numbers are written as they are in memory elsewhere: 64-bit floats hold every safe integer exactly. Lengths are 32 bit. */
+/** Numbers are 64-bit floats, which hold every safe integer exactly. Lengths are 32-bit integers. */
 const numberBytes = 8;
 const lengthBytes = 4;
 
 const initialBytes = 1_024;
-/** A buffer that one large frame made larger than this is not kept. */
+/** A buffer that has grown beyond this size is released after use. */
 const maxKeptBytes = 1_048_576;
 
-/** Builds one frame of known fields. Grows by doubling; the finished frame is its own memory. */
+/** Builds frames in a reusable buffer. */
 export class FrameWriter {
   #bytes = new Uint8Array(initialBytes);
   #view = new DataView(this.#bytes.buffer);
@@ -40,7 +40,7 @@ export class FrameWriter {
     this.#length += value.length;
   }
 
-  /** The frame so far; the writer begins anew. */
+  /** Returns a copy of the frame and resets the writer. */
   take(): Uint8Array {
     const frame = this.#bytes.slice(0, this.#length);
     this.#length = 0;
@@ -61,21 +61,21 @@ export class FrameWriter {
   }
 }
 
-/** A frame of a peer does not say what it should. The link is closed. */
+/** A peer sent a malformed frame. The link must be closed. */
 export class PeerProtocolError extends Error {
   override readonly name = 'PeerProtocolError';
 }
 
-/** A number's bytes, of which a view of this is the float: a view of each frame costs more than what is read through it. */
+/** Copying a number into this buffer is cheaper than creating a `DataView` for each frame. */
 const scratch = new Uint8Array(numberBytes);
 const scratchView = new DataView(scratch.buffer);
 
-/** Reads what FrameWriter wrote. Every length is checked against what is left before anything is made of it. */
+/** Reads what `FrameWriter` wrote. Every length is checked against the remaining bytes before it is used. */
 export class FrameReader {
   readonly #bytes: Uint8Array;
   #at = 0;
 
-  /** A frame that comes as a Node Buffer is read as the plain array that it is: whoever takes views of it makes no Buffers. */
+  /** Rewraps a Node.js `Buffer`, so that views of the frame are plain `Uint8Array`s. */
   constructor(bytes: Uint8Array) {
     this.#bytes =
       bytes.constructor === Uint8Array ? bytes : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -90,17 +90,18 @@ export class FrameReader {
     return this.#bytes[at] as number;
   }
 
-  /** A safe integer, not negative. */
+  /** Reads a non-negative safe integer. */
   number(): number {
     const at = this.#advance(numberBytes);
     const bytes = this.#bytes;
     for (let i = 0; i < numberBytes; i++) scratch[i] = bytes[at + i] as number;
     const value = scratchView.getFloat64(0);
-    if (!Number.isSafeInteger(value) || value < 0) throw new PeerProtocolError(`${value} at ${at} is no safe integer`);
+    if (!Number.isSafeInteger(value) || value < 0)
+      throw new PeerProtocolError(`expected a non-negative safe integer at ${at}, got ${value}`);
     return value;
   }
 
-  /** How many items follow, each of at least `minItemBytes`: never more than fit into what is left. */
+  /** Reads an item count, and checks that this many items of `minItemBytes` fit into the rest of the frame. */
   count(minItemBytes: number): number {
     const at = this.#advance(lengthBytes);
     const bytes = this.#bytes;
@@ -112,18 +113,40 @@ export class FrameReader {
     return value;
   }
 
-  /** A view of the frame. */
+  /** Returns a view of the frame, not a copy. */
   bytes(): Uint8Array {
     const length = this.count(1);
     const at = this.#advance(length);
     return this.#bytes.subarray(at, at + length);
   }
 
-  #advance(by: number): number {
+  #advance(length: number): number {
     const at = this.#at;
-    if (at + by > this.#bytes.length)
-      throw new PeerProtocolError(`frame ends at ${this.#bytes.length}, ${by} bytes wanted at ${at}`);
-    this.#at = at + by;
+    if (at + length > this.#bytes.length)
+      throw new PeerProtocolError(`expected ${length} bytes at ${at}, but the frame ends at ${this.#bytes.length}`);
+    this.#at = at + length;
     return at;
+  }
+}
+
+// Node.js and browsers both have these globals, but this package compiles without the types of either.
+declare const TextEncoder: new () => { encode(text: string): Uint8Array };
+declare const TextDecoder: new (
+  label: 'utf-8',
+  options: { fatal: true; ignoreBOM: true },
+) => { decode(bytes: Uint8Array): string };
+
+const encoder = new TextEncoder();
+const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+
+export function encodeUtf8(text: string): Uint8Array {
+  return encoder.encode(text);
+}
+
+export function decodeUtf8(bytes: Uint8Array): string {
+  try {
+    return decoder.decode(bytes);
+  } catch (error) {
+    throw new PeerProtocolError('a string is not valid UTF-8', { cause: error });
   }
 }

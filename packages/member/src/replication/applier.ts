@@ -1,108 +1,81 @@
 import { type Entry, EntryKind, type Index } from '@conclave/core';
-import type { Applied, StateMachine } from '@conclave/state-machine';
-import { asError } from '../defect.ts';
-import type { Clock, Timers } from '../environment.ts';
+import type { MemberContext } from '../component.ts';
 import { bounds } from '../settings.ts';
 
-export interface AppliedListener {
-  /** After each entry, in order. */
-  applied(entry: Entry, applied: Applied): void;
-  /** After a slice of entries: the moment to answer and to send. */
-  sliceEnded(index: Index): void;
-}
-
-/** Feeds committed entries to the state machine, a few milliseconds at a time, so that heartbeats are never late for it. */
+/** Applies committed entries to the state machine. It yields every few milliseconds, so heartbeats stay on time. */
 export class Applier {
-  readonly #machine: StateMachine;
-  readonly #clock: Clock;
-  readonly #timers: Timers;
-  readonly #listener: AppliedListener;
-  readonly #failed: (error: Error) => void;
+  readonly #context: MemberContext;
   #queue: Entry[] = [];
   #next = 0;
-  #scheduled = false;
-  #suspended = false;
-  #stopped = false;
+  #isScheduled = false;
+  #isSuspended = false;
+  #isStopped = false;
 
-  constructor(
-    machine: StateMachine,
-    clock: Clock,
-    timers: Timers,
-    listener: AppliedListener,
-    failed: (error: Error) => void,
-  ) {
-    this.#machine = machine;
-    this.#clock = clock;
-    this.#timers = timers;
-    this.#listener = listener;
-    this.#failed = failed;
-  }
-
-  get appliedIndex(): Index {
-    return this.#machine.applied.index as Index;
+  constructor(context: MemberContext) {
+    this.#context = context;
   }
 
   submit(entries: readonly Entry[]): void {
-    if (entries.length === 0 || this.#stopped) return;
+    if (entries.length === 0 || this.#isStopped) return;
     for (const entry of entries) this.#queue.push(entry);
-    if (!this.#scheduled && !this.#suspended) this.#slice();
+    if (!this.#isScheduled && !this.#isSuspended) this.#applySlice();
   }
 
-  /** The state is about to be replaced by one that contains everything handed over so far. */
+  /** Drops the queue and pauses. The snapshot that is about to be installed covers all queued entries. */
   suspend(): void {
-    this.#suspended = true;
+    this.#isSuspended = true;
     this.#queue = [];
     this.#next = 0;
   }
 
-  /** Goes on behind the new state. */
   resume(): void {
-    this.#suspended = false;
-    this.#slice();
+    this.#isSuspended = false;
+    this.#applySlice();
   }
 
   stop(): void {
-    this.#stopped = true;
+    this.#isStopped = true;
     this.#queue = [];
     this.#next = 0;
   }
 
-  #slice(): void {
-    this.#scheduled = false;
-    if (this.#suspended) return;
-    const until = this.#clock.nowMs() + bounds.maxApplySliceMs;
+  #applySlice(): void {
+    this.#isScheduled = false;
+    if (this.#isSuspended) return;
+    const { clock, events, machine, timers } = this.#context;
+    const untilMs = clock.nowMs() + bounds.maxApplySliceMs;
     try {
-      while (this.#next < this.#queue.length && !this.#stopped) {
+      while (this.#next < this.#queue.length && !this.#isStopped) {
         const end = Math.min(this.#next + bounds.applyBatchEntries, this.#queue.length);
-        // One command may change ten thousand keys: only small ones are applied without a look at the clock.
+        // One command can change thousands of keys, so the clock check is skipped only after small ones.
         let isSmall = true;
         while (isSmall && this.#next < end) isSmall = this.#apply(this.#queue[this.#next++] as Entry);
-        if (this.#clock.nowMs() >= until) break;
+        if (clock.nowMs() >= untilMs) break;
       }
     } catch (error) {
-      // A damaged record or an unknown command: going on would make another state than the others have.
+      // Skipping a corrupt record or an unknown command would make this member's state diverge.
       this.stop();
-      this.#failed(asError(error));
+      events.failed(error);
       return;
     }
-    if (this.#stopped) return;
+    if (this.#isStopped) return;
     if (this.#next < this.#queue.length) {
-      this.#scheduled = true;
-      this.#timers.soon(() => {
-        if (!this.#stopped) this.#slice();
+      this.#isScheduled = true;
+      timers.soon(() => {
+        if (!this.#isStopped) this.#applySlice();
       });
     } else {
       this.#queue = [];
       this.#next = 0;
     }
-    this.#listener.sliceEnded(this.appliedIndex);
+    events.appliedUpTo(machine.applied.index as Index);
   }
 
-  /** Returns whether the command was small for certain. */
+  /** Returns true if the command is known to be small. */
   #apply(entry: Entry): boolean {
     const command = entry.kind === EntryKind.Command ? entry.data : null;
-    const applied = this.#machine.apply(entry.index, entry.term, command);
-    this.#listener.applied(entry, applied);
-    return applied.response?.type === 'put';
+    const result = this.#context.machine.apply(entry.index, entry.term, command);
+    this.#context.events.applied(entry, result);
+    return result.response?.type === 'put';
   }
 }

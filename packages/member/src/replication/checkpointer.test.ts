@@ -5,7 +5,7 @@ import { historyKeyBytes, historyPrefix } from '@conclave/storage';
 import { command } from '../../../state-machine/testing/member.ts';
 import { put } from '../../testing/raw-client.ts';
 
-test('what the state machine writes of each change is a history to the storage', () => {
+test('the state machine stores values under the keys that storage recognizes as history', () => {
   const machine = new StateMachine({ values: { read: () => undefined } });
   machine.apply(1, 1, command(put('key', 'the value')));
   const { changes } = machine.takeCheckpoint();

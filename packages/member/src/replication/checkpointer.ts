@@ -1,15 +1,16 @@
 import type { Configuration, Index, LogPosition } from '@conclave/core';
 import { ProtocolError } from '@conclave/protocol';
-import type { Checkpoint, CheckpointToken, Digest, StateMachine } from '@conclave/state-machine';
-import type { StateStore } from '@conclave/storage';
-import { asError } from '../defect.ts';
-import type { Cancel, Timers } from '../environment.ts';
+import type { Checkpoint, CheckpointToken, Digest } from '@conclave/state-machine';
+import type { MemberContext } from '../component.ts';
+import type { Cancel } from '../environment.ts';
 import { bounds } from '../settings.ts';
-import { Sweeper } from './history-sweeper.ts';
+import type { DiskMonitor } from './disk-monitor.ts';
+import { HistorySweeper } from './history-sweeper.ts';
+import type { RaftInbox } from './raft-driver.ts';
 
 const digestBytes = 12;
 
-/** What the removal of a record counts towards the next checkpoint. */
+/** Bytes that a deleted record counts toward the next checkpoint. */
 const removalBytes = 64;
 
 export function encodeDigest({ count, high, low }: Digest): Uint8Array {
@@ -26,150 +27,138 @@ export function decodeDigest(bytes: Uint8Array): Digest {
   return { count: view.getUint32(0), high: view.getUint32(4), low: view.getUint32(8) };
 }
 
-interface Awaited {
+interface Waiter {
   readonly index: Index;
   readonly resolve: () => void;
   readonly reject: (error: Error) => void;
 }
 
-/** Brings the state store up to date in the background: nobody's answer waits for it, because the log remembers what it lacks. */
+/**
+ * Writes applied changes to the state store in the background. Writes never wait for it: the log makes them durable.
+ */
 export class Checkpointer {
-  readonly #machine: StateMachine;
-  readonly #store: () => StateStore;
-  readonly #timers: Timers;
-  readonly #configurationAt: (index: Index) => Configuration | null;
-  readonly #durable: (index: Index) => void;
-  readonly #failed: (error: Error) => void;
-  readonly #sweeper: Sweeper;
-  #bytes = 0;
-  #entries = 0;
+  readonly #context: MemberContext;
+  readonly #driver: RaftInbox;
+  readonly #disk: DiskMonitor;
+  readonly #sweeper: HistorySweeper;
+  #dirtyBytes = 0;
+  #dirtyEntries = 0;
   #timer: Cancel | null = null;
   #running: Promise<void> | null = null;
-  #suspended = false;
-  #stopped = false;
-  /** Who waits for a checkpoint that holds an entry. */
-  #waiting: Awaited[] = [];
+  #isSuspended = false;
+  #isStopped = false;
+  #waiting: Waiter[] = [];
 
-  constructor(
-    machine: StateMachine,
-    store: () => StateStore,
-    timers: Timers,
-    configurationAt: (index: Index) => Configuration | null,
-    durable: (index: Index) => void,
-    failed: (error: Error) => void,
-  ) {
-    this.#machine = machine;
-    this.#store = store;
-    this.#timers = timers;
-    this.#configurationAt = configurationAt;
-    this.#durable = durable;
-    this.#failed = failed;
-    this.#sweeper = new Sweeper(machine, timers, (removed) => {
-      this.note(removed * removalBytes);
-      this.consider();
-    });
+  constructor(context: MemberContext, driver: RaftInbox, disk: DiskMonitor) {
+    this.#context = context;
+    this.#driver = driver;
+    this.#disk = disk;
+    this.#sweeper = new HistorySweeper(context, this);
   }
 
-  /** An entry was applied. */
-  note(bytes: number): void {
-    this.#bytes += bytes;
-    this.#entries++;
+  recordsRemoved(count: number): void {
+    this.markDirty(count * removalBytes);
+    this.schedule();
   }
 
-  /** A slice of entries was applied: the state is between two entries. */
-  consider(): void {
-    if (this.#entries === 0 || this.#running !== null || this.#suspended || this.#stopped) return;
-    if (this.#bytes >= bounds.checkpointBytes) this.#begin();
+  markDirty(bytes: number): void {
+    this.#dirtyBytes += bytes;
+    this.#dirtyEntries++;
+  }
+
+  /** Starts a checkpoint if enough has changed, or else sets a timer. Must be called between entries. */
+  schedule(): void {
+    if (this.#dirtyEntries === 0 || this.#running !== null || this.#isSuspended || this.#isStopped) return;
+    if (this.#dirtyBytes >= bounds.checkpointBytes) this.#begin();
     else
-      this.#timer ??= this.#timers.after(bounds.checkpointIntervalMs, () => {
+      this.#timer ??= this.#context.timers.after(bounds.checkpointIntervalMs, () => {
         this.#timer = null;
-        const isFree = this.#running === null && !this.#suspended && !this.#stopped;
-        if (isFree && this.#entries > 0) this.#begin();
+        const canStart = this.#running === null && !this.#isSuspended && !this.#isStopped;
+        if (canStart && this.#dirtyEntries > 0) this.#begin();
       });
   }
 
-  /** Resolves when a durable checkpoint holds entry `index`, which was applied. Rejects when the state is replaced, or this member stops. */
-  async cover(index: Index): Promise<void> {
+  /** Resolves when a durable checkpoint contains the applied entry `index`. Rejects on `suspend` or `stop`. */
+  async flushUpTo(index: Index): Promise<void> {
     await new Promise<void>((resolve, reject) => {
       this.#waiting.push({ index, resolve, reject });
-      if (this.#stopped || this.#suspended) this.#disappoint();
-      else this.#hurry();
+      if (this.#isStopped || this.#isSuspended) this.#rejectWaiters();
+      else this.#serveWaiters();
     });
   }
 
-  /** A checkpoint is durable, or somebody waits for one. */
-  #hurry(): void {
-    const reached = this.#store().checkpointed?.position.index ?? -1;
+  #serveWaiters(): void {
+    const reached = this.#context.store.state.checkpointed?.position.index ?? -1;
     const waiting = this.#waiting;
     this.#waiting = waiting.filter(({ index }) => index > reached);
     for (const { index, resolve } of waiting) if (index <= reached) resolve();
-    const isFree = this.#running === null && !this.#suspended && !this.#stopped;
-    if (this.#waiting.length > 0 && isFree) this.#begin();
+    const canStart = this.#running === null && !this.#isSuspended && !this.#isStopped;
+    if (this.#waiting.length > 0 && canStart) this.#begin();
   }
 
-  #disappoint(): void {
+  #rejectWaiters(): void {
     for (const { reject } of this.#waiting.splice(0)) {
-      reject(new ProtocolError('UNAVAILABLE', 'this member stops, or takes its state from a snapshot'));
+      reject(new ProtocolError('UNAVAILABLE', 'this member is stopping or installing a snapshot'));
     }
   }
 
-  /** Resolves when the one under way has ended; until `resume` there is no other, because the state is about to be replaced. */
+  /** Pauses checkpoints until `resume`. Resolves when the one in progress has finished. */
   async suspend(): Promise<void> {
-    this.#suspended = true;
+    this.#isSuspended = true;
     this.#timer?.();
     this.#timer = null;
-    this.#bytes = 0;
-    this.#entries = 0;
-    this.#disappoint();
+    this.#dirtyBytes = 0;
+    this.#dirtyEntries = 0;
+    this.#rejectWaiters();
     await this.#running;
   }
 
   resume(): void {
-    this.#suspended = false;
+    this.#isSuspended = false;
   }
 
-  /** Waits for the one under way; begins no other. */
+  /** Resolves when the checkpoint in progress has finished. */
   async stop(): Promise<void> {
-    this.#stopped = true;
+    this.#isStopped = true;
     this.#sweeper.stop();
     this.#timer?.();
-    this.#disappoint();
+    this.#rejectWaiters();
     await this.#running;
   }
 
   #begin(): void {
     this.#timer?.();
     this.#timer = null;
-    this.#bytes = 0;
-    this.#entries = 0;
-    const configuration = this.#configurationAt(this.#machine.applied.index as Index);
+    this.#dirtyBytes = 0;
+    this.#dirtyEntries = 0;
+    const configuration = this.#context.raft.configurationAt(this.#context.machine.applied.index as Index);
     if (configuration === null) return;
-    const checkpoint = this.#machine.takeCheckpoint();
+    const checkpoint = this.#context.machine.takeCheckpoint();
     this.#running = this.#write(checkpoint, configuration).then(
       () => this.#written(checkpoint.token, checkpoint.applied.index as Index),
-      (error: unknown) => this.#broken(error),
+      (error: unknown) => this.#fail(error),
     );
   }
 
   #written(token: CheckpointToken, index: Index): void {
     this.#running = null;
-    this.#machine.checkpointDurable(token);
-    this.#durable(index);
+    this.#context.machine.checkpointDurable(token);
+    this.#driver.push({ type: 'checkpointed', index, spareBytes: this.#disk.spareBytes });
     this.#sweeper.checkpointed();
-    this.#hurry();
-    this.consider();
+    this.#serveWaiters();
+    this.schedule();
   }
 
-  /** As with the log: what the disk holds now is not known. */
-  #broken(error: unknown): void {
+  /** After a failed write the contents of the disk are unknown, so it is never retried. */
+  #fail(error: unknown): void {
     this.#running = null;
-    this.#stopped = true;
-    this.#disappoint();
-    this.#failed(asError(error));
+    this.#isStopped = true;
+    this.#rejectWaiters();
+    this.#context.events.failed(error);
   }
 
   async #write({ applied, changes, digest }: Checkpoint, configuration: Configuration): Promise<void> {
-    await this.#store().checkpoint({
+    await this.#context.store.state.checkpoint({
       position: applied as LogPosition,
       configuration,
       digest: encodeDigest(digest),

@@ -1,22 +1,23 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Space } from '@conclave/storage';
+import { stubContext } from '../../testing/stubs.ts';
 import type { Logger } from '../environment.ts';
-import { SpaceWatch } from './disk-monitor.ts';
+import { DiskMonitor } from './disk-monitor.ts';
 
-/** A disk that says what it is told to, and one look after the other. */
-class Bench {
+/** A monitor with a fake disk. The test triggers each measurement. */
+class Fixture {
   space: Space | Error = { freeBytes: 1_000, low: false, reserveIntact: true };
-  readonly said: string[] = [];
+  readonly logs: string[] = [];
   restored = 0;
-  readonly watch: SpaceWatch;
-  #ring: (() => void) | null = null;
-  #looked: () => void = () => {};
+  readonly monitor: DiskMonitor;
+  #fire: (() => void) | null = null;
+  #onMeasured: () => void = () => {};
 
   constructor() {
-    const say = (level: string) => (facts: Readonly<Record<string, unknown>>, message: string) =>
-      void this.said.push(`${level} ${message} ${JSON.stringify(facts)}`);
-    const log: Logger = { info: say('info'), warn: say('warn'), error: say('error') };
+    const record = (level: string) => (fields: Readonly<Record<string, unknown>>, message: string) =>
+      void this.logs.push(`${level} ${message} ${JSON.stringify(fields)}`);
+    const log: Logger = { info: record('info'), warn: record('warn'), error: record('error') };
     const store = {
       space: async () => {
         if (this.space instanceof Error) throw this.space;
@@ -29,68 +30,65 @@ class Bench {
     };
     const timers = {
       after: (_delayMs: number, run: () => void) => {
-        this.#ring = run;
-        this.#looked();
+        this.#fire = run;
+        this.#onMeasured();
         return () => {
-          this.#ring = null;
+          this.#fire = null;
         };
       },
       soon: (run: () => void) => run(),
     };
-    const failed = (error: Error): void => {
-      throw error;
-    };
-    this.watch = new SpaceWatch(store, timers, log, { looked: () => {}, failed });
+    this.monitor = new DiskMonitor(stubContext({ store, timers, log }));
   }
 
-  async look(): Promise<void> {
-    const looked = new Promise<void>((resolve) => {
-      this.#looked = resolve;
+  async measure(): Promise<void> {
+    const measured = new Promise<void>((resolve) => {
+      this.#onMeasured = resolve;
     });
-    if (this.#ring === null) this.watch.start();
-    else this.#ring();
-    await looked;
+    if (this.#fire === null) this.monitor.start();
+    else this.#fire();
+    await measured;
   }
 }
 
-test('that the disk is low, and that it has room again, is said once each, with what is free', async () => {
-  const bench = new Bench();
-  await bench.look();
-  assert.deepEqual(bench.said, []);
-  bench.space = { freeBytes: 10, low: true, reserveIntact: true };
-  await bench.look();
-  await bench.look();
-  assert.equal(bench.watch.isLow, true);
-  bench.space = { freeBytes: 5_000, low: false, reserveIntact: true };
-  await bench.look();
-  await bench.look();
-  assert.equal(bench.watch.isLow, false);
-  assert.deepEqual(bench.said, [
-    'error the disk is low: it has to be given room {"freeBytes":10}',
+test('low disk space and its recovery are each logged once, with the free bytes', async () => {
+  const fixture = new Fixture();
+  await fixture.measure();
+  assert.deepEqual(fixture.logs, []);
+  fixture.space = { freeBytes: 10, low: true, reserveIntact: true };
+  await fixture.measure();
+  await fixture.measure();
+  assert.equal(fixture.monitor.isLow, true);
+  fixture.space = { freeBytes: 5_000, low: false, reserveIntact: true };
+  await fixture.measure();
+  await fixture.measure();
+  assert.equal(fixture.monitor.isLow, false);
+  assert.deepEqual(fixture.logs, [
+    'error the disk is low: free up space {"freeBytes":10}',
     'info the disk has room again {"freeBytes":5000}',
   ]);
 });
 
-test('the reserve is filled again when it is gone and the disk is not low', async () => {
-  const bench = new Bench();
-  bench.space = { freeBytes: 10, low: true, reserveIntact: false };
-  await bench.look();
-  assert.equal(bench.restored, 0);
-  bench.space = { freeBytes: 5_000, low: false, reserveIntact: false };
-  await bench.look();
-  assert.equal(bench.restored, 1);
-  bench.space = { freeBytes: 5_000, low: false, reserveIntact: true };
-  await bench.look();
-  assert.equal(bench.restored, 1);
+test('a used reserve is refilled once the disk is no longer low', async () => {
+  const fixture = new Fixture();
+  fixture.space = { freeBytes: 10, low: true, reserveIntact: false };
+  await fixture.measure();
+  assert.equal(fixture.restored, 0);
+  fixture.space = { freeBytes: 5_000, low: false, reserveIntact: false };
+  await fixture.measure();
+  assert.equal(fixture.restored, 1);
+  fixture.space = { freeBytes: 5_000, low: false, reserveIntact: true };
+  await fixture.measure();
+  assert.equal(fixture.restored, 1);
 });
 
-test('a disk that does not say how much is free is told of once, and what was known of it stands', async () => {
-  const bench = new Bench();
-  bench.space = { freeBytes: 10, low: true, reserveIntact: true };
-  await bench.look();
-  bench.space = new Error('EIO');
-  await bench.look();
-  await bench.look();
-  assert.equal(bench.watch.isLow, true);
-  assert.deepEqual(bench.said.slice(1), ['warn cannot tell how much room the disk has {"error":"EIO"}']);
+test('failed measurements are logged once, and the last result is kept', async () => {
+  const fixture = new Fixture();
+  fixture.space = { freeBytes: 10, low: true, reserveIntact: true };
+  await fixture.measure();
+  fixture.space = new Error('EIO');
+  await fixture.measure();
+  await fixture.measure();
+  assert.equal(fixture.monitor.isLow, true);
+  assert.deepEqual(fixture.logs.slice(1), ['warn cannot measure free disk space {"error":"EIO"}']);
 });

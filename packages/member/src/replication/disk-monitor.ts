@@ -1,41 +1,25 @@
-import { asError } from '../defect.ts';
-import type { Cancel, Logger, Store, Timers } from '../environment.ts';
+import { asError, type MemberContext } from '../component.ts';
+import type { Cancel } from '../environment.ts';
 import { bounds } from '../settings.ts';
 
-export interface SpaceWatchListener {
-  /** After each look, whether anything has changed or not. */
-  looked(): void;
-  /** What `looked` throws is a defect. */
-  failed(error: Error): void;
-}
-
-/** How much room this member's own disk has, looked at all the time; and the reserve, filled again as soon as there is room for it. */
-export class SpaceWatch {
-  readonly #store: Pick<Store, 'space' | 'restoreReserve'>;
-  readonly #timers: Timers;
-  readonly #log: Logger;
-  readonly #listener: SpaceWatchListener;
+/** Measures free disk space periodically, and refills the storage's reserve when there is room for it. */
+export class DiskMonitor {
+  /** Called after each attempt to measure. */
+  onMeasured: (() => void) | null = null;
+  readonly #context: MemberContext;
   #isLow = false;
   #freeBytes = 0;
-  /** Nobody could say how much is free: told once. */
-  #isBlind = false;
+  /** The last measurement failed. Only the first failure in a row is logged. */
+  #hasFailed = false;
   #timer: Cancel | null = null;
-  #looking: Promise<void> | null = null;
-  #stopped = false;
+  #checking: Promise<void> | null = null;
+  #isStopped = false;
 
-  constructor(
-    store: Pick<Store, 'space' | 'restoreReserve'>,
-    timers: Timers,
-    log: Logger,
-    listener: SpaceWatchListener,
-  ) {
-    this.#store = store;
-    this.#timers = timers;
-    this.#log = log;
-    this.#listener = listener;
+  constructor(context: MemberContext) {
+    this.#context = context;
   }
 
-  /** Below the low-space watermark of the storage, when it was last looked at. */
+  /** Whether free space was below the storage's watermark at the last measurement. */
   get isLow(): boolean {
     return this.#isLow;
   }
@@ -44,50 +28,50 @@ export class SpaceWatch {
     return this.#freeBytes;
   }
 
-  /** What was free then; 0 when that was below the watermark, or was not looked at yet. */
+  /** Space that the log may use for members that are receiving a snapshot. 0 if the disk is low or unmeasured. */
   get spareBytes(): number {
     return this.#isLow ? 0 : this.#freeBytes;
   }
 
   start(): void {
-    this.#looking = this.#look().then(
-      () => this.#looked(),
-      (error: unknown) => this.#listener.failed(asError(error)),
+    this.#checking = this.#check().then(
+      () => this.#scheduleNext(),
+      (error: unknown) => this.#context.events.failed(error),
     );
   }
 
-  /** Waits for a reserve that is being filled; looks no more. */
+  /** Resolves when the measurement or refill in progress has finished. */
   async stop(): Promise<void> {
-    this.#stopped = true;
+    this.#isStopped = true;
     this.#timer?.();
-    await this.#looking;
+    await this.#checking;
   }
 
-  #looked(): void {
-    this.#looking = null;
-    // The next one only after this one: a disk that hangs is not asked twice.
-    if (!this.#stopped) this.#timer = this.#timers.after(bounds.spaceLookMs, () => this.start());
+  #scheduleNext(): void {
+    this.#checking = null;
+    // Measurements never overlap, so calls cannot pile up on a hung disk.
+    if (!this.#isStopped) this.#timer = this.#context.timers.after(bounds.diskCheckMs, () => this.start());
   }
 
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     try {
       await this.#measure();
-      this.#isBlind = false;
+      this.#hasFailed = false;
     } catch (error) {
-      // What was true a second ago is the best guess. If the disk is really gone, the next write says so.
-      if (!this.#isBlind) this.#log.warn({ error: asError(error).message }, 'cannot tell how much room the disk has');
-      this.#isBlind = true;
+      // Keep the last measurement. If the disk has really failed, the next write will show it.
+      if (!this.#hasFailed) this.#context.log.warn({ error: asError(error).message }, 'cannot measure free disk space');
+      this.#hasFailed = true;
     }
-    if (!this.#stopped) this.#listener.looked();
+    if (!this.#isStopped) this.onMeasured?.();
   }
 
   async #measure(): Promise<void> {
-    const { freeBytes, low, reserveIntact } = await this.#store.space();
-    if (low && !this.#isLow) this.#log.error({ freeBytes }, 'the disk is low: it has to be given room');
-    if (!low && this.#isLow) this.#log.info({ freeBytes }, 'the disk has room again');
+    const { freeBytes, low, reserveIntact } = await this.#context.store.space();
+    if (low && !this.#isLow) this.#context.log.error({ freeBytes }, 'the disk is low: free up space');
+    if (!low && this.#isLow) this.#context.log.info({ freeBytes }, 'the disk has room again');
     this.#isLow = low;
     this.#freeBytes = freeBytes;
-    if (low || reserveIntact || this.#stopped) return;
-    if (await this.#store.restoreReserve()) this.#log.info({ freeBytes }, 'the reserve is filled again');
+    if (low || reserveIntact || this.#isStopped) return;
+    if (await this.#context.store.restoreReserve()) this.#context.log.info({ freeBytes }, 'refilled the disk reserve');
   }
 }

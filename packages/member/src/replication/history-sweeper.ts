@@ -1,24 +1,25 @@
 import type { StateMachine } from '@conclave/state-machine';
+import type { MemberContext } from '../component.ts';
 import type { Timers } from '../environment.ts';
 import { bounds } from '../settings.ts';
+import type { Checkpointer } from './checkpointer.ts';
 
-/** Removes what was compacted, a little at a time and beside everything else: that it is forgotten already is the log's word. */
-export class Sweeper {
+/** Deletes the records of compacted history in small batches. Reads already treat them as deleted. */
+export class HistorySweeper {
   readonly #machine: StateMachine;
   readonly #timers: Timers;
-  /** So many records are to go from the disk. */
-  readonly #removed: (records: number) => void;
+  readonly #checkpointer: Pick<Checkpointer, 'recordsRemoved'>;
   #sinceCheckpoint = 0;
   #isScheduled = false;
   #isStopped = false;
 
-  constructor(machine: StateMachine, timers: Timers, removed: (records: number) => void) {
+  constructor({ machine, timers }: MemberContext, checkpointer: Pick<Checkpointer, 'recordsRemoved'>) {
     this.#machine = machine;
     this.#timers = timers;
-    this.#removed = removed;
+    this.#checkpointer = checkpointer;
   }
 
-  /** What the checkpoint holds may go now, if it was compacted, and the disk has heard of what is gone. */
+  /** Resumes sweeping after a checkpoint has written the previous deletions. */
   checkpointed(): void {
     this.#sinceCheckpoint = 0;
     if (this.#machine.compacted > 0) this.#schedule();
@@ -41,7 +42,7 @@ export class Sweeper {
     const { done, removed } = this.#machine.sweep(bounds.sweptPerTurn);
     if (removed > 0) {
       this.#sinceCheckpoint += removed;
-      this.#removed(removed);
+      this.#checkpointer.recordsRemoved(removed);
     }
     if (!done) this.#schedule();
   }

@@ -4,23 +4,24 @@ import type { Input } from '@conclave/core';
 import type { Member, MemberId } from '@conclave/member';
 import { TestCluster } from '../../testing/cluster.ts';
 import { put, RawClient } from '../../testing/raw-client.ts';
+import { idleDriver, leadership, stubContext, stubLinks } from '../../testing/stubs.ts';
 import type { PeerMessage } from '../peers/messages.ts';
-import { Transfers } from './leader-transfers.ts';
+import { LeaderTransfers } from './leader-transfers.ts';
 
 async function until(holds: () => boolean): Promise<void> {
   while (!holds()) await new Promise((resolve) => setImmediate(resolve));
 }
 
-async function three(context: TestContext): Promise<TestCluster> {
-  // Long enough that nobody is missed on a machine that is busy with other things.
+async function startCluster(context: TestContext): Promise<TestCluster> {
+  // A long election timeout avoids spurious elections on a busy machine.
   const cluster = await TestCluster.start(3, undefined, { electionMs: 1_000, heartbeatMs: 50 });
   context.after(() => cluster.stop());
   await until(() => cluster.leader !== null);
   return cluster;
 }
 
-test('leadership is handed over under load, and nobody is refused', async (context) => {
-  const cluster = await three(context);
+test('leadership is transferred under load without failing a write', async (context) => {
+  const cluster = await startCluster(context);
   const clients = cluster.ids.map((id) => new RawClient(cluster.member(id) as Member));
   for (const client of clients) await client.wait('welcome');
   await clients[0]?.ask(put('warm', 'up'));
@@ -45,8 +46,8 @@ test('leadership is handed over under load, and nobody is refused', async (conte
   await Promise.all(loads);
 });
 
-test('a transfer that cannot be says why, and the leader goes on', async (context) => {
-  const cluster = await three(context);
+test('a failed transfer reports its reason, and the leader continues', async (context) => {
+  const cluster = await startCluster(context);
   const leader = cluster.member(cluster.leader ?? 0) as Member;
   const other = cluster.ids.find((id) => id !== cluster.leader) as MemberId;
   await assert.rejects(leader.transferLeader(9 as MemberId), { reason: 'invalid-target' });
@@ -57,15 +58,15 @@ test('a transfer that cannot be says why, and the leader goes on', async (contex
   await client.wait('welcome');
   await client.ask(put('k', 'v'));
   const transfer = assert.rejects(leader.transferLeader(other), { reason: 'target-unreachable' });
-  // Held back, not refused: it is proposed when the transfer has failed.
+  // This write waits, and is proposed after the transfer has failed.
   await client.ask(put('k', 'w'));
   await transfer;
   assert.equal(leader.raft.role, 'leader');
 });
 
-/** What a member that leads, or follows member 2, has asked of core and of others, and the timers that it has set. */
-function alone(leads: boolean): {
-  readonly transfers: Transfers;
+/** Creates the transfers of the leader or of a follower of member 2, and records inputs, messages and timers. */
+function setUp(isLeader: boolean): {
+  readonly transfers: LeaderTransfers;
   readonly pushed: Input[];
   readonly sent: PeerMessage[];
   readonly timers: Set<() => void>;
@@ -73,8 +74,7 @@ function alone(leads: boolean): {
   const pushed: Input[] = [];
   const sent: PeerMessage[] = [];
   const timers = new Set<() => void>();
-  const transfers = new Transfers({
-    pump: { push: (input) => void pushed.push(input) },
+  const context = stubContext({
     timers: {
       after: (_delayMs, run) => {
         timers.add(run);
@@ -82,65 +82,67 @@ function alone(leads: boolean): {
       },
       soon: (run) => run(),
     },
-    electionMs: 1_000,
-    hold: () => {},
-    takeRequest: () => 1,
-    send: (_to, message) => void sent.push(message),
   });
-  transfers.leadership((leads ? 1 : 2) as MemberId, leads);
+  const driver = { ...idleDriver, push: (input: Input) => pushed.push(input) };
+  const transfers = new LeaderTransfers(
+    context,
+    driver,
+    stubLinks((message) => sent.push(message)),
+  );
+  transfers.leadershipChanged(isLeader ? leadership(1, {}) : leadership(2));
   return { transfers, pushed, sent, timers };
 }
 
-test('when a member stops, every transfer that it was asked for ends: its own, one passed on, and one whose heir is not known yet', async () => {
-  const own = alone(true);
+test('stopping fails local transfers, forwarded ones, and those that wait for the new leader', async () => {
+  const own = setUp(true);
   const ended = own.transfers.begin(2 as MemberId);
   assert.equal(own.pushed.length, 1);
-  own.transfers.abandon();
+  own.transfers.stop();
   await assert.rejects(ended, { name: 'TransferError', reason: 'not-leader' });
   await assert.rejects(own.transfers.begin(null), { reason: 'not-leader' });
-  assert.equal(own.pushed.length, 1, 'and no other begins');
+  assert.equal(own.pushed.length, 1, 'no transfer starts after the stop');
 
-  const passedOn = alone(false);
-  const asked = passedOn.transfers.throughLeader(null);
-  assert.deepEqual([passedOn.sent.map(({ type }) => type), passedOn.timers.size], [['handOver'], 1]);
-  passedOn.transfers.abandon();
-  await assert.rejects(asked, { reason: 'not-leader' });
-  await assert.rejects(passedOn.transfers.throughLeader(null), { reason: 'not-leader' });
-  assert.equal(passedOn.timers.size, 0, 'a timer would keep the process alive');
+  const forwarded = setUp(false);
+  const pending = forwarded.transfers.request(null);
+  assert.deepEqual([forwarded.sent.map(({ type }) => type), forwarded.timers.size], [['transferRequest'], 1]);
+  forwarded.transfers.stop();
+  await assert.rejects(pending, { reason: 'not-leader' });
+  await assert.rejects(forwarded.transfers.request(null), { reason: 'not-leader' });
+  assert.equal(forwarded.timers.size, 0, 'a timer would keep the process alive');
 
-  const curious = alone(true);
-  const heir = curious.transfers.throughLeader(null);
-  curious.transfers.handedOver([1]);
+  const awaiting = setUp(true);
+  const successor = awaiting.transfers.request(null);
+  awaiting.transfers.completed(1);
   await new Promise((resolve) => setImmediate(resolve));
-  curious.transfers.abandon();
-  await assert.rejects(heir, { reason: 'not-leader' });
+  awaiting.transfers.stop();
+  await assert.rejects(successor, { reason: 'not-leader' });
 });
 
-test('a transfer that was passed on to a leader which never answers ends: with the next leader, or in time', async () => {
-  const succeeded = alone(false);
-  const heir = succeeded.transfers.throughLeader(null);
-  succeeded.transfers.leadership(null, false);
-  succeeded.transfers.leadership(3 as MemberId, false);
-  assert.equal(await heir, 3);
+test('a forwarded transfer without a response ends with the next leader or times out', async () => {
+  const succeeded = setUp(false);
+  const successor = succeeded.transfers.request(null);
+  succeeded.transfers.leadershipChanged(leadership(null));
+  succeeded.transfers.leadershipChanged(leadership(3));
+  assert.equal(await successor, 3);
   assert.equal(succeeded.timers.size, 0);
 
-  const silent = alone(false);
-  const asked = silent.transfers.throughLeader(null);
-  silent.transfers.leadership(null, false);
-  for (const ring of silent.timers) ring();
-  await assert.rejects(asked, { reason: 'transfer-timeout' });
+  const silent = setUp(false);
+  const pending = silent.transfers.request(null);
+  silent.transfers.leadershipChanged(leadership(null));
+  for (const fire of silent.timers) fire();
+  await assert.rejects(pending, { reason: 'transfer-timeout' });
 });
 
-test('when leadership was handed over and nobody takes it, who asked for that hears so in time', async () => {
-  for (const leads of [true, false]) {
-    const { timers, transfers } = alone(leads);
-    const heir = transfers.throughLeader(null);
-    if (leads) transfers.handedOver([1]);
-    else transfers.answered({ type: 'handOverEnded', request: 1, refusal: null });
-    transfers.leadership(null, false);
+test('a transfer times out if the old leader steps down and no new one is elected', async () => {
+  for (const isLeader of [true, false]) {
+    const { timers, transfers } = setUp(isLeader);
+    const successor = transfers.request(null);
+    if (isLeader) transfers.completed(1);
+    else transfers.handleResponse({ type: 'transferResponse', request: 1, failure: null });
+    transfers.leadershipChanged(leadership(null));
     await new Promise((resolve) => setImmediate(resolve));
-    assert.equal(timers.size, 1, 'somebody looks after it');
-    for (const ring of timers) ring();
-    await assert.rejects(heir, { reason: 'transfer-timeout' });
+    assert.equal(timers.size, 1, 'a timeout is running');
+    for (const fire of timers) fire();
+    await assert.rejects(successor, { reason: 'transfer-timeout' });
   }
 });

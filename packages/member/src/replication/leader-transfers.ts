@@ -1,134 +1,168 @@
-import type { Failure, MemberId, TransferId } from '@conclave/core';
-import type { Timers } from '../environment.ts';
-import type { HandOver, HandOverEnded, PeerMessage, PeerRequestId } from '../peers/messages.ts';
+import type { Failure, MemberId, RaftStatus, TransferId } from '@conclave/core';
+import type { Leadership, MemberContext } from '../component.ts';
+import type { PeerLinks } from '../peers/links.ts';
+import {
+  type PeerRequestId,
+  type TransferFailure,
+  type TransferRequest,
+  type TransferResponse,
+  transferFailures,
+} from '../peers/messages.ts';
 import { bounds } from '../settings.ts';
-import { isTransferRefusal, TransferError, type TransferRefusal } from '../transfer-refusal.ts';
-import type { Pump } from './raft-driver.ts';
+import type { RaftDriver } from './raft-driver.ts';
 
-interface Waiting<Value = void> {
+interface Waiter<Value = void> {
   readonly resolve: (value: Value) => void;
   readonly reject: (error: TransferError) => void;
 }
 
-export interface TransferParts {
-  readonly pump: Pick<Pump, 'push'>;
-  readonly timers: Timers;
-  readonly electionMs: number;
-  /** Whether proposals are to wait for whoever leads next. */
-  hold(held: boolean): void;
-  takeRequest(): PeerRequestId;
-  send(to: MemberId, message: PeerMessage): void;
+/** A leadership transfer failed. */
+export class TransferError extends Error {
+  override readonly name = 'TransferError';
+  readonly reason: TransferFailure;
+
+  constructor(reason: TransferFailure) {
+    super(transferFailures[reason].text);
+    this.reason = reason;
+  }
 }
 
-/** Leadership on its way to another member: asked for here, or by a client of another member. */
-export class Transfers {
-  readonly #parts: TransferParts;
-  readonly #underWay = new Map<TransferId, Waiting>();
-  /** To the leader of then. */
-  readonly #passedOn = new Map<PeerRequestId, Waiting & { readonly leader: MemberId }>();
-  /** Who asked, and waits to hear who leads next. */
-  readonly #curious = new Set<Waiting<MemberId>>();
-  #stopped = false;
+/** Transfers leadership (Raft thesis §3.10). A follower forwards the request to the leader. */
+export class LeaderTransfers {
+  readonly #context: MemberContext;
+  readonly #driver: Pick<RaftDriver, 'push' | 'wake'>;
+  readonly #links: PeerLinks;
+  readonly #inFlight = new Map<TransferId, Waiter>();
+  readonly #forwarded = new Map<PeerRequestId, Waiter & { readonly leader: MemberId }>();
+  /** Requests for which the old leader has stepped down, and the new one is not known yet. */
+  readonly #awaitingLeader = new Set<Waiter<MemberId>>();
+  #isStopped = false;
   #leader: MemberId | null = null;
-  #leads = false;
+  #isLeader = false;
+  #isInProgress = false;
   #nextId = 1;
 
-  constructor(parts: TransferParts) {
-    this.#parts = parts;
+  constructor(context: MemberContext, driver: Pick<RaftDriver, 'push' | 'wake'>, links: PeerLinks) {
+    this.#context = context;
+    this.#driver = driver;
+    this.#links = links;
+    links.on('transferRequest', (from, message) => this.#handleRequest(from, message));
+    links.on('transferResponse', (_, message) => this.handleResponse(message));
   }
 
-  /** As leader. Resolves when this member does not lead any more; rejects with TransferError when it still does, or never did. */
+  /** True while this leader is transferring leadership. New writes wait for the outcome. */
+  get isInProgress(): boolean {
+    return this.#isInProgress;
+  }
+
+  /** Starts a transfer on the leader. Resolves when it has stepped down, or rejects with `TransferError`. */
   async begin(to: MemberId | null): Promise<void> {
-    if (this.#stopped) throw new TransferError('not-leader');
+    if (this.#isStopped) throw new TransferError('not-leader');
     return new Promise((resolve, reject) => {
       const id = this.#nextId++;
-      this.#underWay.set(id, { resolve, reject });
-      this.#parts.hold(true);
-      this.#parts.pump.push({ type: 'transferLeader', id, to: to ?? 'best' });
+      this.#inFlight.set(id, { resolve, reject });
+      this.#isInProgress = this.#isLeader;
+      this.#driver.push({ type: 'transferLeader', id, to: to ?? 'best' });
     });
   }
 
-  /** Whoever leads. Resolves to who leads then; rejects with TransferError. */
-  async throughLeader(to: MemberId | null): Promise<MemberId> {
+  /** Requests a transfer from any member. Resolves to the new leader, or rejects with `TransferError`. */
+  async request(to: MemberId | null): Promise<MemberId> {
     const before = this.#leader;
     if (before === null) throw new TransferError('not-leader');
-    await (this.#leads ? this.begin(to) : this.#ask(before, to));
+    await (this.#isLeader ? this.begin(to) : this.#forward(before, to));
     if (this.#leader !== null && this.#leader !== before) return this.#leader;
-    return this.#inTime<MemberId>((waiting) => {
-      this.#curious.add(waiting);
-      return () => this.#curious.delete(waiting);
+    return this.#withTimeout<MemberId>((waiter) => {
+      this.#awaitingLeader.add(waiter);
+      return () => this.#awaitingLeader.delete(waiter);
     });
   }
 
-  leadership(leader: MemberId | null, leads: boolean): void {
+  leadershipChanged({ leaderId: leader, local }: Leadership): void {
     this.#leader = leader;
-    this.#leads = leads;
+    this.#isLeader = local !== null;
+    this.#isInProgress = false;
     if (leader === null) return;
-    for (const { resolve } of this.#curious) resolve(leader);
-    // Whoever was asked leads no more, and may never say so.
-    for (const asked of this.#passedOn.values()) if (asked.leader !== leader) asked.resolve();
+    for (const { resolve } of this.#awaitingLeader) resolve(leader);
+    // The old leader may never respond, but it is no longer the leader.
+    for (const pending of this.#forwarded.values()) if (pending.leader !== leader) pending.resolve();
   }
 
-  async #ask(leader: MemberId, to: MemberId | null): Promise<void> {
-    return this.#inTime((waiting) => {
-      const request = this.#parts.takeRequest();
-      this.#passedOn.set(request, { ...waiting, leader });
-      this.#parts.send(leader, { type: 'handOver', request, to });
-      return () => this.#passedOn.delete(request);
+  async #forward(leader: MemberId, to: MemberId | null): Promise<void> {
+    return this.#withTimeout((waiter) => {
+      const request = this.#links.nextRequestId();
+      this.#forwarded.set(request, { ...waiter, leader });
+      this.#links.send(leader, { type: 'transferRequest', request, to });
+      return () => this.#forwarded.delete(request);
     });
   }
 
-  /** `begin` returns how to forget who waits. Whoever is to answer may be gone, and there may be no majority for another leader. */
-  async #inTime<Value>(begin: (waiting: Waiting<Value>) => () => void): Promise<Value> {
-    if (this.#stopped) throw new TransferError('not-leader');
-    const ends: (() => void)[] = [];
+  /** Waits with a timeout. `begin` registers the waiter and returns a function that unregisters it. */
+  async #withTimeout<Value>(begin: (waiter: Waiter<Value>) => () => void): Promise<Value> {
+    if (this.#isStopped) throw new TransferError('not-leader');
+    const cleanups: (() => void)[] = [];
     return new Promise<Value>((resolve, reject) => {
-      // Longer than the leader takes to give it up: its word is the better one.
-      const patienceMs = this.#parts.electionMs + bounds.forwardPatienceMs;
-      const stop = this.#parts.timers.after(patienceMs, () => reject(new TransferError('transfer-timeout')));
-      ends.push(stop, begin({ resolve, reject }));
+      // Outlast the leader's own timeout, because its error is more precise.
+      const timeoutMs = this.#context.settings.electionMs + bounds.forwardTimeoutMs;
+      const stop = this.#context.timers.after(timeoutMs, () => reject(new TransferError('transfer-timeout')));
+      cleanups.push(stop, begin({ resolve, reject }));
     }).finally(() => {
-      for (const end of ends) end();
+      for (const end of cleanups) end();
     });
   }
 
-  asked(from: MemberId, { request, to }: HandOver): void {
-    const end = (refusal: TransferRefusal | null): void =>
-      this.#parts.send(from, { type: 'handOverEnded', request, refusal });
+  #handleRequest(from: MemberId, { request, to }: TransferRequest): void {
+    const end = (failure: TransferFailure | null): void =>
+      this.#links.send(from, { type: 'transferResponse', request, failure });
     this.begin(to).then(
       () => end(null),
       (error: TransferError) => end(error.reason),
     );
   }
 
-  answered({ refusal, request }: HandOverEnded): void {
-    const waiting = this.#passedOn.get(request);
-    if (refusal === null) waiting?.resolve();
-    else waiting?.reject(new TransferError(refusal));
+  handleResponse({ failure, request }: TransferResponse): void {
+    const waiter = this.#forwarded.get(request);
+    if (failure === null) waiter?.resolve();
+    else waiter?.reject(new TransferError(failure));
   }
 
-  handedOver(ids: readonly TransferId[]): void {
-    for (const id of ids) this.#take(id)?.resolve();
+  completed(id: TransferId): void {
+    this.#take(id)?.resolve();
   }
 
   failed({ id, reason }: Failure): void {
     const transfer = this.#take(id);
-    // One that was refused because another is under way does not end that one.
-    if (this.#underWay.size === 0) this.#parts.hold(false);
-    transfer?.reject(new TransferError(isTransferRefusal(reason) ? reason : 'not-leader'));
+    // A second request is rejected while the first one continues, and must not resume writes.
+    if (this.#inFlight.size === 0) {
+      this.#isInProgress = false;
+      this.#driver.wake();
+    }
+    transfer?.reject(new TransferError(reason in transferFailures ? (reason as TransferFailure) : 'not-leader'));
   }
 
-  /** This member stops, and with it all that it was asked. */
-  abandon(): void {
-    this.#stopped = true;
-    const all = [...this.#underWay.values(), ...this.#passedOn.values(), ...this.#curious];
-    this.#underWay.clear();
+  stop(): void {
+    this.#isStopped = true;
+    const all = [...this.#inFlight.values(), ...this.#forwarded.values(), ...this.#awaitingLeader];
+    this.#inFlight.clear();
     for (const { reject } of all) reject(new TransferError('not-leader'));
   }
 
-  #take(id: TransferId): Waiting | undefined {
-    const transfer = this.#underWay.get(id);
-    this.#underWay.delete(id);
+  #take(id: TransferId): Waiter | undefined {
+    const transfer = this.#inFlight.get(id);
+    this.#inFlight.delete(id);
     return transfer;
   }
+}
+
+/** Returns the peers that are replicating normally and have responded within an election timeout. */
+export function replicatingPeers({ raft, settings }: MemberContext): RaftStatus['peers'] {
+  const { peers } = raft.status();
+  return peers.filter((peer) => peer.state === 'replicate' && peer.sinceLastContactMs <= settings.electionMs);
+}
+
+/** Returns the eligible, replicating voter with the longest log, or `null` if there is none. */
+export function chooseSuccessor(context: MemberContext, isEligible: (peer: MemberId) => boolean): MemberId | null {
+  const { voters } = context.raft.status().configuration;
+  const candidates = replicatingPeers(context).filter(({ id }) => voters.includes(id) && isEligible(id));
+  return candidates.toSorted((a, b) => b.match - a.match)[0]?.id ?? null;
 }

@@ -1,88 +1,74 @@
 import type { PersistJob, PersistSequence } from '@conclave/core';
-import type { LogStore } from '@conclave/storage';
-import { asError } from '../defect.ts';
-import type { Clock } from '../environment.ts';
-import type { Histogram } from '../stats/histogram.ts';
+import type { MemberContext } from '../component.ts';
+import type { RaftInbox } from './raft-driver.ts';
 
 /**
- * Group commit without a timer: one synced write is in flight, and everything that core hands over meanwhile is the next one. The longer
- * the disk takes, the more a write carries.
+ * Writes Raft's log entries and voting state to disk, with group commit.
+ *
+ * One synced write is in flight at a time, and all jobs that arrive meanwhile form the next one. Raft holds back its
+ * acknowledgments until this class reports `persisted` (see durability.ts in the core package).
  */
 export class Persister {
-  readonly #log: LogStore;
-  readonly #clock: Clock;
-  /** How long each write took. */
-  readonly #syncs: Histogram;
-  readonly #durable: (sequence: PersistSequence) => void;
-  readonly #failed: (error: Error) => void;
+  readonly #context: MemberContext;
+  readonly #driver: RaftInbox;
   #waiting: PersistJob[] = [];
-  #writing = false;
+  #isWriting = false;
   #beganMs = 0;
-  /** Something must end before the next job is written. */
-  #held = false;
-  #stopped = false;
+  #isPaused = false;
+  #isStopped = false;
 
-  constructor(
-    log: LogStore,
-    clock: Clock,
-    syncs: Histogram,
-    durable: (sequence: PersistSequence) => void,
-    failed: (error: Error) => void,
-  ) {
-    this.#clock = clock;
-    this.#syncs = syncs;
-    this.#log = log;
-    this.#durable = durable;
-    this.#failed = failed;
+  constructor(context: MemberContext, driver: RaftInbox) {
+    this.#context = context;
+    this.#driver = driver;
   }
 
   submit(job: PersistJob): void {
     this.#waiting.push(job);
-    if (!this.#writing && !this.#held) this.#write();
+    if (!this.#isWriting && !this.#isPaused) this.#write();
   }
 
-  /** Like `submit`, but it is not written, nor what comes behind it, before `ready` resolves. */
+  /** Like `submit`, but pauses all writes until `ready` resolves. */
   submitAfter(ready: Promise<void>, job: PersistJob): void {
-    this.#held = true;
+    this.#isPaused = true;
     this.#waiting.push(job);
     ready.then(
       () => {
-        this.#held = false;
-        if (!this.#writing) this.#write();
+        this.#isPaused = false;
+        if (!this.#isWriting) this.#write();
       },
-      (error: unknown) => this.#broken(error),
+      (error: unknown) => this.#fail(error),
     );
   }
 
   stop(): void {
-    this.#stopped = true;
+    this.#isStopped = true;
     this.#waiting = [];
   }
 
   #write(): void {
     const jobs = this.#waiting;
     const last = jobs.at(-1);
-    if (last === undefined || this.#stopped || this.#held) return;
+    if (last === undefined || this.#isStopped || this.#isPaused) return;
     this.#waiting = [];
-    this.#writing = true;
-    this.#beganMs = this.#clock.nowMs();
-    this.#log.persist(jobs).then(
+    this.#isWriting = true;
+    this.#beganMs = this.#context.clock.nowMs();
+    this.#context.store.log.persist(jobs).then(
       () => this.#written(last.sequence),
-      (error: unknown) => this.#broken(error),
+      (error: unknown) => this.#fail(error),
     );
   }
 
   #written(sequence: PersistSequence): void {
-    this.#writing = false;
-    this.#syncs.record(this.#clock.nowMs() - this.#beganMs);
-    // The next write starts before anybody hears of this one: the disk has no idle moment.
+    this.#isWriting = false;
+    this.#context.meters.syncs.record(this.#context.clock.nowMs() - this.#beganMs);
+    // Start the next write first, so that the disk is never idle.
     this.#write();
-    if (!this.#stopped) this.#durable(sequence);
+    if (!this.#isStopped) this.#driver.push({ type: 'persisted', sequence });
   }
 
-  /** What is on the disk now is not known: never try again (fsyncgate; google/leveldb #1180). */
-  #broken(error: unknown): void {
-    this.#stopped = true;
-    this.#failed(asError(error));
+  /** A failed write is never retried, because the disk's contents are unknown (fsyncgate, google/leveldb #1180). */
+  #fail(error: unknown): void {
+    this.#isStopped = true;
+    this.#context.events.failed(error);
   }
 }

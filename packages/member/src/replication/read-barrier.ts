@@ -1,106 +1,110 @@
 import type { Index, Output, ReadId } from '@conclave/core';
 import { IdMap } from '@conclave/protocol';
+import type { MemberContext } from '../component.ts';
 import type { Clock } from '../environment.ts';
-import type { Pump } from './raft-driver.ts';
+import type { RaftInbox } from './raft-driver.ts';
 
 type Done = (confirmed: boolean) => void;
 
-interface Group {
+interface Round {
   readonly beganMs: number;
   readonly waiters: Done[];
 }
 
 /**
- * Waits until this member's state holds everything that was acknowledged to anybody before now, as confirmed by the leader after
- * now. All who ask in one turn share one read index. Reads wait for it, and so does whatever may only be said by somebody
- * who leads: renewals, expiries.
+ * Waits until the local state contains every write that was acknowledged before the call (Raft thesis §6.4).
+ *
+ * All callers of one turn share one read index round. Linearizable reads use the barrier, and the leader uses it to
+ * confirm its leadership before it renews or expires a lease.
  */
-export class Barrier {
-  readonly #pump: Pick<Pump, 'readIndex'>;
+export class ReadBarrier {
+  readonly #driver: RaftInbox;
   readonly #clock: Clock;
-  #gathering: Group | null = null;
-  #asked = new IdMap<Group>();
-  #parked: { readonly index: Index; readonly group: Group }[] = [];
+  #open: Round | null = null;
+  #inFlight = new IdMap<Round>();
+  /** Confirmed rounds whose read index is not applied yet. */
+  #parked: { readonly index: Index; readonly round: Round }[] = [];
+  #nextId: ReadId = 1;
   #applied: Index;
-  #stopped = false;
-  #askedMs: number = Number.NEGATIVE_INFINITY;
+  #isStopped = false;
+  #lastRoundMs: number = Number.NEGATIVE_INFINITY;
   #confirmedMs: number = Number.NEGATIVE_INFINITY;
 
-  constructor(pump: Pick<Pump, 'readIndex'>, applied: Index, clock: Clock) {
-    this.#pump = pump;
-    this.#applied = applied;
+  constructor({ clock, machine }: MemberContext, driver: RaftInbox) {
+    this.#driver = driver;
+    this.#applied = machine.applied.index as Index;
     this.#clock = clock;
   }
 
-  /** When the last round began, whatever became of it; minus infinity: there was none. */
-  get askedMs(): number {
-    return this.#askedMs;
+  /** Start time of the latest round, whatever its outcome. `-Infinity` before the first round. */
+  get lastRoundMs(): number {
+    return this.#lastRoundMs;
   }
 
-  /** This member's state holds everything that was acknowledged to anybody before then. */
+  /** The local state contains every write that was acknowledged before this time. */
   get confirmedMs(): number {
     return this.#confirmedMs;
   }
 
-  /** `done(false)`: leadership could not be confirmed; ask again when there is a leader. */
+  /** Calls `done(true)` when the barrier is passed, or `done(false)` if leadership could not be confirmed. */
   wait(done: Done): void {
-    if (this.#stopped) return done(false);
-    if (this.#gathering === null) {
-      this.#askedMs = this.#clock.nowMs();
-      this.#gathering = { beganMs: this.#askedMs, waiters: [] };
-      // The group is closed when its input is stepped: nothing that comes later may join a round that has begun.
-      this.#asked.set(this.#pump.readIndex(), this.#gathering);
+    if (this.#isStopped) return done(false);
+    if (this.#open === null) {
+      this.#lastRoundMs = this.#clock.nowMs();
+      this.#open = { beganMs: this.#lastRoundMs, waiters: [] };
+      const id = this.#nextId++;
+      this.#inFlight.set(id, this.#open);
+      this.#driver.push({ type: 'readIndex', id });
     }
-    this.#gathering.waiters.push(done);
+    this.#open.waiters.push(done);
   }
 
-  /** The inputs of this turn are about to be stepped. */
-  turnBegins(): void {
-    this.#gathering = null;
+  /** Closes the open round before Raft starts it. A caller that joined later could miss a newer write. */
+  sealRound(): void {
+    this.#open = null;
   }
 
-  readable(reads: Output['reads']): void {
+  confirmed(reads: Output['reads']): void {
     for (const { id, index } of reads) {
-      const group = this.#take(id);
-      if (index <= this.#applied) this.#confirm(group);
-      else this.#parked.push({ index, group });
+      const round = this.#take(id);
+      if (index <= this.#applied) this.#release(round);
+      else this.#parked.push({ index, round });
     }
   }
 
-  refused(id: ReadId): void {
+  rejected(id: ReadId): void {
     settle(this.#take(id), false);
   }
 
-  appliedTo(index: Index): void {
+  appliedUpTo(index: Index): void {
     this.#applied = index;
     if (this.#parked.length === 0) return;
-    const due = this.#parked.filter((one) => one.index <= index);
-    this.#parked = this.#parked.filter((one) => one.index > index);
-    for (const { group } of due) this.#confirm(group);
+    const due = this.#parked.filter((parked) => parked.index <= index);
+    this.#parked = this.#parked.filter((parked) => parked.index > index);
+    for (const { round } of due) this.#release(round);
   }
 
-  #confirm(group: Group): void {
-    this.#confirmedMs = Math.max(this.#confirmedMs, group.beganMs);
-    settle(group, true);
+  #release(round: Round): void {
+    this.#confirmedMs = Math.max(this.#confirmedMs, round.beganMs);
+    settle(round, true);
   }
 
-  /** This member stops: nothing is confirmed any more. */
-  abandon(): void {
-    this.#stopped = true;
-    const groups = [...this.#asked.values(), ...this.#parked.map(({ group }) => group)];
-    this.#asked = new IdMap();
+  stop(): void {
+    this.#isStopped = true;
+    const rounds = [...this.#inFlight.values(), ...this.#parked.map(({ round }) => round)];
+    this.#inFlight = new IdMap();
     this.#parked = [];
-    this.#gathering = null;
-    for (const group of groups) settle(group, false);
+    this.#open = null;
+    for (const round of rounds) settle(round, false);
   }
 
-  #take(id: ReadId): Group {
-    const group = this.#asked.delete(id);
-    if (group === undefined) throw new Error(`core answered read ${id}, which nobody asked`);
-    return group;
+  #take(id: ReadId): Round {
+    const round = this.#inFlight.delete(id);
+    if (round === undefined) throw new Error(`Raft reported on unknown read ${id}`);
+    return round;
   }
 }
 
-function settle({ waiters }: Group, confirmed: boolean): void {
+function settle({ waiters }: Round, confirmed: boolean): void {
   for (const done of waiters) done(confirmed);
 }

@@ -1,13 +1,14 @@
-import type { Configuration, LogPosition } from '@conclave/core';
+// Offline operations on a member's state, for the backup and restore commands.
+
+import { type Configuration, decodeConfiguration, EntryKind, type Index, type LogPosition } from '@conclave/core';
 import { StateLoader, type StateMachine } from '@conclave/state-machine';
-import type { SnapshotHead, StateChange, StateRecord, StateStore } from '@conclave/storage';
-import { writeState } from '../backup/replay.ts';
-import { loadState } from './boot.ts';
-import { decodeDigest } from './checkpointer.ts';
+import type { SnapshotHead, StateChange, StateRecord, StateStore, Storage } from '@conclave/storage';
+import { loadState, logReadBytes } from './boot.ts';
+import { decodeDigest, encodeDigest } from './checkpointer.ts';
 
 type Batches = AsyncIterable<readonly StateRecord[]>;
 
-/** Reads a snapshot through, and its digest must be right. Keeps no value: the state can be described, and not be read from. */
+/** Verifies a snapshot's digest. Values are discarded, so the result can be summarized but not queried. */
 export async function verifySnapshot({ digest, meta }: SnapshotHead, records: Batches): Promise<StateMachine> {
   const values = { read: () => undefined };
   const loader = new StateLoader({ values, applied: meta.position, digest: decodeDigest(digest) });
@@ -15,25 +16,25 @@ export async function verifySnapshot({ digest, meta }: SnapshotHead, records: Ba
   return loader.finish();
 }
 
-/** Records that one checkpoint deletes. */
-const sweptAtOnce = 10_000;
+/** Maximum number of records that one checkpoint deletes. */
+const sweepBatchRecords = 10_000;
 
-export interface Restored {
+export interface RestoreOptions {
   readonly head: SnapshotHead;
   readonly records: Batches;
-  /** More than that of the snapshot. */
+  /** Must be greater than the snapshot's incarnation. */
   readonly incarnation: number;
-  /** The founders of the new cluster. */
+  /** The founding members of the new cluster. */
   readonly configuration: Configuration;
 }
 
 /**
- * Fills an empty state with a snapshot and makes a new cluster's out of it. Everything in it follows from the snapshot and the founders: whoever
- * restores the same gets the same state, byte for byte, so that members which were restored apart agree.
+ * Fills an empty state store from a snapshot, as the first state of a new cluster. The result is deterministic, so
+ * members that are restored independently agree byte for byte.
  */
 export async function restoreState(
   state: StateStore,
-  { configuration, head, incarnation, records }: Restored,
+  { configuration, head, incarnation, records }: RestoreOptions,
 ): Promise<StateMachine> {
   const { digest, meta } = head;
   const position: LogPosition = meta.position;
@@ -44,8 +45,72 @@ export async function restoreState(
   const machine = await loadState({ state });
   machine.reincarnate(head.savedAtMs, incarnation);
   await writeState(state, machine, configuration);
-  // Nobody can read or watch from before the restore: what only history would need goes now.
-  while (!machine.sweep(sweptAtOnce).done) await writeState(state, machine, configuration);
+  // Revisions from before the restore cannot be read or watched, so their history is deleted now.
+  while (!machine.sweep(sweepBatchRecords).done) await writeState(state, machine, configuration);
   await writeState(state, machine, configuration);
   return machine;
+}
+
+/** The state of a stopped member. */
+export interface ReplayedState {
+  readonly machine: StateMachine;
+  /** The configuration in effect after the last entry. */
+  readonly configuration: Configuration;
+}
+
+/**
+ * Loads the last checkpoint and applies the log up to `until`, without writing to the store. A checkpoint that is
+ * already past `until` is returned unchanged. Rejects if the digest is wrong or entries are missing.
+ */
+export async function replay(
+  store: Pick<Storage, 'log' | 'state'>,
+  until: Index,
+  onApplied?: (done: number, total: number) => void,
+): Promise<ReplayedState> {
+  const machine = await loadState(store);
+  let { configuration } = store.log.recovered;
+  const first = machine.applied.index + 1;
+  let next = first;
+  while (next <= until) {
+    const entries = await store.log.read(next as Index, until, logReadBytes);
+    if (entries.length === 0) throw new Error(`log entry ${next} is missing, expected entries up to ${until}`);
+    for (const { data, index, kind, term } of entries) {
+      machine.apply(index, term, kind === EntryKind.Command ? data : null);
+      if (kind === EntryKind.Configuration) configuration = decodeConfiguration(data).configuration;
+    }
+    next += entries.length;
+    onApplied?.(next - first, until + 1 - first);
+  }
+  return { machine, configuration };
+}
+
+/** Writes the changes of `machine` since its last checkpoint. */
+export async function writeState(
+  state: StateStore,
+  machine: StateMachine,
+  configuration: Configuration,
+): Promise<void> {
+  const { applied, changes, digest, token } = machine.takeCheckpoint();
+  await state.checkpoint({ position: applied as LogPosition, configuration, digest: encodeDigest(digest), changes });
+  machine.checkpointDurable(token);
+}
+
+/** A summary of a state, from which an operator can recognize it. */
+export interface StateContents {
+  /** Index of the last applied entry. */
+  readonly applied: number;
+  readonly revision: number;
+  /** The oldest revision that can be read. */
+  readonly compacted: number;
+  readonly incarnation: number;
+  readonly keys: number;
+  readonly leases: number;
+  readonly sessions: number;
+  /** Held locks, including elections. */
+  readonly holds: number;
+}
+
+export function contentsOf(machine: StateMachine): StateContents {
+  const { applied, compacted, counts, incarnation, revision } = machine;
+  return { applied: applied.index, revision, compacted, incarnation, ...counts };
 }

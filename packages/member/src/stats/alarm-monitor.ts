@@ -1,101 +1,109 @@
-import type { MemberId, RaftStatus } from '@conclave/core';
-import type { Alarm, MemberSample } from '@conclave/protocol';
-import type { MassExpiry } from '../leader/expiry-alarm.ts';
-import type { DiskRoom } from '../leader/space-guard.ts';
-import { Alarms } from './alarms.ts';
+import type { MemberId } from '@conclave/core';
+import { type Alarm, type AlarmKind, type MemberSample, statsLimits } from '@conclave/protocol';
+import type { MemberContext } from '../component.ts';
+import type { StatsSources } from './stats.ts';
 
-/** Longer than an election takes, with some that come to nothing. */
+/** Election timeouts without a leader before the alarm. It allows for a few failed elections. */
 const leaderlessElections = 5;
-/** All but a hundredth of the log's writes must be on disk by then: above it commits are slow, and a leader is near to stepping down. */
+/** Alarm threshold for the 99th percentile of log syncs. */
 const slowSyncUs = 100_000;
-/** Clocks are for people to read and for schedules; nothing that must be safe looks at them. */
+/** Wall-clock skew affects timestamps and schedules, but never safety. */
 const maxSkewMs = 1_000;
-/** A frame that waited in a socket looks like a clock that is behind: so many in a row do not. */
+/** A delayed report looks like a slow clock, so the alarm needs this many in a row. */
 const skewedReports = 5;
 const expiryAlarmLifeMs = 300_000;
-/** A new leader gives the others time to be heard of. */
+/** Grace period before a new leader reports other members as down. */
 const settlingMs = 5_000;
 
-export interface Findings {
-  readonly nowMs: number;
-  readonly wallMs: number;
-  readonly raft: RaftStatus;
-  readonly electionMs: number;
-  /** Everybody who is to be there, this one included. */
-  readonly members: readonly MemberId[];
-  readonly heard: ReadonlyMap<MemberId, unknown>;
-  readonly room: Pick<DiskRoom, 'isLow' | 'isShort' | 'freeBytes'>;
-  readonly massExpiry: MassExpiry | null;
-}
-
-/** Looks once a second whether something is wrong that a person should know of. What concerns others is said by the leader alone. */
-export class Watchman {
-  readonly #id: MemberId;
-  readonly #alarms = new Alarms();
+/** Raises and clears the alarms that operators see. Only the leader reports unreachable members and clock skew. */
+export class AlarmMonitor {
+  readonly #context: MemberContext;
+  readonly #sources: StatsSources;
+  /** Active alarms, by kind and member. */
+  readonly #alarms = new Map<string, Alarm>();
   #leaderlessSinceMs: number | null = null;
-  #leadsSinceMs: number | null = null;
-  readonly #lost = new Set<number>();
+  #leaderSinceMs: number | null = null;
   readonly #skews = new Map<number, { ms: number; reports: number }>();
   #slowSync: string | null = null;
 
-  constructor(id: MemberId) {
-    this.#id = id;
+  constructor(context: MemberContext, sources: StatsSources) {
+    this.#context = context;
+    this.#sources = sources;
   }
 
   get alarms(): readonly Alarm[] {
-    return this.#alarms.all;
+    return [...this.#alarms.values()].slice(0, statsLimits.maxAlarms);
   }
 
-  /** Its disk has lost what it once acknowledged; or it is let in after all. */
-  admitted(member: number, hasLost: boolean): void {
-    if (hasLost) this.#lost.add(member);
-    else this.#lost.delete(member);
-  }
-
-  /** Another member's wall clock, as it was when it sent this. */
-  clockOf(member: number, theirsMs: number, oursMs: number): void {
+  /** Compares the wall-clock time in a peer's sample with the local time of its arrival. */
+  observeClock(member: number, theirsMs: number, oursMs: number): void {
     const ms = theirsMs - oursMs;
     const reports = Math.abs(ms) < maxSkewMs ? 0 : (this.#skews.get(member)?.reports ?? 0) + 1;
     this.#skews.set(member, { ms, reports });
   }
 
-  /** Of some seconds: one slow write is none. */
-  sampled({ syncs: { count, p99Us } }: MemberSample): void {
+  /** Takes a sample that spans several seconds, so that a few syncs alone do not raise the alarm. */
+  observeSample({ syncs: { count, p99Us } }: MemberSample): void {
     const isSlow = p99Us !== null && p99Us > slowSyncUs && count >= 10;
-    this.#slowSync = isSlow ? `one write of the log in a hundred takes ${Math.round(p99Us / 1_000)} ms or more` : null;
+    this.#slowSync = isSlow ? `1% of log syncs take ${Math.round(p99Us / 1_000)} ms or more` : null;
   }
 
-  look(findings: Findings): void {
-    const { heard, massExpiry, members, nowMs, raft, room, wallMs } = findings;
-    const leads = raft.role === 'leader';
-    this.#leadsSinceMs = leads ? (this.#leadsSinceMs ?? nowMs) : null;
-    this.#leaderlessSinceMs = raft.leader === null ? (this.#leaderlessSinceMs ?? nowMs) : null;
-    const leaderlessMs = this.#leaderlessSinceMs === null ? 0 : nowMs - this.#leaderlessSinceMs;
-    const isLeaderless = leaderlessMs >= leaderlessElections * findings.electionMs;
-    const set = (kind: Alarm['kind'], member: number, detail: string | null): void =>
-      this.#alarms.set(kind, member, detail, wallMs);
-    set('noLeader', this.#id, isLeaderless ? 'it knows no leader: it can answer local reads only' : null);
-    set('diskLow', this.#id, room.isLow ? `${mebibytes(room.freeBytes)} MiB are free` : null);
-    set('writesRefused', this.#id, leads && room.isShort ? 'disks are low: only what frees space is taken' : null);
-    set('diskSlow', this.#id, this.#slowSync);
-    const isRecent = massExpiry !== null && nowMs - massExpiry.atMs < expiryAlarmLifeMs;
-    set('massExpiry', this.#id, isRecent ? `${massExpiry.ended} of ${massExpiry.of} leases ended together` : null);
-    const isSettled = this.#leadsSinceMs !== null && nowMs - this.#leadsSinceMs >= settlingMs;
-    for (const member of members) {
-      if (member === this.#id) continue;
-      const isDown = isSettled && !heard.has(member);
-      set('memberDown', member, isDown ? 'the leader hears nothing of it' : null);
-      set('dataLost', member, this.#lost.has(member) ? 'its disk has lost what it once acknowledged' : null);
-      set('clockSkew', member, leads ? this.#skewOf(member) : null);
+  /** Updates all alarms. Called once a second with the current members. */
+  check(members: readonly MemberId[]): void {
+    const { clock, settings } = this.#context;
+    this.#checkSelf(clock.nowMs());
+    this.#checkPeers(
+      members.filter((member) => member !== settings.id),
+      clock.nowMs(),
+    );
+    for (const [key, { member }] of this.#alarms) {
+      if (member !== settings.id && !members.includes(member as MemberId)) this.#alarms.delete(key);
     }
-    this.#alarms.keepOnly(new Set(members).add(this.#id));
+  }
+
+  #checkSelf(nowMs: number): void {
+    const { electionMs, id } = this.#context.settings;
+    const { disk } = this.#sources.replication;
+    const { current: leader, expiryAlarm } = this.#sources.leaderRole;
+    this.#leaderlessSinceMs = this.#context.raft.status().leader === null ? (this.#leaderlessSinceMs ?? nowMs) : null;
+    const isLeaderless = nowMs - (this.#leaderlessSinceMs ?? nowMs) >= leaderlessElections * electionMs;
+    this.#set('noLeader', id, isLeaderless ? 'no leader is known: only local reads are served' : null);
+    this.#set('diskLow', id, disk.isLow ? `${mebibytes(disk.freeBytes)} MiB are free` : null);
+    const isOutOfSpace = leader?.space.isOutOfSpace ?? false;
+    this.#set('writesRefused', id, isOutOfSpace ? 'disks are low: only writes that free space are accepted' : null);
+    this.#set('diskSlow', id, this.#slowSync);
+    const expiry = expiryAlarm.last;
+    const isRecent = expiry !== null && nowMs - expiry.atMs < expiryAlarmLifeMs;
+    this.#set('massExpiry', id, isRecent ? `${expiry.expired} of ${expiry.total} leases expired together` : null);
+  }
+
+  #checkPeers(members: readonly MemberId[], nowMs: number): void {
+    const { leaderRole, peers, replication } = this.#sources;
+    const isLeader = leaderRole.current !== null;
+    this.#leaderSinceMs = isLeader ? (this.#leaderSinceMs ?? nowMs) : null;
+    const isSettled = this.#leaderSinceMs !== null && nowMs - this.#leaderSinceMs >= settlingMs;
+    for (const member of members) {
+      const isDown = isSettled && replication.reports.get(member) === null;
+      this.#set('memberDown', member, isDown ? 'the leader cannot reach it' : null);
+      this.#set('dataLost', member, peers.withDataLoss.has(member) ? 'its disk has lost acknowledged entries' : null);
+      this.#set('clockSkew', member, isLeader ? this.#skewOf(member) : null);
+    }
+  }
+
+  /** Raises or updates an alarm, or clears it if `detail` is `null`. */
+  #set(kind: AlarmKind, member: number, detail: string | null): void {
+    const key = `${kind} ${member}`;
+    const sinceMs = this.#alarms.get(key)?.sinceMs ?? this.#context.clock.wallMs();
+    if (detail === null) this.#alarms.delete(key);
+    else this.#alarms.set(key, { kind, member, sinceMs, detail });
   }
 
   #skewOf(member: number): string | null {
     const skew = this.#skews.get(member);
     if (skew === undefined || skew.reports < skewedReports) return null;
     const seconds = (Math.abs(skew.ms) / 1_000).toFixed(1);
-    return `its clock is ${seconds} s ${skew.ms > 0 ? 'ahead of' : 'behind'} that of member ${this.#id}`;
+    const direction = skew.ms > 0 ? 'ahead of' : 'behind';
+    return `its clock is ${seconds} s ${direction} that of member ${this.#context.settings.id}`;
   }
 }
 

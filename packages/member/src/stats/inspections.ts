@@ -9,107 +9,106 @@ import {
   type StatsResult,
   statsLimits,
 } from '@conclave/protocol';
-import type { Cancel, Host } from '../environment.ts';
-import type { Parts } from '../parts.ts';
-import type { Inspect, Inspected, InspectSnapshots, PeerRequestId } from '../peers/messages.ts';
+import type { MemberContext } from '../component.ts';
+import type { Cancel } from '../environment.ts';
+import type { Inspected, PeerRequestId } from '../peers/messages.ts';
 import { bounds } from '../settings.ts';
-import type { Watchman } from './alarm-monitor.ts';
+import type { AlarmMonitor } from './alarm-monitor.ts';
+import type { StatsSources } from './stats.ts';
 
 interface Waiting {
-  readonly resolve: (answer: StatsResult) => void;
+  readonly resolve: (result: StatsResult) => void;
   readonly reject: (error: ProtocolError) => void;
-  readonly patience: Cancel;
+  readonly cancelTimeout: Cancel;
 }
 
-/** What one member alone knows, asked for through any other. */
+/** Fetches details that only one member has, such as its list of clients, through any other member. */
 export class Inspections {
-  readonly #parts: Pick<
-    Parts,
-    'clock' | 'connections' | 'links' | 'machine' | 'membership' | 'raft' | 'snapshots' | 'timers'
-  >;
+  readonly #context: MemberContext;
+  readonly #sources: StatsSources;
   readonly #id: MemberId;
-  readonly #host: Host | undefined;
-  readonly #alarmMonitor: Pick<Watchman, 'alarms'>;
+  readonly #alarmMonitor: Pick<AlarmMonitor, 'alarms'>;
   readonly #startedMs: number;
   readonly #waiting = new Map<PeerRequestId, Waiting>();
-  /** Questions to other members that are not answered yet. All who ask meanwhile get the same answer. */
-  readonly #asking = new Map<string, Promise<StatsResult>>();
-  /** To collect them takes long when there are ten thousand connections. */
+  /** Requests in flight, by type and member. Concurrent callers share one request. */
+  readonly #shared = new Map<string, Promise<StatsResult>>();
+  /** Cached, because collecting details is slow with thousands of connections. */
   #details: { readonly untilMs: number; readonly details: MemberDetails } | null = null;
 
-  constructor(parts: Parts, id: MemberId, host: Host | undefined, alarmMonitor: Pick<Watchman, 'alarms'>) {
-    this.#parts = parts;
-    this.#id = id;
-    this.#host = host;
+  constructor(context: MemberContext, sources: StatsSources, alarmMonitor: Pick<AlarmMonitor, 'alarms'>) {
+    this.#context = context;
+    this.#sources = sources;
+    this.#id = context.settings.id;
     this.#alarmMonitor = alarmMonitor;
-    this.#startedMs = parts.clock.wallMs();
+    this.#startedMs = context.clock.wallMs();
+    const { links } = sources.peers;
+    links.on('inspect', (from, { request }) =>
+      this.#respond(from, request, { about: 'member', details: this.#localDetails() }),
+    );
+    links.on('inspectSnapshots', (from, { request }) => {
+      void sources.replication.snapshotSender
+        .deliveries()
+        .then((deliveries) => this.#respond(from, request, { about: 'snapshots', deliveries }));
+    });
+    links.on('inspected', (_, message) => this.#handleResponse(message));
   }
 
-  /** Null: this member. Rejects with ProtocolError. */
+  /** Returns the details of `member`, or of this member if it is `null`. Rejects with `ProtocolError`. */
   async inspect(member: MemberId | null): Promise<MemberDetails> {
-    const { membership } = this.#parts;
-    if (member === null || member === this.#id) return this.#own();
-    const isKnown = membership.directory.present.some(({ id }) => id === member);
+    const { membership } = this.#sources.peers;
+    if (member === null || member === this.#id) return this.#localDetails();
+    const isKnown = membership.directory.participants.some(({ id }) => id === member);
     if (!isKnown) throw new ProtocolError('NOT_FOUND', `there is no member ${member}`);
-    const answer = await this.#ask(member, 'inspect');
-    return answer.about === 'member' ? answer.details : elsewhere(member, answer);
+    const result = await this.#request(member, 'inspect');
+    return result.about === 'member' ? result.details : throwUnexpected(member, result);
   }
 
-  /** Whole states on their way. Rejects with ProtocolError. */
+  /** Returns the progress of the snapshots that the leader is sending. Rejects with `ProtocolError`. */
   async snapshots(): Promise<readonly SnapshotDelivery[]> {
-    const { raft, snapshots } = this.#parts;
-    const { leader } = raft();
-    // Then nobody sends any.
+    const { leader } = this.#context.raft.status();
     if (leader === null) return [];
-    if (leader === this.#id) return snapshots.deliveries();
-    const answer = await this.#ask(leader, 'inspectSnapshots');
-    return answer.about === 'snapshots' ? answer.deliveries : elsewhere(leader, answer);
+    if (leader === this.#id) return this.#sources.replication.snapshotSender.deliveries();
+    const result = await this.#request(leader, 'inspectSnapshots');
+    return result.about === 'snapshots' ? result.deliveries : throwUnexpected(leader, result);
   }
 
-  async #ask(member: MemberId, type: 'inspect' | 'inspectSnapshots'): Promise<StatsResult> {
-    const question = `${type} ${member}`;
-    const answer = this.#asking.get(question) ?? this.#send(member, type).finally(() => this.#asking.delete(question));
-    this.#asking.set(question, answer);
-    return answer;
+  async #request(member: MemberId, type: 'inspect' | 'inspectSnapshots'): Promise<StatsResult> {
+    const query = `${type} ${member}`;
+    const result = this.#shared.get(query) ?? this.#send(member, type).finally(() => this.#shared.delete(query));
+    this.#shared.set(query, result);
+    return result;
   }
 
   async #send(member: MemberId, type: 'inspect' | 'inspectSnapshots'): Promise<StatsResult> {
-    const { links, timers } = this.#parts;
+    const { links } = this.#sources.peers;
+    const { timers } = this.#context;
     return new Promise((resolve, reject) => {
-      const request = links.takeRequest();
-      const message = `member ${member} does not answer member ${this.#id}`;
-      const patience = timers.after(bounds.inspectionPatienceMs, () =>
+      const request = links.nextRequestId();
+      const message = `member ${member} did not respond to member ${this.#id}`;
+      const cancelTimeout = timers.after(bounds.inspectionTimeoutMs, () =>
         this.#take(request)?.reject(new ProtocolError('UNAVAILABLE', message)),
       );
-      this.#waiting.set(request, { resolve, reject, patience });
+      this.#waiting.set(request, { resolve, reject, cancelTimeout });
       links.send(member, { type, request });
     });
   }
 
-  asked(from: MemberId, { request }: Inspect): void {
-    const answer = encodeStatsResult({ about: 'member', details: this.#own() });
-    this.#parts.links.send(from, { type: 'inspected', request, answer });
+  #respond(to: MemberId, request: PeerRequestId, result: StatsResult): void {
+    this.#sources.peers.links.send(to, { type: 'inspected', request, result: encodeStatsResult(result) });
   }
 
-  askedForSnapshots(from: MemberId, { request }: InspectSnapshots): void {
-    const { links, snapshots } = this.#parts;
-    void snapshots.deliveries().then((deliveries) => {
-      links.send(from, { type: 'inspected', request, answer: encodeStatsResult({ about: 'snapshots', deliveries }) });
-    });
-  }
-
-  answered({ answer: bytes, request }: Inspected): void {
+  #handleResponse({ result: bytes, request }: Inspected): void {
     const waiting = this.#take(request);
     try {
       waiting?.resolve(decodeStatsResult(bytes));
     } catch (error) {
-      // A member of another release says it otherwise.
+      // A member with a different release may use another format.
       if (!(error instanceof ProtocolError)) throw error;
-      waiting?.reject(new ProtocolError('UNAVAILABLE', `its answer cannot be read here: ${error.message}`));
+      waiting?.reject(new ProtocolError('UNAVAILABLE', `cannot decode the member's response: ${error.message}`));
     }
   }
 
-  abandon(): void {
+  stop(): void {
     const stopping = new ProtocolError('UNAVAILABLE', 'this member is stopping');
     for (const request of this.#waiting.keys()) this.#take(request)?.reject(stopping);
   }
@@ -117,39 +116,38 @@ export class Inspections {
   #take(request: PeerRequestId): Waiting | undefined {
     const waiting = this.#waiting.get(request);
     this.#waiting.delete(request);
-    waiting?.patience();
+    waiting?.cancelTimeout();
     return waiting;
   }
 
-  #own(): MemberDetails {
-    const nowMs = this.#parts.clock.nowMs();
+  #localDetails(): MemberDetails {
+    const nowMs = this.#context.clock.nowMs();
     if (this.#details === null || this.#details.untilMs <= nowMs) {
-      this.#details = { untilMs: nowMs + bounds.inspectionReuseMs, details: this.#collect() };
+      this.#details = { untilMs: nowMs + bounds.inspectionCacheMs, details: this.#collect() };
     }
     return this.#details.details;
   }
 
   #collect(): MemberDetails {
-    const { connections, machine } = this.#parts;
-    const all = connections.details(machine.revision);
+    const all = [...this.#sources.gateway.connections].map((connection) => connection.details());
     return {
       member: this.#id,
-      version: this.#host?.version ?? '',
-      runtime: this.#host?.runtime ?? '',
+      version: this.#context.host?.version ?? '',
+      runtime: this.#context.host?.runtime ?? '',
       startedMs: this.#startedMs,
       connections: all.length,
-      clients: all.toSorted(byInterest).slice(0, statsLimits.maxClientDetails),
+      clients: all.toSorted(byRelevance).slice(0, statsLimits.maxClientDetails),
       alarms: this.#alarmMonitor.alarms,
     };
   }
 }
 
-function elsewhere(member: MemberId, { about }: StatsResult): never {
-  throw new ProtocolError('UNAVAILABLE', `member ${member} has answered about ${about}, which it was not asked`);
+function throwUnexpected(member: MemberId, { about }: StatsResult): never {
+  throw new ProtocolError('UNAVAILABLE', `member ${member} sent an unexpected response of type ${about}`);
 }
 
-/** Slow ones first, then those with the most that hangs on them. */
-function byInterest(a: ClientDetails, b: ClientDetails): number {
+/** Sorts slow clients first, then those with the most watches and sessions. */
+function byRelevance(a: ClientDetails, b: ClientDetails): number {
   return (
     b.revisionsBehind - a.revisionsBehind ||
     b.bufferedBytes - a.bufferedBytes ||

@@ -1,19 +1,18 @@
 import { type MemberSample, type StatsSpan, statsSpans } from '@conclave/protocol';
-import type { Meters } from '../meters.ts';
-import { Gain } from './histogram.ts';
+import { HistogramWindow, type Meters } from '../meters.ts';
 
-/** How a member is at one moment. */
+/** The fields of a sample that are instantaneous values. */
 export type Gauges = Omit<
   MemberSample,
   'atMs' | 'periodMs' | 'writes' | 'reads' | 'syncs' | 'refused' | 'events' | 'loopLagUs'
 >;
 
-/** Makes the samples of one span out of what was counted since the last one. */
+/** Turns the cumulative meters into periodic samples for one time span. */
 export class Sampler {
   readonly #meters: Meters;
-  readonly #writes: Gain;
-  readonly #reads: Gain;
-  readonly #syncs: Gain;
+  readonly #writes: HistogramWindow;
+  readonly #reads: HistogramWindow;
+  readonly #syncs: HistogramWindow;
   readonly #periodMs: number;
   #sinceMs: number;
   #refused = 0;
@@ -24,15 +23,15 @@ export class Sampler {
     this.#meters = meters;
     this.#periodMs = statsSpans[span].periodMs;
     this.#sinceMs = nowMs;
-    this.#writes = new Gain(meters.writes);
-    this.#reads = new Gain(meters.reads);
-    this.#syncs = new Gain(meters.syncs);
+    this.#writes = new HistogramWindow(meters.writes);
+    this.#reads = new HistogramWindow(meters.reads);
+    this.#syncs = new HistogramWindow(meters.syncs);
   }
 
-  /** To be called once a period of the finest span, with how late the event loop was in it. Empty: this span's period has not ended. */
+  /** Returns one sample if this span's period has ended, otherwise none. Call it once per period of the finest span. */
   take(nowMs: number, wallMs: number, gauges: Gauges, loopLagUs: number): MemberSample[] {
     this.#loopLagUs = Math.max(this.#loopLagUs, loopLagUs);
-    // Whoever calls is late each time a little: half a call early is nearer than half a call late.
+    // Timers jitter, so end the period at the call that is closest to its nominal end.
     if (nowMs - this.#sinceMs < this.#periodMs - statsSpans.minutes.periodMs / 2) return [];
     const { events, refused } = this.#meters;
     const sample = {

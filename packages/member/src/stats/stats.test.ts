@@ -1,38 +1,37 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Meters } from '../meters.ts';
-import { Gain, Histogram } from './histogram.ts';
+import { Histogram, HistogramWindow, Meters } from '../meters.ts';
 import { Sampler } from './sampler.ts';
 import { TermHistory } from './term-history.ts';
 
 const within = (value: number | null, of: number, share = 1 / 16): boolean =>
   value !== null && Math.abs(value - of) <= of * share;
 
-test('of what took between a microsecond and half an hour the quantiles are right to a sixteenth', () => {
+test('quantiles are accurate to 1/16 from a microsecond to half an hour', () => {
   for (const us of [1, 15, 16, 17, 250, 999, 4_097, 1_000_000, 1_800_000_000]) {
     const histogram = new Histogram();
-    const gain = new Gain(histogram);
+    const window = new HistogramWindow(histogram);
     for (let i = 0; i < 98; i++) histogram.record(us / 1_000);
     for (let i = 0; i < 2; i++) histogram.record((us * 10) / 1_000);
-    const { count, p50Us, p99Us } = gain.take();
+    const { count, p50Us, p99Us } = window.take();
     assert.equal(count, 100);
     assert.equal(within(p50Us, us), true, `${p50Us} for ${us}`);
     assert.equal(within(p99Us, Math.min(us * 10, 2 ** 31)), true, `${p99Us} for ${us * 10}`);
   }
 });
 
-test('a gain is what came since the last one, and nothing when nothing did', () => {
+test('a window covers only the durations since it was last taken', () => {
   const histogram = new Histogram();
-  const gain = new Gain(histogram);
+  const window = new HistogramWindow(histogram);
   histogram.record(1);
-  gain.take();
+  window.take();
   histogram.record(100);
-  assert.equal(within(gain.take().p50Us, 100_000), true);
-  assert.deepEqual(gain.take(), { count: 0, p50Us: null, p99Us: null });
+  assert.equal(within(window.take().p50Us, 100_000), true);
+  assert.deepEqual(window.take(), { count: 0, p50Us: null, p99Us: null });
   assert.deepEqual([histogram.atMost(50), histogram.atMost(200)], [1, 2]);
 });
 
-test('the coarse samples hold together what the fine ones hold one by one', () => {
+test('a coarse sample aggregates the fine samples of its period', () => {
   const meters = new Meters();
   const [fine, coarse] = [new Sampler('minutes', meters, 0), new Sampler('hours', meters, 0)];
   const gauges = {
@@ -65,22 +64,22 @@ test('the coarse samples hold together what the fine ones hold one by one', () =
   assert.equal(within(sample?.writes.p50Us ?? null, 11_000), true);
 });
 
-test('why there is a new leader is known to the one that was elected, and from it to everybody', () => {
+test('the winner of an election records its cause, and the other members learn it', () => {
   const [elected, other, late] = [new TermHistory(), new TermHistory(), new TermHistory()];
   const at = (history: TermHistory): string[] =>
     history.all.map(({ cause, leader, term }) => `${term} ${leader} ${cause}`);
-  elected.leadership(2, 1, true, 10);
-  other.leadership(2, 1, false, 12);
-  elected.leadership(3, 2, false, 20);
+  elected.leaderChanged(2, 1, true, 10);
+  other.leaderChanged(2, 1, false, 12);
+  elected.leaderChanged(3, 2, false, 20);
   elected.disconnected(3);
-  elected.leadership(2, 4, true, 30);
-  elected.leadership(3, 5, false, 40);
+  elected.leaderChanged(2, 4, true, 30);
+  elected.leaderChanged(3, 5, false, 40);
   elected.disconnected(3);
   elected.connected(3);
-  elected.leadership(2, 6, true, 50);
-  elected.leadership(3, 7, false, 60);
-  elected.asked();
-  elected.leadership(2, 8, true, 70);
+  elected.leaderChanged(2, 6, true, 50);
+  elected.leaderChanged(3, 7, false, 60);
+  elected.transferRequested();
+  elected.leaderChanged(2, 8, true, 70);
   assert.deepEqual(at(elected), [
     '1 2 started',
     '2 3 unknown',
@@ -94,5 +93,5 @@ test('why there is a new leader is known to the one that was elected, and from i
   other.learn(elected.latest);
   late.learn(other.latest);
   assert.deepEqual([at(other), at(late)], [at(elected), at(elected)]);
-  assert.equal(other.all[0]?.sinceMs, 10, 'by the word of the leader');
+  assert.equal(other.all[0]?.sinceMs, 10, "the leader's record replaces the local one");
 });

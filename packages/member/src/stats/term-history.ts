@@ -1,37 +1,36 @@
 import { statsLimits, type TermCause, type TermRecord } from '@conclave/protocol';
 
-/** Told to the other members each time: enough for one that was away for some elections. */
-const toldTerms = 8;
+/** Terms included in each broadcast, so that a member that missed a few elections can catch up. */
+const broadcastTerms = 8;
 
 /**
- * Who led since when, and why the one before did not any more. Whoever is elected knows why it stood; the others hear it from there. So a member
- * that was down when it happened knows it, too.
+ * The recent leaders, and the cause of each election. Only the winner knows the cause, and the others learn it by
+ * gossip.
  */
 export class TermHistory {
-  /** By term, the newest last. */
   #records: TermRecord[] = [];
-  /** Why this member would stand, if it stood now. Null: it is not known to have a reason. */
+  /** The cause to record if this member wins the next election, if one is known. */
   #reason: 'transferred' | 'disconnected' | null = null;
   #leader: number | null = null;
   #knewLeader = false;
   #changes = 0;
 
-  /** How often this member has seen another one lead, since its start. */
+  /** Number of leader changes since this member started. */
   get changes(): number {
     return this.#changes;
   }
 
-  /** The newest last. */
+  /** Ordered by term. */
   get all(): readonly TermRecord[] {
     return this.#records;
   }
 
   get latest(): readonly TermRecord[] {
-    return this.#records.slice(-toldTerms);
+    return this.#records.slice(-broadcastTerms);
   }
 
-  /** The leader wants this member to lead. */
-  asked(): void {
+  /** Records that the leader is transferring leadership to this member. */
+  transferRequested(): void {
     this.#reason = 'transferred';
   }
 
@@ -43,10 +42,9 @@ export class TermHistory {
     if (peer === this.#leader && this.#reason === 'disconnected') this.#reason = null;
   }
 
-  /** `leads`: this member does. */
-  leadership(leader: number | null, term: number, leads: boolean, wallMs: number): void {
+  leaderChanged(leader: number | null, term: number, isLeader: boolean, wallMs: number): void {
     if (leader === null) return;
-    const cause = leads ? (this.#reason ?? (this.#knewLeader ? 'silent' : 'started')) : 'unknown';
+    const cause = isLeader ? (this.#reason ?? (this.#knewLeader ? 'silent' : 'started')) : 'unknown';
     this.#reason = null;
     if (this.#leader !== null && this.#leader !== leader) this.#changes++;
     this.#leader = leader;
@@ -54,18 +52,18 @@ export class TermHistory {
     this.learn([{ term, leader, sinceMs: wallMs, cause }]);
   }
 
-  /** What another member knows. Answers whether any of it is news. */
+  /** Merges records from another member. Returns true if anything changed. */
   learn(records: readonly TermRecord[]): boolean {
-    let isNews = false;
+    let isNew = false;
     for (const record of records) {
       const at = this.#records.findIndex(({ term }) => term === record.term);
       const known = this.#records[at];
       if (known !== undefined && !isBetter(record.cause, known.cause)) continue;
       if (known === undefined) this.#records.push(record);
       else this.#records[at] = record;
-      isNews = true;
+      isNew = true;
     }
-    if (!isNews) return false;
+    if (!isNew) return false;
     this.#records = this.#records.toSorted((a, b) => a.term - b.term).slice(-statsLimits.maxTermRecords);
     return true;
   }

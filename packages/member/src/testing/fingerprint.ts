@@ -1,7 +1,9 @@
 const bytes = 32;
 const words = bytes / 4;
 
-/** In the place of SHA-256, which there is no portable way to have at once: nobody attacks a test. FNV-1a, from another beginning for each word. */
+/**
+ * An insecure stand-in for SHA-256, which has no portable synchronous API. Each word is a differently seeded FNV-1a.
+ */
 export function fingerprint(value: Uint8Array): Uint8Array {
   const result = new Uint8Array(bytes);
   const view = new DataView(result.buffer);

@@ -1,11 +1,11 @@
-// Whole clusters in one process, on memory disks and in any time: for simulators and tests. `@conclave/client/testing` is made of it.
+// In-process clusters with memory disks and virtual time, for the simulator and `@conclave/client/testing`.
 export {
   clientUrlOf,
   clientUrls,
+  type LogRecord,
   MemberCluster,
   type MemberClusterOptions,
   peerUrlOf,
-  type Said,
   type World,
 } from './member-cluster.ts';
 export { VirtualProcess } from './process.ts';

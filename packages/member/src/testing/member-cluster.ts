@@ -1,44 +1,43 @@
 import { type Configuration, configurationOf, emptyConfiguration, type MemberId, type Prng } from '@conclave/core';
 import { initMemoryStorage, MemoryDisk, openMemoryStorage, type PendingWrite } from '@conclave/storage/memory';
 import type { Commands } from '../command-level.ts';
-import type { Clock, Environment, Timers } from '../environment.ts';
+import type { Clock, Environment, PeerRoute, Timers } from '../environment.ts';
 import { Member } from '../member.ts';
-import type { PeerRoute } from '../peers/directory.ts';
 import { decodeHello, PeerRefusedError } from '../peers/handshake.ts';
 import type { MemberSettings } from '../settings.ts';
 import { fingerprint } from './fingerprint.ts';
 
 const clusterId = 'test';
-/** First byte of the records of history (docs/state-format.md). */
+/** First key byte of history records (docs/state-format.md). */
 const historyTable = 3;
 
-/** What these members live in: real time, or one that a test moves. */
+/** The time and network of a test cluster, real or virtual. */
 export interface World {
   readonly clock: Clock;
   readonly timers: Timers;
-  /** Brings something to another process, later and in order along one path. */
+  /** Calls `deliver` asynchronously. Calls with the same `path` keep their order. */
   readonly carry: (path: string, deliver: () => void) => void;
-  /** Of each member, anew when it starts. */
+  /** Called each time a member starts. */
   readonly prng: (member: MemberId) => Prng;
 }
 
 /** Settings of all members. */
 export interface MemberClusterOptions extends Pick<MemberSettings, 'electionMs' | 'heartbeatMs' | 'keptLog'> {
-  /** Where the members are said to serve clients, one each. */
+  /** One client URL per member. */
   readonly urls: readonly string[];
 }
 
-/** How often somebody knocks at a member that does not run, or did not let it in. */
+/** Delay before redialing a member that is down or rejected the handshake. */
 const retryMs = 20;
 
-/** What the members said in their logs, warnings and worse. */
-export interface Said {
+/** A warning or error that a member logged. */
+export interface LogRecord {
   readonly by: number;
-  readonly facts: Readonly<Record<string, unknown>>;
+  readonly fields: Readonly<Record<string, unknown>>;
   readonly message: string;
 }
 
-/** Real members in this process, on memory disks: a link between them begins with hellos, as everywhere. */
+/** Real members in one process, with memory disks and in-memory links that perform the real handshake. */
 export class MemberCluster {
   readonly world: World;
   readonly #members = new Map<number, Member>();
@@ -47,17 +46,17 @@ export class MemberCluster {
   readonly #settings: Omit<MemberClusterOptions, 'urls'>;
   readonly #disks = new Map<number, MemoryDisk>();
   readonly #joinSecrets = new Map<number, Uint8Array>();
-  /** Members that are cut off, by a mark of those they still reach. */
-  readonly #islands = new Map<number, object>();
-  /** With whom each member wants to be connected. */
+  /** The partition of each isolated member. Members can reach each other only within a partition. */
+  readonly #partitions = new Map<number, object>();
+  /** The peers that each member wants to be connected to. */
   readonly #routes = new Map<number, ReadonlySet<number>>();
-  /** `from>to` of links that are open, and of those that are being opened. */
+  /** Open links and links that are being dialed, as `from>to`. */
   readonly #open = new Set<string>();
   readonly #opening = new Set<string>();
-  readonly said: Said[] = [];
-  /** Of members that run another release than this one, from their next start on. */
+  readonly logs: LogRecord[] = [];
+  /** Overrides the commands that a member supports, from its next start on. */
   readonly commands: Map<number, Commands> = new Map();
-  /** By member: writes that its disk does not do. */
+  /** The held writes of each stalled disk. */
   readonly #stalled = new Map<number, PendingWrite[]>();
   #stores = 0;
 
@@ -83,19 +82,19 @@ export class MemberCluster {
     else waiting.push(write);
   }
 
-  /** What its disk is told to write from now on waits until the function is called. */
+  /** Holds the member's disk writes until the returned function is called. */
   stallDisk(id: number): () => void {
     this.#stalled.set(id, []);
-    return () => this.#goOn(id);
+    return () => this.#resumeDisk(id);
   }
 
-  #goOn(id: number): void {
+  #resumeDisk(id: number): void {
     const waiting = this.#stalled.get(id) ?? [];
     this.#stalled.delete(id);
     for (const write of waiting) write.complete();
   }
 
-  /** All that were ever started. */
+  /** IDs of all members, running or not. */
   get ids(): MemberId[] {
     return [...this.#urls.keys()] as MemberId[];
   }
@@ -104,7 +103,6 @@ export class MemberCluster {
     return [...this.#urls.values()];
   }
 
-  /** Its disk reports from now on that it is low, or has room. */
   setDiskLow(id: number, low: boolean): void {
     const disk = this.#disks.get(id);
     if (disk === undefined) throw new Error(`there is no member ${id}`);
@@ -120,14 +118,14 @@ export class MemberCluster {
     return undefined;
   }
 
-  /** A member that was added to the table, with the token that its adding gave: it knows where the others are, and nothing else. */
+  /** Starts a member with an empty disk. It must already be in the member table. */
   async join(id: number, secret: Uint8Array): Promise<void> {
     this.#joinSecrets.set(id, secret);
     this.#format(id as MemberId, clientUrlOf(id), emptyConfiguration);
     await this.restart(id);
   }
 
-  /** Its disk is another one, with nothing on it. */
+  /** Restarts a member with a new, empty disk. */
   async wipe(id: number): Promise<void> {
     await this.kill(id);
     const url = this.#urls.get(id) ?? '';
@@ -139,23 +137,23 @@ export class MemberCluster {
     for (const id of this.ids) await this.restart(id);
   }
 
-  /** Opens what is on its disk. */
+  /** Starts a stopped member from its disk. */
   async restart(id: number): Promise<void> {
     const disk = this.#disks.get(id);
     if (disk === undefined) throw new Error(`there is no member ${id}`);
     const memberId = id as MemberId;
     const storage = await openMemoryStorage(disk, { clusterId, memberId });
     this.#storages.set(id, storage);
-    const say = (facts: Readonly<Record<string, unknown>>, message: string): void => {
-      this.said.push({ by: id, facts, message });
+    const record = (fields: Readonly<Record<string, unknown>>, message: string): void => {
+      this.logs.push({ by: id, fields, message });
     };
     const environment: Environment = {
       clock: this.world.clock,
       timers: this.world.timers,
       prng: this.world.prng(memberId),
-      log: { info: () => {}, warn: say, error: say },
+      log: { info: () => {}, warn: record, error: record },
       transport: {
-        send: (to, _lane, frame) => this.#send(memberId, to, frame),
+        send: (to, _channel, frame) => this.#send(memberId, to, frame),
         bufferedBytes: () => 0,
         reach: (peers) => this.#reach(memberId, peers),
       },
@@ -174,11 +172,11 @@ export class MemberCluster {
     const settings = {
       id: memberId,
       clusterId,
-      members: this.ids.map((one) => ({
-        id: one,
-        name: `m${one}`,
-        clientUrl: this.#urls.get(one) ?? '',
-        peerUrl: peerUrlOf(one),
+      members: this.ids.map((peer) => ({
+        id: peer,
+        name: `m${peer}`,
+        clientUrl: this.#urls.get(peer) ?? '',
+        peerUrl: peerUrlOf(peer),
       })),
       peerUrl: null,
       joinSecret: this.#joinSecrets.get(id) ?? null,
@@ -205,31 +203,32 @@ export class MemberCluster {
     for (const other of this.ids) {
       if (wanted.has(other)) continue;
       this.#open.delete(`${from}>${other}`);
-      // Who is not listened to any more asks why.
+      // The dropped peer redials, and learns the reason from the handshake.
       if (this.#open.delete(`${other}>${from}`)) void this.#dial(other, from);
     }
     for (const to of wanted) void this.#dial(from, to);
   }
 
-  /** Until it is open, or nobody wants it any more. */
+  /** Retries until the link is open or no longer wanted. */
   async #dial(from: MemberId, to: MemberId): Promise<void> {
     const link = `${from}>${to}`;
     if (this.#open.has(link) || this.#opening.has(link)) return;
     this.#opening.add(link);
-    while (this.#members.has(from) && this.#routes.get(from)?.has(to) === true && !(await this.#greet(from, to))) {
+    while (this.#members.has(from) && this.#routes.get(from)?.has(to) === true && !(await this.#handshake(from, to))) {
       await new Promise<void>((resolve) => void this.world.timers.after(retryMs, resolve));
     }
     this.#opening.delete(link);
   }
 
-  async #greet(from: MemberId, to: MemberId): Promise<boolean> {
+  async #handshake(from: MemberId, to: MemberId): Promise<boolean> {
     const [caller, called] = [this.#members.get(from), this.#members.get(to)];
-    if (caller === undefined || called === undefined || this.#islands.get(from) !== this.#islands.get(to)) return false;
+    if (caller === undefined || called === undefined || this.#partitions.get(from) !== this.#partitions.get(to))
+      return false;
     try {
       await called.admit(decodeHello(caller.hello(to)));
     } catch (error) {
       if (!(error instanceof PeerRefusedError)) throw error;
-      this.said.push({ by: to, facts: { from }, message: error.message });
+      this.logs.push({ by: to, fields: { from }, message: error.message });
       if (error.verdict !== null) caller.rejectedBy(to, error.verdict);
       return false;
     }
@@ -244,7 +243,7 @@ export class MemberCluster {
     return this.#open.has(`${from}>${to}`);
   }
 
-  /** Nobody hears of it again: its clients are not told either, which the network of the test sees to. */
+  /** Stops a member without notifying its peers. The caller is responsible for its client connections. */
   async kill(id: number): Promise<void> {
     const member = this.#members.get(id);
     this.#members.delete(id);
@@ -254,10 +253,10 @@ export class MemberCluster {
     this.#storages.delete(id);
   }
 
-  /** They reach each other, and no other member. Nobody hears that a link is gone but from `peerLost`. */
+  /** Partitions the given members from all others, which see their control channels close. */
   isolate(...ids: readonly number[]): void {
-    const island = {};
-    for (const id of ids) this.#islands.set(id, island);
+    const partition = {};
+    for (const id of ids) this.#partitions.set(id, partition);
     for (const id of ids) {
       this.#cutOff(id);
       for (const [other, member] of this.#members) if (!ids.includes(other)) member.peerLost(id as MemberId, 'control');
@@ -274,11 +273,11 @@ export class MemberCluster {
   }
 
   rejoin(id: number): void {
-    this.#islands.delete(id);
+    this.#partitions.delete(id);
   }
 
-  /** Changes of keys that its disk knows. */
-  async historyOf(id: number): Promise<number> {
+  /** Counts the history records on a member's disk. */
+  async countHistoryRecords(id: number): Promise<number> {
     let count = 0;
     for await (const records of this.#storages.get(id)?.state.scan({}) ?? []) {
       count += records.filter(({ key }) => key[0] === historyTable).length;
@@ -287,17 +286,16 @@ export class MemberCluster {
   }
 
   get leader(): number | null {
-    for (const [id, member] of this.#members) if (member.raft.role === 'leader' && !this.#islands.has(id)) return id;
+    for (const [id, member] of this.#members) if (member.raft.role === 'leader' && !this.#partitions.has(id)) return id;
     return null;
   }
 
   async stop(): Promise<void> {
-    for (const id of this.#stalled.keys()) this.#goOn(id);
+    for (const id of this.#stalled.keys()) this.#resumeDisk(id);
     for (const id of this.ids) await this.kill(id);
   }
 }
 
-/** Of a member that joins, as the test that adds it names it. */
 export function clientUrlOf(id: number): string {
   return `ws://m${id}:1`;
 }

@@ -1,17 +1,17 @@
 import type { Scheduler } from './scheduler.ts';
 
-/** A monotonic clock, which need not be right. */
+/** A monotonic clock that may drift. */
 interface LocalClock {
   now(): number;
   /** Time of the scheduler at which this clock shows `local`. */
   trueTime(local: number): number;
 }
 
-/** What waits while a process stands still, in the order in which it is taken up again (measured on Node 20, after SIGSTOP). */
+/** Kinds of callbacks, in the order in which they run after a pause (measured on Node.js 20 with SIGSTOP). */
 const kinds = ['timers', 'arrivals', 'immediates'] as const;
 type Kind = (typeof kinds)[number];
 
-/** One process on virtual time: each callback is a turn of its event loop of its own, with all its promises. */
+/** A process in virtual time that can be paused and killed. Each callback is one turn of its event loop. */
 export class VirtualProcess {
   readonly clock: LocalClock;
   readonly #scheduler: Scheduler;
@@ -20,10 +20,10 @@ export class VirtualProcess {
   #isAlive = true;
   #pausedUntilMs = 0;
   #deferred: Record<Kind, (() => void)[]> = { timers: [], arrivals: [], immediates: [] };
-  /** Timers that have neither run nor been cancelled. */
+  /** Number of pending timers. */
   timersRunning = 0;
 
-  /** `touch`: promises are made or settled now. */
+  /** `touch` is called before any code runs that may queue microtasks. `fail` receives the errors of `spawn`. */
   constructor(scheduler: Scheduler, touch: () => void, clock: LocalClock, fail: (error: unknown) => void) {
     this.#scheduler = scheduler;
     this.#touch = touch;
@@ -39,7 +39,7 @@ export class VirtualProcess {
     return this.#scheduler.now < this.#pausedUntilMs;
   }
 
-  /** Something happens to this process, or waits until it runs again. */
+  /** Runs `act` in this process, or defers it while the process is paused. */
   enter(kind: Kind, act: () => void): void {
     if (!this.#isAlive) return;
     if (this.isPaused) {
@@ -50,7 +50,7 @@ export class VirtualProcess {
     act();
   }
 
-  /** `delayMs` by its own clock. */
+  /** Sets a timer on the process's own clock. */
   after(delayMs: number, run: () => void): () => void {
     let isOver = false;
     const end = (): void => {
@@ -81,7 +81,7 @@ export class VirtualProcess {
     });
   }
 
-  /** What throws in it ends the run. */
+  /** Starts an asynchronous task. A rejection fails the run. */
   spawn(work: () => Promise<unknown>): void {
     this.#touch();
     work().catch((error: unknown) => this.#fail(error));
@@ -89,21 +89,20 @@ export class VirtualProcess {
 
   pause(durationMs: number): void {
     this.#pausedUntilMs = Math.max(this.#pausedUntilMs, this.#scheduler.now + durationMs);
-    if (Number.isFinite(durationMs)) this.#scheduler.at(this.#pausedUntilMs, () => this.#goOn());
+    if (Number.isFinite(durationMs)) this.#scheduler.at(this.#pausedUntilMs, () => this.#runDeferred());
   }
 
   resume(): void {
     this.#pausedUntilMs = 0;
-    this.#goOn();
+    this.#runDeferred();
   }
 
-  /** Nothing of it ever goes on. */
   kill(): void {
     this.#isAlive = false;
     this.#deferred = { timers: [], arrivals: [], immediates: [] };
   }
 
-  #goOn(): void {
+  #runDeferred(): void {
     if (this.isPaused) return;
     const deferred = this.#deferred;
     this.#deferred = { timers: [], arrivals: [], immediates: [] };

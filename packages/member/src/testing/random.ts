@@ -1,8 +1,8 @@
 import type { Prng } from '@conclave/core';
 
 /**
- * xoshiro128**, seeded through splitmix32. One seed decides a run; every part of it draws from a stream of its own (`fork`), so that a
- * change in one part does not reshuffle all the others.
+ * xoshiro128**, seeded through splitmix32. Each part of a simulation forks its own stream, so that a change to one part
+ * does not alter the random numbers of the others.
  */
 export class Random implements Prng {
   #a: number;
@@ -25,7 +25,7 @@ export class Random implements Prng {
     this.#d = draw() | 1;
   }
 
-  /** An independent stream. The same name gives the same stream only at the same point of this one. */
+  /** Returns an independent stream that depends on `name` and on this stream's position. */
   fork(name: string): Random {
     let hash = 0x811c9dc5;
     for (let at = 0; at < name.length; at++) hash = Math.imul(hash ^ name.charCodeAt(at), 0x01000193);
@@ -62,7 +62,7 @@ export class Random implements Prng {
     return this.next() < probability;
   }
 
-  /** Of mean `mean`: how long one waits for something that can happen at any time. */
+  /** Returns an exponentially distributed number, such as the time until a random event. */
   exponential(mean: number): number {
     return -mean * Math.log(1 - this.next());
   }

@@ -1,14 +1,14 @@
 export interface ScheduledEvent {
   readonly time: number;
   readonly order: number;
-  /** Null once it was cancelled, or has run. */
+  /** `null` after the event has run or was canceled. */
   run: (() => void) | null;
 }
 
-/** So few cancelled events may wait for their time to pass. More than that, and more than half of all, are thrown out. */
+/** The heap is compacted when canceled events exceed both this number and half its size. */
 const maxCancelled = 64;
 
-/** Virtual time: what happens next is whatever is due first, and among equals whatever was asked for first. A binary heap. */
+/** Runs events in virtual time. Events with the same time run in the order in which they were scheduled. */
 export class Scheduler {
   readonly #heap: ScheduledEvent[] = [];
   #order = 0;
@@ -45,7 +45,7 @@ export class Scheduler {
     return this.at(this.#now + delay, run);
   }
 
-  /** It will not happen. Nearly all timers end so: were they left where they are, most of the heap would be dead. */
+  /** Most timers are canceled, so the heap is compacted from time to time. */
   cancel(event: ScheduledEvent): void {
     if (event.run === null) return;
     event.run = null;
@@ -65,11 +65,11 @@ export class Scheduler {
   /** Runs everything that is due up to and including `time`. */
   runUntil(time: number): void {
     while (this.step(time)) {
-      // Until nothing is due any more.
+      // `step` does the work.
     }
   }
 
-  /** Runs the next event that is due up to `time`. False when there is none: then it is `time`. */
+  /** Runs the next event that is due by `time`. If there is none, advances to `time` and returns false. */
   step(time: number): boolean {
     for (;;) {
       const next = this.#heap[0];
@@ -96,7 +96,7 @@ export class Scheduler {
     if (this.#heap.length > 0) this.#sink(0, last);
   }
 
-  /** Puts it where it belongs at or below `at`. */
+  /** Sifts `last` down from position `from`. */
   #sink(from: number, last: ScheduledEvent): void {
     const heap = this.#heap;
     let at = from;

@@ -3,16 +3,16 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { RangeIndex } from './range-index.ts';
 
-test('ranges that come and go in their order, or against it, make no deep tree', () => {
+test('the tree stays balanced under ascending and descending inserts and removals', () => {
   const count = 50_000;
   const upwards = Array.from({ length: count }, (_, n) => n);
-  for (const order of [upwards, upwards.toReversed()]) comeAndGo(order);
+  for (const order of [upwards, upwards.toReversed()]) insertAndRemove(order);
 });
 
-function comeAndGo(order: readonly number[]): void {
+function insertAndRemove(order: readonly number[]): void {
   const index = new RangeIndex<number>();
   const spanOf = (n: number) => ({ start: `${n}`.padStart(6, '0'), end: `${n}`.padStart(6, '0').concat('~') });
-  // A tree as deep as it has ranges would be more than the stack holds.
+  // An unbalanced tree would overflow the stack.
   for (const n of order) index.insert(spanOf(n), n);
   const found: number[] = [];
   index.match('000042/x', (value) => found.push(value));
@@ -21,7 +21,7 @@ function comeAndGo(order: readonly number[]): void {
   assert.equal(index.isEmpty, true);
 }
 
-test('what is inserted and removed in any order is found as by looking at all', () => {
+test('matches equal those of a linear scan after random inserts and removals', () => {
   const text = fc.stringMatching(/^[a-d]{0,3}$/);
   const change = fc.record({ start: text, end: text, leaves: fc.boolean() });
   fc.assert(

@@ -1,14 +1,11 @@
-// Ranges of keys, found by a key that lies in them: an interval tree, which is an AVL tree in the order of where ranges begin, in which every node
-// knows how far the ranges below it reach. A key costs the logarithm of all ranges, and those that hold it.
-
-/** Keys as Latin-1 text. `end` is behind the last one. */
+/** A half-open range of keys, as Latin-1 strings. */
 interface Span {
   readonly start: string;
   readonly end: string;
 }
 
-/** Behind every key: no byte is as large. */
-export const behindAll = '\u0100';
+/** Sorts after every key, because no byte is this large. */
+export const afterAllKeys = '\u0100';
 
 interface Node<T> extends Span {
   readonly value: T;
@@ -16,10 +13,13 @@ interface Node<T> extends Span {
   right: Node<T> | null;
   height: number;
   /** The largest end in this subtree. */
-  reach: string;
+  maxEnd: string;
 }
 
-/** Each range has one value. */
+/**
+ * An interval tree: an AVL tree ordered by range start, in which each node stores the largest end of its subtree. It
+ * maps each range to one value, and finds the ranges that contain a key without visiting them all.
+ */
 export class RangeIndex<T> {
   #root: Node<T> | null = null;
 
@@ -30,104 +30,103 @@ export class RangeIndex<T> {
   get(span: Span): T | undefined {
     let node = this.#root;
     while (node !== null) {
-      const side = order(span, node);
+      const side = compareSpans(span, node);
       if (side === 0) return node.value;
       node = side < 0 ? node.left : node.right;
     }
     return undefined;
   }
 
-  /** The range must not be there yet. */
+  /** The range must not be in the index yet. */
   insert(span: Span, value: T): void {
-    this.#root = inserted(this.#root, { ...span, value, left: null, right: null, height: 1, reach: span.end });
+    this.#root = insertNode(this.#root, { ...span, value, left: null, right: null, height: 1, maxEnd: span.end });
   }
 
   remove(span: Span): void {
-    this.#root = removed(this.#root, span);
+    this.#root = removeNode(this.#root, span);
   }
 
-  /** Calls `found` with the value of every range that holds `key`. Nothing may be inserted or removed meanwhile. */
+  /** Calls `found` for every range that contains `key`. The callback must not modify the index. */
   match(key: string, found: (value: T) => void): void {
     visit(this.#root, key, found);
   }
 }
 
 function visit<T>(node: Node<T> | null, key: string, found: (value: T) => void): void {
-  if (node === null || node.reach <= key) return;
+  if (node === null || node.maxEnd <= key) return;
   visit(node.left, key, found);
   if (node.start > key) return;
   if (key < node.end) found(node.value);
   visit(node.right, key, found);
 }
 
-function order(a: Span, b: Span): number {
+function compareSpans(a: Span, b: Span): number {
   if (a.start !== b.start) return a.start < b.start ? -1 : 1;
   if (a.end === b.end) return 0;
   return a.end < b.end ? -1 : 1;
 }
 
-function inserted<T>(node: Node<T> | null, added: Node<T>): Node<T> {
+function insertNode<T>(node: Node<T> | null, added: Node<T>): Node<T> {
   if (node === null) return added;
-  if (order(added, node) < 0) node.left = inserted(node.left, added);
-  else node.right = inserted(node.right, added);
-  return balanced(node);
+  if (compareSpans(added, node) < 0) node.left = insertNode(node.left, added);
+  else node.right = insertNode(node.right, added);
+  return rebalance(node);
 }
 
-function removed<T>(node: Node<T> | null, span: Span): Node<T> | null {
+function removeNode<T>(node: Node<T> | null, span: Span): Node<T> | null {
   if (node === null) return null;
-  const side = order(span, node);
-  if (side < 0) node.left = removed(node.left, span);
-  else if (side > 0) node.right = removed(node.right, span);
+  const side = compareSpans(span, node);
+  if (side < 0) node.left = removeNode(node.left, span);
+  else if (side > 0) node.right = removeNode(node.right, span);
   else if (node.left === null) return node.right;
   else if (node.right === null) return node.left;
   else {
-    // The next one takes its place.
+    // Replace the node with its in-order successor.
     let next = node.right;
     while (next.left !== null) next = next.left;
-    next.right = removed(node.right, next);
+    next.right = removeNode(node.right, next);
     next.left = node.left;
-    return balanced(next);
+    return rebalance(next);
   }
-  return balanced(node);
+  return rebalance(node);
 }
 
-function balanced<T>(node: Node<T>): Node<T> {
-  const lean = leanOf(node);
-  if (lean > 1) {
-    if (leanOf(node.left!) < 0) node.left = turnedLeft(node.left!);
-    return turnedRight(node);
+function rebalance<T>(node: Node<T>): Node<T> {
+  const balance = balanceOf(node);
+  if (balance > 1) {
+    if (balanceOf(node.left!) < 0) node.left = rotateLeft(node.left!);
+    return rotateRight(node);
   }
-  if (lean < -1) {
-    if (leanOf(node.right!) > 0) node.right = turnedRight(node.right!);
-    return turnedLeft(node);
+  if (balance < -1) {
+    if (balanceOf(node.right!) > 0) node.right = rotateRight(node.right!);
+    return rotateLeft(node);
   }
-  return measured(node);
+  return updateNode(node);
 }
 
-/** How much higher its left side is. */
-function leanOf<T>({ left, right }: Node<T>): number {
+function balanceOf<T>({ left, right }: Node<T>): number {
   return (left?.height ?? 0) - (right?.height ?? 0);
 }
 
-function turnedRight<T>(node: Node<T>): Node<T> {
+function rotateRight<T>(node: Node<T>): Node<T> {
   const top = node.left!;
   node.left = top.right;
-  top.right = measured(node);
-  return measured(top);
+  top.right = updateNode(node);
+  return updateNode(top);
 }
 
-function turnedLeft<T>(node: Node<T>): Node<T> {
+function rotateLeft<T>(node: Node<T>): Node<T> {
   const top = node.right!;
   node.right = top.left;
-  top.left = measured(node);
-  return measured(top);
+  top.left = updateNode(node);
+  return updateNode(top);
 }
 
-function measured<T>(node: Node<T>): Node<T> {
+function updateNode<T>(node: Node<T>): Node<T> {
   const { end, left, right } = node;
   node.height = Math.max(left?.height ?? 0, right?.height ?? 0) + 1;
-  node.reach = end;
-  if (left !== null && left.reach > node.reach) node.reach = left.reach;
-  if (right !== null && right.reach > node.reach) node.reach = right.reach;
+  node.maxEnd = end;
+  if (left !== null && left.maxEnd > node.maxEnd) node.maxEnd = left.maxEnd;
+  if (right !== null && right.maxEnd > node.maxEnd) node.maxEnd = right.maxEnd;
   return node;
 }

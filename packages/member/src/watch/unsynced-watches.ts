@@ -1,22 +1,23 @@
 import { encodeEntries, ProtocolError, type Range, type Revision } from '@conclave/protocol';
 import { type HistoryPage, protocolError, type Response, type StateMachine } from '@conclave/state-machine';
+import type { MemberContext } from '../component.ts';
 import type { Clock, Timers } from '../environment.ts';
 import type { Meters } from '../meters.ts';
 import { bounds } from '../settings.ts';
-import { Delivery, unread } from './event-fanout.ts';
+import { deferredEvents, EventFanout } from './event-fanout.ts';
 import type { Watch } from './watch.ts';
-import type { Interest } from './watch-filter.ts';
+import type { WatchFilter } from './watch-filter.ts';
 
-export interface BacklogListener {
-  /** It has everything that there is. */
+export interface SyncListener {
+  /** The watch has received every revision up to the current one. */
   caughtUp(watch: Watch): void;
-  /** What it needs was compacted, and it does not want to begin anew. */
+  /** The watch cannot continue, usually because its next revision was compacted. */
   failed(watch: Watch, error: ProtocolError): void;
 }
 
-type Steps<Piece> = Generator<undefined, Piece, undefined>;
+type Steps<Page> = Generator<undefined, Page, undefined>;
 
-/** A piece of history or of the state that one turn had no time to finish. */
+/** A read of history or of a snapshot that did not finish within its turn. */
 interface Unfinished {
   readonly watch: Watch;
   readonly steps: Steps<HistoryPage | Response>;
@@ -25,28 +26,24 @@ interface Unfinished {
 }
 
 /**
- * Watches that are not live: they get the state that they asked for, or what they missed from history, when their clients can take it. A little at a
- * time, so that nobody else waits for it; and whoever needs the same piece of history gets it from one reading.
+ * Serves the watches that are not live: slow watchers, and new watches that start from a snapshot or a past revision.
+ *
+ * They read from the state machine one page at a time, as fast as their clients accept. Watches at nearby revisions
+ * share one read. A watcher that falls behind compaction is ended or resynchronized (`#handleReadError`).
  */
-export class Backlog {
+export class UnsyncedWatches {
   readonly #machine: StateMachine;
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #meters: Pick<Meters, 'events'>;
-  readonly #listener: BacklogListener;
-  /** In the order in which they get their next piece. */
+  readonly #listener: SyncListener;
+  /** The first watch in the set is served next. */
   readonly #waiting = new Set<Watch>();
   #isScheduled = false;
   #hasTime: () => boolean = () => true;
   #unfinished: Unfinished | null = null;
 
-  constructor(
-    machine: StateMachine,
-    clock: Clock,
-    timers: Timers,
-    meters: Pick<Meters, 'events'>,
-    listener: BacklogListener,
-  ) {
+  constructor({ clock, machine, meters, timers }: MemberContext, listener: SyncListener) {
     this.#machine = machine;
     this.#clock = clock;
     this.#timers = timers;
@@ -58,18 +55,18 @@ export class Backlog {
     return this.#waiting.has(watch);
   }
 
-  /** It goes on at `watch.next`. */
+  /** Replays history from `watch.next`. */
   catchUp(watch: Watch): void {
     watch.phase = 'behind';
     this.#waiting.add(watch);
     this.wake();
   }
 
-  /** It gets the state as it is now, and goes on behind that. */
+  /** Sends a snapshot of the current revision, followed by the history after it. */
   beginSnapshot(watch: Watch): void {
     const { revision } = this.#machine;
     watch.phase = 'snapshot';
-    watch.snapshot = { revision, ranges: watch.interest.selectors, range: 0, after: null };
+    watch.snapshot = { revision, ranges: watch.filter.selectors, range: 0, after: null };
     this.#waiting.add(watch);
     this.wake();
   }
@@ -78,28 +75,28 @@ export class Backlog {
     this.#waiting.delete(watch);
   }
 
-  /** Somebody may be able to take more. */
+  /** Schedules a pass over the watches. */
   wake(): void {
     if (this.#isScheduled || this.#waiting.size === 0) return;
     this.#isScheduled = true;
     this.#timers.soon(() => {
       this.#isScheduled = false;
-      if (this.#work()) this.wake();
+      if (this.#syncSome()) this.wake();
     });
   }
 
-  /** Returns whether a client could take something. */
-  #work(): boolean {
+  /** Serves watches for one turn. Returns true if any was ready. */
+  #syncSome(): boolean {
     const ready = [...this.#waiting].filter((watch) => this.#isReady(watch));
     this.#continueFirst(ready);
-    const untilMs = this.#clock.nowMs() + bounds.answerSliceMs;
+    const untilMs = this.#clock.nowMs() + bounds.responseSliceMs;
     this.#hasTime = () => this.#clock.nowMs() < untilMs;
     let bytes = 0;
     for (const watch of ready) {
       if (bytes >= bounds.catchUpBytesPerTurn) break;
-      // It may have been served with an earlier one of this turn, or have ended, or have had enough.
+      // An earlier iteration may have synced this watch, ended it or used up its credit.
       if (!this.#waiting.has(watch) || !this.#isReady(watch)) continue;
-      // To the end of the line.
+      // Move it to the back of the queue.
       this.#waiting.delete(watch);
       this.#waiting.add(watch);
       bytes += bounds.catchUpStepBytes;
@@ -107,9 +104,9 @@ export class Backlog {
       const earlierMs = this.#unfinished?.tookMs ?? 0;
       const beganMs = this.#clock.nowMs();
       try {
-        bytes += watch.phase === 'snapshot' ? this.#sendSnapshotPiece(watch) : this.#readHistory(watch, ready);
+        bytes += watch.phase === 'snapshot' ? this.#sendSnapshotPage(watch) : this.#readHistory(watch, ready);
       } catch (error) {
-        this.#trouble(watch, error);
+        this.#handleReadError(watch, error);
       }
       const tookMs = earlierMs + this.#clock.nowMs() - beganMs;
       if (this.#unfinished !== null) {
@@ -123,15 +120,12 @@ export class Backlog {
 
   #isReady(watch: Watch): boolean {
     const { outbox } = watch.client;
-    // The quota does not interrupt a piece, which would have to be read again from its start.
+    // The quota does not interrupt a page, which would have to be read again from its start.
     if (this.#unfinished?.watch === watch) return watch.credit > 0 && !outbox.isCongested;
-    return watch.canTake && (!watch.isReplaying || outbox.budget.allows(0));
+    return watch.canReceive && (!watch.isReplaying || outbox.budget.allows(0));
   }
 
-  /**
-   * The last turn had no time to finish a piece: its watch comes first now. If its client takes nothing more, the piece
-   * is dropped.
-   */
+  /** Moves the watch with an unfinished read to the front. Drops that read if the watch is no longer ready. */
   #continueFirst(ready: Watch[]): void {
     if (this.#unfinished === null) return;
     const at = ready.indexOf(this.#unfinished.watch);
@@ -139,11 +133,9 @@ export class Backlog {
     else ready.unshift(...ready.splice(at, 1));
   }
 
-  /**
-   * Reads a piece for `watch`, or goes on where the last turn stopped. Returns null if there is no time to finish it.
-   */
-  #read<Piece extends HistoryPage | Response>(watch: Watch, begin: () => Steps<Piece>): Piece | null {
-    const steps = this.#unfinished?.watch === watch ? (this.#unfinished.steps as Steps<Piece>) : begin();
+  /** Starts or resumes a read for `watch`. Returns `null` if the turn ends before the read does. */
+  #read<Page extends HistoryPage | Response>(watch: Watch, begin: () => Steps<Page>): Page | null {
+    const steps = this.#unfinished?.watch === watch ? (this.#unfinished.steps as Steps<Page>) : begin();
     this.#unfinished = null;
     do {
       const { done, value } = steps.next();
@@ -153,59 +145,59 @@ export class Backlog {
     return null;
   }
 
-  /** Sends history to `first`, and to all that are as far as it is or a little further. */
+  /** Sends a page of history to `first`, and to all ready watches whose next revision is in that page. */
   #readHistory(first: Watch, ready: readonly Watch[]): number {
     const page = this.#read(first, () => this.#machine.historyInSteps(first.next, bounds.historyPageBytes));
     if (page === null) return 0;
     const { done, next, revisions } = page;
-    const together = ready.filter((one) => one.phase === 'behind' && one.next >= first.next && one.next <= next);
-    const byInterest = new Map<Interest, Watch[]>();
-    for (const watch of together) {
-      const same = byInterest.get(watch.interest);
-      if (same === undefined) byInterest.set(watch.interest, [watch]);
+    const group = ready.filter((watch) => watch.phase === 'behind' && watch.next >= first.next && watch.next <= next);
+    const byFilter = new Map<WatchFilter, Watch[]>();
+    for (const watch of group) {
+      const same = byFilter.get(watch.filter);
+      if (same === undefined) byFilter.set(watch.filter, [watch]);
       else same.push(watch);
     }
     const nowMs = this.#clock.nowMs();
-    let [bytes, looks, reached] = [0, 0, next];
-    const full = new Set<Watch>();
+    let [bytes, checks, reached] = [0, 0, next];
+    const stalled = new Set<Watch>();
     for (const revision of revisions) {
-      if (looks >= bounds.catchUpLooksPerTurn) {
+      if (checks >= bounds.catchUpChecksPerPage) {
         reached = revision.revision;
         break;
       }
-      const delivery = new Delivery(revision, this.#meters);
-      for (const [interest, watches] of byInterest) {
-        looks += watches.length;
-        // Those for whom this turn has no time get this revision in a later one.
-        const isOver = delivery.isFull || bytes >= bounds.maxDeliveredBytes;
-        const events = isOver ? unread : delivery.bytesFor(interest);
+      const fanout = new EventFanout(revision, this.#meters);
+      for (const [filter, watches] of byFilter) {
+        checks += watches.length;
+        // Once the turn's budget is used up, the remaining watches get this revision in a later turn.
+        const isOverBudget = fanout.isFull || bytes >= bounds.maxDeliveredBytes;
+        const events = isOverBudget ? deferredEvents : fanout.bytesFor(filter);
         if (events === null) continue;
         for (const watch of watches) {
-          if (revision.revision < watch.next || full.has(watch)) continue;
-          if (isOver || !watch.canTake) {
+          if (revision.revision < watch.next || stalled.has(watch)) continue;
+          if (isOverBudget || !watch.canReceive) {
             watch.next = revision.revision;
-            full.add(watch);
+            stalled.add(watch);
             continue;
           }
-          delivery.add(watch, events);
+          fanout.add(watch, events);
           watch.sent(events.length, revision.revision + 1, nowMs);
           bytes += events.length;
         }
       }
-      delivery.send();
+      fanout.send();
     }
-    for (const watch of together) if (!full.has(watch)) this.#reached(watch, reached, done && reached === next);
+    for (const watch of group) if (!stalled.has(watch)) this.#advance(watch, reached, done && reached === next);
     return bytes;
   }
 
-  #reached(watch: Watch, next: Revision, isAll: boolean): void {
+  #advance(watch: Watch, next: Revision, isCurrent: boolean): void {
     watch.next = Math.max(watch.next, next);
-    // What it was sent may have been too much for its client, who is gone now.
-    if (!isAll || !this.#waiting.delete(watch)) return;
+    // The page may have overflowed the outbox, which closes the connection and removes the watch.
+    if (!isCurrent || !this.#waiting.delete(watch)) return;
     this.#listener.caughtUp(watch);
   }
 
-  #sendSnapshotPiece(watch: Watch): number {
+  #sendSnapshotPage(watch: Watch): number {
     const { snapshot } = watch;
     const selector = snapshot?.ranges[snapshot.range];
     if (snapshot === null || selector === undefined) {
@@ -213,30 +205,30 @@ export class Backlog {
       return 0;
     }
     const { after, revision } = snapshot;
-    const from = after === null || selector.end === null ? selector.key : behind(after);
+    const from = after === null || selector.end === null ? selector.key : keyAfter(after);
     const query: Range = {
       type: 'range',
       range: { key: from, end: selector.end },
       revision,
-      limit: bounds.snapshotPieceEntries,
+      limit: bounds.snapshotPageEntries,
       order: 'ascending',
-      keysOnly: watch.interest.keysOnly,
+      keysOnly: watch.filter.keysOnly,
       countOnly: false,
       modifiedSince: null,
     };
-    const answer = this.#read(watch, () => this.#machine.queryInSteps(query));
-    if (answer === null) return 0;
-    if (answer.type === 'error') throw protocolError(answer);
-    if (answer.type !== 'range') throw new Error(`a range was answered by ${answer.type}`);
-    const last = answer.entries.at(-1);
-    if (answer.more && last !== undefined) {
+    const result = this.#read(watch, () => this.#machine.queryInSteps(query));
+    if (result === null) return 0;
+    if (result.type === 'error') throw protocolError(result);
+    if (result.type !== 'range') throw new Error(`expected a range response, got ${result.type}`);
+    const last = result.entries.at(-1);
+    if (result.more && last !== undefined) {
       snapshot.after = last.key;
     } else {
       snapshot.range++;
       snapshot.after = null;
     }
     if (last === undefined) return 0;
-    const entries = encodeEntries(answer.entries);
+    const entries = encodeEntries(result.entries);
     watch.client.outbox.add({ type: 'watchSnapshot', watch: watch.id, revision, entries });
     watch.sent(entries.length, watch.next, this.#clock.nowMs());
     return entries.length;
@@ -250,17 +242,20 @@ export class Backlog {
     watch.phase = 'behind';
   }
 
-  /** What it needs was compacted: it begins anew, or ends and says so. Whoever is still being sent a state misses nothing by a newer one. */
-  #trouble(watch: Watch, error: unknown): void {
+  /**
+   * After compaction, restarts from a snapshot if the client allows it or is still receiving one. Otherwise ends the
+   * watch.
+   */
+  #handleReadError(watch: Watch, error: unknown): void {
     if (!(error instanceof ProtocolError)) throw error;
-    const mayBeginAnew = watch.onCompaction === 'resync' || watch.phase === 'snapshot';
-    if (error.code === 'COMPACTED' && mayBeginAnew) this.beginSnapshot(watch);
+    const canResync = watch.onCompaction === 'resync' || watch.phase === 'snapshot';
+    if (error.code === 'COMPACTED' && canResync) this.beginSnapshot(watch);
     else this.#listener.failed(watch, error);
   }
 }
 
-/** The first key behind `key`. */
-function behind(key: Uint8Array): Uint8Array {
+/** Returns the smallest key that is greater than `key`. */
+function keyAfter(key: Uint8Array): Uint8Array {
   const next = new Uint8Array(key.length + 1);
   next.set(key);
   return next;

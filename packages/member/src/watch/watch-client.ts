@@ -1,7 +1,7 @@
 import {
   type ClientAddress,
   type ClientDetails,
-  type ConnectionShare,
+  type MemberMessage,
   type ProgressRequest,
   ProtocolError,
   type Revision,
@@ -11,21 +11,23 @@ import {
   type WatchCredit,
   wireLimits,
 } from '@conclave/protocol';
+import type { Budget } from '../admission/budget.ts';
 import { costMs } from '../admission/cost.ts';
 import { SharedBlocks } from '../admission/shared-blocks.ts';
-import type { Outbox } from '../gateway/outbox.ts';
 import { bounds } from '../settings.ts';
 import type { Watch } from './watch.ts';
 import type { WatchHub } from './watch-hub.ts';
 
-/** How far a client is behind what it watches. */
-export type WatchStanding = Pick<ClientDetails, 'watches' | 'watchesBehind' | 'revisionsBehind'>;
+/** The part of a connection's outbox that watches use. */
+export interface WatchOutbox {
+  readonly budget: Budget;
+  readonly isCongested: boolean;
+  add(message: MemberMessage): void;
+}
 
-export const noWatches: WatchStanding = { watches: 0, watchesBehind: 0, revisionsBehind: 0 };
-
-/** The watches of one connection, by the ids that the client chose. */
+/** The watches of one connection, by the IDs that the client chose. */
 export class WatchClient {
-  readonly outbox: Outbox;
+  readonly outbox: WatchOutbox;
   readonly #hub: WatchHub;
   readonly #watches = new Map<number, Watch>();
   readonly #share: SharedBlocks;
@@ -33,18 +35,17 @@ export class WatchClient {
   /** Its watches overlap so much that they multiply the work for a revision. Only then are live events throttled. */
   #isAmplifying = false;
 
-  /** `table` counts the memory that the watches of all clients take, in blocks. */
-  constructor(hub: WatchHub, outbox: Outbox, table: ConnectionShare, client: ClientAddress) {
+  constructor(hub: WatchHub, outbox: WatchOutbox, client: ClientAddress) {
     this.#hub = hub;
     this.outbox = outbox;
-    this.#share = new SharedBlocks(table, client, bounds.watchBlockBytes);
+    this.#share = new SharedBlocks(hub.memory, client, bounds.watchBlockBytes);
   }
 
-  /** `revision`: what the state has. */
-  standing(revision: Revision): WatchStanding {
-    const behind = [...this.#watches.values()].filter(({ phase }) => phase !== 'live');
-    const revisionsBehind = behind.reduce((most, { next }) => Math.max(most, revision + 1 - next), 0);
-    return { watches: this.#watches.size, watchesBehind: behind.length, revisionsBehind };
+  /** Returns how far the watches are behind `revision`. */
+  lagBehind(revision: Revision): Pick<ClientDetails, 'watches' | 'watchesBehind' | 'revisionsBehind'> {
+    const unsynced = [...this.#watches.values()].filter(({ phase }) => phase !== 'live');
+    const revisionsBehind = unsynced.reduce((max, { next }) => Math.max(max, revision + 1 - next), 0);
+    return { watches: this.#watches.size, watchesBehind: unsynced.length, revisionsBehind };
   }
 
   get isCongested(): boolean {
@@ -74,17 +75,17 @@ export class WatchClient {
     }
     const watch = this.#hub.create(this, message);
     this.#watches.set(message.watch, watch);
-    this.#use(weightOf(watch.interest));
+    this.#use(weightOf(watch.filter));
   }
 
-  /** Counts memory that watches take now, or no longer if `bytes` is negative. */
+  /** Adds to the memory usage of this connection's watches. `bytes` can be negative. */
   #use(bytes: number): void {
     this.#bytes += bytes;
     this.#share.use(this.#bytes);
   }
 
   credit({ bytes, watch: id }: WatchCredit): void {
-    // It may have ended while the credit was on its way.
+    // The watch may have ended while the credit was in flight.
     const watch = this.#watches.get(id);
     if (watch !== undefined) this.#hub.credit(watch, bytes);
   }
@@ -92,7 +93,7 @@ export class WatchClient {
   progress({ revision, watches }: ProgressRequest): void {
     for (const id of watches) {
       const watch = this.#watches.get(id);
-      if (watch !== undefined) this.#hub.ask(watch, revision);
+      if (watch !== undefined) this.#hub.requestProgress(watch, revision);
     }
   }
 
@@ -102,7 +103,7 @@ export class WatchClient {
   }
 
   ended(watch: Watch): void {
-    if (this.#watches.delete(watch.id)) this.#use(-weightOf(watch.interest));
+    if (this.#watches.delete(watch.id)) this.#use(-weightOf(watch.filter));
   }
 
   close(): void {
@@ -112,11 +113,11 @@ export class WatchClient {
   }
 }
 
-/** Memory that a watch and each of its selectors take, beside the keys. */
+/** Estimated memory of a watch and of each selector, excluding keys. */
 const overheadBytes = 512;
 
 function weightOf({ selectors }: Pick<WatchCreate, 'selectors'>): number {
   const keys = selectors.reduce((bytes, { end, key }) => bytes + key.length + (end?.length ?? 0), 0);
-  // Keys are kept as bytes and as text.
+  // Each key is stored as bytes and as a string.
   return overheadBytes * (1 + selectors.length) + 2 * keys;
 }

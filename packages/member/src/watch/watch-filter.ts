@@ -2,22 +2,19 @@ import type { KeyEvent, KeyRange, RevisionEvents, WatchCreate, WatchedEvents } f
 import { isRewrite } from '@conclave/state-machine';
 import type { Watch } from './watch.ts';
 import type { WatchClient } from './watch-client.ts';
-import { keyText, selects } from './watch-index.ts';
+import { selects, toLatin1 } from './watch-index.ts';
 
-/**
- * Which events, and how they are written. Watches that want the same have one interest: an event is looked at, cut and encoded once for all of them,
- * however many there are and whoever has them.
- */
-export class Interest {
+/** Selects events and their fields. Equal watches share one filter, so each event is matched once for all of them. */
+export class WatchFilter {
   readonly name: string;
-  /** In order and without overlap, so that a key matches at most one. */
+  /** Sorted and disjoint, so a key matches at most one. */
   readonly selectors: readonly KeyRange[];
   readonly events: WatchedEvents;
   readonly keysOnly: boolean;
   readonly previous: boolean;
-  /** Watches that have it. */
-  holders = 0;
-  /** Those that are live. */
+  /** Number of watches that use this filter. */
+  references = 0;
+  /** The live watches with this filter, by connection. */
   readonly live: Map<WatchClient, Set<Watch>> = new Map();
 
   constructor(name: string, selectors: readonly KeyRange[], options: WatchCreate) {
@@ -28,37 +25,41 @@ export class Interest {
     this.previous = options.previous;
   }
 
-  /** Watches with equal interests write equal events. */
+  /** Filters with the same shape encode an event identically. */
   get shape(): number {
     return (this.keysOnly ? 1 : 0) + (this.previous ? 2 : 0);
   }
 
-  wants(event: KeyEvent): boolean {
+  matches(event: KeyEvent): boolean {
     const { events } = this;
     if (event.type === 'put' ? events === 'delete' : events === 'put' || events === 'changedPut') return false;
     const key = event.type === 'put' ? event.entry.key : event.key;
     if (!this.selectors.some((range) => selects(range, key))) return false;
-    // Last: it may read from the disk.
+    // This check comes last, because it may read from disk.
     return !((events === 'changed' || events === 'changedPut') && isRewrite(event));
   }
 }
 
-/** Equal for watches that want the same. `selectors`: of the watch, as they are to be read. */
-export function interestName(selectors: readonly KeyRange[], { events, keysOnly, previous }: WatchCreate): string {
+/** Returns a string that is equal for equal filters. `selectors` must be merged. */
+export function filterKey(selectors: readonly KeyRange[], { events, keysOnly, previous }: WatchCreate): string {
   const ranges = selectors.map(({ end, key }) => {
-    const first = `${key.length}:${keyText(key)}`;
-    return end === null ? first : `${first}-${end.length}:${keyText(end)}`;
+    const first = `${key.length}:${toLatin1(key)}`;
+    return end === null ? first : `${first}-${end.length}:${toLatin1(end)}`;
   });
   return [events, keysOnly, previous, ...ranges].join(' ');
 }
 
-/** The events at `places`, as `interest` wants them. */
-export function shaped(revision: RevisionEvents, places: readonly number[], interest: Interest): RevisionEvents {
-  const events = places.map((place): KeyEvent => {
-    const event = revision.events[place] as KeyEvent;
-    const previous = interest.previous ? event.previous : null;
+/** Returns the events at `positions`, with only the fields that the filter requests. */
+export function projectEvents(
+  revision: RevisionEvents,
+  positions: readonly number[],
+  filter: WatchFilter,
+): RevisionEvents {
+  const events = positions.map((position): KeyEvent => {
+    const event = revision.events[position] as KeyEvent;
+    const previous = filter.previous ? event.previous : null;
     if (event.type === 'delete') return { type: 'delete', key: event.key, cause: event.cause, previous };
-    const entry = interest.keysOnly ? { ...event.entry, value: null } : event.entry;
+    const entry = filter.keysOnly ? { ...event.entry, value: null } : event.entry;
     return { type: 'put', entry, previous };
   });
   const { author, reason, revision: at, wallTimeMs } = revision;

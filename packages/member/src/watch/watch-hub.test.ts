@@ -4,10 +4,10 @@ import { compact, put, remove, txn } from '../../../state-machine/testing/operat
 import { key, type Watching, WatchWorld } from '../../testing/watching.ts';
 import { bounds } from '../settings.ts';
 
-const one = (name: string) => ({ key: key(name), end: null });
-const onlyA = { selectors: [one('a')] };
+const singleKey = (name: string) => ({ key: key(name), end: null });
+const onlyA = { selectors: [singleKey('a')] };
 
-test('a put that writes what was there is left out for who wants changes only, live and from history', () => {
+test('a watch for changes skips puts of the same value, both live and from history', () => {
   const world = new WatchWorld();
   const client = world.client();
   client.watch(1, { events: 'changed' });
@@ -15,9 +15,9 @@ test('a put that writes what was there is left out for who wants changes only, l
   client.watch(3);
   for (const value of ['1', '1', '2']) world.do(put('a', value));
   world.do(txn([put('a', '2'), put('b', '1')]));
-  world.do(remove(one('a')));
+  world.do(remove(singleKey('a')));
   world.do(put('a', '2'));
-  // Now their values are read from the store.
+  // After the checkpoint, values are read from the store.
   world.storing.checkpoint();
   client.watch(4, { events: 'changed', from: { at: 'revision', revision: 1 } });
   world.settle();
@@ -31,7 +31,7 @@ test('a put that writes what was there is left out for who wants changes only, l
   assert.equal(client.told(3)[3], '4: a=2 b=1');
 });
 
-test('progress is told as soon as a revision is reached, also when nothing that is watched was written', () => {
+test('progress is sent as soon as the revision is reached, even if no watched key changed', () => {
   const world = new WatchWorld();
   const client = world.client();
   client.watch(1, onlyA);
@@ -45,11 +45,11 @@ test('progress is told as soon as a revision is reached, also when nothing that 
   assert.deepEqual(client.told(1), ['progress 1', '2: a=2']);
   for (const value of ['3', '4', '5', '6']) world.do(put('b', value));
   world.settle();
-  // The first answers for itself, the last one is always answered.
+  // Only the lowest and the highest pending request get a notification.
   assert.deepEqual(client.told(1).slice(2), ['progress 3', 'progress 5']);
 });
 
-test('who catches up is told of no progress before it has everything, however early he asked', () => {
+test('an unsynced watch gets no progress until it has caught up', () => {
   const world = new WatchWorld();
   for (const value of ['1', '2', '3']) world.do(put('a', value));
   const client = world.client();
@@ -62,7 +62,7 @@ test('who catches up is told of no progress before it has everything, however ea
   assert.deepEqual(client.told(1), ['1: a=1', '2: a=2', '3: a=3', 'progress 3']);
 });
 
-test('watches that are behind get what they lack from one reading of history, each from where it was', () => {
+test('unsynced watches at different revisions share one read of history', () => {
   const world = new WatchWorld();
   const revisions = 50;
   for (let n = 1; n <= revisions; n++) world.do(put('a', `${n}`));
@@ -81,7 +81,7 @@ test('watches that are behind get what they lack from one reading of history, ea
   assert.equal(store.reads, revisions);
 });
 
-test('an event is encoded once for all who want the same, and goes to each client once', () => {
+test('an event that matches many watches is sent once per connection', () => {
   const world = new WatchWorld();
   const clients = [world.client(), world.client()];
   for (const client of clients) {
@@ -96,7 +96,7 @@ test('an event is encoded once for all who want the same, and goes to each clien
   }
 });
 
-test('a watch without credit, or whose client takes nothing, holds up no other of the same connection or key', () => {
+test('a watch without credit or with a congested client does not delay other watches', () => {
   const world = new WatchWorld();
   const [stuck, other] = [world.client(), world.client()];
   stuck.watch(1);
@@ -112,7 +112,7 @@ test('a watch without credit, or whose client takes nothing, holds up no other o
   assert.deepEqual([stuck.told(1).length, other.told(1).length], [3, 3]);
 });
 
-test('a compaction ends a watch that needs what is gone, or begins it anew; it waits for neither', () => {
+test('a watch that falls behind compaction is ended or resynchronized', () => {
   const world = new WatchWorld();
   const client = world.client();
   client.watch(1, { creditBytes: 1 });
@@ -125,7 +125,7 @@ test('a compaction ends a watch that needs what is gone, or begins it anew; it w
   assert.deepEqual(client.told(2), ['1: a=1', 'state 4: a=4', 'synced 4']);
 });
 
-test('a state is told as complete also when there is nothing in it, and goes on behind it', () => {
+test('an empty snapshot is reported as synced, and later events follow it', () => {
   const world = new WatchWorld();
   const client = world.client();
   world.do(put('b', '1'));
@@ -135,7 +135,7 @@ test('a state is told as complete also when there is nothing in it, and goes on 
   assert.deepEqual(client.told(1), ['synced 1', '2: a=1']);
 });
 
-test('a revision that is too much for one turn reaches all watches, a part of them at a time', () => {
+test('a revision that exceeds the budget of one turn reaches all watches over several turns', () => {
   const world = new WatchWorld();
   const clients = Array.from({ length: 20 }, () => world.client());
   for (const client of clients) client.watch(1, { creditBytes: 2_000_000 });
@@ -152,7 +152,7 @@ test('a revision that is too much for one turn reaches all watches, a part of th
     );
 });
 
-test('the memory of watches is bounded in all connections together, and one that is refused can be created later', () => {
+test('watch memory is bounded across connections, and is freed when they close', () => {
   const world = new WatchWorld();
   const selectors = Array.from({ length: 64 }, (_, at) => ({ key: key(`${'k'.repeat(4_000)}${at}`), end: null }));
   const isRefused = (client: Watching, id: number): boolean => {
@@ -162,14 +162,14 @@ test('the memory of watches is bounded in all connections together, and one that
   };
   const greedy = Array.from({ length: 40 }, () => world.client());
   for (const client of greedy) for (let id = 1; !isRefused(client, id); id++);
-  const { limit, taken } = world.table;
+  const { limit, taken } = world.hub.memory;
   assert.equal(taken <= limit, true, `${taken} of ${limit} blocks`);
   const other = world.client();
   for (let id = 1; id <= 50; id++) other.watch(id);
   world.settle();
   assert.deepEqual(other.told(50), []);
   for (const { client } of greedy) client.close();
-  assert.equal(world.table.taken, 0);
+  assert.equal(world.hub.memory.taken, 0);
   assert.equal(isRefused(other, 51), false);
 });
 

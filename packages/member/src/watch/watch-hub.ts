@@ -1,50 +1,58 @@
+import type { Entry } from '@conclave/core';
 import {
+  ConnectionShare,
   type ProtocolError,
   type Revision,
   type RevisionEvents,
   toErrorBody,
   type WatchCreate,
 } from '@conclave/protocol';
-import type { StateMachine } from '@conclave/state-machine';
-import { owned } from '../copy-views.ts';
+import type { Applied, StateMachine } from '@conclave/state-machine';
+import type { Component, MemberContext } from '../component.ts';
+import { copyViews } from '../copy-views.ts';
 import type { Clock, Timers } from '../environment.ts';
 import type { Meters } from '../meters.ts';
-import { Delivery, unread } from './event-fanout.ts';
-import { Backlog } from './unsynced-watches.ts';
+import { bounds } from '../settings.ts';
+import { deferredEvents, EventFanout } from './event-fanout.ts';
+import { UnsyncedWatches } from './unsynced-watches.ts';
 import { Watch } from './watch.ts';
 import type { WatchClient } from './watch-client.ts';
-import { Interest, interestName } from './watch-filter.ts';
-import { behindReserved, merged, Selection } from './watch-index.ts';
+import { filterKey, WatchFilter } from './watch-filter.ts';
+import { mergeRanges, skipReserved, WatchIndex } from './watch-index.ts';
 
-/** How often watches that wait for room are looked at again, and quiet ones for their progress. */
-const lookIntervalMs = 50;
+/** Interval for retrying congested watches and sending periodic progress notifications. */
+const pollIntervalMs = 50;
 
 /**
- * All watches of a member. What is applied goes at once to those that are live; one that cannot take it falls behind and reads history
- * when it can again: nothing waits for it, and nothing is kept for it.
+ * Delivers each applied revision to the live watches of this member.
+ *
+ * Nothing waits for a slow watcher, and nothing is buffered for it. `publish` cuts it off from the live stream, and it
+ * catches up from history in `UnsyncedWatches`.
  */
-export class WatchHub {
+export class WatchHub implements Component {
+  /** Memory used by the watches of all clients, in blocks. */
+  readonly memory: ConnectionShare = new ConnectionShare(bounds.maxWatchBytes / bounds.watchBlockBytes);
   readonly #machine: StateMachine;
   readonly #meters: Pick<Meters, 'events'>;
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #watches = new Set<Watch>();
-  readonly #interests = new Map<string, Interest>();
-  /** Interests of which some watch is live. */
-  readonly #live = new Selection<Interest>();
-  readonly #backlog: Backlog;
-  /** Those whose clients want to be told how far they are. */
-  readonly #asking = new Set<Watch>();
-  /** Above it no watch asked for anything that can be told now. */
-  #firstAsked: Revision = Number.POSITIVE_INFINITY;
-  #lookScheduled = false;
+  readonly #filters = new Map<string, WatchFilter>();
+  /** The filters that have at least one live watch. */
+  readonly #live = new WatchIndex<WatchFilter>();
+  readonly #unsynced: UnsyncedWatches;
+  /** Watches with a pending progress request. */
+  readonly #awaitingProgress = new Set<Watch>();
+  /** The lowest revision that a progress request waits for. */
+  #nextProgressRevision: Revision = Number.POSITIVE_INFINITY;
+  #isPollScheduled = false;
 
-  constructor(machine: StateMachine, clock: Clock, timers: Timers, meters: Pick<Meters, 'events'>) {
-    this.#meters = meters;
-    this.#machine = machine;
-    this.#clock = clock;
-    this.#timers = timers;
-    this.#backlog = new Backlog(machine, clock, timers, meters, {
+  constructor(context: MemberContext) {
+    this.#meters = context.meters;
+    this.#machine = context.machine;
+    this.#clock = context.clock;
+    this.#timers = context.timers;
+    this.#unsynced = new UnsyncedWatches(context, {
       caughtUp: (watch) => this.#goLive(watch),
       failed: (watch, error) => this.end(watch, error),
     });
@@ -57,13 +65,13 @@ export class WatchHub {
   create(client: WatchClient, options: WatchCreate): Watch {
     const { revision } = this.#machine;
     const { from } = options;
-    const watch = new Watch(client, this.#interestOf(options), options, revision, this.#clock.nowMs());
+    const watch = new Watch(client, this.#acquireFilter(options), options, revision, this.#clock.nowMs());
     this.#watches.add(watch);
     client.outbox.add({ type: 'watchCreated', watch: watch.id, revision });
-    if (from.at === 'snapshot') this.#backlog.beginSnapshot(watch);
+    if (from.at === 'snapshot') this.#unsynced.beginSnapshot(watch);
     else if (watch.next > revision) this.#goLive(watch);
-    else this.#backlog.catchUp(watch);
-    this.#scheduleLook();
+    else this.#unsynced.catchUp(watch);
+    this.#schedulePoll();
     return watch;
   }
 
@@ -74,161 +82,172 @@ export class WatchHub {
     watch.client.ended(watch);
   }
 
-  /** Without a word: its client is gone. */
+  /** Removes a watch without notifying its client. */
   forget(watch: Watch): void {
     if (watch.phase === 'ended') return;
     this.#leaveLive(watch);
     watch.phase = 'ended';
-    this.#backlog.remove(watch);
-    this.#asking.delete(watch);
+    this.#unsynced.remove(watch);
+    this.#awaitingProgress.delete(watch);
     this.#watches.delete(watch);
-    const { interest } = watch;
-    interest.holders--;
-    if (interest.holders === 0) this.#interests.delete(interest.name);
+    const { filter } = watch;
+    filter.references--;
+    if (filter.references === 0) this.#filters.delete(filter.name);
   }
 
-  /** The client can take more. */
   credit(watch: Watch, bytes: number): void {
     watch.grant(bytes, this.#machine.revision);
-    if (this.#backlog.has(watch)) this.#backlog.wake();
+    if (this.#unsynced.has(watch)) this.#unsynced.wake();
   }
 
-  /** The client wants to be told when everything up to `revision` was sent. 0: up to now. */
-  ask(watch: Watch, revision: Revision): void {
+  /** Notifies the client once all events up to `revision` were sent. 0 means the current revision. */
+  requestProgress(watch: Watch, revision: Revision): void {
     const wanted = revision === 0 ? this.#machine.revision : revision;
-    const { first = wanted, last = wanted } = watch.asked ?? {};
-    watch.asked = { first: Math.min(first, wanted), last: Math.max(last, wanted) };
-    this.#asking.add(watch);
-    this.#firstAsked = Math.min(this.#firstAsked, wanted);
-    this.#sayProgress([watch], ({ asked }) => asked !== null && asked.first <= this.#machine.revision);
+    const { first = wanted, last = wanted } = watch.progressRequest ?? {};
+    watch.progressRequest = { first: Math.min(first, wanted), last: Math.max(last, wanted) };
+    this.#awaitingProgress.add(watch);
+    this.#nextProgressRevision = Math.min(this.#nextProgressRevision, wanted);
+    this.#sendProgress(
+      [watch],
+      ({ progressRequest }) => progressRequest !== null && progressRequest.first <= this.#machine.revision,
+    );
   }
 
-  /** A revision was applied. */
+  applied(_: Entry, { events }: Applied): void {
+    if (events !== null) this.publish(events);
+  }
+
   publish(revision: RevisionEvents): void {
     if (this.#live.isEmpty) return;
-    const interests = this.#interested(revision);
-    if (interests.size === 0) return;
-    const delivery = new Delivery(revision, this.#meters);
+    const filters = this.#matchFilters(revision);
+    if (filters.size === 0) return;
+    const fanout = new EventFanout(revision, this.#meters);
     const nowMs = this.#clock.nowMs();
-    for (const interest of interests) {
-      // What is too much for one turn is read from history later, a little at a time.
-      const bytes = delivery.isFull ? unread : delivery.bytesFor(interest);
+    for (const filter of filters) {
+      // Watches that exceed this turn's budget read the revision from history later.
+      const bytes = fanout.isFull ? deferredEvents : fanout.bytesFor(filter);
       if (bytes === null) continue;
-      for (const [{ isCongested }, watches] of interest.live) {
+      for (const [{ isCongested }, watches] of filter.live) {
         for (const watch of watches) {
-          if (delivery.revision < watch.next) continue;
-          if (isCongested || watch.credit <= 0 || delivery.isFull) {
-            this.#fallBehind(watch, delivery.revision);
+          if (fanout.revision < watch.next) continue;
+          if (isCongested || watch.credit <= 0 || fanout.isFull) {
+            this.#markUnsynced(watch, fanout.revision);
             continue;
           }
-          delivery.add(watch, bytes);
-          watch.sent(bytes.length, delivery.revision + 1, nowMs);
+          fanout.add(watch, bytes);
+          watch.sent(bytes.length, fanout.revision + 1, nowMs);
         }
       }
     }
-    delivery.send();
+    fanout.send();
   }
 
-  /** Who wants one of its events, perhaps; each once. */
-  #interested({ events }: RevisionEvents): Set<Interest> {
-    const interests = new Set<Interest>();
-    const found = (interest: Interest): void => {
-      interests.add(interest);
+  /** Returns the filters that select at least one key of the revision. */
+  #matchFilters({ events }: RevisionEvents): Set<WatchFilter> {
+    const filters = new Set<WatchFilter>();
+    const found = (filter: WatchFilter): void => {
+      filters.add(filter);
     };
     for (const event of events) this.#live.match(event.type === 'put' ? event.entry.key : event.key, found);
-    return interests;
+    return filters;
   }
 
-  #interestOf(options: WatchCreate): Interest {
-    const selectors = merged(options.selectors.map(behindReserved));
-    const name = interestName(selectors, options);
-    let interest = this.#interests.get(name);
-    if (interest === undefined) {
-      interest = new Interest(name, owned(selectors), options);
-      this.#interests.set(name, interest);
+  #acquireFilter(options: WatchCreate): WatchFilter {
+    const selectors = mergeRanges(options.selectors.map(skipReserved));
+    const name = filterKey(selectors, options);
+    let filter = this.#filters.get(name);
+    if (filter === undefined) {
+      filter = new WatchFilter(name, copyViews(selectors), options);
+      this.#filters.set(name, filter);
     }
-    interest.holders++;
-    return interest;
+    filter.references++;
+    return filter;
   }
 
   #goLive(watch: Watch): void {
     if (watch.phase === 'ended') return;
     watch.phase = 'live';
-    const { client, interest } = watch;
-    if (interest.live.size === 0) for (const range of interest.selectors) this.#live.add(range, interest);
-    const there = interest.live.get(client);
-    if (there === undefined) interest.live.set(client, new Set([watch]));
-    else there.add(watch);
+    const { client, filter } = watch;
+    if (filter.live.size === 0) for (const range of filter.selectors) this.#live.add(range, filter);
+    const existing = filter.live.get(client);
+    if (existing === undefined) filter.live.set(client, new Set([watch]));
+    else existing.add(watch);
   }
 
   #leaveLive(watch: Watch): void {
-    const { client, interest, phase } = watch;
+    const { client, filter, phase } = watch;
     if (phase !== 'live') return;
-    const there = interest.live.get(client);
-    there?.delete(watch);
-    if (there?.size === 0) interest.live.delete(client);
-    if (interest.live.size === 0) for (const range of interest.selectors) this.#live.remove(range, interest);
+    const existing = filter.live.get(client);
+    existing?.delete(watch);
+    if (existing?.size === 0) filter.live.delete(client);
+    if (filter.live.size === 0) for (const range of filter.selectors) this.#live.remove(range, filter);
   }
 
-  #fallBehind(watch: Watch, next: Revision): void {
+  /** Cuts a slow watcher off from live events. It resumes from history at revision `next`. */
+  #markUnsynced(watch: Watch, next: Revision): void {
     this.#leaveLive(watch);
     watch.next = next;
-    this.#backlog.catchUp(watch);
+    this.#unsynced.catchUp(watch);
   }
 
-  #scheduleLook(): void {
-    if (this.#lookScheduled || this.#watches.size === 0) return;
-    this.#lookScheduled = true;
-    this.#timers.after(lookIntervalMs, () => {
-      this.#lookScheduled = false;
-      this.#backlog.wake();
-      this.#firstAsked = 0;
-      this.advanced();
-      this.#sayProgressOfQuiet();
-      this.#scheduleLook();
+  #schedulePoll(): void {
+    if (this.#isPollScheduled || this.#watches.size === 0) return;
+    this.#isPollScheduled = true;
+    this.#timers.after(pollIntervalMs, () => {
+      this.#isPollScheduled = false;
+      this.#unsynced.wake();
+      this.#nextProgressRevision = 0;
+      this.appliedUpTo();
+      this.#sendPeriodicProgress();
+      this.#schedulePoll();
     });
   }
 
-  /** The state has moved on: tells the watches that asked for it that they have everything up to a revision. */
-  advanced(): void {
+  /** Completes the progress requests whose revision has been reached. */
+  appliedUpTo(): void {
     const { revision } = this.#machine;
-    if (this.#firstAsked > revision) return;
-    this.#sayProgress(this.#asking, ({ asked }) => asked !== null && asked.first <= revision);
-    // Those that could not be told yet are looked at again by the timer.
-    this.#firstAsked = Number.POSITIVE_INFINITY;
-    for (const { asked } of this.#asking) {
-      if (asked !== null && asked.first > revision) this.#firstAsked = Math.min(this.#firstAsked, asked.first);
+    if (this.#nextProgressRevision > revision) return;
+    this.#sendProgress(
+      this.#awaitingProgress,
+      ({ progressRequest }) => progressRequest !== null && progressRequest.first <= revision,
+    );
+    // The poll timer retries the requests of unsynced and congested watches.
+    this.#nextProgressRevision = Number.POSITIVE_INFINITY;
+    for (const { progressRequest } of this.#awaitingProgress) {
+      if (progressRequest !== null && progressRequest.first > revision)
+        this.#nextProgressRevision = Math.min(this.#nextProgressRevision, progressRequest.first);
     }
   }
 
-  #sayProgressOfQuiet(): void {
+  #sendPeriodicProgress(): void {
     const nowMs = this.#clock.nowMs();
-    this.#sayProgress(
+    this.#sendProgress(
       this.#watches,
       ({ lastSentMs, progressMs }) => progressMs !== null && nowMs - lastSentMs >= progressMs,
     );
   }
 
-  /** A watch that is live has been sent everything up to the present revision: that is what makes the word true (etcd #15220). */
-  #sayProgress(watches: Iterable<Watch>, isDue: (watch: Watch) => boolean): void {
+  /** Only live watches get progress, because only they have received every event up to now (etcd #15220). */
+  #sendProgress(watches: Iterable<Watch>, isDue: (watch: Watch) => boolean): void {
     const nowMs = this.#clock.nowMs();
     const { revision } = this.#machine;
     const due = new Map<WatchClient, number[]>();
     for (const watch of watches) {
-      // Below a start that lies in the future there is nothing to say (etcd #20221).
+      // A watch that starts at a future revision must not get progress from before its start (etcd #20221).
       if (watch.phase !== 'live' || watch.next > revision + 1 || !isDue(watch) || watch.client.isCongested) continue;
       watch.lastSentMs = nowMs;
-      if (watch.asked !== null && watch.asked.first <= revision) this.#answered(watch, revision);
-      const together = due.get(watch.client);
-      if (together === undefined) due.set(watch.client, [watch.id]);
-      else together.push(watch.id);
+      if (watch.progressRequest !== null && watch.progressRequest.first <= revision)
+        this.#completeProgressRequest(watch, revision);
+      const group = due.get(watch.client);
+      if (group === undefined) due.set(watch.client, [watch.id]);
+      else group.push(watch.id);
     }
     for (const [{ outbox }, ids] of due) outbox.add({ type: 'watchProgress', watches: ids, revision });
   }
 
-  #answered(watch: Watch, revision: Revision): void {
-    const last = watch.asked?.last ?? 0;
-    watch.asked = last > revision ? { first: last, last } : null;
-    if (watch.asked === null) this.#asking.delete(watch);
+  #completeProgressRequest(watch: Watch, revision: Revision): void {
+    const last = watch.progressRequest?.last ?? 0;
+    watch.progressRequest = last > revision ? { first: last, last } : null;
+    if (watch.progressRequest === null) this.#awaitingProgress.delete(watch);
   }
 }

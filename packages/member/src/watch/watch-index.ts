@@ -1,8 +1,8 @@
 import { compareBytes, type KeyRange } from '@conclave/protocol';
-import { behindAll, RangeIndex } from './range-index.ts';
+import { afterAllKeys, RangeIndex } from './range-index.ts';
 
-/** Latin-1: one character a byte, so that bytes are compared and looked up as strings. */
-export function keyText(key: Uint8Array): string {
+/** Converts a key to Latin-1, one character per byte, so that it can be compared and used as a map key. */
+export function toLatin1(key: Uint8Array): string {
   let text = '';
   for (const byte of key) text += String.fromCharCode(byte);
   return text;
@@ -15,13 +15,13 @@ export function selects({ end, key: from }: KeyRange, key: Uint8Array): boolean 
 
 const firstUnreserved = Uint8Array.of(1);
 
-/** As a range query reads it: a range that begins at the empty key begins behind the reserved keys, which are had only by naming them. */
-export function behindReserved(range: KeyRange): KeyRange {
+/** Makes a range that starts at the empty key skip the reserved keys, as a range query does. */
+export function skipReserved(range: KeyRange): KeyRange {
   return range.end !== null && range.key.length === 0 ? { key: firstUnreserved, end: range.end } : range;
 }
 
-/** The same keys, each once, in order: ranges that overlap or touch become one. */
-export function merged(ranges: readonly KeyRange[]): KeyRange[] {
+/** Sorts ranges, and merges those that overlap or touch. */
+export function mergeRanges(ranges: readonly KeyRange[]): KeyRange[] {
   const sorted = ranges
     .filter((range) => !isEmpty(range))
     .toSorted((a, b) => compareBytes(a.key, b.key) || (a.end === null ? -1 : 1));
@@ -38,7 +38,7 @@ function isEmpty({ end, key }: KeyRange): boolean {
   return end !== null && end.length > 0 && compareBytes(key, end) >= 0;
 }
 
-/** Whether `next`, which does not begin before `range`, begins inside it or right where it ends. */
+/** Returns whether `next` overlaps or adjoins the first range. It must not start before it. */
 function continues({ end, key }: KeyRange, next: KeyRange): boolean {
   if (end === null) return compareBytes(key, next.key) === 0;
   return (
@@ -54,51 +54,51 @@ function laterEnd(a: KeyRange, b: KeyRange): Uint8Array | null {
 }
 
 /**
- * Who selects a key. Single keys are looked up, ranges are found by an index; equal ranges are one entry, however many have them. So the cost of an event
- * grows with those who want it, and hardly with those who do not.
+ * Finds the watchers of a key. Single keys are in a map and ranges in an interval tree, so watches on unrelated keys
+ * add almost nothing to the cost of an event.
  */
-export class Selection<T> {
+export class WatchIndex<T> {
   readonly #keys = new Map<string, Set<T>>();
   readonly #ranges = new RangeIndex<Set<T>>();
 
-  add(range: KeyRange, one: T): void {
-    const there = this.#at(range);
-    if (there !== undefined) {
-      there.add(one);
+  add(range: KeyRange, item: T): void {
+    const existing = this.#at(range);
+    if (existing !== undefined) {
+      existing.add(item);
       return;
     }
-    if (range.end === null) this.#keys.set(keyText(range.key), new Set([one]));
-    else if (!isEmpty(range)) this.#ranges.insert(spanOf(range.key, range.end), new Set([one]));
+    if (range.end === null) this.#keys.set(toLatin1(range.key), new Set([item]));
+    else if (!isEmpty(range)) this.#ranges.insert(spanOf(range.key, range.end), new Set([item]));
   }
 
-  remove(range: KeyRange, one: T): void {
-    const there = this.#at(range);
-    there?.delete(one);
-    if (there?.size !== 0) return;
-    if (range.end === null) this.#keys.delete(keyText(range.key));
+  remove(range: KeyRange, item: T): void {
+    const existing = this.#at(range);
+    existing?.delete(item);
+    if (existing?.size !== 0) return;
+    if (range.end === null) this.#keys.delete(toLatin1(range.key));
     else this.#ranges.remove(spanOf(range.key, range.end));
   }
 
   #at({ end, key }: KeyRange): Set<T> | undefined {
-    return end === null ? this.#keys.get(keyText(key)) : this.#ranges.get(spanOf(key, end));
+    return end === null ? this.#keys.get(toLatin1(key)) : this.#ranges.get(spanOf(key, end));
   }
 
   get isEmpty(): boolean {
     return this.#keys.size === 0 && this.#ranges.isEmpty;
   }
 
-  /** Calls `found` for each one that selects `key`; more than once for one that selects it more than once. */
-  match(key: Uint8Array, found: (one: T) => void): void {
-    const text = keyText(key);
-    const together = (those: ReadonlySet<T>): void => {
-      for (const one of those) found(one);
+  /** Calls `found` for each item that selects `key`, once per matching range. */
+  match(key: Uint8Array, found: (item: T) => void): void {
+    const text = toLatin1(key);
+    const visitAll = (items: ReadonlySet<T>): void => {
+      for (const item of items) found(item);
     };
     const exact = this.#keys.get(text);
-    if (exact !== undefined) together(exact);
-    this.#ranges.match(text, together);
+    if (exact !== undefined) visitAll(exact);
+    this.#ranges.match(text, visitAll);
   }
 }
 
 function spanOf(key: Uint8Array, end: Uint8Array): { readonly start: string; readonly end: string } {
-  return { start: keyText(key), end: end.length === 0 ? behindAll : keyText(end) };
+  return { start: toLatin1(key), end: end.length === 0 ? afterAllKeys : toLatin1(end) };
 }

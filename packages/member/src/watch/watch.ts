@@ -1,18 +1,22 @@
 import { type KeyRange, type Revision, type WatchCreate, wireLimits } from '@conclave/protocol';
 import { bounds } from '../settings.ts';
 import type { WatchClient } from './watch-client.ts';
-import type { Interest } from './watch-filter.ts';
+import type { WatchFilter } from './watch-filter.ts';
 
 /**
- * `snapshot`: the state at one revision is being sent. `behind`: it catches up from history. `live`: it gets what happens when it happens.
- * A watch whose client does not take what it is sent falls behind; nothing is kept for it.
+ * The source of a watch's events.
+ *
+ * - `snapshot`: the keys as of one revision
+ * - `behind`: history
+ * - `live`: entries as they are applied
  */
 export type WatchPhase = 'snapshot' | 'behind' | 'live' | 'ended';
 
 interface Snapshot {
   readonly revision: Revision;
-  /** What the watch selects, each key once, in order. */
+  /** Sorted and disjoint. */
   readonly ranges: readonly KeyRange[];
+  /** Index of the current range, and the last key that was sent from it. */
   range: number;
   after: Uint8Array | null;
 }
@@ -21,27 +25,26 @@ interface Snapshot {
 export class Watch {
   readonly id: number;
   readonly client: WatchClient;
-  readonly interest: Interest;
+  readonly filter: WatchFilter;
   readonly progressMs: number | null;
   readonly onCompaction: WatchCreate['onCompaction'];
   /** The client has chosen to read history up to this revision, by its start revision or by withholding credit. */
   #replayUntil: Revision;
   phase: WatchPhase = 'behind';
-  /** Everything that it selects before this revision was sent. */
+  /** All matching events before this revision have been sent. */
   next: Revision;
-  /** Bytes that the client can still take. */
+  /** Bytes that the client is willing to receive. */
   credit: number;
   lastSentMs: number;
-  /** While a snapshot is sent: its revision, and where it goes on. */
   snapshot: Snapshot | null = null;
-  /** Revisions of which the client wants to be told as soon as everything up to them was sent: the first and the last of them. */
-  asked: { readonly first: Revision; readonly last: Revision } | null = null;
+  /** The lowest and highest revision among the pending progress requests. */
+  progressRequest: { readonly first: Revision; readonly last: Revision } | null = null;
 
   /** `revision` is the current revision of the state. */
-  constructor(client: WatchClient, interest: Interest, options: WatchCreate, revision: Revision, nowMs: number) {
+  constructor(client: WatchClient, filter: WatchFilter, options: WatchCreate, revision: Revision, nowMs: number) {
     this.id = options.watch;
     this.client = client;
-    this.interest = interest;
+    this.filter = filter;
     this.progressMs = options.progressMs;
     this.onCompaction = options.onCompaction;
     this.#replayUntil = revision;
@@ -50,12 +53,12 @@ export class Watch {
     this.lastSentMs = nowMs;
   }
 
-  /** True while it receives a snapshot or history that its client chose. Both are throttled like large reads. */
+  /** True during a snapshot, or history that the client chose to replay. Both are throttled like large reads. */
   get isReplaying(): boolean {
     return this.phase === 'snapshot' || this.next <= this.#replayUntil;
   }
 
-  get canTake(): boolean {
+  get canReceive(): boolean {
     return this.credit > 0 && !this.client.isCongested;
   }
 

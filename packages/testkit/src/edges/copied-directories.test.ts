@@ -50,6 +50,6 @@ test('a member detects that its directory was replaced by an old copy', async ()
   await cluster.kill(member);
   rmSync(directory, { recursive: true });
   renameSync(copy, directory);
-  await cluster.run(member).line(/this disk has lost what it acknowledged/, waitTimeoutMs);
+  await cluster.run(member).line(/this disk has lost acknowledged entries/, waitTimeoutMs);
   assert.equal((await client.get('k'))?.text(), '9');
 });

@@ -218,7 +218,7 @@ test('after two of three members are lost, data and clients move from the surviv
   const elsewhere = ['--listen', '127.0.0.1:0', '--listen-peer', '127.0.0.1:0'];
   const staleCommand = command.map((word) => (word === runbook.data(`new-${leader}`) ? old : word));
   await using started = conclave([...staleCommand, ...elsewhere, ...timingFlags]);
-  await started.line(/is of cluster test-[0-9a-f]{12}, this is test-[0-9a-f]{12}~[0-9a-f]{8}/, waitTimeoutMs);
+  await started.line(/belongs to cluster test-[0-9a-f]{12}, not test-[0-9a-f]{12}~[0-9a-f]{8}/, waitTimeoutMs);
 });
 
 test('snapshot and data commands explain a bad file or directory and use the right exit code', {

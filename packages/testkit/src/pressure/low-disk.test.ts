@@ -44,7 +44,7 @@ test('members that are low on disk space accept deletes but no puts until space 
   const { stdout } = await runConclave(['status', '--endpoints', cluster.endpoint(next)]);
   for (const id of cluster.ids) assert.match(stdout, new RegExp(`member ${id}: disk low`));
   assert.equal((await client.delete('k')).ok, true);
-  assert.ok(cluster.member(next).output().includes('the disk is low: it has to be given room'), cluster.output());
+  assert.ok(cluster.member(next).output().includes('the disk is low: free up space'), cluster.output());
 
   const waiting = client.put('k', 'after');
   for (const disk of byMember.values()) disk.free();

@@ -35,13 +35,13 @@ test('a member restored from an old copy of its directory is quarantined, even i
   const started = cluster.run(rolledBack);
   await cluster
     .member(leader)
-    .line(/has lost what it acknowledged: its disk says \d+ in term \d+, once it was \d+/, waitTimeoutMs);
+    .line(/has lost acknowledged entries: its disk has \d+ in term \d+, expected \d+/, waitTimeoutMs);
   assert.deepEqual(await started.waitForExit(waitTimeoutMs), { code: 3, signal: null }, started.output());
-  assert.match(started.output(), /this disk has lost what it acknowledged, says member \d: it must not vote/);
+  assert.match(started.output(), /this disk has lost acknowledged entries, according to member \d, so this member must not vote/);
   await cluster.kill(rolledBack);
 
   // The quarantine is persistent: after a restart, the member exits before it contacts any peer.
-  const countRejections = (): number => cluster.member(leader).output().split('has lost what it acknowledged').length;
+  const countRejections = (): number => cluster.member(leader).output().split('has lost acknowledged entries').length;
   const rejections = countRejections();
   const again = cluster.run(rolledBack);
   assert.deepEqual(await again.waitForExit(waitTimeoutMs), { code: 3, signal: null }, again.output());

@@ -1,142 +1,147 @@
 import { IdMap, ProtocolError } from '@conclave/protocol';
-import { owned } from '../../copy-views.ts';
-import type { Barrier } from '../../replication/read-barrier.ts';
+import type { Leadership, MemberContext } from '../../component.ts';
+import { copyViews } from '../../copy-views.ts';
+import type { ReadBarrier } from '../../replication/read-barrier.ts';
 import { bounds } from '../../settings.ts';
 import type { RequestScheduler } from '../request-scheduler.ts';
-import { type ReadRequest, type ReadServices, ScheduledRead } from './scheduled-read.ts';
+import { type ReadRequest, ScheduledRead } from './scheduled-read.ts';
+import type { Staleness } from './staleness.ts';
 
 export interface PendingRead extends ReadRequest {
-  /** Identifies it among those that wait. Set by `submit`. */
-  number: number;
+  /** Assigned by `submit`. */
+  sequence: number;
   query: ReadRequest['query'];
-  /** The answer must not be of an older revision. */
+  /** The oldest revision that the read may see. */
   readonly minRevision: number;
 }
 
 /**
- * Reads, until they can be answered: linearizable ones wait for a barrier, and all of them until the state is as new as
- * their client has seen it elsewhere. Small reads are then answered at once, if there is time, and the others by the
- * scheduler.
+ * Carries each read from its arrival to its response.
+ *
+ * A linearizable read first passes the read barrier. Every read then waits until the state has reached `minRevision`.
+ * Small reads are served immediately if the turn has time left, and the others go to the scheduler.
  */
-export class Queries {
-  readonly #services: ReadServices;
-  readonly #barrier: Barrier;
+export class ReadPipeline {
+  readonly #context: MemberContext;
+  readonly #staleness: Staleness;
+  readonly #barrier: ReadBarrier;
   readonly #scheduler: Pick<RequestScheduler, 'submit'>;
-  /** Core refused them because there was no leader. They are repeated when there is one. */
-  #homeless: PendingRead[] = [];
-  /** Confirmed, or local, and waiting for `minRevision`. */
-  #early: PendingRead[] = [];
+  /** Reads without a confirmed barrier. They are retried when a leader is elected, and on each sweep. */
+  #unconfirmed: PendingRead[] = [];
+  /** Reads that only wait for `minRevision`. */
+  #awaitingRevision: PendingRead[] = [];
   #pending = new IdMap<PendingRead>();
-  #next = 1;
-  /** Those with smaller numbers waited at the last look already, and those below `#lookedTwice` at the one before. */
-  #looked = 1;
-  #lookedTwice = 1;
+  #nextSequence = 1;
+  /** The value of `#nextSequence` at the last sweep, and at the sweep before it. */
+  #sweptOnce = 1;
+  #sweptTwice = 1;
   #hasLeader = false;
 
-  constructor(services: ReadServices, barrier: Barrier, scheduler: Pick<RequestScheduler, 'submit'>) {
-    this.#services = services;
+  constructor(context: MemberContext, barrier: ReadBarrier, staleness: Staleness, scheduler: RequestScheduler) {
+    this.#context = context;
+    this.#staleness = staleness;
     this.#barrier = barrier;
     this.#scheduler = scheduler;
   }
 
   submit(pending: PendingRead): void {
-    pending.number = this.#next++;
-    this.#pending.set(pending.number, pending);
+    pending.sequence = this.#nextSequence++;
+    this.#pending.set(pending.sequence, pending);
     if (pending.consistency === 'local') this.#run(pending);
     else this.#confirm(pending);
   }
 
   #confirm(pending: PendingRead): void {
     if (!this.#hasLeader) {
-      this.#homeless.push(pending);
+      this.#unconfirmed.push(pending);
       return;
     }
     this.#barrier.wait((confirmed) => {
       if (confirmed) this.#run(pending);
-      else if (this.#isPending(pending)) this.#homeless.push(pending);
+      else if (this.#isPending(pending)) this.#unconfirmed.push(pending);
     });
   }
 
-  #isPending({ number }: PendingRead): boolean {
-    return this.#pending.get(number) !== undefined;
+  #isPending({ sequence }: PendingRead): boolean {
+    return this.#pending.get(sequence) !== undefined;
   }
 
   #run(pending: PendingRead): void {
     if (!this.#isPending(pending)) return;
-    if (this.#services.machine.revision < pending.minRevision) {
-      this.#early.push(pending);
+    if (this.#context.machine.revision < pending.minRevision) {
+      this.#awaitingRevision.push(pending);
       return;
     }
-    this.#pending.delete(pending.number);
-    if (!pending.outbox.isClosed) this.#answer(pending);
+    this.#pending.delete(pending.sequence);
+    if (!pending.outbox.isClosed) this.#evaluate(pending);
   }
 
-  #answer(request: ReadRequest): void {
-    const { consistency, outbox, query, settle } = request;
-    const { machine, stalenessMs } = this.#services;
-    // Most reads are of one key. Its value may be large, but to read it takes no long time.
-    const isOfOneKey = query.type === 'range' && query.range.end === null;
-    const answerBytes = isOfOneKey ? 0 : machine.answerBytes(query);
-    if (answerBytes <= bounds.smallAnswerBytes && outbox.takeSlot()) {
+  #evaluate(request: ReadRequest): void {
+    const { consistency, outbox, query, respond } = request;
+    const { machine } = this.#context;
+    // Most reads are for a single key. They are fast even if the value is large, so skip the estimate.
+    const isSingleKey = query.type === 'range' && query.range.end === null;
+    const responseBytes = isSingleKey ? 0 : machine.answerBytes(query);
+    if (responseBytes <= bounds.smallResponseBytes && outbox.tryFastPath()) {
       const response = machine.query(query);
-      settle({ response, stalenessMs: consistency === 'local' ? stalenessMs() : null });
+      respond({ response, stalenessMs: consistency === 'local' ? this.#staleness.boundMs() : null });
       return;
     }
-    const bytes = isOfOneKey ? machine.answerBytes(query) : answerBytes;
-    const read = new ScheduledRead(this.#services, request, bytes);
-    this.#scheduler.submit(read, isOfOneKey || bytes <= bounds.smallAnswerBytes ? 'small' : 'large');
+    const bytes = isSingleKey ? machine.answerBytes(query) : responseBytes;
+    const read = new ScheduledRead(this.#context, this.#staleness, request, bytes);
+    this.#scheduler.submit(read, isSingleKey || bytes <= bounds.smallResponseBytes ? 'small' : 'large');
   }
 
-  /** The state has moved on. */
-  advanced(): void {
-    if (this.#early.length === 0) return;
-    const early = this.#early;
-    this.#early = [];
-    for (const pending of early) this.#run(pending);
+  stateAdvanced(): void {
+    if (this.#awaitingRevision.length === 0) return;
+    const waiting = this.#awaitingRevision;
+    this.#awaitingRevision = [];
+    for (const pending of waiting) this.#run(pending);
   }
 
-  leadership(hasLeader: boolean): void {
-    this.#hasLeader = hasLeader;
-    if (!hasLeader) return;
-    const homeless = this.#homeless;
-    this.#homeless = [];
-    for (const pending of homeless) this.#confirm(pending);
+  leadershipChanged({ leaderId }: Leadership): void {
+    this.#hasLeader = leaderId !== null;
+    this.#retryUnconfirmed();
   }
 
-  /** Reads that core refused although there is a leader (it changed, or was overloaded) are asked again a little later. */
-  retry(): void {
-    if (this.#hasLeader) this.leadership(true);
+  #retryUnconfirmed(): void {
+    if (!this.#hasLeader) return;
+    const unconfirmed = this.#unconfirmed;
+    this.#unconfirmed = [];
+    for (const pending of unconfirmed) this.#confirm(pending);
   }
 
-  /** Called regularly: ends the reads whose deadline has passed, and forgets those whose client is gone. */
-  expire(nowMs: number): void {
+  /** Fails overdue reads, drops those of closed connections, and retries the unconfirmed ones. */
+  sweep(nowMs: number): void {
     for (const pending of this.#pending.values()) {
-      const { deadlineMs, outbox, settle } = pending;
+      const { deadlineMs, outbox, respond } = pending;
       if (!outbox.isClosed && deadlineMs > nowMs) {
-        // It may wait for long, so it should not keep the frame that it came in.
-        if (pending.number >= this.#lookedTwice && pending.number < this.#looked) pending.query = owned(pending.query);
+        // On its second sweep, a read stops pinning the frame that it arrived in.
+        if (pending.sequence >= this.#sweptTwice && pending.sequence < this.#sweptOnce)
+          pending.query = copyViews(pending.query);
         continue;
       }
-      // Its client may be gone because of the last answer.
-      if (this.#pending.delete(pending.number) === undefined || outbox.isClosed) continue;
-      const message = this.#hasLeader ? 'it could not be confirmed within its time' : 'there is no leader';
-      settle({ error: new ProtocolError(this.#hasLeader ? 'DEADLINE_EXCEEDED' : 'UNAVAILABLE', message) });
+      // An earlier response in this loop may have closed the connection.
+      if (this.#pending.delete(pending.sequence) === undefined || outbox.isClosed) continue;
+      const message = this.#hasLeader ? 'the read was not confirmed before its deadline' : 'there is no leader';
+      respond({ error: new ProtocolError(this.#hasLeader ? 'DEADLINE_EXCEEDED' : 'UNAVAILABLE', message) });
     }
-    this.#lookedTwice = this.#looked;
-    this.#looked = this.#next;
+    this.#sweptTwice = this.#sweptOnce;
+    this.#sweptOnce = this.#nextSequence;
     this.#dropSettled();
+    this.#retryUnconfirmed();
   }
 
   #dropSettled(): void {
-    this.#homeless = this.#homeless.filter((pending) => this.#isPending(pending));
-    this.#early = this.#early.filter((pending) => this.#isPending(pending));
+    this.#unconfirmed = this.#unconfirmed.filter((pending) => this.#isPending(pending));
+    this.#awaitingRevision = this.#awaitingRevision.filter((pending) => this.#isPending(pending));
   }
 
-  abandon(): void {
-    for (const { settle } of this.#pending.values())
-      settle({ error: new ProtocolError('UNAVAILABLE', 'this member is stopping') });
+  stop(): void {
+    for (const { respond } of this.#pending.values())
+      respond({ error: new ProtocolError('UNAVAILABLE', 'this member is stopping') });
     this.#pending = new IdMap();
-    this.#homeless = [];
-    this.#early = [];
+    this.#unconfirmed = [];
+    this.#awaitingRevision = [];
   }
 }

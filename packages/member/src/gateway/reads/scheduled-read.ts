@@ -1,11 +1,12 @@
 import type { ProtocolError, Query, Txn } from '@conclave/protocol';
 import type { Response, StateMachine } from '@conclave/state-machine';
-import { owned } from '../../copy-views.ts';
-import type { Clock } from '../../environment.ts';
+import type { MemberContext } from '../../component.ts';
+import { copyViews } from '../../copy-views.ts';
 import type { Outbox } from '../outbox.ts';
 import type { Progress, ScheduledRequest } from '../request-scheduler.ts';
+import type { Staleness } from './staleness.ts';
 
-export type ReadAnswer =
+export type ReadResult =
   /** `stalenessMs` is `null` for a linearizable read. */
   { readonly response: Response; readonly stalenessMs: number | null } | { readonly error: ProtocolError };
 
@@ -14,39 +15,32 @@ export interface ReadRequest {
   readonly query: Query | Txn;
   readonly consistency: 'linearizable' | 'local';
   readonly deadlineMs: number;
-  readonly settle: (answer: ReadAnswer) => void;
+  readonly respond: (result: ReadResult) => void;
 }
 
-/** What a read needs of its member. */
-export interface ReadServices {
-  readonly machine: Pick<StateMachine, 'answerBytes' | 'query' | 'queryInSteps' | 'revision'>;
-  readonly clock: Clock;
-  /** Returns how old the state may be, in milliseconds. */
-  readonly stalenessMs: () => number;
-}
-
-/** A read that is evaluated in steps, when its client has room for the answer. */
+/** A read that is evaluated in steps, once its client has room for the response. */
 export class ScheduledRead implements ScheduledRequest {
   readonly outbox: Outbox;
   readonly deadlineMs: number;
-  readonly #services: ReadServices;
+  readonly #context: MemberContext;
+  readonly #staleness: Staleness;
   readonly #request: ReadRequest;
-  readonly #answerBytes: number;
+  readonly #responseBytes: number;
   #query: Query | Txn;
   #steps: ReturnType<StateMachine['queryInSteps']> | null = null;
-  /** When the state was current that it reads, and how old that was then. */
+  /** When evaluation began, and the staleness of the state at that time. */
   #readAtMs = 0;
   #stalenessMs = 0;
-  /** How often it was found waiting. */
-  #looks = 0;
+  #sweeps = 0;
 
-  constructor(services: ReadServices, request: ReadRequest, answerBytes: number) {
+  constructor(context: MemberContext, staleness: Staleness, request: ReadRequest, responseBytes: number) {
     this.outbox = request.outbox;
     this.deadlineMs = request.deadlineMs;
-    this.#services = services;
+    this.#context = context;
+    this.#staleness = staleness;
     this.#request = request;
     this.#query = request.query;
-    this.#answerBytes = answerBytes;
+    this.#responseBytes = responseBytes;
   }
 
   run(hasTime: () => boolean): Progress {
@@ -63,29 +57,29 @@ export class ScheduledRead implements ScheduledRequest {
   }
 
   #begin(): ReturnType<StateMachine['queryInSteps']> | null {
-    if (!this.outbox.hasRoom(this.#answerBytes)) return null;
-    this.outbox.reserve(this.#answerBytes);
-    const { clock, machine, stalenessMs } = this.#services;
+    if (!this.outbox.hasRoom(this.#responseBytes)) return null;
+    this.outbox.reserve(this.#responseBytes);
+    const { clock, machine } = this.#context;
     this.#readAtMs = clock.nowMs();
-    if (this.#request.consistency === 'local') this.#stalenessMs = stalenessMs();
+    if (this.#request.consistency === 'local') this.#stalenessMs = this.#staleness.boundMs();
     return machine.queryInSteps(this.#query);
   }
 
   #end(response: Response): void {
-    this.outbox.unreserve(this.#answerBytes);
-    const { clock } = this.#services;
+    this.outbox.unreserve(this.#responseBytes);
+    const { clock } = this.#context;
     const ageMs = Math.ceil(clock.nowMs() - this.#readAtMs) + this.#stalenessMs;
     const stalenessMs = Math.min(ageMs, Number.MAX_SAFE_INTEGER);
-    this.#request.settle({ response, stalenessMs: this.#request.consistency === 'local' ? stalenessMs : null });
+    this.#request.respond({ response, stalenessMs: this.#request.consistency === 'local' ? stalenessMs : null });
   }
 
-  refuse(error: ProtocolError): void {
-    if (this.#steps !== null) this.outbox.unreserve(this.#answerBytes);
-    this.#request.settle({ error });
+  reject(error: ProtocolError): void {
+    if (this.#steps !== null) this.outbox.unreserve(this.#responseBytes);
+    this.#request.respond({ error });
   }
 
-  stillWaits(): void {
-    // A copy at the first look would be made for many that are about to be answered.
-    if (++this.#looks === 2) this.#query = owned(this.#query);
+  age(): void {
+    // Copying on the first sweep would mostly hit reads that are about to complete.
+    if (++this.#sweeps === 2) this.#query = copyViews(this.#query);
   }
 }

@@ -1,17 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decodeResult, encodeOperation } from '@conclave/protocol';
-import { TestCluster } from '../../../testing/cluster.ts';
+import { TestCluster, until } from '../../../testing/cluster.ts';
 import { get, put, RawClient } from '../../../testing/raw-client.ts';
-
-async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await condition())) await new Promise((resolve) => setTimeout(resolve, 2));
-}
 
 interface LocalRead {
   readonly value: string;
   readonly stalenessMs: number;
-  /** Not later than when the member looked. */
+  /** A lower bound for the time of the read. */
   readonly sentMs: number;
 }
 
@@ -22,13 +18,13 @@ async function readLocally(client: RawClient): Promise<LocalRead> {
   const operation = encodeOperation(get('k'));
   const sentMs = performance.now();
   client.send({ type: 'query', id, consistency: 'local', minRevision: 0, deadlineMs: null, operation });
-  const { result, stalenessMs } = await client.wait('result', (answer) => answer.id === id);
+  const { result, stalenessMs } = await client.wait('result', (message) => message.id === id);
   const read = decodeResult(result);
   assert.ok(read.type === 'range' && stalenessMs !== null);
   return { value: new TextDecoder().decode(read.entries[0]?.value ?? undefined), stalenessMs, sentMs };
 }
 
-test('a local read says how old it may be, also on a follower that hears of its leader and whose disk stands still', async (context) => {
+test('the staleness bound holds on a follower that receives heartbeats while its disk is stalled', async (context) => {
   const cluster = await TestCluster.start();
   context.after(() => cluster.stop());
   await until(() => cluster.leader !== null);
@@ -42,10 +38,10 @@ test('a local read says how old it may be, also on a follower that hears of its 
   await reader.wait('welcome');
   await writer.ask(put('k', 'old'));
   await until(async () => (await readLocally(reader)).value === 'old');
-  // It asks the leader again and again, as long as there is a client.
+  // The member keeps refreshing its bound while it has clients.
   await until(async () => (await readLocally(reader)).stalenessMs < 1_000);
 
-  const goesOn = cluster.stallDisk(follower);
+  const resume = cluster.stallDisk(follower);
   await writer.ask(put('k', 'new'));
   const overwrittenMs = performance.now();
   let last = await readLocally(reader);
@@ -58,12 +54,12 @@ test('a local read says how old it may be, also on a follower that hears of its 
     await new Promise((resolve) => setTimeout(resolve, 5));
   }
   assert.equal(last.value, 'old');
-  goesOn();
+  resume();
   await until(async () => (await readLocally(reader)).value === 'new');
   await until(async () => (await readLocally(reader)).stalenessMs < 1_000);
 });
 
-test('without a quorum a local read is answered, older and older', async (context) => {
+test('without a quorum, local reads succeed with growing staleness', async (context) => {
   const cluster = await TestCluster.start();
   context.after(() => cluster.stop());
   await until(() => cluster.leader !== null);

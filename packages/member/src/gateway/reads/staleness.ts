@@ -1,37 +1,33 @@
+import type { MemberContext } from '../../component.ts';
 import type { Cancel, Clock, Timers } from '../../environment.ts';
-import type { Barrier } from '../../replication/read-barrier.ts';
+import type { ReadBarrier } from '../../replication/read-barrier.ts';
 
-/** A member with clients leaves its state unconfirmed no longer than this, so that the first local read of a client knows something. */
+/** Refresh interval while clients are connected, so that even their first local read has a useful bound. */
 const refreshMs = 1_000;
 
 /**
- * How old this member's state may be, as local reads say it: the time since the last round began in which the leader confirmed what the state
- * holds by now. That a leader was heard proves less: a heartbeat may have waited in a socket, come from one that leads no more, or have outrun
- * entries that wait for a disk.
+ * Bounds the staleness of local reads: the time since the start of the last read barrier that this member passed.
+ *
+ * The time since the last heartbeat would not be a valid bound. A heartbeat can wait in a socket, come from a deposed
+ * leader, or overtake entries that wait for the disk.
  */
 export class Staleness {
-  readonly #barrier: Pick<Barrier, 'askedMs' | 'confirmedMs' | 'wait'>;
+  readonly #barrier: ReadBarrier;
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #heartbeatMs: number;
   #refresh: Cancel | null = null;
 
-  constructor(
-    barrier: Pick<Barrier, 'askedMs' | 'confirmedMs' | 'wait'>,
-    clock: Clock,
-    timers: Timers,
-    heartbeatMs: number,
-  ) {
+  constructor({ clock, settings, timers }: MemberContext, barrier: ReadBarrier) {
     this.#barrier = barrier;
     this.#clock = clock;
     this.#timers = timers;
-    this.#heartbeatMs = heartbeatMs;
+    this.#heartbeatMs = settings.heartbeatMs;
   }
 
-  /** Whether there is anybody who might ask. */
-  audience(present: boolean): void {
-    this.stop();
-    if (present) this.#keepFresh();
+  start(): void {
+    this.#refreshIfOlderThan(refreshMs);
+    this.#refresh = this.#timers.after(refreshMs, () => this.start());
   }
 
   stop(): void {
@@ -39,21 +35,13 @@ export class Staleness {
     this.#refresh = null;
   }
 
-  /** In ms, rounded up; `Number.MAX_SAFE_INTEGER` while nothing is known. Who asks again soon hears of a newer round. */
-  ms(): number {
-    this.#ask(this.#heartbeatMs);
+  /** Returns the bound, or `Number.MAX_SAFE_INTEGER` if there is none yet. Also refreshes it for later reads. */
+  boundMs(): number {
+    this.#refreshIfOlderThan(this.#heartbeatMs);
     return Math.min(Math.ceil(this.#clock.nowMs() - this.#barrier.confirmedMs), Number.MAX_SAFE_INTEGER);
   }
 
-  #keepFresh(): void {
-    this.#ask(refreshMs);
-    this.#refresh = this.#timers.after(refreshMs, () => this.#keepFresh());
-  }
-
-  /** Unless somebody did within this time: rounds are shared. */
-  #ask(withinMs: number): void {
-    if (this.#clock.nowMs() - this.#barrier.askedMs >= withinMs) this.#barrier.wait(nobody);
+  #refreshIfOlderThan(ageMs: number): void {
+    if (this.#clock.nowMs() - this.#barrier.lastRoundMs >= ageMs) this.#barrier.wait(() => {});
   }
 }
-
-function nobody(): void {}

@@ -1,23 +1,25 @@
 import type { Broken, Contended, Granted, LeaseId, SessionEndCause } from '@conclave/protocol';
 import type { Notification } from '@conclave/state-machine';
 
-/** The connection that a session talks over, as far as its pushes go. */
-export interface Attached {
-  /** Counts the connections of this member: of two the newer one has the larger. */
+/** The connection that receives a session's notifications. */
+export interface SessionOwner {
+  /** A newer connection has a larger number. */
   readonly order: number;
   readonly isClosed: boolean;
-  told(message: Granted | Contended | Broken): void;
-  ended(session: LeaseId, cause: SessionEndCause): void;
+  notify(message: Granted | Contended | Broken): void;
+  sessionEnded(session: LeaseId, cause: SessionEndCause): void;
 }
 
 interface Attachment {
-  readonly to: Attached;
+  readonly owner: SessionOwner;
   readonly epoch: number;
 }
 
 /**
- * Which of this member's connections each session uses, and with which epoch. Epochs are given out by the log: of all connections to all
- * members the one with the largest has the session, and the others hear so when the entry is applied where they are.
+ * Maps sessions to this member's connections.
+ *
+ * Across the cluster, the connection with the largest epoch owns a session. Epochs are in the log, so each member
+ * fences its older connection when it applies the entry.
  */
 export class Attachments {
   readonly #attachments = new Map<LeaseId, Attachment>();
@@ -26,32 +28,32 @@ export class Attachments {
     return this.#attachments.size;
   }
 
-  /** False when the session has gone on, on a connection with a larger epoch, or when this one is gone. */
-  attach(session: LeaseId, epoch: number, to: Attached): boolean {
-    if (to.isClosed) return false;
-    const known = this.#attachments.get(session);
-    if (known !== undefined && known.to !== to) {
-      // Opened twice with one secret, because the first connection broke before it had the answer: nothing counted that, so the newer has it.
-      const isReopened = epoch === 0 && known.epoch === 0 && to.order > known.to.order;
-      if (known.epoch >= epoch && !isReopened) return false;
-      known.to.ended(session, 'fenced');
+  /** Returns false if the connection is closed or a newer one owns the session. */
+  attach(session: LeaseId, epoch: number, owner: SessionOwner): boolean {
+    if (owner.isClosed) return false;
+    const current = this.#attachments.get(session);
+    if (current !== undefined && current.owner !== owner) {
+      // A client that retries an open on a new connection has epoch 0 on both. The newer connection wins.
+      const isReopened = epoch === 0 && current.epoch === 0 && owner.order > current.owner.order;
+      if (current.epoch >= epoch && !isReopened) return false;
+      current.owner.sessionEnded(session, 'fenced');
     }
-    this.#attachments.set(session, { to, epoch });
+    this.#attachments.set(session, { owner, epoch });
     return true;
   }
 
-  isAttached(session: LeaseId, to: Attached): boolean {
-    return this.#attachments.get(session)?.to === to;
+  isAttached(session: LeaseId, owner: SessionOwner): boolean {
+    return this.#attachments.get(session)?.owner === owner;
   }
 
-  /** Null: it is not, or no longer, on this connection. */
-  epochOf(session: LeaseId, on: Attached): number | null {
+  /** Returns `null` if the session is not attached to this connection. */
+  epochOf(session: LeaseId, owner: SessionOwner): number | null {
     const attachment = this.#attachments.get(session);
-    return attachment?.to === on ? attachment.epoch : null;
+    return attachment?.owner === owner ? attachment.epoch : null;
   }
 
-  detach(session: LeaseId, from: Attached): void {
-    if (this.isAttached(session, from)) this.#attachments.delete(session);
+  detach(session: LeaseId, owner: SessionOwner): void {
+    if (this.isAttached(session, owner)) this.#attachments.delete(session);
   }
 
   notify(notifications: readonly Notification[]): void {
@@ -62,20 +64,20 @@ export class Attachments {
         case 'granted':
         case 'contended':
         case 'broken':
-          attachment.to.told(notification);
+          attachment.owner.notify(notification);
           break;
         case 'sessionMoved':
           if (attachment.epoch >= notification.epoch) break;
           this.#attachments.delete(notification.session);
-          attachment.to.ended(notification.session, 'fenced');
+          attachment.owner.sessionEnded(notification.session, 'fenced');
           break;
         case 'sessionEnded':
           this.#attachments.delete(notification.session);
-          attachment.to.ended(notification.session, notification.cause);
+          attachment.owner.sessionEnded(notification.session, notification.cause);
           break;
         case 'released':
         case 'cancelled':
-          // Whoever gave it back has the answer.
+          // The client requested these, and learns of them from the response.
           break;
       }
     }

@@ -4,8 +4,8 @@ import type { Member, MemberId } from '@conclave/member';
 import { TestCluster } from '../../../testing/cluster.ts';
 import { get, put, RawClient, someSecret } from '../../../testing/raw-client.ts';
 
-async function started(context: TestContext): Promise<TestCluster> {
-  // Long enough that nobody is missed on a machine that is busy with other things.
+async function setUp(context: TestContext): Promise<TestCluster> {
+  // A long election timeout avoids spurious elections on a busy machine.
   const cluster = await TestCluster.start(3, undefined, { electionMs: 1_000, heartbeatMs: 50 });
   context.after(() => cluster.stop());
   return cluster;
@@ -14,7 +14,7 @@ async function started(context: TestContext): Promise<TestCluster> {
 async function clientOf(cluster: TestCluster, id: MemberId): Promise<RawClient> {
   const client = new RawClient(cluster.member(id) as Member);
   await client.wait('welcome');
-  // Answered when the member knows a leader, which a claim does not wait for.
+  // A claim fails immediately without a leader. This read waits until the member knows one.
   await client.ask(get('k'));
   return client;
 }
@@ -25,8 +25,8 @@ async function read(client: RawClient, key: string): Promise<string | null> {
   return value === null || value === undefined ? null : new TextDecoder().decode(value);
 }
 
-test('a session goes from member to member with its secret and a larger epoch, and each connection it leaves is told', async (context) => {
-  const cluster = await started(context);
+test('a session moves between members with its secret and a larger epoch, and each old connection is fenced', async (context) => {
+  const cluster = await setUp(context);
   const secret = someSecret();
   let sequence = 0;
   let before: RawClient | null = null;
@@ -35,9 +35,9 @@ test('a session goes from member to member with its secret and a larger epoch, a
     const here = await clientOf(cluster, cluster.ids[epoch % 3] as MemberId);
     if (epoch === 0) session = await here.openSession(60_000, secret);
     else {
-      assert.equal(await here.resume({ session, secret: someSecret(), epoch }), null, 'not with another secret');
+      assert.equal(await here.resume({ session, secret: someSecret(), epoch }), null, 'a wrong secret is rejected');
       assert.equal(await here.resume({ session, secret, epoch }), 60_000);
-      assert.equal(await here.resume({ session, secret, epoch }), null, 'an epoch serves for one claim');
+      assert.equal(await here.resume({ session, secret, epoch }), null, 'an epoch can be claimed only once');
     }
     if (before !== null) {
       assert.equal((await before.wait('sessionEnded')).cause, 'fenced');
@@ -50,8 +50,8 @@ test('a session goes from member to member with its secret and a larger epoch, a
   assert.equal(await read(before as RawClient, 'k'), '5');
 });
 
-test('a mutation that waits on a member which does not know yet that the session went elsewhere is not applied', async (context) => {
-  const cluster = await started(context);
+test('a write that waits on an isolated member is not applied after its session has moved', async (context) => {
+  const cluster = await setUp(context);
   const { leader } = cluster;
   const [cutOff, other] = cluster.ids.filter((id) => id !== leader) as [MemberId, MemberId];
   const secret = someSecret();
@@ -68,8 +68,8 @@ test('a mutation that waits on a member which does not know yet that the session
   assert.equal(await read(present, 'k'), 'present');
 });
 
-test('a keepalive renews what is on its connection, and plain leases; for a session elsewhere it is fenced', async (context) => {
-  const cluster = await started(context);
+test('a keepalive renews plain leases and attached sessions, and is fenced for other sessions', async (context) => {
+  const cluster = await setUp(context);
   const [a, b] = [await clientOf(cluster, 1 as MemberId), await clientOf(cluster, 2 as MemberId)];
   const session = await a.openSession(60_000);
   const granted = await a.ask({ type: 'leaseGrant', ttlMs: 9_000 });
@@ -86,8 +86,8 @@ test('a keepalive renews what is on its connection, and plain leases; for a sess
   assert.ok(!a.received.some(({ type }) => type === 'sessionEnded'));
 });
 
-test('opened once more over another connection after it was resumed, the session stays where it is', async (context) => {
-  const cluster = await started(context);
+test('a repeated open on another connection does not take over a resumed session', async (context) => {
+  const cluster = await setUp(context);
   const secret = someSecret();
   const first = await clientOf(cluster, 1 as MemberId);
   const session = await first.openSession(60_000, secret);

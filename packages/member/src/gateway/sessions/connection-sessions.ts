@@ -1,109 +1,227 @@
-import { encodeOperation, type LeaseId, type SessionClaim, type SessionTtl } from '@conclave/protocol';
-import type { StateMachine } from '@conclave/state-machine';
-import type { Clock } from '../../environment.ts';
+import {
+  encodeOperation,
+  type Identity,
+  type Keepalive,
+  type LeaseId,
+  type LeaseTimes,
+  type MemberMessage,
+  type Outcome,
+  ProtocolError,
+  type SessionClaim,
+  type SessionEndCause,
+  type SessionOpenRequest,
+  type SessionResume,
+  type SessionTtl,
+  wireLimits,
+} from '@conclave/protocol';
+import { bookkeepingSteps, costMs } from '../../admission/cost.ts';
 import { bounds } from '../../settings.ts';
-import { Mutation, type Settled, type Writer } from '../writes/mutation.ts';
-import type { Mutations } from '../writes/write-pipeline.ts';
-import type { Attached, Attachments } from './attachments.ts';
-import type { Renewals } from './renewals.ts';
+import type { ClientConnection } from '../connection.ts';
+import type { Gateway } from '../gateway.ts';
+import { type Intent, Mutation, type MutationResult } from '../writes/mutation.ts';
+import type { SessionOwner } from './attachments.ts';
+import type { KeepaliveResult } from './keepalives.ts';
 
-/** Null: it could not be found out whether they live. */
-type Done = (standings: readonly SessionTtl[] | null) => void;
+/** Receives the TTL of each claimed session, or `null` if no leader confirmed the claims. */
+type ClaimCallback = (sessions: readonly SessionTtl[] | null) => void;
 
-/** Who claims, and from which queue its claims are proposed. */
-interface Claimant {
-  readonly by: Attached;
-  readonly writer: Writer;
-  /** The claim is part of the hello, so the connection makes it only once. */
-  readonly isHandshake: boolean;
-  readonly author: string | null;
-}
+/** The sessions of one connection: opens them, resumes them and keeps them alive. */
+export class ConnectionSessions implements SessionOwner {
+  readonly #gateway: Gateway;
+  readonly #connection: ClientConnection;
+  readonly #attached = new Set<LeaseId>();
+  /** Late requests of these sessions fail with `SESSION_EXPIRED` rather than `FENCED`. */
+  readonly #recentlyEnded = new Set<LeaseId>();
 
-/**
- * Takes sessions over to a connection: by an entry of the log, so that every member knows which connection is the present one, and what comes
- * under an older epoch is not applied wherever it was proposed. What the entry took is renewed by the way.
- */
-export class SessionClaims {
-  readonly #machine: Pick<StateMachine, 'session'>;
-  readonly #mutations: Pick<Mutations, 'submit'>;
-  readonly #renewals: Pick<Renewals, 'renew'>;
-  readonly #attachments: Attachments;
-  readonly #clock: Clock;
-  readonly #hasLeader: () => boolean;
-  readonly #hash: (bytes: Uint8Array) => Uint8Array;
-
-  constructor(
-    machine: Pick<StateMachine, 'session'>,
-    mutations: Pick<Mutations, 'submit'>,
-    renewals: Pick<Renewals, 'renew'>,
-    attachments: Attachments,
-    { clock, hash }: { readonly clock: Clock; readonly hash: (bytes: Uint8Array) => Uint8Array },
-    hasLeader: () => boolean,
-  ) {
-    this.#machine = machine;
-    this.#mutations = mutations;
-    this.#renewals = renewals;
-    this.#attachments = attachments;
-    this.#clock = clock;
-    this.#hash = hash;
-    this.#hasLeader = hasLeader;
+  constructor(gateway: Gateway, connection: ClientConnection) {
+    this.#gateway = gateway;
+    this.#connection = connection;
   }
 
-  /** The session was opened over this connection. */
-  opened(session: LeaseId, by: Attached): boolean {
-    // Opened again over another connection, it may have been resumed since: then this answer comes too late to have it.
-    return this.#machine.session(session)?.epoch === 0 && this.#attachments.attach(session, 0, by);
+  get count(): number {
+    return this.#attached.size;
   }
 
-  /** A session of the cluster that is not on this connection, as far as is known here. */
-  isElsewhere(lease: LeaseId, by: Attached): boolean {
-    return !this.#attachments.isAttached(lease, by) && this.#machine.session(lease) !== null;
+  get order(): number {
+    return this.#connection.order;
   }
 
-  take(claims: readonly SessionClaim[], { author, by, isHandshake, writer }: Claimant, done: Done): void {
-    if (claims.length === 0) return done([]);
-    // At once: the client has the time of its sessions to find a member that knows one.
-    if (!this.#hasLeader()) return done(null);
-    const sessions = claims.map(({ epoch, secret, session }) => ({ session, secretHash: this.#hash(secret), epoch }));
-    const operation = encodeOperation({ type: 'sessionAttach', sessions });
-    const settle = (settled: Settled): void => {
-      // Perhaps it was taken, and nobody knows: the client claims again, with a larger epoch.
-      if ('error' in settled || settled.response.type !== 'sessionAttach') return done(null);
-      const { sessions: taken } = settled.response;
-      this.#renew(
-        claims,
-        claims.filter(({ epoch, session }, at) => {
-          return (taken[at]?.ttlMs ?? null) !== null && this.#attachments.attach(session, epoch, by);
-        }),
-        by,
-        done,
-      );
+  get isClosed(): boolean {
+    return this.#connection.isClosed;
+  }
+
+  open({ id, metadata, secret, ttlMs }: SessionOpenRequest, bytes: number): void {
+    const { context, throttle, writes } = this.#gateway;
+    const { address, responder, window, writer } = this.#connection;
+    const limit = wireLimits.maxSessionsPerConnection;
+    if (this.count >= limit) {
+      const message = `this connection has ${this.count} sessions, the limit is ${limit}`;
+      return responder.reject(id, new ProtocolError('LIMIT_EXCEEDED', message, 'not-applied', { limit }));
+    }
+    const leaveWindow = window.enter(bytes);
+    const respond = (result: MutationResult): void => {
+      leaveWindow();
+      this.#finishOpen(id, result);
     };
-    // Sent twice, the second would find its own epoch taken: what is lost on the way is claimed anew.
-    const intent = { identity: { by: 'none' }, author, reason: null, client: null, operation } as const;
-    const deadlineMs = this.#clock.nowMs() + bounds.renewalPatienceMs;
-    const mutation = new Mutation(intent, { from: 'client', writer, settle }, deadlineMs);
-    // Sessions would expire while their claim waits behind a flood of writes from the same address.
-    if (isHandshake && claims.length <= bounds.maxReservedClaims) mutation.place = 'reserved';
-    this.#mutations.submit(mutation);
+    // Opening twice with one secret yields the same session. No idempotency key is needed, so sessions can still be
+    // opened when the table of keys is full.
+    const intent: Intent = {
+      identity: { by: 'none' },
+      isIdempotent: true,
+      author: responder.author,
+      reason: null,
+      client: address,
+      operation: encodeOperation({ type: 'sessionOpen', ttlMs, secretHash: context.hash(secret), metadata }),
+    };
+    const deadlineMs = this.#connection.deadlineAfter(null);
+    throttle.requested(address.host);
+    writes.submit(new Mutation(intent, { from: 'client', writer, respond }, deadlineMs, bookkeepingSteps));
   }
 
-  #renew(claims: readonly SessionClaim[], taken: readonly SessionClaim[], by: Attached, done: Done): void {
-    this.#renewals.renew(
-      taken.map(({ session }) => session),
-      (ttlsMs) => {
-        if (ttlsMs === null) for (const { session } of taken) this.#attachments.detach(session, by);
-        done(ttlsMs === null ? null : standings(claims, taken, ttlsMs));
-      },
-    );
+  #finishOpen(id: number, result: MutationResult): void {
+    const { attachments, context, renewals } = this.#gateway;
+    const { responder } = this.#connection;
+    if ('error' in result || result.response.type !== 'sessionOpen') return responder.respond(id, result, null);
+    const { session } = result.response;
+    // A retried open must not take the session from a connection that has resumed it in the meantime.
+    const isUnclaimed = context.machine.session(session)?.epoch === 0;
+    if (isUnclaimed && attachments.attach(session, 0, this)) this.#attached.add(session);
+    if (!result.repeated) return responder.respond(id, result, null);
+    // The TTL has been running since the first attempt, but the client counts from this one. Renew before responding.
+    renewals.renew([session], (ttlsMs) => {
+      if (ttlsMs === null) responder.reject(id, unconfirmedError('session', 'unknown'));
+      else if (ttlsMs[0] === null) responder.reject(id, expiredError(session));
+      else responder.respond(id, result, null);
+    });
+  }
+
+  resume({ id, sessions: claims }: SessionResume, bytes: number): void {
+    const { outbox, responder, window } = this.#connection;
+    this.#connection.charge(costMs.write + claims.length * costMs.step);
+    const leaveWindow = window.enter(bytes);
+    this.claim(claims, 'resume', (sessions) => {
+      leaveWindow();
+      if (sessions === null) responder.reject(id, unconfirmedError('sessions'));
+      else outbox.add({ type: 'sessionsResumed', id, sessions });
+    });
+  }
+
+  /**
+   * Moves sessions to this connection and renews them. The new epochs go through the log, so a command with an older
+   * epoch is rejected no matter which member received it.
+   */
+  claim(claims: readonly SessionClaim[], source: 'hello' | 'resume', done: ClaimCallback): void {
+    if (claims.length === 0) return done([]);
+    const { attachments, cluster, context, writes } = this.#gateway;
+    const { responder, writer } = this.#connection;
+    // Fail fast, so that the client can try another member before its sessions expire.
+    if (cluster.leaderId === null) return done(null);
+    const sessions = claims.map(({ epoch, secret, session }) => ({ session, secretHash: context.hash(secret), epoch }));
+    const operation = encodeOperation({ type: 'sessionAttach', sessions });
+    const respond = (result: MutationResult): void => {
+      if ('error' in result || result.response.type !== 'sessionAttach') return done(null);
+      const outcomes = result.response.sessions;
+      const granted: LeaseId[] = [];
+      for (const [at, { epoch, session }] of claims.entries()) {
+        if ((outcomes[at]?.ttlMs ?? null) !== null && attachments.attach(session, epoch, this)) granted.push(session);
+      }
+      this.#renewClaimed(claims, granted, done);
+    };
+    // A claim is not idempotent, because each epoch can be used once. The client retries with a larger epoch.
+    const intent: Intent = {
+      identity: { by: 'none' },
+      author: responder.author,
+      reason: null,
+      client: null,
+      operation,
+    };
+    const deadlineMs = context.clock.nowMs() + bounds.renewalTimeoutMs;
+    const mutation = new Mutation(intent, { from: 'client', writer, respond }, deadlineMs);
+    // Bypass the write window, or the sessions could expire behind a flood of writes from the same address.
+    if (source === 'hello' && claims.length <= bounds.maxReservedClaims) mutation.slot = 'reserved';
+    writes.submit(mutation);
+  }
+
+  #renewClaimed(claims: readonly SessionClaim[], granted: readonly LeaseId[], done: ClaimCallback): void {
+    const { attachments, renewals } = this.#gateway;
+    renewals.renew(granted, (ttlsMs) => {
+      if (ttlsMs === null) {
+        for (const session of granted) attachments.detach(session, this);
+        return done(null);
+      }
+      for (const { session } of claims) if (attachments.isAttached(session, this)) this.#attached.add(session);
+      const ttlBySession = new Map(granted.map((session, at) => [session, ttlsMs[at]]));
+      done(claims.map(({ session }) => ({ session, ttlMs: ttlBySession.get(session) ?? null })));
+    });
+  }
+
+  keepalive({ holds, id, leases }: Keepalive, bytes: number): void {
+    const { outbox, responder, window } = this.#connection;
+    this.#connection.charge(leases.length * costMs.lease);
+    const leaveWindow = window.enter(bytes);
+    // A former connection must not renew a session, or the session could outlive its current owner.
+    const fenced = new Set(leases.filter((lease) => this.#isForeignSession(lease)));
+    for (const session of fenced) this.notify({ type: 'sessionEnded', session, cause: 'fenced' });
+    const renewable = fenced.size === 0 ? leases : leases.filter((lease) => !fenced.has(lease));
+    const done = (result: KeepaliveResult | null): void => {
+      leaveWindow();
+      if (result === null) return responder.reject(id, unconfirmedError('keepalive'));
+      const ttls = renewable.map((lease, at) => ({ lease, ttlMs: result.ttlsMs[at] ?? null }));
+      outbox.add({ type: 'keepaliveResponse', id, leases: ttls, lost: result.lost });
+    };
+    this.#gateway.keepalives.submit({ leases: renewable, holds, done });
+  }
+
+  #isForeignSession(lease: LeaseId): boolean {
+    const { attachments, context } = this.#gateway;
+    return !attachments.isAttached(lease, this) && context.machine.session(lease) !== null;
+  }
+
+  leaseTimes({ id, leases }: LeaseTimes, bytes: number): void {
+    const { outbox, responder, window } = this.#connection;
+    this.#connection.charge(costMs.read + leases.length * costMs.lease);
+    const leaveWindow = window.enter(bytes);
+    this.#gateway.renewals.timeToLive(leases, (remainingMs) => {
+      leaveWindow();
+      if (remainingMs === null) return responder.reject(id, unconfirmedError('read'));
+      const times = leases.map((lease, at) => ({ lease, remainingMs: remainingMs[at] ?? null }));
+      outbox.add({ type: 'leaseTimesResponse', id, leases: times });
+    });
+  }
+
+  /** Throws unless the session is attached to this connection with the given epoch. */
+  assertAttached({ epoch, session }: Extract<Identity, { by: 'session' }>): void {
+    const current = this.#gateway.attachments.epochOf(session, this);
+    if (current === epoch) return;
+    if (this.#recentlyEnded.has(session)) throw expiredError(session);
+    const problem = current === null ? 'is not attached to this connection' : `has epoch ${current}`;
+    throw new ProtocolError('FENCED', `session ${session} ${problem} (the request has epoch ${epoch})`);
+  }
+
+  notify(message: MemberMessage): void {
+    this.#connection.notify(message);
+  }
+
+  sessionEnded(session: LeaseId, cause: SessionEndCause): void {
+    this.#attached.delete(session);
+    if (cause !== 'fenced') this.#recentlyEnded.add(session);
+    for (const oldest of this.#recentlyEnded) {
+      if (this.#recentlyEnded.size <= wireLimits.maxSessionsPerConnection) break;
+      this.#recentlyEnded.delete(oldest);
+    }
+    this.notify({ type: 'sessionEnded', session, cause });
+  }
+
+  detachAll(): void {
+    for (const session of this.#attached) this.#gateway.attachments.detach(session, this);
   }
 }
 
-function standings(
-  claims: readonly SessionClaim[],
-  living: readonly SessionClaim[],
-  ttlsMs: readonly (number | null)[],
-): SessionTtl[] {
-  const ttlOf = new Map(living.map(({ session }, at) => [session, ttlsMs[at] ?? null]));
-  return claims.map(({ session }) => ({ session, ttlMs: ttlOf.get(session) ?? null }));
+function unconfirmedError(subject: string, outcome: Outcome = 'not-applied'): ProtocolError {
+  return new ProtocolError('UNAVAILABLE', `no leader confirmed the ${subject}`, outcome);
+}
+
+/** The outcome is unknown, because an earlier attempt may have been applied before the session ended. */
+function expiredError(session: LeaseId): ProtocolError {
+  return new ProtocolError('SESSION_EXPIRED', `session ${session} has ended`, 'unknown');
 }

@@ -1,49 +1,48 @@
 import { type HoldRef, keepaliveBatchMs, type LeaseId, limits } from '@conclave/protocol';
 import type { StateMachine } from '@conclave/state-machine';
+import type { MemberContext } from '../../component.ts';
 import type { Cancel, Clock, Timers } from '../../environment.ts';
-import type { Barrier } from '../../replication/read-barrier.ts';
+import type { ReadBarrier } from '../../replication/read-barrier.ts';
 import { bounds } from '../../settings.ts';
 import type { Renewals } from './renewals.ts';
 
-/** What one keepalive is answered. */
-export interface KeptAlive {
-  /** In the order of the leases; null for one that has ended. */
+export interface KeepaliveResult {
+  /** One TTL per lease, in request order. `null` for a lease that no longer exists. */
   readonly ttlsMs: readonly (number | null)[];
-  /** Places of the holds that are none any more; null: not known here. */
+  /** Positions of the holds that were lost, or `null` if this member could not determine them. */
   readonly lost: readonly number[] | null;
 }
 
-interface Asked {
+interface KeepaliveRequest {
   readonly leases: readonly LeaseId[];
   readonly holds: readonly HoldRef[];
-  /** Null: leadership could not be confirmed. */
-  readonly done: (answer: KeptAlive | null) => void;
+  /** Receives `null` if leadership could not be confirmed. */
+  readonly done: (result: KeepaliveResult | null) => void;
 }
 
 /**
- * Keepalives of all clients of this member, gathered for a small part of their ttl: one message to the leader renews their leases, and one read index
- * says of which state it is told which of their holds are lost. Both begin after the keepalives had arrived. Why they are gathered, and why a hold is
- * confirmed by this member's state and a lease by the leader's word: docs/decisions/keepalives-confirm-holds.md.
+ * Batches the keepalives of all clients for a small fraction of their TTL.
+ *
+ * Per batch, one request to the leader renews the leases, and one read barrier lets this member check which locks are
+ * still held. Both start after the keepalives arrived. See docs/decisions/keepalives-confirm-holds.md.
  */
 export class Keepalives {
   readonly #machine: Pick<StateMachine, 'isHeld' | 'sessionTtlMs'>;
   readonly #renewals: Pick<Renewals, 'renew'>;
-  readonly #barrier: Pick<Barrier, 'wait'>;
+  readonly #barrier: Pick<ReadBarrier, 'wait'>;
   readonly #clock: Clock;
   readonly #timers: Timers;
-  #gathering: Asked[] = [];
-  /** Of all that are gathered. */
+  #batch: KeepaliveRequest[] = [];
+  /** Number of leases in the batch. */
   #leases = 0;
-  #passAtMs = Number.POSITIVE_INFINITY;
+  #sendAtMs = Number.POSITIVE_INFINITY;
   #timer: Cancel | null = null;
-  #stopped = false;
+  #isStopped = false;
 
   constructor(
-    machine: Pick<StateMachine, 'isHeld' | 'sessionTtlMs'>,
+    { clock, machine, timers }: MemberContext,
     renewals: Pick<Renewals, 'renew'>,
-    barrier: Pick<Barrier, 'wait'>,
-    clock: Clock,
-    timers: Timers,
+    barrier: Pick<ReadBarrier, 'wait'>,
   ) {
     this.#machine = machine;
     this.#renewals = renewals;
@@ -52,87 +51,86 @@ export class Keepalives {
     this.#timers = timers;
   }
 
-  take(asked: Asked): void {
-    if (this.#stopped) return asked.done(null);
-    this.#gathering.push(asked);
+  submit(request: KeepaliveRequest): void {
+    if (this.#isStopped) return request.done(null);
+    this.#batch.push(request);
     const nowMs = this.#clock.nowMs();
-    this.#leases += asked.leases.length;
-    const waitMs = this.#leases < bounds.enoughKeptLeases ? this.#spareMs(asked.leases) : 0;
-    if (nowMs + waitMs >= this.#passAtMs) return;
-    this.#passAtMs = nowMs + waitMs;
+    this.#leases += request.leases.length;
+    const waitMs = this.#leases < bounds.fullKeepaliveBatch ? this.#maxDelayMs(request.leases) : 0;
+    if (nowMs + waitMs >= this.#sendAtMs) return;
+    this.#sendAtMs = nowMs + waitMs;
     this.#timer?.();
-    this.#timer = this.#timers.after(waitMs, () => this.#pass());
+    this.#timer = this.#timers.after(waitMs, () => this.#sendBatch());
   }
 
-  /** How long the one of them that lives shortest can wait for others. */
-  #spareMs(leases: readonly LeaseId[]): number {
-    // Those of a session that moved on are none any more: then there may be no lease at all.
-    let spareMs = keepaliveBatchMs(limits.maxTtlMs);
+  /** Returns the batching delay that the shortest of these leases can tolerate. */
+  #maxDelayMs(leases: readonly LeaseId[]): number {
+    // The list is empty if all its sessions were fenced, so start from a finite value.
+    let delayMs = keepaliveBatchMs(limits.maxTtlMs);
     for (const lease of leases) {
       const ttlMs = this.#machine.sessionTtlMs(lease);
-      spareMs = Math.min(spareMs, ttlMs === null ? bounds.leaseGatherMs : keepaliveBatchMs(ttlMs));
+      delayMs = Math.min(delayMs, ttlMs === null ? bounds.leaseBatchMs : keepaliveBatchMs(ttlMs));
     }
-    return spareMs;
+    return delayMs;
   }
 
-  /** This member stops: whoever waits hears that nothing was confirmed, and asks elsewhere. */
-  abandon(): void {
-    this.#stopped = true;
-    for (const { done } of this.#gathering.splice(0)) done(null);
+  stop(): void {
+    this.#isStopped = true;
+    for (const { done } of this.#batch.splice(0)) done(null);
   }
 
-  #pass(): void {
-    this.#passAtMs = Number.POSITIVE_INFINITY;
+  #sendBatch(): void {
+    this.#sendAtMs = Number.POSITIVE_INFINITY;
     this.#timer = null;
     this.#leases = 0;
-    const all = this.#gathering.splice(0);
+    const batch = this.#batch.splice(0);
     const round = new Round(this.#machine, this.#timers);
-    for (const asked of all) {
-      this.#renewals.renew(asked.leases, (ttlsMs) => {
-        if (ttlsMs === null) asked.done(null);
-        else round.renewed(asked, ttlsMs);
+    for (const request of batch) {
+      this.#renewals.renew(request.leases, (ttlsMs) => {
+        if (ttlsMs === null) request.done(null);
+        else round.renewed(request, ttlsMs);
       });
     }
-    // Behind the renewals: so that of a leader's own clients both are in one round of heartbeats.
-    if (all.some(({ holds }) => holds.length > 0)) this.#barrier.wait((confirmed) => round.read(confirmed));
-    else round.read(true);
+    // Start the barrier after the renewals, so that on the leader both share one round of heartbeats.
+    if (batch.some(({ holds }) => holds.length > 0)) this.#barrier.wait((confirmed) => round.barrierDone(confirmed));
+    else round.barrierDone(true);
   }
 }
 
-/** Those that were gathered together. */
+/** Joins the two results of a batch: the renewals and the read barrier. */
 class Round {
   readonly #machine: Pick<StateMachine, 'isHeld'>;
   readonly #timers: Timers;
-  /** Renewed, and waiting for what is held. */
-  #waiting: { readonly asked: Asked; readonly ttlsMs: KeptAlive['ttlsMs'] }[] = [];
-  #state: 'unread' | 'read' | 'unknown' = 'unread';
-  #giveUp: Cancel | null = null;
+  /** Keepalives that are renewed and wait for the barrier. */
+  #waiting: { readonly request: KeepaliveRequest; readonly ttlsMs: KeepaliveResult['ttlsMs'] }[] = [];
+  #state: 'pending' | 'confirmed' | 'unknown' = 'pending';
+  #cancelTimeout: Cancel | null = null;
 
   constructor(machine: Pick<StateMachine, 'isHeld'>, timers: Timers) {
     this.#machine = machine;
     this.#timers = timers;
   }
 
-  renewed(asked: Asked, ttlsMs: KeptAlive['ttlsMs']): void {
-    if (this.#state !== 'unread') return this.#answer(asked, ttlsMs);
-    this.#waiting.push({ asked, ttlsMs });
-    // A session must not wait for a member that lags: what is held is asked once more then, by itself.
-    this.#giveUp ??= this.#timers.after(bounds.holdsPatienceMs, () => this.read(false));
+  renewed(request: KeepaliveRequest, ttlsMs: KeepaliveResult['ttlsMs']): void {
+    if (this.#state !== 'pending') return this.#respond(request, ttlsMs);
+    this.#waiting.push({ request, ttlsMs });
+    // A lagging member must not delay the renewal. After the timeout, the client checks its holds separately.
+    this.#cancelTimeout ??= this.#timers.after(bounds.holdCheckTimeoutMs, () => this.barrierDone(false));
   }
 
-  read(confirmed: boolean): void {
-    if (this.#state !== 'unread') return;
-    this.#state = confirmed ? 'read' : 'unknown';
-    this.#giveUp?.();
-    for (const { asked, ttlsMs } of this.#waiting.splice(0)) this.#answer(asked, ttlsMs);
+  barrierDone(confirmed: boolean): void {
+    if (this.#state !== 'pending') return;
+    this.#state = confirmed ? 'confirmed' : 'unknown';
+    this.#cancelTimeout?.();
+    for (const { request, ttlsMs } of this.#waiting.splice(0)) this.#respond(request, ttlsMs);
   }
 
-  /** Of the state as it is when it is said: everything that it has beyond what was asked for may count, too. */
-  #answer({ done, holds }: Asked, ttlsMs: KeptAlive['ttlsMs']): void {
+  /** Checks the holds against the current state, which is at least as new as the barrier requires. */
+  #respond({ done, holds }: KeepaliveRequest, ttlsMs: KeepaliveResult['ttlsMs']): void {
     if (this.#state === 'unknown') return done({ ttlsMs, lost: null });
     const lost: number[] = [];
-    holds.forEach((hold, place) => {
-      if (!this.#machine.isHeld(hold)) lost.push(place);
+    holds.forEach((hold, position) => {
+      if (!this.#machine.isHeld(hold)) lost.push(position);
     });
     done({ ttlsMs, lost });
   }

@@ -1,125 +1,122 @@
 import type { MemberId } from '@conclave/core';
 import { IdMap, type LeaseId } from '@conclave/protocol';
-import type { Cancel, Timers } from '../../environment.ts';
-import type { LeaseKeeper, Renewed } from '../../leader/lessor.ts';
-import type { PeerLinks } from '../../peers/links.ts';
-import type { PeerRequestId, Renew, Renewed as RenewedMessage } from '../../peers/messages.ts';
+import type { Leadership, LocalLeader, MemberContext, TtlCallback } from '../../component.ts';
+import type { Cancel, Channel, Timers } from '../../environment.ts';
+import { channelOf, type PeerLinks } from '../../peers/links.ts';
+import type { PeerRequestId, Renew } from '../../peers/messages.ts';
 import { bounds } from '../../settings.ts';
 
 interface Waiter {
   readonly leases: readonly LeaseId[];
-  readonly done: Renewed;
+  readonly done: TtlCallback;
 }
 
-interface Asked {
+interface InFlight {
   readonly waiters: readonly Waiter[];
-  readonly giveUp: Cancel;
+  readonly cancelTimeout: Cancel;
 }
 
-/** Renewals on their way to the leader: those of all clients of this member that come in one turn go in one message. */
+/** Routes lease renewals to the leader's lessor. The renewals of one turn travel in one message. */
 export class Renewals {
-  readonly #keeper: LeaseKeeper;
   readonly #links: PeerLinks;
   readonly #timers: Timers;
-  #gathering: Waiter[] = [];
-  readonly #asked = new IdMap<Asked>();
-  #leader: MemberId | null = null;
-  #leads = false;
-  #stopped = false;
+  #batch: Waiter[] = [];
+  readonly #inFlight = new IdMap<InFlight>();
+  #leaderId: MemberId | null = null;
+  #localLeader: LocalLeader | null = null;
+  #isStopped = false;
 
-  constructor(keeper: LeaseKeeper, links: PeerLinks, timers: Timers) {
-    this.#keeper = keeper;
+  constructor({ timers }: MemberContext, links: PeerLinks) {
     this.#links = links;
     this.#timers = timers;
+    links.on('renew', (peer, message) => this.#handleRequest(peer, message));
+    links.on('renewed', (_, { request, ttlsMs }) => this.#settle(request, ttlsMs));
   }
 
-  renew(leases: readonly LeaseId[], done: Renewed): void {
-    if (this.#stopped) return done(null);
-    this.#gathering.push({ leases, done });
-    if (this.#gathering.length === 1) this.#timers.soon(() => this.#pass());
+  renew(leases: readonly LeaseId[], done: TtlCallback): void {
+    if (this.#isStopped) return done(null);
+    this.#batch.push({ leases, done });
+    if (this.#batch.length === 1) this.#timers.soon(() => this.#sendBatch());
   }
 
-  /** How much time each has left. Asked for by people, so not gathered. */
-  look(leases: readonly LeaseId[], done: Renewed): void {
-    if (this.#stopped) return done(null);
-    this.#passGroup([{ leases, done }], true);
+  /** Queries the remaining time of each lease. These requests are rare, so they are not batched. */
+  timeToLive(leases: readonly LeaseId[], done: TtlCallback): void {
+    if (this.#isStopped) return done(null);
+    this.#send([{ leases, done }], true);
   }
 
-  #pass(): void {
-    const waiters = this.#gathering;
-    this.#gathering = [];
+  #sendBatch(): void {
+    const waiters = this.#batch;
+    this.#batch = [];
     let group: Waiter[] = [];
     let leases = 0;
     for (const waiter of waiters) {
       if (leases > 0 && leases + waiter.leases.length > bounds.maxLeasesPerRenewal) {
-        this.#passGroup(group, false);
+        this.#send(group, false);
         group = [];
         leases = 0;
       }
       group.push(waiter);
       leases += waiter.leases.length;
     }
-    if (group.length > 0) this.#passGroup(group, false);
+    if (group.length > 0) this.#send(group, false);
   }
 
-  #passGroup(waiters: readonly Waiter[], looks: boolean): void {
+  #send(waiters: readonly Waiter[], isReadOnly: boolean): void {
     const leases = waiters.flatMap((waiter) => waiter.leases);
-    if (this.#leads) {
-      this.#ask(leases, looks, (ttlsMs) => divide(waiters, ttlsMs));
-    } else if (this.#leader === null) {
-      divide(waiters, null);
+    if (this.#localLeader !== null) {
+      this.#callLessor(leases, isReadOnly, (ttlsMs) => distribute(waiters, ttlsMs));
+    } else if (this.#leaderId === null) {
+      distribute(waiters, null);
     } else {
-      const request = this.#links.takeRequest();
-      const giveUp = this.#timers.after(bounds.renewalPatienceMs, () => this.#settle(request, null));
-      this.#asked.set(request, { waiters, giveUp });
-      this.#links.send(this.#leader, { type: 'renew', request, looks, leases });
+      const request = this.#links.nextRequestId();
+      const cancelTimeout = this.#timers.after(bounds.renewalTimeoutMs, () => this.#settle(request, null));
+      this.#inFlight.set(request, { waiters, cancelTimeout });
+      this.#links.send(this.#leaderId, { type: 'renew', request, isReadOnly, leases });
     }
   }
 
-  /** Another member asks this one, which it believes to lead. */
-  asked(peer: MemberId, { leases, looks, request }: Renew): void {
-    const answer: Renewed = (ttlsMs) => this.#links.send(peer, { type: 'renewed', request, ttlsMs });
-    if (this.#leads) this.#ask(leases, looks, answer);
-    else answer(null);
+  #handleRequest(peer: MemberId, { leases, isReadOnly, request }: Renew): void {
+    this.#callLessor(leases, isReadOnly, (ttlsMs) => this.#links.send(peer, { type: 'renewed', request, ttlsMs }));
   }
 
-  #ask(leases: readonly LeaseId[], looks: boolean, done: Renewed): void {
-    if (looks) this.#keeper.look(leases, done);
-    else this.#keeper.renew(leases, done);
+  #callLessor(leases: readonly LeaseId[], isReadOnly: boolean, done: TtlCallback): void {
+    if (this.#localLeader === null) done(null);
+    else if (isReadOnly) this.#localLeader.lessor.timeToLive(leases, done);
+    else this.#localLeader.lessor.renew(leases, done);
   }
 
-  answered({ request, ttlsMs }: RenewedMessage): void {
-    this.#settle(request, ttlsMs);
+  leadershipChanged({ leaderId, local }: Leadership): void {
+    this.#leaderId = leaderId;
+    this.#localLeader = local;
+    this.#failInFlight();
   }
 
-  leadership(leader: MemberId | null, leads: boolean): void {
-    this.#leader = leader;
-    this.#leads = leads;
-    this.linkToLeaderLost();
+  leaderLinkLost(channel: Channel): void {
+    if (channel === channelOf('renew')) this.#failInFlight();
   }
 
-  linkToLeaderLost(): void {
-    for (const [request] of this.#asked.entries()) this.#settle(request, null);
+  #failInFlight(): void {
+    for (const [request] of this.#inFlight.entries()) this.#settle(request, null);
   }
 
-  /** This member stops: whoever waits hears that nothing was confirmed, and asks elsewhere. */
-  abandon(): void {
-    this.#stopped = true;
-    const gathering = this.#gathering;
-    this.#gathering = [];
-    divide(gathering, null);
-    this.linkToLeaderLost();
+  stop(): void {
+    this.#isStopped = true;
+    const batch = this.#batch;
+    this.#batch = [];
+    distribute(batch, null);
+    this.#failInFlight();
   }
 
   #settle(request: PeerRequestId, ttlsMs: readonly (number | null)[] | null): void {
-    const asked = this.#asked.delete(request);
-    if (asked === undefined) return;
-    asked.giveUp();
-    divide(asked.waiters, ttlsMs);
+    const sent = this.#inFlight.delete(request);
+    if (sent === undefined) return;
+    sent.cancelTimeout();
+    distribute(sent.waiters, ttlsMs);
   }
 }
 
-function divide(waiters: readonly Waiter[], ttlsMs: readonly (number | null)[] | null): void {
+function distribute(waiters: readonly Waiter[], ttlsMs: readonly (number | null)[] | null): void {
   let at = 0;
   for (const { done, leases } of waiters) {
     done(ttlsMs === null ? null : ttlsMs.slice(at, at + leases.length));

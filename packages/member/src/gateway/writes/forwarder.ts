@@ -9,90 +9,88 @@ import type { Mutation } from './mutation.ts';
 interface Forwarded {
   readonly mutation: Mutation;
   readonly atMs: number;
-  /** When it was first seen that something sent later had been answered: so it has arrived long ago. */
+  /** When a sweep first noticed that the leader had acknowledged a later request. */
   overtakenMs: number | null;
 }
 
-/** Nothing of a frame is worked on before the last byte of it is there. */
+/** The leader cannot respond before a whole frame has arrived, so the timeout allows for one frame of this size. */
 const largestFrameBytes = bounds.peerFrameBytes + limits.maxOperationBytes;
 
 /**
- * Mutations that were passed on to the leader, which has not said yet where they stand. Never more of them than a window, as core has one
- * for appends: what is beyond it waits with its client's others, where clients are served in turn and nothing is lost with a connection,
- * and not in a socket.
+ * Sends writes to the leader, and tracks each until the leader reports its log index or declines it.
+ *
+ * A window limits the writes in flight. The rest stay in the fair queue rather than in a socket buffer, so clients keep
+ * taking turns and a broken link loses little.
  */
-export class Forwards {
+export class Forwarder {
   readonly #links: PeerLinks;
   readonly #clock: Clock;
-  readonly #unanswered = new IdMap<Forwarded>();
+  readonly #inFlight = new IdMap<Forwarded>();
   #bytes = 0;
-  /** When the leader last answered anything, be it what nobody waits for any more. */
-  #heardMs = Number.NEGATIVE_INFINITY;
-  #newestAnswered: PeerRequestId = 0;
+  /** Time of the leader's last response, including responses to abandoned requests. */
+  #lastResponseMs = Number.NEGATIVE_INFINITY;
+  #newestAcknowledged: PeerRequestId = 0;
 
   constructor(links: PeerLinks, clock: Clock) {
     this.#links = links;
     this.#clock = clock;
   }
 
-  /** Bytes that may be passed on now; none when it is not positive. The last mutation may go beyond it. */
-  roomFor(leader: MemberId): number {
-    // What was sent under an earlier leadership, or before it was given up, may still stand in the socket: it would be dropped behind that.
+  /** Returns the free space in the window. It can be negative, because the last write may exceed the window. */
+  availableBytes(leader: MemberId): number {
+    // Abandoned requests may still fill the socket buffer, and the transport would drop new frames behind them.
     if (this.#links.bulkBacklogBytes(leader) > bounds.forwardWindowBytes) return 0;
-    return this.#unanswered.size >= bounds.forwardWindowRequests ? 0 : bounds.forwardWindowBytes - this.#bytes;
+    return this.#inFlight.size >= bounds.forwardWindowRequests ? 0 : bounds.forwardWindowBytes - this.#bytes;
   }
 
-  pass(leader: MemberId, mutation: Mutation): void {
-    const request = this.#links.takeRequest();
-    mutation.openAttempts++;
+  send(leader: MemberId, mutation: Mutation): void {
+    const request = this.#links.nextRequestId();
+    mutation.trace?.enter('forward');
+    mutation.unresolvedAttempts++;
     this.#bytes += mutation.bytes;
-    this.#unanswered.set(request, { mutation, atMs: this.#clock.nowMs(), overtakenMs: null });
+    this.#inFlight.set(request, { mutation, atMs: this.#clock.nowMs(), overtakenMs: null });
     this.#links.send(leader, { type: 'forward', request, ...mutation.intent });
   }
 
-  /** The leader has said something of it. Null when nobody waits for that any more. */
-  answered(request: PeerRequestId): Mutation | null {
-    this.#heardMs = this.#clock.nowMs();
-    const forwarded = this.#unanswered.get(request);
+  /** Records the leader's response. Returns the write, or `null` if it is no longer in flight. */
+  acknowledge(request: PeerRequestId): Mutation | null {
+    this.#lastResponseMs = this.#clock.nowMs();
+    const forwarded = this.#inFlight.get(request);
     if (forwarded === undefined) return null;
-    // Only of what this life of the member has asked: the numbers of an earlier one may be larger.
-    this.#newestAnswered = Math.max(this.#newestAnswered, request);
+    // Only known requests count. A response to a previous process of this member may have a larger ID.
+    this.#newestAcknowledged = Math.max(this.#newestAcknowledged, request);
     this.#forget(request, forwarded);
     return forwarded.mutation;
   }
 
-  mutations(): readonly Mutation[] {
-    return this.#unanswered.values().map(({ mutation }) => mutation);
+  items(): readonly Mutation[] {
+    return this.#inFlight.values().map(({ mutation }) => mutation);
   }
 
-  /** All of them, which are none any more: they may be lost. */
-  recall(): Mutation[] {
-    return this.remove(() => true);
-  }
-
-  remove(unwanted: (mutation: Mutation) => boolean): Mutation[] {
-    return this.#removeWhere(({ mutation }) => unwanted(mutation));
+  remove(matches: (mutation: Mutation) => boolean): Mutation[] {
+    return this.#removeWhere(({ mutation }) => matches(mutation));
   }
 
   /**
-   * Those that are most likely lost though the link is not, or their answers are, and may be sent again. Having been sent says nothing of
-   * when a mutation was there: patience begins with the last sign that the leader gets and answers what goes to it.
+   * Removes and returns the retryable writes whose request or response was probably lost. A slow link can delay a
+   * request for a long time, so the timeout restarts with each response, until a later request overtakes this one.
    */
-  takeUnheard(nowMs: number): Mutation[] {
-    const underWay = Math.min(this.#bytes, largestFrameBytes);
-    const silenceMs = bounds.forwardPatienceMs + (underWay / bounds.minForwardBytesPerSecond) * 1_000;
+  takeTimedOut(nowMs: number): Mutation[] {
+    const inFlightBytes = Math.min(this.#bytes, largestFrameBytes);
+    const silenceMs = bounds.forwardTimeoutMs + (inFlightBytes / bounds.minForwardBytesPerSecond) * 1_000;
     return this.#removeWhere((forwarded, request) => {
-      if (!forwarded.mutation.isRepeatable) return false;
-      if (request > this.#newestAnswered) return nowMs - Math.max(forwarded.atMs, this.#heardMs) >= silenceMs;
+      if (!forwarded.mutation.isRetryable) return false;
+      if (request > this.#newestAcknowledged)
+        return nowMs - Math.max(forwarded.atMs, this.#lastResponseMs) >= silenceMs;
       forwarded.overtakenMs ??= nowMs;
-      return nowMs - forwarded.overtakenMs >= bounds.forwardPatienceMs;
+      return nowMs - forwarded.overtakenMs >= bounds.forwardTimeoutMs;
     });
   }
 
-  #removeWhere(unwanted: (forwarded: Forwarded, request: PeerRequestId) => boolean): Mutation[] {
+  #removeWhere(matches: (forwarded: Forwarded, request: PeerRequestId) => boolean): Mutation[] {
     const removed: Mutation[] = [];
-    for (const [request, forwarded] of this.#unanswered.entries()) {
-      if (!unwanted(forwarded, request)) continue;
+    for (const [request, forwarded] of this.#inFlight.entries()) {
+      if (!matches(forwarded, request)) continue;
       this.#forget(request, forwarded);
       removed.push(forwarded.mutation);
     }
@@ -100,7 +98,7 @@ export class Forwards {
   }
 
   #forget(request: PeerRequestId, { mutation }: Forwarded): void {
-    this.#unanswered.delete(request);
+    this.#inFlight.delete(request);
     this.#bytes -= mutation.bytes;
   }
 }

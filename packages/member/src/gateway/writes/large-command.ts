@@ -1,33 +1,26 @@
 import type { ProtocolError } from '@conclave/protocol';
+import type { Gateway } from '../gateway.ts';
 import type { Outbox } from '../outbox.ts';
-import type { Progress, RequestScheduler, ScheduledRequest } from '../request-scheduler.ts';
+import type { Progress, ScheduledRequest } from '../request-scheduler.ts';
 import type { Mutation } from './mutation.ts';
-import type { Mutations } from './write-pipeline.ts';
 
 /**
- * A command that reads or deletes many keys. Every member does that while it applies the command, and the answer cannot
- * wait for the client. So the command goes into the log when there is room for its answer, and few others like it are
- * there.
+ * A write that reads or deletes many keys.
+ *
+ * Every member does that work when it applies the entry, and cannot postpone it for a slow client. So the write is
+ * proposed only when the client has room for the response and few other large commands are in flight.
  */
 export class LargeCommand implements ScheduledRequest {
   readonly outbox: Outbox;
   readonly #mutation: Mutation;
-  readonly #answerBytes: number;
-  readonly #mutations: Pick<Mutations, 'submit'>;
-  readonly #scheduler: Pick<RequestScheduler, 'commandEnded'>;
+  readonly #responseBytes: number;
+  readonly #gateway: Gateway;
 
-  constructor(
-    outbox: Outbox,
-    mutation: Mutation,
-    answerBytes: number,
-    mutations: Pick<Mutations, 'submit'>,
-    scheduler: Pick<RequestScheduler, 'commandEnded'>,
-  ) {
+  constructor(gateway: Gateway, outbox: Outbox, mutation: Mutation, responseBytes: number) {
     this.outbox = outbox;
     this.#mutation = mutation;
-    this.#answerBytes = answerBytes;
-    this.#mutations = mutations;
-    this.#scheduler = scheduler;
+    this.#responseBytes = responseBytes;
+    this.#gateway = gateway;
   }
 
   get deadlineMs(): number {
@@ -35,24 +28,24 @@ export class LargeCommand implements ScheduledRequest {
   }
 
   run(): Progress {
-    if (!this.outbox.hasRoom(this.#answerBytes)) return 'blocked';
-    this.outbox.reserve(this.#answerBytes);
+    if (!this.outbox.hasRoom(this.#responseBytes)) return 'blocked';
+    this.outbox.reserve(this.#responseBytes);
     // Bypass the write window: this command holds one of the few slots for large commands.
-    this.#mutation.place = 'reserved';
+    this.#mutation.slot = 'reserved';
     this.outbox.budget.charge(this.#mutation.costMs);
     this.#mutation.onSettled = () => {
-      this.outbox.unreserve(this.#answerBytes);
-      this.#scheduler.commandEnded();
+      this.outbox.unreserve(this.#responseBytes);
+      this.#gateway.scheduler.commandEnded();
     };
-    this.#mutations.submit(this.#mutation);
+    this.#gateway.writes.submit(this.#mutation);
     return 'done';
   }
 
-  refuse(error: ProtocolError): void {
-    this.#mutation.answer({ error });
+  reject(error: ProtocolError): void {
+    this.#mutation.settle({ error });
   }
 
-  stillWaits(): void {
-    this.#mutation.stillWaits();
+  age(): void {
+    this.#mutation.age();
   }
 }

@@ -1,64 +1,58 @@
 import type { MemberId } from '@conclave/core';
-import { type CommandHeader, type Identity, type Outcome, ProtocolError } from '@conclave/protocol';
+import {
+  type CommandHeader,
+  type ErrorCode,
+  type Identity,
+  limits,
+  type Operation,
+  ProtocolError,
+} from '@conclave/protocol';
 import type { Response } from '@conclave/state-machine';
 import { writeCostMs } from '../../admission/cost.ts';
-import { owned } from '../../copy-views.ts';
+import type { Write, Writer } from '../../admission/write-window.ts';
+import { copyViews } from '../../copy-views.ts';
+import type { Clock } from '../../environment.ts';
 import type { PeerRequestId } from '../../peers/messages.ts';
 import type { RequestTrace } from '../request-trace.ts';
 
-/**
- * Who waits for a mutation: a client of this member, or another member that has the client. Nobody waits for what a leader proposes by
- * itself (`office`); it is worth nothing when the leader no longer leads.
- */
+/** The source of a mutation: a local client, a follower that forwarded it, or the leader itself. */
 export type Origin =
-  | { readonly from: 'client'; readonly writer: Writer; readonly settle: (outcome: Settled) => void }
+  | { readonly from: 'client'; readonly writer: Writer; readonly respond: (result: MutationResult) => void }
   | { readonly from: 'peer'; readonly peer: MemberId; readonly request: PeerRequestId }
-  | { readonly from: 'office'; readonly decide: () => Uint8Array | null };
+  | { readonly from: 'leader'; readonly build: () => Operation | null };
 
-/** A client connection, as the write window sees it. */
-export class Writer {
-  readonly client: string;
-  expressWrites = 0;
+export type MutationResult =
+  | { readonly response: Response; readonly repeated: boolean }
+  | { readonly error: ProtocolError };
 
-  constructor(client: string) {
-    this.client = client;
-  }
-}
-
-export type Settled = { readonly response: Response; readonly repeated: boolean } | { readonly error: ProtocolError };
-
-/** The fields of the command's header that the serving member knows. The leader adds version and times. */
+/** A command without its version and timestamps, which the leader adds. */
 export type Intent = Pick<CommandHeader, 'author' | 'reason' | 'client'> & {
   readonly identity: Identity;
   readonly operation: Uint8Array;
-  /** It finds what an earlier sending did, although nobody remembers that one: a session names itself by its secret. */
+  /** The operation is safe to apply twice, even without an identity. */
   readonly isIdempotent?: boolean;
 };
 
-/** What a mutation counts beside its operation: its identity, its texts, and what is kept of it. */
+/** Fixed per-mutation overhead, in bytes, charged against the queue limits. */
 const envelopeBytes = 256;
 
-/** One mutation on its way into the log. */
-export class Mutation {
+/** One write on its way into the log. */
+export class Mutation implements Write {
   intent: Intent;
   readonly origin: Origin;
-  /** Monotonic time after which nobody waits any more, or it must not be proposed again. */
+  /** Monotonic deadline. The mutation must not be proposed after it. */
   deadlineMs: number;
-  /** What it counts where bytes are bounded. */
   readonly bytes: number;
   /** Estimated work for the cluster. */
   readonly costMs: number;
-  /** Its place in the write window, or null if it has none. A `reserved` write bypasses the window. */
-  place: 'express' | 'regular' | 'reserved' | null = null;
-  /** How often it was proposed or passed on without anybody having said what came of that: while it is not 0, only apply knows. */
-  openAttempts = 0;
-  /** Called once, when the mutation is answered or its client is gone. */
+  slot: Write['slot'] = null;
+  /** Attempts that may have reached the log. A failure has the outcome `not-applied` only while this is 0. */
+  unresolvedAttempts = 0;
+  /** Called once, when the mutation completes or is dropped. */
   onSettled: (() => void) | null = null;
   #isSettled = false;
-  /** Null: its caller traces nothing. */
   trace: RequestTrace | null = null;
-  /** How often it was found waiting. */
-  #looks = 0;
+  #sweeps = 0;
 
   /** `steps` is the result of `stepsOf` for the operation. */
   constructor(intent: Intent, origin: Origin, deadlineMs: number, steps = 0) {
@@ -70,44 +64,71 @@ export class Mutation {
   }
 
   /**
-   * It still waits, which somebody looks at now and then. At the second look it waits for longer than most do: from then on it takes as much memory as it counts,
-   * and not all of the frame that it came in. A copy at the first one would be for nearly nobody, and a thousand of them held up a busy member for 0.4 s.
+   * Called on each sweep. The second call copies the intent, so that it no longer pins the frame it arrived in. Copying
+   * on the first call would mostly hit writes that are about to complete, and once stalled a busy member for 0.4 s.
    */
-  stillWaits(): void {
-    if (++this.#looks === 2) this.intent = owned(this.intent);
+  age(): void {
+    if (++this.#sweeps === 2) this.intent = copyViews(this.intent);
   }
 
-  /** Sending it again does no harm. */
-  get isRepeatable(): boolean {
+  /** True if another attempt cannot apply the write twice. */
+  get isRetryable(): boolean {
     const { identity, isIdempotent = false } = this.intent;
-    return identity.by !== 'none' || isIdempotent || this.openAttempts === 0;
+    return identity.by !== 'none' || isIdempotent || this.unresolvedAttempts === 0;
   }
 
-  get outcome(): Outcome {
-    return this.openAttempts > 0 ? 'unknown' : 'not-applied';
-  }
-
-  /** It is answered, or nobody waits for its answer. */
   get isSettled(): boolean {
     return this.#isSettled;
   }
 
-  settle(): void {
+  /** Ends the mutation, and sends `result` to its client unless it is `null`. */
+  settle(result: MutationResult | null): void {
     if (this.#isSettled) return;
     this.#isSettled = true;
     this.onSettled?.();
+    if (result !== null && this.origin.from === 'client') this.origin.respond(result);
   }
 
-  answer(settled: Settled): void {
-    if (this.#isSettled) return;
-    this.settle();
-    if (this.origin.from === 'client') this.origin.settle(settled);
+  /** Returns an error result that states whether the write may have been applied. */
+  failure(code: ErrorCode, message: string): MutationResult {
+    return { error: new ProtocolError(code, message, this.unresolvedAttempts > 0 ? 'unknown' : 'not-applied') };
+  }
+}
+
+/** Clients stop retrying within this time of their first attempt. The cluster remembers a key for twice as long. */
+const maxTimeoutMs = limits.idempotencyTtlMs / 2;
+
+/** A delay in reading sockets up to this long is not deducted from a request's timeout. */
+const maxLagMs = limits.idempotencyTtlMs / 10;
+
+/**
+ * Limits how long a write with an idempotency key may be proposed. After the key expires, it could be applied twice.
+ *
+ * After a pause, a process reads old requests that their clients have since completed through another member. The
+ * timeout therefore counts from the earliest time at which a request can have arrived.
+ */
+export class IdempotencyDeadline {
+  readonly #clock: Clock;
+  #lastTickMs: number;
+  /** All input that arrived before this time has been read. */
+  #readUpToMs: number;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+    this.#lastTickMs = clock.nowMs();
+    this.#readUpToMs = this.#lastTickMs;
   }
 
-  refuse(
-    code: 'DEADLINE_EXCEEDED' | 'OVERLOADED' | 'OUTCOME_UNKNOWN' | 'UNAVAILABLE' | 'NO_SPACE',
-    message: string,
-  ): void {
-    this.answer({ error: new ProtocolError(code, message, this.outcome) });
+  /** Must be called from a timer. Input that had arrived at one tick has been read by the next. */
+  tick(nowMs: number): void {
+    this.#readUpToMs = this.#lastTickMs;
+    this.#lastTickMs = nowMs;
+  }
+
+  /** Returns the safe deadline for a request that was just read. */
+  limit(deadlineMs: number): number {
+    const nowMs = this.#clock.nowMs();
+    const timeoutMs = Math.min(deadlineMs - nowMs, maxTimeoutMs);
+    return Math.min(nowMs, this.#readUpToMs + maxLagMs) + timeoutMs;
   }
 }

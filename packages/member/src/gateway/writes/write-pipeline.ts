@@ -1,440 +1,349 @@
-import type { Entry, Index, MemberId, Output, Proposal, ProposalId, Term } from '@conclave/core';
-import { commandVersion, encodeCommand, IdMap, type LeaseId } from '@conclave/protocol';
-import type { Applied } from '@conclave/state-machine';
-import { FairQueue } from '../../admission/fair-queue.ts';
-import type { WriteWindow } from '../../admission/write-window.ts';
-import type { Clock } from '../../environment.ts';
-import { KeyDeadline } from '../../key-deadline.ts';
-import type { Stamp } from '../../leader/cluster-clock.ts';
-import { changeId } from '../../leader/membership-reconciler.ts';
-import type { PeerLinks } from '../../peers/links.ts';
+import type { Entry, Failure, Index, MemberId, Proposal, ProposalId, Term } from '@conclave/core';
+import {
+  commandVersion,
+  type ErrorCode,
+  encodeCommand,
+  encodeOperation,
+  IdMap,
+  type Operation,
+} from '@conclave/protocol';
+import { FairQueue, type Flow } from '../../admission/fair-queue.ts';
+import type { Throttle } from '../../admission/throttle.ts';
+import { type Writer, WriteWindow } from '../../admission/write-window.ts';
+import type { Leadership, LocalLeader, MemberContext } from '../../component.ts';
+import type { Cancel, Channel } from '../../environment.ts';
+import { channelOf, type PeerLinks } from '../../peers/links.ts';
 import type { Declined, Forward, PeerRequestId, Proposed } from '../../peers/messages.ts';
+import type { LeaderTransfers } from '../../replication/leader-transfers.ts';
+import type { RaftDriver } from '../../replication/raft-driver.ts';
+import type { ProposalSource } from '../../replication/replication.ts';
 import { bounds } from '../../settings.ts';
-import { growsState } from '../../space/growth.ts';
-import type { RequestTrace } from '../request-trace.ts';
-import { Forwards } from './forwarder.ts';
-import { Mutation, type Writer } from './mutation.ts';
+import { type CommitListener, CommitWaiters } from './commit-waiters.ts';
+import { Forwarder } from './forwarder.ts';
+import { IdempotencyDeadline, type Intent, Mutation, type MutationResult } from './mutation.ts';
 
-/** Of what is not decided on yet. */
-const nothing = new Uint8Array(0);
-
-const noSpace = 'disk space is low: only reads and what frees space is taken, until the disk has room again';
-
-interface Accepted {
-  readonly term: Term;
-  readonly mutation: Mutation;
+interface WriteDependencies {
+  readonly driver: Pick<RaftDriver, 'wake'>;
+  readonly transfers: Pick<LeaderTransfers, 'isInProgress'>;
+  readonly links: PeerLinks;
+  readonly throttle: Throttle;
 }
 
-/**
- * Mutations from the moment they arrive until they are applied: queued, proposed here or passed on to the leader, found again in the log
- * by index and term. Whoever leads proposes; whoever has the client answers, from its own log.
- */
-export class Mutations {
-  readonly #links: PeerLinks;
-  readonly #clock: Clock;
-  readonly #keyDeadline: KeyDeadline;
-  readonly #stamp: () => Stamp;
-  readonly #level: () => number;
-  readonly #wake: () => void;
-  readonly #signOfLife: (session: LeaseId) => void;
-  readonly #isShort: () => boolean;
-  readonly #waiting = new FairQueue<Mutation>(({ bytes }) => bytes);
-  /** Given to core in this turn. */
-  #proposing = new IdMap<Mutation>();
-  readonly #forwards: Forwards;
-  readonly #window: WriteWindow;
-  /** Stands in the leader's log at this index. Several, when leaders changed in between. */
-  #accepted = new IdMap<Accepted[]>();
-  /** Of those whose caller traces them: until the index is committed. */
-  readonly #traced = new Map<Index, RequestTrace>();
-  readonly #peerLanes = new Map<MemberId, object>();
-  readonly #officeLane = {};
-  #leader: MemberId | null = null;
-  #leads = false;
-  /** The leader could not be reached: nothing is passed on until somebody says that it may be back. */
-  #held = false;
-  /** Leadership is being handed over: what is to be proposed waits for whoever leads then. */
-  #transferring = false;
-  /** Term of the last entry that was applied. */
-  #appliedTerm = 0;
-  #nextId = 1;
-  #count = 0;
+const errorMessages = {
+  NO_SPACE: 'disk space is low: only reads and writes that free space are accepted',
+  OVERLOADED: 'the leader has too many uncommitted writes',
+  DEADLINE_EXCEEDED: 'the write did not complete before its deadline',
+  OUTCOME_UNKNOWN: 'contact with the leader was lost before it responded',
+  UNAVAILABLE: 'this member is stopping',
+} as const;
 
-  /**
-   * `level`: of the cluster, which its commands bear. `signOfLife`: a session's mutation is proposed here, so its client was alive when it sent it.
-   * `isShort`: disks are low, so whoever leads takes nothing that lets the state grow.
-   */
-  constructor(
-    links: PeerLinks,
-    clock: Clock,
-    window: WriteWindow,
-    stamp: () => Stamp,
-    level: () => number,
-    wake: () => void,
-    signOfLife: (session: LeaseId) => void,
-    isShort: () => boolean,
-  ) {
+/** The operation is a placeholder, because an internal command is built when it is proposed. */
+const internalIntent: Intent = {
+  identity: { by: 'none' },
+  author: null,
+  reason: null,
+  client: null,
+  operation: new Uint8Array(0),
+};
+
+/**
+ * Carries each write from its arrival to its response.
+ *
+ * ```text
+ *                             ┌─ leader: propose to Raft ──┐
+ * write window ─► fair queue ─┤                            ├─► commit waiters ─► response
+ *                     ▲       └─ follower: forward ────────┘         │
+ *                     └──────────── retry after a leader change ─────┘
+ * ```
+ *
+ * Forwarded writes and the leader's internal commands enter at the queue, and leave once they are in the log.
+ */
+export class WritePipeline implements ProposalSource, CommitListener {
+  readonly waiters: CommitWaiters = new CommitWaiters(this);
+  readonly #context: MemberContext;
+  readonly #driver: WriteDependencies['driver'];
+  readonly #transfers: WriteDependencies['transfers'];
+  readonly #links: PeerLinks;
+  readonly #window: WriteWindow<Mutation>;
+  readonly #queue = new FairQueue<Mutation>(({ bytes }) => bytes);
+  /** Proposals of the current turn that Raft has not accepted or rejected yet. */
+  #proposing = new IdMap<Mutation>();
+  readonly #forwarder: Forwarder;
+  readonly #idempotencyDeadline: IdempotencyDeadline;
+  #leaderId: MemberId | null = null;
+  #localLeader: LocalLeader | null = null;
+  #isLinkDown = false;
+  #linkRetryTimer: Cancel | null = null;
+  #nextProposalId = 1;
+  #pendingCount = 0;
+
+  constructor(context: MemberContext, { driver, links, throttle, transfers }: WriteDependencies) {
+    this.#context = context;
+    this.#driver = driver;
+    this.#transfers = transfers;
     this.#links = links;
-    this.#window = window;
-    this.#clock = clock;
-    this.#keyDeadline = new KeyDeadline(clock);
-    this.#forwards = new Forwards(links, clock);
-    this.#stamp = stamp;
-    this.#level = level;
-    this.#wake = wake;
-    this.#signOfLife = signOfLife;
-    this.#isShort = isShort;
+    this.#window = new WriteWindow(throttle);
+    this.#forwarder = new Forwarder(links, context.clock);
+    this.#idempotencyDeadline = new IdempotencyDeadline(context.clock);
+    links.on('forward', (peer, message) => this.handleForward(peer, message));
+    links.on('proposed', (peer, message) => this.handleProposed(peer, message));
+    links.on('declined', (peer, message) => this.#handleDeclined(peer, message));
   }
 
-  /** Not answered yet. */
-  get count(): number {
-    return this.#count;
+  get pendingCount(): number {
+    return this.#pendingCount;
   }
 
   submit(mutation: Mutation): void {
-    this.#count++;
+    this.#pendingCount++;
     this.limitDeadline(mutation);
     const { origin } = mutation;
     if (origin.from !== 'client' || this.#window.enter(origin.writer, mutation)) this.#enqueue(mutation);
   }
 
-  /** Called when a mutation was read: it may not be proposed after the cluster has forgotten its idempotency key. */
+  /** Ensures that the write is not proposed after its idempotency key expires. Call it when the request is read. */
   limitDeadline(mutation: Mutation): void {
-    if (mutation.intent.identity.by === 'key') mutation.deadlineMs = this.#keyDeadline.of(mutation.deadlineMs);
+    if (mutation.intent.identity.by !== 'key') return;
+    mutation.deadlineMs = this.#idempotencyDeadline.limit(mutation.deadlineMs);
   }
 
-  /** What a leader decides by itself: nobody waits for it, and it is worth nothing to another leader. */
-  proposeOwn(operation: Uint8Array): void {
-    this.decideOwn(() => operation);
+  /**
+   * Queues a command of the leader itself. It has no response and is never forwarded.
+   *
+   * `build` runs when the command takes its place in the log, so it can account for all earlier proposals. It runs
+   * again on a retry, and can return `null` to drop the command.
+   */
+  proposeInternal(build: () => Operation | null): void {
+    this.submit(new Mutation(internalIntent, { from: 'leader', build }, Number.POSITIVE_INFINITY));
   }
 
-  /** Decided on when its place in the log is taken, again whenever core did not take it: everything proposed before is known then. Null: dropped. */
-  decideOwn(decide: () => Uint8Array | null): void {
-    const intent = { identity: { by: 'none' }, author: null, reason: null, client: null, operation: nothing } as const;
-    this.submit(new Mutation(intent, { from: 'office', decide }, Number.POSITIVE_INFINITY));
-  }
-
-  forwarded(peer: MemberId, message: Forward, deadlineMs: number): void {
-    const { author, client, identity, operation, reason, request } = message;
+  handleForward(peer: MemberId, { author, client, identity, operation, reason, request }: Forward): void {
     const intent = { identity, author, reason, client, operation };
+    const deadlineMs = this.#context.clock.nowMs() + bounds.defaultDeadlineMs;
     this.submit(new Mutation(intent, { from: 'peer', peer, request }, deadlineMs));
   }
 
   #enqueue(mutation: Mutation): void {
+    if (mutation.isSettled) return;
     mutation.trace?.enter('queue');
-    this.#waiting.add(this.#laneOf(mutation), mutation);
-    this.#wake();
+    this.#queue.add(flowOf(mutation), mutation);
+    this.#driver.wake();
   }
 
-  /** A client has a lane of its own, a peer one for all its clients: it has taken them in turn already. */
-  #laneOf({ origin }: Mutation): object {
-    if (origin.from === 'client') return origin.writer;
-    if (origin.from === 'office') return this.#officeLane;
-    const known = this.#peerLanes.get(origin.peer);
-    if (known !== undefined) return known;
-    const lane = {};
-    this.#peerLanes.set(origin.peer, lane);
-    return lane;
-  }
-
-  /** As leader: what is to be proposed now. Otherwise passes on to the leader as much, if there is one. */
+  /** Returns this turn's proposals. A follower forwards its writes instead, and returns none. */
   takeProposals(max: number): Proposal[] {
     if (this.#window.canAdmit) for (const mutation of this.#window.admit()) this.#enqueue(mutation);
-    if (this.#waiting.length === 0 || this.#leader === null || this.#isHeld) return [];
-    const room = this.#leads ? bounds.maxProposedBytesPerTurn : this.#forwards.roomFor(this.#leader);
-    // An answer of the leader makes room and wakes the pump. `expire` checks again on a socket that was full.
-    if (room <= 0) return [];
-    const nowMs = this.#clock.nowMs();
-    const taken = this.#waiting.take(max, room).filter((mutation) => {
-      // After a pause this comes before `expire`.
-      const isOverdue = mutation.deadlineMs <= nowMs;
-      if (isOverdue) this.#giveUp(mutation);
-      return !isOverdue;
-    });
-    if (this.#waiting.length > 0) this.#wake();
-    if (this.#leads) return this.#propose(this.#isShort() ? this.#withoutGrowth(taken) : taken);
-    for (const mutation of taken) this.#forward(this.#leader, mutation);
+    if (this.#queue.length === 0) return [];
+    if (this.#localLeader !== null) return this.#propose(this.#localLeader, max);
+    if (this.#leaderId !== null) this.#forward(this.#leaderId, max);
     return [];
   }
 
-  get #isHeld(): boolean {
-    return this.#leads ? this.#transferring : this.#held;
-  }
-
-  /** Only now is anything decoded on its way into the log. */
-  #withoutGrowth(mutations: readonly Mutation[]): Mutation[] {
-    return mutations.filter((mutation) => {
-      const { from } = mutation.origin;
-      // What the leader does by itself ends something, or lets a member be replaced.
-      if (from === 'office' || !growsState(mutation.intent.operation)) return true;
-      if (from === 'peer') this.#drop(mutation, 'NO_SPACE');
-      else this.#settle(mutation, () => mutation.refuse('NO_SPACE', noSpace));
-      return false;
+  #dequeue(max: number, maxBytes: number): Mutation[] {
+    const nowMs = this.#context.clock.nowMs();
+    const batch = this.#queue.take(max, maxBytes).filter((mutation) => {
+      // After a process pause this can run before the sweep, so check the deadline here too.
+      const isOverdue = mutation.deadlineMs <= nowMs;
+      if (isOverdue) this.#reject(mutation, 'DEADLINE_EXCEEDED');
+      return !isOverdue;
     });
+    this.#wakeIfQueued();
+    return batch;
   }
 
-  #propose(mutations: readonly Mutation[]): Proposal[] {
-    const { clusterTimeMs, wallTimeMs } = this.#stamp();
-    const version = Math.min(this.#level(), commandVersion);
-    return mutations.flatMap((mutation) => {
-      const { intent, origin } = mutation;
-      const { author, client, identity, reason } = intent;
-      if (identity.by === 'session') this.#signOfLife(identity.session);
-      const operation = origin.from === 'office' ? origin.decide() : intent.operation;
-      if (operation === null) {
-        this.#drop(mutation, 'NOT_LEADER');
-        return [];
-      }
-      const id = this.#nextId++;
+  #propose(leader: LocalLeader, max: number): Proposal[] {
+    if (this.#transfers.isInProgress) return [];
+    const batch = this.#dequeue(max, bounds.maxProposedBytesPerTurn);
+    const { clusterTimeMs, wallTimeMs } = leader.clock.stamp();
+    const version = Math.min(this.#context.machine.level, commandVersion);
+    const proposals: Proposal[] = [];
+    for (const mutation of batch) {
+      const operation = this.#prepareOperation(leader, mutation);
+      if (operation === null) continue;
+      const { author, client, identity, reason } = mutation.intent;
+      // The client treats a completed write as a keepalive, so the leader must extend the session too.
+      if (identity.by === 'session') leader.lessor.touch(identity.session);
+      const id = this.#nextProposalId++;
       this.#proposing.set(id, mutation);
       const header = { version, clusterTimeMs, wallTimeMs, identity, author, reason, client };
-      return [{ id, data: encodeCommand(header, operation) }];
-    });
-  }
-
-  #forward(leader: MemberId, mutation: Mutation): void {
-    // Another member believed this one to lead; it asks again when it hears who does.
-    if (mutation.origin.from === 'client') {
-      mutation.trace?.enter('forward');
-      this.#forwards.pass(leader, mutation);
-    } else this.#drop(mutation, 'NOT_LEADER');
-  }
-
-  accepted(accepted: Output['accepted']): void {
-    for (const { id, index, term } of accepted) {
-      if (id === changeId) continue;
-      const mutation = take(this.#proposing, id);
-      const { origin } = mutation;
-      if (origin.from === 'client') {
-        mutation.openAttempts++;
-        this.#await(mutation, index, term);
-        continue;
-      }
-      this.#count--;
-      if (origin.from === 'peer')
-        this.#links.send(origin.peer, { type: 'proposed', request: origin.request, index, term });
+      proposals.push({ id, data: encodeCommand(header, operation) });
     }
+    return proposals;
   }
 
-  /** Core did not take it: nothing of it is in the log because of this attempt. */
-  refused(id: ProposalId, reason: 'not-leader' | 'overloaded' | 'transferring'): void {
-    const mutation = take(this.#proposing, id);
-    if (reason === 'transferring') return this.#waiting.add(this.#laneOf(mutation), mutation);
+  /** Returns the encoded operation. If it must not be proposed, ends the mutation and returns `null`. */
+  #prepareOperation(leader: LocalLeader, mutation: Mutation): Uint8Array | null {
+    const { intent, origin } = mutation;
+    if (origin.from === 'leader') {
+      const operation = origin.build();
+      if (operation !== null) return encodeOperation(operation);
+      this.#decline(mutation, 'NOT_LEADER');
+    } else {
+      if (leader.space.allows(intent.operation)) return intent.operation;
+      this.#reject(mutation, 'NO_SPACE');
+    }
+    return null;
+  }
+
+  accepted(id: ProposalId, index: Index, term: Term): void {
+    const mutation = this.#takeProposal(id);
+    const { origin } = mutation;
+    if (origin.from === 'client') {
+      mutation.unresolvedAttempts++;
+      return this.waiters.add(mutation, index, term);
+    }
+    this.#pendingCount--;
+    if (origin.from === 'peer')
+      this.#links.send(origin.peer, { type: 'proposed', request: origin.request, index, term });
+  }
+
+  rejected(id: ProposalId, reason: Failure['reason']): void {
+    const mutation = this.#takeProposal(id);
     const { from } = mutation.origin;
-    if (from === 'office' && reason === 'overloaded') this.#waiting.add(this.#officeLane, mutation);
-    else if (from !== 'client') this.#drop(mutation, reason === 'overloaded' ? 'OVERLOADED' : 'NOT_LEADER');
-    else if (reason === 'not-leader') this.#enqueueUnlessSettled(mutation);
-    else this.#refuseAsOverloaded(mutation);
-  }
-
-  #refuseAsOverloaded(mutation: Mutation): void {
-    this.#settle(mutation, () => mutation.refuse('OVERLOADED', 'too much is uncommitted already'));
-  }
-
-  proposed(peer: MemberId, { request, index, term }: Proposed, applied: Index): void {
-    const mutation = this.#answered(peer, request);
-    if (mutation === null) return;
-    // Applied here before we knew that we wait for it: its answer is gone, and asking again brings it back.
-    if (index <= applied) this.#again(mutation);
-    else this.#await(mutation, index as Index, term as Term);
-  }
-
-  declined(peer: MemberId, { request, code }: Declined): void {
-    const mutation = this.#answered(peer, request);
-    if (mutation === null) return;
-    mutation.openAttempts--;
-    if (code === 'NOT_LEADER') return this.#again(mutation);
-    this.#settle(mutation, () =>
-      code === 'NO_SPACE'
-        ? mutation.refuse(code, noSpace)
-        : mutation.refuse('OVERLOADED', 'the leader has too much to do already'),
-    );
-  }
-
-  #answered(peer: MemberId, request: PeerRequestId): Mutation | null {
-    if (peer !== this.#leader) return null;
-    const mutation = this.#forwards.answered(request);
-    // There is room now for what was held back.
-    if (mutation !== null && this.#waiting.length > 0) this.#wake();
-    return mutation;
-  }
-
-  #await(mutation: Mutation, index: Index, term: Term): void {
-    const there = this.#accepted.get(index);
-    if (there === undefined) this.#accepted.set(index, [{ mutation, term }]);
-    else there.push({ mutation, term });
-    if (mutation.trace === null) return;
-    mutation.trace.enter('commit');
-    this.#traced.set(index, mutation.trace);
+    if (reason === 'transferring' || (reason === 'overloaded' && from === 'leader')) {
+      // Do not wake the driver: an immediate retry would be rejected again.
+      this.#queue.add(flowOf(mutation), mutation);
+    } else if (reason === 'overloaded') this.#reject(mutation, 'OVERLOADED');
+    else if (from === 'client') this.#enqueue(mutation);
+    else this.#decline(mutation, 'NOT_LEADER');
   }
 
   committed(entries: readonly Entry[]): void {
-    if (this.#traced.size === 0) return;
-    const last = entries.at(-1)?.index ?? 0;
-    for (const [index, trace] of this.#traced) {
-      if (index > last) continue;
-      this.#traced.delete(index);
-      trace.enter('apply');
+    this.waiters.traceCommit(entries);
+  }
+
+  #takeProposal(id: ProposalId): Mutation {
+    const mutation = this.#proposing.delete(id);
+    if (mutation === undefined) throw new Error(`Raft reported on unknown proposal ${id}`);
+    return mutation;
+  }
+
+  #forward(leaderId: MemberId, max: number): void {
+    const availableBytes = this.#isLinkDown ? 0 : this.#forwarder.availableBytes(leaderId);
+    // The leader's next response wakes the driver again, and so does the next sweep.
+    if (availableBytes <= 0) return;
+    for (const mutation of this.#dequeue(max, availableBytes)) {
+      // A write travels one hop at most. The peer that sent it here retries with the real leader.
+      if (mutation.origin.from === 'client') this.#forwarder.send(leaderId, mutation);
+      else this.#decline(mutation, 'NOT_LEADER');
     }
   }
 
-  /** An entry was applied: whoever waits at its index learns what became of his. */
-  applied(entry: Entry, { repeated, response }: Applied): void {
-    if (entry.term > this.#appliedTerm) {
-      this.#appliedTerm = entry.term;
-      this.#loseOlderThan(entry);
-    }
-    const there = this.#accepted.delete(entry.index);
-    if (there === undefined) return;
-    for (const { mutation, term } of there) {
-      if (term === entry.term) {
-        if (response === null) throw new Error(`entry ${entry.index} has no answer for the client that waits for it`);
-        this.#settle(mutation, () => mutation.answer({ response, repeated }));
-      } else {
-        this.#cameToNothing(mutation);
-      }
-    }
+  handleProposed(peer: MemberId, { request, index, term }: Proposed): void {
+    const mutation = this.#takeForwarded(peer, request);
+    if (mutation === null) return;
+    // If the entry was already applied, its response was missed. A retry gets it from the deduplication table.
+    if (index <= this.#context.machine.applied.index) this.#retry(mutation);
+    else this.waiters.add(mutation, index as Index, term as Term);
   }
 
-  /** Terms never go back along the log: what an older leader put at this index or behind it is gone, and need not wait to see by what. */
-  #loseOlderThan({ index, term }: Entry): void {
-    for (const [at, there] of this.#accepted.entries()) {
-      if (at < index || there.every((one) => one.term >= term)) continue;
-      const kept = there.filter((one) => one.term >= term);
-      if (kept.length > 0) this.#accepted.set(at, kept);
-      else this.#accepted.delete(at);
-      for (const one of there) if (one.term < term) this.#cameToNothing(one.mutation);
-    }
+  #handleDeclined(peer: MemberId, { request, code }: Declined): void {
+    const mutation = this.#takeForwarded(peer, request);
+    if (mutation === null) return;
+    mutation.unresolvedAttempts--;
+    if (code === 'NOT_LEADER') this.#retry(mutation);
+    else this.#reject(mutation, code === 'NO_SPACE' ? code : 'OVERLOADED');
   }
 
-  /** Another entry stands where this one was to stand, and so will for ever. */
-  #cameToNothing(mutation: Mutation): void {
-    mutation.openAttempts--;
-    this.#enqueueUnlessSettled(mutation);
+  #takeForwarded(peer: MemberId, request: PeerRequestId): Mutation | null {
+    if (peer !== this.#leaderId) return null;
+    const mutation = this.#forwarder.acknowledge(request);
+    if (mutation !== null) this.#wakeIfQueued();
+    return mutation;
   }
 
-  /** Entries up to `index` are in the state and were not seen by it one by one. Who waited for one of them has gone elsewhere to ask again. */
-  skippedTo(index: Index): void {
-    for (const [at, there] of this.#accepted.entries()) {
-      if (at > index) continue;
-      this.#accepted.delete(at);
-      for (const { mutation } of there) {
-        this.#settle(mutation, () => mutation.refuse('OUTCOME_UNKNOWN', 'this member was too far behind to see it'));
-      }
-    }
+  leadershipChanged({ leaderId, local }: Leadership): void {
+    this.#leaderId = leaderId;
+    this.#localLeader = local;
+    this.#isLinkDown = false;
+    this.#retryForwarded();
+    this.#wakeIfQueued();
   }
 
-  /** Who leads has changed, or the link to the leader broke: what was passed on may be lost. */
-  leadership(leader: MemberId | null, leads: boolean): void {
-    this.#leader = leader;
-    this.#leads = leads;
-    this.#held = false;
-    this.#transferring = false;
-    this.#recall();
-    if (this.#waiting.length > 0) this.#wake();
+  /** Retries forwarded writes after one heartbeat interval. An immediate retry would spin while the link is down. */
+  leaderLinkLost(channel: Channel): void {
+    if (channel !== channelOf('forward')) return;
+    this.#isLinkDown = true;
+    this.#retryForwarded();
+    this.#linkRetryTimer ??= this.#context.timers.after(this.#context.settings.heartbeatMs, () => {
+      this.#linkRetryTimer = null;
+      this.#isLinkDown = false;
+      this.#wakeIfQueued();
+    });
   }
 
-  /** Leadership is about to leave this member, or stays after all. */
-  transferring(isUnderWay: boolean): void {
-    this.#transferring = isUnderWay && this.#leads;
-    if (!isUnderWay && this.#waiting.length > 0) this.#wake();
-  }
-
-  /** Nothing more goes there before `linkMayBeBack`: tried again at once it would be lost again, without end. */
-  linkToLeaderLost(): void {
-    this.#held = true;
-    this.#recall();
-  }
-
-  linkMayBeBack(): void {
-    this.#held = false;
-    if (this.#waiting.length > 0) this.#wake();
-  }
-
-  #recall(): void {
-    for (const mutation of this.#forwards.recall()) this.#again(mutation);
-  }
-
-  /** Nobody waits any more for what these were to answer. */
-  clientGone(writer: Writer): void {
-    const unsent = [...this.#window.removeWriter(writer), ...this.#waiting.removeLane(writer)];
-    for (const mutation of unsent) this.#settle(mutation, () => {});
-  }
-
-  /** Called again and again, by a timer. */
-  expire(nowMs: number): void {
-    this.#keyDeadline.look(nowMs);
-    const overdue = (mutation: Mutation): boolean => mutation.deadlineMs <= nowMs;
-    for (const mutation of this.#window.remove(overdue)) this.#giveUp(mutation);
-    for (const mutation of this.#waiting.remove(overdue)) this.#giveUp(mutation);
-    for (const mutation of this.#forwards.remove(overdue)) this.#giveUp(mutation);
-    for (const mutation of this.#forwards.takeUnheard(nowMs)) this.#again(mutation);
-    if (this.#waiting.length > 0) this.#wake();
-    for (const mutation of this.#pending()) mutation.stillWaits();
-    for (const [index, there] of this.#accepted.entries()) {
-      for (const { mutation } of there) if (overdue(mutation)) this.#giveUp(mutation);
-      const kept = there.filter(({ mutation }) => !mutation.isSettled);
-      if (kept.length === 0) this.#accepted.delete(index);
-      else if (kept.length < there.length) this.#accepted.set(index, kept);
-    }
-  }
-
-  *#pending(): Iterable<Mutation> {
-    yield* this.#window.waiting();
-    yield* this.#waiting.items();
-    yield* this.#proposing.values();
-    yield* this.#forwards.mutations();
-    for (const there of this.#accepted.values()) for (const { mutation } of there) yield mutation;
-  }
-
-  /** This member stops. */
-  abandon(): void {
-    const all = [...this.#pending()];
-    this.#window.remove(() => true);
-    this.#waiting.remove(() => true);
-    this.#forwards.recall();
-    this.#proposing = new IdMap();
-    this.#accepted = new IdMap();
-    for (const mutation of all) this.#settle(mutation, () => mutation.refuse('UNAVAILABLE', 'this member is stopping'));
-  }
-
-  #giveUp(mutation: Mutation): void {
-    if (mutation.origin.from !== 'client') return this.#drop(mutation, 'DEADLINE_EXCEEDED');
-    this.#settle(mutation, () => mutation.refuse('DEADLINE_EXCEEDED', 'it could not be applied within its time'));
-  }
-
-  #again(mutation: Mutation): void {
-    if (mutation.isRepeatable) this.#enqueueUnlessSettled(mutation);
-    else this.#settle(mutation, () => mutation.refuse('OUTCOME_UNKNOWN', 'the leader was lost before it answered'));
-  }
-
-  #enqueueUnlessSettled(mutation: Mutation): void {
-    if (mutation.isSettled) return;
+  overwritten(mutation: Mutation): void {
+    mutation.unresolvedAttempts--;
     this.#enqueue(mutation);
   }
 
-  #drop(mutation: Mutation, code: Declined['code']): void {
-    this.#count--;
-    this.#decline(mutation, code);
+  #retryForwarded(): void {
+    for (const mutation of this.#forwarder.remove(() => true)) this.#retry(mutation);
   }
 
-  #decline(mutation: Mutation, code: Declined['code']): void {
-    const { origin } = mutation;
-    if (origin.from === 'peer') this.#links.send(origin.peer, { type: 'declined', request: origin.request, code });
+  #retry(mutation: Mutation): void {
+    if (mutation.isRetryable) this.#enqueue(mutation);
+    else this.#reject(mutation, 'OUTCOME_UNKNOWN');
   }
 
-  #settle(mutation: Mutation, answer: () => void): void {
+  #wakeIfQueued(): void {
+    if (this.#queue.length > 0) this.#driver.wake();
+  }
+
+  /** Drops the queued writes of a closed connection. Writes that are already in flight continue. */
+  connectionClosed(writer: Writer): void {
+    const queued = [...this.#window.removeWriter(writer), ...this.#queue.removeFlow(writer)];
+    for (const mutation of queued) this.complete(mutation, null);
+  }
+
+  /** Fails overdue writes, and retries forwarded writes that the leader has not acknowledged in time. */
+  sweep(nowMs: number): void {
+    this.#idempotencyDeadline.tick(nowMs);
+    for (const stage of this.#stages) {
+      const overdue = stage.remove(({ deadlineMs }) => deadlineMs <= nowMs);
+      for (const mutation of overdue) this.#reject(mutation, 'DEADLINE_EXCEEDED');
+      for (const mutation of stage.items()) mutation.age();
+    }
+    for (const mutation of this.#forwarder.takeTimedOut(nowMs)) this.#retry(mutation);
+    this.#wakeIfQueued();
+  }
+
+  stop(): void {
+    this.#linkRetryTimer?.();
+    const pending = [...this.#stages.flatMap((stage) => stage.remove(() => true)), ...this.#proposing.values()];
+    this.#proposing = new IdMap();
+    // Forwarded writes are not declined. Their senders retry them when they lose the link to this member.
+    for (const mutation of pending) this.complete(mutation, mutation.failure('UNAVAILABLE', errorMessages.UNAVAILABLE));
+  }
+
+  /** The places where a write can wait between turns. */
+  get #stages(): readonly Pick<FairQueue<Mutation>, 'items' | 'remove'>[] {
+    return [this.#window, this.#queue, this.#forwarder, this.waiters];
+  }
+
+  /** Frees the write's slot in the window, and sends `result` to its client unless it is `null`. */
+  complete(mutation: Mutation, result: MutationResult | null): void {
     if (mutation.isSettled) return;
-    this.#count--;
+    this.#pendingCount--;
     if (mutation.origin.from === 'client') this.#window.leave(mutation.origin.writer, mutation);
-    if (this.#window.canAdmit) this.#wake();
-    answer();
-    mutation.settle();
+    if (this.#window.canAdmit) this.#driver.wake();
+    mutation.settle(result);
+  }
+
+  #reject(mutation: Mutation, code: keyof typeof errorMessages): void {
+    if (mutation.origin.from === 'client') this.complete(mutation, mutation.failure(code, errorMessages[code]));
+    else this.#decline(mutation, code);
+  }
+
+  /** Drops a forwarded write or an internal command that did not reach the log. */
+  #decline({ origin }: Mutation, code: ErrorCode): void {
+    this.#pendingCount--;
+    if (origin.from === 'peer') this.#links.send(origin.peer, { type: 'declined', request: origin.request, code });
   }
 }
 
-function take(map: IdMap<Mutation>, id: ProposalId): Mutation {
-  const mutation = map.delete(id);
-  if (mutation === undefined) throw new Error(`core answered proposal ${id}, which was not made`);
-  return mutation;
+/** Each connection is a flow of the fair queue. So is each peer, which has already interleaved its own clients. */
+function flowOf({ origin }: Mutation): Flow {
+  if (origin.from === 'client') return origin.writer;
+  return origin.from === 'peer' ? origin.peer : 'leader';
 }

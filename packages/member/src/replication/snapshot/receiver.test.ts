@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Index, MemberId, SnapshotMeta, Term } from '@conclave/core';
 import type { SnapshotStore } from '@conclave/storage';
+import { stubContext, stubLinks } from '../../../testing/stubs.ts';
 import type { PeerMessage } from '../../peers/messages.ts';
 import { SnapshotReceiver } from './receiver.ts';
 
@@ -13,10 +14,10 @@ function metaAt(index: number): SnapshotMeta {
   return { id: `s${index}`, position: { index: index as Index, term }, configuration };
 }
 
-/** A receiver of a member that has applied what it is told, and a store that takes any snapshot. */
-class Bench {
-  applied = 0;
-  readonly happened: string[] = [];
+/** A receiver with a store that accepts any snapshot. */
+class Fixture {
+  readonly applied = { index: 0 };
+  readonly calls: string[] = [];
   readonly receiver: SnapshotReceiver;
 
   constructor() {
@@ -25,7 +26,7 @@ class Bench {
       staging: null,
       export: async () => Promise.reject(new Error('none')),
       stage: async (meta) => {
-        this.happened.push(`stages ${meta.id}`);
+        this.calls.push(`stages ${meta.id}`);
         const staging = {
           meta,
           next: 0,
@@ -35,25 +36,24 @@ class Bench {
             await Promise.resolve();
             staging.finished = true;
           },
-          abort: async () => void this.happened.push(`aborts ${meta.id}`),
+          abort: async () => void this.calls.push(`aborts ${meta.id}`),
         };
         return staging;
       },
     };
     this.receiver = new SnapshotReceiver(
-      () => store,
-      () => this.applied,
-      { info: () => {}, warn: () => {}, error: () => {} },
-      {
-        send: (_to, message) => this.happened.push(said(message)),
-        fellBehind: () => this.happened.push('fell behind'),
-        received: ({ id }) => this.happened.push(`received ${id}`),
-      },
+      stubContext({
+        store: { snapshots: store },
+        machine: { applied: this.applied },
+        events: { unavailable: () => this.calls.push('fell behind') },
+      }),
+      { push: (input) => input.type === 'snapshotReceived' && this.calls.push(`received ${input.snapshot.id}`) },
+      stubLinks((message) => this.calls.push(describe(message))),
     );
   }
 
   async offer(index: number): Promise<void> {
-    this.receiver.take(leader, { type: 'snapshotOffer', term, meta: metaAt(index) });
+    this.receiver.receive(leader, { type: 'snapshotOffer', term, meta: metaAt(index) });
     await this.settle();
   }
 
@@ -62,75 +62,73 @@ class Bench {
   }
 
   apply(index: number): void {
-    this.applied = index;
-    this.receiver.appliedTo(index);
+    this.applied.index = index;
+    this.receiver.appliedUpTo(index);
   }
 
-  takeHappened(): string[] {
-    return this.happened.splice(0);
+  takeCalls(): string[] {
+    return this.calls.splice(0);
   }
 }
 
-function said(message: PeerMessage): string {
-  return message.type === 'snapshotProgress'
-    ? `${message.id} ${message.done ? 'is there' : message.next}`
-    : message.type;
+function describe(message: PeerMessage): string {
+  return message.type === 'snapshotProgress' ? `${message.id} ${message.done ? 'done' : message.next}` : message.type;
 }
 
-test('an offer of what has been applied already leaves an idle member ready, and its sender hears that it is there', async () => {
-  const bench = new Bench();
-  bench.apply(10);
+test('an offer of an applied index is reported as done, and the member stays ready', async () => {
+  const fixture = new Fixture();
+  fixture.apply(10);
   for (const index of [9, 10]) {
-    await bench.offer(index);
-    assert.equal(bench.receiver.isBehind, false, `offered ${index}`);
-    assert.deepEqual(bench.takeHappened(), [`s${index} is there`]);
+    await fixture.offer(index);
+    assert.equal(fixture.receiver.isBehind, false, `offered ${index}`);
+    assert.deepEqual(fixture.takeCalls(), [`s${index} done`]);
   }
-  await bench.offer(11);
-  assert.equal(bench.receiver.isBehind, true);
-  assert.deepEqual(bench.takeHappened(), ['fell behind', 'stages s11', 's11 0']);
+  await fixture.offer(11);
+  assert.equal(fixture.receiver.isBehind, true);
+  assert.deepEqual(fixture.takeCalls(), ['fell behind', 'stages s11', 's11 0']);
 });
 
-test('an offer that is said again after the log went past it ends the transfer, and what is staged of it goes', async () => {
-  const bench = new Bench();
-  await bench.offer(5);
-  bench.apply(6);
-  assert.equal(bench.receiver.isBehind, false);
-  bench.takeHappened();
-  await bench.offer(5);
-  assert.equal(bench.receiver.isBehind, false);
-  assert.deepEqual(bench.takeHappened(), ['aborts s5', 's5 is there']);
+test('a repeated offer that the log has overtaken ends the transfer and deletes the staged data', async () => {
+  const fixture = new Fixture();
+  await fixture.offer(5);
+  fixture.apply(6);
+  assert.equal(fixture.receiver.isBehind, false);
+  fixture.takeCalls();
+  await fixture.offer(5);
+  assert.equal(fixture.receiver.isBehind, false);
+  assert.deepEqual(fixture.takeCalls(), ['aborts s5', 's5 done']);
 });
 
-test('a late offer of less does not touch a newer one that is being taken', async () => {
-  const bench = new Bench();
-  bench.apply(5);
-  await bench.offer(20);
-  bench.takeHappened();
-  await bench.offer(5);
-  assert.equal(bench.receiver.isBehind, true);
-  assert.deepEqual(bench.takeHappened(), ['s5 is there']);
-  await bench.offer(20);
-  assert.deepEqual(bench.takeHappened(), ['s20 0'], 'it goes on where it was');
+test('a late offer of an old snapshot does not disturb the transfer of a newer one', async () => {
+  const fixture = new Fixture();
+  fixture.apply(5);
+  await fixture.offer(20);
+  fixture.takeCalls();
+  await fixture.offer(5);
+  assert.equal(fixture.receiver.isBehind, true);
+  assert.deepEqual(fixture.takeCalls(), ['s5 done']);
+  await fixture.offer(20);
+  assert.deepEqual(fixture.takeCalls(), ['s20 0'], 'the transfer continues');
 });
 
-test('what core was told of stays as it is until core says what becomes of it: another offer is not answered, and is taken when it comes again', async () => {
+test('other offers are ignored until Raft has installed or discarded a received snapshot', async () => {
   for (const end of ['installed', 'discarded'] as const) {
-    const bench = new Bench();
-    await bench.offer(5);
-    bench.takeHappened();
-    bench.receiver.take(leader, { type: 'snapshotEnd', id: 's5', chunks: 0 });
-    // While the end is being synced: that of the next leader.
-    await bench.offer(9);
-    assert.deepEqual(bench.takeHappened(), ['received s5', 's5 is there']);
-    await bench.offer(9);
-    bench.applied = 5;
-    await bench.offer(5);
-    assert.deepEqual(bench.takeHappened(), ['s5 is there']);
-    if (end === 'installed') bench.receiver.installed();
-    else bench.receiver.discard('s5');
-    await bench.settle();
-    bench.takeHappened();
-    await bench.offer(9);
-    assert.deepEqual(bench.takeHappened(), ['fell behind', 'stages s9', 's9 0'], end);
+    const fixture = new Fixture();
+    await fixture.offer(5);
+    fixture.takeCalls();
+    fixture.receiver.receive(leader, { type: 'snapshotEnd', id: 's5', chunks: 0 });
+    // The next leader's offer arrives while the first snapshot is being synced.
+    await fixture.offer(9);
+    assert.deepEqual(fixture.takeCalls(), ['received s5', 's5 done']);
+    await fixture.offer(9);
+    fixture.applied.index = 5;
+    await fixture.offer(5);
+    assert.deepEqual(fixture.takeCalls(), ['s5 done']);
+    if (end === 'installed') fixture.receiver.installed();
+    else fixture.receiver.discard('s5');
+    await fixture.settle();
+    fixture.takeCalls();
+    await fixture.offer(9);
+    assert.deepEqual(fixture.takeCalls(), ['fell behind', 'stages s9', 's9 0'], end);
   }
 });

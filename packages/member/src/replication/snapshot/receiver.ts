@@ -1,174 +1,173 @@
-import type { MemberId, SnapshotMeta, Term } from '@conclave/core';
-import type { SnapshotStaging, SnapshotStore } from '@conclave/storage';
-import { asError } from '../../defect.ts';
-import type { Logger } from '../../environment.ts';
-import type { PeerMessage } from '../../peers/messages.ts';
+import type { MemberId, Term } from '@conclave/core';
+import type { SnapshotStaging } from '@conclave/storage';
+import { asError, type MemberContext } from '../../component.ts';
+import type { PeerLinks } from '../../peers/links.ts';
+import type { SnapshotChunk, SnapshotEnd, SnapshotOffer } from '../../peers/messages.ts';
 import { bounds } from '../../settings.ts';
-import type { SnapshotChunk, SnapshotEnd, SnapshotOffer } from '../../snapshot/message.ts';
+import type { RaftInbox } from '../raft-driver.ts';
+import { installingSnapshot } from './installer.ts';
 
-export interface SnapshotReceiverListener {
-  send(to: MemberId, message: PeerMessage): void;
-  /** Nobody is to be served any more until there is a newer state. */
-  fellBehind(): void;
-  /** Complete and durable: core decides whether it is of use. */
-  received(snapshot: SnapshotMeta, term: Term): void;
-}
-
-type Step = SnapshotOffer | SnapshotChunk | SnapshotEnd;
+type SenderMessage = SnapshotOffer | SnapshotChunk | SnapshotEnd;
 
 interface Waiting {
   readonly from: MemberId;
-  readonly step: Step;
+  readonly message: SenderMessage;
 }
 
 /**
- * Takes one snapshot at a time, one step after the other. Whatever comes, the answer is where it stands: so nothing has to be remembered of a
- * sender that vanished, and one that repeats itself does no harm.
+ * Receives one snapshot at a time and stages it on disk.
+ *
+ * Messages are processed sequentially. Each response states the receiver's position, so duplicates are harmless and the
+ * sender can resume after any loss.
  */
 export class SnapshotReceiver {
-  readonly #store: () => SnapshotStore;
-  readonly #applied: () => number;
-  readonly #log: Logger;
-  readonly #listener: SnapshotReceiverListener;
+  readonly #context: MemberContext;
+  readonly #driver: RaftInbox;
+  readonly #links: PeerLinks;
   #staging: SnapshotStaging | null = null;
-  /** Id of one that core was told of, until it says what becomes of it. */
-  #handedOn: string | null = null;
+  /** ID of a complete snapshot that Raft has not yet installed or discarded. */
+  #completedId: string | null = null;
   #term: Term = 0 as Term;
-  /** What the newest offer would bring; 0 when nothing is offered that this member lacks. */
-  #behind = 0;
+  /** Index of the offered snapshot, or 0 if this member needs none. */
+  #offeredIndex = 0;
   #isWorking = false;
-  /** As many as a sender has under way; what is more is dropped, and sent again. */
+  /** Bounded. Excess messages are dropped, and the sender repeats them. */
   #waiting: Waiting[] = [];
-  #stopped = false;
+  #isStopped = false;
 
-  /** `applied`: the index up to which this member's own state has come. */
-  constructor(store: () => SnapshotStore, applied: () => number, log: Logger, listener: SnapshotReceiverListener) {
-    this.#store = store;
-    this.#applied = applied;
-    this.#log = log;
-    this.#listener = listener;
+  constructor(context: MemberContext, driver: RaftInbox, links: PeerLinks) {
+    this.#context = context;
+    this.#driver = driver;
+    this.#links = links;
+    for (const type of ['snapshotOffer', 'snapshotChunk', 'snapshotEnd'] as const) {
+      links.on(type, (from, message) => this.receive(from, message));
+    }
   }
 
-  /** A leader has found this member's log too short to go on from, and it has no newer state yet. */
+  /** True from the offer of a snapshot until this member no longer needs it. */
   get isBehind(): boolean {
-    return this.#behind > 0;
+    return this.#offeredIndex > 0;
   }
 
-  take(from: MemberId, step: Step): void {
-    if (this.#stopped || this.#waiting.length > 2 * bounds.snapshotWindowChunks) return;
-    this.#waiting.push({ from, step });
-    if (!this.#isWorking) void this.#work();
+  receive(from: MemberId, message: SenderMessage): void {
+    if (this.#isStopped || this.#waiting.length > 2 * bounds.snapshotWindowChunks) return;
+    this.#waiting.push({ from, message });
+    if (!this.#isWorking) void this.#processQueue();
   }
 
-  /** Core has no use for it: what is staged may go. */
+  /** Deletes a staged snapshot that is no longer needed. */
   discard(id: string): void {
-    this.#behind = 0;
-    if (this.#handedOn === id) this.#handedOn = null;
+    this.#offeredIndex = 0;
+    if (this.#completedId === id) this.#completedId = null;
     const staging = this.#staging;
     if (staging?.meta.id !== id) return;
     this.#staging = null;
-    staging.abort().catch((error: unknown) => this.#log.warn({ reason: asError(error).message }, 'a staging stays'));
+    staging
+      .abort()
+      .catch((error: unknown) =>
+        this.#context.log.warn({ reason: asError(error).message }, 'could not delete a staged snapshot'),
+      );
   }
 
-  /** Another leader may have gone on where the log ended, without any snapshot. */
-  appliedTo(index: number): void {
-    if (index >= this.#behind) this.#behind = 0;
+  /** A new leader may still have the missing entries, which makes the snapshot unnecessary. */
+  appliedUpTo(index: number): void {
+    if (index >= this.#offeredIndex) this.#offeredIndex = 0;
   }
 
-  /** The log has switched to it. */
+  /** Called when the store has switched to the staged snapshot. */
   installed(): void {
-    this.#behind = 0;
-    this.#handedOn = null;
+    this.#offeredIndex = 0;
+    this.#completedId = null;
     this.#staging = null;
   }
 
   stop(): void {
-    this.#stopped = true;
+    this.#isStopped = true;
     this.#waiting = [];
   }
 
-  async #work(): Promise<void> {
+  async #processQueue(): Promise<void> {
     this.#isWorking = true;
-    for (let one = this.#waiting.shift(); one !== undefined; one = this.#waiting.shift()) {
-      const { from, step } = one;
+    for (let item = this.#waiting.shift(); item !== undefined; item = this.#waiting.shift()) {
+      const { from, message } = item;
       try {
-        await this.#do(from, step);
+        await this.#handle(from, message);
       } catch (error) {
-        if (!this.#stopped) this.#trouble(from, step, error);
+        if (!this.#isStopped) this.#handleError(from, message, error);
       }
     }
     this.#isWorking = false;
   }
 
-  async #do(from: MemberId, step: Step): Promise<void> {
-    switch (step.type) {
+  async #handle(from: MemberId, message: SenderMessage): Promise<void> {
+    switch (message.type) {
       case 'snapshotOffer':
-        return this.#offered(from, step);
+        return this.#handleOffer(from, message);
       case 'snapshotChunk':
-        return this.#chunk(from, step);
+        return this.#handleChunk(from, message);
       case 'snapshotEnd':
-        return this.#end(from, step);
+        return this.#handleEnd(from, message);
     }
   }
 
-  async #offered(from: MemberId, { meta, term }: SnapshotOffer): Promise<void> {
-    if (meta.position.index <= this.#applied()) return this.#isThere(from, meta.id);
-    // Taking it would remove the other one, which the log may be switching to. Its sender asks again.
-    if (this.#handedOn !== null && this.#handedOn !== meta.id) return;
+  async #handleOffer(from: MemberId, { meta, term }: SnapshotOffer): Promise<void> {
+    if (meta.position.index <= this.#context.machine.applied.index) return this.#skipOffer(from, meta.id);
+    // Staging this snapshot would delete the one that the store may be switching to. The sender repeats its offer.
+    if (this.#completedId !== null && this.#completedId !== meta.id) return;
     this.#term = term;
-    if (this.#behind === 0) this.#listener.fellBehind();
-    this.#behind = meta.position.index;
+    if (this.#offeredIndex === 0) this.#context.events.unavailable(installingSnapshot);
+    this.#offeredIndex = meta.position.index;
     if (this.#staging?.meta.id !== meta.id) {
-      this.#log.info({ from, index: meta.position.index, snapshot: meta.id }, 'receiving a snapshot');
+      this.#context.log.info({ from, index: meta.position.index, snapshot: meta.id }, 'receiving a snapshot');
       this.#staging = null;
-      this.#staging = await this.#store().stage(meta);
+      this.#staging = await this.#context.store.snapshots.stage(meta);
     }
-    this.#answer(from, meta.id);
+    this.#sendProgress(from, meta.id);
   }
 
   /**
-   * Said late, or again: nothing that it would bring is lacking. Taken for news it would make this member serve nobody, and where nothing is
-   * written nothing would ever end that. The sender is told that it is done, and goes on with the log.
+   * Reports a late or repeated offer as done, so that the leader continues with the log. Accepting it would mark this
+   * member as behind, and in an idle cluster no entry would ever clear that mark.
    */
-  #isThere(from: MemberId, id: string): void {
-    if (this.#staging?.meta.id === id && this.#handedOn !== id) this.discard(id);
-    this.#listener.send(from, { type: 'snapshotProgress', id, next: 0, done: true, refusal: null });
+  #skipOffer(from: MemberId, id: string): void {
+    if (this.#staging?.meta.id === id && this.#completedId !== id) this.discard(id);
+    this.#links.send(from, { type: 'snapshotProgress', id, next: 0, done: true, failure: null });
   }
 
-  async #chunk(from: MemberId, { bytes, id, number }: SnapshotChunk): Promise<void> {
+  async #handleChunk(from: MemberId, { bytes, id, number }: SnapshotChunk): Promise<void> {
     const staging = this.#staging;
-    // Of another one, or one that was overtaken by a beginning anew.
+    // Ignore chunks of another snapshot, and those that are out of order after a rewind.
     if (staging?.meta.id !== id || staging.finished || number !== staging.next) return;
     await staging.write(bytes);
-    this.#answer(from, id);
+    this.#sendProgress(from, id);
   }
 
-  async #end(from: MemberId, { chunks, id }: SnapshotEnd): Promise<void> {
+  async #handleEnd(from: MemberId, { chunks, id }: SnapshotEnd): Promise<void> {
     const staging = this.#staging;
     if (staging?.meta.id !== id) return;
     if (!staging.finished && staging.next === chunks) {
       await staging.finish();
-      this.#log.info({ from, chunks, index: staging.meta.position.index }, 'received a snapshot');
-      this.#handedOn = id;
-      this.#listener.received(staging.meta, this.#term);
+      this.#context.log.info({ from, chunks, index: staging.meta.position.index }, 'received a snapshot');
+      this.#completedId = id;
+      this.#driver.push({ type: 'snapshotReceived', snapshot: staging.meta, term: this.#term });
     }
-    this.#answer(from, id);
+    this.#sendProgress(from, id);
   }
 
-  #answer(to: MemberId, id: string): void {
-    if (this.#stopped || this.#staging?.meta.id !== id) return;
+  #sendProgress(to: MemberId, id: string): void {
+    if (this.#isStopped || this.#staging?.meta.id !== id) return;
     const { finished, next } = this.#staging;
-    this.#listener.send(to, { type: 'snapshotProgress', id, next, done: finished, refusal: null });
+    this.#links.send(to, { type: 'snapshotProgress', id, next, done: finished, failure: null });
   }
 
-  /** A damaged chunk has changed nothing and is asked for again; with anything else the staging is gone, and log and state go on. */
-  #trouble(from: MemberId, step: Step, error: unknown): void {
-    const id = step.type === 'snapshotOffer' ? step.meta.id : step.id;
+  /** A corrupt chunk is requested again. Any other error aborts the transfer, but leaves log and state intact. */
+  #handleError(from: MemberId, message: SenderMessage, error: unknown): void {
+    const id = message.type === 'snapshotOffer' ? message.meta.id : message.id;
     const reason = asError(error).message;
-    this.#log.warn({ from, snapshot: id, reason }, 'a snapshot could not be taken');
-    if ((error as { readonly code?: unknown }).code === 'bad-chunk') return this.#answer(from, id);
+    this.#context.log.warn({ from, snapshot: id, reason }, 'could not receive a snapshot');
+    if ((error as { readonly code?: unknown }).code === 'bad-chunk') return this.#sendProgress(from, id);
     const next = this.#staging?.next ?? 0;
     this.#staging = null;
-    this.#listener.send(from, { type: 'snapshotProgress', id, next, done: false, refusal: reason });
+    this.#links.send(from, { type: 'snapshotProgress', id, next, done: false, failure: reason });
   }
 }

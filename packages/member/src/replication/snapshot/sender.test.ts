@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Index, MemberId, Term } from '@conclave/core';
-import type { SnapshotStore } from '@conclave/storage';
+import type { Index, Input, MemberId, Term } from '@conclave/core';
+import type { SnapshotExport } from '@conclave/storage';
+import { stubContext, stubLinks } from '../../../testing/stubs.ts';
 import type { Timers } from '../../environment.ts';
 import type { PeerMessage } from '../../peers/messages.ts';
 import { bounds } from '../../settings.ts';
@@ -10,8 +11,8 @@ import { SnapshotSender } from './sender.ts';
 const member = 2 as MemberId;
 const term = 1 as Term;
 
-/** A sender with a clock that is moved by hand, and a store whose snapshots have ten chunks. */
-class Bench {
+/** A sender in virtual time, with snapshots of ten chunks. */
+class Fixture {
   nowMs = 0;
   exports = 0;
   released = 0;
@@ -26,29 +27,32 @@ class Bench {
         const timer = { atMs: this.nowMs + delayMs, run };
         this.#timers.push(timer);
         return () => {
-          this.#timers = this.#timers.filter((one) => one !== timer);
+          this.#timers = this.#timers.filter((other) => other !== timer);
         };
       },
       soon: (run) => run(),
     };
-    const log = { info: () => {}, warn: () => {}, error: () => {} };
-    const clock = { nowMs: () => this.nowMs, wallMs: () => 0 };
+    const context = stubContext({
+      timers,
+      clock: { nowMs: () => this.nowMs },
+      store: { snapshots: { export: async () => this.#export() } },
+    });
+    const push = (input: Input): void => {
+      if (input.type === 'snapshotProgress') this.outcomes.push(`${input.token} progressed`);
+      if (input.type === 'snapshotSent') this.outcomes.push(`${input.token} sent ${input.index}`);
+      if (input.type === 'snapshotFailed') this.outcomes.push(`${input.token} failed`);
+    };
     this.sender = new SnapshotSender(
-      () => this.#store(),
-      { clock, timers, log },
-      {
-        send: (_to, message) => this.sent.push(message),
-        progressed: (token) => this.outcomes.push(`${token} goes on`),
-        sent: (token, index) => this.outcomes.push(`${token} sent ${index}`),
-        failed: (token) => this.outcomes.push(`${token} failed`),
-      },
+      context,
+      { push },
+      stubLinks((message) => this.sent.push(message)),
     );
   }
 
-  #store(): SnapshotStore {
+  #export(): SnapshotExport {
     const id = `s${++this.exports}`;
     const configuration = { voters: [], votersOutgoing: [], learners: [], learnersNext: [], leaseReads: false };
-    const made = {
+    return {
       meta: { id, position: { index: 10 as Index, term }, configuration },
       async *chunks(from = 0) {
         for (let at = from; at < 10; at++) yield Uint8Array.of(at);
@@ -57,12 +61,6 @@ class Bench {
       release: async () => {
         this.released++;
       },
-    };
-    return {
-      exports: [],
-      staging: null,
-      export: async () => made,
-      stage: async () => Promise.reject(new Error('none')),
     };
   }
 
@@ -75,7 +73,7 @@ class Bench {
     for (;;) {
       const due = this.#timers.filter(({ atMs }) => atMs <= endMs).toSorted((a, b) => a.atMs - b.atMs)[0];
       if (due === undefined) break;
-      this.#timers = this.#timers.filter((one) => one !== due);
+      this.#timers = this.#timers.filter((other) => other !== due);
       this.nowMs = due.atMs;
       due.run();
       await this.settle();
@@ -88,9 +86,12 @@ class Bench {
     await this.settle();
   }
 
-  async hear(next: number, more: { readonly done?: boolean; readonly refusal?: string } = {}): Promise<void> {
-    const { done = false, refusal = null } = more;
-    this.sender.progress(member, { type: 'snapshotProgress', id: `s${this.exports}`, next, done, refusal });
+  async receiveProgress(
+    next: number,
+    more: { readonly done?: boolean; readonly failure?: string } = {},
+  ): Promise<void> {
+    const { done = false, failure = null } = more;
+    this.sender.handleProgress(member, { type: 'snapshotProgress', id: `s${this.exports}`, next, done, failure });
     await this.settle();
   }
 
@@ -100,171 +101,171 @@ class Bench {
 }
 
 test('chunks leave one interval apart, and no further ahead of the receiver than the window', async () => {
-  const bench = new Bench();
-  await bench.begin(1);
+  const fixture = new Fixture();
+  await fixture.begin(1);
   assert.deepEqual(
-    bench.sent.map(({ type }) => type),
+    fixture.sent.map(({ type }) => type),
     ['snapshotOffer'],
   );
-  await bench.hear(0);
-  assert.deepEqual(bench.chunks, [0]);
-  await bench.advance(bounds.snapshotChunkIntervalMs);
-  assert.deepEqual(bench.chunks, [0, 1]);
-  await bench.advance(10 * bounds.snapshotChunkIntervalMs);
-  assert.equal(bench.chunks.length, bounds.snapshotWindowChunks);
-  await bench.hear(1);
-  assert.equal(bench.chunks.length, bounds.snapshotWindowChunks + 1);
+  await fixture.receiveProgress(0);
+  assert.deepEqual(fixture.chunks, [0]);
+  await fixture.advance(bounds.snapshotChunkIntervalMs);
+  assert.deepEqual(fixture.chunks, [0, 1]);
+  await fixture.advance(10 * bounds.snapshotChunkIntervalMs);
+  assert.equal(fixture.chunks.length, bounds.snapshotWindowChunks);
+  await fixture.receiveProgress(1);
+  assert.equal(fixture.chunks.length, bounds.snapshotWindowChunks + 1);
 });
 
-test('what was lost with a link is sent again from where the receiver is', async () => {
-  const bench = new Bench();
-  await bench.begin(1);
-  await bench.hear(0);
-  await bench.advance(10 * bounds.snapshotChunkIntervalMs);
-  bench.sent.length = 0;
-  // Nothing is heard: it asks.
-  await bench.advance(bounds.snapshotRepeatMs);
+test('after a loss, the stream resumes from the position of the receiver', async () => {
+  const fixture = new Fixture();
+  await fixture.begin(1);
+  await fixture.receiveProgress(0);
+  await fixture.advance(10 * bounds.snapshotChunkIntervalMs);
+  fixture.sent.length = 0;
+  // The receiver is silent, so the sender repeats its offer.
+  await fixture.advance(bounds.snapshotRepeatMs);
   assert.deepEqual(
-    bench.sent.map(({ type }) => type),
+    fixture.sent.map(({ type }) => type),
     ['snapshotOffer'],
   );
-  await bench.hear(1);
-  await bench.advance(10 * bounds.snapshotChunkIntervalMs);
-  assert.deepEqual(bench.chunks, [1, 2, 3, 4]);
+  await fixture.receiveProgress(1);
+  await fixture.advance(10 * bounds.snapshotChunkIntervalMs);
+  assert.deepEqual(fixture.chunks, [1, 2, 3, 4]);
 });
 
-test('a snapshot that was taken is reported with its index, and let go', async () => {
-  const bench = new Bench();
-  await bench.begin(1);
+test('a completed snapshot is reported with its index and released', async () => {
+  const fixture = new Fixture();
+  await fixture.begin(1);
   for (let next = 0; next <= 10; next++) {
-    await bench.hear(next);
-    await bench.advance(bounds.snapshotChunkIntervalMs);
+    await fixture.receiveProgress(next);
+    await fixture.advance(bounds.snapshotChunkIntervalMs);
   }
-  assert.deepEqual(bench.sent.at(-1), { type: 'snapshotEnd', id: 's1', chunks: 10 });
-  await bench.hear(10, { done: true });
-  assert.deepEqual(bench.outcomes, ['1 sent 10']);
-  assert.equal(bench.released, 1);
+  assert.deepEqual(fixture.sent.at(-1), { type: 'snapshotEnd', id: 's1', chunks: 10 });
+  await fixture.receiveProgress(10, { done: true });
+  assert.deepEqual(fixture.outcomes, ['1 sent 10']);
+  assert.equal(fixture.released, 1);
 });
 
-test('core hears once a second that the receiver has taken more, and never that it has not', async () => {
-  const bench = new Bench();
-  await bench.begin(1);
-  await bench.hear(0);
+test('progress is reported to Raft once a second, and only if the receiver has advanced', async () => {
+  const fixture = new Fixture();
+  await fixture.begin(1);
+  await fixture.receiveProgress(0);
   for (let next = 1; next <= 6; next++) {
-    await bench.advance(bounds.snapshotReportMs / 2);
-    await bench.hear(next);
+    await fixture.advance(bounds.snapshotReportMs / 2);
+    await fixture.receiveProgress(next);
   }
-  assert.deepEqual(bench.outcomes.splice(0), ['1 goes on', '1 goes on', '1 goes on']);
+  assert.deepEqual(fixture.outcomes.splice(0), ['1 progressed', '1 progressed', '1 progressed']);
   for (let times = 0; times < 5; times++) {
-    await bench.advance(bounds.snapshotReportMs);
-    await bench.hear(6);
+    await fixture.advance(bounds.snapshotReportMs);
+    await fixture.receiveProgress(6);
   }
-  assert.deepEqual(bench.outcomes, []);
+  assert.deepEqual(fixture.outcomes, []);
 });
 
-test('a receiver that cannot take it is not offered another one at once', async () => {
-  const bench = new Bench();
-  await bench.begin(1);
-  await bench.hear(0, { refusal: 'no space' });
-  assert.deepEqual(bench.outcomes, ['1 failed']);
-  await bench.begin(2);
-  await bench.advance(bounds.snapshotRetryMs - 1);
-  assert.equal(bench.exports, 1);
-  await bench.advance(1);
-  assert.equal(bench.exports, 2);
+test('after a failure, the next offer is delayed', async () => {
+  const fixture = new Fixture();
+  await fixture.begin(1);
+  await fixture.receiveProgress(0, { failure: 'no space' });
+  assert.deepEqual(fixture.outcomes, ['1 failed']);
+  await fixture.begin(2);
+  await fixture.advance(bounds.snapshotRetryMs - 1);
+  assert.equal(fixture.exports, 1);
+  await fixture.advance(1);
+  assert.equal(fixture.exports, 2);
 });
 
-test('one that is silent for long is given up; all are when leadership is lost', async () => {
-  const bench = new Bench();
-  await bench.begin(1);
-  await bench.advance(bounds.snapshotPatienceMs + bounds.snapshotRepeatMs);
-  assert.deepEqual(bench.outcomes, ['1 failed']);
-  const other = new Bench();
+test('a stream fails when its receiver stays silent, and is canceled when leadership is lost', async () => {
+  const fixture = new Fixture();
+  await fixture.begin(1);
+  await fixture.advance(bounds.snapshotTimeoutMs + bounds.snapshotRepeatMs);
+  assert.deepEqual(fixture.outcomes, ['1 failed']);
+  const other = new Fixture();
   await other.begin(1);
-  await other.hear(0);
-  other.sender.abandon();
-  await other.advance(bounds.snapshotPatienceMs * 2);
+  await other.receiveProgress(0);
+  other.sender.cancelAll();
+  await other.advance(bounds.snapshotTimeoutMs * 2);
   assert.deepEqual(other.outcomes, []);
   assert.equal(other.released, 1);
 });
 
-test('a stream that core has given up is not continued beside the next one to the same member', async () => {
-  const bench = new Bench();
-  await bench.begin(1);
-  await bench.hear(0);
-  await bench.begin(2);
-  assert.equal(bench.sender.count, 1);
-  assert.equal(bench.released, 1);
+test('a new stream replaces the previous one to the same member', async () => {
+  const fixture = new Fixture();
+  await fixture.begin(1);
+  await fixture.receiveProgress(0);
+  await fixture.begin(2);
+  assert.equal(fixture.sender.count, 1);
+  assert.equal(fixture.released, 1);
 });
 
-/** How long a member that refuses whatever it is offered waits for the next offer, time after time. */
-async function waits(bench: Bench, times: number, firstToken: number): Promise<number[]> {
+/** Fails `times` offers in a row, and returns the delay before each. */
+async function measureDelays(fixture: Fixture, times: number, firstToken: number): Promise<number[]> {
   const waited: number[] = [];
   for (let token = firstToken; waited.length < times; token++) {
-    const before = bench.exports;
-    const sinceMs = bench.nowMs;
-    await bench.begin(token);
-    while (bench.exports === before) await bench.advance(500);
-    waited.push(bench.nowMs - sinceMs);
-    await bench.hear(0, { refusal: 'no space' });
+    const before = fixture.exports;
+    const sinceMs = fixture.nowMs;
+    await fixture.begin(token);
+    while (fixture.exports === before) await fixture.advance(500);
+    waited.push(fixture.nowMs - sinceMs);
+    await fixture.receiveProgress(0, { failure: 'no space' });
   }
   return waited;
 }
 
-test('the wait doubles with each refusal, up to a minute', async () => {
-  assert.deepEqual(await waits(new Bench(), 7, 1), [0, 5_000, 10_000, 20_000, 40_000, 60_000, 60_000]);
+test('the delay doubles with each failure, up to a minute', async () => {
+  assert.deepEqual(await measureDelays(new Fixture(), 7, 1), [0, 5_000, 10_000, 20_000, 40_000, 60_000, 60_000]);
 });
 
-test('a member that connects anew is offered one at once, and waits as little as at first when it refuses that, too', async () => {
-  const bench = new Bench();
-  await waits(bench, 4, 1);
-  await bench.begin(5);
-  await bench.advance(1_000);
-  assert.equal(bench.exports, 4);
-  bench.sender.connected(3 as MemberId);
-  await bench.settle();
-  assert.equal(bench.exports, 4, 'another member');
-  bench.sender.connected(member);
-  await bench.settle();
-  assert.equal(bench.exports, 5);
-  await bench.hear(0, { refusal: 'no space' });
-  assert.deepEqual(await waits(bench, 2, 6), [5_000, 10_000]);
+test('a reconnect resets the backoff', async () => {
+  const fixture = new Fixture();
+  await measureDelays(fixture, 4, 1);
+  await fixture.begin(5);
+  await fixture.advance(1_000);
+  assert.equal(fixture.exports, 4);
+  fixture.sender.peerConnected(3 as MemberId);
+  await fixture.settle();
+  assert.equal(fixture.exports, 4, 'another member');
+  fixture.sender.peerConnected(member);
+  await fixture.settle();
+  assert.equal(fixture.exports, 5);
+  await fixture.receiveProgress(0, { failure: 'no space' });
+  assert.deepEqual(await measureDelays(fixture, 2, 6), [5_000, 10_000]);
 });
 
-test('who needs another one right behind the one it took waits as well: or an endless row of them would cost the leader everything', async () => {
-  const bench = new Bench();
-  await bench.begin(1);
-  await bench.hear(10, { done: true });
-  await bench.begin(2);
-  await bench.advance(bounds.snapshotRetryMs - 1);
-  assert.equal(bench.exports, 1);
-  await bench.advance(1);
-  assert.equal(bench.exports, 2);
+test('the backoff also applies after a successful transfer', async () => {
+  const fixture = new Fixture();
+  await fixture.begin(1);
+  await fixture.receiveProgress(10, { done: true });
+  await fixture.begin(2);
+  await fixture.advance(bounds.snapshotRetryMs - 1);
+  assert.equal(fixture.exports, 1);
+  await fixture.advance(1);
+  assert.equal(fixture.exports, 2);
 });
 
-test('a time without any need ends the waiting, and so does another leader', async () => {
+test('an idle period or a leadership change resets the backoff', async () => {
   for (const end of ['time', 'leader'] as const) {
-    const bench = new Bench();
-    await waits(bench, 3, 1);
-    await bench.begin(4);
-    if (end === 'leader') bench.sender.abandon();
+    const fixture = new Fixture();
+    await measureDelays(fixture, 3, 1);
+    await fixture.begin(4);
+    if (end === 'leader') fixture.sender.cancelAll();
     else {
-      await bench.advance(20_000);
-      await bench.hear(10, { done: true });
-      await bench.advance(40_000 + bounds.snapshotMaxRetryMs + 1);
+      await fixture.advance(20_000);
+      await fixture.receiveProgress(10, { done: true });
+      await fixture.advance(40_000 + bounds.snapshotMaxRetryMs + 1);
     }
-    assert.deepEqual(await waits(bench, 2, 5), [0, 5_000], end);
+    assert.deepEqual(await measureDelays(fixture, 2, 5), [0, 5_000], end);
   }
 });
 
-test('how far a receiver is, is what it said last, and nothing is known of one that has to wait', async () => {
-  const bench = new Bench();
-  await bench.begin(1);
-  await bench.hear(0);
-  await bench.hear(4);
-  assert.deepEqual(await bench.sender.deliveries(), [{ member, bytes: 400, percent: 40 }]);
-  await bench.hear(4, { refusal: 'no room' });
-  assert.deepEqual(await bench.sender.deliveries(), []);
-  await bench.begin(2);
-  assert.deepEqual(await bench.sender.deliveries(), [{ member, bytes: 0, percent: null }]);
+test('deliveries show the last reported position, and no percentage during backoff', async () => {
+  const fixture = new Fixture();
+  await fixture.begin(1);
+  await fixture.receiveProgress(0);
+  await fixture.receiveProgress(4);
+  assert.deepEqual(await fixture.sender.deliveries(), [{ member, bytes: 400, percent: 40 }]);
+  await fixture.receiveProgress(4, { failure: 'no room' });
+  assert.deepEqual(await fixture.sender.deliveries(), []);
+  await fixture.begin(2);
+  assert.deepEqual(await fixture.sender.deliveries(), [{ member, bytes: 0, percent: null }]);
 });

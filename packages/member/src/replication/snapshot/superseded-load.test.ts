@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Index, Input, SnapshotMeta, Term } from '@conclave/core';
 import { type Checkpoint, StateMachine } from '@conclave/state-machine';
-import type { Environment, Timers } from '../../environment.ts';
-import type { PeerLinks } from '../../peers/links.ts';
+import { stub, stubContext } from '../../../testing/stubs.ts';
+import type { Environment } from '../../environment.ts';
 import type { Applier } from '../applier.ts';
 import { type Checkpointer, encodeDigest } from '../checkpointer.ts';
-import { Snapshots } from './installer.ts';
+import { SnapshotInstaller } from './installer.ts';
 
 const configuration = { voters: [], votersOutgoing: [], learners: [], learnersNext: [], leaseReads: false };
 
@@ -14,7 +14,7 @@ function snapshotAt(index: number): SnapshotMeta {
   return { id: `s${index}`, position: { index: index as Index, term: 1 as Term }, configuration };
 }
 
-/** A state behind `index` entries that mean nothing, as it is stored. */
+/** Returns the checkpoint of a state after `index` no-op entries. */
 function stateAt(index: number): Checkpoint {
   const machine = new StateMachine({ values: { read: () => undefined } });
   machine.reincarnate(1, 2);
@@ -22,7 +22,7 @@ function stateAt(index: number): Checkpoint {
   return machine.takeCheckpoint();
 }
 
-test('a snapshot that comes while an earlier one is loaded waits for that load, and is the one that is taken', async () => {
+test('a snapshot that arrives during the load of an earlier one waits for that load and supersedes it', async () => {
   const gates: (() => void)[] = [];
   let stored = stateAt(10);
   const store = {
@@ -39,48 +39,44 @@ test('a snapshot that comes while an earlier one is loaded waits for that load, 
     },
   } as object as Environment['store'];
   const machine = new StateMachine({ values: { read: () => undefined } });
-  const applier = { suspend: () => {}, resume: () => {} } as object as Applier;
-  const checkpointer = { suspend: async () => {}, resume: () => {} } as object as Checkpointer;
-  const timers: Timers = { after: () => () => {}, soon: (run) => run() };
-  const log = { info: () => {}, warn: () => {}, error: () => {} };
-  const clock = { nowMs: () => 0, wallMs: () => 0 };
-  const taken: number[] = [];
+  const applier = stub<Applier>({ suspend: () => {}, resume: () => {} });
+  const checkpointer = stub<Checkpointer>({ suspend: async () => {}, resume: () => {} });
+  const installed: number[] = [];
   const pushed: Input[] = [];
-  const failures: Error[] = [];
-  const snapshots = new Snapshots(
-    { clock, log, store, timers },
-    {} as PeerLinks,
-    { machine, applier, barrier: { wait: () => {} }, checkpointer },
-    {
-      push: (input) => pushed.push(input),
-      replacing: () => {},
-      replaced: (index) => taken.push(index),
+  const failures: unknown[] = [];
+  const context = stubContext({
+    store,
+    machine,
+    events: {
+      unavailable: () => {},
+      snapshotInstalled: (index) => installed.push(index),
       failed: (error) => failures.push(error),
     },
-  );
+  });
+  const installer = new SnapshotInstaller(context, { push: (input) => pushed.push(input) }, applier, checkpointer);
   const settle = async (): Promise<void> => {
     for (let turn = 0; turn < 50; turn++) await Promise.resolve();
   };
 
-  await snapshots.replacing();
-  snapshots.replaced(snapshotAt(10));
+  await installer.prepare();
+  installer.install(snapshotAt(10));
   await settle();
   let isReady = false;
-  const ready = snapshots.replacing().then(() => (isReady = true));
+  const ready = installer.prepare().then(() => (isReady = true));
   await settle();
-  assert.equal(isReady, false, 'the store would be closed under the load');
+  assert.equal(isReady, false, 'the store must stay open during the load');
   gates.shift()?.();
   await ready;
-  assert.deepEqual(taken, [], 'what is overtaken is not taken');
+  assert.deepEqual(installed, [], 'a superseded snapshot is not installed');
 
   stored = stateAt(20);
-  snapshots.replaced(snapshotAt(20));
+  installer.install(snapshotAt(20));
   await settle();
   gates.shift()?.();
   await settle();
   assert.deepEqual(failures, []);
-  assert.deepEqual(taken, [20]);
-  assert.deepEqual(pushed, [{ type: 'restored', id: 's20' }], 'core hears that this member can lead again');
+  assert.deepEqual(installed, [20]);
+  assert.deepEqual(pushed, [{ type: 'restored', id: 's20' }]);
   assert.equal(machine.applied.index, 20);
-  assert.equal(snapshots.isReplacing, false);
+  assert.equal(installer.isInstalling, false);
 });

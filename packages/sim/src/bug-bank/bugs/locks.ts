@@ -20,9 +20,9 @@ const planted: readonly Bug[] = [
     seenIn: 'ZooKeeper, session moved (ZOOKEEPER-710)',
     edits: [
       {
-        file: 'member/src/gateway/connection.ts',
-        find: '    if (present === epoch) return;\n',
-        replace: '    if (present === epoch || epoch >= 0) return;\n',
+        file: 'member/src/gateway/sessions/connection-sessions.ts',
+        find: '    if (current === epoch) return;\n',
+        replace: '    if (current === epoch || epoch >= 0) return;\n',
       },
     ],
   },
@@ -32,8 +32,8 @@ const planted: readonly Bug[] = [
     seenIn: 'ZooKeeper, pings of a client that was moved',
     edits: [
       {
-        file: 'member/src/gateway/connection.ts',
-        find: 'leases.filter((lease) => this.#services.claims.isElsewhere(lease, this))',
+        file: 'member/src/gateway/sessions/connection-sessions.ts',
+        find: 'leases.filter((lease) => this.#isForeignSession(lease))',
         replace: 'leases.filter(() => false)',
       },
     ],
@@ -148,14 +148,18 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'member/src/leader/lessor.ts',
-        find: '    this.#leases.clear();\n    this.#deadlines.clear();\n',
-        replace: '',
+        find: 'function delayKey(',
+replace: 'const earlierTerm = new WeakMap<MemberContext, DeadlineHeap<LeaseId>>();\n\nfunction delayKey(',
+},
+{
+file: 'member/src/leader/lessor.ts',
+find: '    this.#checkpoints.stop();\n',
+replace: '    this.#checkpoints.stop();\n    earlierTerm.set(this.#context, this.#deadlines);\n',
       },
       {
         file: 'member/src/leader/lessor.ts',
-        find: '      this.#watch(lease, { generation, ttlMs }, now + (remainingMs ?? ttlMs));\n',
-        replace:
-          '      if (!this.#leases.has(lease)) this.#watch(lease, { generation, ttlMs }, now + (remainingMs ?? ttlMs));\n',
+        find: 'nowMs + (remainingMs ?? ttlMs)',
+replace: 'earlierTerm.get(this.#context)?.deadlineOf(lease) ?? nowMs + (remainingMs ?? ttlMs)',
       },
     ],
   },
@@ -190,9 +194,9 @@ const planted: readonly Bug[] = [
     what: 'a client gets the response of the entry that overwrote its own',
     seenIn: 'etcd, applied waiters; Raft §8',
     edits: [
-      { file: 'member/src/gateway/writes/write-pipeline.ts', find: '      this.#loseOlderThan(entry);\n', replace: '' },
+      { file: 'member/src/gateway/writes/commit-waiters.ts', find: '      this.#dropOlderTerms(entry);\n', replace: '' },
       {
-        file: 'member/src/gateway/writes/write-pipeline.ts',
+        file: 'member/src/gateway/writes/commit-waiters.ts',
         find: '      if (term === entry.term) {\n',
         replace: '      if (term <= entry.term && response !== null) {\n',
       },

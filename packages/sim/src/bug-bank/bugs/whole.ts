@@ -85,8 +85,8 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'member/src/leader/lessor.ts',
-        find: 'this.#watch(lease, { generation, ttlMs }, now + (remainingMs ?? ttlMs));\n',
-        replace: 'this.#watch(lease, { generation, ttlMs }, now + ttlMs / 2);\n',
+        find: 'this.#track(lease, { generation, ttlMs }, nowMs + (remainingMs ?? ttlMs));\n',
+        replace: 'this.#track(lease, { generation, ttlMs }, nowMs + ttlMs / 2);\n',
       },
     ],
   },
@@ -97,8 +97,8 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'member/src/replication/read-barrier.ts',
-        find: '      if (index <= this.#applied) this.#confirm(group);\n',
-        replace: '      if (index >= 0) this.#confirm(group);\n',
+        find: '      if (index <= this.#applied) this.#release(round);\n',
+        replace: '      if (index >= 0) this.#release(round);\n',
       },
     ],
   },
@@ -157,7 +157,7 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'member/src/watch/watch-hub.ts',
-        find: '            this.#fallBehind(watch, delivery.revision);\n            continue;\n',
+        find: '            this.#markUnsynced(watch, fanout.revision);\n            continue;\n',
         replace: '            continue;\n',
       },
     ],

@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { dirname, join, sep } from 'node:path';
+import { test } from 'node:test';
+
+/** The files and folders of `src`, lowest layer first. */
+const layers = [
+  'copy-views.ts',
+  'environment.ts',
+  'command-level.ts',
+  'settings.ts',
+  'meters.ts',
+  'component.ts',
+  'peers',
+  'replication',
+  'admission',
+  'watch',
+  'gateway',
+  'leader',
+  'stats',
+  'member.ts',
+  'index.ts',
+  'testing',
+];
+
+function layerOf(path: string): number {
+  const layer = layers.indexOf(path.split(sep)[0] ?? '');
+  assert.ok(layer >= 0, `${path} is missing from the list of layers`);
+  return layer;
+}
+
+test('no file imports from a higher layer, not even a type', () => {
+  const imports = readdirSync(import.meta.dirname, { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.ts') && !file.endsWith('.test.ts'))
+    .flatMap((file) => {
+      const source = readFileSync(join(import.meta.dirname, file), 'utf8');
+      return [...source.matchAll(/from '(\.[^']+)'/g)].map(([, path = '']) => ({
+        file,
+        target: join(dirname(file), path),
+      }));
+    });
+  assert.ok(imports.length > 0, 'no imports were found');
+  assert.deepEqual(
+    imports.filter(({ file, target }) => layerOf(target) > layerOf(file)),
+    [],
+  );
+});

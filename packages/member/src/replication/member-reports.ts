@@ -1,0 +1,64 @@
+import type { MemberId } from '@conclave/core';
+import { commandsOf } from '../command-level.ts';
+import type { MemberContext } from '../component.ts';
+import type { Cancel } from '../environment.ts';
+import type { Report } from '../peers/messages.ts';
+import type { Peers } from '../peers/peers.ts';
+import type { DiskMonitor } from './disk-monitor.ts';
+
+const reportIntervalMs = 1_000;
+const maxReportAgeMs = 3_000;
+
+/** Exchanges log progress, disk state and supported command level with all peers, once a second. */
+export class MemberReports {
+  readonly #context: MemberContext;
+  readonly #peers: Peers;
+  readonly #disk: DiskMonitor;
+  readonly #received = new Map<MemberId, { readonly report: Report; readonly atMs: number }>();
+  #timer: Cancel | null = null;
+
+  constructor(context: MemberContext, peers: Peers, disk: DiskMonitor) {
+    this.#context = context;
+    this.#peers = peers;
+    this.#disk = disk;
+    peers.links.on('report', (peer, report) => this.#received.set(peer, { report, atMs: context.clock.nowMs() }));
+  }
+
+  start(): void {
+    // An uncommitted configuration changes the set of peers without any entry being applied.
+    this.#peers.membership.refresh();
+    this.#peers.broadcast(this.local);
+    this.#timer = this.#context.timers.after(reportIntervalMs, () => this.start());
+  }
+
+  stop(): void {
+    this.#timer?.();
+  }
+
+  forget(peer: MemberId): void {
+    this.#received.delete(peer);
+  }
+
+  /** This member's own report. */
+  get local(): Report {
+    const { machine, raft, settings } = this.#context;
+    const { committed, durable } = raft.status();
+    return {
+      type: 'report',
+      applied: machine.applied.index,
+      commit: committed,
+      durable,
+      pid: settings.pid ?? 0,
+      maxLevel: commandsOf(settings).known,
+      diskLow: this.#disk.isLow,
+    };
+  }
+
+  /** Returns the latest report of a member, or `null` if it has not reported recently. */
+  get(member: MemberId): Report | null {
+    const { clock, settings } = this.#context;
+    if (member === settings.id) return this.local;
+    const received = this.#received.get(member);
+    return received !== undefined && clock.nowMs() - received.atMs <= maxReportAgeMs ? received.report : null;
+  }
+}

@@ -1,0 +1,48 @@
+import { Throttle } from '../src/admission/throttle.ts';
+import type { Leadership, LocalLeader, MemberContext } from '../src/component.ts';
+import { Meters } from '../src/meters.ts';
+import type { PeerLinks } from '../src/peers/links.ts';
+import type { PeerMessage } from '../src/peers/messages.ts';
+import type { RaftDriver } from '../src/replication/raft-driver.ts';
+
+type DeepPartial<T> = T extends (...args: never[]) => unknown ? T : { [Key in keyof T]?: DeepPartial<T[Key]> };
+
+const ignore = (): void => {};
+
+/** Returns a test double that implements only the given members. */
+export function stub<T>(members: DeepPartial<T>): T {
+  return members as T;
+}
+
+/** Returns a context for unit tests. By default, time is frozen, timers never fire and fatal errors are thrown. */
+export function stubContext(overrides: DeepPartial<MemberContext> = {}): MemberContext {
+  const failed = (error: unknown): void => {
+    throw error;
+  };
+  return stub<MemberContext>({
+    clock: { nowMs: () => 0, wallMs: () => 0 },
+    timers: { after: () => ignore, soon: ignore },
+    log: { info: ignore, warn: ignore, error: ignore },
+    prng: { next: Math.random },
+    meters: new Meters(),
+    ...overrides,
+    settings: { id: 1, electionMs: 1_000, heartbeatMs: 100, ...overrides.settings },
+    events: { failed, ...overrides.events },
+  });
+}
+
+/** Returns links that pass each outgoing message to `onSend`. Every request has ID 1. */
+export function stubLinks(onSend: (message: PeerMessage) => void = ignore): PeerLinks {
+  return stub<PeerLinks>({ on: ignore, nextRequestId: () => 1, send: (_, message) => onSend(message) });
+}
+
+export const idleDriver: Pick<RaftDriver, 'push' | 'wake'> = { push: ignore, wake: ignore };
+
+/** Describes a leadership change. Pass `local` if the member under test is the leader. */
+export function leadership(leaderId: number | null, local: DeepPartial<LocalLeader> | null = null): Leadership {
+  return stub<Leadership>({ leaderId, local });
+}
+
+export function disabledThrottle(): Throttle {
+  return new Throttle(stubContext({ settings: { throttle: false } }), { broadcast: ignore }, idleDriver);
+}
