@@ -48,7 +48,7 @@ export class WatchWorld {
       after: (delayMs, run) => {
         const timer = { atMs: this.#nowMs + delayMs, run };
         this.#timers.push(timer);
-        return () => (this.#timers = this.#timers.filter((one) => one !== timer));
+        return () => (this.#timers = this.#timers.filter((other) => other !== timer));
       },
     };
     const clock = { nowMs: () => this.#nowMs, wallMs: () => 0 };
@@ -83,7 +83,7 @@ export class WatchWorld {
       const next = this.#timers.toSorted((a, b) => a.atMs - b.atMs)[0];
       if (next === undefined || next.atMs > until) break;
       this.#nowMs = next.atMs;
-      this.#timers = this.#timers.filter((one) => one !== next);
+      this.#timers = this.#timers.filter((other) => other !== next);
       next.run();
     }
     this.#nowMs = until;

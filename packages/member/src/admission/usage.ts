@@ -92,7 +92,7 @@ export class Usage {
   /** Returns null if no other client is active. */
   loadOf(client: string, nowMs: number): Load | null {
     const usedMs = this.#clients.get(client)?.usedMs ?? 0;
-    const other = this.#latestRequesters.find((one) => one.client !== client);
+    const other = this.#latestRequesters.find((requester) => requester.client !== client);
     if (other === undefined || nowMs - other.atMs > activeMs) return null;
     let [ownMs, totalMs, members] = [usedMs, this.#totalMs, 1];
     for (const [peer, { atMs, report }] of this.#reports) {

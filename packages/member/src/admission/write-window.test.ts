@@ -15,7 +15,7 @@ function write(writer: Writer, bytes: number, steps = 0): Mutation {
 
 /** Submits 2,000 writes, and returns those that went ahead. */
 function flood(window: WriteWindow<Write>, writer: Writer, bytes: number, steps = 0): Mutation[] {
-  return Array.from({ length: 2_000 }, () => write(writer, bytes, steps)).filter((one) => window.enter(writer, one));
+  return Array.from({ length: 2_000 }, () => write(writer, bytes, steps)).filter((item) => window.enter(writer, item));
 }
 
 test('the window holds many small writes, but few large values and few long transactions', () => {
@@ -34,7 +34,7 @@ test('a small write of another connection does not wait for a flood, and a large
   }
   const large = write(other, 100_000);
   assert.deepEqual([window.enter(other, large), window.canAdmit], [false, false]);
-  for (const one of inFlight) window.leave(flooding, one);
+  for (const item of inFlight) window.leave(flooding, item);
   assert.equal(window.admit().includes(large), true);
 });
 
@@ -43,10 +43,10 @@ test('a client with many connections gets half of the express slots, and no more
   const [flooding, other] = [new Writer('a'), new Writer('b')];
   const inFlight = flood(window, flooding, 1_000_000);
   const writers = Array.from({ length: 10_000 }, () => new Writer('a'));
-  assert.equal(writers.filter((one) => window.enter(one, write(one, 100))).length, bounds.maxExpressWrites / 2);
+  assert.equal(writers.filter((item) => window.enter(item, write(item, 100))).length, bounds.maxExpressWrites / 2);
   const large = write(other, 100_000);
   assert.deepEqual([window.enter(other, write(other, 100)), window.enter(other, large)], [true, false]);
-  for (const one of inFlight) window.leave(flooding, one);
+  for (const item of inFlight) window.leave(flooding, item);
   assert.equal(window.admit().includes(large), true);
 });
 
@@ -81,7 +81,7 @@ test('clients share the window by cost, so small writes are not crowded out by l
   const [window, large, small] = [new WriteWindow(disabledThrottle()), new Writer('a'), new Writer('b')];
   const inFlight = flood(window, large, 1_000_000);
   flood(window, small, 100);
-  for (const one of inFlight) window.leave(large, one);
+  for (const item of inFlight) window.leave(large, item);
   const { length } = window.admit();
   assert.ok(length > 300, `${length} writes were admitted`);
 });

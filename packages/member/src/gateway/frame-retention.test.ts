@@ -70,6 +70,6 @@ test('a small waiting request does not keep the large frame it arrived in alive'
     collect();
   }
   assert.deepEqual(kept(), []);
-  const answered = client.received.filter((result) => 'id' in result && result.id === request.id);
-  assert.deepEqual(answered, [], 'the write and the read still wait');
+  const responses = client.received.filter((result) => 'id' in result && result.id === request.id);
+  assert.deepEqual(responses, [], 'the write and the read still wait');
 });

@@ -38,7 +38,7 @@ export class Outbox implements WatchOutbox {
   readonly #onOverflow: (message: string) => void;
   #messages: Uint8Array[] = [];
   #bytes = 0;
-  /** `#bytes` without events, whose size the writers decide and not this client. */
+  /** `#bytes` without watch events, because this client does not control their size. */
   #chargedBytes = 0;
   /** Bytes in the socket's buffer at the last flush or poll. */
   #inSocket = 0;

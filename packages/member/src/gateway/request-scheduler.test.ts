@@ -164,7 +164,7 @@ test('unread responses are bounded across all connections, and another host stil
   for (const request of requests) world.scheduler.submit(request, 'large');
   world.settle();
   const made = requests.filter(({ begun }) => begun).length;
-  assert.equal(made * megabyte <= bounds.maxUnsentBytes && made > 100, true, `${made} answers`);
+  assert.equal(made * megabyte <= bounds.maxUnsentBytes && made > 100, true, `${made} responses`);
   const other = new Work(world, world.outbox({ bytes: 0 }, 'b'), 1);
   const small = new Work(world, world.outbox(), 1, 1_000);
   world.scheduler.submit(other, 'large');

@@ -42,11 +42,6 @@ export class DeadlineHeap<Key> {
     if (this.#heap.length > 2 * this.#deadlines.size + maxStaleEntries) this.#rebuild();
   }
 
-  clear(): void {
-    this.#deadlines.clear();
-    this.#heap.length = 0;
-  }
-
   /** Returns a lower bound for the earliest deadline. */
   nextMs(): number {
     return this.#heap[0]?.atMs ?? Number.POSITIVE_INFINITY;

@@ -229,6 +229,7 @@ export class Lessor {
     this.#armTimer();
   }
 
+  /** Proposes the expiry of overdue leases, if a quorum confirms in time that their clients could have renewed. */
   #expire(leases: readonly LeaseId[], beganMs: number): void {
     for (const lease of leases) this.#confirming.add(lease);
     this.#barrier.wait((confirmed) => {

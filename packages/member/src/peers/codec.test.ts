@@ -103,7 +103,7 @@ const configuration = fc.record({
 });
 
 const message: fc.Arbitrary<PeerMessage> = fc.oneof(
-  raft.map((one) => ({ type: 'raft' as const, message: one })),
+  raft.map((item) => ({ type: 'raft' as const, message: item })),
   fc.record({
     type: fc.constant('forward' as const),
     request: number,
@@ -183,9 +183,9 @@ test('messages round-trip in order, and only the last one of a frame exceeds the
       const frames = encodePeerFrames(messages, targetBytes);
       const read = frames.map((frame) => decodePeerFrame(frame, from, to));
       assert.equal(serialize(read.flat()), serialize(messages));
-      for (const one of read) {
-        assert.ok(one.length > 0);
-        if (one.length > 1) assert.ok(inOneFrame(one.slice(0, -1)).length < targetBytes);
+      for (const item of read) {
+        assert.ok(item.length > 0);
+        if (item.length > 1) assert.ok(inOneFrame(item.slice(0, -1)).length < targetBytes);
       }
       for (const frame of frames.slice(0, -1)) assert.ok(frame.length >= targetBytes);
     }),

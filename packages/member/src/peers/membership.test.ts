@@ -111,7 +111,7 @@ class Fixture {
       [...voters, ...learners].every((id) => {
         const members = this.cluster.member(id)?.status.members ?? [];
         const of = (standing: MemberStanding): number[] =>
-          members.filter((one) => one.standing === standing).map((one) => one.id);
+          members.filter((row) => row.standing === standing).map((row) => row.id);
         return (
           members.length === voters.length + learners.length && JSON.stringify([of('voter'), of('learner')]) === wanted
         );
@@ -181,7 +181,7 @@ test('a learner can be promoted to voter and demoted again', async (context) => 
   const fixture = await Fixture.start(context, 1);
   const id = await fixture.add('learner');
   await fixture.settled([1], [id]);
-  assert.equal(fixture.cluster.member(1)?.status.members.find((one) => one.id === id)?.role, 'learner');
+  assert.equal(fixture.cluster.member(1)?.status.members.find((row) => row.id === id)?.role, 'learner');
   await fixture.setRole(id, 'voter');
   await fixture.settled([1, id]);
   await fixture.setRole(id, 'learner');

@@ -60,10 +60,10 @@ test('stopping fails confirmed, unconfirmed and later callers', () => {
   barrier.wait((confirmed) => done.push(`parked ${confirmed}`));
   barrier.sealRound();
   barrier.confirmed([{ id: 1, index: 6 as Index }]);
-  barrier.wait((confirmed) => done.push(`asked ${confirmed}`));
+  barrier.wait((confirmed) => done.push(`requested ${confirmed}`));
   barrier.stop();
   barrier.wait((confirmed) => done.push(`late ${confirmed}`));
-  assert.deepEqual(done.toSorted(), ['asked false', 'late false', 'parked false']);
+  assert.deepEqual(done.toSorted(), ['requested false', 'late false', 'parked false']);
 });
 
 test('confirmedMs is the start of the latest round whose read index is applied', () => {

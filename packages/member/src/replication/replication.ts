@@ -109,11 +109,12 @@ export class Replication implements Component, TurnHandler {
 
   /** Carries out Raft's output. Raft withholds each message until the writes that it depends on are durable. */
   handleOutput(output: Output): void {
+    // This precedes the messages, so a follower learns the index of a forwarded write before it receives the entry.
     for (const { id, index, term } of output.accepted) {
       if (id === changeId) this.#onChangeResult?.(null);
       else this.#proposals?.accepted(id, index, term);
     }
-    // Failures come first: they park their requests, and the leadership change then retries them.
+    // Failures park their requests, so they must precede the leadership change that retries them.
     for (const failure of output.failed) this.#handleFailure(failure);
     if (output.leadership !== null) this.#context.events.leadershipChanged(output.leadership);
     for (const id of output.transferred) this.transfers.completed(id);

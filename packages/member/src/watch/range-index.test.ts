@@ -23,18 +23,18 @@ function insertAndRemove(order: readonly number[]): void {
 
 test('matches equal those of a linear scan after random inserts and removals', () => {
   const text = fc.stringMatching(/^[a-d]{0,3}$/);
-  const change = fc.record({ start: text, end: text, leaves: fc.boolean() });
+  const change = fc.record({ start: text, end: text, isRemoval: fc.boolean() });
   fc.assert(
     fc.property(fc.array(change, { maxLength: 60 }), text, (changes, key) => {
       const index = new RangeIndex<string>();
       const present = new Map<string, { readonly start: string; readonly end: string }>();
-      for (const { end, leaves, start } of changes) {
+      for (const { end, isRemoval, start } of changes) {
         const name = `${start} ${end}`;
-        if (leaves) index.remove({ start, end });
+        if (isRemoval) index.remove({ start, end });
         else if (!present.has(name)) index.insert({ start, end }, name);
-        if (leaves) present.delete(name);
+        if (isRemoval) present.delete(name);
         else present.set(name, { start, end });
-        assert.equal(index.get({ start, end }), leaves ? undefined : name);
+        assert.equal(index.get({ start, end }), isRemoval ? undefined : name);
       }
       const found: string[] = [];
       index.match(key, (name) => found.push(name));

@@ -21,7 +21,7 @@ type Steps<Page> = Generator<undefined, Page, undefined>;
 interface Unfinished {
   readonly watch: Watch;
   readonly steps: Steps<HistoryPage | Response>;
-  /** Time spent on it so far. It is charged at the end, so that it does not use up the quota for its own delivery. */
+  /** Time spent so far. It is charged at the end, so that the read cannot exhaust the quota before it is sent. */
   tookMs: number;
 }
 

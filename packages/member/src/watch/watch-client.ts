@@ -32,7 +32,7 @@ export class WatchClient {
   readonly #watches = new Map<number, Watch>();
   readonly #share: SharedBlocks;
   #bytes = 0;
-  /** Its watches overlap so much that they multiply the work for a revision. Only then are live events throttled. */
+  /** The last revision matched very many watches of this connection. Only then are live events throttled. */
   #isAmplifying = false;
 
   constructor(hub: WatchHub, outbox: WatchOutbox, client: ClientAddress) {

@@ -12,10 +12,10 @@ test('a key matches exactly the watches that select it, also after removals', ()
     fc.property(fc.array(fc.tuple(range, fc.boolean()), { maxLength: 12 }), key, (ranges, wanted) => {
       const index = new WatchIndex<number>();
       for (const [at, [item]] of ranges.entries()) index.add(item, at);
-      for (const [at, [item, leaves]] of ranges.entries()) if (leaves) index.remove(item, at);
+      for (const [at, [item, isRemoved]] of ranges.entries()) if (isRemoved) index.remove(item, at);
       const found = new Set<number>();
       index.match(wanted, (watch) => found.add(watch));
-      const expected = ranges.flatMap(([item, leaves], at) => (!leaves && selects(item, wanted) ? [at] : []));
+      const expected = ranges.flatMap(([item, isRemoved], at) => (!isRemoved && selects(item, wanted) ? [at] : []));
       assert.deepEqual(found, new Set(expected));
     }),
   );

@@ -37,7 +37,10 @@ test('a member restored from an old copy of its directory is quarantined, even i
     .member(leader)
     .line(/has lost acknowledged entries: its disk has \d+ in term \d+, expected \d+/, waitTimeoutMs);
   assert.deepEqual(await started.waitForExit(waitTimeoutMs), { code: 3, signal: null }, started.output());
-  assert.match(started.output(), /this disk has lost acknowledged entries, according to member \d, so this member must not vote/);
+  assert.match(
+    started.output(),
+    /this disk has lost acknowledged entries, according to member \d, so this member must not vote/,
+  );
   await cluster.kill(rolledBack);
 
   // The quarantine is persistent: after a restart, the member exits before it contacts any peer.

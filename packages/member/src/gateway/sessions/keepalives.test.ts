@@ -35,7 +35,7 @@ class Fixture {
         const timer = { run };
         this.waits.push(delayMs);
         this.#timers.push(timer);
-        return () => void (this.#timers = this.#timers.filter((one) => one !== timer));
+        return () => void (this.#timers = this.#timers.filter((other) => other !== timer));
       },
       soon: (run) => run(),
     };

@@ -149,17 +149,17 @@ const planted: readonly Bug[] = [
       {
         file: 'member/src/leader/lessor.ts',
         find: 'function delayKey(',
-replace: 'const earlierTerm = new WeakMap<MemberContext, DeadlineHeap<LeaseId>>();\n\nfunction delayKey(',
-},
-{
-file: 'member/src/leader/lessor.ts',
-find: '    this.#checkpoints.stop();\n',
-replace: '    this.#checkpoints.stop();\n    earlierTerm.set(this.#context, this.#deadlines);\n',
+        replace: 'const earlierTerm = new WeakMap<MemberContext, DeadlineHeap<LeaseId>>();\n\nfunction delayKey(',
+      },
+      {
+        file: 'member/src/leader/lessor.ts',
+        find: '    this.#checkpoints.stop();\n',
+        replace: '    this.#checkpoints.stop();\n    earlierTerm.set(this.#context, this.#deadlines);\n',
       },
       {
         file: 'member/src/leader/lessor.ts',
         find: 'nowMs + (remainingMs ?? ttlMs)',
-replace: 'earlierTerm.get(this.#context)?.deadlineOf(lease) ?? nowMs + (remainingMs ?? ttlMs)',
+        replace: 'earlierTerm.get(this.#context)?.deadlineOf(lease) ?? nowMs + (remainingMs ?? ttlMs)',
       },
     ],
   },
@@ -194,7 +194,11 @@ replace: 'earlierTerm.get(this.#context)?.deadlineOf(lease) ?? nowMs + (remainin
     what: 'a client gets the response of the entry that overwrote its own',
     seenIn: 'etcd, applied waiters; Raft §8',
     edits: [
-      { file: 'member/src/gateway/writes/commit-waiters.ts', find: '      this.#dropOlderTerms(entry);\n', replace: '' },
+      {
+        file: 'member/src/gateway/writes/commit-waiters.ts',
+        find: '      this.#dropOlderTerms(entry);\n',
+        replace: '',
+      },
       {
         file: 'member/src/gateway/writes/commit-waiters.ts',
         find: '      if (term === entry.term) {\n',
