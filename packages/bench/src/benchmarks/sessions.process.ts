@@ -19,12 +19,12 @@ class SessionPool {
   }
 
   static async open(
-    connect: () => Promise<Client>,
+    openClient: () => Promise<Client>,
     { connections, sessions, ttlMs }: FleetShape,
   ): Promise<SessionPool> {
     const clients: Client[] = [];
     await runConcurrently(connections, async () => {
-      clients.push(await connect());
+      clients.push(await openClient());
     });
     const holders: Holder[] = [];
     await runConcurrently(sessions, async (at) => {

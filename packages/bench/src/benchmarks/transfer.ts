@@ -42,7 +42,7 @@ export async function measureTransfers({ directory, rounds, progress }: Transfer
   await using cluster = await ServerCluster.plan('transfer', runDirectory.path);
   await cluster.start();
   await using operator = await cluster.connect();
-  await using writers = await Writers.start(cluster.endpoints, outstanding);
+  await using writers = await Writers.start(cluster.endpoints);
   await sleep(warmupMs);
   const gapsMs: Record<Event, number[]> = { nothing: [], 'leader transfer': [], 'SIGTERM of the leader': [] };
   for (let round = 1; round <= rounds; round++) {
@@ -114,13 +114,13 @@ class Writers implements AsyncDisposable {
   readonly #loops: Promise<unknown>;
   #isOver = false;
 
-  static async start(endpoints: readonly string[], outstanding: number): Promise<Writers> {
+  static async start(endpoints: readonly string[]): Promise<Writers> {
     const clients: Client[] = [];
     for (let at = 0; at < connections; at++) clients.push(await connect({ endpoints }));
-    return new Writers(clients, outstanding);
+    return new Writers(clients);
   }
 
-  private constructor(clients: readonly Client[], outstanding: number) {
+  private constructor(clients: readonly Client[]) {
     this.#clients = clients;
     const loops = Array.from({ length: outstanding }, async (_, at) =>
       this.#write(clients[at % clients.length] as Client, `writer/${at}`),

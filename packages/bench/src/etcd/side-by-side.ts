@@ -125,7 +125,7 @@ export function formatComparison(report: SideBySideReport): string {
   const missed = rows.filter(({ met }) => !met).length;
   const both = (ours: RunResult, etcd: RunResult, name: keyof RunResult): string =>
     `${formatNumber(ours[name])} / ${formatNumber(etcd[name])}`;
-  const loads = measurements.map(({ etcd, name, ours }) => [
+  const details = measurements.map(({ etcd, name, ours }) => [
     name,
     both(ours, etcd, 'perSecond'),
     both(ours, etcd, 'p50Ms'),
@@ -136,7 +136,7 @@ export function formatComparison(report: SideBySideReport): string {
   const head = ['Conclave / etcd', 'ops/s', 'p50 ms', 'p99 ms', 'members, CPU µs/op', 'client, CPU µs/op'];
   return [
     formatMarkdownTable(['metric', 'Conclave', 'etcd', 'ratio', 'range', 'target', ''], ratios),
-    ...(loads.length === 0 ? [] : ['', formatMarkdownTable(head, loads)]),
+    ...(details.length === 0 ? [] : ['', formatMarkdownTable(head, details)]),
     '',
     `- ${quick ? 'quick' : 'full'} run on ${new Date().toISOString().slice(0, 10)}: ${cpus().length} cores, Node.js ${process.versions.node}, ${report.etcdVersion}; load average ${loadAverages.map((value) => formatNumber(value ?? null)).join(' before and ')} after`,
     `- file system ${fileSystem}; fdatasync of an append of 300 bytes: p50 ${formatNumber(appendP50Ms)} ms`,

@@ -5,7 +5,7 @@ import { freePorts } from './machine.ts';
 import { RunningProcess, runCommand } from './running-process.ts';
 
 const command = join(import.meta.dirname, '../../../cli/bin/conclave.js');
-const members = 3;
+const memberCount = 3;
 
 /** Allows for loading a million keys on a busy machine. */
 const readyTimeoutMs = 120_000;
@@ -19,7 +19,7 @@ export async function conclave(...args: readonly string[]): Promise<string> {
 
 /** Three independent `conclave server` processes that can be stopped, restarted or restored individually. */
 export class ServerCluster implements AsyncDisposable {
-  readonly ids: readonly number[] = Array.from({ length: members }, (_, at) => at + 1);
+  readonly ids: readonly number[] = Array.from({ length: memberCount }, (_, at) => at + 1);
   readonly #name: string;
   readonly #directory: string;
   readonly #ports: readonly number[];
@@ -33,7 +33,7 @@ export class ServerCluster implements AsyncDisposable {
 
   /** Allocates ports without starting any member. */
   static async plan(name: string, directory: string): Promise<ServerCluster> {
-    return new ServerCluster(name, directory, await freePorts(2 * members));
+    return new ServerCluster(name, directory, await freePorts(2 * memberCount));
   }
 
   get endpoints(): readonly string[] {
@@ -52,7 +52,7 @@ export class ServerCluster implements AsyncDisposable {
   identityFlags(id: number): readonly string[] {
     const founders = this.ids.flatMap((peer) => [
       '--member',
-      `${peer}=${this.#clientUrl(peer)},ws://127.0.0.1:${this.#ports[members + peer - 1]}`,
+      `${peer}=${this.#clientUrl(peer)},ws://127.0.0.1:${this.#ports[memberCount + peer - 1]}`,
     ]);
     return ['--data', this.directoryOf(id), '--id', `${id}`, '--cluster', this.#name, ...founders];
   }

@@ -17,7 +17,7 @@ export function sum(values: readonly number[]): number {
   return values.reduce((all, value) => all + value, 0);
 }
 
-/** Returns the longest gap between acknowledgments that ends after `disruptionMs`, including one still open at `endMs`. */
+/** Returns the longest gap between acknowledgments that ends after `disruptionMs`, counting up to `endMs`. */
 export function longestGapAfter(acknowledgedMs: readonly number[], disruptionMs: number, endMs: number): number {
   let longestMs = 0;
   let lastMs: number | null = null;

@@ -24,8 +24,8 @@ async function run(parsed: Arguments): Promise<number> {
   const configuration = loadConfiguration(parsed, process.env);
   if (parsed.flag('print-config')) {
     // The join token is a secret, and this output is meant to be shared.
-    const join = configuration.join === undefined ? {} : { join: '(not shown)' };
-    console.log(JSON.stringify({ ...configuration, ...join }, null, 2));
+    const redacted = configuration.join === undefined ? {} : { join: '(not shown)' };
+    console.log(JSON.stringify({ ...configuration, ...redacted }, null, 2));
     return exitCode.ok;
   }
   const dashboard = findDashboard();
