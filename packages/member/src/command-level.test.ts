@@ -42,18 +42,18 @@ test('the cluster level rises automatically when the last member is upgraded, an
     cluster.member(cluster.leader ?? 0)?.status.members.every(({ role }) => role !== 'unreachable') ?? false;
   for (let round = 0; round < 30; round++) {
     await until(allReported);
-    await newer.ask(remove);
+    await newer.call(remove);
   }
   assert.deepEqual(levels(), [commandVersion, commandVersion, commandVersion]);
   await assert.rejects(
-    newer.ask(put('k', '1')),
+    newer.call(put('k', '1')),
     new RegExp(`UNSUPPORTED_VERSION put needs a cluster at level ${next}, and this one is at ${commandVersion}`),
   );
-  await older.ask(put('k', 'as it was'));
+  await older.call(put('k', 'as it was'));
 
   await upgrade(3);
   await until(() => levels().every((level) => level === next));
-  for (const id of cluster.ids) await (await connectTo(cluster, id)).ask(put('k', 'as it is now'));
+  for (const id of cluster.ids) await (await connectTo(cluster, id)).call(put('k', 'as it is now'));
   // The level survives a restart.
   await cluster.kill(2);
   await cluster.restart(2);

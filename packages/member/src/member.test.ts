@@ -30,10 +30,10 @@ test('a write through any member is read through any other, and a watch sees it'
     creditBytes: 100_000,
   });
   for (const [at, client] of clients.entries()) {
-    assert.deepEqual(await client.ask(put(`k${at}`, `v${at}`)), { type: 'put', revision: at + 1, previous: null });
+    assert.deepEqual(await client.call(put(`k${at}`, `v${at}`)), { type: 'put', revision: at + 1, previous: null });
   }
   for (const client of clients) {
-    const result = await client.ask(get('k1'));
+    const result = await client.call(get('k1'));
     assert.equal(result.type === 'range' ? new TextDecoder().decode(result.entries[0]?.value ?? undefined) : '', 'v1');
   }
   await clients[2].wait('watchEvents', ({ bytes: events }) => decodeEvents(events).revision === 3);
@@ -50,13 +50,13 @@ test('a lock passes to the next waiter when it is released or its session expire
   const rest = { wait: true, value: null, lockDelayMs: 0, heldLocks: [], priority: 0 };
   const acquire: Operation = { type: 'lockAcquire', claims, ...rest };
   const [first, second, third] = [await a.openSession(60_000), await b.openSession(1_000), await c.openSession(60_000)];
-  const held = await a.ask(acquire, { session: first, sequence: 1 });
+  const held = await a.call(acquire, { session: first, sequence: 1 });
   assert.equal(held.type === 'lockAcquire' && held.state, 'held');
-  const queued = await b.ask(acquire, { session: second, sequence: 1 });
+  const queued = await b.call(acquire, { session: second, sequence: 1 });
   assert.deepEqual(queued.type === 'lockAcquire' && queued.state, 'queued');
-  await c.ask(acquire, { session: third, sequence: 1 });
+  await c.call(acquire, { session: third, sequence: 1 });
   const fence = held.type === 'lockAcquire' && held.state === 'held' ? held.fence : 0;
-  await a.ask({ type: 'lockRelease', sequence: 1, fence, successor: null }, { session: first, sequence: 2 });
+  await a.call({ type: 'lockRelease', sequence: 1, fence, successor: null }, { session: first, sequence: 2 });
   const granted = await b.wait('granted');
   assert.ok(granted.fence > fence);
   // The second session is never renewed, so it expires and the third gets the lock.

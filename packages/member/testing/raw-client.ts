@@ -117,7 +117,7 @@ export class RawClient {
     }
   }
 
-  async ask(
+  async call(
     operation: Operation,
     identity: 'none' | { session: number; sequence: number; epoch?: number } = 'none',
   ): Promise<Result> {

@@ -9,7 +9,7 @@ import {
   type Operation,
   type WatchCreate,
 } from '@conclave/protocol';
-import { Member as Storing } from '../../state-machine/testing/member.ts';
+import { Member as StoredMachine } from '../../state-machine/testing/member.ts';
 import type { Throttle } from '../src/admission/throttle.ts';
 import type { ClientSocket, Timers } from '../src/environment.ts';
 import { Outbox } from '../src/gateway/outbox.ts';
@@ -34,7 +34,7 @@ function formatEvent(event: KeyEvent): string {
 
 export class WatchWorld {
   /** The state machine and its store. */
-  readonly storing: Storing = new Storing();
+  readonly state: StoredMachine = new StoredMachine();
   readonly hub: WatchHub;
   readonly throttle: Throttle;
   readonly flusher: OutboxFlusher;
@@ -54,16 +54,16 @@ export class WatchWorld {
     const clock = { nowMs: () => this.#nowMs, wallMs: () => 0 };
     this.throttle = disabledThrottle();
     this.flusher = new OutboxFlusher(clock, timers);
-    this.hub = new WatchHub(stubContext({ machine: this.storing.machine, clock, timers }));
+    this.hub = new WatchHub(stubContext({ machine: this.state.machine, clock, timers }));
   }
 
   /** Applies and publishes an operation, and returns the revision. Clients receive the events in the next turn. */
   do(operation: Operation): number {
-    const { events, response } = this.storing.do(operation);
+    const { events, response } = this.state.do(operation);
     if (response?.type === 'error') throw new Error(response.message);
     if (events !== null) this.hub.publish(events);
     this.hub.appliedUpTo();
-    return this.storing.machine.revision;
+    return this.state.machine.revision;
   }
 
   /** Runs one turn of the event loop. */
@@ -76,7 +76,7 @@ export class WatchWorld {
     while (this.#soon.length > 0) this.turn();
   }
 
-  pass(ms: number): void {
+  advance(ms: number): void {
     const until = this.#nowMs + ms;
     for (;;) {
       this.settle();
@@ -89,15 +89,15 @@ export class WatchWorld {
     this.#nowMs = until;
   }
 
-  client(): Watching {
-    return new Watching(this);
+  client(): WatchConnection {
+    return new WatchConnection(this);
   }
 }
 
 let nextPort = 1;
 
 /** One connection and the messages that it received. */
-export class Watching {
+export class WatchConnection {
   readonly messages: MemberMessage[] = [];
   readonly client: WatchClient;
   /** Simulated size of the socket's send buffer. */
@@ -135,7 +135,7 @@ export class Watching {
   }
 
   /** Lists the messages of a watch, like `3: a=1 -b`, `progress 3`, `state 3: a=1`, `synced 3` or `ended COMPACTED`. */
-  told(id: number): string[] {
+  transcript(id: number): string[] {
     return this.messages.flatMap((message) => {
       if (message.type === 'watchEvents' && message.watches.includes(id)) {
         const { events, revision } = decodeEvents(message.bytes);

@@ -48,7 +48,7 @@ test('a backup from any member contains every write that was acknowledged before
   for (const id of cluster.ids) {
     const client = await connectTo(cluster, id);
     for (let round = 0; round < 10; round++) {
-      await writer.ask(put('k', `${id} ${round}`));
+      await writer.call(put('k', `${id} ${round}`));
       const { applied } = cluster.member(cluster.leader ?? 0) as Member;
       const head = await readChunk(client, 0);
       assert.ok(indexOf(head) >= applied, `a backup of entry ${indexOf(head)}, and ${applied} was acknowledged`);
@@ -62,7 +62,7 @@ test('a backup from any member contains every write that was acknowledged before
 test('a member serves one backup at a time, in chunk order, and a disconnect frees the slot', async (context) => {
   const cluster = await start(context);
   const [first, second] = [await connectTo(cluster, 1), await connectTo(cluster, 1)];
-  await first.ask(put('k', 'v'));
+  await first.call(put('k', 'v'));
   await readChunk(first, 0);
   await assert.rejects(readChunk(second, 0), /OVERLOADED another backup of this member is in progress/);
   await assert.rejects(readChunk(second, 1), /INVALID_ARGUMENT chunk 1 is not the next chunk/);

@@ -13,9 +13,9 @@ test('slow and rejected requests are logged with their IDs, but without keys or 
   const client = new RawClient(cluster.member(1) as Member);
   const { revision } = await client.wait('welcome');
   const session = await client.openSession(60_000);
-  await assert.rejects(client.ask(put('secret', 'secret'), { session: session + 1, sequence: 7 }), /FENCED/);
+  await assert.rejects(client.call(put('secret', 'secret'), { session: session + 1, sequence: 7 }), /FENCED/);
   const resume = cluster.stallDisk(1);
-  const write = client.ask(put('secret', 'secret'), { session, sequence: 1 });
+  const write = client.call(put('secret', 'secret'), { session, sequence: 1 });
   const operation = encodeOperation(get('secret'));
   const read = { type: 'query', id: 99, consistency: 'local', minRevision: revision + 1, deadlineMs: null } as const;
   client.send({ ...read, operation });

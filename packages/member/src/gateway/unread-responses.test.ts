@@ -20,7 +20,7 @@ async function ready(): Promise<{
   const [greedy, other] = [new RawClient(member), new RawClient(member)];
   for (const client of [greedy, other]) await client.wait('welcome');
   for (let at = 0; at < values; at++)
-    await other.ask(put(`large/${at}`, 'x'.repeat(limits.maxRangeBytes / (values + 1))));
+    await other.call(put(`large/${at}`, 'x'.repeat(limits.maxRangeBytes / (values + 1))));
   return { cluster, greedy, other };
 }
 
@@ -55,8 +55,8 @@ for (const [name, messages] of [
     const { cluster, greedy, other } = await ready();
     greedy.stopReading();
     greedy.send(...messages);
-    for (let at = 0; at < 20; at++) await other.ask(put('k', `${at}`));
-    await other.ask(everything);
+    for (let at = 0; at < 20; at++) await other.call(put('k', `${at}`));
+    await other.call(everything);
     const max =
       bounds.maxUnsentResponseBytes + bounds.maxLargeCommands * limits.maxRangeBytes + bounds.maxResponseBytesPerTurn;
     assert.equal(greedy.unreadBytes <= max, true, `${greedy.unreadBytes} bytes`);
@@ -76,7 +76,7 @@ test('a client that disconnects with large requests pending does not block other
       await leaving.wait('welcome');
       leaving.stopReading();
       leaving.send(...messages);
-      if (at % 2 === 0) await other.ask(put('k', `${at}`));
+      if (at % 2 === 0) await other.call(put('k', `${at}`));
       leaving.close();
     }
   }

@@ -12,7 +12,7 @@ test('history is compacted on the disks of all members, even if a slow watcher s
   const client = new RawClient(cluster.member(1) as Member);
   await client.wait('welcome');
   const same = { longerPrefixes: null, longerAgeMs: null, longerChanges: null };
-  await client.ask({ type: 'retentionSet', ageMs: 0, revisions: 32, ...same });
+  await client.call({ type: 'retentionSet', ageMs: 0, revisions: 32, ...same });
   client.send({
     type: 'watchCreate',
     watch: 1,
@@ -28,10 +28,10 @@ test('history is compacted on the disks of all members, even if a slow watcher s
   });
   await client.wait('watchCreated');
   const value = 'x'.repeat(1_000);
-  for (let n = 0; n < 200; n++) await client.ask(put('k', value));
+  for (let n = 0; n < 200; n++) await client.call(put('k', value));
   // Wait for the compaction first. The disks also have few records before the first checkpoint.
   await until(async () => {
-    const result = await client.ask({ type: 'history', key: bytes('k'), before: null, limit: 1 });
+    const result = await client.call({ type: 'history', key: bytes('k'), before: null, limit: 1 });
     return result.type === 'history' && result.oldest > 2;
   });
   await until(

@@ -12,7 +12,7 @@ async function setUp(context: TestContext, count = 3): Promise<{ cluster: TestCl
   context.after(() => cluster.stop());
   const clients = cluster.ids.map((id) => new RawClient(cluster.member(id) as Member));
   for (const client of clients) await client.wait('welcome');
-  await clients[0]?.ask(put('before', '1'));
+  await clients[0]?.call(put('before', '1'));
   return { cluster, clients };
 }
 
@@ -31,7 +31,7 @@ async function pause(): Promise<void> {
 async function untilOutOfSpace(client: RawClient): Promise<void> {
   for (let tries = 0; tries < maxTries; tries++) {
     try {
-      await client.ask(put('until', 'refused'));
+      await client.call(put('until', 'refused'));
       await pause();
     } catch (error) {
       assert.ok(isRefused(error), String(error));
@@ -44,7 +44,7 @@ async function untilOutOfSpace(client: RawClient): Promise<void> {
 async function untilAccepted(client: RawClient, operation: Operation): Promise<Result> {
   for (;;) {
     try {
-      return await client.ask(operation);
+      return await client.call(operation);
     } catch (error) {
       assert.ok(isRefused(error), String(error));
       await pause();
@@ -64,12 +64,12 @@ test('a leader with a low disk transfers leadership, and no write is rejected', 
   cluster.setDiskLow(low, true);
   let writes = 0;
   while (cluster.leader === low || cluster.leader === null) {
-    await clients[writes % clients.length]?.ask(put('k', `${writes++}`));
+    await clients[writes % clients.length]?.call(put('k', `${writes++}`));
     await pause();
   }
   assert.ok(cluster.logs.some(({ by, message }) => by === low && message.startsWith('the disk is low: transferring')));
   const next = cluster.leader;
-  for (const client of clients) await client.ask(put('k', 'after'));
+  for (const client of clients) await client.call(put('k', 'after'));
   const isKnown = (id: number): boolean => {
     const { members = [] } = cluster.member(id)?.status ?? {};
     return members.every(({ diskLow, id: member }) => diskLow === (member === low));
@@ -78,7 +78,7 @@ test('a leader with a low disk transfers leadership, and no write is rejected', 
   // One follower with a low disk causes neither rejections nor another transfer.
   const untilMs = performance.now() + 1_500;
   while (performance.now() < untilMs) {
-    await clients[0]?.ask(put('k', 'still'));
+    await clients[0]?.call(put('k', 'still'));
     await pause();
   }
   assert.equal(cluster.leader, next);
@@ -91,9 +91,9 @@ test('while no majority has space, only operations that grow the state are rejec
   const name = { kind: 'lock', name: bytes('deploy') } as const;
   const rest = { wait: true, value: null, lockDelayMs: 0, heldLocks: [], priority: 0 };
   const acquire: Operation = { type: 'lockAcquire', claims: [{ mode: 'exclusive', name }], ...rest };
-  const held = await first.ask(acquire, { session, sequence: 1 });
+  const held = await first.call(acquire, { session, sequence: 1 });
   const fence = held.type === 'lockAcquire' && held.state === 'held' ? held.fence : 0;
-  const granted = await first.ask({ type: 'leaseGrant', ttlMs: 60_000 });
+  const granted = await first.call({ type: 'leaseGrant', ttlMs: 60_000 });
   const lease = granted.type === 'leaseGrant' ? granted.lease : 0;
 
   for (const id of cluster.ids.slice(1)) cluster.setDiskLow(id, true);
@@ -104,21 +104,21 @@ test('while no majority has space, only operations that grow the state are rejec
     { type: 'leaseGrant', ttlMs: 60_000 },
   ];
   for (const client of clients)
-    for (const operation of growing) await assert.rejects(client.ask(operation), isRefused, operation.type);
-  await assert.rejects(first.ask(acquire, { session, sequence: 2 }), isRefused);
-  for (const client of clients) assert.equal((await client.ask(get('before'))).type, 'range');
+    for (const operation of growing) await assert.rejects(client.call(operation), isRefused, operation.type);
+  await assert.rejects(first.call(acquire, { session, sequence: 2 }), isRefused);
+  for (const client of clients) assert.equal((await client.call(get('before'))).type, 'range');
 
-  assert.equal((await first.ask(remove('before'))).type, 'delete');
-  const txn = await first.ask({ type: 'txn', compares: [], then: [remove('a'), get('b') as TxnOperation], else: [] });
+  assert.equal((await first.call(remove('before'))).type, 'delete');
+  const txn = await first.call({ type: 'txn', compares: [], then: [remove('a'), get('b') as TxnOperation], else: [] });
   assert.equal(txn.type, 'txn');
-  assert.equal((await first.ask({ type: 'leaseRevoke', lease })).type, 'leaseRevoke');
+  assert.equal((await first.call({ type: 'leaseRevoke', lease })).type, 'leaseRevoke');
   const release: Operation = { type: 'lockRelease', sequence: 1, fence, successor: null };
-  assert.equal((await first.ask(release, { session, sequence: 3 })).type, 'lockRelease');
-  await first.ask({ type: 'sessionClose', session });
+  assert.equal((await first.call(release, { session, sequence: 3 })).type, 'lockRelease');
+  await first.call({ type: 'sessionClose', session });
   const joinSecretHash = new Uint8Array(32);
   const urls = { clientUrl: 'ws://m4:1', peerUrl: 'ws://p4:1' };
   const add: Operation = { type: 'memberAdd', name: null, ...urls, joinSecretHash, role: 'learner' };
-  assert.equal((await first.ask(add)).type, 'memberAdd');
+  assert.equal((await first.call(add)).type, 'memberAdd');
 
   for (const id of cluster.ids) cluster.setDiskLow(id, false);
   for (const client of clients) assert.equal((await untilAccepted(client, put('k', 'v'))).type, 'put');
@@ -136,7 +136,7 @@ test('with one of three voters down, writes are rejected only if the disk of ano
   while (!isGone()) await pause();
   const untilMs = performance.now() + 1_500;
   while (performance.now() < untilMs) {
-    await client.ask(put('k', 'one is down'));
+    await client.call(put('k', 'one is down'));
     await pause();
   }
   cluster.setDiskLow(low, true);
@@ -150,8 +150,8 @@ test('a single member with a low disk rejects growth until it has space again', 
   const [client] = clients as [RawClient];
   cluster.setDiskLow(1, true);
   await untilOutOfSpace(client);
-  assert.equal((await client.ask(remove('before'))).type, 'delete');
-  await assert.rejects(client.ask(put('k', 'v')), isRefused);
+  assert.equal((await client.call(remove('before'))).type, 'delete');
+  await assert.rejects(client.call(put('k', 'v')), isRefused);
   cluster.setDiskLow(1, false);
   assert.equal((await untilAccepted(client, put('k', 'v'))).type, 'put');
 });

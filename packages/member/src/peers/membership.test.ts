@@ -35,7 +35,7 @@ class Fixture {
     const write = async (): Promise<void> => {
       for (let at = 0; !this.#stopping.signal.aborted; at++) {
         const key = `k${at}`;
-        await this.ask({ type: 'put', key: bytes(key), value: bytes(key), lease: null, returnPrevious: false });
+        await this.call({ type: 'put', key: bytes(key), value: bytes(key), lease: null, returnPrevious: false });
         this.#acknowledged.push(key);
       }
     };
@@ -57,7 +57,7 @@ class Fixture {
     for (const id of ids) {
       const client = new RawClient(this.#member(id));
       const counting = { keysOnly: true, countOnly: true, modifiedSince: null } as const;
-      const found = await client.ask({
+      const found = await client.call({
         type: 'range',
         range,
         revision: null,
@@ -71,7 +71,7 @@ class Fixture {
   }
 
   /** Sends an operation to the current leader, and retries after transient errors. */
-  async ask(operation: Operation): ReturnType<RawClient['ask']> {
+  async call(operation: Operation): ReturnType<RawClient['call']> {
     for (;;) {
       await until(() => this.cluster.leader !== null);
       const leader = this.cluster.leader ?? 0;
@@ -80,7 +80,7 @@ class Fixture {
       const client = new RawClient(member);
       const removed = until(() => this.cluster.member(leader) !== member || member.removed !== null).then(() => null);
       try {
-        const result = await Promise.race([client.ask(operation), removed]);
+        const result = await Promise.race([client.call(operation), removed]);
         if (result !== null) return result;
       } catch (error) {
         if (!/UNAVAILABLE|OUTCOME_UNKNOWN|not recorded yet/.test(String(error))) throw error;
@@ -94,14 +94,14 @@ class Fixture {
     const joinSecretHash = fingerprint(secret);
     const id = Math.max(...this.cluster.ids) + 1;
     const addresses = { clientUrl: clientUrlOf(id), peerUrl: peerUrlOf(id) };
-    const added = await this.ask({ type: 'memberAdd', name: null, ...addresses, joinSecretHash, role });
+    const added = await this.call({ type: 'memberAdd', name: null, ...addresses, joinSecretHash, role });
     assert.deepEqual(added, { type: 'memberAdd', member: id });
     await this.cluster.join(id, secret);
     return id;
   }
 
   async setRole(member: number, role: Extract<Mutation, { type: 'memberRole' }>['role']): Promise<void> {
-    await this.ask({ type: 'memberRole', member, role });
+    await this.call({ type: 'memberRole', member, role });
   }
 
   /** Waits until all listed members report exactly this configuration. */
@@ -197,7 +197,7 @@ test('the removal of a voter waits until a majority of the remaining voters is r
   await until(() => fixture.cluster.member(leader)?.raft.peers.find(({ id }) => id === dead)?.state === 'probe');
   await fixture.setRole(live, 'removed');
   await until(() => fixture.cluster.logs.some(({ message }) => message === 'a membership change is waiting'));
-  await fixture.ask({ type: 'put', key: bytes('x'), value: bytes('x'), lease: null, returnPrevious: false });
+  await fixture.call({ type: 'put', key: bytes('x'), value: bytes('x'), lease: null, returnPrevious: false });
   const { configuration } = (fixture.cluster.member(leader) as Member).raft;
   assert.deepEqual(configuration.voters, [1, 2, 3]);
   await fixture.cluster.restart(dead);
@@ -223,7 +223,7 @@ test('a removed member redirects its clients and causes no election', async (con
   assert.match((await new RawClient(member).wait('goodbye')).error.message, /was removed/);
   const { term } = (fixture.cluster.member(leader) as Member).raft;
   await fixture.settled(fixture.cluster.ids.filter((id) => id !== removed));
-  await fixture.ask({ type: 'put', key: bytes('x'), value: bytes('x'), lease: null, returnPrevious: false });
+  await fixture.call({ type: 'put', key: bytes('x'), value: bytes('x'), lease: null, returnPrevious: false });
   assert.equal((fixture.cluster.member(leader) as Member).raft.term, term);
 });
 
@@ -237,7 +237,7 @@ test('a leader change is not broadcast to clients', async (context) => {
   await until(() => ![null, leader].includes(fixture.cluster.leader));
   // Any notification about the election would arrive before these responses.
   for (const client of clients)
-    await client.ask({ type: 'put', key: bytes('x'), value: bytes('x'), lease: null, returnPrevious: false });
+    await client.call({ type: 'put', key: bytes('x'), value: bytes('x'), lease: null, returnPrevious: false });
   const notified = clients.flatMap(({ received }) => received.map(({ type }) => type));
   assert.ok(!notified.includes('membersChanged'), notified.join());
 });
@@ -284,7 +284,7 @@ test('peers reject a member with a wiped disk, and a new member with a wrong joi
   const next = Math.max(...fixture.cluster.ids) + 1;
   const addresses = { clientUrl: clientUrlOf(next), peerUrl: peerUrlOf(next) };
   const joinSecretHash = new Uint8Array(32);
-  await fixture.ask({ type: 'memberAdd', name: null, ...addresses, joinSecretHash, role: 'voter' });
+  await fixture.call({ type: 'memberAdd', name: null, ...addresses, joinSecretHash, role: 'voter' });
   await fixture.cluster.join(next, new Uint8Array(16));
   await until(() => refusedBy(/missing or wrong join token/) === 3);
 });
@@ -292,7 +292,7 @@ test('peers reject a member with a wiped disk, and a new member with a wrong joi
 test('lease reads are turned on and off for the cluster as a whole', async (context) => {
   const fixture = await Fixture.start(context, 3);
   for (const leaseReads of [true, false]) {
-    await fixture.ask({ type: 'clusterSet', leaseReads });
+    await fixture.call({ type: 'clusterSet', leaseReads });
     await until(() =>
       fixture.cluster.ids.every((id) => fixture.cluster.member(id)?.raft.configuration.leaseReads === leaseReads),
     );

@@ -24,12 +24,12 @@ test('leadership is transferred under load without failing a write', async (cont
   const cluster = await startCluster(context);
   const clients = cluster.ids.map((id) => new RawClient(cluster.member(id) as Member));
   for (const client of clients) await client.wait('welcome');
-  await clients[0]?.ask(put('warm', 'up'));
+  await clients[0]?.call(put('warm', 'up'));
   const load = { isOver: false };
   const loads = clients.map(async (client, at) => {
     let revision = 0;
     while (!load.isOver) {
-      const result = await client.ask(put(`k/${at}`, 'v'));
+      const result = await client.call(put(`k/${at}`, 'v'));
       assert.ok(result.type === 'put' && result.revision > revision);
       revision = result.revision;
     }
@@ -56,10 +56,10 @@ test('a failed transfer reports its reason, and the leader continues', async (co
   cluster.isolate(other);
   const client = new RawClient(leader);
   await client.wait('welcome');
-  await client.ask(put('k', 'v'));
+  await client.call(put('k', 'v'));
   const transfer = assert.rejects(leader.transferLeader(other), { reason: 'target-unreachable' });
   // This write waits, and is proposed after the transfer has failed.
-  await client.ask(put('k', 'w'));
+  await client.call(put('k', 'w'));
   await transfer;
   assert.equal(leader.raft.role, 'leader');
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { compact, put, remove, txn } from '../../../state-machine/testing/operations.ts';
-import { key, type Watching, WatchWorld } from '../../testing/watching.ts';
+import { key, type WatchConnection, WatchWorld } from '../../testing/watching.ts';
 import { bounds } from '../settings.ts';
 
 const singleKey = (name: string) => ({ key: key(name), end: null });
@@ -18,17 +18,17 @@ test('a watch for changes skips puts of the same value, both live and from histo
   world.do(remove(singleKey('a')));
   world.do(put('a', '2'));
   // After the checkpoint, values are read from the store.
-  world.storing.checkpoint();
+  world.state.checkpoint();
   client.watch(4, { events: 'changed', from: { at: 'revision', revision: 1 } });
   world.settle();
   const changed = ['1: a=1', '3: a=2', '4: b=1', '5: -a', '6: a=2'];
-  assert.deepEqual(client.told(1), changed);
-  assert.deepEqual(client.told(4), changed);
+  assert.deepEqual(client.transcript(1), changed);
+  assert.deepEqual(client.transcript(4), changed);
   assert.deepEqual(
-    client.told(2),
+    client.transcript(2),
     changed.filter((line) => !line.includes('-')),
   );
-  assert.equal(client.told(3)[3], '4: a=2 b=1');
+  assert.equal(client.transcript(3)[3], '4: a=2 b=1');
 });
 
 test('progress is sent as soon as the revision is reached, even if no watched key changed', () => {
@@ -38,15 +38,15 @@ test('progress is sent as soon as the revision is reached, even if no watched ke
   world.do(put('b', '1'));
   client.client.progress({ type: 'progressRequest', watches: [1, 99], revision: 0 });
   world.settle();
-  assert.deepEqual(client.told(1), ['progress 1']);
+  assert.deepEqual(client.transcript(1), ['progress 1']);
   for (const revision of [3, 4, 5]) client.client.progress({ type: 'progressRequest', watches: [1], revision });
   world.do(put('a', '2'));
   world.settle();
-  assert.deepEqual(client.told(1), ['progress 1', '2: a=2']);
+  assert.deepEqual(client.transcript(1), ['progress 1', '2: a=2']);
   for (const value of ['3', '4', '5', '6']) world.do(put('b', value));
   world.settle();
   // Only the lowest and the highest pending request get a notification.
-  assert.deepEqual(client.told(1).slice(2), ['progress 3', 'progress 5']);
+  assert.deepEqual(client.transcript(1).slice(2), ['progress 3', 'progress 5']);
 });
 
 test('an unsynced watch gets no progress until it has caught up', () => {
@@ -55,28 +55,28 @@ test('an unsynced watch gets no progress until it has caught up', () => {
   const client = world.client();
   client.watch(1, { from: { at: 'revision', revision: 1 }, creditBytes: 1 });
   client.client.progress({ type: 'progressRequest', watches: [1], revision: 0 });
-  world.pass(1_000);
-  assert.deepEqual(client.told(1), ['1: a=1']);
+  world.advance(1_000);
+  assert.deepEqual(client.transcript(1), ['1: a=1']);
   client.client.credit({ type: 'watchCredit', watch: 1, bytes: 10_000 });
-  world.pass(1_000);
-  assert.deepEqual(client.told(1), ['1: a=1', '2: a=2', '3: a=3', 'progress 3']);
+  world.advance(1_000);
+  assert.deepEqual(client.transcript(1), ['1: a=1', '2: a=2', '3: a=3', 'progress 3']);
 });
 
 test('unsynced watches at different revisions share one read of history', () => {
   const world = new WatchWorld();
   const revisions = 50;
   for (let n = 1; n <= revisions; n++) world.do(put('a', `${n}`));
-  world.storing.checkpoint();
+  world.state.checkpoint();
   const clients = Array.from({ length: 20 }, () => world.client());
-  const { store } = world.storing;
+  const { store } = world.state;
   store.reads = 0;
   for (const [at, client] of clients.entries()) {
     for (let id = 1; id <= 5; id++) client.watch(id, { from: { at: 'revision', revision: at + 1 } });
   }
   world.settle();
   for (const [at, client] of clients.entries()) {
-    assert.equal(client.told(5).length, revisions - at);
-    assert.equal(client.told(5)[0], `${at + 1}: a=${at + 1}`);
+    assert.equal(client.transcript(5).length, revisions - at);
+    assert.equal(client.transcript(5)[0], `${at + 1}: a=${at + 1}`);
   }
   assert.equal(store.reads, revisions);
 });
@@ -104,12 +104,12 @@ test('a watch without credit or with a congested client does not delay other wat
   other.watch(2);
   stuck.bufferedBytes = 1e9;
   for (const value of ['1', '2', '3']) world.do(put('a', value));
-  world.pass(100);
-  assert.deepEqual([stuck.told(1), other.told(1), other.told(2).length], [[], ['1: a=1'], 3]);
+  world.advance(100);
+  assert.deepEqual([stuck.transcript(1), other.transcript(1), other.transcript(2).length], [[], ['1: a=1'], 3]);
   stuck.bufferedBytes = 0;
   other.client.credit({ type: 'watchCredit', watch: 1, bytes: 1_000 });
-  world.pass(100);
-  assert.deepEqual([stuck.told(1).length, other.told(1).length], [3, 3]);
+  world.advance(100);
+  assert.deepEqual([stuck.transcript(1).length, other.transcript(1).length], [3, 3]);
 });
 
 test('a watch that falls behind compaction is ended or resynchronized', () => {
@@ -121,8 +121,8 @@ test('a watch that falls behind compaction is ended or resynchronized', () => {
   world.do(compact(4));
   for (const watch of [1, 2]) client.client.credit({ type: 'watchCredit', watch, bytes: 1_000 });
   world.settle();
-  assert.deepEqual(client.told(1), ['1: a=1', 'ended COMPACTED']);
-  assert.deepEqual(client.told(2), ['1: a=1', 'state 4: a=4', 'synced 4']);
+  assert.deepEqual(client.transcript(1), ['1: a=1', 'ended COMPACTED']);
+  assert.deepEqual(client.transcript(2), ['1: a=1', 'state 4: a=4', 'synced 4']);
 });
 
 test('an empty snapshot is reported as synced, and later events follow it', () => {
@@ -132,7 +132,7 @@ test('an empty snapshot is reported as synced, and later events follow it', () =
   client.watch(1, { ...onlyA, from: { at: 'snapshot' } });
   world.do(put('a', '1'));
   world.settle();
-  assert.deepEqual(client.told(1), ['synced 1', '2: a=1']);
+  assert.deepEqual(client.transcript(1), ['synced 1', '2: a=1']);
 });
 
 test('a revision that exceeds the budget of one turn reaches all watches over several turns', () => {
@@ -141,13 +141,13 @@ test('a revision that exceeds the budget of one turn reaches all watches over se
   for (const client of clients) client.watch(1, { creditBytes: 2_000_000 });
   world.do(put('a', 'x'.repeat(1_000_000)));
   world.turn();
-  const reached = (): number => clients.filter((client) => client.told(1).length === 1).length;
+  const reached = (): number => clients.filter((client) => client.transcript(1).length === 1).length;
   assert.equal(reached() > 0 && reached() <= bounds.maxDeliveredBytes / 1_000_000 + 1, true, `${reached()} at once`);
   world.do(put('a', '2'));
   world.settle();
   for (const client of clients)
     assert.deepEqual(
-      client.told(1).map((told) => told.length > 100),
+      client.transcript(1).map((line) => line.length > 100),
       [true, false],
     );
 });
@@ -155,10 +155,10 @@ test('a revision that exceeds the budget of one turn reaches all watches over se
 test('watch memory is bounded across connections, and is freed when they close', () => {
   const world = new WatchWorld();
   const selectors = Array.from({ length: 64 }, (_, at) => ({ key: key(`${'k'.repeat(4_000)}${at}`), end: null }));
-  const isRefused = (client: Watching, id: number): boolean => {
+  const isRefused = (client: WatchConnection, id: number): boolean => {
     client.watch(id, { selectors });
     world.settle();
-    return client.told(id).includes('ended OVERLOADED');
+    return client.transcript(id).includes('ended OVERLOADED');
   };
   const greedy = Array.from({ length: 40 }, () => world.client());
   for (const client of greedy) for (let id = 1; !isRefused(client, id); id++);
@@ -167,7 +167,7 @@ test('watch memory is bounded across connections, and is freed when they close',
   const other = world.client();
   for (let id = 1; id <= 50; id++) other.watch(id);
   world.settle();
-  assert.deepEqual(other.told(50), []);
+  assert.deepEqual(other.transcript(50), []);
   for (const { client } of greedy) client.close();
   assert.equal(world.hub.memory.taken, 0);
   assert.equal(isRefused(other, 51), false);
@@ -182,12 +182,12 @@ test('a throttled client gets live events at once, and its snapshots and old his
   client.watch(2, { from: { at: 'revision', revision: 1 } });
   client.watch(3, { from: { at: 'snapshot' } });
   world.do(put('a', '2'));
-  world.pass(1_000);
-  assert.deepEqual([client.told(1), client.told(2), client.told(3)], [['2: a=2'], [], []]);
+  world.advance(1_000);
+  assert.deepEqual([client.transcript(1), client.transcript(2), client.transcript(3)], [['2: a=2'], [], []]);
   throttled.mock.restore();
-  world.pass(1_000);
-  assert.deepEqual(client.told(2), ['1: a=1', '2: a=2']);
-  assert.deepEqual(client.told(3), ['state 1: a=1', 'synced 1', '2: a=2']);
+  world.advance(1_000);
+  assert.deepEqual(client.transcript(2), ['1: a=1', '2: a=2']);
+  assert.deepEqual(client.transcript(3), ['state 1: a=1', 'synced 1', '2: a=2']);
 });
 
 test('a throttled connection with very many watches of one key falls behind, and misses nothing', (context) => {
@@ -196,11 +196,11 @@ test('a throttled connection with very many watches of one key falls behind, and
   for (let id = 1; id <= bounds.maxUnthrottledFanOut + 1; id++) client.watch(id, onlyA);
   const throttled = context.mock.method(client.client.outbox.budget, 'allows', () => false);
   for (const value of ['1', '2', '3']) world.do(put('a', value));
-  world.pass(1_000);
-  assert.deepEqual(client.told(1), ['1: a=1']);
+  world.advance(1_000);
+  assert.deepEqual(client.transcript(1), ['1: a=1']);
   throttled.mock.restore();
-  world.pass(1_000);
-  assert.deepEqual(client.told(1), ['1: a=1', '2: a=2', '3: a=3']);
+  world.advance(1_000);
+  assert.deepEqual(client.transcript(1), ['1: a=1', '2: a=2', '3: a=3']);
 });
 
 test('history that piled up because a client withheld credit is throttled', (context) => {
@@ -211,9 +211,9 @@ test('history that piled up because a client withheld credit is throttled', (con
   for (let at = 0; at < revisions; at++) world.do(put('a', `${at}`));
   const throttled = context.mock.method(client.client.outbox.budget, 'allows', () => false);
   client.client.credit({ type: 'watchCredit', watch: 1, bytes: 1_000_000 });
-  world.pass(1_000);
-  assert.equal(client.told(1).length, 1);
+  world.advance(1_000);
+  assert.equal(client.transcript(1).length, 1);
   throttled.mock.restore();
-  world.pass(1_000);
-  assert.equal(client.told(1).length, revisions);
+  world.advance(1_000);
+  assert.equal(client.transcript(1).length, revisions);
 });

@@ -51,18 +51,18 @@ test('watches deliver every event once, in order and in whole revisions, with co
       const write = (operation: Operation): number => world.do(operation);
       let compactedTo = 0;
       for (const [at, [action, target, number]] of steps.entries()) {
-        const { machine } = world.storing;
+        const { machine } = world.state;
         const stream = streams[at % Math.max(1, streams.length)];
         if (action === 'put') write(put(target, `${number}`));
         else if (action === 'remove') write(remove(one(target)));
         else if (action === 'txn')
           write(txn(keys.map((each) => (each === target ? remove(one(each)) : put(each, `${number}`)))));
         else if (action === 'turn') world.turn();
-        else if (action === 'pass') world.pass(number);
+        else if (action === 'pass') world.advance(number);
         else if (action === 'credit') stream?.credit(number);
         else if (action === 'progress')
           stream?.requestProgress(number === 0 ? 0 : Math.max(0, machine.revision + number - 3));
-        else if (action === 'checkpoint') world.storing.checkpoint();
+        else if (action === 'checkpoint') world.state.checkpoint();
         else if (action === 'sweep') machine.sweep(number);
         else if (action === 'compact') {
           compactedTo = Math.max(compactedTo, machine.revision - number);
@@ -82,10 +82,10 @@ test('watches deliver every event once, in order and in whole revisions, with co
       }
       for (let round = 0; round < 4; round++) {
         for (const each of streams) each.credit(1_000_000);
-        world.pass(1_000);
+        world.advance(1_000);
         for (const each of streams) each.read();
       }
-      for (const each of streams) each.end(world.storing.machine.revision);
+      for (const each of streams) each.end(world.state.machine.revision);
       const records = [...world.truth, ...streams.flatMap((each) => each.records)];
       const { undecided, violations } = checkWatches(records, { compactedTo });
       assert.deepEqual(

@@ -42,11 +42,11 @@ test('etcd #15220: requested progress is sent after the events that it covers', 
   client.watch(2);
   client.client.progress({ type: 'progressRequest', watches: [1, 2], revision: 0 });
   world.do(put('a', '4'));
-  world.pass(200);
-  assert.deepEqual([client.told(1), client.told(2)], [['1: a=1'], ['progress 3', '4: a=4']]);
+  world.advance(200);
+  assert.deepEqual([client.transcript(1), client.transcript(2)], [['1: a=1'], ['progress 3', '4: a=4']]);
   client.client.credit({ type: 'watchCredit', watch: 1, bytes: 10_000 });
-  world.pass(200);
-  assert.deepEqual(client.told(1), ['1: a=1', '2: a=2', '3: a=3', '4: a=4', 'progress 4']);
+  world.advance(200);
+  assert.deepEqual(client.transcript(1), ['1: a=1', '2: a=2', '3: a=3', '4: a=4', 'progress 4']);
 });
 
 test('etcd #15271: installing a snapshot does not move a watch backward', async (context) => {
@@ -78,11 +78,11 @@ test('etcd #15271: installing a snapshot does not move a watch backward', async 
   const revisionsOf = ({ received }: RawClient): number[] =>
     received.flatMap((message) => (message.type === 'watchEvents' ? [decodeEvents(message.bytes).revision] : []));
   const first = await watching(1);
-  for (let n = 1; n <= 10; n++) await writer.ask(put('k', `${n}`));
+  for (let n = 1; n <= 10; n++) await writer.call(put('k', `${n}`));
   while (revisionsOf(first).length < 10) await turn();
   cluster.isolate(cut);
   const count = 400;
-  for (let n = 11; n <= count; n++) await writer.ask(put('k', `${n}`));
+  for (let n = 11; n <= count; n++) await writer.call(put('k', `${n}`));
   // Wait until the leader has truncated its log, so that it must send a snapshot.
   const has = cluster.member(cut)!.raft.lastIndex;
   while (cluster.member(leader)!.raft.base.index <= has) await turn();
@@ -102,23 +102,23 @@ test('etcd #15271: installing a snapshot does not move a watch backward', async 
 
 test('etcd #17247: a transaction is delivered once while its checkpoint is in flight', () => {
   const world = new WatchWorld();
-  const told: string[][] = [];
+  const transcript: string[][] = [];
   const replayFromStart = (): void => {
     const client = world.client();
     client.watch(1, from(1));
     world.settle();
-    told.push(client.told(1));
+    transcript.push(client.transcript(1));
   };
   world.do(txn([put('a', '1'), put('b', '1')]));
   replayFromStart();
-  world.storing.beginCheckpoint();
+  world.state.beginCheckpoint();
   replayFromStart();
   world.do(txn([put('a', '2'), remove(one('b'))]));
   replayFromStart();
-  world.storing.finishCheckpoint();
+  world.state.finishCheckpoint();
   replayFromStart();
   const [first, second] = ['1: a=1 b=1', '2: a=2 -b'];
-  assert.deepEqual(told, [[first], [first], [first, second], [first, second]]);
+  assert.deepEqual(transcript, [[first], [first], [first, second], [first, second]]);
 });
 
 test('etcd #17529: hundreds of watches on a slow connection neither starve nor silently lose events', () => {
@@ -131,23 +131,23 @@ test('etcd #17529: hundreds of watches on a slow connection neither starve nor s
   for (let n = 1; n <= revisions; n++) {
     world.do(put('a', `${n}`));
     if (n === 10) world.do(compact(5));
-    world.pass(10);
+    world.advance(10);
     // Grant uneven credit, too little for any watch to catch up.
     for (const id of ids)
       if (id % 3 !== 0 && n % 4 === id % 4)
         client.client.credit({ type: 'watchCredit', watch: id, bytes: (id % 50) + 80 });
   }
   for (const id of ids) client.client.credit({ type: 'watchCredit', watch: id, bytes: 1_000_000 });
-  world.pass(100);
+  world.advance(100);
   const whole = Array.from({ length: revisions }, (_, n) => `${n + 1}: a=${n + 1}`);
   let ended = 0;
   for (const id of ids) {
-    const told = client.told(id).map((line) => line.replace(/\(.*\)/, ''));
-    const isEnded = told.at(-1) === 'ended COMPACTED';
+    const transcript = client.transcript(id).map((line) => line.replace(/\(.*\)/, ''));
+    const isEnded = transcript.at(-1) === 'ended COMPACTED';
     if (isEnded) ended++;
     assert.deepEqual(
-      isEnded ? told.slice(0, -1) : told,
-      isEnded ? whole.slice(0, told.length - 1) : whole,
+      isEnded ? transcript.slice(0, -1) : transcript,
+      isEnded ? whole.slice(0, transcript.length - 1) : whole,
       `watch ${id}`,
     );
   }
@@ -173,8 +173,12 @@ test('etcd #17529: watches that always lag do not starve one that is further beh
     for (const id of busy) client.client.credit({ type: 'watchCredit', watch: id, bytes: eventBytes });
     world.turn();
   }
-  assert.equal(client.told(starving).length >= history, true, `${client.told(starving).length} of ${history}`);
-  for (const id of busy) assert.equal(client.told(id).length < 30, true, `watch ${id} should still be behind`);
+  assert.equal(
+    client.transcript(starving).length >= history,
+    true,
+    `${client.transcript(starving).length} of ${history}`,
+  );
+  for (const id of busy) assert.equal(client.transcript(id).length < 30, true, `watch ${id} should still be behind`);
 });
 
 test('etcd #18089: a watch from the compacted revision receives a deletion at that revision', () => {
@@ -183,12 +187,12 @@ test('etcd #18089: a watch from the compacted revision receives a deletion at th
   world.do(remove(one('a')));
   world.do(put('a', '5'));
   world.do(compact(4));
-  world.storing.checkpoint();
-  while (!world.storing.machine.sweep(100).done);
+  world.state.checkpoint();
+  while (!world.state.machine.sweep(100).done);
   const client = world.client();
   client.watch(1, from(4));
   world.settle();
-  assert.deepEqual(client.told(1), ['4: -a', '5: a=5']);
+  assert.deepEqual(client.transcript(1), ['4: -a', '5: a=5']);
 });
 
 test('etcd #19179: a watch that starts during a compaction sweep misses no deletion', () => {
@@ -196,7 +200,7 @@ test('etcd #19179: a watch that starts during a compaction sweep misses no delet
   const keys = ['a', 'b', 'c', 'd'];
   for (const name of keys) world.do(put(name, '1'));
   world.do(txn(keys.slice(0, 3).map((name) => remove(one(name)))));
-  world.storing.checkpoint();
+  world.state.checkpoint();
   world.do(compact(5));
   const clients = [];
   for (let done = false; !done; ) {
@@ -205,11 +209,12 @@ test('etcd #19179: a watch that starts during a compaction sweep misses no delet
     client.watch(2, { ...from(5), selectors: [{ key: key('b'), end: key('d') }] });
     clients.push(client);
     world.settle();
-    ({ done } = world.storing.machine.sweep(1));
-    world.storing.checkpoint();
+    ({ done } = world.state.machine.sweep(1));
+    world.state.checkpoint();
   }
   assert.equal(clients.length > 3, true, `${clients.length}`);
-  for (const client of clients) assert.deepEqual([client.told(1), client.told(2)], [['5: -a -b -c'], ['5: -b -c']]);
+  for (const client of clients)
+    assert.deepEqual([client.transcript(1), client.transcript(2)], [['5: -a -b -c'], ['5: -b -c']]);
 });
 
 test('etcd #20221: a watch from a future revision receives no earlier events and no premature progress', () => {
@@ -218,14 +223,14 @@ test('etcd #20221: a watch from a future revision receives no earlier events and
   world.do(put('a', '1'));
   client.watch(1, from(4));
   client.client.progress({ type: 'progressRequest', watches: [1], revision: 0 });
-  world.pass(1_000);
+  world.advance(1_000);
   world.do(put('a', '2'));
-  world.pass(1_000);
-  assert.deepEqual(client.told(1), []);
+  world.advance(1_000);
+  assert.deepEqual(client.transcript(1), []);
   world.do(put('a', '3'));
-  world.pass(150);
-  assert.deepEqual(client.told(1), ['progress 3']);
+  world.advance(150);
+  assert.deepEqual(client.transcript(1), ['progress 3']);
   world.do(put('a', '4'));
-  world.pass(150);
-  assert.deepEqual(client.told(1), ['progress 3', '4: a=4']);
+  world.advance(150);
+  assert.deepEqual(client.transcript(1), ['progress 3', '4: a=4']);
 });

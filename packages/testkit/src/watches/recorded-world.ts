@@ -1,6 +1,6 @@
 // Records one member's watch streams as a history for the watch checker.
 import { decodeEvents, type KeyEvent, type Operation, type WatchCreate } from '@conclave/protocol';
-import { type Watching, WatchWorld } from '../../../member/testing/watching.ts';
+import { type WatchConnection, WatchWorld } from '../../../member/testing/watching.ts';
 import type { EventRecord, HistoryRecord, Json, WatchRecord } from '../history/record.ts';
 
 const decoder = new TextDecoder();
@@ -18,10 +18,10 @@ export class RecordedWorld extends WatchWorld {
   readonly truth: EventRecord[] = [];
 
   override do(operation: Operation): number {
-    const before = this.storing.machine.revision;
+    const before = this.state.machine.revision;
     const revision = super.do(operation);
     if (revision === before) return revision;
-    for (const one of this.storing.machine.history(revision, 1).revisions) {
+    for (const one of this.state.machine.history(revision, 1).revisions) {
       for (const event of one.events) this.truth.push({ op: 'event', rev: one.revision, ...changeOf(event) });
     }
     return revision;
@@ -31,7 +31,7 @@ export class RecordedWorld extends WatchWorld {
 /** A watch that resumes at the oldest retained revision after a compaction error. */
 export class RecordedStream {
   readonly records: HistoryRecord[];
-  readonly #watching: Watching;
+  readonly #watching: WatchConnection;
   readonly #options: Partial<WatchCreate>;
   readonly #name: string;
   #id: number;
@@ -39,7 +39,12 @@ export class RecordedStream {
   #next: number;
   #batch = 0;
 
-  constructor(watching: Watching, id: number, watch: Omit<WatchRecord, 'op' | 'watch'>, options: Partial<WatchCreate>) {
+  constructor(
+    watching: WatchConnection,
+    id: number,
+    watch: Omit<WatchRecord, 'op' | 'watch'>,
+    options: Partial<WatchCreate>,
+  ) {
     this.#watching = watching;
     this.#id = id;
     this.#name = `${id}`;

@@ -36,13 +36,13 @@ test('the staleness bound holds on a follower that receives heartbeats while its
   ];
   await writer.wait('welcome');
   await reader.wait('welcome');
-  await writer.ask(put('k', 'old'));
+  await writer.call(put('k', 'old'));
   await until(async () => (await readLocally(reader)).value === 'old');
   // The member keeps refreshing its bound while it has clients.
   await until(async () => (await readLocally(reader)).stalenessMs < 1_000);
 
   const resume = cluster.stallDisk(follower);
-  await writer.ask(put('k', 'new'));
+  await writer.call(put('k', 'new'));
   const overwrittenMs = performance.now();
   let last = await readLocally(reader);
   while (last.stalenessMs < 200) {
@@ -66,7 +66,7 @@ test('without a quorum, local reads succeed with growing staleness', async (cont
   const { leader } = cluster;
   const client = new RawClient(cluster.member(leader ?? 0)!);
   await client.wait('welcome');
-  await client.ask(put('k', 'v'));
+  await client.call(put('k', 'v'));
   for (const id of cluster.ids) if (id !== leader) await cluster.kill(id);
   const first = await readLocally(client);
   await until(async () => {

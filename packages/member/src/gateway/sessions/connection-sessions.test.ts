@@ -15,12 +15,12 @@ async function clientOf(cluster: TestCluster, id: MemberId): Promise<RawClient> 
   const client = new RawClient(cluster.member(id) as Member);
   await client.wait('welcome');
   // A claim fails immediately without a leader. This read waits until the member knows one.
-  await client.ask(get('k'));
+  await client.call(get('k'));
   return client;
 }
 
 async function read(client: RawClient, key: string): Promise<string | null> {
-  const result = await client.ask(get(key));
+  const result = await client.call(get(key));
   const value = result.type === 'range' ? result.entries[0]?.value : null;
   return value === null || value === undefined ? null : new TextDecoder().decode(value);
 }
@@ -41,10 +41,10 @@ test('a session moves between members with its secret and a larger epoch, and ea
     }
     if (before !== null) {
       assert.equal((await before.wait('sessionEnded')).cause, 'fenced');
-      const late = before.ask(put('k', 'late'), { session, sequence: sequence + 1, epoch: epoch - 1 });
+      const late = before.call(put('k', 'late'), { session, sequence: sequence + 1, epoch: epoch - 1 });
       await assert.rejects(late, /^Error: FENCED/);
     }
-    await here.ask(put('k', `${epoch}`), { session, sequence: ++sequence, epoch });
+    await here.call(put('k', `${epoch}`), { session, sequence: ++sequence, epoch });
     before = here;
   }
   assert.equal(await read(before as RawClient, 'k'), '5');
@@ -58,10 +58,10 @@ test('a write that waits on an isolated member is not applied after its session 
   const old = await clientOf(cluster, cutOff);
   const session = await old.openSession(60_000, secret);
   cluster.isolate(cutOff);
-  const late = old.ask(put('k', 'late'), { session, sequence: 1, epoch: 0 });
+  const late = old.call(put('k', 'late'), { session, sequence: 1, epoch: 0 });
   const present = await clientOf(cluster, other);
   assert.equal(await present.resume({ session, secret, epoch: 1 }), 60_000);
-  await present.ask(put('k', 'present'), { session, sequence: 2, epoch: 1 });
+  await present.call(put('k', 'present'), { session, sequence: 2, epoch: 1 });
   cluster.rejoin(cutOff);
   await assert.rejects(late, /^Error: FENCED/);
   assert.equal((await old.wait('sessionEnded')).cause, 'fenced');
@@ -72,9 +72,9 @@ test('a keepalive renews plain leases and attached sessions, and is fenced for o
   const cluster = await setUp(context);
   const [a, b] = [await clientOf(cluster, 1 as MemberId), await clientOf(cluster, 2 as MemberId)];
   const session = await a.openSession(60_000);
-  const granted = await a.ask({ type: 'leaseGrant', ttlMs: 9_000 });
+  const granted = await a.call({ type: 'leaseGrant', ttlMs: 9_000 });
   const lease = granted.type === 'leaseGrant' ? granted.lease : 0;
-  await b.ask(get('k'));
+  await b.call(get('k'));
   for (const client of [a, b]) client.send({ type: 'keepalive', id: 99, leases: [session, lease], holds: [] });
   assert.deepEqual((await a.wait('keepaliveResponse')).leases, [
     { lease: session, ttlMs: 60_000 },
@@ -94,7 +94,7 @@ test('a repeated open on another connection does not take over a resumed session
   assert.equal(await first.resume({ session, secret, epoch: 1 }), 60_000);
   const second = await clientOf(cluster, 2 as MemberId);
   assert.equal(await second.openSession(60_000, secret), session);
-  await assert.rejects(second.ask(put('k', '1'), { session, sequence: 1, epoch: 0 }), /^Error: FENCED/);
-  await first.ask(put('k', '2'), { session, sequence: 1, epoch: 1 });
+  await assert.rejects(second.call(put('k', '1'), { session, sequence: 1, epoch: 0 }), /^Error: FENCED/);
+  await first.call(put('k', '2'), { session, sequence: 1, epoch: 1 });
   assert.ok(!first.received.some(({ type }) => type === 'sessionEnded'));
 });

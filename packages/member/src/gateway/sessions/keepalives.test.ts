@@ -185,23 +185,23 @@ test('a keepalive through any member reports a lost hold once the revocation is 
         priority: 0,
       } as const;
       const sequence = at + 1;
-      const held = await holder.ask(acquire, { session, sequence });
+      const held = await holder.call(acquire, { session, sequence });
       assert.ok(held.type === 'lockAcquire' && held.state === 'held');
       refs.push({ session, sequence, fence: held.fence });
     }
-    const ask = async (id: number, holds: readonly HoldRef[]): Promise<readonly number[] | null> => {
+    const call = async (id: number, holds: readonly HoldRef[]): Promise<readonly number[] | null> => {
       holder.send({ type: 'keepalive', id, leases: [session], holds });
       const result = await holder.response('keepaliveResponse', id);
       assert.deepEqual(result.leases, [{ lease: session, ttlMs: 60_000 }]);
       return result.lost;
     };
-    assert.deepEqual(await ask(100, refs), []);
+    assert.deepEqual(await call(100, refs), []);
     const [, b] = refs as [HoldRef, HoldRef];
     const name = { kind: 'lock', name: bytes('b') } as const;
-    await operator.ask({ type: 'lockBreak', name, fence: b.fence, holder: null, now: true });
-    const lost = await ask(101, [...refs, { ...b, sequence: 99 }, { ...b, session: 999 }]);
+    await operator.call({ type: 'lockBreak', name, fence: b.fence, holder: null, now: true });
+    const lost = await call(101, [...refs, { ...b, sequence: 99 }, { ...b, session: 999 }]);
     // On a busy machine the member may lag, and report the holds as unknown.
     if (lost !== null) assert.deepEqual(lost, [1, 3, 4]);
-    await holder.ask({ type: 'sessionClose', session }, { session, sequence: 4 });
+    await holder.call({ type: 'sessionClose', session }, { session, sequence: 4 });
   }
 });

@@ -22,7 +22,7 @@ function leaderOf(cluster: TestCluster): Member {
 }
 
 async function write(client: RawClient, from: number, to: number): Promise<void> {
-  for (let n = from; n < to; n++) await client.ask(put(`k/${n % 10}`, `${n}`));
+  for (let n = from; n < to; n++) await client.call(put(`k/${n % 10}`, `${n}`));
 }
 
 /** Waits until `member` has truncated its log past `index`. */
@@ -45,7 +45,7 @@ test('a member that was down while the log was truncated catches up from a snaps
   await cluster.restart(lagging);
   const load = { isOver: false };
   const writing = (async () => {
-    for (let n = 120; !load.isOver; n++) await client.ask(put(`k/${n % 10}`, `${n}`));
+    for (let n = 120; !load.isOver; n++) await client.call(put(`k/${n % 10}`, `${n}`));
   })();
   await until(() => (cluster.member(lagging)?.raft.base.index ?? 0) > before);
   await until(() => (cluster.member(lagging)?.raft.applied ?? 0) > before + 100);
@@ -57,7 +57,7 @@ test('a member that was down while the log was truncated catches up from a snaps
   await until(() => member.raft.applied >= applied);
   const reader = new RawClient(member);
   await reader.wait('welcome');
-  for (const key of ['k/0', 'k/9']) assert.deepEqual(await reader.ask(get(key)), await client.ask(get(key)));
+  for (const key of ['k/0', 'k/9']) assert.deepEqual(await reader.call(get(key)), await client.call(get(key)));
 });
 
 test('an installed snapshot survives a restart, and replication continues after it', async (context) => {
@@ -72,10 +72,10 @@ test('an installed snapshot survives a restart, and replication continues after 
   await until(() => (cluster.member(lagging)?.raft.base.index ?? 0) > 10);
   await cluster.kill(lagging);
   await cluster.restart(lagging);
-  await client.ask(put('last', 'one'));
+  await client.call(put('last', 'one'));
   const reader = new RawClient(cluster.member(lagging) as Member);
   await reader.wait('welcome');
-  const result = await reader.ask(get('last'));
+  const result = await reader.call(get('last'));
   assert.equal(result.type === 'range' && result.entries.length, 1);
 });
 
@@ -102,7 +102,7 @@ test('a member redirects its clients while it installs a snapshot, and serves ag
   await until(() => member.unready === null);
   const again = new RawClient(member);
   await again.wait('welcome');
-  const result = await again.ask(get('k/9'));
+  const result = await again.call(get('k/9'));
   assert.equal(result.type === 'range' && result.entries.length, 1);
 });
 
