@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { LockClaim, LockConvert, LockConvertResult, LockDescription } from '@conclave/protocol';
 import { codeOf, withSessions } from '../../testing/lock-scenarios.ts';
-import { Member } from '../../testing/member.ts';
+import type { Member } from '../../testing/member.ts';
 import { acquire, acquireAll, election, expire, lock, release, session, share, txn } from '../../testing/operations.ts';
 import type { Applied } from '../apply.ts';
 
@@ -179,6 +179,20 @@ test('an immediate upgrade is rejected if blocking a queued reader would close a
   assert.equal(codeOf(member.do(upgrade(1), session(1, 3))), 'DEADLOCK');
   assert.deepEqual(modes(member), ['shared']);
   assert.deepEqual(granted(member.do(release(1, 2), session(3, 2))), ['2:1 under 3']);
+});
+
+test('a pending upgrade counts as exclusive for the readers in the queue', () => {
+  const member = withSessions(4);
+  for (const id of [1, 4]) member.do(share(a), session(id, 1));
+  member.do(acquire(lock('b')), session(3, 1));
+  const both: readonly LockClaim[] = [
+    { mode: 'shared', name: a },
+    { mode: 'exclusive', name: lock('b') },
+  ];
+  member.do(acquireAll(both), session(2, 1));
+  member.do(acquire(lock('b'), { heldLocks: [1] }), session(1, 2));
+  // The upgrade itself would be granted when session 4 releases, but sessions 1 and 2 would then block each other.
+  assert.equal(codeOf(member.do(upgrade(1), session(1, 3))), 'DEADLOCK');
 });
 
 test('a cycle through a reader that is queued behind an upgrade is detected', () => {

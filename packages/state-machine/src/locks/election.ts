@@ -9,6 +9,7 @@ import type { State } from '../state.ts';
 import { type Lock, publishedKey } from './lock.ts';
 import { findHolds } from './queries.ts';
 
+/** Updates the leader's published value without a new election. */
 export function proclaim(state: State, context: ApplyContext, operation: Proclaim): ProclaimResult {
   checkElectionValue(operation.value);
   const [hold] = findHolds(state, operation.name, operation.fence, null);

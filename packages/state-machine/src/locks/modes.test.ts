@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type LockClaim, type LockName, limits } from '@conclave/protocol';
 import { describeLock, granted, stateOf, withSessions } from '../../testing/lock-scenarios.ts';
-import { Member } from '../../testing/member.ts';
+import type { Member } from '../../testing/member.ts';
 import {
   acquire,
   acquireAll,

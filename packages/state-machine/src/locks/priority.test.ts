@@ -81,9 +81,9 @@ test('a request that holds nothing can close a cycle by overtaking a waiter', ()
   // Session 2 keeps b and waits for a.
   member.do(acquire(a, { heldLocks: [1] }), session(2, 2));
   const both = acquireAll([a, b].map((name) => ({ mode: 'exclusive' as const, name })));
-  const refused = member.do(withPriority(both, 1), session(3, 1));
-  assert.ok(refused.response?.type === 'error' && refused.response.code === 'DEADLOCK');
-  assert.equal(refused.response.details['cycle'], 'lock "b" (3:1) → lock "a" (2:2) → lock "b" (3:1)');
+  const rejected = member.do(withPriority(both, 1), session(3, 1));
+  assert.ok(rejected.response?.type === 'error' && rejected.response.code === 'DEADLOCK');
+  assert.equal(rejected.response.details['cycle'], 'lock "b" (3:1) → lock "a" (2:2) → lock "b" (3:1)');
   // Without the priority, the same request waits normally.
   assert.equal(stateOf(member.do(both, session(4, 1))).state, 'queued');
   assert.deepEqual(granted(member.do(release(1, 1), session(1, 2))), ['2:2']);

@@ -18,7 +18,7 @@ import {
 import { toLatin1 } from '../mvcc/key-bytes.ts';
 import { isSession } from '../sessions/lease.ts';
 import type { State } from '../state.ts';
-import { byGrantOrder, inGrantOrder, kindPrefix, Lock, LockRequest, lockKey } from './lock.ts';
+import { byGrantOrder, inGrantOrder, kindPrefix, type Lock, type LockRequest, lockKey } from './lock.ts';
 
 export function queryLock(state: State, { name }: LockQuery): LockQueryResult {
   const key = lockKey(name);

@@ -8,7 +8,7 @@ import { checkDelayQuota } from '../locks/quotas.ts';
 import { toLatin1 } from '../mvcc/key-bytes.ts';
 import { deleteKey } from '../mvcc/write.ts';
 import type { State } from '../state.ts';
-import { isSession, Lease, type SessionLease } from './lease.ts';
+import { isSession, type Lease, type SessionLease } from './lease.ts';
 
 /**
  * Ignores an expiry that was decided in another term. A deposed leader must not expire a lease that its successor
