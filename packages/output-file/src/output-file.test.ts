@@ -36,7 +36,7 @@ async function write(path: string, ...parts: readonly string[]): Promise<boolean
   return file.isPlainFile;
 }
 
-test('a new file has its name when all of it is written, and is for its owner alone', async (context) => {
+test('a new file appears only on commit, with mode 0600', async (context) => {
   const folder = await newFolder(context);
   const path = join(folder, 'new');
   await using file = await openOutputFile(path);
@@ -49,7 +49,7 @@ test('a new file has its name when all of it is written, and is for its owner al
   assert.deepEqual(await readdir(folder), ['new']);
 });
 
-test('a file that is not committed leaves the old one, and nothing beside it', async (context) => {
+test('without a commit, the old file stays and no temporary file is left', async (context) => {
   const folder = await newFolder(context);
   const path = join(folder, 'old');
   await writeFile(path, 'old');
@@ -61,7 +61,7 @@ test('a file that is not committed leaves the old one, and nothing beside it', a
   assert.deepEqual(await readdir(folder), ['old']);
 });
 
-test('a plain file is replaced with its mode and its owner, and other names of it keep the old content', async (context) => {
+test('a replaced file keeps its mode and owner, and hard links keep the old content', async (context) => {
   const folder = await newFolder(context);
   const path = join(folder, 'file');
   await writeFile(path, 'old');
@@ -76,11 +76,11 @@ test('a plain file is replaced with its mode and its owner, and other names of i
   assert.equal(await readFile(join(folder, 'other'), 'utf8'), 'old');
 });
 
-test('a symbolic link stays, and the file at its end is written, also if it is not there yet', async (context) => {
+test('a symbolic link is kept and its target is written, even if the target does not exist yet', async (context) => {
   const folder = await newFolder(context);
   await mkdir(join(folder, 'there'));
   await symlink('there', join(folder, 'folder'));
-  // Relative to the folder in which the link really is.
+  // Resolved relative to the link's real folder.
   await symlink('../target', join(folder, 'there', 'second'));
   await symlink('folder/second', join(folder, 'first'));
   for (const content of ['new', 'replaced']) {
@@ -110,18 +110,18 @@ test('a pipe is written through, and is still a pipe', async (context) => {
 });
 
 test('a device is written through, and is still a device', {
-  skip: !isRoot && 'only root makes devices',
+  skip: !isRoot && 'only root can create devices',
 }, async (context) => {
   const folder = await newFolder(context);
   const path = join(folder, 'null');
-  // A node of its own: never the one that this machine uses.
+  // Use a private device node, so that a bug cannot replace the real /dev/null.
   execFileSync('mknod', [path, 'c', '1', '3']);
   assert.equal(await write(path, 'gone'), false);
   assert.equal((await lstat(path)).isCharacterDevice(), true);
   assert.deepEqual(await readdir(folder), ['null']);
 });
 
-test('a descriptor of this process is written where it stands, and what was written before stays', async (context) => {
+test('a file descriptor is written at its current position', async (context) => {
   const folder = await newFolder(context);
   const path = join(folder, 'redirected');
   await writeFile(path, 'before ');
@@ -134,7 +134,7 @@ test('a descriptor of this process is written where it stands, and what was writ
   assert.equal(await readFile(path, 'utf8'), 'before xy xy xy ');
 });
 
-test('a folder, a missing folder and a write-protected file are refused, and nothing changes', async (context) => {
+test('a folder, a missing folder and a write-protected file are rejected, and nothing changes', async (context) => {
   const folder = await newFolder(context);
   await mkdir(join(folder, 'folder'));
   await assert.rejects(write(join(folder, 'folder'), ''), { code: 'EISDIR' });
@@ -146,7 +146,7 @@ test('a folder, a missing folder and a write-protected file are refused, and not
   assert.equal((await readdir(folder)).includes('folder'), true);
 });
 
-test('a path that ends with a separator names no file', async (context) => {
+test('a path that ends with a separator is rejected', async (context) => {
   const folder = await newFolder(context);
   await assert.rejects(openOutputFile(join(folder, 'backups/')), { code: 'EISDIR' });
   assert.deepEqual(await readdir(folder), []);

@@ -5,9 +5,9 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 
-/** As many symbolic links as Linux follows. */
+/** Linux's limit for a chain of symbolic links. */
 const maxLinks = 40;
-/** How often a full pipe that does not block is tried again. */
+/** Delay before retrying a write to a full non-blocking pipe. */
 const fullPipeRetryMs = 5;
 
 export interface OutputFile extends AsyncDisposable {
@@ -28,7 +28,7 @@ export async function openOutputFile(path: string, { mode = 0o600 }: { mode?: nu
   if (/[/\\]$/.test(path)) {
     throw Object.assign(new Error(`EISDIR: a file name is missing, open '${path}'`), { code: 'EISDIR' });
   }
-  const found = await destinationOf(path);
+  const found = await resolveDestination(path);
   if (typeof found === 'number') return new Descriptor(found);
   // Not O_CREAT: Linux refuses it for pipes of other users in folders like /tmp.
   if (found.stats !== null && !found.stats.isFile()) return new Stream(await open(found.path, constants.O_WRONLY));
@@ -45,12 +45,12 @@ interface Destination {
 }
 
 /** Follows symbolic links to their end. Returns a number for a descriptor of this process. */
-async function destinationOf(path: string): Promise<Destination | number> {
+async function resolveDestination(path: string): Promise<Destination | number> {
   let at = path;
   for (let links = 0; links <= maxLinks; links++) {
     const folder = await realpath(dirname(at));
     at = join(folder, basename(at));
-    const descriptor = descriptorOf(folder, basename(at));
+    const descriptor = parseDescriptor(folder, basename(at));
     if (descriptor !== null) return descriptor;
     const stats = await lstat(at).catch((error: NodeJS.ErrnoException) => {
       if (error.code === 'ENOENT') return null;
@@ -63,10 +63,10 @@ async function destinationOf(path: string): Promise<Destination | number> {
 }
 
 /**
- * `/dev/stdout` and process substitution lead here. Opening such a path anew would write from the beginning of a
- * redirected file, over what this process prints, and fails for a socket.
+ * Recognizes the paths behind `/dev/stdout` and process substitution. Reopening such a path would overwrite a
+ * redirected file from its start, and fails for a socket.
  */
-function descriptorOf(folder: string, name: string): number | null {
+function parseDescriptor(folder: string, name: string): number | null {
   const isOwn = folder === '/dev/fd' || folder === `/proc/${process.pid}/fd`;
   return isOwn && /^\d+$/.test(name) ? Number(name) : null;
 }
@@ -106,7 +106,7 @@ class Replacement implements OutputFile {
     await syncFolder(dirname(path));
   }
 
-  /** Only root can give files away. For others, the new file is theirs. */
+  /** Best effort: only root can change a file's owner. */
   async #keepOwner({ gid, uid }: Stats): Promise<void> {
     const own = await this.#file.stat();
     if (own.uid === uid && own.gid === gid) return;
@@ -185,7 +185,7 @@ class Descriptor implements OutputFile {
       try {
         written += (await writeAt(this.#descriptor, bytes, written)).bytesWritten;
       } catch (error) {
-        // Node.js makes pipes non-blocking that it uses as standard output.
+        // Node.js switches a pipe to non-blocking mode when it uses it as stdout.
         if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') throw error;
         await delay(fullPipeRetryMs);
       }

@@ -1,27 +1,71 @@
-/** Every bound of the shell around a member. */
+/** Limits and timeouts of the server package. */
 export const bounds = {
-  /** Frames between members, which close them at `peerFrameBytes`: a frame near this bound is none of theirs. */
+  // Peer links
+
+  /** Sanity limit, far above the `peerFrameBytes` at which members start a new frame. */
   maxPeerFrameBytes: 67_108_864,
   /**
-   * Sent to one peer and not taken by it: above it frames are dropped, and core starts over from what the peer has. More than twice
-   * `forwardWindowBytes`: a member that looked first drops no forwards.
+   * Unsent bytes per link. Further frames are dropped, and Raft resends them. This is more than twice
+   * `forwardWindowBytes`, so a member that respects that window never drops a forwarded write.
    */
   maxPeerBufferedBytes: 16_777_216,
   peerHelloTimeoutMs: 5_000,
-  /**
-   * Fragments of one WebSocket message. ws keeps 64 KiB of memory for each, however small it is. Browsers split large
-   * messages into pieces of about that size.
-   */
+  /** Bytes that a peer may send before its handshake is accepted. */
+  maxPeerHelloBytes: 8_192,
+  /** Time for a peer's old process to answer a ping when a new process connects as the same member. */
+  duplicatePingMs: 1_000,
+  minReconnectMs: 50,
+  maxReconnectMs: 1_000,
+
+  // Detecting dead connections (net/liveness.ts)
+
+  peerPingIntervalMs: 1_000,
+  peerSilenceMs: 5_000,
+  clientPingIntervalMs: 10_000,
+  clientSilenceMs: 20_000,
+  /** Slowest supported link. The silence timeout grows by the time that in-flight data needs at this rate. */
+  minSendBytesPerSecond: 131_072,
+  /** Cap on the in-flight data that can extend the silence timeout. */
+  maxInFlightBytes: 16_777_216,
+
+  // WebSocket input
+
+  /** Fragments per message. Each can pin 64 KiB in ws, however small it is. Browsers send fragments of that size. */
   maxMessageFragments: 256,
-  /** Input of a client that ws parses at once. */
+  /** Client input that ws parses at once. */
   inputPieceBytes: 4_096,
-  /** Time for the input of all clients in one turn. After it, only small input is parsed on arrival. */
+  /** Time for all client input per event loop turn. After that, only up to `smallInputBytes` is parsed on arrival. */
   inputSliceMs: 3,
   smallInputBytes: 512,
   /** Maximum bytes parsed while waiting for the client's close frame. */
   maxClosingBytes: 16_384,
-  /** WebSocket pings and pongs of one client connection. It is closed above this. */
+  /** A client connection that sends more pings and pongs than this is closed. */
   maxControlFramesPerSecond: 100,
+  /** A client message above this size needs one of `maxLargeMessages` slots. */
+  smallMessageBytes: 65_536,
+  maxLargeMessages: 128,
+  /** Time for a large message to arrive completely. */
+  messageTimeoutMs: 30_000,
+
+  // Connections and file descriptors
+
+  /** Client TCP connections, both WebSocket and HTTP. The open file limit can lower this. */
+  maxClientConnections: 12_800,
+  /** TCP connections from other members, which open one per channel. */
+  maxPeerConnections: 256,
+  /** Startup fails if the open file limit allows fewer client connections than this. */
+  minClientConnections: 16,
+  /** Startup logs a warning below this. */
+  fewClientConnections: 1_000,
+  /** Descriptors reserved for the log, the state, snapshots and Node.js itself. An idle member uses 20. */
+  fileDescriptors: 64,
+  /** Additional descriptors reserved for the tables of a very large log or state. */
+  maxTableDescriptors: 1_000,
+  /**
+   * The listen backlog, which Linux caps at `net.core.somaxconn`. All clients of a failed member reconnect at once, and a
+   * dropped SYN is only retried after 1, 3 and 7 s.
+   */
+  listenBacklog: 12_000,
   /** A WebSocket connection is short if it is refused or closed within this time. */
   shortConnectionMs: 1_000,
   /** A client may have a burst of short connections, and then one per interval. Beyond that, new connections wait. */
@@ -29,77 +73,48 @@ export const bounds = {
   shortConnectionIntervalMs: 20,
   maxReconnectDelayMs: 500,
   maxDelayedClients: 1_024,
-  /** What a peer may send before it is admitted. */
-  maxPeerHelloBytes: 8_192,
-  /** Time for an earlier process of a member to answer a ping, when another process connects as the same member. */
-  duplicatePingMs: 1_000,
-  minReconnectMs: 50,
-  maxReconnectMs: 1_000,
-  /** A link between members on which nothing at all has come for this long is dead, and dialled again. */
-  peerPingIntervalMs: 1_000,
-  peerSilenceMs: 5_000,
-  /** A connection may be this slow: until what was sent over it can have arrived, its silence means nothing. Of members and clients. */
-  minSendBytesPerSecond: 131_072,
-  /** No more than this is taken to be under way on one connection, whatever the other side says it has not got. */
-  maxUnderWayBytes: 16_777_216,
-  /** TCP connections of clients, WebSocket and HTTP. Fewer if the process may not open enough files. */
-  maxClientConnections: 12_800,
-  /** TCP connections from other members, which open one for each channel. */
-  maxPeerConnections: 256,
-  /** A member does not start with room for fewer clients, and warns below the second number. */
-  minClientConnections: 16,
-  fewClientConnections: 1_000,
-  /** File descriptors for the log, the state, snapshots, and Node.js itself. A member at rest has 20. */
-  fileDescriptors: 64,
-  /** More file descriptors, for tables of a very large log or state. */
-  maxTableDescriptors: 1_000,
-  /**
-   * Connections that wait to be accepted: all clients of a member that died come at once, and whom the system turns away tries again only after 1, 3
-   * and 7 s. Linux allows no more than `net.core.somaxconn`.
-   */
-  maxWaitingConnections: 12_000,
-  /** For a connection to finish the headers of its next request. Closes silent and idle connections, too. */
+
+  // HTTP
+
+  /** Time to send the headers of the next request. This also closes idle connections. */
   headersTimeoutMs: 5_000,
-  /** For a client to send the body of an HTTP request, and to take the whole response. */
+  /** Time to send the request body and read the whole response. */
   requestTimeoutMs: 60_000,
-  /** Input of one connection that waits for the HTTP parser. */
+  /** Input buffered per connection ahead of the HTTP parser. */
   maxUnparsedBytes: 65_536,
-  /** Input that the HTTP parser gets at once. It can contain this many bytes of pipelined requests. */
+  /** Input passed to the HTTP parser at once, which limits how many pipelined requests it sees. */
   maxParsedBytes: 1_024,
-  /** Tasks of the HTTP ports run this long before the event loop does other work. */
+  /** Queued tasks run this long before they yield to the event loop. */
   taskSliceMs: 1,
-  /** Tasks may use this much time before their share of the event loop limits them. */
+  /** Length of a burst in which tasks may exceed their share of the event loop. */
   taskBurstMs: 100,
-  /** Share of the event loop for accepting connections: for parsing requests, and upgrading to WebSocket. */
+  /** Share of the event loop for parsing requests and upgrading to WebSocket. */
   parserShare: 0.5,
-  /** Share of the event loop for answering HTTP requests. */
+  /** Share of the event loop for handling HTTP requests. */
   httpShare: 0.25,
-  /** HTTP requests in progress, except health checks. The others wait. */
+  /** Concurrent HTTP requests, not counting health checks. Further requests wait. */
   maxHttpRequests: 32,
-  /** `/metrics` is rendered at most this often, for all who wait for it. */
+
+  // Telemetry
+
+  /** Minimum interval between renderings of `/metrics`. */
   metricsIntervalMs: 250,
-  /** The same for clients. */
-  clientPingIntervalMs: 10_000,
-  clientSilenceMs: 20_000,
-  /**
-   * WebSocket messages of clients above this size, and how many of them may arrive at the same time. The others wait.
-   */
-  smallMessageBytes: 65_536,
-  maxLargeMessages: 128,
-  /** For a large message to arrive completely. */
-  messageTimeoutMs: 30_000,
-  /** Lines in the log in one second: with one message, and different messages. */
+  /** Log lines per second with the same message. */
   maxLogLines: 10,
+  /** Distinct log messages per second. */
   maxLogMessages: 100,
-  /** Between two looks at how much the log and the state take on the disk. */
+  /** Interval between measurements of the log and state sizes. */
   diskUsageIntervalMs: 10_000,
-  /** Between two looks at how late the event loop is: each wakes a process that may have nothing else to do. */
-  loopLookMs: 50,
-  /** Given to connections to take what was sent to them, when the member stops. */
+  /** Sampling interval for event loop lag. Each sample wakes an idle process. */
+  loopSampleMs: 50,
+
+  // Stopping
+
+  /** Time for a closing connection to read what was sent to it. */
   closeTimeoutMs: 1_000,
-  /** Time limit for the transfer of leadership when a leader is to stop. */
-  handOverTimeoutMs: 2_000,
-  /** How long a stopping member waits for another one, if the cluster would lose its majority. */
-  majorityPatienceMs: 5_000,
-  retirementPollMs: 20,
+  /** Time for a stopping leader to transfer leadership. */
+  transferTimeoutMs: 2_000,
+  /** How long a stopping member waits for another one if the cluster would lose its majority. */
+  majorityWaitMs: 5_000,
+  stopPollMs: 20,
 } as const;

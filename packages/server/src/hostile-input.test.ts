@@ -21,7 +21,7 @@ import {
 } from '@conclave/protocol';
 import { WebSocket } from 'ws';
 import { bounds } from './bounds.ts';
-import type { MemberOptions } from './options.ts';
+import type { MemberOptions } from './config/options.ts';
 import { type RunningMember, startMember } from './start-member.ts';
 
 let directory = '';
@@ -63,8 +63,8 @@ const hello: ClientMessage = {
   sessions: [],
 };
 
-/** Frames in, frames out, and how it ended. */
-class Peer {
+/** A client that can send arbitrary frames and records the responses. */
+class RawClient {
   readonly received: MemberMessage[] = [];
   readonly #socket: WebSocket;
   readonly #changed: (() => void)[] = [];
@@ -112,7 +112,7 @@ class Peer {
     }
   }
 
-  /** The WebSocket's close code. */
+  /** Resolves to the close code. */
   async closed(): Promise<number> {
     while (!this.#closed) await this.#change();
     return this.#closeCode;
@@ -131,55 +131,55 @@ class Peer {
   }
 }
 
-/** The member is unharmed: somebody else writes and reads. */
-async function stillServes(): Promise<void> {
-  const peer = await new Peer().open();
+/** Asserts that a new client can still write. */
+async function assertStillServing(): Promise<void> {
+  const client = await new RawClient().open();
   const bytes = new TextEncoder().encode('k');
-  peer.send(hello);
-  await peer.until('welcome');
+  client.send(hello);
+  await client.until('welcome');
   const operation = encodeOperation({ type: 'put', key: bytes, value: bytes, lease: null, returnPrevious: false });
   const identity = { by: 'key', key: crypto.getRandomValues(new Uint8Array(16)) } as const;
-  peer.send({ type: 'mutate', id: 1, identity, reason: null, deadlineMs: null, operation });
-  assert.equal(decodeResult((await peer.until('result')).result).type, 'put');
-  peer.close();
+  client.send({ type: 'mutate', id: 1, identity, reason: null, deadlineMs: null, operation });
+  assert.equal(decodeResult((await client.until('result')).result).type, 'put');
+  client.close();
 }
 
-async function endsWith(frame: Uint8Array, message: RegExp): Promise<void> {
-  const peer = await new Peer().open();
-  peer.send(hello);
-  await peer.until('welcome');
-  peer.raw(frame);
-  const { error } = await peer.until('goodbye');
+async function assertGoodbye(frame: Uint8Array, message: RegExp): Promise<void> {
+  const client = await new RawClient().open();
+  client.send(hello);
+  await client.until('welcome');
+  client.raw(frame);
+  const { error } = await client.until('goodbye');
   assert.match(error.message, message);
-  await peer.closed();
-  await stillServes();
+  await client.closed();
+  await assertStillServing();
 }
 
-test('garbage is answered by a goodbye that says what is wrong, and harms nobody else', async () => {
-  await endsWith(Uint8Array.from([0xc1, 0xff, 0x00]), /frame: /);
-  await endsWith(Uint8Array.from([0xdd, 0xff, 0xff, 0xff, 0xff]), /frame: /);
+test('garbage gets a goodbye that names the problem, and other clients are unaffected', async () => {
+  await assertGoodbye(Uint8Array.from([0xc1, 0xff, 0x00]), /frame: /);
+  await assertGoodbye(Uint8Array.from([0xdd, 0xff, 0xff, 0xff, 0xff]), /frame: /);
 });
 
-test('nesting beyond what a message has is refused where it begins', async () => {
-  await endsWith(new Uint8Array(1_000_000).fill(0x91), /frame: \[0\]: expected a tag, got an array/);
+test('deep nesting is rejected at the first unexpected array', async () => {
+  await assertGoodbye(new Uint8Array(1_000_000).fill(0x91), /frame: \[0\]: expected a tag, got an array/);
 });
 
-test('an unknown message is refused by its tag', async () => {
-  await endsWith(Uint8Array.from([0x91, 0x92, 63, 1]), /unknown client message tag 63/);
+test('an unknown message tag is rejected', async () => {
+  await assertGoodbye(Uint8Array.from([0x91, 0x92, 63, 1]), /unknown client message tag 63/);
 });
 
-test('a record definition, for which a general decoder may compile code, is refused', async () => {
-  await endsWith(Uint8Array.from([0x91, 0xd4, 0x72, 0x40, 0x91, 0xa1, 0x61]), /expected an array, got an extension/);
+test('a record definition, for which a general decoder may compile code, is rejected', async () => {
+  await assertGoodbye(Uint8Array.from([0x91, 0xd4, 0x72, 0x40, 0x91, 0xa1, 0x61]), /expected an array, got an extension/);
 });
 
 const messageTooBig = 1009;
 const unsupportedData = 1003;
 
-test('a frame over the limit closes its connection as too big, and no other; the log names the limit', async () => {
-  const peer = await new Peer().open();
-  peer.raw(new Uint8Array(wireLimits.maxClientFrameBytes + 1));
-  assert.equal(await peer.closed(), messageTooBig);
-  await stillServes();
+test('an oversized frame closes only its own connection, and the log names the limit', async () => {
+  const client = await new RawClient().open();
+  client.raw(new Uint8Array(wireLimits.maxClientFrameBytes + 1));
+  assert.equal(await client.closed(), messageTooBig);
+  await assertStillServing();
   assert.ok(
     logged.some((line) => line.includes(`a client sent a frame of more than ${wireLimits.maxClientFrameBytes} bytes`)),
   );
@@ -192,34 +192,34 @@ test('a message in too many fragments closes its connection', async () => {
   const closed = once(socket, 'close');
   for (let at = 0; at <= bounds.maxMessageFragments; at++) socket.send(Buffer.of(1), { binary: true, fin: false });
   assert.equal((await closed)[0], 1008);
-  await stillServes();
+  await assertStillServing();
 });
 
-test('text frames are no frames of the protocol', async () => {
-  const peer = await new Peer().open();
-  peer.raw('hello');
-  assert.equal(await peer.closed(), unsupportedData);
-  await stillServes();
+test('a text frame closes its connection', async () => {
+  const client = await new RawClient().open();
+  client.raw('hello');
+  assert.equal(await client.closed(), unsupportedData);
+  await assertStillServing();
 });
 
-test('an unknown operation is refused by its tag, and the connection goes on', async () => {
+test('an unknown operation is rejected, and the connection stays open', async () => {
   const unknown = Uint8Array.from([0x91, 99]);
-  await refuses(unknown, 'INVALID_ARGUMENT', /operation.*99/);
+  await assertRejected(unknown, 'INVALID_ARGUMENT', /operation.*99/);
 });
 
-test('a client of another version is told both ranges', async () => {
-  const peer = await new Peer().open();
-  peer.send({ ...hello, minVersion: 7, maxVersion: 9 });
-  const { error } = await peer.until('goodbye');
+test('a version mismatch reports both supported ranges', async () => {
+  const client = await new RawClient().open();
+  client.send({ ...hello, minVersion: 7, maxVersion: 9 });
+  const { error } = await client.until('goodbye');
   assert.equal(error.code, 'UNSUPPORTED_VERSION');
   assert.match(error.message, /7 to 9.*1 to 1/);
   assert.deepEqual(error.details, { minVersion: 1, maxVersion: 1 });
 });
 
-test('nothing is answered before the hello', async () => {
-  const peer = await new Peer().open();
-  peer.send({ type: 'statusRequest', id: 1 });
-  assert.equal((await peer.until('goodbye')).error.code, 'PROTOCOL');
+test('a request before the hello is a protocol error', async () => {
+  const client = await new RawClient().open();
+  client.send({ type: 'statusRequest', id: 1 });
+  assert.equal((await client.until('goodbye')).error.code, 'PROTOCOL');
 });
 
 for (const [name, key, value, code, message] of [
@@ -228,8 +228,8 @@ for (const [name, key, value, code, message] of [
   ['a reserved key', Uint8Array.from([0, 1]), filled(1), 'INVALID_ARGUMENT', /key.*reserved/],
   ['an empty key', filled(0), filled(1), 'INVALID_ARGUMENT', /key/],
 ] as const) {
-  test(`${name} is refused by name, and the connection goes on`, async () => {
-    await refuses(rawPut(key, value), code, message);
+  test(`${name} is rejected, and the connection stays open`, async () => {
+    await assertRejected(rawPut(key, value), code, message);
   });
 }
 
@@ -237,20 +237,20 @@ function filled(length: number): Uint8Array {
   return new Uint8Array(length).fill(97);
 }
 
-async function refuses(operation: Uint8Array, code: string, message: RegExp): Promise<void> {
-  const peer = await new Peer().open();
-  peer.send(hello);
-  await peer.until('welcome');
-  peer.send({ type: 'mutate', id: 5, identity: { by: 'none' }, reason: null, deadlineMs: null, operation });
-  const { error } = await peer.until('error');
+async function assertRejected(operation: Uint8Array, code: string, message: RegExp): Promise<void> {
+  const client = await new RawClient().open();
+  client.send(hello);
+  await client.until('welcome');
+  client.send({ type: 'mutate', id: 5, identity: { by: 'none' }, reason: null, deadlineMs: null, operation });
+  const { error } = await client.until('error');
   assert.match(error.message, message);
   assert.deepEqual([error.outcome, error.code], ['not-applied', code]);
-  peer.send({ type: 'statusRequest', id: 6 });
-  await peer.until('status');
-  peer.close();
+  client.send({ type: 'statusRequest', id: 6 });
+  await client.until('status');
+  client.close();
 }
 
-/** As a client would write it that does not keep to the limits: the SDK's own codec refuses to. */
+/** Encodes a put by hand, because the real codec enforces the limits. */
 function rawPut(key: Uint8Array, value: Uint8Array): Uint8Array {
   const one = Uint8Array.from([97]);
   const valid = encodeOperation({ type: 'put', key: one, value: one, lease: null, returnPrevious: false });
@@ -289,7 +289,7 @@ async function closeOf(headers: Record<string, string>): Promise<string> {
   return `${code} ${reason.toString()}`;
 }
 
-test('a page of a foreign origin or host is closed with the option that would allow it', async () => {
+test('a page from a foreign origin or host is disconnected, and the reason names the flag to allow it', async () => {
   assert.match(
     await closeOf({ origin: 'http://evil.example' }),
     /^1008 Origin "http:\/\/evil\.example" .*--allow-origin$/,
@@ -299,19 +299,19 @@ test('a page of a foreign origin or host is closed with the option that would al
     await closeOf({ origin: 'http://evil.example', host: 'evil.example' }),
     /^1008 Host "evil\.example" is not/,
   );
-  // A close frame takes 123 bytes of UTF-8.
+  // A close reason is limited to 123 bytes.
   const longest = await closeOf({ origin: `http://${'\u00e9'.repeat(1_000)}.example` });
   assert.match(longest, /^1008 Origin "http:\/\/\?+$/);
   assert.equal(await upgrade({ origin: 'http://127.0.0.1:7401' }), '101');
-  await stillServes();
+  await assertStillServing();
 });
 
-test('a program connects under any host name', async () => {
+test('a non-browser client can connect under any host name', async () => {
   for (const host of ['conclave.conclave.svc:7400', 'evil.example', 'localhost:7401'])
     assert.equal(await upgrade({ host }), '101', host);
 });
 
-test('an HTTP request under a foreign host name is refused with the option that would allow it', async () => {
+test('an HTTP request for a foreign host gets a 403 that names the flag to allow it', async () => {
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     const options = { port: running.clientPort, path: '/metrics', headers: { host: 'evil.example:7401' } };
     get(options, resolve).on('error', reject);
@@ -320,7 +320,7 @@ test('an HTTP request under a foreign host name is refused with the option that 
   assert.match(await text(response), /^Host "evil\.example:7401" is not an address or a known name.*--allow-host\n$/);
 });
 
-test('half a request and a reset harm nobody', async () => {
+test('a partial request followed by a reset is harmless', async () => {
   for (const bytes of [
     'GET / HTTP/1.1\r\nUpgrade: websocket\r\n',
     '\0\0\0\0',
@@ -332,40 +332,40 @@ test('half a request and a reset harm nobody', async () => {
     socket.write(bytes);
     socket.resetAndDestroy();
   }
-  await stillServes();
+  await assertStillServing();
 });
 
-test('a second process on the same directory is refused, and the first goes on', async () => {
+test('a second member on the same directory is rejected, and the first keeps serving', async () => {
   await assert.rejects(startMember(optionsFor(join(directory, 'member'))), {
     code: 'locked',
-    message: /member.*Another process has it open/s,
+    message: /member.*Stop the process that has it open/s,
   });
-  await stillServes();
+  await assertStillServing();
 });
 
-test("another member's directory is refused", async () => {
+test("another member's directory is rejected", async () => {
   const path = join(directory, 'other');
   await (await startMember(optionsFor(path, { cluster: 'other' }))).stop();
   await assert.rejects(startMember(optionsFor(path)), { code: 'wrong-member', message: /other.*cluster/s });
 });
 
-test('an address in use is named', async () => {
+test('the error for an address in use names the address', async () => {
   const options = optionsFor(join(directory, 'third'), { listen: `127.0.0.1:${running.clientPort}` });
   await assert.rejects(startMember(options), new RegExp(`EADDRINUSE.*127.0.0.1:${running.clientPort}`));
 });
 
-test('listening beyond this machine needs to be asked for by name', async () => {
+test('listening on a non-loopback address requires --insecure', async () => {
   const path = join(directory, 'exposed');
   await assert.rejects(startMember(optionsFor(path, { listen: '0.0.0.0:0' })), /--insecure/);
   await assert.rejects(startMember(optionsFor(path, { listenPeer: '0.0.0.0:0' })), /--insecure/);
   await (await startMember(optionsFor(path, { listen: '0.0.0.0:0', insecure: true }))).stop();
 });
 
-test('options that cannot be are refused by name', async () => {
+test('invalid options are rejected before the directory is created', async () => {
   const path = join(directory, 'never');
   await assert.rejects(startMember(optionsFor(path, { id: 2 })), /member 2 is not among the members given: 1/);
-  await assert.rejects(startMember(optionsFor(path, { cluster: 'a b' })), /cluster name "a b"/);
-  await assert.rejects(startMember(optionsFor(path, { listen: 'here' })), /address "here"/);
+  await assert.rejects(startMember(optionsFor(path, { cluster: 'a b' })), /cluster name must be .*, got "a b"/);
+  await assert.rejects(startMember(optionsFor(path, { listen: 'here' })), /address must be .*, got "here"/);
   await assert.rejects(startMember(optionsFor(path, { allowHosts: ['a:80'] })), /allowed host must be .*, got "a:80"/);
   assert.equal(existsSync(path), false);
 });

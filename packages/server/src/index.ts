@@ -1,6 +1,13 @@
-export { type InspectedSnapshot, inspectSnapshot } from './backup/inspect.ts';
 export type { OnProgress, Progress } from './backup/progress.ts';
-export { type RestoredMember, type RestoreOptions, restoreMember } from './backup/restore.ts';
+export {
+  type InspectedSnapshot,
+  inspectSnapshot,
+  type RestoredMember,
+  type RestoreOptions,
+  restoreMember,
+  type TestRestoreResult,
+  testRestore,
+} from './backup/restore.ts';
 export {
   type ExportedData,
   exportData,
@@ -8,14 +15,13 @@ export {
   type VerifiedData,
   verifyData,
 } from './backup/stopped-member.ts';
-export { type TestRestoreResult, testRestore } from './backup/trial.ts';
 export {
   type ConfigurationLayer,
   type MemberConfiguration,
   mergeConfiguration,
   readConfigurationFile,
   toMemberOptions,
-} from './configuration.ts';
-export { OptionError } from './option-error.ts';
-export type { FoundingOptions, JoiningOptions, MemberOptions } from './options.ts';
+} from './config/configuration.ts';
+export type { FoundingOptions, JoiningOptions, MemberOptions } from './config/options.ts';
+export { OptionError } from './config/options.ts';
 export { type RunningMember, startMember } from './start-member.ts';

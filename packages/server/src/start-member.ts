@@ -1,42 +1,41 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Environment, LostAcknowledgedError, Member, type MemberAddress, type MemberId } from '@conclave/member';
+import { type Environment, LostAcknowledgedError, Member, type MemberAddress } from '@conclave/member';
 import { originalClusterId } from '@conclave/protocol';
 import { initStorage, openStorage, quarantineDirectory, readIdentity, type Storage } from '@conclave/storage';
-import { destination, type Logger, type LoggerOptions, pino } from 'pino';
+import type { Logger } from 'pino';
 import { bounds } from './bounds.ts';
-import { ClientListener } from './client-listener.ts';
-import { HostProcess } from './host-process.ts';
-import { LogLimit } from './log-limit.ts';
-import { readable } from './log-text.ts';
-import { OptionError } from './option-error.ts';
+import { ClientListener } from './clients/client-listener.ts';
 import {
   type Endpoint,
-  endpointOf,
   foundingConfiguration,
-  identityOf,
   isLoopback,
   type MemberIdentity,
   type MemberOptions,
+  OptionError,
+  parseEndpoint,
   parseListen,
-} from './options.ts';
-import { OriginPolicy, parseAllowed } from './origin-policy.ts';
-import { PeerLinks } from './peer-links.ts';
-import { PeerListener } from './peer-listener.ts';
-import { type ConnectionLimits, connectionLimits, descriptorLimit } from './port/connection-limits.ts';
-import { retire } from './retirement.ts';
-import { tracing } from './traces.ts';
-import { readWebFiles, type WebFile } from './web-files.ts';
+  resolveIdentity,
+} from './config/options.ts';
+import { OriginPolicy, parseAllowed } from './config/origin-policy.ts';
+import { prepareToStop } from './graceful-stop.ts';
+import { readWebFiles, type WebFile } from './http/web-files.ts';
+import { type ConnectionLimits, connectionLimits, descriptorLimit } from './net/connection-limits.ts';
+import { PeerLinks } from './peers/peer-links.ts';
+import { PeerListener } from './peers/peer-listener.ts';
+import { HostProcess } from './telemetry/host-process.ts';
+import { createLogger } from './telemetry/logger.ts';
+import { createSpanRecorder } from './telemetry/traces.ts';
 
 /** A member that runs in this process. */
 export interface RunningMember extends AsyncDisposable {
   readonly member: Member;
   readonly clientPort: number;
   readonly peerPort: number;
-  /** Resolves when it has stopped; rejects with what made it stop, when that was not `stop`. */
+  /** Resolves after `stop`. Rejects if the member fails, and the process must then exit. */
   readonly stopped: Promise<void>;
-  /** Answers everybody, lets what is on its way to the disk arrive, and closes everything. Idempotent. */
+  /** Responds to pending requests, waits for in-flight disk writes, and closes everything. Idempotent. */
   stop(): Promise<void>;
   /**
    * Like `stop`, but first transfers leadership, and waits for a member that is restarting if the majority depends on
@@ -46,23 +45,23 @@ export interface RunningMember extends AsyncDisposable {
 }
 
 /**
- * Starts a member: the first time it makes its directory, later it opens it. Rejects with OptionError, with a StorageError that says
- * what is wrong with the directory and what to do, with the system's error when an address is in use, or with what ended the member before it ran.
+ * Starts a member, creating its data directory on first use. Rejects with OptionError, StorageError, a system error
+ * such as EADDRINUSE, or a fatal error of the member during startup.
  */
 export async function startMember(options: MemberOptions): Promise<RunningMember> {
-  const identity = identityOf(options);
+  const identity = resolveIdentity(options);
   // Invalid options are rejected before the directory is created.
   parseAllowed(options);
-  for (const address of Object.values(addressesOf(options, ownAddress(identity)))) {
-    refuseExposure(address, options.insecure === true);
+  for (const address of Object.values(listenAddresses(options, ownAddress(identity)))) {
+    assertSafeToListen(address, options.insecure === true);
   }
   const descriptors = descriptorLimit();
   const limits = connectionLimits(descriptors);
-  const log = logger(options, identity.id);
+  const log = createLogger(options, identity.id);
   if (limits.clients < bounds.fewClientConnections) {
     log.warn(
       { descriptors, clients: limits.clients },
-      'few files may be open, so few clients can connect: see ulimit -n',
+      'the open file limit allows few client connections: raise it with ulimit -n',
     );
   }
   const dashboard = options.dashboard === undefined ? null : await readWebFiles(options.dashboard);
@@ -90,15 +89,15 @@ async function run(
   const links = new PeerLinks(() => member, log);
   let fail: (error: Error) => void = () => {};
   const failed = new Promise<never>((_resolve, reject) => (fail = reject));
-  // Whoever does not wait for it must not be ended by it.
+  // Avoids an unhandled rejection before startup attaches its handler.
   failed.catch(() => {});
   let ending = null as Promise<void> | null;
   const end = async (error: Error): Promise<void> => {
-    if (error instanceof LostAcknowledgedError) await condemn(options.directory, error, log);
+    if (error instanceof LostAcknowledgedError) await quarantine(options.directory, error, log);
     fail(error);
   };
   const host = new HostProcess(options.directory);
-  const traced = tracing(id, log);
+  const traced = createSpanRecorder(id, log);
   const environment: Environment = {
     clock: { nowMs: () => performance.now(), wallMs: () => Date.now() },
     timers: {
@@ -136,14 +135,14 @@ async function run(
     pid: process.pid,
   };
   const member: Member = await Member.open(settings, environment, storage.storeUuid);
-  const peers: PeerListener = new PeerListener(member, log, (peer) => links.heard(peer), limits.peers);
+  const peers: PeerListener = new PeerListener(member, log, (peer) => links.retryNow(peer), limits.peers);
   const clientUrls = (): string[] => [...identity.members, ...member.members].map(({ clientUrl }) => clientUrl);
   const clients = new ClientListener(member, new OriginPolicy(clientUrls, options), log, {
     dashboard,
     maxConnections: limits.clients,
   });
-  const addresses = addressesOf(options, recordedAddress(identity, member));
-  for (const address of Object.values(addresses)) refuseExposure(address, options.insecure === true);
+  const addresses = listenAddresses(options, recordedAddress(identity, member));
+  for (const address of Object.values(addresses)) assertSafeToListen(address, options.insecure === true);
   const close = async (): Promise<void> => {
     await member.stop();
     await ending;
@@ -156,7 +155,7 @@ async function run(
   try {
     peerPort = await peers.listen(addresses.peers);
     clientPort = await clients.listen(addresses.clients);
-    // A peer was let in meanwhile, and what it said, or what was written because of it, was the end.
+    // Peers can connect as soon as their port is open, so the member may already have failed.
     if (ending !== null) await failed;
   } catch (error) {
     await close();
@@ -165,7 +164,7 @@ async function run(
   member.start();
   log.info({ member: id, cluster: settings.clusterId, clients: clientPort, peers: peerPort }, 'member is running');
 
-  const prepare = async (): Promise<void> => retire(member, { isLinked: (peer) => links.isLinked(peer), log });
+  const prepare = async (): Promise<void> => prepareToStop(member, { isLinked: (peer) => links.isLinked(peer), log });
   return lifecycle(member, clientPort, peerPort, failed, prepare, async () => {
     await close();
     await storage.close();
@@ -174,15 +173,15 @@ async function run(
 }
 
 /**
- * A supervisor starts the member again, and then its links to peers that know nothing may stand before the one that knows is heard: without
- * a mark on the disk its vote would count there, some day.
+ * Records on disk that this member must not vote again. After a restart, it could otherwise vote with peers that do not
+ * know about the loss before the one that does rejects it.
  */
-async function condemn(directory: string, { by }: LostAcknowledgedError, log: Logger): Promise<void> {
+async function quarantine(directory: string, { by }: LostAcknowledgedError, log: Logger): Promise<void> {
   try {
     await quarantineDirectory(directory, { by, atMs: Date.now() });
   } catch (error) {
-    const facts = { error: error instanceof Error ? error.message : String(error), directory };
-    log.error(facts, 'this could not be written down: do not start this member again, replace it');
+    const fields = { error: error instanceof Error ? error.message : String(error), directory };
+    log.error(fields, 'could not quarantine the data directory: do not restart this member, replace it');
   }
 }
 
@@ -191,7 +190,7 @@ function lifecycle(
   clientPort: number,
   peerPort: number,
   failed: Promise<never>,
-  prepareToStop: () => Promise<void>,
+  prepare: () => Promise<void>,
   close: () => Promise<void>,
 ): RunningMember {
   let closing: Promise<void> | null = null;
@@ -200,14 +199,14 @@ function lifecycle(
     ended = resolve;
     failed.catch(reject);
   });
-  // Whoever does not wait for it must not be ended by it.
+  // Callers are not required to await `stopped`.
   stopped.catch(() => {});
   const stop = async (): Promise<void> => {
     closing ??= close().finally(ended);
     await closing;
   };
   const retireAndStop = async (): Promise<void> => {
-    await prepareToStop();
+    await prepare();
     await stop();
   };
   return { member, clientPort, peerPort, stopped, stop, retire: retireAndStop, [Symbol.asyncDispose]: stop };
@@ -216,15 +215,15 @@ function lifecycle(
 async function openOrInit(directory: string, identity: MemberIdentity): Promise<Storage> {
   const memberId = identity.id;
   if (existsSync(join(directory, 'member.json'))) {
-    return openStorage({ directory, memberId, clusterId: await ownClusterId(directory, identity) });
+    return openStorage({ directory, memberId, clusterId: await expectedClusterId(directory, identity) });
   }
   const own = { clusterId: identity.clusterId, memberId };
   await initStorage({ ...own, directory, configuration: foundingConfiguration(identity) });
   return openStorage({ ...own, directory });
 }
 
-/** Name and founders are those of the command line; that the cluster was restored, only the directory knows. */
-async function ownClusterId(directory: string, { clusterId, joinSecret }: MemberIdentity): Promise<string> {
+/** Returns the cluster ID to expect. A restored cluster's ID has a suffix that only the directory records. */
+async function expectedClusterId(directory: string, { clusterId, joinSecret }: MemberIdentity): Promise<string> {
   const { clusterId: found } = await readIdentity(directory);
   return joinSecret === null && originalClusterId(found) === clusterId ? found : clusterId;
 }
@@ -235,46 +234,26 @@ function ownAddress({ id, members }: MemberIdentity): MemberAddress {
   return own;
 }
 
-/** A token is as old as the member: where it listens today stands in the cluster's record. A founder's command line says it itself. */
+/** Returns this member's address: from explicit options, else the membership table, else the join token. */
 function recordedAddress(identity: MemberIdentity, member: Member): MemberAddress {
   const given = ownAddress(identity);
   if (identity.peerUrl !== null) return given;
   return member.members.find(({ id }) => id === identity.id) ?? given;
 }
 
-function addressesOf(
+function listenAddresses(
   { listen, listenPeer }: MemberOptions,
   own: MemberAddress,
 ): { readonly clients: Endpoint; readonly peers: Endpoint } {
   return {
-    clients: listen === undefined ? endpointOf(own.clientUrl) : parseListen(listen),
-    peers: listenPeer === undefined ? endpointOf(own.peerUrl) : parseListen(listenPeer),
+    clients: listen === undefined ? parseEndpoint(own.clientUrl) : parseListen(listen),
+    peers: listenPeer === undefined ? parseEndpoint(own.peerUrl) : parseListen(listenPeer),
   };
 }
 
-function refuseExposure({ host, port }: Endpoint, insecure: boolean): void {
+function assertSafeToListen({ host, port }: Endpoint, insecure: boolean): void {
   if (insecure || isLoopback(host)) return;
   throw new OptionError(
-    `listening on ${host}:${port} would let everybody in: there is neither encryption nor authentication yet; --insecure does it all the same`,
+    `refusing to listen on ${host}:${port} without encryption or authentication: use a loopback address or pass --insecure`,
   );
-}
-
-function logger({ log, logFormat, logLevel }: MemberOptions, id: MemberId): Logger {
-  const target = log ?? destination({ dest: 2, sync: false });
-  const readers = {
-    write: (line: string): void => {
-      target.write(readable(line, id));
-    },
-  };
-  const limit = new LogLimit();
-  const hooks: LoggerOptions['hooks'] = {
-    logMethod(line, write) {
-      const message = line.find((part: unknown) => typeof part === 'string') ?? '';
-      const leftOut = limit.take(message, performance.now());
-      if (leftOut === null) return;
-      if (leftOut > 0) write.call(this, { lines: leftOut }, 'left out messages that were repeated too often');
-      write.apply(this, line);
-    },
-  };
-  return pino({ level: logLevel ?? 'info', base: null, hooks }, logFormat === 'text' ? readers : target);
 }

@@ -1,114 +1,105 @@
-// Every bound and every period of the package, in one table.
+// Size limits, batch sizes and intervals of the storage package.
 
 const kib = 1024;
 const mib = 1024 * kib;
 
 /**
- * Entries of one persist job share records up to this size. 64 entries of 280 B cost 1.5 ms as 64 keys and 0.45 ms packed into one
- * value (DESIGN §5); beyond a megabyte nothing is gained, and a truncation rewrites at most one record of this size.
+ * Entries in one write share log records up to this size. 64 entries of 280 B take 1.5 ms as separate keys and 0.45 ms
+ * as one value. Larger records are no faster, and a truncation may have to rewrite one.
  */
 export const maxRecordBytes: number = mib;
 
-/** One entry. What a client may send is far less; this bound is where a length field is disbelieved. */
+/** Sanity limit for one entry, far above what a client may send. */
 export const maxEntryBytes: number = 64 * mib;
 
-/** Entries that one `persist` call may carry together. The caller stops merging jobs before. */
+/** Total entry data in one `persist` call. */
 export const maxPersistBytes: number = 256 * mib;
 
-/** Members in each part of a configuration. */
+/** Members in each list of a configuration. */
 export const maxMembers = 1024;
 
-/** Peers whose store is remembered. The member names those that are gone for good when it notes another one, and they are forgotten. */
+/** Peers whose store UUID is recorded. Removed members are dropped when the next peer is recorded. */
 export const maxPeerStores = 1024;
 
-/** A cluster's id: printable ASCII without spaces. Fits an anchor slot beside everything else. */
+/** The cluster ID has to fit in an anchor slot. */
 export const maxClusterIdBytes = 64;
 
-/** A table key, so that a record's length field stays believable. */
+/** Sanity limits for the key and value of one state record. */
 export const maxKeyBytes: number = 64 * kib;
-
-/** One value of the state store. */
 export const maxValueBytes: number = 64 * mib;
 
-/** What the state machine may put beside a checkpoint to recognise its own state. */
+/** The state machine's digest in a checkpoint. */
 export const maxDigestBytes = 256;
 
-/** Records of a checkpoint that are put together before the event loop has its turn: about a millisecond. */
+/** Changes added to a checkpoint batch before yielding to the event loop (about 1 ms). */
 export const checkpointSliceRecords = 512;
 
 /**
- * Records that LevelDB keeps as one, whichever is reached first. With 128 of them a write costs no less than with 16, and whoever reads one value
- * reads and verifies all of them.
+ * A history block closes at either limit. Blocks of 128 records are no faster to write than blocks of 16, and reading
+ * one record verifies its whole block.
  */
-export const maxPackRecords = 16;
-export const maxPackBytes: number = 8 * kib;
+export const maxBlockRecords = 16;
+export const maxBlockBytes: number = 8 * kib;
 
-/** From the number of its first record to that of its last: so the place of a record in its pack is one exact number. */
-export const maxPackSpan: number = 2 ** 20;
+/** Range of revisions in one block. Keeps a record's offset within its block a safe integer. */
+export const maxBlockSpan: number = 2 ** 20;
 
-/** Packs that are read, or written anew, before the event loop has its turn, and packs that go: one or two milliseconds. */
-export const readPacksPerSlice = 32;
-export const goingPacksPerSlice = 512;
+/** Blocks read or deleted before yielding to the event loop (1 to 2 ms). */
+export const blockReadsPerSlice = 32;
+export const blockDeletesPerSlice = 512;
 
-/** When half of a history is removed and lies in its packs still: so many are looked at with each checkpoint, to find those that are worth writing anew. */
-export const packsLookedAt = 2048;
+/** Blocks examined for rewriting per checkpoint, once tombstones outnumber live records. */
+export const rewriteCandidatesPerCheckpoint = 2048;
 
-/** What was removed is listed anew when more than half of the lists is void, and at least so much. */
-export const minVoidMarks = 16_384;
+/** Tombstone lists are rebuilt when obsolete tombstones outnumber current ones by more than this. */
+export const obsoleteTombstoneSlack = 16_384;
 
-/** In one list: 192 KiB, and two milliseconds. */
-export const maxListedMarks = 16_384;
+/** Tombstones in one list (192 KiB, about 2 ms to encode). */
+export const maxTombstonesPerList = 16_384;
 
-/** One step of a scan: whichever is reached first. */
+/** A scan batch ends at either limit. */
 export const scanBatchRecords = 512;
 export const scanBatchBytes: number = mib;
 
-/** A chunk of a snapshot, with everything that belongs to it: one frame of a bulk link, one turn of a throttle. */
+/** One snapshot chunk, including its header. */
 export const maxSnapshotChunkBytes: number = 256 * kib;
 
-/** A snapshot's id: printable ASCII without spaces. */
 export const maxSnapshotIdBytes = 64;
 
-/** Snapshots open for export at a time: two for peers, several of which may share one, and a backup. Each keeps LevelDB from forgetting what has changed since. */
+/** Concurrent exports: two for peers and one for a backup. Each pins old data in LevelDB. */
 export const maxSnapshotExports = 3;
 
-/** Of a snapshot being received: one synced batch each, so that the page cache never holds much of it. */
+/** An incoming snapshot is synced in batches of this size, so dirty pages do not pile up. */
 export const stagingBatchBytes: number = mib;
 
-/** How often the free space is looked at while a snapshot arrives. */
+/** Bytes of an incoming snapshot between checks of free disk space. */
 export const stagingSpaceCheckBytes: number = 4 * mib;
 
-/** Records behind a truncation in front are deleted along with later batches, so many at a time: no batch of its own, no second writer. */
+/** Compacted log records deleted per batch. Piggybacking on normal writes avoids a second writer. */
 export const sweptRecordsPerBatch = 128;
 
 /**
- * LevelDB's memtable and, with it, the largest `.log` file; a member's own is a little smaller (leveldb/staggered.ts). While a full one is written to a
- * table, batches wait longer: with 64 MiB for the log up to 150 ms, three members on one disk, with this 70.
+ * Memtable size, and so the maximum size of a `.log` file, before `staggerWriteBuffer`. Writes slow down while a
+ * memtable is flushed: by up to 70 ms with 32 MiB and 150 ms with 64 MiB (three members on one disk).
  */
 export const logWriteBufferBytes: number = 32 * mib;
 export const stateWriteBufferBytes: number = 16 * mib;
 
-/** Of LevelDB's tables. It writes each block with two system calls: with its own 4 KiB that is thousands a second beside writes. */
+/** LevelDB makes two system calls per table block. Its default of 4 KiB means thousands per second under load. */
 export const tableBlockBytes: number = 16 * kib;
 
-/** LevelDB's cache of table blocks. The log is read by slow followers only; values of the state are cached by their owner. */
+/** LevelDB's block caches can be small: only lagging followers read the log, and the state machine caches values. */
 export const logBlockCacheBytes: number = 8 * mib;
 export const stateBlockCacheBytes: number = 32 * mib;
 
-/** Between two fdatasyncs of the anchor when neither term nor vote changes. */
+/** Interval between syncs of the anchor while term and vote are unchanged. */
 export const anchorSyncPeriodMs = 1000;
 
-/**
- * What an open must be able to write on a disk that is full: both LevelDBs rewrite their surviving logs into tables before they
- * delete them (up to their write buffers, of which the log's had 64 MiB once), and write a MANIFEST.
- */
+/** Enough space to open on a full disk: both databases rewrite their write-ahead logs as tables. */
 export const defaultReserveBytes: number = 96 * mib;
 
-/** Below this much free space a member refuses proposals, long before a write can fail. */
+/** The low-space watermark. It is high enough for the cluster to react long before a write fails. */
 export const defaultLowSpaceBytes: number = 256 * mib;
 
-/**
- * Tables that are read while one is verified, when a member starts. Those that LevelDB merged have two or three megabytes; one that it wrote from its write buffer
- * is as large as that, and read alone.
- */
+/** Table data read ahead while tables are verified at startup. A larger table is read on its own. */
 export const readAheadBytes: number = 12 * mib;

@@ -1,15 +1,14 @@
-// The README's example, run.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { initStorage, openStorage } from '@conclave/storage';
-import { bytes, entries, founders, index, job, member, position } from './conformance/entries.ts';
-import { temporaryPlace } from './torture/directories.ts';
+import { bytes, entries, founders, index, job, member, position } from './conformance/fixtures.ts';
+import { temporaryDirectory } from './torture/directories.ts';
 
-test('the example of the README does what it says', async (context) => {
-  const directory = await temporaryPlace(context);
-  const who = { directory, clusterId: 'orders', memberId: member(3), reserveBytes: 1000 };
-  await initStorage({ ...who, configuration: founders });
-  const storage = await openStorage(who);
+test('the README example works', async (context) => {
+  const directory = await temporaryDirectory(context);
+  const owner = { directory, clusterId: 'orders', memberId: member(3), reserveBytes: 1000 };
+  await initStorage({ ...owner, configuration: founders });
+  const storage = await openStorage(owner);
   assert.equal(storage.log.recovered.tail, 0);
   await storage.log.persist([job({ term: 1, entries: entries(1, 3, 1) })]);
   assert.equal((await storage.log.read(index(1), index(3), 1_000_000)).length, 3);

@@ -15,7 +15,7 @@ export function isMemberId(value: unknown): value is MemberId {
   return Number.isInteger(value) && (value as number) > 0 && (value as number) <= maxMemberId;
 }
 
-/** The canonical spelling, in lower case, because uuids are compared as text. */
+/** Accepts only the canonical lowercase form, because UUIDs are compared as strings. */
 export function isUuid(value: unknown): value is string {
   return typeof value === 'string' && uuidPattern.test(value);
 }
@@ -23,11 +23,11 @@ export function isUuid(value: unknown): value is string {
 export function assertIdentity(identity: Identity): void {
   assertUse(
     isClusterId(identity.clusterId),
-    `a cluster id is 1 to ${maxClusterIdBytes} printable ASCII characters without spaces, not ${JSON.stringify(identity.clusterId)}`,
+    `cluster ID must be 1 to ${maxClusterIdBytes} printable ASCII characters without spaces, got ${JSON.stringify(identity.clusterId)}`,
   );
   assertUse(
     isMemberId(identity.memberId),
-    `a member id is an integer from 1 to ${maxMemberId}, not ${identity.memberId}`,
+    `member ID must be an integer from 1 to ${maxMemberId}, got ${identity.memberId}`,
   );
 }
 
@@ -35,7 +35,7 @@ export function sameIdentity(a: Identity, b: Identity): boolean {
   return a.clusterId === b.clusterId && a.memberId === b.memberId;
 }
 
-/** `member 3 of cluster "orders"` */
+/** Formats an identity as `member 3 of cluster "orders"`. */
 export function describeIdentity(identity: Identity): string {
   return `member ${identity.memberId} of cluster ${JSON.stringify(identity.clusterId)}`;
 }

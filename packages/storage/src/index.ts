@@ -6,11 +6,11 @@ export {
   maxSnapshotExports,
   maxValueBytes,
 } from './bounds.ts';
-export { type Quarantine, quarantineDirectory } from './directory/condemned.ts';
-export { createReadOnlyCopy, type ReadOnlyCopy } from './directory/shadow.ts';
+export { type Quarantine, quarantineDirectory } from './directory/quarantine.ts';
+export { createReadOnlyCopy, type ReadOnlyCopy } from './directory/read-only-copy.ts';
 export { type InitOptions, initStorage, type RestoredState } from './init.ts';
 export { type OpenOptions, openStorage, readIdentity } from './open.ts';
-export type { SnapshotHead } from './snapshot/head.ts';
+export type { SnapshotHead } from './snapshot/chunk.ts';
 export {
   openSnapshotFile,
   type SnapshotFile,

@@ -2,93 +2,99 @@ import { randomUUID } from 'node:crypto';
 import { chmod, mkdir, rename, rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import type { Configuration, Index, LogPosition, Term } from '@conclave/core';
-import { createAnchor } from './anchor/anchor-file.ts';
 import { defaultReserveBytes } from './bounds.ts';
-import { holdDirectory } from './directory/held.ts';
-import { type Layout, layoutOf, stateOf } from './directory/layout.ts';
-import { makeDirectory } from './directory/make-directory.ts';
-import { type Member, writeMemberFile } from './directory/member-file.ts';
-import { directoryMode } from './directory/mode.ts';
+import { directoryMode, lockDirectory, makeDirectory, syncDirectory } from './directory/file-system.ts';
+import {
+  classifyDirectory,
+  type Layout,
+  layoutOf,
+  type StoreIdentity,
+  stateDatabase,
+  writeMemberFile,
+} from './directory/layout.ts';
 import { fillReserve } from './directory/reserve.ts';
-import { survey } from './directory/survey.ts';
-import { syncDirectory } from './directory/sync-directory.ts';
 import { assertIdentity } from './identity.ts';
-import { asStorageError } from './leveldb/failure.ts';
-import { createLevel, type Level, type LevelOptions, refuseLocked } from './leveldb/open-level.ts';
-import { metaKey } from './log/keys.ts';
-import { chainBehind, encodeMeta, firstChain } from './log/meta.ts';
-import { initialVotingState } from './pledge.ts';
+import { assertUnlocked, createLevel, type Level, type LevelOptions } from './leveldb/open-level.ts';
+import { createAnchor } from './log/anchor.ts';
+import { chainAfterSnapshot, encodeMeta, initialChain } from './log/meta.ts';
+import { metaKey } from './log/record.ts';
+import { initialVotingState } from './log/voting-state.ts';
 import { encodeCheckpoint } from './state/checkpoint-record.ts';
 import { frameSeed } from './state/frame.ts';
+import { HistoryBlocks } from './state/history-blocks.ts';
 import { checkpointKey } from './state/keys.ts';
 import { LevelState } from './state/level-state.ts';
-import { Packs } from './state/packs.ts';
 import type { Identity, StateStore } from './storage.ts';
-import { assertUse, StorageError } from './storage-error.ts';
+import { asStorageError, assertUse, StorageError } from './storage-error.ts';
 
 export interface InitOptions extends Identity {
-  /** Made if absent, with mode 0700. Must be empty, or hold what an interrupted initialisation left. */
+  /** Created with mode 0700 if absent. Must be empty, except for leftovers of an interrupted initialization. */
   readonly directory: string;
-  /** In force before the first entry: the founding members, or nobody for a member that joins later. */
+  /** The initial configuration: the founding members, or empty for a member that joins a cluster. */
   readonly configuration: Configuration;
   /** See {@link OpenOptions}. */
   readonly reserveBytes?: number;
-  /** The state with which it begins, instead of none. */
+  /** Initial state, when restoring a backup. */
   readonly restored?: RestoredState;
 }
 
 export interface RestoredState {
-  /** Where the log begins: behind what the state contains. */
+  /** Last entry included in the state. The log starts after it. */
   readonly position: LogPosition;
-  /** Writes the state; its last checkpoint must be at `position`, with the configuration of the initialisation. */
+  /** Writes the state. Its last checkpoint must be at `position` and carry the initial configuration. */
   readonly writeInto: (state: StateStore) => Promise<void>;
 }
 
 /**
- * Makes the directory of a new member. Nothing counts until `member.json` has its name, which is the last step: before it, a crash
- * leaves `member.json.initialising`, and the next initialisation starts over. With a restored state it leaves `member.json.restoring`,
- * and only another restore starts over: an empty member must not take its place. Rejects with `already-initialised`,
- * `foreign-directory`, `half-restored`, `locked`, `corrupt` (parts of a member without member.json) or `no-space`.
+ * Creates the data directory of a new member.
+ *
+ * The last step renames a marker file to `member.json`. A crash before that leaves the marker, and the next call starts
+ * over. An interrupted restore can only be followed by another restore, so that an empty member never takes its place.
+ *
+ * Rejects with `already-initialised`, `foreign-directory`, `half-restored`, `locked`, `corrupt` or `no-space`.
  */
 export async function initStorage(options: InitOptions): Promise<void> {
   assertIdentity(options);
   const layout = layoutOf(resolve(options.directory));
   let release: (() => void) | null = null;
   try {
-    const made = await makeDirectory(layout.directory);
-    release = await holdDirectory(layout.directory);
+    const firstCreated = await makeDirectory(layout.directory);
+    release = await lockDirectory(layout.directory);
     const { restored } = options;
-    await claim(layout, restored !== undefined);
-    const marker = restored === undefined ? layout.initialising : layout.restoring;
+    await prepareDirectory(layout, restored !== undefined);
+    const marker = restored === undefined ? layout.initializing : layout.restoring;
     const member = { clusterId: options.clusterId, memberId: options.memberId, storeUuid: randomUUID() };
     await writeMemberFile(marker, member);
     await syncDirectory(layout.directory);
-    await syncUpwards(layout.directory, made);
+    await syncParents(layout.directory, firstCreated);
     await createStores(layout, member, options.configuration, restored);
     await createAnchor(layout.anchor, member);
     if (!(await fillReserve(layout.reserve, options.reserveBytes ?? defaultReserveBytes))) {
-      throw new StorageError('no-space', `There is no room for the reserve in ${layout.directory}`);
+      throw new StorageError('no-space', `Not enough space for the reserve file in ${layout.directory}`);
     }
     await syncDirectory(layout.directory);
     await rename(marker, layout.memberFile);
     await syncDirectory(layout.directory);
   } catch (error) {
-    throw asStorageError(error, `Initialising ${layout.directory} failed`);
+    throw asStorageError(error, `Initializing ${layout.directory} failed`);
   } finally {
     release?.();
   }
 }
 
-/** Leaves the directory empty, or refuses. */
-async function claim(layout: Layout, isRestore: boolean): Promise<void> {
-  const found = await survey(layout);
+/** Clears the leftovers of an interrupted attempt. Rejects if the directory contains anything else. */
+async function prepareDirectory(layout: Layout, isRestore: boolean): Promise<void> {
+  const found = await classifyDirectory(layout);
   switch (found.kind) {
-    case 'initialised':
-      throw new StorageError('already-initialised', `${layout.directory} belongs to a member already`);
-    case 'headless':
+    case 'initialized':
+      throw new StorageError('already-initialised', `${layout.directory} already belongs to a member`);
+    case 'no-member-file':
       throw new StorageError('corrupt', `${layout.directory} holds ${found.found.join(', ')} but no member.json`);
     case 'foreign':
-      throw new StorageError('foreign-directory', `${layout.directory} holds something else: ${someOf(found.found)}`);
+      throw new StorageError(
+        'foreign-directory',
+        `${layout.directory} contains unrelated files: ${summarizeNames(found.found)}`,
+      );
     case 'half-restored':
       if (!isRestore) throw new StorageError('half-restored', `The restore of ${layout.directory} was interrupted`);
       await discard(layout);
@@ -105,40 +111,39 @@ async function claim(layout: Layout, isRestore: boolean): Promise<void> {
 
 const maxNamed = 5;
 
-/** Enough to know the directory by. */
-function someOf(names: readonly string[]): string {
+function summarizeNames(names: readonly string[]): string {
   const more = names.length - maxNamed;
   return names.slice(0, maxNamed).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 
-/** The remains of an initialisation that never ended: nobody was promised anything. Unless it is still running. */
+/** Deletes an unfinished initialization. Rejects with `locked` if another process is still working on it. */
 async function discard(layout: Layout): Promise<void> {
-  for (const level of [layout.log, stateOf(layout, 0)]) {
+  for (const level of [layout.log, stateDatabase(layout, 0)]) {
     try {
-      await refuseLocked(level);
+      await assertUnlocked(level);
     } catch (error) {
       if (!(error instanceof StorageError) || error.code !== 'corrupt') throw error;
-      // It was not made yet.
+      // This database had not been created yet.
     }
     await rm(level.directory, { recursive: true, force: true });
   }
-  // The markers go last: until then it is known whose remains these are.
-  for (const file of [layout.anchor, layout.reserve, layout.initialising, layout.restoring]) {
+  // Delete the markers last, so that the leftovers are still recognized after another crash.
+  for (const file of [layout.anchor, layout.reserve, layout.initializing, layout.restoring]) {
     await rm(file, { force: true });
   }
 }
 
 async function createStores(
   layout: Layout,
-  member: Member,
+  member: StoreIdentity,
   configuration: Configuration,
   restored: RestoredState | undefined,
 ): Promise<void> {
   const base = restored?.position ?? { index: 0 as Index, term: 0 as Term };
-  const chain = restored === undefined ? firstChain(member.storeUuid) : chainBehind(member.storeUuid, 0, base);
+  const chain = restored === undefined ? initialChain(member.storeUuid) : chainAfterSnapshot(member.storeUuid, 0, base);
   const meta = encodeMeta({
     ...member,
-    // Nobody has promised anything yet; but the first election here is of a later term than anything in the state.
+    // Starting at the base term makes the first election use a higher term than any in the restored state.
     hardState: { term: base.term, vote: initialVotingState.vote, commit: base.index },
     acknowledged: initialVotingState.acknowledged,
     base,
@@ -151,16 +156,19 @@ async function createStores(
   });
   await createStore(layout.log, metaKey, meta);
   const record = { storeUuid: member.storeUuid, generation: 0, checkpoint: null };
-  await createStore(stateOf(layout, 0), checkpointKey, encodeCheckpoint(record), async (level) => {
+  await createStore(stateDatabase(layout, 0), checkpointKey, encodeCheckpoint(record), async (level) => {
     if (restored === undefined) return;
-    const state = new LevelState(level, record, new Packs(level, frameSeed(member.storeUuid, 0)));
+    const state = new LevelState(level, record, new HistoryBlocks(level, frameSeed(member.storeUuid, 0)));
     await restored.writeInto(state);
     const { index, term } = state.checkpointed?.position ?? {};
-    assertUse(index === base.index && term === base.term, `a restored state at ${index}, and not at ${base.index}`);
+    assertUse(
+      index === base.index && term === base.term,
+      `restored state is at index ${index}, expected ${base.index}`,
+    );
   });
 }
 
-/** A database without one synced write does not survive a power loss (study/reliability.md §1); nor do names that nobody syncs. */
+/** Creates a database that survives a power loss. That takes one synced write and a sync of its directory. */
 async function createStore(
   options: LevelOptions,
   key: Buffer,
@@ -178,8 +186,9 @@ async function createStore(
   await syncDirectory(options.directory);
 }
 
-/** The name of each directory that was made lies in the one above it. */
-async function syncUpwards(directory: string, firstMade: string | undefined): Promise<void> {
-  if (firstMade === undefined) return;
-  for (let path = directory; path.length >= firstMade.length; path = dirname(path)) await syncDirectory(dirname(path));
+/** Syncs the parent of each newly created directory. */
+async function syncParents(directory: string, firstCreated: string | undefined): Promise<void> {
+  if (firstCreated === undefined) return;
+  for (let path = directory; path.length >= firstCreated.length; path = dirname(path))
+    await syncDirectory(dirname(path));
 }

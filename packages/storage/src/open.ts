@@ -1,65 +1,64 @@
 import { chmod, readdir, rm } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
-import { AnchorFile } from './anchor/anchor-file.ts';
 import { defaultLowSpaceBytes, defaultReserveBytes, stateWriteBufferBytes } from './bounds.ts';
-import { readQuarantine } from './directory/condemned.ts';
-import { holdDirectory } from './directory/held.ts';
-import { isStateName, type Layout, layoutOf, stateOf } from './directory/layout.ts';
-import { type Member, readMemberFile } from './directory/member-file.ts';
-import { directoryMode } from './directory/mode.ts';
-import { dropReserve, freeBytes, reserveIntact } from './directory/reserve.ts';
-import { survey } from './directory/survey.ts';
+import { directoryMode, lockDirectory } from './directory/file-system.ts';
+import {
+  classifyDirectory,
+  isStateName,
+  type Layout,
+  layoutOf,
+  readMemberFile,
+  type StoreIdentity,
+  stateDatabase,
+} from './directory/layout.ts';
+import { readQuarantine } from './directory/quarantine.ts';
+import { dropReserve, fillReserve, freeBytes, reserveIntact } from './directory/reserve.ts';
+import { uuidBytes } from './encoding.ts';
 import { assertIdentity, describeIdentity, sameIdentity } from './identity.ts';
-import { LevelStorage } from './level-storage.ts';
-import { asStorageError } from './leveldb/failure.ts';
 import type { Inspection } from './leveldb/inspect.ts';
-import { examineLevel, type Level, openLevel, refuseLocked } from './leveldb/open-level.ts';
-import { staggered } from './leveldb/staggered.ts';
+import { assertUnlocked, type Level, openLevel, staggerWriteBuffer, verifyLevel } from './leveldb/open-level.ts';
+import { AnchorFile } from './log/anchor.ts';
 import { LevelLog } from './log/level-log.ts';
-import { readMeta, verifyLog } from './log/verify.ts';
-import { checkAgainstAnchor, reconcile, refuseForeign } from './recovery.ts';
+import { readMeta, verifyLog } from './log/read.ts';
+import { assertSameOwner, checkAgainstAnchor, reconcile } from './recovery.ts';
 import { LevelSnapshots } from './snapshot/level-snapshots.ts';
 import { type CheckpointRecord, decodeCheckpoint } from './state/checkpoint-record.ts';
 import { frameSeed } from './state/frame.ts';
+import { HistoryBlocks } from './state/history-blocks.ts';
 import { checkpointKey } from './state/keys.ts';
 import { LevelState } from './state/level-state.ts';
-import { Packs } from './state/packs.ts';
-import type { Identity, Storage } from './storage.ts';
-import { StorageError } from './storage-error.ts';
-import { uuidBytes } from './uuid.ts';
+import type { Identity, Space, Storage } from './storage.ts';
+import { asStorageError, StorageError } from './storage-error.ts';
 
 export interface OpenOptions extends Identity {
   readonly directory: string;
-  /** Size of the file that is given up when the disk is too full to open. 96 MiB by default; 0 for none. */
+  /** Size of the reserve file, which is deleted if the disk is too full to open. 96 MiB by default, 0 for none. */
   readonly reserveBytes?: number;
   /** Below this much free space `space().low` is true. 256 MiB by default. */
   readonly lowSpaceBytes?: number;
   /** A monotonic clock in milliseconds. */
   readonly now?: () => number;
-  /**
-   * Of a directory that a peer has told to have lost what it acknowledged: `refused` by default; `noted`, among the notes, for somebody who
-   * reads what there is and votes nowhere.
-   */
-  readonly condemned?: 'refused' | 'noted';
+  /** Opens a quarantined directory and reports the quarantine in `notes`. Only for offline tools, which never vote. */
+  readonly allowQuarantined?: boolean;
 }
 
-/** Room for a MANIFEST and the like, beside the logs that an open rewrites. */
+/** Space that opening needs for a MANIFEST and other small files. */
 const openSlackBytes = 8 * 1024 * 1024;
 
 /**
- * Opens the directory of an existing member, and refuses everything that is not exactly what was left behind: rejects with
- * `not-initialised`, `wrong-member`, `unknown-format`, `locked`, `corrupt`, `lost-acknowledged` or `no-space`.
+ * Verifies and opens the data directory of an existing member. Rejects with `not-initialised`, `half-restored`,
+ * `wrong-member`, `unknown-format`, `locked`, `corrupt`, `lost-acknowledged` or `no-space`.
  */
 export async function openStorage(options: OpenOptions): Promise<Storage> {
   assertIdentity(options);
   const layout = layoutOf(resolve(options.directory));
   const what = `Opening ${layout.directory} failed`;
-  const { member, condemnation } = await identify(layout, options).catch((error: unknown) => {
+  const { member, quarantine } = await identify(layout, options).catch((error: unknown) => {
     throw asStorageError(error, what);
   });
-  const release = await holdDirectory(layout.directory);
+  const release = await lockDirectory(layout.directory);
   const opened: { close(): Promise<void> }[] = [];
-  const notes = condemnation === null ? [] : [condemnation];
+  const notes = quarantine === null ? [] : [quarantine];
   try {
     return await open(layout, member, options, { opened, notes, release });
   } catch (error) {
@@ -70,7 +69,7 @@ export async function openStorage(options: OpenOptions): Promise<Storage> {
 }
 
 interface Opening {
-  /** What is to be closed when it fails. */
+  /** Resources to close if opening fails. */
   readonly opened: { close(): Promise<void> }[];
   readonly notes: string[];
   readonly release: () => void;
@@ -78,50 +77,51 @@ interface Opening {
 
 async function open(
   layout: Layout,
-  member: Member,
+  member: StoreIdentity,
   options: OpenOptions,
   { opened, notes, release }: Opening,
 ): Promise<Storage> {
   const reserveBytes = options.reserveBytes ?? defaultReserveBytes;
-  const inspection = await examineLog(layout, member, reserveBytes, notes);
+  const inspection = await inspectLog(layout, member, reserveBytes, notes);
   const anchor = await AnchorFile.open(layout.anchor, options.now ?? (() => performance.now()));
   opened.push(anchor);
-  refuseForeign('anchor', anchor.newest, member);
+  assertSameOwner('anchor', anchor.newest, member);
 
-  const logLevel = await openLevel(staggered(layout.log, member.memberId), inspection);
+  const logLevel = await openLevel(staggerWriteBuffer(layout.log, member.memberId), inspection);
   opened.push(logLevel);
   const meta = await readMeta(logLevel);
-  refuseForeign('log', meta, member);
+  assertSameOwner('log', meta, member);
   checkAgainstAnchor(meta, anchor.newest.votingState);
-  const { terms, firsts } = await verifyLog(logLevel, meta);
-  // A crash may have come between the two, and core repeats what the log holds without another write.
+  const { terms, firstIndexes } = await verifyLog(logLevel, meta);
+  // A crash may have left the anchor behind the log. Update it now, because Raft can repeat a vote or an
+  // acknowledgement from the log without writing again.
   const { term, vote } = meta.hardState;
   await anchor.write({ term, vote, acknowledged: meta.acknowledged });
   await anchor.sync();
 
-  // Only the log knows which generation is the state.
-  const state = stateOf(layout, meta.stateGeneration);
-  await refuseLocked(state);
-  const inspectedState = await examineLevel(state, uuidBytes(member.storeUuid));
-  note(notes, inspectedState);
-  const stateLevel = await openLevel(staggered(state, member.memberId), inspectedState);
+  // The log's meta record selects the state generation.
+  const state = stateDatabase(layout, meta.stateGeneration);
+  await assertUnlocked(state);
+  const inspectedState = await verifyLevel(state, uuidBytes(member.storeUuid));
+  noteTornBatch(notes, inspectedState);
+  const stateLevel = await openLevel(staggerWriteBuffer(state, member.memberId), inspectedState);
   opened.push(stateLevel);
   const record = await readCheckpoint(stateLevel);
   const recovered = reconcile(meta, terms, record, member);
-  const packs = await Packs.open(stateLevel, frameSeed(record.storeUuid, record.generation));
-  // Last: what looks like a remainder may be all there is when the log is not the newest one.
-  notes.push(...(await removeRemains(layout, basename(state.directory))));
+  const history = await HistoryBlocks.open(stateLevel, frameSeed(record.storeUuid, record.generation));
+  // Delete only after all checks pass. If the log were outdated, an "unused" generation could be the only good one.
+  notes.push(...(await removeUnusedStates(layout, basename(state.directory))));
 
   const lowSpaceBytes = options.lowSpaceBytes ?? defaultLowSpaceBytes;
   const snapshots = new LevelSnapshots(
     { layout, member, lowSpaceBytes },
-    new LevelState(stateLevel, record, packs),
+    new LevelState(stateLevel, record, history),
     meta.stateGeneration,
   );
   const storage = new LevelStorage({
     layout,
     member,
-    log: new LevelLog({ level: logLevel, anchor, meta, recovered, firsts, beside: snapshots }),
+    log: new LevelLog({ level: logLevel, anchor, meta, recovered, firstIndexes, stateSwitch: snapshots }),
     snapshots,
     notes,
     reserveBytes,
@@ -134,8 +134,8 @@ async function open(
 }
 
 /**
- * Whose directory this is, as its member file says. Changes nothing. Rejects with `not-initialised`, `half-restored`, `unknown-format` or
- * `corrupt`.
+ * Reads the identity from member.json without opening the databases. Rejects with `not-initialised`, `half-restored`,
+ * `unknown-format` or `corrupt`.
  */
 export async function readIdentity(directory: string): Promise<Identity & { readonly storeUuid: string }> {
   return readMember(layoutOf(resolve(directory)));
@@ -144,68 +144,143 @@ export async function readIdentity(directory: string): Promise<Identity & { read
 async function identify(
   layout: Layout,
   expected: OpenOptions,
-): Promise<{ readonly member: Member; readonly condemnation: string | null }> {
+): Promise<{ readonly member: StoreIdentity; readonly quarantine: string | null }> {
   const member = await readMember(layout);
   if (!sameIdentity(member, expected)) {
     throw new StorageError(
       'wrong-member',
-      `${layout.directory} belongs to ${describeIdentity(member)}, and ${describeIdentity(expected)} was asked for`,
+      `${layout.directory} belongs to ${describeIdentity(member)}, not to ${describeIdentity(expected)}`,
     );
   }
-  const condemnation = await readQuarantine(layout);
-  if (condemnation !== null && expected.condemned !== 'noted')
-    throw new StorageError('lost-acknowledged', `${layout.directory}: ${condemnation}`);
-  return { member, condemnation };
+  const quarantine = await readQuarantine(layout);
+  if (quarantine !== null && expected.allowQuarantined !== true)
+    throw new StorageError('lost-acknowledged', `${layout.directory}: ${quarantine}`);
+  return { member, quarantine };
 }
 
-async function readMember(layout: Layout): Promise<Member> {
-  const found = await survey(layout);
+async function readMember(layout: Layout): Promise<StoreIdentity> {
+  const found = await classifyDirectory(layout);
   switch (found.kind) {
     case 'absent':
       throw new StorageError('not-initialised', `There is no directory ${layout.directory}`);
     case 'empty':
     case 'foreign':
-      throw new StorageError('not-initialised', `${layout.directory} holds no member's data`);
+      throw new StorageError('not-initialised', `${layout.directory} contains no member data`);
     case 'interrupted':
-      throw new StorageError('not-initialised', `The initialisation of ${layout.directory} was interrupted`);
+      throw new StorageError('not-initialised', `The initialization of ${layout.directory} was interrupted`);
     case 'half-restored':
       throw new StorageError('half-restored', `The restore of ${layout.directory} was interrupted`);
-    case 'headless':
+    case 'no-member-file':
       throw new StorageError('corrupt', `${layout.directory} holds ${found.found.join(', ')} but no member.json`);
-    case 'initialised':
+    case 'initialized':
       break;
   }
   return readMemberFile(layout.memberFile);
 }
 
-/** Everything about the log that must be seen before LevelDB touches it. */
-async function examineLog(layout: Layout, member: Member, reserveBytes: number, notes: string[]): Promise<Inspection> {
+/** Verifies the log's files before LevelDB touches them, and frees the reserve if opening needs the space. */
+async function inspectLog(
+  layout: Layout,
+  member: StoreIdentity,
+  reserveBytes: number,
+  notes: string[],
+): Promise<Inspection> {
   await chmod(layout.directory, directoryMode);
-  // Before anything is looked at: a directory in use is not a damaged one. Who has one of the databases open has the log.
-  await refuseLocked(layout.log);
-  const inspection = await examineLevel(layout.log, uuidBytes(member.storeUuid));
-  note(notes, inspection);
+  // Check the lock first, so that a directory in use is never reported as damaged. The log is always opened first.
+  await assertUnlocked(layout.log);
+  const inspection = await verifyLevel(layout.log, uuidBytes(member.storeUuid));
+  noteTornBatch(notes, inspection);
   const needed = openSlackBytes + inspection.logBytes + stateWriteBufferBytes;
   if ((await freeBytes(layout.directory)) < needed && (await reserveIntact(layout.reserve, reserveBytes))) {
     await dropReserve(layout.reserve);
-    notes.push(`the disk is nearly full: the reserve of ${reserveBytes} bytes was given up to open`);
+    notes.push(`the disk is nearly full: deleted the reserve of ${reserveBytes} bytes to open the databases`);
   }
   return inspection;
 }
 
-function note(notes: string[], { torn }: Inspection): void {
-  if (torn !== null) notes.push(`${torn}, which nobody was promised; it is dropped`);
+function noteTornBatch(notes: string[], { torn }: Inspection): void {
+  if (torn !== null) notes.push(`${torn}, which was never acknowledged and has been dropped`);
 }
 
-/** Generations that are not the state: a snapshot that was not received whole, or the one that a received snapshot replaced. */
-async function removeRemains(layout: Layout, current: string): Promise<string[]> {
-  const remains = (await readdir(layout.directory)).filter((name) => isStateName(name) && name !== current);
-  for (const name of remains) await rm(join(layout.directory, name), { recursive: true, force: true });
-  return remains.map((name) => `${name}/ was not in use and is removed: a snapshot had not ended, or replaced it`);
+/** Deletes state directories left by an incomplete snapshot or replaced by a complete one. Returns a note for each. */
+async function removeUnusedStates(layout: Layout, current: string): Promise<string[]> {
+  const unused = (await readdir(layout.directory)).filter((name) => isStateName(name) && name !== current);
+  for (const name of unused) await rm(join(layout.directory, name), { recursive: true, force: true });
+  return unused.map((name) => `removed unused ${name}/, left over from a snapshot transfer`);
 }
 
 async function readCheckpoint(level: Level): Promise<CheckpointRecord> {
   const value = await level.get(checkpointKey);
   if (value === undefined) throw new StorageError('corrupt', 'The state is damaged: it has no checkpoint record');
   return decodeCheckpoint(value);
+}
+
+export interface LevelStorageParts {
+  readonly layout: Layout;
+  readonly member: StoreIdentity;
+  readonly log: LevelLog;
+  readonly snapshots: LevelSnapshots;
+  readonly notes: readonly string[];
+  readonly reserveBytes: number;
+  readonly lowSpaceBytes: number;
+  readonly reserveIntact: boolean;
+  /** Releases the in-process directory lock. */
+  readonly release: () => void;
+}
+
+export class LevelStorage implements Storage {
+  readonly identity: Identity;
+  readonly storeUuid: string;
+  readonly log: LevelLog;
+  readonly snapshots: LevelSnapshots;
+  readonly notes: readonly string[];
+  readonly #parts: LevelStorageParts;
+  #reserveIntact: boolean;
+  #closing: Promise<void> | null = null;
+
+  constructor(parts: LevelStorageParts) {
+    const { member, log, snapshots, notes } = parts;
+    this.identity = { clusterId: member.clusterId, memberId: member.memberId };
+    this.storeUuid = member.storeUuid;
+    this.log = log;
+    this.snapshots = snapshots;
+    this.notes = notes;
+    this.#parts = parts;
+    this.#reserveIntact = parts.reserveIntact;
+  }
+
+  get state(): LevelState {
+    return this.snapshots.state;
+  }
+
+  async space(): Promise<Space> {
+    const free = await freeBytes(this.#parts.layout.directory);
+    return { freeBytes: free, low: free < this.#parts.lowSpaceBytes, reserveIntact: this.#reserveIntact };
+  }
+
+  async restoreReserve(): Promise<boolean> {
+    if (this.#reserveIntact) return true;
+    const { layout, reserveBytes, lowSpaceBytes } = this.#parts;
+    const free = await freeBytes(layout.directory);
+    if (free < reserveBytes + lowSpaceBytes) return false;
+    this.#reserveIntact = await fillReserve(layout.reserve, reserveBytes);
+    return this.#reserveIntact;
+  }
+
+  async close(): Promise<void> {
+    this.#closing ??= this.#close();
+    await this.#closing;
+  }
+
+  async #close(): Promise<void> {
+    try {
+      await this.log.close();
+    } finally {
+      try {
+        await this.snapshots.close();
+      } finally {
+        this.#parts.release();
+      }
+    }
+  }
 }

@@ -1,54 +1,58 @@
-// What two stores and an anchor must agree on before a member may speak.
+// Startup checks that the log, the state and the anchor agree. Shared by the LevelDB and memory stores.
 import type { Index, TermRun } from '@conclave/core';
-import type { Member } from './directory/member-file.ts';
+import type { StoreIdentity } from './directory/layout.ts';
 import { describeIdentity, sameIdentity } from './identity.ts';
+import { termAt } from './log/changes.ts';
 import type { LogMeta } from './log/meta.ts';
-import { termAt } from './log/term-runs.ts';
-import { findRegression, type VotingState } from './pledge.ts';
+import { findRegression, type VotingState } from './log/voting-state.ts';
 import type { CheckpointRecord } from './state/checkpoint-record.ts';
 import type { Identity, RecoveredLog } from './storage.ts';
 import { StorageError } from './storage-error.ts';
 
-type MetaOfLog = Pick<LogMeta, 'base' | 'tail' | 'hardState' | 'acknowledged' | 'configuration' | 'stateGeneration'>;
+type LogSummary = Pick<LogMeta, 'base' | 'tail' | 'hardState' | 'acknowledged' | 'configuration' | 'stateGeneration'>;
 
-/** Whether a part of the directory belongs to its member file. */
-export function refuseForeign(part: string, found: Identity & { readonly storeUuid: string }, member: Member): void {
+/** Throws `wrong-member` unless a part of the directory has the identity in member.json. */
+export function assertSameOwner(
+  part: string,
+  found: Identity & { readonly storeUuid: string },
+  member: StoreIdentity,
+): void {
   if (!sameIdentity(found, member)) {
     throw new StorageError(
       'wrong-member',
-      `The ${part} belongs to ${describeIdentity(found)}, and the directory to ${describeIdentity(member)}`,
+      `The ${part} belongs to ${describeIdentity(found)}, but the directory belongs to ${describeIdentity(member)}`,
     );
   }
-  refuseOtherStore(part, found.storeUuid, member);
+  assertSameStore(part, found.storeUuid, member);
 }
 
-function refuseOtherStore(part: string, storeUuid: string, member: Member): void {
+function assertSameStore(part: string, storeUuid: string, member: StoreIdentity): void {
   if (storeUuid === member.storeUuid) return;
   throw new StorageError(
     'wrong-member',
-    `The ${part} is of store ${storeUuid}, and the directory is ${member.storeUuid}`,
+    `The ${part} belongs to store ${storeUuid}, but the directory belongs to store ${member.storeUuid}`,
   );
 }
 
-/** The log against its anchor. */
+/** Throws `lost-acknowledged` if the log is behind its anchor. */
 export function checkAgainstAnchor(meta: Pick<LogMeta, 'hardState' | 'acknowledged'>, anchor: VotingState): void {
   const { term, vote } = meta.hardState;
-  const broken = findRegression({ term, vote, acknowledged: meta.acknowledged }, anchor);
-  if (broken !== null) throw new StorageError('lost-acknowledged', `The log lost something: ${broken}`);
+  const regression = findRegression({ term, vote, acknowledged: meta.acknowledged }, anchor);
+  if (regression !== null) throw new StorageError('lost-acknowledged', `The log has lost data: ${regression}`);
 }
 
-/** The log against the state. Returns what core is told. */
+/** Checks the log against the state's checkpoint, and returns the state that Raft boots from. */
 export function reconcile(
-  meta: MetaOfLog,
+  meta: LogSummary,
   terms: readonly TermRun[],
   record: CheckpointRecord,
-  member: Member,
+  member: StoreIdentity,
 ): RecoveredLog {
-  refuseOtherStore('state', record.storeUuid, member);
+  assertSameStore('state', record.storeUuid, member);
   if (record.generation !== meta.stateGeneration) {
     throw new StorageError(
       'corrupt',
-      `The state is of generation ${record.generation}, and the log expects ${meta.stateGeneration}`,
+      `The state has generation ${record.generation}, but the log expects ${meta.stateGeneration}`,
     );
   }
   const { base, tail, hardState, acknowledged, configuration } = meta;
@@ -56,25 +60,25 @@ export function reconcile(
   if (applied.index > tail) {
     throw new StorageError(
       'lost-acknowledged',
-      `The log lost something: it ends with entry ${tail}, and the state has applied entry ${applied.index}`,
+      `The log has lost data: it ends with entry ${tail}, but the state has applied entry ${applied.index}`,
     );
   }
   if (applied.index < base.index) {
     throw new StorageError(
       'corrupt',
-      `The state lost something: it has applied entry ${applied.index}, and the log begins behind ${base.index}`,
+      `The state has lost data: it has applied entry ${applied.index}, but the log starts after ${base.index}`,
     );
   }
   const term = termAt(terms, base, applied.index as Index);
   if (term !== applied.term) {
     throw new StorageError(
       'corrupt',
-      `The state has applied entry ${applied.index} of term ${applied.term}, and in the log it is of term ${term}`,
+      `The state has applied entry ${applied.index} of term ${applied.term}, but in the log that entry has term ${term}`,
     );
   }
-  // The stored commit index is a hint that only travels with the next write; what was applied was committed. One beyond the tail
-  // is what a leader told about entries that are not here yet.
+  // The stored commit index is only a hint. It is saved lazily, so it can trail the checkpoint, and a leader can
+  // announce one beyond this member's tail.
   const commit = Math.min(Math.max(hardState.commit, applied.index), tail) as Index;
-  const inForce = record.checkpoint?.configuration ?? configuration;
-  return { hardState: { ...hardState, commit }, acknowledged, base, configuration: inForce, terms, tail };
+  const effective = record.checkpoint?.configuration ?? configuration;
+  return { hardState: { ...hardState, commit }, acknowledged, base, configuration: effective, terms, tail };
 }

@@ -18,50 +18,41 @@ export type StorageErrorCode =
   | 'closed'
   | 'misuse';
 
-/**
- * What an operator does about each refusal. The keys are the machine-readable codes; they are part of the public interface and
- * never change their meaning. `docs/durability.md` has a section for each.
- */
+/** Advice for the operator, appended to each message. The codes are public and listed in docs/durability.md. */
 const nextStep: Readonly<Record<StorageErrorCode, string>> = {
-  'not-initialised': 'Initialise the directory first, or correct the path: nothing was created or changed.',
-  'already-initialised': 'Open it instead; to start over, move the directory away by hand.',
-  'foreign-directory': 'Name an empty directory, or the one that belongs to this member.',
-  'half-restored': 'Run the same `conclave snapshot restore` again: it starts over.',
-  'wrong-member': "Start this member with its own directory. Never edit member.json to make another member's data fit.",
+  'not-initialised': 'Check the path, or initialize the directory. Nothing was changed.',
+  'already-initialised': 'Start the member on it, or move the directory away to start over.',
+  'foreign-directory': "Use an empty directory or this member's own data directory.",
+  'half-restored': 'Run the same `conclave snapshot restore` again.',
+  'wrong-member': 'Start this member with its own data directory. Never edit member.json.',
   'unknown-format': 'Run the release that wrote it, or a newer one.',
-  locked: 'Another process has it open: stop that one first. Never remove the LOCK file.',
+  locked: 'Stop the process that has it open. Never remove the LOCK file.',
   corrupt:
-    'Do not delete or repair files: keep a copy for analysis, then replace this member with a new one on an empty directory; ' +
-    'it fetches everything from its peers.',
+    'Do not delete or repair files. Keep a copy for analysis and replace this member (`conclave member replace`). ' +
+    'The new member gets its data from its peers.',
   'lost-acknowledged':
-    'This member promised its peers something that its disk no longer holds, so it must not vote. Replace it with a new member ' +
-    'on an empty directory (`conclave member replace`), and find out why: an old copy restored over a newer one, or a disk that ' +
-    'lies about fdatasync.',
+    'This member must not vote again. Replace it (`conclave member replace`). The usual causes are a directory ' +
+    'restored from an old copy and a disk that ignores fdatasync.',
   'wrong-peer-store':
-    'That peer runs on another disk than before under the same id, so it may have forgotten its promises. Replace it with a ' +
-    'new member id.',
-  'too-many-peers':
-    'Remove the members that are gone with `conclave member remove`: their stores are forgotten then. Nothing was written.',
-  'no-space': 'Free some space and start the member again; nothing that was acknowledged is lost.',
-  'write-failed': 'Whether the write reached the disk is unknown. Stop the process, check the disk, and start again.',
-  'bad-chunk': 'Ask the sender for this part of the snapshot again, or begin it anew: nothing was changed.',
-  'bad-snapshot':
-    'Nothing was changed. Use another backup, or take this one again: no part of a damaged file is restored.',
-  unusable: 'Check the permissions of the directory and the disk below it.',
-  closed: 'It was closed before.',
-  misuse: 'This is a defect of the calling program; nothing was written.',
+    "That peer's disk was wiped or swapped, so it may have lost votes and entries. Replace it " +
+    '(`conclave member replace`).',
+  'too-many-peers': 'Remove unused members with `conclave member remove`. Nothing was written.',
+  'no-space': 'Free disk space, and restart the member if it has stopped. No acknowledged write was lost.',
+  'write-failed': 'The write may or may not have reached the disk. Check the disk, then restart the member.',
+  'bad-chunk': 'Request the chunk again or restart the transfer. Nothing was changed.',
+  'bad-snapshot': 'Nothing was changed. Use another backup, or take a new one.',
+  unusable: "Check the directory's permissions and its disk.",
+  closed: 'It can no longer be used.',
+  misuse: 'This is a bug in the caller. Nothing was written.',
 };
 
-/**
- * Everything this package refuses. `message` says what was found, with both values where two disagree, and ends with what to do.
- * After `no-space` and `write-failed` the store is poisoned for good: every later call rejects with the same error object.
- */
+/** A storage failure. `message` describes the problem and ends with advice for the operator. */
 export class StorageError extends Error {
   override readonly name = 'StorageError';
   readonly code: StorageErrorCode;
-  /** What was found: the beginning of `message`. */
+  /** The problem: the first part of `message`. */
   readonly found: string;
-  /** What the operator does next; also the end of `message`. */
+  /** The advice: the last part of `message`. */
   readonly action: string;
 
   constructor(code: StorageErrorCode, found: string, options?: { readonly cause?: unknown }) {
@@ -72,12 +63,92 @@ export class StorageError extends Error {
   }
 }
 
-/** An assertion about the caller: stays on in production, because a wrong write is worse than a stopped member. */
-export function assertUse(holds: boolean, claim: string): asserts holds {
-  if (!holds) throwMisuse(claim);
+/** Throws `unknown-format` unless stored data has the format version that this release supports. */
+export function checkFormat(subject: string, found: number, supported: number): void {
+  if (found === supported) return;
+  throw new StorageError(
+    'unknown-format',
+    `The ${subject} has format ${found}, but this release supports format ${supported}`,
+  );
 }
 
-/** For what is checked once an entry or a record: there the claim is put into words only when it does not hold. */
-export function throwMisuse(claim: string): never {
-  throw new StorageError('misuse', `The storage was asked for something impossible: ${claim}`);
+/** Checks a precondition. It stays on in production, because a bad write is worse than a stopped member. */
+export function assertUse(condition: boolean, problem: string): asserts condition {
+  if (!condition) throwMisuse(problem);
+}
+
+/** Throws `misuse`. Hot paths call this instead of `assertUse`, so that they build the message only on failure. */
+export function throwMisuse(problem: string): never {
+  throw new StorageError('misuse', `Invalid storage call: ${problem}`);
+}
+
+/**
+ * Makes the first write failure permanent, because retrying is unsafe. After a failed append, LevelDB writes misaligned
+ * records and loses them at the next start (google/leveldb#1180). After a failed fdatasync, the kernel may have dropped
+ * the dirty pages (Rebello et al., ATC 2020).
+ */
+export class Poison {
+  #error: StorageError | null = null;
+
+  get poisoned(): boolean {
+    return this.#error !== null;
+  }
+
+  /** Rethrows the first failure, if any. */
+  check(): void {
+    if (this.#error !== null) throw this.#error;
+  }
+
+  /** Runs a write, and poisons the store if it fails. */
+  async guard<T>(what: string, write: () => Promise<T>): Promise<T> {
+    this.check();
+    try {
+      return await write();
+    } catch (error) {
+      this.#error ??= writeError(what, error);
+      throw this.#error;
+    }
+  }
+}
+
+function writeError(what: string, cause: unknown): StorageError {
+  if (cause instanceof StorageError) return cause;
+  const text = causeMessage(cause);
+  return new StorageError(isOutOfSpace(text) ? 'no-space' : 'write-failed', `Writing ${what} failed: ${text}`, {
+    cause,
+  });
+}
+
+/** Returns the underlying message. classic-level puts LevelDB's message in `cause` when opening fails. */
+export function causeMessage(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  return error.cause instanceof Error ? error.cause.message : error.message;
+}
+
+export function isOutOfSpace(text: string): boolean {
+  return /No space left on device|ENOSPC|Disk quota exceeded|EDQUOT/i.test(text);
+}
+
+const closedCodes = ['LEVEL_DATABASE_NOT_OPEN', 'LEVEL_ITERATOR_NOT_OPEN', 'LEVEL_SNAPSHOT_NOT_OPEN'];
+
+/** Converts an error from LevelDB or the file system. `what` becomes the start of the message. */
+export function asStorageError(error: unknown, what: string): StorageError {
+  if (error instanceof StorageError) return error;
+  const reason = causeMessage(error);
+  const found = `${what}: ${reason}`;
+  if (isOutOfSpace(reason)) return new StorageError('no-space', found, { cause: error });
+  const codes = [error, error instanceof Error ? error.cause : undefined];
+  // Damage to a table can also surface as an I/O error.
+  if (codes.some((each) => isErrno(each, 'LEVEL_CORRUPTION') || isErrno(each, 'LEVEL_IO_ERROR'))) {
+    return new StorageError('corrupt', found, { cause: error });
+  }
+  if (closedCodes.some((code) => isErrno(error, code))) {
+    return new StorageError('closed', found, { cause: error });
+  }
+  return new StorageError('unusable', found, { cause: error });
+}
+
+/** Returns whether `error` is an Error with this `code`. */
+export function isErrno(error: unknown, code: string): boolean {
+  return error instanceof Error && 'code' in error && error.code === code;
 }

@@ -10,7 +10,7 @@ import type {
   SnapshotMeta,
 } from '@conclave/core';
 
-/** Who a store belongs to. Written when it is initialised and never changed. */
+/** The owner of a store. Written at initialization and never changed. */
 export interface Identity {
   /** Printable ASCII without spaces, at most 64 bytes. */
   readonly clusterId: string;
@@ -18,65 +18,69 @@ export interface Identity {
 }
 
 /**
- * What the log held when it was opened: everything of core's `BootState` that is not about the state machine. `configuration` is the one in
- * force at the state's checkpoint, from which the log is replayed; without a checkpoint, the founding one.
+ * The log's part of core's `BootState`, as found at startup. `configuration` is the one at the last checkpoint, where
+ * replay starts, or the initial one if there is no checkpoint.
  */
 export type RecoveredLog = Omit<BootState, 'applied' | 'entries'>;
 
-/** Writes one batch at a time. After a rejected write every call rejects with the same error: the process stops and reopens. */
+/** The Raft log. A failed write poisons it: every later call rejects with the same error until it is reopened. */
 export interface LogStore {
   readonly recovered: RecoveredLog;
 
-  /** The store uuid of each peer that was ever noted. */
+  /** The store UUIDs recorded by `notePeerStore`. */
   readonly peerStores: ReadonlyMap<MemberId, string>;
 
   /** Last durable entry. */
   readonly tail: Index;
 
   /**
-   * Makes neighbouring jobs durable in one synced batch, then writes the anchor, then resolves. All of it or nothing of it
-   * survives a crash. Rejects with `no-space` or `write-failed` when the outcome is unknown and the store is poisoned; with
-   * `misuse`, before anything is written, when the jobs contradict the log or another `persist` is under way.
+   * Writes consecutive jobs as one atomic, synced batch, then writes the anchor, then resolves.
    *
-   * A job's `base` truncates the log in front, never beyond the state's last durable checkpoint. A job's `snapshot` names a staging
-   * that is finished: with the same batch the log is replaced, and `Storage.state` is the new state when this resolves; the old
-   * one is closed and its exports end.
+   * A job's `base` compacts the log, at most up to the last durable checkpoint. A job's `snapshot` switches to a
+   * finished staging: the same batch replaces the log, `Storage.state` becomes the new state, and the old state and its
+   * exports are closed.
+   *
+   * Rejects with `no-space` or `write-failed` if the outcome is unknown. Rejects with `misuse`, before writing, if the
+   * jobs contradict the log or another `persist` is in flight.
    */
   persist(jobs: readonly PersistJob[]): Promise<void>;
 
   /**
-   * Durable entries `from` to `to`, both included, as many as fit into `maxBytes` of data but at least one. Their data are views
-   * into larger buffers. Empty only when a truncation at either end overtook the read. Rejects with `corrupt` rather than return anything
-   * whose checksum chain, index or term is wrong.
+   * Reads durable entries `from` to `to` inclusive, up to `maxBytes` of data but at least one. Entry data are views
+   * into larger buffers. The result is empty only if a concurrent write removed the entries. Rejects with `corrupt` on
+   * a wrong checksum, index or term.
    */
   read(from: Index, to: Index, maxBytes: number): Promise<readonly Entry[]>;
 
   /**
-   * Remembers a peer's store, durably before it resolves, and forgets, in the same write, those of `gone`: members whose ids are nobody's any
-   * more, for ever. Rejects with `wrong-peer-store` when another one is remembered, and with `too-many-peers`; either changes nothing.
+   * Durably records a peer's store UUID, and drops those of the permanently removed members in `removed`. Rejects with
+   * `wrong-peer-store` if a different UUID is recorded, or with `too-many-peers`. Neither changes anything.
    */
-  notePeerStore(memberId: MemberId, storeUuid: string, gone?: readonly MemberId[]): Promise<void>;
+  notePeerStore(memberId: MemberId, storeUuid: string, removed?: readonly MemberId[]): Promise<void>;
 }
 
 /**
- * Records whose keys begin with this byte are a history: each is added behind all that were ever there, never replaced, and removed by a later
- * checkpoint than the one that added it. In a checkpoint removals come first. Many of them cost little more than one. Behind the byte their keys have a number u64 and a part u32.
+ * First byte of a history key, which continues with a revision u64 and a part u32.
+ *
+ * History records are stored in blocks, which makes them cheap to write but imposes rules. Keys are added in increasing
+ * order and never overwritten. A record can only be removed by a later checkpoint. Within a checkpoint, removals come
+ * first.
  */
 export const historyPrefix = 0x03;
 export const historyKeyBytes = 13;
 
-/** One change of a checkpoint; null deletes. Of a key that begins with `historyPrefix` the rules stand there. */
+/** One change in a checkpoint. A `null` value deletes the key. See `historyPrefix` for the rules on history keys. */
 export interface StateChange {
   readonly key: Uint8Array;
   readonly value: Uint8Array | null;
 }
 
-/** A state that equals the effect of all entries up to `position`. */
+/** Describes the state after applying all entries up to `position`. */
 export interface Checkpoint {
   readonly position: LogPosition;
-  /** In force at `position`. */
+  /** The configuration in effect at `position`. */
   readonly configuration: Configuration;
-  /** The state machine's own; opaque here. At most 256 bytes. */
+  /** The state machine's digest, opaque to storage. At most 256 bytes. */
   readonly digest: Uint8Array;
 }
 
@@ -86,141 +90,145 @@ export interface StateRecord {
 }
 
 export interface ScanRange {
-  /** First key, included. From the first one if absent. */
+  /** Inclusive lower bound. */
   readonly from?: Uint8Array;
-  /** Where to end, not included. To the last one if absent. */
+  /** Exclusive upper bound. */
   readonly to?: Uint8Array;
-  /** From the end of the range towards its beginning. */
+  /** Scans in descending key order. */
   readonly reverse?: boolean;
-  /** Records in all. */
+  /** Maximum number of records across all batches. */
   readonly limit?: number;
 }
 
 export interface ScrubOptions {
   readonly signal: AbortSignal;
-  /**
-   * Awaited every few hundred kilobytes, with the number of records that were verified by then: how slow a scrub is belongs to the caller. Without
-   * it a scrub takes all it gets.
-   */
+  /** Throttles the scrub. Awaited every few hundred kilobytes with the number of records verified so far. */
   readonly pace?: (records: number) => Promise<void>;
 }
 
-/** Ordered binary records. A failed checksum rejects or throws with `corrupt`, naming the key; it is never returned as data. */
+/** Ordered binary records. Every read is verified, and a bad checksum fails with `corrupt`. */
 export interface StateStore {
-  /** The last durable checkpoint, or null in a store that never had one. */
+  /** The last durable checkpoint, or `null` before the first. */
   readonly checkpointed: Checkpoint | null;
 
   /**
-   * Writes changes and checkpoint as one synced batch. One at a time; positions never go back. It is put together in slices, so the
-   * changes and their bytes must stay as they are until it resolves.
+   * Writes the changes and the checkpoint as one synced batch. Calls must not overlap, and positions must not decrease.
+   * The batch is built in slices, so do not modify the changes until this resolves.
    */
   checkpoint(next: Checkpoint & { readonly changes: readonly StateChange[] }): Promise<void>;
 
   get(key: Uint8Array): Uint8Array | null;
 
-  /**
-   * Batches in key order, each bounded in records and bytes, all of one consistent snapshot, which is taken when the first batch
-   * is asked for.
-   */
+  /** Yields bounded batches in key order, from a consistent view taken when the first batch is requested. */
   scan(range?: ScanRange): AsyncIterable<readonly StateRecord[]>;
 
   /** Reads and verifies every record. Rejects with the signal's reason when aborted. */
   scrub(options: ScrubOptions): Promise<{ readonly records: number; readonly bytes: number }>;
 }
 
-/** A consistent view of one checkpoint, for as long as it is not released. What is written meanwhile does not show in it. */
+/** A consistent view of one checkpoint. Later writes do not affect it. */
 export interface SnapshotExport {
   readonly meta: SnapshotMeta;
 
   /**
-   * Chunks of at most `maxSnapshotChunkBytes`, made one at a time when asked for: how fast is up to the consumer. Chunk n is the same
-   * bytes however often it is asked for. `from` (0 if absent) is at most one more than the highest number that was given out. Ends
-   * behind the last chunk. Rejects with `closed` once released, and with `corrupt` rather than send anything damaged.
+   * Yields chunks on demand, starting with chunk `from` (default 0). A chunk number always gives the same bytes, so a
+   * transfer can resume, but it cannot skip chunks that were never produced. Rejects with `closed` after `release`, and
+   * with `corrupt` on damaged data.
    */
   chunks(from?: number): AsyncIterable<Uint8Array>;
 
-  /** How far a receiver is that wants chunk `next`, which was given out or is the one behind. Rejects with `closed` once released. */
+  /** Returns the progress of a receiver that needs chunk `next`. Rejects with `closed` after `release`. */
   extent(next: number): Promise<SnapshotExtent>;
 
-  /** Lets the database forget it. Idempotent. */
+  /** Releases the view, so that the database can reclaim old data. Idempotent. */
   release(): Promise<void>;
 }
 
-/** What the chunks before one hold, for people to read. */
+/** Progress of a snapshot transfer, for display. */
 export interface SnapshotExtent {
-  /** Of keys and values. */
+  /** Bytes of keys and values transferred. */
   readonly bytes: number;
-  /** About what part of the whole, from 0 to 1. Null: the database cannot tell, as of a state that is small. */
+  /** Estimated fraction transferred, from 0 to 1. `null` if the state is too small for an estimate. */
   readonly share: number | null;
 }
 
-/** A state that is being received, beside the one in use. Gone with the process unless a persist job switched to it. */
+/** An incoming snapshot, stored next to the current state. A restart discards it unless the log has switched to it. */
 export interface SnapshotStaging {
   readonly meta: SnapshotMeta;
-  /** The number of the chunk that is due; all before it were taken. */
+  /** Number of the next expected chunk. */
   readonly next: number;
-  /** All chunks are there, and durable: a persist job may name it. */
+  /** Whether all chunks are durable, so that a persist job may switch to this snapshot. */
   readonly finished: boolean;
 
   /**
-   * Takes the chunk that is due. Rejects with `bad-chunk` when it is damaged, out of order or of another snapshot, and nothing has
-   * changed; with `no-space` when the disk would fall below the low-space watermark, or another code of a failed write, and the staging
-   * is gone. One at a time.
+   * Stores the next chunk. Calls must not overlap.
+   *
+   * Rejects with `bad-chunk`, changing nothing, if the chunk is damaged, out of order or from another snapshot. A
+   * failed write aborts the staging, and so does reaching the low-space watermark (`no-space`).
    */
   write(chunk: Uint8Array): Promise<void>;
 
-  /** Behind the last chunk: makes everything durable. Rejects with `bad-chunk` when chunks are missing. */
+  /** Makes the snapshot durable. Rejects with `bad-chunk` if chunks are missing. */
   finish(): Promise<void>;
 
-  /** Removes it. Idempotent; nothing happens once a persist job has switched to it. */
+  /** Deletes the staged data, unless a persist job has switched to it. Idempotent. */
   abort(): Promise<void>;
 }
 
-/** Whole states on their way to another member or a file, and from there. The format of a chunk is in docs/durability.md. */
+/** Exports and receives complete states. docs/durability.md describes the chunk format. */
 export interface SnapshotStore {
-  /** Those that are not released. For a receiver to go on, the log must keep what lies behind the lowest position among them. */
+  /** The open exports. Their receivers can catch up only if the log keeps the entries after their positions. */
   readonly exports: readonly SnapshotExport[];
 
-  /** Of the last durable checkpoint. Rejects with `misuse` when there is none yet, or `maxSnapshotExports` are open. */
+  /** Exports the last durable checkpoint. Rejects with `misuse` if there is none or `maxSnapshotExports` are open. */
   export(): Promise<SnapshotExport>;
 
-  /** The one under way or finished; null when there is none. */
+  /** The incoming snapshot, finished or not, or `null`. */
   readonly staging: SnapshotStaging | null;
 
-  /** Begins to receive; replaces a staging under way. Rejects with `no-space` when the disk is low already. */
+  /** Starts receiving a snapshot and aborts the previous staging. Rejects with `no-space` if disk space is low. */
   stage(meta: SnapshotMeta): Promise<SnapshotStaging>;
 }
 
 export interface Space {
   readonly freeBytes: number;
-  /** Below the low-space watermark: refuse proposals, keep serving everything that frees space. */
+  /** Whether free space is below the low-space watermark. */
   readonly low: boolean;
-  /** False after the reserve was given up to open on a full disk. */
+  /** `false` if the reserve file was deleted to open on a full disk. */
   readonly reserveIntact: boolean;
 }
 
-/** The whole durable part of one member. */
+/** All durable state of one member. */
 export interface Storage {
   readonly identity: Identity;
-  /** Made when the store was initialised; tells this disk from any other that ever had the same member id. */
+  /** Random ID assigned at initialization. Distinguishes this disk from any other with the same member ID. */
   readonly storeUuid: string;
   readonly log: LogStore;
-  /** Another object after each persist job with a snapshot: ask for it anew, and load the state machine from it. */
+  /** Replaced when a persist job switches to a snapshot, so do not cache it. */
   readonly state: StateStore;
   readonly snapshots: SnapshotStore;
-  /** Harmless findings of the open, for the member's own log: an unfinished batch that was dropped, a reserve that was given up. */
+  /** Recoverable problems found at startup, such as a torn batch. The caller should log them. */
   readonly notes: readonly string[];
 
   space(): Promise<Space>;
 
-  /** Fills the reserve again if it was given up and there is room beyond the watermark. Returns whether it is intact now. */
+  /** Recreates a deleted reserve if it fits above the low-space watermark. Returns whether the reserve is intact. */
   restoreReserve(): Promise<boolean>;
 
-  /** Waits for writes under way. Idempotent. */
+  /** Waits for in-flight writes and closes the storage. Idempotent. */
   close(): Promise<void>;
 }
 
-/** Orders acknowledged pairs: by the term in which they were given, then by index. */
+/** Orders acknowledgements by the term in which they were sent, then by index. */
 export function compareAcknowledged(a: Acknowledged, b: Acknowledged): number {
   return a.term - b.term || a.index - b.index;
+}
+
+/** Portable `Buffer.compare`. For short keys it also beats the cost of a native call. */
+export function compareBytes(a: Uint8Array, b: Uint8Array): number {
+  const length = Math.min(a.length, b.length);
+  for (let at = 0; at < length; at++) {
+    if (a[at] !== b[at]) return a[at]! - b[at]!;
+  }
+  return a.length - b.length;
 }

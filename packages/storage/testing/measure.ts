@@ -1,11 +1,12 @@
-// How fast a large state goes from one member to another, and what the log pays for it: the numbers in docs/durability.md.
+// Measures snapshot throughput and its effect on log latency, for docs/durability.md. Each command takes about 30 s.
+// Use an idle machine.
 //
-//     node --import tsx --conditions=conclave-source testing/measure.ts fill DIRECTORY [KEYS]      some 30 s
-//     node --import tsx --conditions=conclave-source testing/measure.ts run DIRECTORY              some 30 s, on a machine with nothing else to do
+//     node --import tsx --conditions=conclave-source testing/measure.ts fill DIRECTORY [KEYS]
+//     node --import tsx --conditions=conclave-source testing/measure.ts run DIRECTORY
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { argv, stdout } from 'node:process';
-import { bytes, entry, founders, job, member, position } from '../src/conformance/entries.ts';
+import { bytes, entry, founders, job, member, position } from '../src/conformance/fixtures.ts';
 import { initStorage } from '../src/init.ts';
 import { openStorage } from '../src/open.ts';
 import type { SnapshotExport, Storage } from '../src/storage.ts';
@@ -34,7 +35,7 @@ async function fill(count: number): Promise<void> {
   await storage.log.persist([job({ term: 1, commit: 1, entries: [entry(1, 1)] })]);
   for (let from = 0; from < count; from += recordsPerCheckpoint) {
     const changes = Array.from({ length: Math.min(recordsPerCheckpoint, count - from) }, (_, at) => {
-      // Written in another order than that of the keys, as by clients.
+      // Write in scattered key order, as clients would.
       const number = ((from + at) * 7_919) % count;
       const value = new Uint8Array(valueBytes).map((__, byte) => (number * 31 + byte * 17) & 0xff);
       return { key: bytes(`key/${String(number).padStart(12, '0')}`), value };
@@ -44,7 +45,7 @@ async function fill(count: number): Promise<void> {
   await storage.close();
 }
 
-/** One batch after the other until told to stop. */
+/** Appends batches back to back and returns their latencies. */
 async function appendUntil(storage: Storage, stop: () => boolean): Promise<number[]> {
   const timesMs: number[] = [];
   while (!stop()) {
@@ -73,31 +74,31 @@ async function throughput(exported: SnapshotExport, take: (chunk: Uint8Array) =>
   return `${(total / 1e6).toFixed(0)} MB in ${chunks} chunks, ${seconds.toFixed(1)} s: ${(total / 1e6 / seconds).toFixed(0)} MB/s`;
 }
 
-function say(what: string, timesMs: readonly number[]): void {
+function printLatencies(what: string, timesMs: readonly number[]): void {
   const sorted = timesMs.toSorted((a, b) => a - b);
   const at = (part: number): string =>
     sorted[Math.min(sorted.length - 1, Math.floor(part * sorted.length))]!.toFixed(1);
   stdout.write(`${what}: ${sorted.length} log batches, p50 ${at(0.5)}, p99 ${at(0.99)}, worst ${at(1)} ms\n`);
 }
 
-async function beside(storage: Storage, what: string, work: Promise<string>): Promise<void> {
+async function measureDuring(storage: Storage, what: string, work: Promise<string>): Promise<void> {
   let done = false;
   const appended = appendUntil(storage, () => done);
   const text = await work;
   done = true;
   stdout.write(`${what}: ${text}\n`);
-  say(what, await appended);
+  printLatencies(what, await appended);
 }
 
 async function run(): Promise<void> {
   const source = await storageAt('source');
   const receiver = await create('receiver');
-  say('alone', await appendFor(receiver, secondsAlone));
+  printLatencies('alone', await appendFor(receiver, secondsAlone));
   const exported = await source.snapshots.export();
   stdout.write(`export alone: ${await throughput(exported, async () => undefined)}\n`);
-  await beside(
+  await measureDuring(
     receiver,
-    'export beside the log',
+    'export during appends',
     throughput(exported, async () => undefined),
   );
   const received = async (): Promise<string> => {
@@ -107,7 +108,7 @@ async function run(): Promise<void> {
     await staging.finish();
     return `${text}, finish ${(performance.now() - began).toFixed(0)} ms`;
   };
-  await beside(receiver, 'export and import beside the log', received());
+  await measureDuring(receiver, 'export and import during appends', received());
   const throttled = async (): Promise<string> => {
     const staging = await receiver.snapshots.stage(exported.meta);
     return throughput(exported, async (chunk) => {
@@ -115,7 +116,7 @@ async function run(): Promise<void> {
       await new Promise((resolve) => setTimeout(resolve, 10));
     });
   };
-  await beside(receiver, 'the same, with a pause of 10 ms behind each chunk', throttled());
+  await measureDuring(receiver, 'the same, pausing 10 ms after each chunk', throttled());
   await source.close();
   await receiver.close();
 }

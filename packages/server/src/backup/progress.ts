@@ -1,19 +1,19 @@
 import type { SnapshotFile, StateRecord } from '@conclave/storage';
 
-/** How far work is that takes its time. */
+/** Progress of a long-running operation. */
 export interface Progress {
-  /** What is being done, for people: `verifying`. */
+  /** Label for display, such as `verifying`. */
   readonly phase: string;
   readonly done: number;
-  /** Null: nobody knows. */
+  /** `null` if unknown. */
   readonly total: number | null;
   readonly unit: 'bytes' | 'entries' | 'records';
 }
 
 export type OnProgress = (progress: Progress) => void;
 
-/** The records of a file, and how much of it has been read. `next`: what is done with them when that is all. */
-export async function* readWith(
+/** Yields a file's records and reports the bytes read. At the end, it reports the start of phase `next`. */
+export async function* readRecordsWithProgress(
   file: SnapshotFile,
   phase: string,
   onProgress: OnProgress | undefined,

@@ -1,25 +1,39 @@
-import { stat } from 'node:fs/promises';
+import { randomUUID } from 'node:crypto';
+import { rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { contentsOf, type MemberId, restoreState, type StateContents } from '@conclave/member';
+import {
+  contentsOf,
+  DamagedStateError,
+  type MemberId,
+  restoreState,
+  type StateContents,
+  verifySnapshot,
+} from '@conclave/member';
 import { restoredClusterId } from '@conclave/protocol';
-import { initStorage, openSnapshotFile, type SnapshotHead } from '@conclave/storage';
-import { OptionError } from '../option-error.ts';
-import { foundingConfiguration, type GivenMember, identityOf } from '../options.ts';
-import { inspectSnapshot } from './inspect.ts';
-import { type OnProgress, readWith } from './progress.ts';
+import {
+  initStorage,
+  openSnapshotFile,
+  type SnapshotHead,
+  type SnapshotSummary,
+  StorageError,
+} from '@conclave/storage';
+import { foundingConfiguration, type MemberUrls, OptionError, resolveIdentity } from '../config/options.ts';
+import { type RunningMember, startMember } from '../start-member.ts';
+import { type OnProgress, readRecordsWithProgress } from './progress.ts';
 
 export interface RestoreOptions {
-  /** What `conclave snapshot save` or `conclave data export` wrote. */
+  /** A file from `conclave snapshot save` or `conclave data export`. */
   readonly file: string;
-  /** Made if absent; must be empty, or hold what an interrupted restore left. */
+  /** Created if absent. Must be empty, except for leftovers of an interrupted restore. */
   readonly directory: string;
   readonly id: number;
-  /** Name of the new cluster, and its founders: the same for all of them. */
+  /** Name of the new cluster. All founding members must use the same name and `members`. */
   readonly cluster: string;
-  readonly members: readonly GivenMember[];
+  readonly members: readonly MemberUrls[];
   /**
-   * Of the new cluster; one more than that of the snapshot if absent. Whoever restores the same snapshot again, after the cluster that came of it has
-   * worked, gives a higher one than that had: otherwise fences would be given out twice. The same for all founders.
+   * Incarnation of the new cluster, the same on all founding members. Defaults to the snapshot's plus one. If this
+   * snapshot was restored and used before, pass a higher value than last time, or fences will be issued twice.
    */
   readonly incarnation?: number;
   /** See the storage's `InitOptions`. */
@@ -33,22 +47,25 @@ export interface RestoredMember extends StateContents {
 }
 
 /**
- * Makes the directory of a founding member of a new cluster that begins with the state of a snapshot: another incarnation, other member
- * identities, later revisions and fences, no sessions, no history. All founders restore the same file, each for itself, and get the same state. The
- * directory counts when it is complete; what a crash leaves is refused by everybody but another restore, which starts over. Rejects with
- * OptionError or StorageError.
+ * Creates the data directory of a founding member of a new cluster from a snapshot. Each founding member restores the
+ * same file.
+ *
+ * The new cluster has a new incarnation, higher revisions and fences, and no sessions or history. An interrupted
+ * restore must be run again. Rejects with OptionError or StorageError.
  */
 export async function restoreMember(options: RestoreOptions): Promise<RestoredMember> {
   const { cluster, directory, file, id, members, onProgress, reserveBytes } = options;
-  const identity = identityOf({ directory, cluster, id, members });
+  const identity = resolveIdentity({ directory, cluster, id, members });
   if (!(await stat(file)).isFile()) throw new OptionError(`${file} must be a plain file: a restore reads it twice`);
-  // All of it, before anything is made.
+  // Verify the whole file before creating anything.
   const { contents: saved, head } = await inspectSnapshot(file, onProgress);
   const incarnation = options.incarnation ?? saved.incarnation + 1;
   if (!Number.isInteger(incarnation) || incarnation <= saved.incarnation || incarnation > maxIncarnation) {
-    throw new OptionError(`incarnation ${incarnation}: more than ${saved.incarnation}, which is that of the snapshot`);
+    throw new OptionError(
+      `incarnation must be an integer from ${saved.incarnation + 1} to ${maxIncarnation}, got ${incarnation} (the snapshot has ${saved.incarnation})`,
+    );
   }
-  const clusterId = restoredClusterId(identity.clusterId, originOf(head, incarnation));
+  const clusterId = restoredClusterId(identity.clusterId, restoreSuffix(head, incarnation));
   const configuration = foundingConfiguration(identity);
   await using source = await openSnapshotFile(file);
   let contents: StateContents | null = null;
@@ -61,7 +78,7 @@ export async function restoreMember(options: RestoreOptions): Promise<RestoredMe
     restored: {
       position: head.meta.position,
       writeInto: async (state) => {
-        const records = readWith(source, 'restoring', onProgress, 'making a new cluster of it');
+        const records = readRecordsWithProgress(source, 'restoring', onProgress, 'creating the new cluster');
         contents = contentsOf(await restoreState(state, { configuration, head, incarnation, records }));
       },
     },
@@ -70,10 +87,82 @@ export async function restoreMember(options: RestoreOptions): Promise<RestoredMe
   return { clusterId, id: identity.id, ...(contents as StateContents) };
 }
 
-/** Each has 2^40 revisions, and a safe integer has room for so many. */
+/** Each incarnation has 2^40 revisions, and all revisions must be safe integers. */
 const maxIncarnation = 4_096;
 
-/** From which snapshot a cluster comes, by the uuid that it got when it was made, and which of the restores it is. */
-function originOf({ meta }: SnapshotHead, incarnation: number): string {
+/** Returns the cluster ID suffix, which keeps members from different snapshots or incarnations apart. */
+function restoreSuffix({ meta }: SnapshotHead, incarnation: number): string {
   return crc32(`${meta.id} ${incarnation}`).toString(16).padStart(8, '0');
+}
+
+export interface InspectedSnapshot extends SnapshotSummary {
+  readonly contents: StateContents;
+}
+
+/**
+ * Reads a whole snapshot file and verifies its chunk checksums, records, revision chains and digest. Rejects with
+ * StorageError if it is damaged.
+ */
+export async function inspectSnapshot(file: string, onProgress?: OnProgress): Promise<InspectedSnapshot> {
+  await using source = await openSnapshotFile(file);
+  const machine = await verifySnapshot(source.head, readRecordsWithProgress(source, 'verifying', onProgress)).catch(
+    (error: unknown) => {
+      if (!(error instanceof DamagedStateError)) throw error;
+      throw new StorageError('bad-snapshot', `The state in ${file} is damaged: ${error.message}`, { cause: error });
+    },
+  );
+  return { ...source.summary, contents: contentsOf(machine) };
+}
+
+export interface TestRestoreResult {
+  /** Contents of the file and of the restored cluster. */
+  readonly saved: StateContents;
+  readonly restored: StateContents;
+}
+
+/** A single member elects itself quickly, but a large state takes time to load. */
+const readyTimeoutMs = 30_000;
+const pollMs = 20;
+
+/**
+ * Checks that a backup is usable. Restores it into a temporary one-member cluster on 127.0.0.1, which must come up with
+ * the same number of keys and a higher revision. Rejects with StorageError if the file is damaged.
+ */
+export async function testRestore(file: string, scratch: string): Promise<TestRestoreResult> {
+  const directory = join(scratch, `conclave-trial-${randomUUID()}`);
+  const url = 'ws://127.0.0.1:1';
+  const founder = { directory, id: 1, cluster: 'trial', members: [{ id: 1, clientUrl: url, peerUrl: url }] };
+  try {
+    const { contents: saved } = await inspectSnapshot(file);
+    await restoreMember({ ...founder, file });
+    const addresses = { listen: '127.0.0.1:0', listenPeer: '127.0.0.1:0' } as const;
+    const running = await startMember({
+      ...founder,
+      ...addresses,
+      electionMs: 100,
+      heartbeatMs: 20,
+      logLevel: 'silent',
+    });
+    try {
+      const restored = await waitForLeadership(running);
+      if (restored.keys !== saved.keys || restored.revision <= saved.revision) {
+        const found = `${restored.keys} keys at revision ${restored.revision}`;
+        throw new Error(`${file} has ${saved.keys} keys at revision ${saved.revision}, but restoring it gave ${found}`);
+      }
+      return { saved, restored };
+    } finally {
+      await running.stop();
+    }
+  } finally {
+    await rm(directory, { recursive: true, force: true });
+  }
+}
+
+async function waitForLeadership({ member }: RunningMember): Promise<StateContents> {
+  const deadline = performance.now() + readyTimeoutMs;
+  while (member.raft.role !== 'leader' || member.raft.applied < member.raft.lastIndex) {
+    if (performance.now() > deadline) throw new Error(`the restored member was not ready within ${readyTimeoutMs} ms`);
+    await new Promise((resolve) => setTimeout(resolve, pollMs));
+  }
+  return member.stats.contents;
 }

@@ -1,4 +1,4 @@
-// What can be done with the directory of a member that does not run: all of it on a shadow, so that the directory stays as it is.
+// Offline tools for the data directory of a stopped member. They work on a copy and never change the original.
 import {
   contentsOf,
   DamagedStateError,
@@ -19,43 +19,41 @@ import {
 } from '@conclave/storage';
 import type { OnProgress } from './progress.ts';
 
-/** How far a member's log goes: of several members the one with the larger term, and then the larger index, is the newest. */
+/** The range of a member's log. The most up-to-date log has the highest `lastTerm`, then the highest `last`. */
 export interface LogExtent {
   readonly term: number;
-  /** First entry that is there, last one, and the last one's term. */
+  /** Indexes of the first and last entries, and the term of the last. */
   readonly first: number;
   readonly last: number;
   readonly lastTerm: number;
-  /** Up to here the member knew the entries to be committed. A hint: it learns it a little later than the leader, and writes it down later still. */
+  /** The stored commit index. It is saved lazily, so later entries may be committed too. */
   readonly commit: number;
 }
 
 export interface VerifiedData extends Identity {
   readonly storeUuid: string;
   readonly log: LogExtent;
-  /** As of the last checkpoint. */
+  /** Index of the last checkpoint. */
   readonly checkpointed: number;
   readonly voters: readonly number[];
-  /** Behind the last entry of the log. */
+  /** The state after applying the whole log. */
   readonly contents: StateContents;
-  /** Records of the state that were read. */
+  /** Number of state records verified. */
   readonly records: number;
-  /** Harmless findings. */
+  /** Recoverable problems, such as a torn batch. */
   readonly notes: readonly string[];
 }
 
 /**
- * Looks through everything in the directory of a member that does not run: both databases, before and after LevelDB has opened a copy of their logs;
- * the chain of the log's entries; the anchor; every record of the state and its digest; and whether the log can be applied to it. Changes nothing.
- * Rejects with StorageError, as a start of the member would, or with the state machine's DamagedStateError.
+ * Runs all startup checks, verifies every state record and the digest, and replays the log. Rejects with StorageError.
  */
 export async function verifyData(directory: string, onProgress?: OnProgress): Promise<VerifiedData> {
-  return withStopped(directory, 'refused', onProgress, async (storage) => {
+  return withStorageCopy(directory, { allowQuarantined: false }, onProgress, async (storage) => {
     const { log, state } = storage;
     const pace = async (done: number): Promise<void> =>
       onProgress?.({ phase: 'verifying', done, total: null, unit: 'records' });
     const { records } = await state.scrub({ signal: new AbortController().signal, pace });
-    const { configuration, machine } = await replay(storage, log.tail, applying(onProgress));
+    const { configuration, machine } = await replay(storage, log.tail, replayProgress(onProgress));
     return {
       ...storage.identity,
       storeUuid: storage.storeUuid,
@@ -72,31 +70,31 @@ export async function verifyData(directory: string, onProgress?: OnProgress): Pr
 export interface ExportedData extends WrittenSnapshot {
   readonly log: LogExtent;
   readonly contents: StateContents;
-  /** What whoever uses it should know: above all that a peer has told this disk to have lost what it acknowledged. */
+  /** Warnings for the operator, for example that the directory is quarantined. */
   readonly notes: readonly string[];
 }
 
 export interface ExportOptions {
-  /** Without what the member did not know to be committed. */
+  /** Omits the entries after the stored commit index. */
   readonly committedOnly?: boolean;
   readonly onProgress?: OnProgress | undefined;
 }
 
 /**
- * Makes a snapshot file of the directory of a member that does not run, when there is no cluster any more that could be asked for one: the last
- * checkpoint, and the log applied to it, to its end. What stands behind the last entry known to be committed is part of it, unless
- * `committedOnly`: it may have been acknowledged to a client, and the member cannot know (docs/disaster.md). A directory on which its member may not
- * vote any more is exported as well, with a note.
+ * Writes a snapshot file from the last checkpoint plus the log, for recovery when the cluster is lost.
+ *
+ * Entries after the stored commit index are included by default, because they may have been acknowledged to clients
+ * (docs/disaster.md). A quarantined directory is exported with a note.
  */
 export async function exportData(
   directory: string,
   file: string,
   { committedOnly = false, onProgress }: ExportOptions = {},
 ): Promise<ExportedData> {
-  return withStopped(directory, 'noted', onProgress, async (storage) => {
+  return withStorageCopy(directory, { allowQuarantined: true }, onProgress, async (storage) => {
     const { log, notes, snapshots, state } = storage;
     const until = committedOnly ? log.recovered.hardState.commit : log.tail;
-    const { machine, configuration } = await replay(storage, until, applying(onProgress));
+    const { machine, configuration } = await replay(storage, until, replayProgress(onProgress));
     await writeState(state, machine, configuration);
     const exported = await snapshots.export();
     try {
@@ -110,7 +108,7 @@ export async function exportData(
   });
 }
 
-function applying(onProgress: OnProgress | undefined): (done: number, total: number) => void {
+function replayProgress(onProgress: OnProgress | undefined): (done: number, total: number) => void {
   return (done, total) => onProgress?.({ phase: 'applying the log', done, total, unit: 'entries' });
 }
 
@@ -120,23 +118,23 @@ function extentOf({ log }: Storage): LogExtent {
   return { term, first: base.index + 1, last: tail, lastTerm: terms.at(-1)?.term ?? base.term, commit };
 }
 
-async function withStopped<T>(
+async function withStorageCopy<T>(
   directory: string,
-  condemned: 'refused' | 'noted',
+  { allowQuarantined }: { readonly allowQuarantined: boolean },
   onProgress: OnProgress | undefined,
   work: (storage: Storage) => Promise<T>,
 ): Promise<T> {
   const { clusterId, memberId } = await readIdentity(directory);
   onProgress?.({ phase: 'opening', done: 0, total: null, unit: 'bytes' });
-  await using shadow = await createReadOnlyCopy(directory);
+  await using copy = await createReadOnlyCopy(directory);
   try {
     const storage = await openStorage({
       clusterId,
       memberId,
-      directory: shadow.directory,
+      directory: copy.directory,
       reserveBytes: 0,
       lowSpaceBytes: 0,
-      condemned,
+      allowQuarantined,
     });
     try {
       return await work(storage);
@@ -144,17 +142,21 @@ async function withStopped<T>(
       await storage.close();
     }
   } catch (error) {
-    throw shadow.explain(asStorageError(error));
+    throw copy.explain(asStorageError(error));
   }
 }
 
-/** What the state machine has to say against its records, or about entries of a later release. */
+/** Converts state machine errors, so that the operator gets the same advice as for other storage problems. */
 function asStorageError(error: unknown): unknown {
   if (error instanceof DamagedStateError) {
     return new StorageError('corrupt', `The state is damaged: ${error.message}`, { cause: error });
   }
   if (!(error instanceof UnknownCommandError)) return error;
-  return new StorageError('unknown-format', `The log holds what this release does not know: ${error.message}`, {
-    cause: error,
-  });
+  return new StorageError(
+    'unknown-format',
+    `The log contains an entry that this release cannot apply: ${error.message}`,
+    {
+      cause: error,
+    },
+  );
 }

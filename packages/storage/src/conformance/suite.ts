@@ -1,25 +1,25 @@
-// What every implementation of Storage must do. An implementation hands in a way to make one and says what it can be made to suffer.
+// The conformance suite: tests that every implementation of Storage must pass.
 import { afterEach, beforeEach, describe } from 'node:test';
-import { Bench, type Implementation } from './bench.ts';
-import { historyClaims } from './history-claims.ts';
-import { logClaims } from './log-claims.ts';
-import { modelClaims } from './model-claims.ts';
-import { snapshotClaims } from './snapshot-claims.ts';
-import { stateClaims } from './state-claims.ts';
-import { truncationClaims } from './truncation-claims.ts';
+import { compactionTests } from './compaction.ts';
+import { Harness, type Implementation } from './harness.ts';
+import { historyTests } from './history.ts';
+import { logTests } from './log.ts';
+import { modelTests } from './model.ts';
+import { snapshotTests } from './snapshot.ts';
+import { stateTests } from './state.ts';
 
 export function conformance(implementation: Implementation): void {
   describe(implementation.name, () => {
-    let bench: Bench;
+    let harness: Harness;
     beforeEach(async () => {
-      bench = await Bench.start(implementation);
+      harness = await Harness.start(implementation);
     });
-    afterEach(async () => bench.stop());
-    logClaims(implementation, () => bench);
-    truncationClaims(() => bench);
-    stateClaims(implementation, () => bench);
-    snapshotClaims(implementation, () => bench);
+    afterEach(async () => harness.stop());
+    logTests(implementation, () => harness);
+    compactionTests(() => harness);
+    stateTests(implementation, () => harness);
+    snapshotTests(implementation, () => harness);
   });
-  describe(implementation.name, () => modelClaims(implementation));
-  describe(implementation.name, () => historyClaims(implementation));
+  describe(implementation.name, () => modelTests(implementation));
+  describe(implementation.name, () => historyTests(implementation));
 }

@@ -1,17 +1,22 @@
-import { join } from 'node:path';
+import { open, readdir, readFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
 import { logBlockCacheBytes, logWriteBufferBytes, stateBlockCacheBytes, stateWriteBufferBytes } from '../bounds.ts';
+import { isClusterId, isMemberId, isUuid } from '../identity.ts';
 import type { LevelOptions } from '../leveldb/open-level.ts';
+import type { Identity } from '../storage.ts';
+import { checkFormat, isErrno, StorageError } from '../storage-error.ts';
+import { fileMode } from './file-system.ts';
 
-/** What lies in a member's data directory. */
+/** Paths in a member's data directory. */
 export interface Layout {
   readonly directory: string;
   readonly memberFile: string;
-  /** What becomes the member file as the last step of an initialisation. */
-  readonly initialising: string;
-  /** The same of a restore: what it leaves half done must not be taken for nothing. */
+  /** Renamed to `memberFile` as the last step of initialization. */
+  readonly initializing: string;
+  /** Like `initializing`, for a restore. The distinct name keeps a partial restore from passing as a new member. */
   readonly restoring: string;
-  /** Its presence says that a peer knows better than this disk what was acknowledged here. */
-  readonly condemned: string;
+  /** Exists if a peer reported that this disk has lost acknowledged entries. */
+  readonly quarantined: string;
   readonly anchor: string;
   readonly reserve: string;
   readonly log: LevelOptions;
@@ -19,13 +24,13 @@ export interface Layout {
 
 const stateName = /^state(-[1-9]\d*)?$/;
 
-/** Whether a name in a data directory is one of a state, of whatever generation. */
+/** Returns whether `name` is the state directory of any generation. */
 export function isStateName(name: string): boolean {
   return stateName.test(name);
 }
 
-/** Generation 0 is the one that an initialisation makes; each snapshot that is received makes the next. */
-export function stateOf({ directory }: Layout, generation: number): LevelOptions {
+/** Locates a state database. Initialization creates generation 0, and each received snapshot creates the next. */
+export function stateDatabase({ directory }: Layout, generation: number): LevelOptions {
   const name = generation === 0 ? 'state' : `state-${generation}`;
   return {
     directory: join(directory, name),
@@ -39,9 +44,9 @@ export function layoutOf(directory: string): Layout {
   return {
     directory,
     memberFile: join(directory, 'member.json'),
-    initialising: join(directory, 'member.json.initialising'),
+    initializing: join(directory, 'member.json.initializing'),
     restoring: join(directory, 'member.json.restoring'),
-    condemned: join(directory, 'member.json.lost'),
+    quarantined: join(directory, 'member.json.lost'),
     anchor: join(directory, 'anchor'),
     reserve: join(directory, 'reserve'),
     log: {
@@ -51,4 +56,82 @@ export function layoutOf(directory: string): Layout {
       cacheBytes: logBlockCacheBytes,
     },
   };
+}
+
+/** The state of a data directory, judged by the names of its files. */
+export type DirectoryStatus =
+  | { readonly kind: 'absent' }
+  | { readonly kind: 'empty' }
+  /** Initialization did not finish. The member never ran, so the contents can be discarded. */
+  | { readonly kind: 'interrupted' }
+  /** A restore did not finish. The directory must not be treated as empty. */
+  | { readonly kind: 'half-restored' }
+  | { readonly kind: 'initialized' }
+  /** There is member data, but no member.json. */
+  | { readonly kind: 'no-member-file'; readonly found: readonly string[] }
+  | { readonly kind: 'foreign'; readonly found: readonly string[] };
+
+/** Created by mkfs. Present when the data directory is a mount point. */
+const ignoredNames = new Set(['lost+found']);
+
+export async function classifyDirectory(layout: Layout): Promise<DirectoryStatus> {
+  const found = await listDirectory(layout.directory);
+  if (found === null) return { kind: 'absent' };
+  if (found.includes(basename(layout.memberFile))) return { kind: 'initialized' };
+  if (found.includes(basename(layout.restoring))) return { kind: 'half-restored' };
+  if (found.includes(basename(layout.initializing))) return { kind: 'interrupted' };
+  if (found.length === 0) return { kind: 'empty' };
+  const parts = new Set(['log', basename(layout.anchor)]);
+  return { kind: found.some((name) => isStateName(name) || parts.has(name)) ? 'no-member-file' : 'foreign', found };
+}
+
+async function listDirectory(directory: string): Promise<string[] | null> {
+  try {
+    return (await readdir(directory)).filter((name) => !ignoredNames.has(name)).toSorted();
+  } catch (error) {
+    if (isErrno(error, 'ENOENT')) return null;
+    throw error;
+  }
+}
+
+/** Format of the directory as a whole. The log, the state and the anchor have their own. */
+const format = 1;
+
+export interface StoreIdentity extends Identity {
+  readonly storeUuid: string;
+}
+
+/** Writes and syncs the file. The caller must sync the directory. */
+export async function writeMemberFile(path: string, { clusterId, memberId, storeUuid }: StoreIdentity): Promise<void> {
+  const file = await open(path, 'w', fileMode);
+  try {
+    await file.writeFile(`${JSON.stringify({ format, clusterId, memberId, storeUuid }, null, 2)}\n`);
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+}
+
+/** Rejects with `corrupt` or `unknown-format`. */
+export async function readMemberFile(path: string): Promise<StoreIdentity> {
+  const parsed = parse(await readFile(path, 'utf8'));
+  if (typeof parsed['format'] === 'number') checkFormat('directory', parsed['format'], format);
+  const { clusterId, memberId, storeUuid } = parsed;
+  if (parsed['format'] !== format || !isClusterId(clusterId) || !isMemberId(memberId) || !isUuid(storeUuid)) {
+    throw new StorageError('corrupt', 'The file member.json is damaged: a field is missing or invalid');
+  }
+  return { clusterId, memberId, storeUuid };
+}
+
+function parse(text: string): Readonly<Record<string, unknown>> {
+  let value: unknown = null;
+  try {
+    value = JSON.parse(text);
+  } catch (error) {
+    throw new StorageError('corrupt', 'The file member.json is damaged: invalid JSON', { cause: error });
+  }
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+    throw new StorageError('corrupt', 'The file member.json is damaged: not a JSON object');
+  }
+  return value as Readonly<Record<string, unknown>>;
 }

@@ -1,13 +1,13 @@
-// A file that only takes up room. LevelDB cannot even open on a full disk, because an open rewrites the logs into tables; then the
-// reserve is given up, and filled again when there is room (study/reliability.md §0, 2).
+// The reserve is a file that only occupies space. LevelDB cannot open on a full disk, because it first rewrites its
+// logs as tables. In that case the reserve is deleted, and it is recreated once there is space again.
 import { randomFillSync } from 'node:crypto';
 import { open, rm, stat, statfs } from 'node:fs/promises';
-import { isErrno } from './errno.ts';
+import { isErrno } from '../storage-error.ts';
+import { fileMode } from './file-system.ts';
 
 const chunkBytes = 1024 * 1024;
-const fileMode = 0o600;
 
-/** What is left for a process without privileges, on the file system of `directory`. */
+/** Returns the bytes available to an unprivileged process on the directory's file system. */
 export async function freeBytes(directory: string): Promise<number> {
   const { bavail, bsize } = await statfs(directory);
   return bavail * bsize;
@@ -23,10 +23,10 @@ export async function reserveIntact(path: string, bytes: number): Promise<boolea
   }
 }
 
-/** Returns false, leaving nothing, when the disk has no room for it. */
+/** Creates the reserve. Returns `false` and leaves no file if the disk is too full. */
 export async function fillReserve(path: string, bytes: number): Promise<boolean> {
   if (bytes === 0) return true;
-  // Random, because file systems that compress store zeros in no room at all.
+  // Zeros would take no space on a compressing file system.
   const chunk = randomFillSync(Buffer.alloc(Math.min(chunkBytes, bytes)));
   const file = await open(path, 'w', fileMode);
   try {

@@ -5,7 +5,7 @@ import { maskedCrc32c } from './crc32c.ts';
 
 const block = 32 * 1024;
 const header = 7;
-const witness = Buffer.from('0123456789abcdef');
+const marker = Buffer.from('0123456789abcdef');
 
 /** A writer like LevelDB's (db/log_writer.cc). */
 function blockLog(records: readonly Buffer[]): Buffer {
@@ -39,22 +39,22 @@ function physical(type: number, payload: Buffer): Buffer {
   return bytes;
 }
 
-const record = (size: number, fill: number): Buffer => Buffer.concat([witness, Buffer.alloc(size, fill)]);
+const record = (size: number, fill: number): Buffer => Buffer.concat([marker, Buffer.alloc(size, fill)]);
 
 const mixed = [100, 40_000, 1, 32_700, 0, 100_000, 700, 700].map((size, at) => record(size, at + 0x41));
 
-test('records come back whole, across blocks and their trailers', () => {
+test('records round-trip across blocks and block trailers', () => {
   for (const records of [[], mixed, Array.from({ length: 3000 }, (_, at) => record(at % 37, at))]) {
-    const { records: found, end } = readBlockLog(blockLog(records), witness);
+    const { records: found, end } = readBlockLog(blockLog(records), marker);
     assert.deepEqual(end, { kind: 'clean' });
     assert.deepEqual(found, records);
   }
 });
 
-test('a file that ends anywhere is torn there and keeps every record before', () => {
+test('a file truncated anywhere is torn and keeps all earlier records', () => {
   const file = blockLog(mixed);
   for (let length = 0; length < file.length; length += 97) {
-    const { records, end } = readBlockLog(file.subarray(0, length), witness);
+    const { records, end } = readBlockLog(file.subarray(0, length), marker);
     assert.notEqual(end.kind, 'damaged', `${length}`);
     assert.deepEqual(records, mixed.slice(0, records.length));
     const whole = blockLog(mixed.slice(0, records.length)).length;
@@ -63,30 +63,30 @@ test('a file that ends anywhere is torn there and keeps every record before', ()
   }
 });
 
-test('each flipped byte in front of the last record is damage', () => {
+test('a flipped byte before the last record is damage', () => {
   const file = blockLog(mixed);
-  const last = header + witness.length + 700;
+  const last = header + marker.length + 700;
   for (let at = 0; at < file.length - last; at += 53) {
     // The trailer of a block belongs to no record.
     if (file.subarray(at, at + 1)[0] === 0 && block - (at % block) < header) continue;
     const damaged = Buffer.from(file);
     damaged[at]! ^= 0x10;
-    assert.equal(readBlockLog(damaged, witness).end.kind, 'damaged', `byte ${at}`);
+    assert.equal(readBlockLog(damaged, marker).end.kind, 'damaged', `byte ${at}`);
   }
 });
 
 test('each flipped byte in the last record is a torn end', () => {
   const file = blockLog(mixed);
-  const last = header + witness.length + 700;
+  const last = header + marker.length + 700;
   for (let at = file.length - last; at < file.length; at += 1) {
     const damaged = Buffer.from(file);
     damaged[at]! ^= 0x10;
-    const { records, end } = readBlockLog(damaged, witness);
+    const { records, end } = readBlockLog(damaged, marker);
     assert.deepEqual([end.kind, records.length], ['torn', mixed.length - 1], `byte ${at}`);
   }
 });
 
-test('a batch of which a power loss kept any of its pages is a torn end', () => {
+test('a last batch with any subset of its pages missing is a torn end', () => {
   const before = [record(500, 1), record(20_000, 2)];
   const begin = blockLog(before).length;
   const file = blockLog([...before, record(150_000, 3)]);
@@ -96,20 +96,20 @@ test('a batch of which a power loss kept any of its pages is a torn end', () => 
   for (let mask = 1; mask < 400; mask++) {
     const damaged = Buffer.from(file);
     for (let at = 0; at < pages; at++) {
-      // The bits of a running number, spread over the pages, choose those that were lost.
+      // A hash of `mask` selects the lost pages.
       if ((mask * 2_654_435_761) & (1 << (at % 31)))
         damaged.fill(0, (firstPage + at) * page, Math.min(file.length, (firstPage + at + 1) * page));
     }
-    const { records, end } = readBlockLog(damaged, witness);
+    const { records, end } = readBlockLog(damaged, marker);
     assert.notEqual(end.kind, 'damaged', `mask ${mask}`);
     assert.deepEqual(records.slice(0, 2), before);
   }
 });
 
-test('zeros behind the last record are a torn end', () => {
+test('zeros after the last record are a torn end', () => {
   const file = blockLog(mixed);
   for (const zeros of [1, 6, 7, 8, 5000, block, 3 * block]) {
-    const { records, end } = readBlockLog(Buffer.concat([file, Buffer.alloc(zeros)]), witness);
+    const { records, end } = readBlockLog(Buffer.concat([file, Buffer.alloc(zeros)]), marker);
     assert.equal(records.length, mixed.length);
     assert.notEqual(end.kind, 'damaged');
   }
@@ -117,23 +117,23 @@ test('zeros behind the last record are a torn end', () => {
 
 test('a value that looks like a record does not keep a member from starting after its batch was torn', () => {
   const fake = physical(1, Buffer.alloc(20, 0x77));
-  const hostile = Buffer.concat([witness, ...Array.from({ length: 400 }, () => fake)]);
+  const hostile = Buffer.concat([marker, ...Array.from({ length: 400 }, () => fake)]);
   const whole = blockLog([record(100, 1), hostile]);
   const first = blockLog([record(100, 1)]).length;
   for (let length = first + 1; length < whole.length; length += 7) {
-    assert.equal(readBlockLog(whole.subarray(0, length), witness).end.kind, 'torn', `${length}`);
+    assert.equal(readBlockLog(whole.subarray(0, length), marker).end.kind, 'torn', `${length}`);
   }
 });
 
-test('pieces out of order are damage in front of other records', () => {
+test('an out-of-order fragment is damage only if another record follows', () => {
   const full = physical(1, record(10, 1));
   for (const wrong of [
     physical(3, record(10, 2)),
     physical(4, record(10, 2)),
     physical(2, record(10, 2)),
-    physical(9, witness),
+    physical(9, marker),
   ]) {
-    assert.equal(readBlockLog(Buffer.concat([full, wrong, full]), witness).end.kind, 'damaged');
-    assert.equal(readBlockLog(Buffer.concat([full, wrong]), witness).end.kind, 'torn');
+    assert.equal(readBlockLog(Buffer.concat([full, wrong, full]), marker).end.kind, 'damaged');
+    assert.equal(readBlockLog(Buffer.concat([full, wrong]), marker).end.kind, 'torn');
   }
 });

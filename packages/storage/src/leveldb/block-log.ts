@@ -1,12 +1,13 @@
-// LevelDB's block log, the format of both its write-ahead logs and its MANIFEST (doc/log_format.md): blocks of 32 KiB that hold
-// physical records { masked crc32c u32le, length u16le, type u8, payload }; a logical record is one FULL or FIRST MIDDLE* LAST.
+// Reads the format of LevelDB's write-ahead logs and MANIFEST (LevelDB's doc/log_format.md). Blocks of 32 KiB hold
+// physical records { masked crc32c u32le, length u16le, type u8, payload }. A logical record is FULL, or FIRST MIDDLE*
+// LAST.
 //
-// Why we read it ourselves, before LevelDB does: its recovery drops damaged blocks from the middle of a log without an error, and
-// the first open rewrites what is left into a table and deletes the log, and with it the evidence (study/reliability.md §0, 3–5).
+// We read these files before LevelDB does. Its recovery silently skips damaged blocks in the middle of a log and then
+// deletes the log, which destroys the evidence.
 //
-// What tells damage from an unfinished write: we keep one batch in flight and sync each, so at most the last logical record can be
-// unfinished. After it there may be pieces of itself (a power loss writes pages in any order), but never the beginning of another
-// record. Whatever is followed by a beginning was acknowledged once.
+// Only one batch is in flight and each is synced, so only the last logical record can be torn. Its own fragments may
+// follow the tear, because pages reach the disk in any order. If the start of another record follows, the bad record
+// had been synced, so this is damage.
 import { maskedCrc32c } from './crc32c.ts';
 
 const blockBytes = 32 * 1024;
@@ -15,9 +16,9 @@ const headerBytes = 7;
 const RecordType = { Full: 1, First: 2, Middle: 3, Last: 4 } as const;
 
 export interface BlockLog {
-  /** Whole logical records from the beginning. */
+  /** The complete logical records up to the first problem. */
   readonly records: readonly Buffer[];
-  /** What follows them: nothing, the rest of a write that never finished, or damage in front of other records. */
+  /** What follows those records: nothing, a torn write, or damage. */
   readonly end: BlockLogEnd;
 }
 
@@ -32,33 +33,36 @@ type Physical =
   | { readonly kind: 'end' };
 
 /**
- * Reads a whole file. `witness` are bytes that every record of ours contains and that no client knows (the store's uuid): only
- * with them is something inside a block taken for a record, or a value made to look like one could keep a member from starting.
+ * Parses a whole file.
+ *
+ * `marker` is a byte string that every real record contains and no client knows: the store UUID. The search within a
+ * damaged block requires it. Otherwise a value crafted to look like a record could make a torn write look like damage
+ * and keep the member from starting.
  */
-export function readBlockLog(file: Buffer, witness: Buffer | null): BlockLog {
+export function readBlockLog(file: Buffer, marker: Buffer | null): BlockLog {
   const records: Buffer[] = [];
-  let pieces: Buffer[] = [];
+  let fragments: Buffer[] = [];
   let begin = 0;
   let at = 0;
   for (;;) {
     const physical = readPhysical(file, at);
     if (physical.kind === 'end') {
-      // A first piece whose rest was never written.
-      if (pieces.length > 0) return { records, end: { kind: 'torn', offset: begin, bytes: file.length - begin } };
+      // The remaining fragments were never written.
+      if (fragments.length > 0) return { records, end: { kind: 'torn', offset: begin, bytes: file.length - begin } };
       return { records, end: { kind: 'clean' } };
     }
-    const reason = physical.kind === 'bad' ? physical.reason : outOfOrder(physical.type, pieces.length > 0);
+    const reason = physical.kind === 'bad' ? physical.reason : outOfOrder(physical.type, fragments.length > 0);
     if (reason !== null || physical.kind === 'bad') {
-      const offset = pieces.length > 0 ? begin : at;
-      const more = beginsRecord(physical) ? at : beginningAfter(file, at, witness);
+      const offset = fragments.length > 0 ? begin : at;
+      const more = beginsRecord(physical) ? at : findNextRecord(file, at, marker);
       if (more === null) return { records, end: { kind: 'torn', offset, bytes: file.length - offset } };
       return { records, end: { kind: 'damaged', offset: at, reason: `${reason}, and another record at byte ${more}` } };
     }
-    if (pieces.length === 0) begin = at;
-    pieces.push(physical.payload);
+    if (fragments.length === 0) begin = at;
+    fragments.push(physical.payload);
     if (physical.type === RecordType.Full || physical.type === RecordType.Last) {
-      records.push(pieces.length === 1 ? pieces[0]! : Buffer.concat(pieces));
-      pieces = [];
+      records.push(fragments.length === 1 ? fragments[0]! : Buffer.concat(fragments));
+      fragments = [];
     }
     at = physical.next;
   }
@@ -72,7 +76,7 @@ function readPhysical(file: Buffer, position: number): Physical {
   const length = file.readUInt16LE(at + 4);
   const type = file.readUInt8(at + 6);
   const next = at + headerBytes + length;
-  if (next > blockEnd(at)) return { kind: 'bad', reason: 'a length reaches beyond its block' };
+  if (next > blockEnd(at)) return { kind: 'bad', reason: 'a length extends past its block' };
   if (next > end) return { kind: 'bad', reason: 'a record is cut off' };
   if (type < RecordType.Full || type > RecordType.Last) return { kind: 'bad', reason: `record type ${type}` };
   if (file.readUInt32LE(at) !== maskedCrc32c(file.subarray(at + 6, next))) {
@@ -82,40 +86,40 @@ function readPhysical(file: Buffer, position: number): Physical {
 }
 
 function outOfOrder(type: number, inside: boolean): string | null {
-  if (begins(type) === !inside) return null;
+  if (isFirstFragment(type) === !inside) return null;
   return inside ? 'a record without its end' : 'a record without its beginning';
 }
 
-function begins(type: number): boolean {
+function isFirstFragment(type: number): boolean {
   return type === RecordType.Full || type === RecordType.First;
 }
 
 function beginsRecord(physical: Physical): boolean {
-  return physical.kind === 'record' && begins(physical.type);
+  return physical.kind === 'record' && isFirstFragment(physical.type);
 }
 
-/** Where, behind the bad record at `position`, a record begins that is certainly another one; null when there is none. */
-function beginningAfter(file: Buffer, position: number, witness: Buffer | null): number | null {
+/** Returns the offset of the next record that starts after the bad one at `position`, or `null`. */
+function findNextRecord(file: Buffer, position: number, marker: Buffer | null): number | null {
   return (
-    (witness === null ? null : beginningInBlock(file, position, witness)) ?? beginningInLaterBlocks(file, position)
+    (marker === null ? null : findRecordInBlock(file, position, marker)) ?? findRecordInLaterBlocks(file, position)
   );
 }
 
-/** The length of a bad record cannot be trusted, so every offset of the rest of its block may be where the next one begins. */
-function beginningInBlock(file: Buffer, position: number, witness: Buffer): number | null {
+/** Tries every remaining offset in the block, because the bad record's length cannot be trusted. */
+function findRecordInBlock(file: Buffer, position: number, marker: Buffer): number | null {
   const end = Math.min(blockEnd(position), file.length);
-  const lastWitness = file.subarray(position, end).lastIndexOf(witness) + position;
-  for (let at = position + 1; at + headerBytes <= lastWitness; at++) {
-    if (!begins(file[at + 6]!)) continue;
-    // The checksum last: it costs most, and bytes that look like a header are many.
+  const lastMarker = file.subarray(position, end).lastIndexOf(marker) + position;
+  for (let at = position + 1; at + headerBytes <= lastMarker; at++) {
+    if (!isFirstFragment(file[at + 6]!)) continue;
+    // Many offsets look like a header, so do the cheap checks before the checksum.
     const next = at + headerBytes + file.readUInt16LE(at + 4);
-    if (next > end || !file.subarray(at + headerBytes, next).includes(witness)) continue;
+    if (next > end || !file.subarray(at + headerBytes, next).includes(marker)) continue;
     if (readPhysical(file, at).kind === 'record') return at;
   }
   return null;
 }
 
-function beginningInLaterBlocks(file: Buffer, position: number): number | null {
+function findRecordInLaterBlocks(file: Buffer, position: number): number | null {
   let at = blockEnd(position);
   while (at < file.length) {
     const physical = readPhysical(file, at);
@@ -124,7 +128,7 @@ function beginningInLaterBlocks(file: Buffer, position: number): number | null {
       at = blockEnd(at);
       continue;
     }
-    if (begins(physical.type)) return at;
+    if (isFirstFragment(physical.type)) return at;
     at = physical.next;
   }
   return null;

@@ -9,7 +9,7 @@ test('crc32c gives the values of RFC 3720, B.4', () => {
   assert.equal(crc32c(Uint8Array.from({ length: 32 }, (_, at) => 31 - at)), 0x113fdb5c);
 });
 
-test('the mask is the one of LevelDB', () => {
+test("the mask matches LevelDB's", () => {
   const crc = crc32c(Buffer.from('foo'));
   const masked = maskedCrc32c(Buffer.from('foo'));
   assert.notEqual(masked, crc);

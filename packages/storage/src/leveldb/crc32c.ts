@@ -1,11 +1,11 @@
-// CRC-32C (Castagnoli), with which LevelDB protects its own files, and the mask it stores it under (util/crc32c.h). zlib has only
-// the other polynomial. Eight bytes a step ("slicing by eight", Kounavis and Berry 2005), because every table is read at start.
+// CRC-32C (Castagnoli), which LevelDB uses for its files (util/crc32c.h) and zlib lacks. Every table is verified at
+// startup, so this processes eight bytes per step ("slicing-by-8", Kounavis and Berry 2005).
 
 const polynomial = 0x82f63b78;
 const maskDelta = 0xa282ead8;
 const slices = 8;
 
-/** One behind the other: an array of arrays made it half as fast. */
+/** All eight tables in one flat array, which is twice as fast as an array of arrays. */
 const table: Int32Array = makeTable();
 
 export function crc32c(bytes: Uint8Array): number {
@@ -27,22 +27,22 @@ export function crc32c(bytes: Uint8Array): number {
   return ~crc >>> 0;
 }
 
-/** A checksum of data that contains checksums is weak; so LevelDB rotates it and adds a constant. */
+/** Returns the CRC as LevelDB stores it. Masking avoids the weakness of a CRC over data that contains CRCs. */
 export function maskedCrc32c(bytes: Uint8Array): number {
   const crc = crc32c(bytes);
   return (((crc >>> 15) | (crc << 17)) + maskDelta) >>> 0;
 }
 
 function makeTable(): Int32Array {
-  const made = new Int32Array(slices * 256);
+  const tables = new Int32Array(slices * 256);
   for (let byte = 0; byte < 256; byte++) {
     let crc = byte;
     for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ polynomial : crc >>> 1;
-    made[byte] = crc;
+    tables[byte] = crc;
   }
-  for (let at = 256; at < made.length; at++) {
-    const crc = made[at - 256]!;
-    made[at] = (crc >>> 8) ^ made[crc & 0xff]!;
+  for (let at = 256; at < tables.length; at++) {
+    const crc = tables[at - 256]!;
+    tables[at] = (crc >>> 8) ^ tables[crc & 0xff]!;
   }
-  return made;
+  return tables;
 }

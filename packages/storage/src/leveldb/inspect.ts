@@ -1,53 +1,53 @@
-// Looks through a LevelDB directory without LevelDB. Reads only; never touches LOCK: closing any descriptor of that file would drop
-// the POSIX lock that this process may hold (study/reliability.md §0, 9).
+// Verifies a LevelDB directory by reading its files directly. It must never open LOCK: closing any descriptor of that
+// file drops the POSIX lock that this process may hold.
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readAheadBytes } from '../bounds.ts';
-import { isErrno } from '../directory/errno.ts';
+import { isErrno } from '../storage-error.ts';
 import { type BlockLogEnd, readBlockLog } from './block-log.ts';
-import { tableDamage } from './table.ts';
+import { findTableDamage } from './table.ts';
 import { replayVersionEdits, type Version } from './version-edit.ts';
 
 export interface Inspection {
-  /** What is wrong, or null. One finding is enough to refuse. */
+  /** The first problem found, or `null`. */
   readonly damage: string | null;
-  /** An unfinished write at the end of the newest log: harmless, LevelDB drops it. */
+  /** Describes a torn write at the end of the newest log. This is harmless, and LevelDB drops it. */
   readonly torn: string | null;
-  /** Bytes of write-ahead logs, which an open rewrites into tables. */
+  /** Total size of the write-ahead logs, which LevelDB rewrites as tables when it opens. */
   readonly logBytes: number;
 }
 
 const sequenceBytes = 8;
 const batchHeaderBytes = 12;
 
-/** `witness`: bytes that each batch contains (see block-log.ts). `directory` is named in the findings by `name`. */
-export async function inspectLevel(directory: string, name: string, witness: Buffer): Promise<Inspection> {
+/** Inspects a closed database. `name` labels it in messages. See `readBlockLog` for `marker`. */
+export async function inspectLevel(directory: string, name: string, marker: Buffer): Promise<Inspection> {
   const version = await readVersion(directory, name);
-  if ('damage' in version) return finding(version.damage);
+  if ('damage' in version) return damaged(version.damage);
   for await (const { bytes, number, table } of readTables(directory, version)) {
-    const damage = await damageOfTable(table, name, number, bytes);
-    if (damage !== null) return finding(damage);
+    const damage = await checkTable(table, name, number, bytes);
+    if (damage !== null) return damaged(damage);
   }
-  return inspectLogs(directory, name, version, witness);
+  return inspectLogs(directory, name, version, marker);
 }
 
 /**
- * Verifies the tables of a database that is open. Its MANIFEST names only tables that are complete; one that has gone since was
- * compacted away.
+ * Verifies the tables of an open database and returns the first problem, or `null`. A missing table is not a problem
+ * here, because a compaction may just have deleted it.
  */
-export async function scrubTables(directory: string, name: string, rest: () => Promise<void>): Promise<string | null> {
+export async function scrubTables(directory: string, name: string, pause: () => Promise<void>): Promise<string | null> {
   const version = await readVersion(directory, name);
   if ('damage' in version) return version.damage;
   for (const [number, bytes] of version.tables) {
     const table = await readOptional(join(directory, fileName(number, 'ldb')));
-    const damage = await damageOfTable(table, name, number, bytes, rest);
+    const damage = await checkTable(table, name, number, bytes, pause);
     if (damage !== null && damage !== missingTable(name, number)) return damage;
-    await rest();
+    await pause();
   }
   return null;
 }
 
-/** What makes up the database, as its MANIFEST says. */
+/** Reads the database's current set of files from its MANIFEST. */
 async function readVersion(directory: string, name: string): Promise<Version | { readonly damage: string }> {
   const current = await readOptional(join(directory, 'CURRENT'));
   if (current === null) return { damage: `${name}/CURRENT is missing` };
@@ -56,7 +56,7 @@ async function readVersion(directory: string, name: string): Promise<Version | {
   const manifest = await readOptional(join(directory, manifestName));
   if (manifest === null) return { damage: `${name}/${manifestName} is missing` };
 
-  // Its torn tail is an edit that was never synced; a synced one that was cut off leaves files missing, which shows.
+  // A torn tail is an edit that was never synced. If a synced edit was lost, that shows up as a missing file.
   const { records, end } = readBlockLog(manifest, null);
   if (end.kind === 'damaged') {
     return { damage: `${name}/${manifestName} is damaged at byte ${end.offset}: ${end.reason}` };
@@ -68,12 +68,12 @@ async function readVersion(directory: string, name: string): Promise<Version | {
   }
 }
 
-function finding(damage: string): Inspection {
+function damaged(damage: string): Inspection {
   return { damage, torn: null, logBytes: 0 };
 }
 
-/** The write-ahead logs that the next open will replay. LevelDB lists them nowhere: it takes those it finds. */
-async function inspectLogs(directory: string, name: string, version: Version, witness: Buffer): Promise<Inspection> {
+/** Verifies the write-ahead logs that LevelDB will replay. Like LevelDB, it finds them by listing the directory. */
+async function inspectLogs(directory: string, name: string, version: Version, marker: Buffer): Promise<Inspection> {
   const numbers = (await readdir(directory))
     .map((file) => /^(\d+)\.log$/.exec(file)?.[1])
     .filter((digits) => digits !== undefined)
@@ -85,9 +85,9 @@ async function inspectLogs(directory: string, name: string, version: Version, wi
   let empty: string | null = null;
   let expected: bigint | null = null;
 
-  // The log that the MANIFEST names was created, durably, before it was named, and is deleted only after a later one is named.
+  // A log is durable before the MANIFEST refers to it, and is deleted only once the MANIFEST refers to a later one.
   if (version.logNumber > 0 && numbers[0] !== version.logNumber) {
-    return finding(`${name}/${fileName(version.logNumber, 'log')} is missing`);
+    return damaged(`${name}/${fileName(version.logNumber, 'log')} is missing`);
   }
   for (const number of numbers) {
     const file = `${name}/${fileName(number, 'log')}`;
@@ -97,18 +97,18 @@ async function inspectLogs(directory: string, name: string, version: Version, wi
       empty = file;
       continue;
     }
-    if (empty !== null) return finding(`${empty} is empty, but ${file} follows it`);
-    // A log is finished before the next one is begun; only an open that was interrupted leaves an empty one behind a torn one.
-    if (torn !== null) return finding(`${torn.text}, but ${file} follows it`);
-    const log = readBlockLog(bytes, witness);
-    if (log.end.kind === 'damaged') return finding(`${file} is damaged at byte ${log.end.offset}: ${log.end.reason}`);
+    if (empty !== null) return damaged(`${empty} is empty, but ${file} follows it`);
+    // A log is complete before the next one starts. Only an empty log, from an interrupted open, may follow a torn one.
+    if (torn !== null) return damaged(`${torn.text}, but ${file} follows it`);
+    const log = readBlockLog(bytes, marker);
+    if (log.end.kind === 'damaged') return damaged(`${file} is damaged at byte ${log.end.offset}: ${log.end.reason}`);
     for (const record of log.records) {
-      if (record.length < batchHeaderBytes) return finding(`${file} holds a batch of ${record.length} bytes`);
+      if (record.length < batchHeaderBytes) return damaged(`${file} holds a batch of ${record.length} bytes`);
       const sequence = record.readBigUInt64LE(0);
       const due: bigint = expected ?? BigInt(version.lastSequence + 1);
-      // The first log may begin earlier: what it holds may have reached a table while it was written on.
+      // The first log may start earlier, because the MANIFEST can be written while that log is in use.
       if (expected === null ? sequence > due : sequence !== due) {
-        return finding(`${file} lacks batches: operation ${due} should follow, and ${sequence} does`);
+        return damaged(`${file} is missing batches: expected sequence ${due}, found ${sequence}`);
       }
       expected = sequence + BigInt(record.readUInt32LE(sequenceBytes));
     }
@@ -123,13 +123,13 @@ function describeTorn(file: string, end: BlockLogEnd & { readonly kind: 'torn' }
 
 interface Table {
   readonly number: number;
-  /** As the MANIFEST says. */
+  /** Expected size, from the MANIFEST. */
   readonly bytes: number;
-  /** Null: there is none. */
+  /** `null` if the file is missing. */
   readonly table: Buffer | null;
 }
 
-/** One after the other; the next ones are read while one is looked at. */
+/** Yields the tables in order, reading up to `readAheadBytes` ahead. */
 async function* readTables(directory: string, { tables }: Version): AsyncGenerator<Table> {
   const unread = [...tables];
   const ahead: { readonly bytes: number; readonly read: Promise<Buffer | null>; readonly number: number }[] = [];
@@ -140,7 +140,7 @@ async function* readTables(directory: string, { tables }: Version): AsyncGenerat
       if (ahead.length > 0 && aheadBytes + bytes > readAheadBytes) break;
       unread.shift();
       const read = readOptional(join(directory, fileName(number, 'ldb')));
-      // Told when its turn comes, which it may not.
+      // Avoids an unhandled rejection if the caller stops before this read is awaited.
       read.catch(() => {});
       ahead.push({ number, bytes, read });
       aheadBytes += bytes;
@@ -154,17 +154,17 @@ async function* readTables(directory: string, { tables }: Version): AsyncGenerat
   }
 }
 
-async function damageOfTable(
+async function checkTable(
   table: Buffer | null,
   name: string,
   number: number,
   bytes: number,
-  rest?: () => Promise<void>,
+  pause?: () => Promise<void>,
 ): Promise<string | null> {
   const file = `${name}/${fileName(number, 'ldb')}`;
   if (table === null) return missingTable(name, number);
-  if (table.length !== bytes) return `${file} has ${table.length} bytes and should have ${bytes}`;
-  const damage = await tableDamage(table, rest);
+  if (table.length !== bytes) return `${file} has ${table.length} bytes, expected ${bytes}`;
+  const damage = await findTableDamage(table, pause);
   return damage === null ? null : `${file} is damaged: ${damage}`;
 }
 

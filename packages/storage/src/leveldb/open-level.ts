@@ -1,45 +1,43 @@
-// Opening and closing LevelDB under the rules of DESIGN §5: nothing is created by accident, nothing is opened unseen.
+// Opens LevelDB databases. A database is never created implicitly and never opened before its files are verified.
 import { access, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { MemberId } from '@conclave/core';
 import { ClassicLevel } from 'classic-level';
 import { tableBlockBytes } from '../bounds.ts';
-import { isErrno } from '../directory/errno.ts';
-import { reasonOf } from '../poison.ts';
-import { StorageError } from '../storage-error.ts';
-import { asStorageError } from './failure.ts';
+import { asStorageError, causeMessage, isErrno, StorageError } from '../storage-error.ts';
 import { type Inspection, inspectLevel } from './inspect.ts';
 
 export type Level = ClassicLevel<Uint8Array, Uint8Array>;
 
 export interface LevelOptions {
   readonly directory: string;
-  /** How the directory is called in messages: `log`, `state`. */
+  /** Name of the directory in messages, such as `log`. */
   readonly name: string;
   readonly writeBufferBytes: number;
   readonly cacheBytes: number;
 }
 
-/** Refuses a database that is damaged, after `refuseLocked`. Changes nothing of it, so what it finds can be found again. */
-export async function examineLevel(options: LevelOptions, witness: Buffer): Promise<Inspection> {
-  const inspection = await inspectLevel(options.directory, options.name, witness);
+/** Verifies a closed database without changing it. Rejects with `corrupt`. Call `assertUnlocked` first. */
+export async function verifyLevel(options: LevelOptions, marker: Buffer): Promise<Inspection> {
+  const inspection = await inspectLevel(options.directory, options.name, marker);
   if (inspection.damage === null) return inspection;
-  // A process that began to write since would explain missing files; a live writer never damages what is there.
-  await refuseLocked(options);
+  // Another process may have opened it meanwhile, which would explain missing files.
+  await assertUnlocked(options);
   throw new StorageError('corrupt', `The database is damaged: ${inspection.damage}`);
 }
 
-/** Opens an existing database after `examineLevel`, whose finding it compares with what LevelDB says that it dropped. */
+/** Opens a database after `verifyLevel`. Rejects with `corrupt` if LevelDB unexpectedly drops data. */
 export async function openLevel(options: LevelOptions, { torn }: Inspection): Promise<Level> {
   const level = newLevel(options);
   await open(level, options, { createIfMissing: false, errorIfExists: false });
-  // Of an unfinished batch LevelDB complains or not, as its pieces happen to lie.
-  const complaint = torn === null ? await firstComplaint(options) : null;
-  if (complaint === null) return level;
+  // LevelDB may report a torn batch as corruption, so its LOG is only conclusive if there was none.
+  const warning = torn === null ? await findDropWarning(options) : null;
+  if (warning === null) return level;
   await level.close();
-  throw new StorageError('corrupt', `LevelDB dropped something while it opened ${options.name}/: "${complaint}"`);
+  throw new StorageError('corrupt', `LevelDB dropped data while opening ${options.name}/: "${warning}"`);
 }
 
-/** Creates a database where none is. */
+/** Creates a database. Rejects if one exists. */
 export async function createLevel(options: LevelOptions): Promise<Level> {
   const level = newLevel(options);
   await open(level, options, { createIfMissing: true, errorIfExists: true });
@@ -47,14 +45,14 @@ export async function createLevel(options: LevelOptions): Promise<Level> {
 }
 
 /**
- * Asks for the lock without opening: with `errorIfExists` LevelDB takes the lock, sees that the database exists, and gives up
- * before it reads a log (db_impl.cc, DBImpl::Recover). Without this a live writer could look like a damaged directory.
+ * Rejects with `locked` if another process has the database open, so that it is not mistaken for a damaged one. With
+ * `errorIfExists`, LevelDB takes the lock and then fails before it reads any log (db_impl.cc, DBImpl::Recover).
  */
-export async function refuseLocked(options: LevelOptions): Promise<void> {
+export async function assertUnlocked(options: LevelOptions): Promise<void> {
   try {
     await access(options.directory);
   } catch (error) {
-    // LevelDB would create it, and we create nothing here.
+    // The probe below would create the directory.
     if (isErrno(error, 'ENOENT')) throw new StorageError('corrupt', `The directory ${options.name}/ is missing`);
     throw error;
   }
@@ -73,7 +71,7 @@ function newLevel(options: LevelOptions): Level {
     keyEncoding: 'buffer',
     valueEncoding: 'buffer',
     createIfMissing: false,
-    // Tables are verified block by block before LevelDB opens them (table.ts); etcd does not compress either.
+    // The verifier in table.ts reads only uncompressed blocks.
     compression: false,
     blockSize: tableBlockBytes,
     writeBufferSize: options.writeBufferBytes,
@@ -91,14 +89,14 @@ async function open(
   } catch (error) {
     if (isLocked(error)) throw lockedError(options, error);
     const failure = asStorageError(error, `LevelDB cannot open ${options.name}/`);
-    // It was there a moment ago, and LevelDB says that it is not a database.
+    // classic-level reports any other failure as "not open". The directory exists, so it is not a valid database.
     if (failure.code !== 'closed') throw failure;
-    throw new StorageError('corrupt', `LevelDB cannot open ${options.name}/: ${reasonOf(error)}`, { cause: error });
+    throw new StorageError('corrupt', `LevelDB cannot open ${options.name}/: ${causeMessage(error)}`, { cause: error });
   }
 }
 
-/** LevelDB's LOG is begun anew at every open, so all of it is about this one. */
-async function firstComplaint(options: LevelOptions): Promise<string | null> {
+/** Returns the first line about dropped data in LevelDB's LOG, which covers only the latest open. */
+async function findDropWarning(options: LevelOptions): Promise<string | null> {
   const text = await readFile(join(options.directory, 'LOG'), 'latin1');
   return text.split('\n').find((line) => /dropping|ignoring error|corruption/i.test(line)) ?? null;
 }
@@ -109,4 +107,18 @@ function isLocked(error: unknown): boolean {
 
 function lockedError(options: LevelOptions, cause: unknown): StorageError {
   return new StorageError('locked', `The directory ${options.directory} is in use`, { cause });
+}
+
+/** Largest fraction by which a write buffer shrinks. */
+const maxStagger = 0.4;
+/** The fractional parts of its multiples are spread evenly for any number of members. */
+const goldenRatio = 0.618_033_988_75;
+
+/**
+ * Gives each member a different write buffer size. All members write the same data, so equal buffers would fill at the
+ * same entry, and the whole cluster would pause to flush at once.
+ */
+export function staggerWriteBuffer(options: LevelOptions, member: MemberId): LevelOptions {
+  const less = maxStagger * ((member * goldenRatio) % 1);
+  return { ...options, writeBufferBytes: Math.round(options.writeBufferBytes * (1 - less)) };
 }

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ClassicLevel } from 'classic-level';
-import { tableDamage } from './table.ts';
+import { findTableDamage } from './table.ts';
 
-/** A table that LevelDB itself wrote, of several blocks. */
+/** Has LevelDB write a table of several blocks. */
 async function realTable(): Promise<Buffer> {
   const directory = await mkdtemp(join(tmpdir(), 'conclave-table-'));
   try {
@@ -21,18 +21,18 @@ async function realTable(): Promise<Buffer> {
   }
 }
 
-test('a table as LevelDB writes it is whole, and each flipped byte, each cut and each gap in it is noticed', async () => {
+test('a real table verifies, and any flipped byte, truncation or gap is detected', async () => {
   const table = await realTable();
   assert.ok(table.length > 3 * 4096, `${table.length} bytes`);
-  assert.equal(await tableDamage(table), null);
+  assert.equal(await findTableDamage(table), null);
   for (let at = 0; at < table.length; at++) {
     const damaged = Buffer.from(table);
     damaged[at]! ^= 1 << (at % 8);
-    // Between the handles and the magic number, the footer is padded with bytes that mean nothing.
+    // The footer has unused padding between the handles and the magic number.
     const padding = at >= table.length - 44 && at < table.length - 8;
-    if (!padding) assert.notEqual(await tableDamage(damaged), null, `byte ${at}`);
+    if (!padding) assert.notEqual(await findTableDamage(damaged), null, `byte ${at}`);
   }
   for (let length = 0; length < table.length; length += 11)
-    assert.notEqual(await tableDamage(table.subarray(0, length)), null);
-  assert.notEqual(await tableDamage(Buffer.concat([table.subarray(0, 1000), table.subarray(1005)])), null);
+    assert.notEqual(await findTableDamage(table.subarray(0, length)), null);
+  assert.notEqual(await findTableDamage(Buffer.concat([table.subarray(0, 1000), table.subarray(1005)])), null);
 });

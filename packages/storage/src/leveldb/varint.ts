@@ -1,4 +1,4 @@
-/** Reads LevelDB's varints and length-prefixed bytes. Throws a RangeError where the bytes end or make no sense. */
+/** Reads LevelDB's varints and length-prefixed strings. Throws a RangeError on truncated or invalid input. */
 export class VarintCursor {
   readonly #bytes: Buffer;
   #at = 0;
@@ -17,7 +17,7 @@ export class VarintCursor {
       if (this.atEnd) throw new RangeError('a number is cut off');
       const byte = this.#bytes[this.#at++]!;
       value += (byte & 0x7f) * scale;
-      if (!Number.isSafeInteger(value)) throw new RangeError('a number lies beyond the safe integers');
+      if (!Number.isSafeInteger(value)) throw new RangeError('a varint exceeds the safe integer range');
       if (byte < 0x80) return value;
     }
   }

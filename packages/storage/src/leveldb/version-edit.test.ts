@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { replayVersionEdits } from './version-edit.ts';
 
 const text = (value: string): number[] => [value.length, ...Buffer.from(value, 'latin1')];
-/** level, number, size 300 as a varint of two bytes, smallest, largest */
+/** Encodes a NewFile field: tag, level, number, size (300), smallest key, largest key. */
 const newFile = (number: number): number[] => [7, 0, number, 0xac, 0x02, ...text('a'), ...text('z')];
 const edit = (...fields: readonly number[][]): Buffer => Buffer.from(fields.flat());
 
@@ -29,7 +29,7 @@ test('a table that moves between levels in one edit stays', () => {
   assert.deepEqual([...replayVersionEdits([edit(newFile(5)), edit(newFile(5), [6, 0, 5])]).tables.keys()], [5]);
 });
 
-test('bytes that are no edit are refused', () => {
+test('a malformed edit is rejected', () => {
   for (const bad of [[8], [2], [7, 0, 5], [1, 200, 1], [2, ...Array.from({ length: 9 }, () => 0xff), 1]]) {
     assert.throws(() => replayVersionEdits([Buffer.from(bad)]), RangeError);
   }

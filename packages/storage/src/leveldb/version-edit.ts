@@ -1,5 +1,4 @@
-// The records of a MANIFEST (db/version_edit.cc): which table files make up the database, and which write-ahead log is the oldest
-// one that is still needed.
+// Decodes MANIFEST records (db/version_edit.cc) to find the live tables and the oldest write-ahead log still needed.
 import { VarintCursor } from './varint.ts';
 
 const Tag = {
@@ -16,19 +15,19 @@ const Tag = {
 export interface Version {
   /** Size in bytes of each live table, by file number. */
   readonly tables: ReadonlyMap<number, number>;
-  /** Every write-ahead log from this number on is needed, and this one exists. 0 before the first. */
+  /** Number of the oldest write-ahead log still needed, which must exist. 0 in a new database. */
   readonly logNumber: number;
-  /** Of operations. The logs continue it without a gap: they begin at or before the next number. */
+  /** Last operation sequence number. The write-ahead logs must start at or before the next one. */
   readonly lastSequence: number;
 }
 
-/** Applies the edits in order. Throws a RangeError for bytes that are no edit. */
+/** Applies the edits in order. Throws a RangeError on a malformed edit. */
 export function replayVersionEdits(records: readonly Buffer[]): Version {
   const tables = new Map<number, number>();
   let logNumber = 0;
   let lastSequence = 0;
   for (const record of records) {
-    // A file may be deleted and added in one edit (a trivial move to the next level), and deletions come first in LevelDB.
+    // One edit can delete and add the same file (a move to the next level). LevelDB applies deletions first.
     const added: [number, number][] = [];
     const cursor = new VarintCursor(record);
     while (!cursor.atEnd) {

@@ -4,26 +4,25 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { AnchorFile, createAnchor } from '../anchor/anchor-file.ts';
-import { entries, entry, founders, index, job, member, plain, position } from '../conformance/entries.ts';
-import { refusedAs } from '../conformance/log-claims.ts';
+import { entries, entry, founders, hasCode, index, job, member, plain, position } from '../conformance/fixtures.ts';
 import { createLevel } from '../leveldb/open-level.ts';
-import { initialVotingState } from '../pledge.ts';
+import { AnchorFile, createAnchor } from './anchor.ts';
 import { LevelLog } from './level-log.ts';
-import { firstChain } from './meta.ts';
+import { initialChain } from './meta.ts';
+import { initialVotingState } from './voting-state.ts';
 
 const owner = { clusterId: 'log', memberId: member(1), storeUuid: '01234567-89ab-4cde-8f01-23456789abcd' };
 
-/** A log whose LevelDB tells this thread about a write only when the gate opens, though every reader sees it before. */
-async function gatedLog(place: string) {
+/** Creates a log whose writes are visible to readers at once, but resolve only when the gate opens. */
+async function gatedLog(directory: string) {
   const level = await createLevel({
-    directory: join(place, 'log'),
+    directory: join(directory, 'log'),
     name: 'log',
     writeBufferBytes: 1 << 20,
     cacheBytes: 1 << 20,
   });
-  await createAnchor(join(place, 'anchor'), owner);
-  const anchor = await AnchorFile.open(join(place, 'anchor'), () => 0);
+  await createAnchor(join(directory, 'anchor'), owner);
+  const anchor = await AnchorFile.open(join(directory, 'anchor'), () => 0);
   const head = {
     hardState: { term: initialVotingState.term, vote: null, commit: index(0) },
     acknowledged: initialVotingState.acknowledged,
@@ -32,7 +31,7 @@ async function gatedLog(place: string) {
     terms: [],
     configuration: founders,
   };
-  const chain = firstChain(owner.storeUuid);
+  const chain = initialChain(owner.storeUuid);
   const meta = { ...owner, ...head, chainAtBase: chain, chainAtTail: chain, stateGeneration: 0, peerStores: new Map() };
   const gate = { closed: Promise.resolve(), seen: () => undefined as void };
   const begin = level.batch.bind(level) as () => ReturnType<typeof level.batch>;
@@ -49,16 +48,16 @@ async function gatedLog(place: string) {
       });
     },
   });
-  const beside = { checkpointed: position(9, 1), claim: () => assert.fail(), adopt: () => assert.fail() };
-  return { log: new LevelLog({ level, anchor, meta, recovered: head, firsts: [], beside }), gate };
+  const stateSwitch = { checkpointed: position(9, 1), claim: () => assert.fail(), adopt: () => assert.fail() };
+  return { log: new LevelLog({ level, anchor, meta, recovered: head, firstIndexes: [], stateSwitch }), gate };
 }
 
-test('a read beside a truncation waits until it knows the new end', async (context) => {
-  const place = await mkdtemp(join(tmpdir(), 'conclave-log-'));
-  const { log, gate } = await gatedLog(place);
+test('a read during a truncation waits for the new tail', async (context) => {
+  const directory = await mkdtemp(join(tmpdir(), 'conclave-log-'));
+  const { log, gate } = await gatedLog(directory);
   context.after(async () => {
     await log.close();
-    await rm(place, { recursive: true });
+    await rm(directory, { recursive: true });
   });
   await log.persist([job({ term: 1, entries: entries(1, 9, 1) })]);
   const reached = new Promise<void>((resolve) => (gate.seen = resolve));
@@ -72,12 +71,12 @@ test('a read beside a truncation waits until it knows the new end', async (conte
   await write;
 });
 
-test('a read beside a cut in front waits until it knows the new beginning', async (context) => {
-  const place = await mkdtemp(join(tmpdir(), 'conclave-log-'));
-  const { log, gate } = await gatedLog(place);
+test('a read during a compaction waits for the new base', async (context) => {
+  const directory = await mkdtemp(join(tmpdir(), 'conclave-log-'));
+  const { log, gate } = await gatedLog(directory);
   context.after(async () => {
     await log.close();
-    await rm(place, { recursive: true });
+    await rm(directory, { recursive: true });
   });
   for (let at = 1; at <= 9; at++) await log.persist([job({ term: 1, commit: at, entries: [entry(at, 1)] })]);
   const reached = new Promise<void>((resolve) => (gate.seen = resolve));
@@ -91,13 +90,13 @@ test('a read beside a cut in front waits until it knows the new beginning', asyn
   await write;
 });
 
-test('a closed log refuses, and closing waits for the write under way', async (context) => {
-  const place = await mkdtemp(join(tmpdir(), 'conclave-log-'));
-  context.after(async () => rm(place, { recursive: true }));
-  const { log } = await gatedLog(place);
+test('close rejects new calls and waits for the in-flight write', async (context) => {
+  const directory = await mkdtemp(join(tmpdir(), 'conclave-log-'));
+  context.after(async () => rm(directory, { recursive: true }));
+  const { log } = await gatedLog(directory);
   const write = log.persist([job({ term: 1, entries: entries(1, 2, 1) })]);
   const closed = log.close();
-  await assert.rejects(log.read(index(1), index(1), 1), refusedAs('closed'));
+  await assert.rejects(log.read(index(1), index(1), 1), hasCode('closed'));
   await Promise.all([write, closed]);
   assert.equal(log.tail, 2);
 });

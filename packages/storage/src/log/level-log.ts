@@ -1,26 +1,20 @@
 import type { Entry, Index, MemberId, PersistJob, SnapshotMeta } from '@conclave/core';
-import type { AnchorFile } from '../anchor/anchor-file.ts';
 import { anchorSyncPeriodMs, sweptRecordsPerBatch } from '../bounds.ts';
 import { isMemberId, isUuid } from '../identity.ts';
-import { Lane } from '../lane.ts';
-import { asStorageError } from '../leveldb/failure.ts';
 import type { Level } from '../leveldb/open-level.ts';
-import { Poison } from '../poison.ts';
-import type { StateBeside } from '../snapshot/beside.ts';
+import { SerialQueue } from '../serial-queue.ts';
 import type { LogStore, RecoveredLog } from '../storage.ts';
-import { assertUse, StorageError } from '../storage-error.ts';
-import { metaKey, recordKey } from './keys.ts';
-import { type LogHead, type LogWrite, mergeJobs } from './merge.ts';
-import { chainBehind, encodeMeta, type LogMeta } from './meta.ts';
-import { withPeerStore } from './peer-stores.ts';
+import { asStorageError, assertUse, Poison, StorageError } from '../storage-error.ts';
+import type { AnchorFile } from './anchor.ts';
+import { type LogHead, type LogWrite, mergeJobs, type StateSwitch, withPeerStore } from './changes.ts';
+import { chainAfterSnapshot, encodeMeta, type LogMeta } from './meta.ts';
 import { readEntries } from './read.ts';
-import { packEntries } from './record.ts';
-import { RecordIndex } from './record-index.ts';
-import { chainAt, type Truncation, takeReaching, truncate } from './truncate.ts';
+import { metaKey, packEntries, recordKey } from './record.ts';
+import { chainAt, RecordIndex, type Truncation, takeRecordsPast, truncate } from './truncate.ts';
 
 interface Operation {
   readonly key: Buffer;
-  /** Null: the record is deleted. */
+  /** `null` deletes the key. */
   readonly value: Buffer | null;
 }
 
@@ -29,19 +23,19 @@ export interface LevelLogParts {
   readonly anchor: AnchorFile;
   readonly meta: LogMeta;
   readonly recovered: RecoveredLog;
-  /** Where each record begins. */
-  readonly firsts: readonly Index[];
-  readonly beside: StateBeside;
+  /** First index of each stored record. */
+  readonly firstIndexes: readonly Index[];
+  readonly stateSwitch: StateSwitch;
 }
 
-/** The Raft log in LevelDB, with its anchor beside it. */
+/** The Raft log in LevelDB, together with its anchor. */
 export class LevelLog implements LogStore {
   readonly recovered: RecoveredLog;
   readonly #level: Level;
   readonly #anchor: AnchorFile;
-  readonly #beside: StateBeside;
+  readonly #stateSwitch: StateSwitch;
   readonly #records: RecordIndex;
-  readonly #lane = new Lane();
+  readonly #queue = new SerialQueue();
   readonly #poison = new Poison();
   #meta: LogMeta;
   #head: LogHead;
@@ -50,11 +44,11 @@ export class LevelLog implements LogStore {
   #closed = false;
   #anchorTimer: NodeJS.Timeout | null = null;
 
-  constructor({ level, anchor, meta, recovered, firsts, beside }: LevelLogParts) {
+  constructor({ level, anchor, meta, recovered, firstIndexes, stateSwitch }: LevelLogParts) {
     this.#level = level;
     this.#anchor = anchor;
-    this.#beside = beside;
-    this.#records = new RecordIndex(firsts);
+    this.#stateSwitch = stateSwitch;
+    this.#records = new RecordIndex(firstIndexes);
     this.#meta = meta;
     this.#head = { ...recovered };
     this.recovered = recovered;
@@ -70,13 +64,13 @@ export class LevelLog implements LogStore {
 
   async persist(jobs: readonly PersistJob[]): Promise<void> {
     this.#assertOpen();
-    assertUse(!this.#persisting, 'to persist while another persist is under way');
-    const write = mergeJobs(this.#head, this.#beside.checkpointed, jobs);
-    // The last refusal: behind it the staging belongs to the log.
-    const generation = write.snapshot === null ? null : this.#beside.claim(write.snapshot);
+    assertUse(!this.#persisting, 'another persist is in flight');
+    const write = mergeJobs(this.#head, this.#stateSwitch.checkpointed, jobs);
+    // This must be the last check: a claimed snapshot can no longer be aborted.
+    const generation = write.snapshot === null ? null : this.#stateSwitch.claim(write.snapshot);
     this.#persisting = true;
-    const done = this.#lane.run(async () => this.#poison.guard('the log', async () => this.#write(write, generation)));
-    if (truncates(this.#head, write)) this.#truncating = done.catch(() => undefined);
+    const done = this.#queue.run(async () => this.#poison.guard('the log', async () => this.#write(write, generation)));
+    if (removesEntries(this.#head, write)) this.#truncating = done.catch(() => undefined);
     try {
       await done;
     } finally {
@@ -90,10 +84,10 @@ export class LevelLog implements LogStore {
     const { base, tail } = this.#head;
     assertUse(
       base.index < from && from <= to && to <= tail,
-      `entries ${from} to ${to} of ${base.index + 1} to ${tail}`,
+      `cannot read entries ${from} to ${to}, the log has ${base.index + 1} to ${tail}`,
     );
     if (this.#truncating !== null) {
-      // LevelDB may show the truncation before this thread learns that it is durable: then a whole log would look damaged.
+      // LevelDB may expose the truncation before `#head` reflects it. Reading now could report false corruption.
       await this.#truncating;
       this.#assertOpen();
     }
@@ -104,23 +98,23 @@ export class LevelLog implements LogStore {
     });
   }
 
-  async notePeerStore(memberId: MemberId, storeUuid: string, gone: readonly MemberId[] = []): Promise<void> {
+  async notePeerStore(memberId: MemberId, storeUuid: string, removed: readonly MemberId[] = []): Promise<void> {
     this.#assertOpen();
-    assertUse(isMemberId(memberId) && isUuid(storeUuid), `the store ${storeUuid} of member ${memberId}`);
-    await this.#lane.run(async () => {
-      const peerStores = withPeerStore(this.peerStores, memberId, storeUuid, gone);
+    assertUse(isMemberId(memberId) && isUuid(storeUuid), `invalid member ID ${memberId} or store UUID ${storeUuid}`);
+    await this.#queue.run(async () => {
+      const peerStores = withPeerStore(this.peerStores, memberId, storeUuid, removed);
       if (peerStores === this.peerStores) return;
       const meta = { ...this.#meta, peerStores };
       await this.#poison.guard('the log', async () => this.#commit([], meta));
     });
   }
 
-  /** Waits for writes under way, and syncs the anchor unless a write failed. */
+  /** Waits for in-flight writes, and syncs the anchor unless a write failed. */
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
     if (this.#anchorTimer !== null) clearTimeout(this.#anchorTimer);
-    await this.#lane.idle();
+    await this.#queue.idle();
     try {
       if (!this.#poison.poisoned) await this.#anchor.sync();
     } finally {
@@ -129,17 +123,21 @@ export class LevelLog implements LogStore {
     }
   }
 
-  /** The order is the promise: the batch durable, then the anchor, then whoever waits (DESIGN §5). */
+  /**
+   * Syncs the batch, then writes the anchor, then resolves. In any other order, a crash could leave the anchor ahead of
+   * the log, or an acknowledgement ahead of the anchor.
+   */
   async #write(write: LogWrite, generation: number | null): Promise<void> {
     const { head, entries, snapshot } = write;
     const { hardState, acknowledged, base, tail } = head;
-    const before = snapshot === null || generation === null ? this.#meta : this.#replaced(snapshot, generation);
+    const before =
+      snapshot === null || generation === null ? this.#meta : this.#metaAfterSnapshot(snapshot, generation);
     const chainAtBase = base.index === before.base.index ? before.chainAtBase : await chainAt(this.#level, base);
-    const cut = appends(write, before) ? appendBehind(before) : await this.#truncation(write, before);
+    const cut = isAppendOnly(write, before) ? noTruncation(before) : await this.#planTruncation(write, before);
     const { records, chain } = packEntries(entries, cut.chain);
     for (const { first } of records) this.#records.append(first);
     const operations: Operation[] = [];
-    for (const first of [...cut.remove, ...this.#swept(base.index)]) {
+    for (const first of [...cut.remove, ...this.#sweep(base.index)]) {
       operations.push({ key: recordKey(first), value: null });
     }
     for (const { first, value } of [...cut.rewrite, ...records]) {
@@ -148,38 +146,35 @@ export class LevelLog implements LogStore {
     const meta = { ...before, hardState, acknowledged, base, chainAtBase, tail, chainAtTail: chain };
     await this.#commit(operations, meta);
     this.#head = head;
-    if (generation !== null) this.#beside.adopt();
+    if (generation !== null) this.#stateSwitch.adopt();
     await this.#anchor.write({ term: hardState.term, vote: hardState.vote, acknowledged });
     this.#syncAnchorLater();
   }
 
-  /** An empty log behind a snapshot. */
-  #replaced({ position, configuration }: SnapshotMeta, stateGeneration: number): LogMeta {
-    const chain = chainBehind(this.#meta.storeUuid, stateGeneration, position);
+  /** Returns the meta record of an empty log that starts after a snapshot. */
+  #metaAfterSnapshot({ position, configuration }: SnapshotMeta, stateGeneration: number): LogMeta {
+    const chain = chainAfterSnapshot(this.#meta.storeUuid, stateGeneration, position);
     const empty = { base: position, chainAtBase: chain, tail: position.index, chainAtTail: chain };
     return { ...this.#meta, ...empty, configuration, stateGeneration };
   }
 
-  async #truncation({ from, snapshot }: LogWrite, before: LogMeta): Promise<Truncation> {
+  async #planTruncation({ from, snapshot }: LogWrite, before: LogMeta): Promise<Truncation> {
     if (snapshot !== null) {
-      return { remove: takeReaching(this.#records, before.base.index), rewrite: [], chain: before.chainAtBase };
+      return { remove: takeRecordsPast(this.#records, before.base.index), rewrite: [], chain: before.chainAtBase };
     }
-    if (from === null) return appendBehind(before);
+    if (from === null) return noTruncation(before);
     return truncate(this.#level, this.#records, before, from);
   }
 
-  /**
-   * Some of the records that lie wholly in front of the base. A long log goes with the batches that follow: each deletes more records than
-   * it usually adds, and there is no second writer.
-   */
-  #swept(base: Index): Index[] {
+  /** Picks compacted records to delete with this batch. A batch deletes more than it usually adds, so this keeps up. */
+  #sweep(base: Index): Index[] {
     const needed = this.#records.atOrBefore((base + 1) as Index);
     return needed === null ? [] : this.#records.takeBefore(needed, sweptRecordsPerBatch);
   }
 
   /**
-   * The meta record goes first: so the store's uuid stands where a scan of a damaged LevelDB log looks for it. One write; a chained batch takes
-   * 15 µs less of the event loop than an array of operations, and every acknowledgement waits for it.
+   * Writes one synced batch. The meta record goes first because it contains the store UUID, which `readBlockLog` looks
+   * for at the start of a batch. A chained batch takes 15 µs less event loop time than an array of operations.
    */
   async #commit(operations: readonly Operation[], meta: LogMeta): Promise<void> {
     const batch = this.#level.batch().put(metaKey, encodeMeta(meta));
@@ -191,13 +186,13 @@ export class LevelLog implements LogStore {
     this.#meta = meta;
   }
 
-  /** The last unsynced anchor of a burst must not stay unsynced until the next write, which may be far away. */
+  /** Syncs the anchor after the last write of a burst, since the next write may be far off. */
   #syncAnchorLater(): void {
     if (!this.#anchor.dirty || this.#anchorTimer !== null) return;
     this.#anchorTimer = setTimeout(() => {
       this.#anchorTimer = null;
       // A failure poisons the store: the next persist reports it.
-      this.#lane
+      this.#queue
         .run(async () => this.#poison.guard('the anchor', async () => this.#anchor.sync()))
         .catch(() => undefined);
     }, anchorSyncPeriodMs).unref();
@@ -209,16 +204,16 @@ export class LevelLog implements LogStore {
   }
 }
 
-/** Nothing is read for what comes usually: it reaches LevelDB before `persist` returns. */
-function appends({ from, snapshot }: LogWrite, { tail }: LogMeta): boolean {
+/** The common case. It needs no read, so the batch reaches LevelDB before `persist` returns. */
+function isAppendOnly({ from, snapshot }: LogWrite, { tail }: LogMeta): boolean {
   return snapshot === null && (from === null || from > tail);
 }
 
-function appendBehind({ chainAtTail }: LogMeta): Truncation {
+function noTruncation({ chainAtTail }: LogMeta): Truncation {
   return { remove: [], rewrite: [], chain: chainAtTail };
 }
 
-/** Whether a read beside the write may find less than it was promised. */
-function truncates(head: LogHead, { head: next, from }: LogWrite): boolean {
+/** Returns whether the write removes entries that a concurrent read may expect. */
+function removesEntries(head: LogHead, { head: next, from }: LogWrite): boolean {
   return (from !== null && from <= head.tail) || next.base.index > head.base.index;
 }

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { founders, index, member, position } from '../conformance/entries.ts';
-import { refusedAs } from '../conformance/log-claims.ts';
+import { founders, hasCode, index, member, position } from '../conformance/fixtures.ts';
 import { decodeMeta, encodeMeta, type LogMeta } from './meta.ts';
 
 const meta: LogMeta = {
@@ -25,20 +24,20 @@ const meta: LogMeta = {
   peerStores: new Map([[member(2), 'ffffffff-89ab-4cde-8f01-23456789abcd']]),
 };
 
-test('a meta record comes back with every field', () => {
+test('a meta record round-trips', () => {
   assert.deepEqual(decodeMeta(encodeMeta(meta)), meta);
   const voted = { ...meta, hardState: { ...meta.hardState, vote: member(3) }, peerStores: new Map() };
   assert.deepEqual(decodeMeta(encodeMeta(voted)), voted);
 });
 
-test('each flipped bit and each cut of a meta record is refused', () => {
+test('any flipped bit or truncation of a meta record is detected', () => {
   const bytes = encodeMeta(meta);
   for (let bit = 0; bit < bytes.length * 8; bit++) {
     const damaged = Buffer.from(bytes);
     damaged[bit >> 3]! ^= 1 << (bit & 7);
-    assert.throws(() => decodeMeta(damaged), refusedAs('corrupt'), `bit ${bit}`);
+    assert.throws(() => decodeMeta(damaged), hasCode('corrupt'), `bit ${bit}`);
   }
   for (let length = 0; length < bytes.length; length++) {
-    assert.throws(() => decodeMeta(bytes.subarray(0, length)), refusedAs('corrupt'));
+    assert.throws(() => decodeMeta(bytes.subarray(0, length)), hasCode('corrupt'));
   }
 });

@@ -1,18 +1,25 @@
-// The log's meta record, rewritten in the same batch as every change of the log, so that a batch holds the whole truth:
+// The log's meta record. It is rewritten in every batch, so it always matches the entries.
 //
 //     format u8 | cluster id length u8, cluster id | member u32 | store uuid 16 B
 //     term u64 | vote u32, 0: none | commit u64 | acknowledged term u64 | acknowledged index u64
 //     base index u64 | base term u64 | chain at base u32 | tail u64 | chain at tail u32
 //     state generation u32 | first configuration | peers: count u16, each { member u32 | store uuid 16 B }
-//     crc u32: CRC-32 of all before
+//     crc u32: CRC-32 of the preceding bytes
 import { crc32 } from 'node:zlib';
 import type { Configuration, Index, LogPosition, MemberId, Term } from '@conclave/core';
-import { asBuffer, FieldReader, FieldWriter } from '../bytes.ts';
-import { configurationBytes, readConfiguration, writeConfiguration } from '../configuration.ts';
+import {
+  asBuffer,
+  configurationBytes,
+  FieldReader,
+  FieldWriter,
+  formatUuid,
+  readConfiguration,
+  uuidBytes,
+  writeConfiguration,
+} from '../encoding.ts';
 import type { Identity } from '../storage.ts';
-import { StorageError } from '../storage-error.ts';
-import { uuidBytes, uuidText } from '../uuid.ts';
-import type { LogHead } from './merge.ts';
+import { checkFormat, StorageError } from '../storage-error.ts';
+import type { LogHead } from './changes.ts';
 
 const format = 1;
 const crcBytes = 4;
@@ -20,24 +27,24 @@ const uuidLength = 16;
 
 export interface LogMeta extends Identity, Omit<LogHead, 'terms'> {
   readonly storeUuid: string;
-  /** The crc that the first entry behind `base` is seeded with. */
+  /** Seed for the CRC of the first entry after `base`. */
   readonly chainAtBase: number;
-  /** The crc of the last entry. */
+  /** CRC of the last entry. */
   readonly chainAtTail: number;
-  /** Of the founding, or of the last snapshot that was received. Once there is a checkpoint, its own counts. */
+  /** The initial configuration, or that of the last received snapshot. A checkpoint's configuration overrides it. */
   readonly configuration: Configuration;
-  /** Which directory holds the state; 0 until a snapshot was received. Written in the batch that switches to it. */
+  /** Selects the state directory. Writing a new value is the atomic switch to a received snapshot. */
   readonly stateGeneration: number;
   readonly peerStores: ReadonlyMap<MemberId, string>;
 }
 
-/** Where the chain of a new store begins: entries of another store never fit. */
-export function firstChain(storeUuid: string): number {
+/** Returns the CRC seed of a new log. Entries from another store fail verification against it. */
+export function initialChain(storeUuid: string): number {
   return crc32(uuidBytes(storeUuid));
 }
 
-/** Where the chain goes on behind a snapshot: entries of the log that it replaced never fit. */
-export function chainBehind(storeUuid: string, generation: number, { index, term }: LogPosition): number {
+/** Returns the CRC seed after a snapshot. Entries from the replaced log fail verification against it. */
+export function chainAfterSnapshot(storeUuid: string, generation: number, { index, term }: LogPosition): number {
   const writer = new FieldWriter(uuidLength + 4 + 8 + 8).bytes(uuidBytes(storeUuid));
   return crc32(writer.u32(generation).u64(index).u64(term).buffer);
 }
@@ -70,7 +77,7 @@ export function encodeMeta(meta: LogMeta): Buffer {
   return writer.u32(crc32(writer.buffer.subarray(0, writer.offset))).buffer;
 }
 
-/** Rejects with `corrupt` or `unknown-format`. */
+/** Throws `corrupt` or `unknown-format`. */
 export function decodeMeta(value: Uint8Array): LogMeta {
   const bytes = asBuffer(value);
   const crcOffset = bytes.length - crcBytes;
@@ -78,13 +85,10 @@ export function decodeMeta(value: Uint8Array): LogMeta {
     throw new StorageError('corrupt', "The checksum of the log's meta record does not match");
   }
   const reader = new FieldReader(bytes);
-  const version = reader.u8();
-  if (version !== format) {
-    throw new StorageError('unknown-format', `The log has format ${version}, and this release knows ${format}`);
-  }
+  checkFormat('log', reader.u8(), format);
   const clusterId = reader.bytes(reader.u8()).toString('latin1');
   const memberId = reader.u32() as MemberId;
-  const storeUuid = uuidText(reader.bytes(uuidLength));
+  const storeUuid = formatUuid(reader.bytes(uuidLength));
   const term = reader.u64() as Term;
   const vote = reader.u32() as MemberId | 0;
   const hardState = { term, vote: vote === 0 ? null : vote, commit: reader.u64() as Index };
@@ -97,7 +101,7 @@ export function decodeMeta(value: Uint8Array): LogMeta {
   const configuration = readConfiguration(reader);
   const peerStores = new Map<MemberId, string>();
   for (let left = reader.u16(); left > 0; left--) {
-    peerStores.set(reader.u32() as MemberId, uuidText(reader.bytes(uuidLength)));
+    peerStores.set(reader.u32() as MemberId, formatUuid(reader.bytes(uuidLength)));
   }
   return {
     clusterId,

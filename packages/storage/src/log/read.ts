@@ -1,37 +1,100 @@
-import type { Entry, Index } from '@conclave/core';
+// Reads the log from LevelDB, verifying every record.
+import type { Entry, Index, TermRun } from '@conclave/core';
+import type { ClassicLevel } from 'classic-level';
+import { scanBatchBytes } from '../bounds.ts';
+import { asBuffer } from '../encoding.ts';
 import type { Level } from '../leveldb/open-level.ts';
 import { StorageError } from '../storage-error.ts';
-import { recordAtOrBefore, recordsBetween, type StoredRecord } from './records.ts';
+import { runsWith } from './changes.ts';
+import { decodeMeta, type LogMeta } from './meta.ts';
+import { metaKey, parseRecordKey, recordKey, type UnpackedRecord, unpackRecord } from './record.ts';
 
-/** Entries `from` to `to` as far as `maxBytes` of data reach, at least one. Reads one snapshot, so a truncation beside it shows whole. */
+type Snapshot = ReturnType<ClassicLevel['snapshot']>;
+
+export interface StoredRecord extends UnpackedRecord {
+  readonly first: Index;
+  readonly value: Buffer;
+}
+
+/** Records per iterator fetch, which is also limited to `scanBatchBytes`. */
+const recordsPerFetch = 64;
+
+/** Yields the records whose first index is between `from` and `to`, inclusive. */
+export async function* recordsBetween(
+  level: Level,
+  from: Index,
+  to: Index,
+  snapshot?: Snapshot,
+): AsyncGenerator<StoredRecord, void, void> {
+  const range = { gte: recordKey(from), lte: recordKey(to), highWaterMarkBytes: scanBatchBytes };
+  const iterator = level.iterator(snapshot === undefined ? range : { ...range, snapshot });
+  try {
+    for (;;) {
+      const batch = await iterator.nextv(recordsPerFetch);
+      if (batch.length === 0) return;
+      for (const [key, value] of batch) yield decodeRecord(key, value);
+    }
+  } finally {
+    await iterator.close();
+  }
+}
+
+/** Returns the last record that starts at or before `index`, or `null`. */
+export async function recordAtOrBefore(level: Level, index: Index, snapshot?: Snapshot): Promise<StoredRecord | null> {
+  const range = { gte: recordKey(0 as Index), lte: recordKey(index), reverse: true, limit: 1 };
+  const iterator = level.iterator(snapshot === undefined ? range : { ...range, snapshot });
+  try {
+    const found = await iterator.next();
+    return found === undefined ? null : decodeRecord(...found);
+  } finally {
+    await iterator.close();
+  }
+}
+
+function decodeRecord(key: Uint8Array, bytes: Uint8Array): StoredRecord {
+  const first = parseRecordKey(key);
+  if (first === null) throw corrupt(`unexpected key ${asBuffer(key).toString('hex')}`);
+  const value = asBuffer(bytes);
+  try {
+    return { ...unpackRecord(first, value), first, value };
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    throw new StorageError('corrupt', `The log record that begins with entry ${first} is damaged: ${error.message}`, {
+      cause: error,
+    });
+  }
+}
+
+/**
+ * Reads entries `from` to `to`, up to `maxBytes` of data but at least one. A LevelDB snapshot isolates the read from
+ * concurrent truncation.
+ */
 export async function readEntries(level: Level, from: Index, to: Index, maxBytes: number): Promise<readonly Entry[]> {
   const snapshot = level.snapshot();
   try {
     const first = await recordAtOrBefore(level, from, snapshot);
-    if (first === null || first.first + first.entries.length <= from) throw missing(from);
-    const range = new Range(from, to, maxBytes);
+    if (first === null || first.first + first.entries.length <= from) throw missingEntry(from);
+    const collector = new EntryCollector(from, to, maxBytes);
     let previous: StoredRecord = first;
-    let more = range.take(first);
-    if (!more) return range.entries;
+    let more = collector.take(first);
+    if (!more) return collector.entries;
     for await (const record of recordsBetween(level, (first.first + 1) as Index, to, snapshot)) {
-      const due = (previous.first + previous.entries.length) as Index;
-      if (record.first !== due) throw missing(due);
+      const expected = (previous.first + previous.entries.length) as Index;
+      if (record.first !== expected) throw missingEntry(expected);
       const continues =
         record.chainBefore === previous.chain.at(-1) && record.entries[0]!.term >= previous.entries.at(-1)!.term;
-      if (!continues)
-        throw new StorageError('corrupt', `The log is damaged: entry ${due} does not continue the one before it`);
-      more = range.take(record);
-      if (!more) return range.entries;
+      if (!continues) throw corrupt(`entry ${expected} does not continue the one before it`);
+      more = collector.take(record);
+      if (!more) return collector.entries;
       previous = record;
     }
-    throw missing((previous.first + previous.entries.length) as Index);
+    throw missingEntry((previous.first + previous.entries.length) as Index);
   } finally {
     await snapshot.close();
   }
 }
 
-/** Collects what was asked for. */
-class Range {
+class EntryCollector {
   readonly entries: Entry[] = [];
   readonly #from: Index;
   readonly #to: Index;
@@ -43,7 +106,7 @@ class Range {
     this.#bytesLeft = maxBytes;
   }
 
-  /** False when the range is complete or full. */
+  /** Collects a record's entries. Returns `false` once the last index or the byte limit is reached. */
   take(record: StoredRecord): boolean {
     for (const entry of record.entries.slice(Math.max(0, this.#from - record.first))) {
       this.#bytesLeft -= entry.data.length;
@@ -55,6 +118,82 @@ class Range {
   }
 }
 
-function missing(index: Index): StorageError {
-  return new StorageError('corrupt', `The log is damaged: entry ${index} is missing`);
+export function missingEntry(index: Index): StorageError {
+  return corrupt(`entry ${index} is missing`);
+}
+
+export async function readMeta(level: Level): Promise<LogMeta> {
+  const value = await level.get(metaKey);
+  if (value === undefined) throw corrupt('it has no meta record');
+  return decodeMeta(value);
+}
+
+export interface VerifiedLog {
+  readonly terms: readonly TermRun[];
+  /** First index of each record, including compacted records that are not deleted yet. */
+  readonly firstIndexes: readonly Index[];
+}
+
+/** Verifies at startup that the log holds exactly the entries its meta record describes. Reads the log once. */
+export async function verifyLog(level: Level, meta: LogMeta): Promise<VerifiedLog> {
+  const { base } = meta;
+  const begin = await firstNeeded(level, base.index);
+  // Compacted records are never read again, so they are listed but not verified.
+  const firstIndexes = await listRecordsBefore(level, begin);
+  let next: number = base.index + 1;
+  let chain = meta.chainAtBase;
+  let terms: readonly TermRun[] = [];
+  for await (const record of recordsBetween(level, begin, Number.MAX_SAFE_INTEGER as Index)) {
+    firstIndexes.push(record.first);
+    const end = record.first + record.entries.length;
+    if (end <= base.index + 1) continue;
+    if (record.first > next || (record.first < next && next > base.index + 1)) {
+      throw corrupt(`expected entry ${next}, found ${record.first}`);
+    }
+    // The first record may start with compacted entries.
+    const skipped = next - record.first;
+    const chainBefore = skipped === 0 ? record.chainBefore : record.chain[skipped - 1]!;
+    if (chainBefore !== chain) throw corrupt(`entry ${next} does not continue the one before it`);
+    const kept = record.entries.slice(skipped);
+    const before = terms.at(-1)?.term ?? base.term;
+    const { term } = kept[0]!;
+    if (term < before) throw corrupt(`entry ${next} of term ${term} follows one of term ${before}`);
+    terms = runsWith(terms, kept);
+    chain = record.chain.at(-1)!;
+    next = end;
+  }
+  if (next - 1 !== meta.tail) throw corrupt(`it ends with entry ${next - 1}, but its meta record says ${meta.tail}`);
+  if (chain !== meta.chainAtTail) throw corrupt('the checksum of its last entry does not match the meta record');
+  const last = terms.at(-1)?.term ?? base.term;
+  if (last > meta.hardState.term) throw corrupt(`entry term ${last} exceeds the current term ${meta.hardState.term}`);
+  await assertNoForeignKeys(level);
+  return { terms, firstIndexes };
+}
+
+/** Returns the first index of the last record that starts at or before `base + 1`, or 0 if there is none. */
+async function firstNeeded(level: Level, base: Index): Promise<Index> {
+  const range = { gte: recordKey(0 as Index), lte: recordKey((base + 1) as Index), reverse: true, limit: 1 };
+  const [key] = await level.keys(range).all();
+  return (key === undefined ? null : parseRecordKey(key)) ?? (0 as Index);
+}
+
+async function listRecordsBefore(level: Level, begin: Index): Promise<Index[]> {
+  const firstIndexes: Index[] = [];
+  for await (const key of level.keys({ gte: recordKey(0 as Index), lt: recordKey(begin) })) {
+    const first = parseRecordKey(key);
+    if (first === null) throw corrupt(`unexpected key ${asBuffer(key).toString('hex')}`);
+    firstIndexes.push(first);
+  }
+  return firstIndexes;
+}
+
+/** The meta record must be the only key outside the range of record keys. */
+async function assertNoForeignKeys(level: Level): Promise<void> {
+  const before = await level.keys({ lt: recordKey(0 as Index), limit: 1 }).all();
+  const after = await level.keys({ gt: recordKey(Number.MAX_SAFE_INTEGER as Index), limit: 2 }).all();
+  if (before.length > 0 || after.length > 1) throw corrupt('it contains unexpected keys');
+}
+
+function corrupt(what: string): StorageError {
+  return new StorageError('corrupt', `The log is damaged: ${what}`);
 }

@@ -1,15 +1,14 @@
-// A log record: consecutive entries packed into one value, so that a batch of many entries costs LevelDB what a batch of one does.
+// A log record packs consecutive entries into one LevelDB value, which is much cheaper than one key per entry.
 //
 //     value   format u8 | chain before u32 | entries
 //     entry   crc u32 | data length u32 | index u64 | term u64 | kind u8 | data
 //
-// An entry's crc is the CRC-32 of everything behind it in the entry, seeded with the crc of its predecessor: one number is checksum
-// and chain, so an entry that is intact but belongs to another history does not fit. The chain begins with the CRC-32 of the store
-// uuid's 16 bytes. `chain before` lets a reader begin in the middle of the log.
+// An entry's CRC-32 covers the rest of the entry and is seeded with the previous entry's CRC. This chain also detects
+// an intact entry that belongs to a different log. `chain before` lets a reader start at any record.
 import { crc32 } from 'node:zlib';
 import type { Entry, EntryKind, Index, Term } from '@conclave/core';
 import { maxRecordBytes } from '../bounds.ts';
-import { FieldReader, FieldWriter } from '../bytes.ts';
+import { FieldReader, FieldWriter } from '../encoding.ts';
 
 const format = 1;
 const recordHeaderBytes = 5;
@@ -24,13 +23,16 @@ export interface PackedRecord {
 export interface UnpackedRecord {
   readonly entries: readonly Entry[];
   readonly chainBefore: number;
-  /** The crc of each entry, in order. */
+  /** CRC of each entry. */
   readonly chain: readonly number[];
-  /** Where each entry begins in the value. */
+  /** Byte offset of each entry in the value. */
   readonly offsets: readonly number[];
 }
 
-/** Records of at most 1 MiB each, or of one larger entry, and the crc of the last entry. */
+/**
+ * Packs entries into records of up to `maxRecordBytes`, with a larger entry in its own record. `chain` in the result is
+ * the CRC of the last entry.
+ */
 export function packEntries(
   entries: readonly Entry[],
   chainBefore: number,
@@ -67,13 +69,13 @@ function packRecord(entries: readonly Entry[], from: number, to: number, bytes: 
 }
 
 /**
- * Throws a RangeError that says what is wrong: a checksum, an index out of sequence, a term that falls, a format of another release.
- * Data of the entries are views into `value`.
+ * Decodes and verifies a record. Entry data are views into `value`. Throws a RangeError on a bad checksum, an
+ * unexpected index, a decreasing term or an unknown format.
  */
 export function unpackRecord(first: Index, value: Uint8Array): UnpackedRecord {
   const reader = new FieldReader(value);
   const version = reader.u8();
-  if (version !== format) throw new RangeError(`record format ${version}`);
+  if (version !== format) throw new RangeError(`unknown record format ${version}`);
   const chainBefore = reader.u32();
   const entries: Entry[] = [];
   const chain: number[] = [];
@@ -93,8 +95,8 @@ export function unpackRecord(first: Index, value: Uint8Array): UnpackedRecord {
     };
     crc = crc32(value.subarray(begin + crcBytes, reader.offset), crc);
     if (crc !== stored) throw new RangeError(`the checksum of entry ${index} does not match`);
-    if (entry.index !== index) throw new RangeError(`entry ${entry.index} where ${index} is due`);
-    if (entry.term < term) throw new RangeError(`entry ${index} of term ${entry.term} behind one of term ${term}`);
+    if (entry.index !== index) throw new RangeError(`expected entry ${index}, found ${entry.index}`);
+    if (entry.term < term) throw new RangeError(`entry ${index} of term ${entry.term} follows one of term ${term}`);
     entries.push(entry);
     chain.push(crc);
     offsets.push(begin);
@@ -104,9 +106,26 @@ export function unpackRecord(first: Index, value: Uint8Array): UnpackedRecord {
   return { entries, chainBefore, chain, offsets };
 }
 
-/** The same record without its entries from `from` on, of which at least one must remain. */
+/** Drops a record's entries from index `from` on. At least one entry must remain. */
 export function cutRecord(value: Buffer, record: UnpackedRecord, from: Index): { value: Buffer; chain: number } {
   const keep = from - record.entries[0]!.index;
   if (keep <= 0 || keep >= record.entries.length) throw new RangeError(`entry ${from} is not inside the record`);
   return { value: value.subarray(0, record.offsets[keep]), chain: record.chain[keep - 1]! };
+}
+
+// Keys in the log database: `m` for the meta record, and `e` + first index u64 for each record of entries.
+
+const entryPrefix = 'e'.charCodeAt(0);
+
+export const metaKey: Buffer = Buffer.from('m', 'latin1');
+export const recordKeyBytes = 9;
+
+export function recordKey(first: Index): Buffer {
+  return new FieldWriter(recordKeyBytes).u8(entryPrefix).u64(first).buffer;
+}
+
+/** Returns the first index of a record, or `null` if the key is not a record key. */
+export function parseRecordKey(key: Uint8Array): Index | null {
+  if (key.length !== recordKeyBytes || key[0] !== entryPrefix) return null;
+  return new FieldReader(key, 1).u64() as Index;
 }

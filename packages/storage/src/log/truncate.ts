@@ -2,55 +2,111 @@ import type { Index, LogPosition } from '@conclave/core';
 import type { Level } from '../leveldb/open-level.ts';
 import { StorageError } from '../storage-error.ts';
 import type { LogMeta } from './meta.ts';
+import { missingEntry, recordAtOrBefore } from './read.ts';
 import { cutRecord, type PackedRecord } from './record.ts';
-import type { RecordIndex } from './record-index.ts';
-import { recordAtOrBefore } from './records.ts';
 
 export interface Truncation {
   /** Records to delete, by their first entry. */
   readonly remove: readonly Index[];
-  /** The record that contained the first entry to go, without it. */
+  /** The shortened record, if the cut falls inside one. */
   readonly rewrite: readonly PackedRecord[];
-  /** The crc of the last entry that stays. */
+  /** CRC of the last remaining entry. */
   readonly chain: number;
 }
 
 /**
- * What a batch must do so that the log ends in front of `from`: no record may ever reach beyond the tail, or an entry that was
- * replaced could come back under a longer tail (study/raft.md §5, 17).
+ * Plans the removal of all entries from `from` on. No record may extend past the tail, or a replaced entry could
+ * reappear when the log grows again.
  */
 export async function truncate(level: Level, records: RecordIndex, meta: LogMeta, from: Index): Promise<Truncation> {
   const last = (from - 1) as Index;
-  if (last === meta.base.index) return { remove: takeReaching(records, last), rewrite: [], chain: meta.chainAtBase };
+  if (last === meta.base.index) return { remove: takeRecordsPast(records, last), rewrite: [], chain: meta.chainAtBase };
   const remove = records.takeFrom(from);
   const record = await recordAtOrBefore(level, last);
   const end = record === null ? 0 : record.first + record.entries.length;
-  if (record === null || end < from) throw missing(last);
+  if (record === null || end < from) throw missingEntry(last);
   if (end === from) return { remove, rewrite: [], chain: record.chain.at(-1)! };
   const { value, chain } = cutRecord(record.value, record, from);
   return { remove, rewrite: [{ first: record.first, value }], chain };
 }
 
-/** Every record that reaches or may reach beyond `base`, also the one that begins before it: none of its entries is needed. */
-export function takeReaching(records: RecordIndex, base: Index): Index[] {
+/** Removes from the index every record that may hold entries after `base`, including one that starts earlier. */
+export function takeRecordsPast(records: RecordIndex, base: Index): Index[] {
   return records.takeFrom(records.atOrBefore(base) ?? ((base + 1) as Index));
 }
 
-/** The crc of the entry at which the log is about to begin, which is still there, and is of the term that everybody believes. */
+/** Reads the CRC of the entry that is about to become the base, and verifies its term. */
 export async function chainAt(level: Level, base: LogPosition): Promise<number> {
   const record = await recordAtOrBefore(level, base.index);
   const at = record === null ? -1 : base.index - record.first;
   const entry = record?.entries[at];
-  if (record === null || entry === undefined) throw missing(base.index);
+  if (record === null || entry === undefined) throw missingEntry(base.index);
   if (entry.term !== base.term) {
     throw new StorageError(
       'corrupt',
-      `The log is damaged: entry ${base.index} is of term ${entry.term}, and was of term ${base.term}`,
+      `The log is damaged: entry ${base.index} has term ${entry.term}, expected ${base.term}`,
     );
   }
   return record.chain[at]!;
 }
 
-function missing(index: Index): StorageError {
-  return new StorageError('corrupt', `The log is damaged: entry ${index} is missing`);
+/** The array is not compacted until this many leading slots are unused. */
+const minReleasedSlots = 4096;
+
+/**
+ * The first index of each stored record, in order, so that a truncation finds its records without reading the log.
+ * Compacted records stay listed until they are deleted.
+ */
+export class RecordIndex {
+  #firstIndexes: Index[];
+  /** Number of unused slots at the start of the array. */
+  #released = 0;
+
+  constructor(firstIndexes: readonly Index[]) {
+    this.#firstIndexes = [...firstIndexes];
+  }
+
+  get size(): number {
+    return this.#firstIndexes.length - this.#released;
+  }
+
+  append(first: Index): void {
+    this.#firstIndexes.push(first);
+  }
+
+  /** Returns the last record that starts at or before `index`. */
+  atOrBefore(index: Index): Index | null {
+    const at = this.#countTo(index);
+    return at === this.#released ? null : this.#firstIndexes[at - 1]!;
+  }
+
+  /** Removes and returns the records that start at or after `from`. */
+  takeFrom(from: Index): Index[] {
+    return this.#firstIndexes.splice(this.#countTo((from - 1) as Index));
+  }
+
+  /** Removes and returns up to `limit` of the oldest records that start before `end`. */
+  takeBefore(end: Index, limit: number): Index[] {
+    const to = Math.min(this.#countTo((end - 1) as Index), this.#released + limit);
+    const taken = this.#firstIndexes.slice(this.#released, to);
+    this.#released = to;
+    // Copies at most one slot per released slot, so the cost is amortized O(1).
+    if (this.#released > Math.max(minReleasedSlots, this.#firstIndexes.length / 2)) {
+      this.#firstIndexes = this.#firstIndexes.slice(this.#released);
+      this.#released = 0;
+    }
+    return taken;
+  }
+
+  /** Returns the array position after the last record that starts at or before `index`. */
+  #countTo(index: Index): number {
+    let low = this.#released;
+    let high = this.#firstIndexes.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.#firstIndexes[middle]! <= index) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
 }

@@ -1,40 +1,39 @@
-// A disk for simulators, browsers and tests. It outlives the stores that run on it, decides when a write is durable, and takes the
-// faults that a simulator deals out. No import of Node, here or in anything that this folder imports (a test checks it).
+// A simulated disk for tests and browsers. It outlives the stores opened on it, controls when writes become durable,
+// and injects faults. This folder must not import Node.js modules, even indirectly (portable.test.ts).
 import type { Acknowledged, Configuration, Entry, HardState, Index, LogPosition, MemberId } from '@conclave/core';
-import type { VotingState } from '../pledge.ts';
+import type { VotingState } from '../log/voting-state.ts';
 import type { Checkpoint, Identity, Space } from '../storage.ts';
 import { StorageError } from '../storage-error.ts';
 
-/** A snapshot that is being received is a store of its own, which no crash leaves anything of. */
+/** The target of a write. `staging` is an incoming snapshot, which never survives a crash. */
 export type StoreName = 'log' | 'state' | 'staging';
 
-/** One batch on its way to the disk: all or nothing of it survives. It stays under way until somebody says what became of it. */
+/** An atomic batch that stays in flight until `complete`, `fail` or a crash. */
 export interface PendingWrite {
   readonly store: StoreName;
-  /** It is durable. */
+  /** Makes the write durable and resolves it. */
   complete(): void;
-  /** It was rejected; `reached` says whether the disk has it all the same, which a real store cannot know. */
+  /** Rejects the write. With `reached`, the data becomes durable anyway, as can happen on a real disk. */
   fail(error: Error, reached?: boolean): void;
 }
 
 export interface MemoryDiskOptions {
-  /** Called with each write: complete it now, later, in part by `crash`, or never. Without it writes are durable at once. */
+  /** Receives each write and decides when and how it ends. By default, writes complete immediately. */
   readonly onWrite?: (write: PendingWrite) => void;
 }
 
-/** Which unfinished writes of each store had reached the disk: the first so many. */
+/** Number of pending writes per store, oldest first, that survive a crash. */
 export interface Cut {
   readonly log?: number;
   readonly state?: number;
 }
 
-/** What survives a crash. @internal */
+/** The durable contents of the disk. @internal */
 export interface DiskImage {
   readonly owner: Identity & { readonly storeUuid: string };
   readonly log: LogImage;
-  /** Replaced whole when the log switches to a snapshot. */
+  /** Replaced when the log switches to a snapshot. */
   state: StateImage;
-  /** A second memory of what was promised, as in the LevelDB store. */
   anchor: VotingState;
 }
 
@@ -46,7 +45,7 @@ export interface LogImage {
   configuration: Configuration;
   stateGeneration: number;
   tail: Index;
-  /** Those behind `base`. */
+  /** The entries after `base`. */
   entries: Entry[];
   peerStores: Map<MemberId, string>;
 }
@@ -55,21 +54,21 @@ export interface LogImage {
 export interface StateImage {
   readonly generation: number;
   checkpoint: Checkpoint | null;
-  /** Keys as text with one code unit a byte, which sorts as the bytes do. */
+  /** Keyed by `toBinaryString(key)`. */
   records: Map<string, Uint8Array>;
 }
 
 interface UnfinishedWrite extends PendingWrite {
-  readonly reach: () => void;
+  readonly apply: () => void;
 }
 
 export class MemoryDisk {
-  /** What `Storage.space()` reports. */
+  /** The result of `Storage.space()`. */
   space: Space = { freeBytes: Number.MAX_SAFE_INTEGER, low: false, reserveIntact: true };
   readonly #onWrite: ((write: PendingWrite) => void) | null;
   #image: DiskImage | null = null;
   #pending: UnfinishedWrite[] = [];
-  #lives = 0;
+  #crashes = 0;
   #snapshots = 0;
   #inUse = false;
 
@@ -77,48 +76,40 @@ export class MemoryDisk {
     this.#onWrite = onWrite ?? null;
   }
 
-  /** Writes under way, oldest first; at most one of each store unless a store breaks its promise. */
+  /** In-flight writes, oldest first. A correct store has at most one. */
   get pending(): readonly PendingWrite[] {
     return this.#pending;
   }
 
-  /**
-   * The process dies. Of each store's unfinished writes the first `cut` ones are on the disk and the others never were. Nothing that
-   * was under way ever settles, and the old stores are closed.
-   */
+  /** Simulates a crash. Open stores are closed and pending writes never settle. `cut` selects those that survive. */
   crash(cut: Cut = {}): void {
     const left = { log: cut.log ?? 0, state: cut.state ?? 0, staging: 0 };
     for (const write of this.#pending) {
-      if (left[write.store]-- > 0) write.reach();
+      if (left[write.store]-- > 0) write.apply();
     }
     this.#pending = [];
-    this.#lives++;
+    this.#crashes++;
     this.#inUse = false;
   }
 
-  /** A copy of what is durable now, for instance as a backup that is later put back. */
+  /** Returns a copy of the durable contents. */
   clone(options: MemoryDiskOptions = {}): MemoryDisk {
     const copy = new MemoryDisk(options);
     copy.#image = this.#image === null ? null : copyImage(this.#image);
     return copy;
   }
 
-  /** The fault of an operator: a part of an older copy over the newer one. Only while nothing runs on this disk. */
-  putBack(part: 'log' | 'state', older: MemoryDisk): void {
+  /** Simulates an operator overwriting the log or the state with an older copy. The disk must not be in use. */
+  restoreFrom(part: 'log' | 'state', older: MemoryDisk): void {
     if (this.#inUse) throw new StorageError('locked', 'The memory disk is in use');
     const from = copyImage(older.image);
     this.#image = { ...this.image, [part]: from[part] };
   }
 
-  /** Of this disk, and never again: a simulation must not draw it at random. @internal */
+  /** Returns a unique ID without using randomness, to keep simulations deterministic. @internal */
   nextSnapshotId(): string {
     this.#snapshots++;
     return `${this.image.owner.storeUuid}/${this.#snapshots}`;
-  }
-
-  /** @internal */
-  get initialised(): boolean {
-    return this.#image !== null;
   }
 
   /** @internal */
@@ -128,18 +119,18 @@ export class MemoryDisk {
   }
 
   /** @internal */
-  initialise(image: DiskImage): void {
+  initialize(image: DiskImage): void {
     if (this.#image !== null)
-      throw new StorageError('already-initialised', 'The memory disk belongs to a member already');
+      throw new StorageError('already-initialised', 'The memory disk already belongs to a member');
     this.#image = image;
   }
 
-  /** For the time until the next crash or the call of what it returns. @internal */
+  /** Locks the disk until `release` or the next crash. @internal */
   hold(): { readonly alive: () => boolean; readonly release: () => void } {
     if (this.#inUse) throw new StorageError('locked', 'The memory disk is in use');
     this.#inUse = true;
-    const life = this.#lives;
-    const alive = (): boolean => this.#lives === life;
+    const crashesAtOpen = this.#crashes;
+    const alive = (): boolean => this.#crashes === crashesAtOpen;
     return {
       alive,
       release: () => {
@@ -149,17 +140,17 @@ export class MemoryDisk {
   }
 
   /** @internal */
-  async write(store: StoreName, reach: () => void): Promise<void> {
+  async write(store: StoreName, apply: () => void): Promise<void> {
     return new Promise<void>((resolve, reject) => {
       const settle = (reached: boolean, end: () => void): void => {
         if (!this.#pending.includes(write)) return;
         this.#pending = this.#pending.filter((other) => other !== write);
-        if (reached) reach();
+        if (reached) apply();
         end();
       };
       const write: UnfinishedWrite = {
         store,
-        reach,
+        apply,
         complete: () => settle(true, resolve),
         fail: (error, reached = false) => settle(reached, () => reject(error)),
       };
@@ -177,4 +168,17 @@ function copyImage({ owner, log, state, anchor }: DiskImage): DiskImage {
     state: { ...state, records: new Map(state.records) },
     anchor,
   };
+}
+
+/** Converts bytes to a string with one code unit per byte, which works as a Map key and sorts like the bytes. */
+export function toBinaryString(bytes: Uint8Array): string {
+  let text = '';
+  for (const byte of bytes) text += String.fromCharCode(byte);
+  return text;
+}
+
+export function fromBinaryString(text: string): Uint8Array {
+  const bytes = new Uint8Array(text.length);
+  for (let at = 0; at < text.length; at++) bytes[at] = text.charCodeAt(at);
+  return bytes;
 }

@@ -1,16 +1,13 @@
 import type { Entry, Index, MemberId, PersistJob } from '@conclave/core';
 import { isMemberId, isUuid } from '../identity.ts';
-import { Lane } from '../lane.ts';
-import { type LogHead, type LogWrite, mergeJobs } from '../log/merge.ts';
-import { withPeerStore } from '../log/peer-stores.ts';
-import { Poison } from '../poison.ts';
-import type { StateBeside } from '../snapshot/beside.ts';
+import { type LogHead, type LogWrite, mergeJobs, type StateSwitch, withPeerStore } from '../log/changes.ts';
+import { SerialQueue } from '../serial-queue.ts';
 import type { LogStore, RecoveredLog } from '../storage.ts';
-import { assertUse, StorageError } from '../storage-error.ts';
+import { assertUse, Poison, StorageError } from '../storage-error.ts';
 import type { MemoryDisk, StateImage } from './memory-disk.ts';
 
-/** As the log in LevelDB has it, with what is to be switched to in reach. */
-export interface MemoryBeside extends StateBeside {
+/** Also exposes the claimed state, which the log installs in the disk image. */
+export interface MemoryStateSwitch extends StateSwitch {
   readonly claimed: StateImage | null;
 }
 
@@ -18,15 +15,15 @@ export class MemoryLog implements LogStore {
   readonly recovered: RecoveredLog;
   readonly #disk: MemoryDisk;
   readonly #alive: () => boolean;
-  readonly #beside: MemoryBeside;
-  readonly #lane = new Lane();
+  readonly #stateSwitch: MemoryStateSwitch;
+  readonly #queue = new SerialQueue();
   readonly #poison = new Poison();
   #head: LogHead;
   #persisting = false;
 
-  constructor(disk: MemoryDisk, alive: () => boolean, recovered: RecoveredLog, beside: MemoryBeside) {
+  constructor(disk: MemoryDisk, alive: () => boolean, recovered: RecoveredLog, stateSwitch: MemoryStateSwitch) {
     this.#disk = disk;
-    this.#beside = beside;
+    this.#stateSwitch = stateSwitch;
     this.#alive = alive;
     this.#head = { ...recovered };
     this.recovered = recovered;
@@ -42,16 +39,16 @@ export class MemoryLog implements LogStore {
 
   async persist(jobs: readonly PersistJob[]): Promise<void> {
     this.#assertOpen();
-    assertUse(!this.#persisting, 'to persist while another persist is under way');
-    const write = mergeJobs(this.#head, this.#beside.checkpointed, jobs);
-    if (write.snapshot !== null) this.#beside.claim(write.snapshot);
-    const state = write.snapshot === null ? null : this.#beside.claimed;
+    assertUse(!this.#persisting, 'another persist is in flight');
+    const write = mergeJobs(this.#head, this.#stateSwitch.checkpointed, jobs);
+    if (write.snapshot !== null) this.#stateSwitch.claim(write.snapshot);
+    const state = write.snapshot === null ? null : this.#stateSwitch.claimed;
     this.#persisting = true;
     try {
-      await this.#lane.run(async () => {
-        await this.#poison.guard('the log', async () => this.#disk.write('log', () => this.#reach(write, state)));
+      await this.#queue.run(async () => {
+        await this.#poison.guard('the log', async () => this.#disk.write('log', () => this.#apply(write, state)));
         this.#head = write.head;
-        if (state !== null) this.#beside.adopt();
+        if (state !== null) this.#stateSwitch.adopt();
       });
     } finally {
       this.#persisting = false;
@@ -63,11 +60,11 @@ export class MemoryLog implements LogStore {
     const { base, tail } = this.#head;
     assertUse(
       base.index < from && from <= to && to <= tail,
-      `entries ${from} to ${to} of ${base.index + 1} to ${tail}`,
+      `cannot read entries ${from} to ${to}, the log has ${base.index + 1} to ${tail}`,
     );
     const entries: Entry[] = [];
     let bytesLeft = maxBytes;
-    // The disk may be ahead of what this store was told.
+    // The disk may already contain a write that `#head` does not reflect yet.
     const { log } = this.#disk.image;
     if (from <= log.base.index) return [];
     for (const entry of log.entries.slice(from - log.base.index - 1, to - log.base.index)) {
@@ -78,11 +75,11 @@ export class MemoryLog implements LogStore {
     return entries;
   }
 
-  async notePeerStore(memberId: MemberId, storeUuid: string, gone: readonly MemberId[] = []): Promise<void> {
+  async notePeerStore(memberId: MemberId, storeUuid: string, removed: readonly MemberId[] = []): Promise<void> {
     this.#assertOpen();
-    assertUse(isMemberId(memberId) && isUuid(storeUuid), `the store ${storeUuid} of member ${memberId}`);
-    await this.#lane.run(async () => {
-      const peerStores = withPeerStore(this.peerStores, memberId, storeUuid, gone);
+    assertUse(isMemberId(memberId) && isUuid(storeUuid), `invalid member ID ${memberId} or store UUID ${storeUuid}`);
+    await this.#queue.run(async () => {
+      const peerStores = withPeerStore(this.peerStores, memberId, storeUuid, removed);
       if (peerStores === this.peerStores) return;
       const { log } = this.#disk.image;
       await this.#poison.guard('the log', async () =>
@@ -95,11 +92,11 @@ export class MemoryLog implements LogStore {
   }
 
   async idle(): Promise<void> {
-    await this.#lane.idle();
+    await this.#queue.idle();
   }
 
-  /** What the batch and, behind it, the anchor leave on the disk; with a snapshot, also the state that replaces the one there was. */
-  #reach({ head, from, entries, snapshot }: LogWrite, state: StateImage | null): void {
+  /** Applies a write to the disk image: the log, the anchor and, with a snapshot, the new state. */
+  #apply({ head, from, entries, snapshot }: LogWrite, state: StateImage | null): void {
     const { image } = this.#disk;
     const { hardState, acknowledged, base, tail } = head;
     const { log } = image;

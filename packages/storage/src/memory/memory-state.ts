@@ -1,7 +1,6 @@
 import { scanBatchBytes, scanBatchRecords } from '../bounds.ts';
-import { Lane } from '../lane.ts';
-import { Poison } from '../poison.ts';
-import { assertCheckpoint } from '../state/progress.ts';
+import { SerialQueue } from '../serial-queue.ts';
+import { assertCheckpoint } from '../state/checkpoint-rules.ts';
 import {
   type Checkpoint,
   historyPrefix,
@@ -11,12 +10,11 @@ import {
   type StateRecord,
   type StateStore,
 } from '../storage.ts';
-import { assertUse, StorageError } from '../storage-error.ts';
-import { byteText, textBytes } from './byte-text.ts';
-import type { MemoryDisk, StateImage } from './memory-disk.ts';
+import { assertUse, Poison, StorageError } from '../storage-error.ts';
+import { fromBinaryString, type MemoryDisk, type StateImage, toBinaryString } from './memory-disk.ts';
 
-const first = Uint8Array.of(historyPrefix);
-const behind = Uint8Array.of(historyPrefix + 1);
+const historyStart = Uint8Array.of(historyPrefix);
+const historyEnd = Uint8Array.of(historyPrefix + 1);
 
 export interface StateView {
   readonly checkpoint: Checkpoint;
@@ -27,10 +25,10 @@ export class MemoryState implements StateStore {
   readonly #disk: MemoryDisk;
   readonly #image: StateImage;
   readonly #alive: () => boolean;
-  readonly #lane = new Lane();
+  readonly #queue = new SerialQueue();
   readonly #poison = new Poison();
   #checkpointed: Checkpoint | null;
-  /** Of the records of `historyPrefix`, the last key. */
+  /** Highest history key added so far. */
   #lastAppended: Uint8Array;
   #writing = false;
   #closed = false;
@@ -40,7 +38,7 @@ export class MemoryState implements StateStore {
     this.#image = image;
     this.#alive = alive;
     this.#checkpointed = image.checkpoint;
-    const last = this.#snapshot({ from: first, to: behind, reverse: true, limit: 1 })[0];
+    const last = this.#snapshot({ from: historyStart, to: historyEnd, reverse: true, limit: 1 })[0];
     this.#lastAppended = last?.key ?? new Uint8Array(0);
   }
 
@@ -50,14 +48,14 @@ export class MemoryState implements StateStore {
 
   async checkpoint(next: Checkpoint & { readonly changes: readonly StateChange[] }): Promise<void> {
     this.assertOpen();
-    assertUse(!this.#writing, 'to write a checkpoint while another one is under way');
+    assertUse(!this.#writing, 'another checkpoint is in flight');
     const lastAppended = assertCheckpoint(this.#checkpointed, this.#lastAppended, next);
     const { position, configuration, digest } = next;
     const checkpoint = { position, configuration, digest: digest.slice() };
-    // What is in a batch is what it held when it was handed over, as with a real disk.
-    const changes = next.changes.map(({ key, value }) => [byteText(key), value?.slice() ?? null] as const);
+    // Copy the bytes, as a real disk would.
+    const changes = next.changes.map(({ key, value }) => [toBinaryString(key), value?.slice() ?? null] as const);
     const state = this.#image;
-    const reach = (): void => {
+    const apply = (): void => {
       for (const [key, value] of changes) {
         if (value === null) state.records.delete(key);
         else state.records.set(key, value);
@@ -66,8 +64,8 @@ export class MemoryState implements StateStore {
     };
     this.#writing = true;
     try {
-      await this.#lane.run(async () => {
-        await this.#poison.guard('the state', async () => this.#disk.write('state', reach));
+      await this.#queue.run(async () => {
+        await this.#poison.guard('the state', async () => this.#disk.write('state', apply));
         this.#checkpointed = checkpoint;
         this.#lastAppended = lastAppended.slice();
       });
@@ -78,7 +76,7 @@ export class MemoryState implements StateStore {
 
   get(key: Uint8Array): Uint8Array | null {
     this.assertOpen();
-    return this.#image.records.get(byteText(key)) ?? null;
+    return this.#image.records.get(toBinaryString(key)) ?? null;
   }
 
   async *scan(range: ScanRange = {}): AsyncGenerator<readonly StateRecord[], void, void> {
@@ -111,38 +109,38 @@ export class MemoryState implements StateStore {
     return seen;
   }
 
-  /** What a snapshot is made of: the last checkpoint, and exactly its records. */
+  /** Returns the last checkpoint and its records, for a snapshot export. */
   async view(): Promise<StateView> {
     this.assertOpen();
-    return this.#lane.run(async () => {
+    return this.#queue.run(async () => {
       this.assertOpen();
       const checkpoint = this.#checkpointed;
-      assertUse(checkpoint !== null, 'for a snapshot of a state that never had a checkpoint');
+      assertUse(checkpoint !== null, 'cannot export a snapshot before the first checkpoint');
       return { checkpoint, records: this.#snapshot({}) };
     });
   }
 
-  /** Another generation has taken its place. */
+  /** Called when a received snapshot replaces this state. */
   close(): void {
     this.#closed = true;
   }
 
   async idle(): Promise<void> {
-    await this.#lane.idle();
+    await this.#queue.idle();
   }
 
   /** Sorted on demand: a simulated state is small. */
   #snapshot({ from, to, reverse, limit }: ScanRange): StateRecord[] {
-    const low = from === undefined ? '' : byteText(from);
-    const high = to === undefined ? null : byteText(to);
+    const low = from === undefined ? '' : toBinaryString(from);
+    const high = to === undefined ? null : toBinaryString(to);
     const inside = [...this.#image.records]
       .filter(([key]) => key >= low && (high === null || key < high))
       .toSorted(([a], [b]) => (a < b ? -1 : 1));
     if (reverse === true) inside.reverse();
-    return inside.slice(0, limit ?? inside.length).map(([key, value]) => ({ key: textBytes(key), value }));
+    return inside.slice(0, limit ?? inside.length).map(([key, value]) => ({ key: fromBinaryString(key), value }));
   }
 
-  /** Throws `closed`, or the error that ended this store. */
+  /** Throws `closed`, or the error that poisoned this store. */
   assertOpen(): void {
     if (this.#closed || !this.#alive()) throw new StorageError('closed', 'The state is closed');
     this.#poison.check();

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { bytes, entries, founders, index, job, member, plain, position } from '../conformance/entries.ts';
-import { refusedAs } from '../conformance/log-claims.ts';
+import { bytes, entries, founders, hasCode, index, job, member, plain, position } from '../conformance/fixtures.ts';
 import { conformance } from '../conformance/suite.ts';
 import type { Storage } from '../storage.ts';
 import { initMemoryStorage, MemoryDisk, openMemoryStorage, type PendingWrite } from './memory.ts';
@@ -69,7 +68,7 @@ for (const [fate, log, tail] of [
   ['lost', 0, 3],
   ['kept', 1, 5],
 ] as const) {
-  test(`a crash may leave an unfinished batch ${fate}, and it is ${fate} whole`, async () => {
+  test(`in a crash, an unfinished batch can be ${fate} as a whole`, async () => {
     const { disk, storage } = await stalled();
     let settled = false;
     const write = storage.log.persist([job({ term: 2, entries: entries(3, 5, 2) })]);
@@ -81,7 +80,7 @@ for (const [fate, log, tail] of [
     assert.equal(again.log.tail, tail);
     const expected = fate === 'kept' ? [...entries(1, 2, 1), ...entries(3, 5, 2)] : entries(1, 3, 1);
     assert.deepEqual(plain(await again.log.read(index(1), again.log.tail, 1000)), expected);
-    await assert.rejects(storage.log.read(index(1), index(1), 1), refusedAs('closed'));
+    await assert.rejects(storage.log.read(index(1), index(1), 1), hasCode('closed'));
     assert.equal(settled, false);
   });
 }
@@ -90,19 +89,19 @@ test('a failed write may have reached the disk', async () => {
   const disk = new MemoryDisk({ onWrite: (write) => write.fail(new Error('EIO'), true) });
   initMemoryStorage(disk, { ...identity, storeUuid, configuration: founders });
   const storage = await openMemoryStorage(disk, identity);
-  await assert.rejects(storage.log.persist([job({ term: 1, entries: entries(1, 2, 1) })]), refusedAs('write-failed'));
+  await assert.rejects(storage.log.persist([job({ term: 1, entries: entries(1, 2, 1) })]), hasCode('write-failed'));
   await storage.close();
   assert.equal((await openMemoryStorage(disk, identity)).log.tail, 2);
 });
 
-test('an error that says the disk is full is reported as such', async () => {
+test('a full disk is reported as no-space', async () => {
   const disk = new MemoryDisk({ onWrite: (write) => write.fail(new Error('IO error: No space left on device')) });
   initMemoryStorage(disk, { ...identity, storeUuid, configuration: founders });
   const storage = await openMemoryStorage(disk, identity);
-  await assert.rejects(storage.log.persist([job({ term: 1, entries: entries(1, 2, 1) })]), refusedAs('no-space'));
+  await assert.rejects(storage.log.persist([job({ term: 1, entries: entries(1, 2, 1) })]), hasCode('no-space'));
 });
 
-test('an old copy of the log under a newer anchor is refused', async () => {
+test('an old copy of the log under a newer anchor is rejected', async () => {
   const disk = new MemoryDisk();
   initMemoryStorage(disk, { ...identity, storeUuid, configuration: founders });
   const storage = await openMemoryStorage(disk, identity);
@@ -110,8 +109,8 @@ test('an old copy of the log under a newer anchor is refused', async () => {
   const old = disk.clone();
   await storage.log.persist([job({ term: 1, entries: entries(3, 4, 1) })]);
   await storage.close();
-  disk.putBack('log', old);
-  await assert.rejects(openMemoryStorage(disk, identity), refusedAs('lost-acknowledged'));
+  disk.restoreFrom('log', old);
+  await assert.rejects(openMemoryStorage(disk, identity), hasCode('lost-acknowledged'));
 });
 
 test('an old copy of the state is brought up to date from the log', async () => {
@@ -122,21 +121,21 @@ test('an old copy of the state is brought up to date from the log', async () => 
   const old = disk.clone();
   await storage.state.checkpoint({ position: position(2, 1), configuration: founders, digest: bytes(''), changes: [] });
   await storage.close();
-  disk.putBack('state', old);
+  disk.restoreFrom('state', old);
   const again = await openMemoryStorage(disk, identity);
   assert.equal(again.state.checkpointed, null);
   assert.equal(again.log.recovered.base.index, 0);
 });
 
-test('a disk is one member, once, and in one hand at a time', async () => {
+test('a disk is initialized once, belongs to one member, and cannot be opened twice', async () => {
   const disk = new MemoryDisk();
-  await assert.rejects(openMemoryStorage(disk, identity), refusedAs('not-initialised'));
+  await assert.rejects(openMemoryStorage(disk, identity), hasCode('not-initialised'));
   initMemoryStorage(disk, { ...identity, storeUuid, configuration: founders });
   const init = (): void => initMemoryStorage(disk, { ...identity, storeUuid, configuration: founders });
-  assert.throws(init, refusedAs('already-initialised'));
-  await assert.rejects(openMemoryStorage(disk, { ...identity, memberId: member(2) }), refusedAs('wrong-member'));
+  assert.throws(init, hasCode('already-initialised'));
+  await assert.rejects(openMemoryStorage(disk, { ...identity, memberId: member(2) }), hasCode('wrong-member'));
   const storage = await openMemoryStorage(disk, identity);
-  await assert.rejects(openMemoryStorage(disk, identity), refusedAs('locked'));
+  await assert.rejects(openMemoryStorage(disk, identity), hasCode('locked'));
   await storage.close();
   await (await openMemoryStorage(disk, identity)).close();
 });

@@ -1,7 +1,7 @@
 import type { Configuration, Index, Term, TermRun } from '@conclave/core';
 import { assertIdentity, describeIdentity, isUuid, sameIdentity } from '../identity.ts';
-import { runsWith } from '../log/term-runs.ts';
-import { initialVotingState } from '../pledge.ts';
+import { runsWith } from '../log/changes.ts';
+import { initialVotingState } from '../log/voting-state.ts';
 import { checkAgainstAnchor, reconcile } from '../recovery.ts';
 import type { Identity, Space, Storage } from '../storage.ts';
 import { assertUse, StorageError } from '../storage-error.ts';
@@ -13,18 +13,18 @@ import type { MemoryState } from './memory-state.ts';
 export { type Cut, MemoryDisk, type MemoryDiskOptions, type PendingWrite, type StoreName } from './memory-disk.ts';
 
 export interface MemoryInitOptions extends Identity {
-  /** Comes from outside, because randomness does: a seed decides a whole simulation. */
+  /** Supplied by the caller, so that simulations stay deterministic. */
   readonly storeUuid: string;
-  /** In force before the first entry. */
+  /** The initial configuration. */
   readonly configuration: Configuration;
 }
 
-/** As `initStorage`, on a memory disk. Throws `already-initialised`. */
+/** Like `initStorage`, for a memory disk. Throws `already-initialised`. */
 export function initMemoryStorage(disk: MemoryDisk, options: MemoryInitOptions): void {
   assertIdentity(options);
-  assertUse(isUuid(options.storeUuid), `a store uuid like ${JSON.stringify(options.storeUuid)}`);
+  assertUse(isUuid(options.storeUuid), `invalid store UUID ${JSON.stringify(options.storeUuid)}`);
   const { clusterId, memberId, storeUuid, configuration } = options;
-  disk.initialise({
+  disk.initialize({
     owner: { clusterId, memberId, storeUuid },
     log: {
       hardState: { term: initialVotingState.term, vote: initialVotingState.vote, commit: 0 as Index },
@@ -41,13 +41,15 @@ export function initMemoryStorage(disk: MemoryDisk, options: MemoryInitOptions):
   });
 }
 
-/** As `openStorage`, with the same refusals as far as memory can be damaged. */
+/** Like `openStorage`, for a memory disk. Runs the same consistency checks on log, state and anchor. */
 export async function openMemoryStorage(disk: MemoryDisk, identity: Identity): Promise<Storage> {
   assertIdentity(identity);
   const { owner, log, state, anchor } = disk.image;
   if (!sameIdentity(owner, identity)) {
-    const names = `${describeIdentity(owner)}, and ${describeIdentity(identity)}`;
-    throw new StorageError('wrong-member', `The memory disk belongs to ${names} was asked for`);
+    throw new StorageError(
+      'wrong-member',
+      `The memory disk belongs to ${describeIdentity(owner)}, not to ${describeIdentity(identity)}`,
+    );
   }
   const hold = disk.hold();
   try {
@@ -101,7 +103,7 @@ class MemoryStorage implements Storage {
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
-    // Of a process that crashed nothing ends, and there is nothing to let go of.
+    // After a crash, pending writes never settle and the disk is already unlocked.
     if (!this.#processAlive()) return;
     await this.log.idle();
     await this.state.idle();

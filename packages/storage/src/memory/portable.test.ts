@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 
-test('the memory storage runs where there is no Node: nothing that it imports imports one of its modules', () => {
+test('the memory storage imports no Node.js module, directly or indirectly', () => {
   const seen = new Set<string>();
   const foreign: string[] = [];
   const visit = (file: string): void => {

@@ -1,14 +1,17 @@
-// One chunk of a snapshot's stream, at most 256 KiB; all numbers are big-endian:
+// The snapshot stream format. Each chunk is at most 256 KiB, with these big-endian fields by offset:
 //
 //     0  magic "CCLS"    4  format u8    5  kind u8    6  number u32    10  payload length u32    14  crc u32    18  payload
 //
-// The crc is the CRC-32 of bytes 0 to 13 and the payload, seeded with the crc of the chunk before (0 for the first): one number is
-// checksum, order and chain. Chunk 0 is the head, the last one the trailer, all between hold records (see the classes that use this).
-// Nothing here is Node's: a stream may begin or end in a simulator or a browser.
-import { maxSnapshotChunkBytes } from '../bounds.ts';
-import { StorageError } from '../storage-error.ts';
+// The CRC-32 covers bytes 0 to 13 and the payload. It is seeded with the previous chunk's CRC (0 for the first), so it
+// also verifies order. Chunk 0 is the head and the last chunk is the trailer. Both are JSON, so that a backup file can
+// be identified without tools. The chunks in between hold records (see `ChunkedExport`).
+import type { SnapshotMeta } from '@conclave/core';
+import { maxDigestBytes, maxSnapshotChunkBytes, maxSnapshotIdBytes } from '../bounds.ts';
+import { isClusterId, isMemberId } from '../identity.ts';
+import type { Checkpoint } from '../storage.ts';
+import { assertUse, checkFormat, StorageError } from '../storage-error.ts';
 
-/** `zlib.crc32`, or the same without Node. */
+/** `zlib.crc32` or a portable equivalent. Injected so that this code also runs in browsers. */
 export type Crc32 = (bytes: Uint8Array, seed: number) => number;
 
 /** Written into files and onto the wire: never renumber. */
@@ -28,7 +31,7 @@ const magic = 0x43434c53;
 const format = 1;
 const crcOffset = 14;
 
-/** Fills in the header of `frame`, whose payload is in its place already. Returns the crc. */
+/** Writes the header of a frame that already contains its payload. Returns the CRC. */
 export function sealChunk(frame: Uint8Array, kind: ChunkKind, number: number, crcBefore: number, crc32: Crc32): number {
   const view = viewOf(frame);
   view.setUint32(0, magic);
@@ -41,26 +44,24 @@ export function sealChunk(frame: Uint8Array, kind: ChunkKind, number: number, cr
   return crc;
 }
 
-/** Throws `bad-chunk` unless it is whole, in place, and continues the chunk with `crcBefore`. */
-export function readChunk(frame: Uint8Array, due: number, crcBefore: number, crc32: Crc32): Chunk {
+/** Throws `bad-chunk` unless the frame is intact, has the expected number and continues the CRC chain. */
+export function readChunk(frame: Uint8Array, expected: number, crcBefore: number, crc32: Crc32): Chunk {
   const view = viewOf(frame);
   if (frame.length <= chunkHeaderBytes || frame.length > maxSnapshotChunkBytes || view.getUint32(0) !== magic) {
-    throw badChunk(due, `${frame.length} bytes that are no chunk`);
+    throw badChunk(expected, `wrong magic number or size (${frame.length} bytes)`);
   }
-  const version = view.getUint8(4);
-  if (version !== format) {
-    throw new StorageError('unknown-format', `The snapshot has format ${version}, and this release knows ${format}`);
-  }
+  checkFormat('snapshot', view.getUint8(4), format);
   const number = view.getUint32(6);
-  if (number !== due) throw badChunk(due, `chunk ${number} came instead`);
-  if (view.getUint32(10) !== frame.length - chunkHeaderBytes) throw badChunk(due, 'its length is not the one it names');
+  if (number !== expected) throw badChunk(expected, `got chunk ${number} instead`);
+  if (view.getUint32(10) !== frame.length - chunkHeaderBytes)
+    throw badChunk(expected, 'its length does not match its header');
   const crc = view.getUint32(crcOffset);
-  if (crcOf(frame, crcBefore, crc32) !== crc) throw badChunk(due, 'its checksum does not match');
+  if (crcOf(frame, crcBefore, crc32) !== crc) throw badChunk(expected, 'its checksum does not match');
   return { kind: view.getUint8(5) as ChunkKind, number, payload: frame.subarray(chunkHeaderBytes), crc };
 }
 
 export function badChunk(number: number, what: string): StorageError {
-  return new StorageError('bad-chunk', `Chunk ${number} of the snapshot cannot be taken: ${what}`);
+  return new StorageError('bad-chunk', `Chunk ${number} of the snapshot is invalid: ${what}`);
 }
 
 export function viewOf(bytes: Uint8Array): DataView {
@@ -69,4 +70,118 @@ export function viewOf(bytes: Uint8Array): DataView {
 
 function crcOf(frame: Uint8Array, seed: number, crc32: Crc32): number {
   return crc32(frame.subarray(chunkHeaderBytes), crc32(frame.subarray(0, crcOffset), seed));
+}
+
+export interface SnapshotHead {
+  readonly clusterId: string;
+  readonly meta: SnapshotMeta;
+  /** The state machine's digest at the checkpoint. */
+  readonly digest: Uint8Array;
+  /** Estimated size on the receiver's disk. */
+  readonly bytes: number;
+  /** Creation time in Unix milliseconds, or 0 if unknown. */
+  readonly savedAtMs: number;
+}
+
+export interface SnapshotTrailer {
+  readonly records: number;
+  /** Total size of keys and values. */
+  readonly bytes: number;
+}
+
+const idPattern = /^[\x21-\x7e]+$/;
+
+export function assertSnapshotId(id: string): void {
+  assertUse(
+    id.length <= maxSnapshotIdBytes && idPattern.test(id),
+    `snapshot ID must be 1 to ${maxSnapshotIdBytes} printable ASCII characters without spaces, got ${JSON.stringify(id)}`,
+  );
+}
+
+export function sameSnapshot(a: SnapshotMeta, b: SnapshotMeta): boolean {
+  return canonicalMeta(a) === canonicalMeta(b);
+}
+
+export function checkpointOf({ meta, digest }: SnapshotHead): Checkpoint {
+  return { position: meta.position, configuration: meta.configuration, digest };
+}
+
+/** Returns a frame for `sealChunk`. */
+export function encodeHead(head: SnapshotHead): Uint8Array {
+  const { clusterId, meta, digest, bytes, savedAtMs } = head;
+  const { id, position, configuration } = meta;
+  const digestHex = Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('');
+  return jsonFrame({ clusterId, id, position, configuration, digest: digestHex, bytes, savedAtMs });
+}
+
+export interface ExpectedSnapshot {
+  readonly clusterId: string;
+  readonly meta: SnapshotMeta;
+}
+
+/** Throws `bad-chunk` unless the head is valid and matches `expected`. `null` accepts any snapshot. */
+export function decodeHead(payload: Uint8Array, expected: ExpectedSnapshot | null): SnapshotHead {
+  const found = parseJson(payload, 0);
+  const { clusterId, id, position, configuration } = found as unknown as SnapshotMeta & { readonly clusterId: string };
+  const meta = expected?.meta ?? validateMeta({ id, position, configuration });
+  if (!isClusterId(clusterId)) throw badChunk(0, 'invalid cluster ID');
+  if (expected !== null && clusterId !== expected.clusterId)
+    throw badChunk(0, `it belongs to cluster ${JSON.stringify(clusterId)}`);
+  if (canonicalMeta({ id, position, configuration }) !== canonicalMeta(meta)) {
+    throw badChunk(0, `it belongs to snapshot ${JSON.stringify({ id, position, configuration })}`);
+  }
+  const { digest: digestHex, bytes, savedAtMs } = found;
+  if (typeof digestHex !== 'string' || !/^([0-9a-f]{2})*$/.test(digestHex) || digestHex.length > 2 * maxDigestBytes) {
+    throw badChunk(0, 'invalid digest');
+  }
+  if (!isCount(bytes) || !isCount(savedAtMs)) throw badChunk(0, 'invalid size or timestamp');
+  const digest = Uint8Array.from(digestHex.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
+  return { clusterId, meta, digest, bytes, savedAtMs };
+}
+
+export function encodeTrailer({ records, bytes }: SnapshotTrailer): Uint8Array {
+  return jsonFrame({ records, bytes });
+}
+
+export function decodeTrailer(payload: Uint8Array, number: number): SnapshotTrailer {
+  const { records, bytes } = parseJson(payload, number);
+  if (!isCount(records) || !isCount(bytes)) throw badChunk(number, 'invalid record or byte count');
+  return { records, bytes };
+}
+
+function validateMeta({ id, position, configuration }: SnapshotMeta): SnapshotMeta {
+  const { voters, votersOutgoing, learners, learnersNext } = configuration ?? {};
+  const lists: readonly unknown[] = [voters, votersOutgoing, learners, learnersNext];
+  const areLists = lists.every((list) => Array.isArray(list) && list.every(isMemberId));
+  const isValid = typeof id === 'string' && isCount(position?.index) && isCount(position.term) && areLists;
+  if (!isValid) throw badChunk(0, 'invalid ID, position or configuration');
+  return { id, position, configuration };
+}
+
+function isCount(value: unknown): value is number {
+  return Number.isSafeInteger(value) && (value as number) >= 0;
+}
+
+/** Returns a string for comparison that does not depend on property order. */
+function canonicalMeta({ id, position, configuration }: SnapshotMeta): string {
+  const { voters, votersOutgoing, learners, learnersNext, leaseReads } = configuration ?? {};
+  const { index, term } = position ?? {};
+  return JSON.stringify([id, index, term, voters, votersOutgoing, learners, learnersNext, leaseReads]);
+}
+
+function jsonFrame(value: object): Uint8Array {
+  const text = new TextEncoder().encode(JSON.stringify(value));
+  const frame = new Uint8Array(chunkHeaderBytes + text.length);
+  frame.set(text, chunkHeaderBytes);
+  return frame;
+}
+
+function parseJson(payload: Uint8Array, number: number): Readonly<Record<string, unknown>> {
+  try {
+    const value: unknown = JSON.parse(new TextDecoder().decode(payload));
+    if (typeof value === 'object' && value !== null) return value as Readonly<Record<string, unknown>>;
+  } catch {
+    // Reported below.
+  }
+  throw badChunk(number, 'it is not a JSON object');
 }

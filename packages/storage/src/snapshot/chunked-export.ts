@@ -1,82 +1,93 @@
 import { maxSnapshotChunkBytes } from '../bounds.ts';
-import { Lane } from '../lane.ts';
+import { SerialQueue } from '../serial-queue.ts';
 import type { SnapshotExport, SnapshotExtent, StateRecord } from '../storage.ts';
 import { assertUse, StorageError } from '../storage-error.ts';
-import { ChunkKind, type Crc32, chunkHeaderBytes, sealChunk, viewOf } from './chunk.ts';
-import { encodeHead, encodeTrailer, type SnapshotHead, type SnapshotTrailer } from './head.ts';
+import {
+  ChunkKind,
+  type Crc32,
+  chunkHeaderBytes,
+  encodeHead,
+  encodeTrailer,
+  type SnapshotHead,
+  type SnapshotTrailer,
+  sealChunk,
+  viewOf,
+} from './chunk.ts';
 
-/** Where records come from: one consistent view of a state. */
+/** A consistent view of the records to export. */
 export interface RecordSource {
-  /** Some of the records at or behind a key, in order, at least one unless there is none. */
+  /** Returns the next records at or after a key, in order. Empty only at the end. */
   read(from: Uint8Array): Promise<readonly StateRecord[]>;
-  /** About how much room the records at or behind a key take. */
+  /** Estimates the size in bytes of the records at or after a key. */
   sizeFrom(key: Uint8Array): Promise<number>;
   release(): Promise<void>;
 }
 
-/** Where a chunk begins. Everything in it follows from this and the view, so that it can be made again. */
-interface Mark {
-  /** Of the chunk before. */
+/** The start of a chunk. This and the source determine the chunk's bytes, so a chunk can be rebuilt for a retry. */
+interface Cursor {
+  /** CRC of the previous chunk. */
   readonly crc: number;
-  /** The next record is the first at or behind this key. */
+  /** The chunk starts with the first record at or after this key. */
   readonly from: Uint8Array;
-  /** Bytes of its value that chunks before hold. */
+  /** Bytes of that record's value contained in earlier chunks. */
   readonly sent: number;
-  /** In chunks before, whole or begun. */
-  readonly passed: SnapshotTrailer;
+  /** Totals of the records that start in earlier chunks. */
+  readonly totals: SnapshotTrailer;
 }
 
-/** Behind the header: how many bytes of the chunk before's last value stand first. */
+/** Size of the `rest` field. */
 const restBytes = 4;
 const recordHeaderBytes = 8;
 const firstRecordOffset: number = chunkHeaderBytes + restBytes;
 const start: Uint8Array = new Uint8Array(0);
 
 /**
- * Chunks out of records. The payload of a chunk of records: `rest u32`, so many bytes that end or continue the last value of the chunk
- * before; then records `{ key length u32, value length u32, key, value }`, of which the last may be cut inside its value. Only a record that
- * is larger than a chunk is cut.
+ * Encodes records as snapshot chunks.
+ *
+ * A payload starts with `rest u32` and that many bytes, which continue the previous chunk's last value. Records `{ key
+ * length u32, value length u32, key, value }` follow. A record is split only if it is larger than a chunk, and only
+ * inside its value.
  */
 export class ChunkedExport implements SnapshotExport {
   readonly meta: SnapshotHead['meta'];
   readonly #head: SnapshotHead;
   readonly #source: RecordSource;
   readonly #crc32: Crc32;
-  readonly #released: () => void;
-  readonly #lane = new Lane();
-  /** One for each chunk that was made, and for the next one. */
-  readonly #marks: Mark[] = [{ crc: 0, from: start, sent: 0, passed: { records: 0, bytes: 0 } }];
+  readonly #onRelease: () => void;
+  readonly #queue = new SerialQueue();
+  /** Indexed by chunk number. Covers every chunk built so far and the next one. */
+  readonly #cursors: Cursor[] = [{ crc: 0, from: start, sent: 0, totals: { records: 0, bytes: 0 } }];
   /** The trailer's number, once it is known. */
   #last: number | null = null;
-  /** Read, and not sent: the records at or behind `from`. */
+  /** Records from `from` on that were read but did not fit in the last chunk. */
   #ahead: { readonly from: Uint8Array; readonly records: readonly StateRecord[] } | null = null;
   #open = true;
 
-  constructor(head: SnapshotHead, source: RecordSource, crc32: Crc32, released: () => void) {
+  constructor(head: SnapshotHead, source: RecordSource, crc32: Crc32, onRelease: () => void) {
     this.meta = head.meta;
     this.#head = head;
     this.#source = source;
     this.#crc32 = crc32;
-    this.#released = released;
+    this.#onRelease = onRelease;
   }
 
   async *chunks(from = 0): AsyncGenerator<Uint8Array, void, void> {
     assertUse(
-      from >= 0 && from < this.#marks.length,
-      `chunk ${from} of which only ${this.#marks.length - 1} were made`,
+      from >= 0 && from < this.#cursors.length,
+      `cannot resume at chunk ${from}, only ${this.#cursors.length - 1} were produced`,
     );
     for (let number = from; this.#last === null || number <= this.#last; number++) {
-      yield await this.#lane.run(async () => this.#make(number));
+      yield await this.#queue.run(async () => this.#build(number));
     }
   }
 
   async extent(next: number): Promise<SnapshotExtent> {
-    return this.#lane.run(async () => {
+    return this.#queue.run(async () => {
       this.#assertOpen();
-      const { from, passed } = this.#marks[Math.min(next, this.#marks.length - 1)]!;
-      // Both as of now: the database rewrites its files meanwhile.
+      const { from, totals } = this.#cursors[Math.min(next, this.#cursors.length - 1)]!;
+      // Measure the total again each time, because compaction changes file sizes.
       const [left, whole] = [await this.#source.sizeFrom(from), await this.#source.sizeFrom(start)];
-      return { bytes: passed.bytes, share: whole === 0 ? null : 1 - Math.min(1, left / whole) };
+      return { bytes: totals.bytes, share: whole === 0 ? null : 1 - Math.min(1, left / whole) };
     });
   }
 
@@ -84,59 +95,60 @@ export class ChunkedExport implements SnapshotExport {
     if (!this.#open) return;
     this.#open = false;
     this.#ahead = null;
-    this.#released();
-    await this.#lane.idle();
+    this.#onRelease();
+    await this.#queue.idle();
     await this.#source.release();
   }
 
-  async #make(number: number): Promise<Uint8Array> {
+  async #build(number: number): Promise<Uint8Array> {
     this.#assertOpen();
-    const mark = this.#marks[number]!;
-    const made = number === 0 ? this.#headChunk(mark) : ((await this.#recordsChunk(mark)) ?? this.#trailerChunk(mark));
-    const crc = sealChunk(made.frame, made.kind, number, mark.crc, this.#crc32);
-    if (made.kind === ChunkKind.Trailer) this.#last = number;
-    else this.#marks[number + 1] ??= { ...made.next, crc };
-    return made.frame;
+    const cursor = this.#cursors[number]!;
+    const chunk =
+      number === 0 ? this.#headChunk(cursor) : ((await this.#recordsChunk(cursor)) ?? this.#trailerChunk(cursor));
+    const crc = sealChunk(chunk.frame, chunk.kind, number, cursor.crc, this.#crc32);
+    if (chunk.kind === ChunkKind.Trailer) this.#last = number;
+    else this.#cursors[number + 1] ??= { ...chunk.next, crc };
+    return chunk.frame;
   }
 
   #assertOpen(): void {
     if (!this.#open) throw new StorageError('closed', 'The export of this snapshot was released');
   }
 
-  #headChunk(mark: Mark): Made {
-    return { kind: ChunkKind.Head, frame: encodeHead(this.#head), next: mark };
+  #headChunk(cursor: Cursor): UnsealedChunk {
+    return { kind: ChunkKind.Head, frame: encodeHead(this.#head), next: cursor };
   }
 
-  #trailerChunk(mark: Mark): Made {
-    return { kind: ChunkKind.Trailer, frame: encodeTrailer(mark.passed), next: mark };
+  #trailerChunk(cursor: Cursor): UnsealedChunk {
+    return { kind: ChunkKind.Trailer, frame: encodeTrailer(cursor.totals), next: cursor };
   }
 
-  /** Null when there is no record left. */
-  async #recordsChunk({ from, sent, passed }: Mark): Promise<Made | null> {
+  /** Returns `null` if no records are left. */
+  async #recordsChunk({ from, sent, totals }: Cursor): Promise<UnsealedChunk | null> {
     const chunk = new RecordsChunk();
-    let { records, bytes } = passed;
+    let { records, bytes } = totals;
     let next = from;
-    let begun = sent;
+    let valueOffset = sent;
     for (;;) {
       const batch = await this.#read(next);
       if (batch.length === 0) return chunk.empty ? null : chunkOf(chunk, { from: next, sent: 0, records, bytes });
       for (const [at, { key, value }] of batch.entries()) {
-        const reached = chunk.add(key, value, begun);
-        // Counted where it begins.
-        if (reached !== null && begun === 0) {
+        const reached = chunk.add(key, value, valueOffset);
+        // A split record is counted in the chunk where it starts.
+        if (reached !== null && valueOffset === 0) {
           records++;
           bytes += key.length + value.length;
         }
         if (reached === value.length) {
-          begun = 0;
+          valueOffset = 0;
           continue;
         }
         if (reached !== null) next = key;
-        else if (at > 0) next = behind(batch[at - 1]!.key);
+        else if (at > 0) next = keyAfter(batch[at - 1]!.key);
         this.#ahead = { from: next, records: at === 0 ? batch : batch.slice(at) };
-        return chunkOf(chunk, { from: next, sent: reached ?? begun, records, bytes });
+        return chunkOf(chunk, { from: next, sent: reached ?? valueOffset, records, bytes });
       }
-      next = behind(batch.at(-1)!.key);
+      next = keyAfter(batch.at(-1)!.key);
     }
   }
 
@@ -152,19 +164,19 @@ interface Next extends SnapshotTrailer {
   readonly sent: number;
 }
 
-/** A chunk before its header is filled in, and where the next one begins. */
-interface Made {
+/** A chunk whose header is not written yet, and the start of the next chunk. */
+interface UnsealedChunk {
   readonly kind: ChunkKind;
   readonly frame: Uint8Array;
-  readonly next: Omit<Mark, 'crc'>;
+  readonly next: Omit<Cursor, 'crc'>;
 }
 
-function chunkOf(chunk: RecordsChunk, { from, sent, records, bytes }: Next): Made {
-  return { kind: ChunkKind.Records, frame: chunk.frame, next: { from, sent, passed: { records, bytes } } };
+function chunkOf(chunk: RecordsChunk, { from, sent, records, bytes }: Next): UnsealedChunk {
+  return { kind: ChunkKind.Records, frame: chunk.frame, next: { from, sent, totals: { records, bytes } } };
 }
 
-/** The first key behind this one. */
-function behind(key: Uint8Array): Uint8Array {
+/** Returns the smallest key greater than `key`. */
+function keyAfter(key: Uint8Array): Uint8Array {
   const next = new Uint8Array(key.length + 1);
   next.set(key);
   return next;
@@ -183,7 +195,7 @@ class RecordsChunk {
     return this.#bytes.subarray(0, this.#at);
   }
 
-  /** Returns how far into the value the chunks reach now; null when nothing of the record fits. `sent`: how far they did before. */
+  /** Adds a record from value offset `sent` on. Returns the new offset, or `null` if nothing fits. */
   add(key: Uint8Array, value: Uint8Array, sent: number): number | null {
     const room = this.#bytes.length - this.#at;
     if (sent > 0) {

@@ -3,35 +3,34 @@ import { rm } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
 import type { LogPosition, SnapshotMeta } from '@conclave/core';
 import { maxSnapshotExports } from '../bounds.ts';
-import { type Layout, stateOf } from '../directory/layout.ts';
-import type { Member } from '../directory/member-file.ts';
-import { Lane } from '../lane.ts';
+import { type Layout, type StoreIdentity, stateDatabase } from '../directory/layout.ts';
+import type { StateSwitch } from '../log/changes.ts';
+import { SerialQueue } from '../serial-queue.ts';
 import { LevelState } from '../state/level-state.ts';
 import type { SnapshotExport, SnapshotStore } from '../storage.ts';
 import { assertUse } from '../storage-error.ts';
-import type { StateBeside } from './beside.ts';
+import { assertSnapshotId, sameSnapshot } from './chunk.ts';
 import { ChunkedExport } from './chunked-export.ts';
-import { assertSnapshotId, sameSnapshot } from './head.ts';
 import { type ClaimedState, LevelStaging } from './level-staging.ts';
 
 export interface LevelSnapshotsOptions {
   readonly layout: Layout;
-  readonly member: Member;
+  readonly member: StoreIdentity;
   readonly lowSpaceBytes: number;
 }
 
-/** The state in use, the views that are exported of it, and the one that is to replace it. */
-export class LevelSnapshots implements SnapshotStore, StateBeside {
+/** Owns the current state, its exports, and the incoming snapshot that will replace it. */
+export class LevelSnapshots implements SnapshotStore, StateSwitch {
   readonly #options: LevelSnapshotsOptions;
   readonly #exports = new Set<SnapshotExport>();
   #opening = 0;
   #state: LevelState;
   #generation: number;
   #staging: LevelStaging | null = null;
-  readonly #stagingLane = new Lane();
-  /** What the log is switching to. */
+  readonly #stagingQueue = new SerialQueue();
+  /** The snapshot that the log is switching to. */
   #claimed: (ClaimedState & { readonly generation: number }) | null = null;
-  /** Removal of an old generation. What it leaves the next open removes. */
+  /** Deletion of the previous generation. If it fails, the next open cleans up. */
   #retiring: Promise<void> = Promise.resolve();
 
   constructor(options: LevelSnapshotsOptions, state: LevelState, generation: number) {
@@ -59,7 +58,7 @@ export class LevelSnapshots implements SnapshotStore, StateBeside {
   async export(): Promise<SnapshotExport> {
     assertUse(
       this.#exports.size + this.#opening < maxSnapshotExports,
-      `to export more than ${maxSnapshotExports} snapshots at a time`,
+      `cannot export more than ${maxSnapshotExports} snapshots at a time`,
     );
     this.#opening++;
     try {
@@ -67,9 +66,9 @@ export class LevelSnapshots implements SnapshotStore, StateBeside {
       const { position, configuration, digest } = checkpoint;
       const meta: SnapshotMeta = { id: randomUUID(), position, configuration };
       const head = { clusterId: this.#options.member.clusterId, meta, digest, bytes, savedAtMs: Date.now() };
-      const made: SnapshotExport = new ChunkedExport(head, source, crc32, () => this.#exports.delete(made));
-      this.#exports.add(made);
-      return made;
+      const exported: SnapshotExport = new ChunkedExport(head, source, crc32, () => this.#exports.delete(exported));
+      this.#exports.add(exported);
+      return exported;
     } finally {
       this.#opening--;
     }
@@ -77,9 +76,9 @@ export class LevelSnapshots implements SnapshotStore, StateBeside {
 
   async stage(meta: SnapshotMeta): Promise<LevelStaging> {
     assertSnapshotId(meta.id);
-    return this.#stagingLane.run(async () => {
+    return this.#stagingQueue.run(async () => {
       await this.#staging?.abort();
-      assertUse(this.#claimed === null, 'to receive a snapshot while the log switches to another one');
+      assertUse(this.#claimed === null, 'cannot stage a snapshot while the log switches to another');
       this.#staging = null;
       await this.#retiring;
       this.#staging = await LevelStaging.begin({ ...this.#options, meta, generation: this.#generation + 1 });
@@ -91,28 +90,28 @@ export class LevelSnapshots implements SnapshotStore, StateBeside {
     const staging = this.#staging;
     assertUse(
       staging?.finished === true && sameSnapshot(staging.meta, snapshot),
-      `to switch to the snapshot ${snapshot.id}, and none of that name, position and configuration is finished`,
+      `cannot switch to snapshot ${snapshot.id}, no finished staging matches it`,
     );
     this.#claimed = { generation: staging.generation, ...staging.claim() };
     return staging.generation;
   }
 
   adopt(): void {
-    assertUse(this.#claimed !== null, 'to switch to a snapshot that was not claimed');
-    const { generation, level, packs, record } = this.#claimed;
-    const old = { state: this.#state, directory: stateOf(this.#options.layout, this.#generation).directory };
+    assertUse(this.#claimed !== null, 'no snapshot was claimed');
+    const { generation, level, history, record } = this.#claimed;
+    const old = { state: this.#state, directory: stateDatabase(this.#options.layout, this.#generation).directory };
     this.#claimed = null;
     this.#staging = null;
     this.#generation = generation;
-    this.#state = new LevelState(level, record, packs);
+    this.#state = new LevelState(level, record, history);
     this.#retiring = this.#retire(old.state, old.directory).catch(() => undefined);
   }
 
   async close(): Promise<void> {
     for (const each of this.#exports) await each.release();
     try {
-      await this.#stagingLane.run(async () => this.#staging?.abort());
-      // The log failed on its way to it: which of the two generations is the state, the next open finds out.
+      await this.#stagingQueue.run(async () => this.#staging?.abort());
+      // Still claimed means that the log write failed. Keep both generations: the next open finds the current one.
       await this.#claimed?.level.close();
     } finally {
       await this.#retiring;

@@ -2,58 +2,53 @@ import { mkdir, rm } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
 import type { SnapshotMeta } from '@conclave/core';
 import { stagingBatchBytes, stagingSpaceCheckBytes } from '../bounds.ts';
-import { type Layout, stateOf } from '../directory/layout.ts';
-import type { Member } from '../directory/member-file.ts';
+import { syncDirectory } from '../directory/file-system.ts';
+import { type Layout, type StoreIdentity, stateDatabase } from '../directory/layout.ts';
 import { freeBytes } from '../directory/reserve.ts';
-import { syncDirectory } from '../directory/sync-directory.ts';
-import { asStorageError } from '../leveldb/failure.ts';
-import { createLevel, type Level } from '../leveldb/open-level.ts';
-import { staggered } from '../leveldb/staggered.ts';
-import { Poison } from '../poison.ts';
+import { createLevel, type Level, staggerWriteBuffer } from '../leveldb/open-level.ts';
 import { type CheckpointRecord, encodeCheckpoint } from '../state/checkpoint-record.ts';
 import { frameSeed, frameValue } from '../state/frame.ts';
-import { checkpointKey, dataKey, isOfHistory } from '../state/keys.ts';
-import { Packs } from '../state/packs.ts';
+import { HistoryBlocks } from '../state/history-blocks.ts';
+import { checkpointKey, dataKey, isHistoryKey } from '../state/keys.ts';
 import type { SnapshotStaging, StateRecord } from '../storage.ts';
-import { assertUse, StorageError } from '../storage-error.ts';
-import { ChunkIntake } from './chunk-intake.ts';
-import { checkpointOf } from './head.ts';
+import { asStorageError, assertUse, Poison, StorageError } from '../storage-error.ts';
+import { checkpointOf } from './chunk.ts';
+import { ChunkDecoder } from './chunk-decoder.ts';
 
 export interface LevelStagingOptions {
   readonly layout: Layout;
-  readonly member: Member;
+  readonly member: StoreIdentity;
   readonly meta: SnapshotMeta;
   readonly generation: number;
-  /** The log needs what is left below this more than any snapshot does. */
+  /** Free space that the snapshot must leave for the log. */
   readonly lowSpaceBytes: number;
 }
 
 type Batch = ReturnType<Level['batch']>;
 
-/** What belongs to the state from now on. */
+/** The parts of a finished snapshot from which the new `LevelState` is built. */
 export interface ClaimedState {
   readonly level: Level;
   readonly record: CheckpointRecord;
-  readonly packs: Packs;
+  readonly history: HistoryBlocks;
 }
 
-/** A snapshot that fills the directory of the next generation. Nothing refers to it until the log does. */
+/** Writes an incoming snapshot to the next generation's directory, which is unused until the log switches to it. */
 export class LevelStaging implements SnapshotStaging {
   readonly meta: SnapshotMeta;
   readonly generation: number;
   readonly #options: LevelStagingOptions;
   readonly #level: Level;
-  /** Of the values' checksums. */
   readonly #seed: number;
-  readonly #packs: Packs;
-  readonly #intake: ChunkIntake;
+  readonly #history: HistoryBlocks;
+  readonly #decoder: ChunkDecoder;
   readonly #poison = new Poison();
   #batch: Batch | null = null;
   #batchBytes = 0;
-  #unchecked = 0;
+  #bytesSinceSpaceCheck = 0;
   #busy = false;
   #finished: CheckpointRecord | null = null;
-  #fate: 'under way' | 'claimed' | 'aborted' = 'under way';
+  #status: 'receiving' | 'claimed' | 'aborted' = 'receiving';
   #aborting: Promise<void> | null = null;
 
   private constructor(options: LevelStagingOptions, level: Level) {
@@ -62,19 +57,19 @@ export class LevelStaging implements SnapshotStaging {
     this.#options = options;
     this.#level = level;
     this.#seed = frameSeed(options.member.storeUuid, options.generation);
-    this.#packs = new Packs(level, this.#seed);
-    this.#intake = new ChunkIntake({ clusterId: options.member.clusterId, meta: options.meta }, crc32);
+    this.#history = new HistoryBlocks(level, this.#seed);
+    this.#decoder = new ChunkDecoder({ clusterId: options.member.clusterId, meta: options.meta }, crc32);
   }
 
-  /** Rejects with `no-space` when the disk is low already, and leaves nothing. */
+  /** Creates the directory. Rejects with `no-space` and leaves nothing behind if disk space is already low. */
   static async begin(options: LevelStagingOptions): Promise<LevelStaging> {
-    const state = stateOf(options.layout, options.generation);
+    const state = stateDatabase(options.layout, options.generation);
     try {
-      await refuseLowSpace(options, 0);
-      // What an abort could not remove.
+      await assertEnoughSpace(options, 0);
+      // An earlier abort may have failed to delete it.
       await rm(state.directory, { recursive: true, force: true });
       await mkdir(state.directory, { mode: 0o700 });
-      return new LevelStaging(options, await createLevel(staggered(state, options.member.memberId)));
+      return new LevelStaging(options, await createLevel(staggerWriteBuffer(state, options.member.memberId)));
     } catch (error) {
       await rm(state.directory, { recursive: true, force: true });
       throw asStorageError(error, `Preparing ${state.name}/ for a snapshot failed`);
@@ -82,7 +77,7 @@ export class LevelStaging implements SnapshotStaging {
   }
 
   get next(): number {
-    return this.#intake.next;
+    return this.#decoder.next;
   }
 
   get finished(): boolean {
@@ -90,19 +85,19 @@ export class LevelStaging implements SnapshotStaging {
   }
 
   async write(chunk: Uint8Array): Promise<void> {
-    assertUse(!this.finished, 'to write into a snapshot that is finished');
+    assertUse(!this.finished, 'cannot write to a finished snapshot');
     await this.#exclusively(async () => {
-      const records = this.#intake.take(chunk);
-      await this.#writing(async () => {
-        if (this.next === 1) await refuseLowSpace(this.#options, this.#intake.head?.bytes ?? 0);
+      const records = this.#decoder.take(chunk);
+      await this.#writeOrAbort(async () => {
+        if (this.next === 1) await assertEnoughSpace(this.#options, this.#decoder.head?.bytes ?? 0);
         for (const record of records) this.#add(record);
-        // They are views into the chunk, which is the caller's.
-        this.#packs.close(this);
+        // Encode the open block now: its records are views into `chunk`, which the caller may reuse.
+        this.#history.close(this);
         if (this.#batchBytes >= stagingBatchBytes) await this.#flush();
-        this.#unchecked += chunk.length;
-        if (this.#unchecked < stagingSpaceCheckBytes) return;
-        this.#unchecked = 0;
-        await refuseLowSpace(this.#options, 0);
+        this.#bytesSinceSpaceCheck += chunk.length;
+        if (this.#bytesSinceSpaceCheck < stagingSpaceCheckBytes) return;
+        this.#bytesSinceSpaceCheck = 0;
+        await assertEnoughSpace(this.#options, 0);
       });
     });
   }
@@ -110,11 +105,11 @@ export class LevelStaging implements SnapshotStaging {
   async finish(): Promise<void> {
     if (this.finished) return;
     await this.#exclusively(async () => {
-      const checkpoint = checkpointOf(this.#intake.complete);
+      const checkpoint = checkpointOf(this.#decoder.complete);
       const { layout, member } = this.#options;
       const record = { storeUuid: member.storeUuid, generation: this.generation, checkpoint };
-      await this.#writing(async () => {
-        // In the last batch, so that a directory with a checkpoint record is a whole one.
+      await this.#writeOrAbort(async () => {
+        // The checkpoint record goes in the last batch, so its presence proves that the state is complete.
         this.put(checkpointKey, encodeCheckpoint(record));
         await this.#flush();
         await syncDirectory(this.#level.location);
@@ -125,24 +120,27 @@ export class LevelStaging implements SnapshotStaging {
   }
 
   get aborted(): boolean {
-    return this.#fate === 'aborted';
+    return this.#status === 'aborted';
   }
 
   get claimed(): boolean {
-    return this.#fate === 'claimed';
+    return this.#status === 'claimed';
   }
 
-  /** The database and what it holds, which belong to the state from now on: whatever becomes of the switch, nobody removes them. */
+  /** Transfers ownership of the database. After this, `abort` no longer deletes it, even if the switch fails. */
   claim(): ClaimedState {
     const record = this.#finished;
-    assertUse(record !== null && this.#fate === 'under way', `to switch to the snapshot ${this.meta.id} as it is`);
-    this.#fate = 'claimed';
-    return { level: this.#level, record, packs: this.#packs };
+    assertUse(
+      record !== null && this.#status === 'receiving',
+      `snapshot ${this.meta.id} is unfinished, aborted or already claimed`,
+    );
+    this.#status = 'claimed';
+    return { level: this.#level, record, history: this.#history };
   }
 
   async abort(): Promise<void> {
-    if (this.#fate === 'claimed') return;
-    this.#fate = 'aborted';
+    if (this.#status === 'claimed') return;
+    this.#status = 'aborted';
     this.#aborting ??= this.#remove();
     await this.#aborting;
   }
@@ -152,24 +150,24 @@ export class LevelStaging implements SnapshotStaging {
     await rm(this.#level.location, { recursive: true, force: true });
   }
 
-  async #exclusively(act: () => Promise<void>): Promise<void> {
-    this.#assertUnderWay();
-    assertUse(!this.#busy, 'to write two chunks of a snapshot at once');
+  async #exclusively(task: () => Promise<void>): Promise<void> {
+    this.#assertReceiving();
+    assertUse(!this.#busy, 'another snapshot write is in flight');
     this.#busy = true;
     try {
-      await act();
+      await task();
     } finally {
       this.#busy = false;
     }
-    this.#assertUnderWay();
+    this.#assertReceiving();
   }
 
-  /** A failure is the end of the staging, and of nothing else: neither log nor state has anything to do with it. */
-  async #writing(write: () => Promise<void>): Promise<void> {
+  /** A failed write aborts the staging, but poisons neither the log nor the current state. */
+  async #writeOrAbort(write: () => Promise<void>): Promise<void> {
     try {
       await this.#poison.guard(`the snapshot ${this.meta.id}`, write);
     } catch (error) {
-      this.#assertUnderWay();
+      this.#assertReceiving();
       await this.abort();
       throw error;
     }
@@ -177,11 +175,11 @@ export class LevelStaging implements SnapshotStaging {
 
   #add(record: StateRecord): void {
     const { key, value } = record;
-    if (isOfHistory(key)) this.#packs.add(this, record);
+    if (isHistoryKey(key)) this.#history.add(this, record);
     else this.put(dataKey(key), frameValue(key, value, this.#seed));
   }
 
-  /** Into the batch that is put together. */
+  /** Adds to the current batch. */
   put(key: Buffer, value: Buffer): void {
     this.#batch ??= this.#level.batch();
     this.#batch.put(key, value);
@@ -193,24 +191,24 @@ export class LevelStaging implements SnapshotStaging {
     if (batch === null) return;
     this.#batch = null;
     this.#batchBytes = 0;
-    // `write` closes it.
+    // `write` also closes the batch.
     await batch.write({ sync: true });
-    this.#packs.written();
+    this.#history.onBatchDurable();
   }
 
-  #assertUnderWay(): void {
-    if (this.#fate === 'aborted')
+  #assertReceiving(): void {
+    if (this.#status === 'aborted')
       throw new StorageError('closed', `The staging of snapshot ${this.meta.id} was aborted`);
-    assertUse(this.#fate === 'under way', 'to write into a snapshot that is the state by now');
+    assertUse(this.#status === 'receiving', 'cannot write to a claimed snapshot');
   }
 }
 
-async function refuseLowSpace({ layout, lowSpaceBytes, meta }: LevelStagingOptions, bytes: number): Promise<void> {
+async function assertEnoughSpace({ layout, lowSpaceBytes, meta }: LevelStagingOptions, bytes: number): Promise<void> {
   const free = await freeBytes(layout.directory);
   if (free - bytes >= lowSpaceBytes) return;
   throw new StorageError(
     'no-space',
-    `No room for the snapshot ${meta.id}${bytes > 0 ? ` of about ${bytes} bytes` : ''}: ${free} bytes are free, and ` +
+    `Not enough space for snapshot ${meta.id}${bytes > 0 ? ` of about ${bytes} bytes` : ''}: ${free} bytes are free, and ` +
       `${lowSpaceBytes} are kept for the log`,
   );
 }

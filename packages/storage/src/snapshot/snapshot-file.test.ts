@@ -2,12 +2,11 @@ import assert from 'node:assert/strict';
 import { readdir, readFile, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { bytes, entries, founders, job, position } from '../conformance/entries.ts';
-import { refusedAs } from '../conformance/log-claims.ts';
-import { flipByte, newDirectory, reopen, temporaryPlace } from '../torture/directories.ts';
+import { bytes, entries, founders, hasCode, job, position } from '../conformance/fixtures.ts';
+import { flipByte, newDirectory, reopen, temporaryDirectory } from '../torture/directories.ts';
 import { openSnapshotFile, type SnapshotSummary, writeSnapshotFile } from './snapshot-file.ts';
 
-/** Large enough for several chunks, one of them holding a part of a value. */
+/** Fills several chunks and includes a split value. */
 const changes = [
   ...Array.from({ length: 40 }, (_, at) => ({ key: bytes(`key-${at + 10}`), value: Buffer.alloc(5_000, at) })),
   { key: bytes('long'), value: Buffer.alloc(300_000, 7) },
@@ -23,7 +22,7 @@ async function saved(context: TestContext): Promise<{ path: string; summary: Sna
     digest: bytes('digest'),
     changes,
   });
-  const path = join(await temporaryPlace(context), 'backup');
+  const path = join(await temporaryDirectory(context), 'backup');
   const exported = await storage.snapshots.export();
   const summary = await writeSnapshotFile(path, exported.chunks());
   await exported.release();
@@ -39,7 +38,7 @@ async function readAll(path: string): Promise<[string, number][]> {
   return found;
 }
 
-test('a snapshot comes out of its file as it went in, and nothing else is left beside the file', async (context) => {
+test('a snapshot round-trips through a file and leaves no temporary file', async (context) => {
   const { path, summary } = await saved(context);
   assert.deepEqual(
     await readAll(path),
@@ -52,7 +51,7 @@ test('a snapshot comes out of its file as it went in, and nothing else is left b
   assert.deepEqual(await readdir(join(path, '..')), ['backup']);
 });
 
-test('a file that is cut anywhere, has a byte flipped anywhere, or goes on behind its end, is refused by name', async (context) => {
+test('a file with any truncation, flipped byte or trailing data is rejected', async (context) => {
   const { path, summary } = await saved(context);
   const whole = await readFile(path);
   const headBytes = whole.indexOf('CCLS', 4, 'latin1');
@@ -62,29 +61,29 @@ test('a file that is cut anywhere, has a byte flipped anywhere, or goes on behin
     ...Array.from({ length: 60 }, (_, at) => headBytes + at * step),
     ...Array.from({ length: 60 }, (_, at) => whole.length - 1 - at),
   ].filter((at) => at < whole.length);
-  const refused = (error: unknown): boolean => {
+  const rejected = (error: unknown): boolean => {
     const { code } = error as { readonly code?: string };
-    // The format stands in the first bytes of each chunk, and a flipped one is a format that nobody knows.
+    // A flipped format byte looks like an unknown format.
     assert.ok(code === 'bad-snapshot' || code === 'unknown-format', String(error));
     return true;
   };
   for (const at of places) {
     await flipByte(path, at);
-    await assert.rejects(readAll(path), refused, `byte ${at} flipped`);
+    await assert.rejects(readAll(path), rejected, `byte ${at} flipped`);
     await flipByte(path, at);
   }
   for (const at of places.toReversed()) {
     await writeFile(path, whole);
     await truncate(path, at);
-    await assert.rejects(readAll(path), refused, `cut to ${at} bytes`);
+    await assert.rejects(readAll(path), rejected, `cut to ${at} bytes`);
   }
   await writeFile(path, Buffer.concat([whole, Buffer.from([0])]));
-  await assert.rejects(readAll(path), refusedAs('bad-snapshot'));
+  await assert.rejects(readAll(path), hasCode('bad-snapshot'));
   await writeFile(path, whole);
   assert.equal((await readAll(path)).length, summary.records);
 });
 
-test('a stream that breaks off, or is damaged on its way, leaves the older file, and nothing beside it', async (context) => {
+test('an incomplete or damaged stream keeps the old file and leaves no temporary file', async (context) => {
   const { path } = await saved(context);
   const before = await readFile(path);
   const chunks: Uint8Array[] = [];
@@ -101,17 +100,17 @@ test('a stream that breaks off, or is damaged on its way, leaves the older file,
   }
   const flipped = new Uint8Array(chunks[1]!);
   flipped[100]! ^= 1;
-  await assert.rejects(writeSnapshotFile(path, stream(chunks[0]!, flipped)), refusedAs('bad-snapshot'));
-  await assert.rejects(writeSnapshotFile(path, stream(...chunks.slice(0, -1))), refusedAs('bad-snapshot'));
-  // The stream's own error says what is wrong, and not that of the file.
+  await assert.rejects(writeSnapshotFile(path, stream(chunks[0]!, flipped)), hasCode('bad-snapshot'));
+  await assert.rejects(writeSnapshotFile(path, stream(...chunks.slice(0, -1))), hasCode('bad-snapshot'));
+  // An error from the stream is passed through unchanged.
   const gone = new Error('gone');
   await assert.rejects(writeSnapshotFile(path, stream(chunks[0]!, gone)), (error) => error === gone);
   assert.deepEqual(await readFile(path), before);
   assert.deepEqual(await readdir(join(path, '..')), ['backup']);
 });
 
-test('a file that cannot be read or written is named with the reason of the system', async (context) => {
-  const path = join(await temporaryPlace(context), 'missing', 'file');
+test("an I/O error names the file and the system's reason", async (context) => {
+  const path = join(await temporaryDirectory(context), 'missing', 'file');
   async function* nothing(): AsyncGenerator<Uint8Array> {}
   await assert.rejects(openSnapshotFile(path), { name: 'Error', message: new RegExp(`^cannot read ${path}: ENOENT`) });
   await assert.rejects(writeSnapshotFile(path, nothing()), { message: new RegExp(`^cannot write ${path}: ENOENT`) });

@@ -1,17 +1,14 @@
-// A snapshot as a file: the chunks of a stream one behind the other, and nothing behind the trailer. Read chunk by
-// chunk, so that its size does not matter.
+// A snapshot file is the concatenation of a stream's chunks. It is read and written one chunk at a time.
 import { type FileHandle, open } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
 import { type OutputFile, openOutputFile } from '@conclave/output-file';
 import { maxSnapshotChunkBytes } from '../bounds.ts';
-import { reasonOf } from '../poison.ts';
 import type { StateRecord } from '../storage.ts';
-import { StorageError } from '../storage-error.ts';
-import { badChunk, chunkHeaderBytes } from './chunk.ts';
-import { ChunkIntake } from './chunk-intake.ts';
-import type { SnapshotHead, SnapshotTrailer } from './head.ts';
+import { causeMessage, StorageError } from '../storage-error.ts';
+import { badChunk, chunkHeaderBytes, type SnapshotHead, type SnapshotTrailer } from './chunk.ts';
+import { ChunkDecoder } from './chunk-decoder.ts';
 
-/** Of the length of the payload, in a chunk's header. */
+/** Offset of the payload length in a chunk header. */
 const lengthOffset = 10;
 
 export interface WrittenSnapshot extends SnapshotSummary {
@@ -33,51 +30,48 @@ export interface SnapshotSummary extends SnapshotTrailer {
 export async function writeSnapshotFile(
   path: string,
   chunks: AsyncIterable<Uint8Array>,
-  onWritten?: (bytes: number, about: number) => void,
+  onWritten?: (bytes: number, estimatedTotal: number) => void,
 ): Promise<WrittenSnapshot> {
   const failed = (error: unknown): never => {
     throw fileError('write', path, error);
   };
   await using file: OutputFile = await openOutputFile(path).catch(failed);
-  const intake = new ChunkIntake(null, crc32);
+  const decoder = new ChunkDecoder(null, crc32);
   let fileBytes = 0;
   for await (const chunk of chunks) {
-    check(() => intake.take(chunk), 'The stream');
+    check(() => decoder.take(chunk), 'The stream');
     await file.write(chunk).catch(failed);
     fileBytes += chunk.length;
-    onWritten?.(fileBytes, intake.head?.bytes ?? 0);
+    onWritten?.(fileBytes, decoder.head?.bytes ?? 0);
   }
-  const head = check(() => intake.complete, 'The stream');
+  const head = check(() => decoder.complete, 'The stream');
   await file.commit().catch(failed);
-  return { head, ...intake.counts, chunks: intake.next, fileBytes, isPlainFile: file.isPlainFile };
+  return { head, ...decoder.counts, chunks: decoder.next, fileBytes, isPlainFile: file.isPlainFile };
 }
 
-function check<T>(read: () => T, whose: string): T {
+function check<T>(read: () => T, source: string): T {
   try {
     return read();
   } catch (error) {
-    throw explained(error, whose);
+    throw toSnapshotError(error, source);
   }
 }
 
-/** A file that is being read, from its head to its end. */
+/** A snapshot file open for sequential reading. */
 export interface SnapshotFile extends AsyncDisposable {
-  /** In bytes, when it was opened. */
+  /** File size in bytes at the time of opening. */
   readonly size: number;
   readonly head: SnapshotHead;
-  /** What was read so far; of the whole file, once `records` has ended. */
+  /** Totals read so far. They cover the whole file once `records` has finished. */
   readonly summary: SnapshotSummary;
   /**
-   * All records, in order, once. Ends only behind a trailer that counts them, with nothing behind it; rejects with `bad-snapshot`, naming file
-   * and chunk, when a byte of what was read is another than it was, or is missing.
+   * Yields all records in order. Call it once. Rejects with `bad-snapshot` if the file is damaged, is truncated, or has
+   * data after the trailer.
    */
   records(): AsyncGenerator<readonly StateRecord[], void, void>;
 }
 
-/**
- * Reads the head, also from a pipe. Rejects with `bad-snapshot`, `unknown-format`, or an error that names the file and
- * the system's reason.
- */
+/** Opens a file or pipe and reads the head. Rejects with `bad-snapshot`, `unknown-format` or an I/O error. */
 export async function openSnapshotFile(path: string): Promise<SnapshotFile> {
   const reader = new Reader(
     path,
@@ -97,7 +91,7 @@ export async function openSnapshotFile(path: string): Promise<SnapshotFile> {
 class Reader implements SnapshotFile {
   readonly #path: string;
   readonly #file: FileHandle;
-  readonly #intake = new ChunkIntake(null, crc32);
+  readonly #decoder = new ChunkDecoder(null, crc32);
   #at = 0;
   size = 0;
 
@@ -107,12 +101,12 @@ class Reader implements SnapshotFile {
   }
 
   get head(): SnapshotHead {
-    if (this.#intake.head === null) throw badChunk(0, 'it was not read');
-    return this.#intake.head;
+    if (this.#decoder.head === null) throw badChunk(0, 'it was not read');
+    return this.#decoder.head;
   }
 
   get summary(): SnapshotSummary {
-    return { head: this.head, ...this.#intake.counts, chunks: this.#intake.next, fileBytes: this.#at };
+    return { head: this.head, ...this.#decoder.counts, chunks: this.#decoder.next, fileBytes: this.#at };
   }
 
   async begin(): Promise<void> {
@@ -121,12 +115,13 @@ class Reader implements SnapshotFile {
   }
 
   async *records(): AsyncGenerator<readonly StateRecord[], void, void> {
-    while (!this.#intake.isComplete) {
+    while (!this.#decoder.isComplete) {
       const records = await this.#next();
       if (records.length > 0) yield records;
     }
-    const behind = await this.#read(1);
-    if (behind.length > 0) throw explained(badChunk(this.#intake.next, 'the file goes on behind its end'), this.#path);
+    const trailing = await this.#read(1);
+    if (trailing.length > 0)
+      throw toSnapshotError(badChunk(this.#decoder.next, 'unexpected data after the trailer'), this.#path);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -136,18 +131,18 @@ class Reader implements SnapshotFile {
   async #next(): Promise<readonly StateRecord[]> {
     try {
       const header = await this.#read(chunkHeaderBytes);
-      if (header.length < chunkHeaderBytes) throw badChunk(this.#intake.next, 'the file ends in front of it');
+      if (header.length < chunkHeaderBytes) throw badChunk(this.#decoder.next, 'the file ends before this chunk');
       const payload = header.readUInt32BE(lengthOffset);
       if (payload > maxSnapshotChunkBytes - chunkHeaderBytes) {
-        throw badChunk(this.#intake.next, `its length is given as ${payload} bytes`);
+        throw badChunk(this.#decoder.next, `its length of ${payload} bytes exceeds the limit`);
       }
-      return this.#intake.take(Buffer.concat([header, await this.#read(payload)]));
+      return this.#decoder.take(Buffer.concat([header, await this.#read(payload)]));
     } catch (error) {
-      throw explained(error, this.#path);
+      throw toSnapshotError(error, this.#path);
     }
   }
 
-  /** Less only at the end of the file. */
+  /** Returns fewer than `length` bytes only at the end of the file. */
   async #read(length: number): Promise<Buffer> {
     const bytes = Buffer.alloc(length);
     let filled = 0;
@@ -162,13 +157,13 @@ class Reader implements SnapshotFile {
 }
 
 /** In a file, a bad chunk cannot be requested again, so the whole snapshot is bad. */
-function explained(error: unknown, whose: string): Error {
-  if (!(error instanceof StorageError)) return fileError('read', whose, error);
+function toSnapshotError(error: unknown, source: string): Error {
+  if (!(error instanceof StorageError)) return fileError('read', source, error);
   if (error.code !== 'bad-chunk') return error;
-  return new StorageError('bad-snapshot', `${whose} is no whole snapshot. ${error.found}`, { cause: error });
+  return new StorageError('bad-snapshot', `${source} is not a valid snapshot. ${error.found}`, { cause: error });
 }
 
-/** Not a StorageError, whose advice is for the directory of a member. */
+/** Returns a plain Error, because the advice in a StorageError applies to data directories. */
 function fileError(what: 'read' | 'write', path: string, cause: unknown): Error {
-  return new Error(`cannot ${what} ${path}: ${reasonOf(cause)}`, { cause });
+  return new Error(`cannot ${what} ${path}: ${causeMessage(cause)}`, { cause });
 }

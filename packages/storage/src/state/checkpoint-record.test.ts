@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32 } from 'node:zlib';
-import { bytes, founders, position } from '../conformance/entries.ts';
-import { refusedAs } from '../conformance/log-claims.ts';
+import { bytes, founders, hasCode, position } from '../conformance/fixtures.ts';
 import { decodeCheckpoint, encodeCheckpoint } from './checkpoint-record.ts';
 
 const record = {
@@ -11,7 +10,7 @@ const record = {
   checkpoint: { position: position(7, 2), configuration: founders, digest: bytes('digest') },
 };
 
-/** As another release would have written it. */
+/** Encodes the record with the given format version and a valid checksum. */
 function inFormat(format: number): Buffer {
   const encoded = encodeCheckpoint(record);
   encoded[0] = format;
@@ -19,8 +18,8 @@ function inFormat(format: number): Buffer {
   return encoded;
 }
 
-test('a checkpoint of the release before is read, and one of a later release refused', () => {
+test('a checkpoint record round-trips in format 1, and an unknown format is rejected', () => {
   assert.deepEqual(decodeCheckpoint(encodeCheckpoint(record)), record);
   assert.deepEqual(decodeCheckpoint(inFormat(1)), record);
-  assert.throws(() => decodeCheckpoint(inFormat(3)), refusedAs('unknown-format'));
+  assert.throws(() => decodeCheckpoint(inFormat(2)), hasCode('unknown-format'));
 });

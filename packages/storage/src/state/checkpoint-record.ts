@@ -1,21 +1,26 @@
-// What a checkpoint says of itself, written in the same batch as its changes:
+// The checkpoint record, written in the same batch as the checkpoint's changes:
 //
 //     format u8 | store uuid 16 B | state generation u32 | present u8
-//     index u64 | term u64 | digest length u16, digest | configuration | crc u32: CRC-32 of all before
+//     index u64 | term u64 | digest length u16, digest | configuration | crc u32: CRC-32 of the preceding bytes
 //
-// `present` is 0 in a store that never had a checkpoint; the fields behind it are then zero and empty.
+// Before the first checkpoint, `present` is 0 and the position, digest and configuration are empty.
 import { crc32 } from 'node:zlib';
 import type { Index, Term } from '@conclave/core';
 import { maxDigestBytes } from '../bounds.ts';
-import { asBuffer, FieldReader, FieldWriter } from '../bytes.ts';
-import { configurationBytes, readConfiguration, writeConfiguration } from '../configuration.ts';
+import {
+  asBuffer,
+  configurationBytes,
+  FieldReader,
+  FieldWriter,
+  formatUuid,
+  readConfiguration,
+  uuidBytes,
+  writeConfiguration,
+} from '../encoding.ts';
 import type { Checkpoint } from '../storage.ts';
-import { assertUse, StorageError } from '../storage-error.ts';
-import { uuidBytes, uuidText } from '../uuid.ts';
+import { assertUse, checkFormat, StorageError } from '../storage-error.ts';
 
-/** 2: histories stand in packs, which earlier releases do not look for. */
-const format = 2;
-const formatWithoutPacks = 1;
+const format = 1;
 const crcBytes = 4;
 
 export interface CheckpointRecord {
@@ -24,15 +29,15 @@ export interface CheckpointRecord {
   readonly checkpoint: Checkpoint | null;
 }
 
-const nothing: Checkpoint = {
+const emptyCheckpoint: Checkpoint = {
   position: { index: 0 as Index, term: 0 as Term },
   configuration: { voters: [], votersOutgoing: [], learners: [], learnersNext: [], leaseReads: false },
   digest: new Uint8Array(),
 };
 
 export function encodeCheckpoint({ storeUuid, generation, checkpoint }: CheckpointRecord): Buffer {
-  const { position, configuration, digest } = checkpoint ?? nothing;
-  assertUse(digest.length <= maxDigestBytes, `a digest of ${digest.length} bytes; the limit is ${maxDigestBytes}`);
+  const { position, configuration, digest } = checkpoint ?? emptyCheckpoint;
+  assertUse(digest.length <= maxDigestBytes, `digest has ${digest.length} bytes, limit is ${maxDigestBytes}`);
   const fixed = 1 + 16 + 4 + 1 + 8 + 8 + 2 + crcBytes;
   const writer = new FieldWriter(fixed + digest.length + configurationBytes(configuration))
     .u8(format)
@@ -47,7 +52,7 @@ export function encodeCheckpoint({ storeUuid, generation, checkpoint }: Checkpoi
   return writer.u32(crc32(writer.buffer.subarray(0, writer.offset))).buffer;
 }
 
-/** Rejects with `corrupt` or `unknown-format`. */
+/** Throws `corrupt` or `unknown-format`. */
 export function decodeCheckpoint(value: Uint8Array): CheckpointRecord {
   const bytes = asBuffer(value);
   const crcOffset = bytes.length - crcBytes;
@@ -55,11 +60,8 @@ export function decodeCheckpoint(value: Uint8Array): CheckpointRecord {
     throw new StorageError('corrupt', "The checksum of the state's checkpoint record does not match");
   }
   const reader = new FieldReader(bytes);
-  const version = reader.u8();
-  if (version !== format && version !== formatWithoutPacks) {
-    throw new StorageError('unknown-format', `The state has format ${version}, and this release knows ${format}`);
-  }
-  const storeUuid = uuidText(reader.bytes(16));
+  checkFormat('state', reader.u8(), format);
+  const storeUuid = formatUuid(reader.bytes(16));
   const generation = reader.u32();
   const present = reader.u8() === 1;
   const position = { index: reader.u64() as Index, term: reader.u64() as Term };

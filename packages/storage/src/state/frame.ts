@@ -1,17 +1,16 @@
-// A stored value: format u8 | crc u32 | bytes. The crc is the CRC-32 of the store uuid's 16 bytes, the generation as u32, the key and then the
-// bytes: a value under another key, of another member, or of a state that was replaced is as wrong as a flipped bit. LevelDB itself returns
-// damaged values as good ones (study/reliability.md §0, 8), and takes a table of another database for its own if only the size is right.
+// Every state value is framed as: format u8 | crc u32 | value.
 //
-// Format 1 had a crc of key and bytes alone; it is still read, and no longer written.
+// LevelDB returns damaged values unchecked, and accepts a table from another database if its size matches. The CRC-32
+// therefore covers the store UUID, the generation and the key as well as the value. That also detects a value under the
+// wrong key, from another member, or from a replaced state.
 import { crc32 } from 'node:zlib';
-import { asBuffer, FieldWriter } from '../bytes.ts';
-import { uuidBytes } from '../uuid.ts';
+import { asBuffer, FieldWriter, uuidBytes } from '../encoding.ts';
+import { asStorageError, StorageError } from '../storage-error.ts';
 
-const format = 2;
-const formatWithoutSeed = 1;
+const format = 1;
 export const frameHeaderBytes = 5;
 
-/** What the values of a state begin their checksums with. */
+/** Returns the CRC seed for all values in one state generation. */
 export function frameSeed(storeUuid: string, generation: number): number {
   return crc32(new FieldWriter(20).bytes(uuidBytes(storeUuid)).u32(generation).buffer);
 }
@@ -22,26 +21,37 @@ export function frameValue(key: Uint8Array, value: Uint8Array, seed: number): Bu
   return sealFrame(key, framed, seed);
 }
 
-/** Fills in the header in front of a value that stands where it belongs. */
+/** Writes the header of a frame that already contains its value. */
 export function sealFrame(key: Uint8Array, framed: Buffer, seed: number): Buffer {
   framed[0] = format;
   framed.writeUInt32BE(checksum(key, framed.subarray(frameHeaderBytes), seed), 1);
   return framed;
 }
 
-/** A view of the value; null when it is damaged. */
+/** Returns a view of the value, or `null` if the frame is damaged. */
 export function unframeValue(key: Uint8Array, framed: Uint8Array, seed: number): Buffer | null {
   const bytes = asBuffer(framed);
-  if (bytes.length < frameHeaderBytes || (bytes[0] !== format && bytes[0] !== formatWithoutSeed)) return null;
+  if (bytes.length < frameHeaderBytes || bytes[0] !== format) return null;
   const value = bytes.subarray(frameHeaderBytes);
-  return bytes.readUInt32BE(1) === checksum(key, value, bytes[0] === format ? seed : 0) ? value : null;
+  return bytes.readUInt32BE(1) === checksum(key, value, seed) ? value : null;
 }
 
 function checksum(key: Uint8Array, value: Uint8Array, seed: number): number {
-  return continued(value, continued(key, seed));
+  return updateCrc(value, updateCrc(key, seed));
 }
 
-/** zlib's crc32 of no bytes forgets its seed and returns 0 when they lie at no address, which is up to Node's allocator. */
-function continued(bytes: Uint8Array, seed: number): number {
+/** For an empty buffer backed by a null pointer, zlib's crc32 returns 0 instead of the seed. */
+function updateCrc(bytes: Uint8Array, seed: number): number {
   return bytes.length === 0 ? seed : crc32(bytes, seed);
+}
+
+export function throwReadError(error: unknown): never {
+  throw asStorageError(error, 'Reading the state failed');
+}
+
+/** Returns the value in a frame, or throws `corrupt`. */
+export function verifyValue(key: Uint8Array, stored: Uint8Array, seed: number): Uint8Array {
+  const value = unframeValue(key, stored, seed);
+  if (value !== null) return value;
+  throw new StorageError('corrupt', `In the state, the value of the key 0x${asBuffer(key).toString('hex')} is damaged`);
 }

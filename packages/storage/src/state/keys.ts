@@ -1,14 +1,18 @@
 import { maxKeyBytes } from '../bounds.ts';
-import { FieldReader, FieldWriter } from '../bytes.ts';
+import { FieldReader, FieldWriter } from '../encoding.ts';
 import { historyKeyBytes, historyPrefix } from '../storage.ts';
 import { throwMisuse } from '../storage-error.ts';
 
-// The state's LevelDB has four kinds of keys: `c`, the checkpoint record; `d` with a key of the state machine, one record; `p` with the key of
-// its first record, a pack; `m` with a number u64, a list of records that were removed and stand in their packs still.
+// Keys in the state database:
+//
+//     c                   the checkpoint record
+//     d + key             one record of the state machine
+//     p + first key       a block of history records
+//     m + sequence u64    a list of tombstones for history records
 
 const recordPrefix = 'd'.charCodeAt(0);
-const packPrefix = 'p'.charCodeAt(0);
-const marksPrefix = 'm'.charCodeAt(0);
+const blockPrefix = 'p'.charCodeAt(0);
+const tombstonesPrefix = 'm'.charCodeAt(0);
 
 const wordSize = 2 ** 32;
 
@@ -18,25 +22,25 @@ export function dataKey(key: Uint8Array): Buffer {
   return prefixed(recordPrefix, key);
 }
 
-export function packKey(first: Uint8Array): Buffer {
-  return prefixed(packPrefix, first);
+export function blockKey(first: Uint8Array): Buffer {
+  return prefixed(blockPrefix, first);
 }
 
-export function marksKey(sequence: number): Buffer {
-  return new FieldWriter(9).u8(marksPrefix).u64(sequence).buffer;
+export function tombstonesKey(sequence: number): Buffer {
+  return new FieldWriter(9).u8(tombstonesPrefix).u64(sequence).buffer;
 }
 
-export function sequenceOfMarks(stored: Uint8Array): number {
+export function tombstonesSequence(stored: Uint8Array): number {
   return new FieldReader(stored, 1).u64();
 }
 
-/** The state machine's part, as a view. */
-export function keyOfData(stored: Uint8Array): Uint8Array {
+/** Returns a view of the key without its prefix. */
+export function stripPrefix(stored: Uint8Array): Uint8Array {
   return stored.subarray(1);
 }
 
-/** Of a record of a history. Records that were made together share their number, and differ in their part. */
-export function historyNumber(key: Uint8Array): number {
+/** Returns the revision in a history key. Records of the same revision differ in their part. */
+export function historyRevision(key: Uint8Array): number {
   return read32(key, 1) * wordSize + read32(key, 5);
 }
 
@@ -44,63 +48,64 @@ export function historyPart(key: Uint8Array): number {
   return read32(key, 9);
 }
 
-export function historyKey(number: number, part: number): Buffer {
-  return new FieldWriter(historyKeyBytes).u8(historyPrefix).u64(number).u32(part).buffer;
+export function historyKey(revision: number, part: number): Buffer {
+  return new FieldWriter(historyKeyBytes).u8(historyPrefix).u64(revision).u32(part).buffer;
 }
 
 function read32(bytes: Uint8Array, at: number): number {
   return ((bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!) >>> 0;
 }
 
-/** Then the record stands in a pack, unless an earlier release wrote it. */
-export function isOfHistory(key: Uint8Array): boolean {
+export function isHistoryKey(key: Uint8Array): boolean {
   return key[0] === historyPrefix;
 }
 
-/** Neighbouring keys of LevelDB whose records are neighbours, too. */
-export interface Stretch {
+/** A range of LevelDB keys that holds consecutive records. */
+export interface KeyRange {
   readonly gte: Buffer;
   readonly lt: Buffer;
-  readonly isPacked: boolean;
+  readonly isHistory: boolean;
 }
 
-const none = new Uint8Array(0);
-const firstPacked = Uint8Array.of(historyPrefix);
-const behindPacked = Uint8Array.of(historyPrefix + 1);
+const emptyKey = new Uint8Array(0);
+const historyStart = Uint8Array.of(historyPrefix);
+const historyEnd = Uint8Array.of(historyPrefix + 1);
 
-/** All packs. */
-export const packsStretch: Stretch = { gte: packKey(none), lt: Buffer.of(packPrefix + 1), isPacked: true };
-/** All lists of what was removed from packs. */
-export const marksStretch: Stretch = { gte: Buffer.of(marksPrefix), lt: Buffer.of(marksPrefix + 1), isPacked: false };
+export const blocksRange: KeyRange = { gte: blockKey(emptyKey), lt: Buffer.of(blockPrefix + 1), isHistory: true };
+export const tombstonesRange: KeyRange = {
+  gte: Buffer.of(tombstonesPrefix),
+  lt: Buffer.of(tombstonesPrefix + 1),
+  isHistory: false,
+};
 
 /**
- * Where the records from one key to another stand, in their order: those before the packs, among them what earlier releases wrote of what
- * stands in packs now; the packs; the others. A pack that holds the first record may begin in front of it.
+ * Maps a range of record keys to LevelDB ranges, in record order: before the history, the history blocks, and after the
+ * history. The block that holds the first record may start before the returned range.
  */
-export function stretches(from: Uint8Array = none, to: Uint8Array | null = null): Stretch[] {
+export function storedRanges(from: Uint8Array = emptyKey, to: Uint8Array | null = null): KeyRange[] {
   const [low, high] = [dataKey(from), to === null ? Buffer.of(recordPrefix + 1) : dataKey(to)];
-  const [first, behind] = [dataKey(firstPacked), dataKey(behindPacked)];
-  const packed = {
-    gte: packKey(keyOfData(later(low, first))),
-    lt: packKey(keyOfData(earlier(high, behind))),
-    isPacked: true,
+  const [first, end] = [dataKey(historyStart), dataKey(historyEnd)];
+  const blocks = {
+    gte: blockKey(stripPrefix(maxKey(low, first))),
+    lt: blockKey(stripPrefix(minKey(high, end))),
+    isHistory: true,
   };
   return [
-    { gte: low, lt: earlier(high, behind), isPacked: false },
-    packed,
-    { gte: later(low, behind), lt: high, isPacked: false },
+    { gte: low, lt: minKey(high, first), isHistory: false },
+    blocks,
+    { gte: maxKey(low, end), lt: high, isHistory: false },
   ].filter(({ gte, lt }) => Buffer.compare(gte, lt) < 0);
 }
 
-function earlier(a: Buffer, b: Buffer): Buffer {
+function minKey(a: Buffer, b: Buffer): Buffer {
   return Buffer.compare(a, b) < 0 ? a : b;
 }
 
-function later(a: Buffer, b: Buffer): Buffer {
+function maxKey(a: Buffer, b: Buffer): Buffer {
   return Buffer.compare(a, b) < 0 ? b : a;
 }
 
 function prefixed(prefix: number, key: Uint8Array): Buffer {
-  if (key.length > maxKeyBytes) throwMisuse(`a key of ${key.length} bytes; the limit is ${maxKeyBytes}`);
+  if (key.length > maxKeyBytes) throwMisuse(`key has ${key.length} bytes, limit is ${maxKeyBytes}`);
   return new FieldWriter(1 + key.length).u8(prefix).bytes(key).buffer;
 }

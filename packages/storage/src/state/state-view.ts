@@ -1,38 +1,46 @@
-import { maxPackRecords, scanBatchBytes } from '../bounds.ts';
-import { asBuffer } from '../bytes.ts';
+import { maxBlockRecords, maxSnapshotChunkBytes, scanBatchBytes } from '../bounds.ts';
+import { asBuffer } from '../encoding.ts';
 import type { Level } from '../leveldb/open-level.ts';
+import type { RecordSource } from '../snapshot/chunked-export.ts';
 import type { ScanRange, StateRecord } from '../storage.ts';
-import { historyNumber, historyPart, keyOfData, marksStretch, packsStretch, type Stretch, stretches } from './keys.ts';
-import { decodeMarks, MarkedRecords } from './marks.ts';
-import { decodePack } from './pack.ts';
-import { readFailed, verified } from './verified.ts';
+import { throwReadError, verifyValue } from './frame.ts';
+import { decodeBlock, decodeTombstones, TombstoneSet } from './history-format.ts';
+import {
+  blocksRange,
+  historyPart,
+  historyRevision,
+  type KeyRange,
+  storedRanges,
+  stripPrefix,
+  tombstonesRange,
+} from './keys.ts';
 
-/** How much is read at once: whichever is reached first. */
+/** A read ends at either limit. */
 export interface ReadSize {
   readonly records: number;
   readonly bytes: number;
 }
 
 export interface ViewOptions {
-  /** Of the values' checksums. */
+  /** CRC seed, from `frameSeed`. */
   readonly seed: number;
-  /** Whether what is read may push other things out of LevelDB's cache. */
+  /** Whether reads populate LevelDB's cache. */
   readonly fillCache: boolean;
 }
 
-const listsAtOnce: ReadSize = { records: 16, bytes: scanBatchBytes };
+const tombstoneReadSize: ReadSize = { records: 16, bytes: scanBatchBytes };
 
 type Stored = [key: Uint8Array, value: Uint8Array];
 
-/** Every record as of one moment, in the order of their keys, whether it stands alone or in a pack. */
+/** A point-in-time view of all records in key order, including those in history blocks. */
 export class StateView {
   readonly #level: Level;
   readonly #options: ViewOptions;
   readonly #snapshot: ReturnType<Level['snapshot']>;
-  /** What stands in packs and is no more. Null: nobody has asked yet. */
-  #removed: MarkedRecords | null = null;
-  /** In the packs that were read last: a quiet cluster makes small ones. */
-  #recordsPerPack = maxPackRecords;
+  /** Tombstones, loaded on first use. */
+  #removed: TombstoneSet | null = null;
+  /** Average of the last read, used to size the next one. A quiet cluster writes small blocks. */
+  #recordsPerBlock = maxBlockRecords;
 
   constructor(level: Level, options: ViewOptions) {
     this.#level = level;
@@ -40,19 +48,19 @@ export class StateView {
     this.#snapshot = level.snapshot();
   }
 
-  /** `readAhead`: LevelDB reads the next batch while the caller works on one. */
+  /** Yields batches of records. With `readAhead`, LevelDB reads the next batch while the caller processes one. */
   async *scan(
     range: ScanRange,
     size: ReadSize,
     readAhead: boolean,
   ): AsyncGenerator<readonly StateRecord[], void, void> {
     const { limit = Number.POSITIVE_INFINITY, reverse = false } = range;
-    const parts = stretches(range.from, range.to);
+    const parts = storedRanges(range.from, range.to);
     let left = limit;
     for (const part of reverse ? parts.toReversed() : parts) {
       if (left <= 0) return;
       for await (const stored of this.#read(part, reverse, size, readAhead)) {
-        const records = part.isPacked ? await this.#unpacked(stored, part, reverse) : this.#single(stored);
+        const records = part.isHistory ? await this.#decodeBlocks(stored, part, reverse) : this.#decodeRecords(stored);
         for (let at = 0; at < records.length && left > 0; at += size.records) {
           const some = records.slice(at, at + Math.min(left, size.records));
           yield some;
@@ -63,10 +71,10 @@ export class StateView {
     }
   }
 
-  /** About how much room the records at or behind a key take. */
+  /** Estimates the size in bytes of the records at or after a key. */
   async sizeFrom(key: Uint8Array): Promise<number> {
     let bytes = 0;
-    for (const { gte, lt } of stretches(key)) bytes += await this.#level.approximateSize(gte, lt);
+    for (const { gte, lt } of storedRanges(key)) bytes += await this.#level.approximateSize(gte, lt);
     return bytes;
   }
 
@@ -74,43 +82,43 @@ export class StateView {
     await this.#snapshot.close();
   }
 
-  #single(stored: readonly Stored[]): StateRecord[] {
+  #decodeRecords(stored: readonly Stored[]): StateRecord[] {
     return stored.map(([storedKey, value]) => {
-      const key = keyOfData(storedKey);
-      return { key, value: verified(key, value, this.#options.seed) };
+      const key = stripPrefix(storedKey);
+      return { key, value: verifyValue(key, value, this.#options.seed) };
     });
   }
 
-  async #unpacked(stored: readonly Stored[], part: Stretch, reverse: boolean): Promise<StateRecord[]> {
+  async #decodeBlocks(stored: readonly Stored[], part: KeyRange, reverse: boolean): Promise<StateRecord[]> {
     const records: StateRecord[] = [];
     for (const [key, value] of reverse ? stored.toReversed() : stored) {
-      for (const record of decodePack(verified(key, value, this.#options.seed))) records.push(record);
+      for (const record of decodeBlock(verifyValue(key, value, this.#options.seed))) records.push(record);
     }
-    this.#recordsPerPack = records.length / stored.length;
-    const found = await this.#withoutRemoved(between(records, keyOfData(part.gte), keyOfData(part.lt)));
+    this.#recordsPerBlock = records.length / stored.length;
+    const found = await this.#withoutRemoved(trimToRange(records, stripPrefix(part.gte), stripPrefix(part.lt)));
     return reverse ? found.toReversed() : found;
   }
 
   async #withoutRemoved(records: StateRecord[]): Promise<StateRecord[]> {
-    this.#removed ??= await this.#marks();
+    this.#removed ??= await this.#loadTombstones();
     const removed = this.#removed;
     if (removed.size === 0) return records;
-    return records.filter(({ key }) => !removed.has(historyNumber(key), historyPart(key)));
+    return records.filter(({ key }) => !removed.has(historyRevision(key), historyPart(key)));
   }
 
-  async #marks(): Promise<MarkedRecords> {
-    const removed = new MarkedRecords();
-    for await (const lists of this.#read(marksStretch, false, listsAtOnce, false)) {
+  async #loadTombstones(): Promise<TombstoneSet> {
+    const removed = new TombstoneSet();
+    for await (const lists of this.#read(tombstonesRange, false, tombstoneReadSize, false)) {
       for (const [stored, list] of lists) {
-        const pairs = decodeMarks(verified(stored, list, this.#options.seed));
+        const pairs = decodeTombstones(verifyValue(stored, list, this.#options.seed));
         for (let pair = 0; pair < pairs.length; pair += 2) removed.add(pairs[pair]!, pairs[pair + 1]!);
       }
     }
     return removed;
   }
 
-  async *#read(part: Stretch, reverse: boolean, size: ReadSize, readAhead: boolean): AsyncGenerator<Stored[]> {
-    const gte = part.isPacked ? await this.#packAt(part.gte) : part.gte;
+  async *#read(part: KeyRange, reverse: boolean, size: ReadSize, readAhead: boolean): AsyncGenerator<Stored[]> {
+    const gte = part.isHistory ? await this.#findBlock(part.gte) : part.gte;
     const iterator = this.#level.iterator({
       gte,
       lt: part.lt,
@@ -120,15 +128,15 @@ export class StateView {
       snapshot: this.#snapshot,
     });
     const read = (): Promise<Stored[]> => {
-      const count = part.isPacked ? size.records / this.#recordsPerPack : size.records;
+      const count = part.isHistory ? size.records / this.#recordsPerBlock : size.records;
       const pending = iterator.nextv(Math.max(1, Math.floor(count)));
-      // It fails where it is waited for; a caller that stops before that does not wait.
+      // Avoids an unhandled rejection if the caller stops before this read is awaited.
       pending.catch(() => {});
       return pending;
     };
     try {
       for (let next = read(); ; ) {
-        const batch = await next.catch(readFailed);
+        const batch = await next.catch(throwReadError);
         if (batch.length === 0) return;
         if (readAhead) next = read();
         yield batch;
@@ -139,35 +147,62 @@ export class StateView {
     }
   }
 
-  /** Where the pack begins that holds `key`, if there is one. */
-  async #packAt(key: Buffer): Promise<Buffer> {
+  /** Returns the key of the last block that starts at or before `key`, or `key` itself if there is none. */
+  async #findBlock(key: Buffer): Promise<Buffer> {
     const iterator = this.#level.keys({
-      gte: packsStretch.gte,
+      gte: blocksRange.gte,
       lte: key,
       reverse: true,
       limit: 1,
       snapshot: this.#snapshot,
     });
-    const [found] = await reading(iterator, async () => iterator.all());
+    const [found] = await readAndClose(iterator, async () => iterator.all());
     return found === undefined ? key : asBuffer(found);
   }
 }
 
-async function reading<T>(iterator: { close(): Promise<void> }, read: () => Promise<T>): Promise<T> {
+async function readAndClose<T>(iterator: { close(): Promise<void> }, read: () => Promise<T>): Promise<T> {
   try {
     return await read();
   } catch (error) {
-    return readFailed(error);
+    return throwReadError(error);
   } finally {
     await iterator.close();
   }
 }
 
-/** Of records in order: only the first and the last packs of a range hold any outside of it. */
-function between(records: StateRecord[], from: Uint8Array, to: Uint8Array): StateRecord[] {
+/** Trims sorted records to [from, to). A linear search suffices, since only the outermost blocks overlap the range. */
+function trimToRange(records: StateRecord[], from: Uint8Array, to: Uint8Array): StateRecord[] {
   let first = 0;
   let end = records.length;
   while (first < end && Buffer.compare(records[first]!.key, from) < 0) first++;
   while (first < end && Buffer.compare(records[end - 1]!.key, to) >= 0) end--;
   return first === 0 && end === records.length ? records : records.slice(first, end);
+}
+
+const exportReadSize = { records: 1024, bytes: maxSnapshotChunkBytes };
+
+/**
+ * Feeds a snapshot export from a `StateView`. Each read uses a new iterator, because the consumer may stop at any
+ * point, and an open iterator would keep the database from closing.
+ */
+export class LevelRecordSource implements RecordSource {
+  readonly #view: StateView;
+
+  constructor(level: Level, seed: number) {
+    this.#view = new StateView(level, { seed, fillCache: false });
+  }
+
+  async read(from: Uint8Array): Promise<readonly StateRecord[]> {
+    for await (const batch of this.#view.scan({ from }, exportReadSize, false)) return batch;
+    return [];
+  }
+
+  async sizeFrom(key: Uint8Array): Promise<number> {
+    return this.#view.sizeFrom(key);
+  }
+
+  async release(): Promise<void> {
+    await this.#view.release();
+  }
 }

@@ -1,5 +1,5 @@
-// Any one damage to any one file: the storage refuses, or everything is as it was written. Never a smaller log, a wrong value, a
-// missing key, or a process that LevelDB ends.
+// Random damage to a single file must be detected or harmless. It must never cause a shorter log, a wrong value, a
+// missing key, or an abort inside LevelDB.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { cp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
@@ -7,66 +7,66 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { Entry } from '@conclave/core';
 import * as fc from 'fast-check';
-import { bytes, entries, founders, index, job, plain, position, text } from '../conformance/entries.ts';
+import { bytes, entries, founders, index, job, plain, position, text } from '../conformance/fixtures.ts';
 import { historyKey } from '../state/keys.ts';
 import type { Storage } from '../storage.ts';
 import { StorageError } from '../storage-error.ts';
 import { killedCopy, newDirectory, reopen } from './directories.ts';
 
-const lives = 3;
-const jobsPerLife = 40;
+const runs = 3;
+const jobsPerRun = 40;
 
 interface Written {
   readonly directory: string;
   readonly files: readonly string[];
   readonly log: readonly Entry[];
-  /** Also those that were removed. */
+  /** Includes removed values. */
   readonly values: ReadonlyMap<string, Buffer>;
   readonly removed: ReadonlySet<string>;
   readonly applied: number;
 }
 
-/** A member that was restarted a few times and then killed: several tables, and logs with something in them. */
+/** Creates a member that was restarted a few times and then killed, so it has tables and non-empty logs. */
 async function killedMember(context: TestContext): Promise<Written> {
   const directory = await newDirectory(context);
   const log: Entry[] = [];
   const values = new Map<string, Buffer>();
   const gone = new Set<string>();
   let killed = directory;
-  for (let life = 1; life <= lives; life++) {
+  for (let run = 1; run <= runs; run++) {
     const storage = await reopen(directory);
-    for (let at = 0; at < jobsPerLife; at++) {
-      const added = entries(log.length + 1, log.length + 1 + (at % 4), life, 100 + at * 20);
-      await storage.log.persist([job({ term: life, commit: log.length, entries: added })]);
+    for (let at = 0; at < jobsPerRun; at++) {
+      const added = entries(log.length + 1, log.length + 1 + (at % 4), run, 100 + at * 20);
+      await storage.log.persist([job({ term: run, commit: log.length, entries: added })]);
       log.push(...added);
     }
     const changes = Array.from({ length: 30 }, (_, at) => ({
-      key: bytes(`${life}/${at}`),
+      key: bytes(`${run}/${at}`),
       value: randomBytes(100 + at * 10),
     }));
-    // A history stands in packs, and what is removed from it is listed.
-    const past = Array.from({ length: 40 }, (_, at) => ({
-      key: historyKey(life * 256 + at, 0),
+    // Cover history blocks and tombstone lists too.
+    const history = Array.from({ length: 40 }, (_, at) => ({
+      key: historyKey(run * 256 + at, 0),
       value: randomBytes(at),
     }));
     const removed =
-      life === 1 ? [] : [1, 2, 30].map((at) => ({ key: historyKey((life - 1) * 256 + at, 0), value: null }));
+      run === 1 ? [] : [1, 2, 30].map((at) => ({ key: historyKey((run - 1) * 256 + at, 0), value: null }));
     for (const { key } of removed) gone.add(text(key)!);
-    for (const { key, value } of [...changes, ...past]) values.set(text(key)!, value);
-    const at = position(log.length - 1, life);
+    for (const { key, value } of [...changes, ...history]) values.set(text(key)!, value);
+    const at = position(log.length - 1, run);
     await storage.state.checkpoint({
       position: at,
       configuration: founders,
-      digest: bytes(`${life}`),
-      changes: [...removed, ...changes, ...past],
+      digest: bytes(`${run}`),
+      changes: [...removed, ...changes, ...history],
     });
-    if (life === lives) killed = await killedCopy(directory);
+    if (run === runs) killed = await killedCopy(directory);
     await storage.close();
   }
   return { directory: killed, files: await filesOf(killed), log, values, removed: gone, applied: log.length - 1 };
 }
 
-/** Those that matter: LOG is LevelDB's diary, LOCK is empty. */
+/** Lists the files that hold data, which excludes LOG and LOCK. */
 async function filesOf(directory: string): Promise<string[]> {
   const names = await readdir(directory, { recursive: true });
   const found: string[] = [];
@@ -90,7 +90,7 @@ const damages: Readonly<Record<string, Damage>> = {
   repeat: (file, at, length) => Buffer.concat([file.subarray(0, at), file.subarray(Math.max(0, at - length))]),
 };
 
-test('any one damage to any one file is refused, or nothing is lost', async (context) => {
+test('random damage to one file is detected or harmless', async (context) => {
   const written = await killedMember(context);
   const broken = `${written.directory}-broken`;
   const place = fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true });
@@ -113,7 +113,7 @@ test('any one damage to any one file is refused, or nothing is lost', async (con
       }
       const storage = opened as Storage;
       try {
-        await assertWhole(storage, written);
+        await assertIntact(storage, written);
       } finally {
         await storage.close();
       }
@@ -122,15 +122,15 @@ test('any one damage to any one file is refused, or nothing is lost', async (con
   );
 });
 
-async function assertWhole({ log, state }: Storage, written: Written): Promise<void> {
+async function assertIntact({ log, state }: Storage, written: Written): Promise<void> {
   assert.deepEqual(plain(await log.read(index(1), log.tail, Number.MAX_SAFE_INTEGER)), written.log);
-  // An older state is brought up to date from the log; one that claims to be the newest must be it.
+  // An older state is fine, because the log is replayed. A state with the newest checkpoint must be complete.
   const newest = state.checkpointed?.position.index === written.applied;
   let records = 0;
   for await (const batch of state.scan()) {
     for (const { key, value } of batch) {
       assert.deepEqual(Buffer.from(value), written.values.get(text(key)!));
-      assert.ok(!newest || !written.removed.has(text(key)!), 'it was removed');
+      assert.ok(!newest || !written.removed.has(text(key)!), 'a removed record reappeared');
       records++;
     }
   }

@@ -1,6 +1,6 @@
-// Initialises the directory that is its argument: under strace, to see what it syncs.
+// Initializes the given directory. Tests run it under strace to see what it syncs.
 import { argv } from 'node:process';
-import { founders } from '../conformance/entries.ts';
+import { founders } from '../conformance/fixtures.ts';
 import { initStorage } from '../init.ts';
 import { identity } from './directories.ts';
 

@@ -1,27 +1,26 @@
-// What happens to LevelDB's own files between two lives of a member. Without our checks LevelDB opens after most of these, silently,
-// with a hole or an old end (study/reliability.md §0).
+// Damages LevelDB's files while the member is stopped. In most of these cases, LevelDB alone would open without an
+// error and lose data.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { cp, mkdtemp, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
-import { AnchorFile } from '../anchor/anchor-file.ts';
-import { bytes, entries, founders, index, job, plain, position } from '../conformance/entries.ts';
-import { refusedAs } from '../conformance/log-claims.ts';
+import { bytes, entries, founders, hasCode, index, job, plain, position } from '../conformance/fixtures.ts';
 import { initStorage } from '../init.ts';
 import { maskedCrc32c } from '../leveldb/crc32c.ts';
+import { AnchorFile } from '../log/anchor.ts';
 import { StorageError } from '../storage-error.ts';
-import { flipByte, identity, killedCopy, newDirectory, newestFile, reopen, temporaryPlace } from './directories.ts';
+import { flipByte, identity, killedCopy, newDirectory, newestFile, reopen, temporaryDirectory } from './directories.ts';
 
 const written = 300;
 
 let pristineMember = '';
 
-/** Entries of 1 KB, one a batch: LevelDB's log spans ten blocks. The state holds a checkpoint for each tenth. Killed while it ran. */
+// A killed member with one 1 KB entry per batch (ten blocks of write-ahead log) and a checkpoint every ten entries.
 before(async () => {
-  const place = await mkdtemp(join(tmpdir(), 'conclave-torture-'));
-  const directory = join(place, 'member');
+  const root = await mkdtemp(join(tmpdir(), 'conclave-torture-'));
+  const directory = join(root, 'member');
   await initStorage({ directory, ...identity, reserveBytes: 0, configuration: founders });
   const storage = await reopen(directory);
   for (let at = 1; at <= written; at++) {
@@ -42,21 +41,21 @@ before(async () => {
 after(async () => rm(dirname(pristineMember), { recursive: true }));
 
 async function killedMember(context: TestContext): Promise<string> {
-  const directory = join(await temporaryPlace(context), 'killed');
+  const directory = join(await temporaryDirectory(context), 'killed');
   await cp(pristineMember, directory, { recursive: true });
   return directory;
 }
 
-async function refusal(directory: string): Promise<StorageError> {
+async function expectOpenError(directory: string): Promise<StorageError> {
   const error: unknown = await reopen(directory).then(
     async (storage) => storage.close(),
     (reason: unknown) => reason,
   );
-  assert.ok(error instanceof StorageError, `it opened, or failed in another way: ${String(error)}`);
+  assert.ok(error instanceof StorageError, `expected a StorageError, got ${String(error)}`);
   return error;
 }
 
-test('a killed member comes back with everything', async (context) => {
+test('a killed member recovers all its data', async (context) => {
   const directory = await killedMember(context);
   const storage = await reopen(directory);
   assert.equal(storage.log.tail, written);
@@ -67,7 +66,7 @@ test('a killed member comes back with everything', async (context) => {
 });
 
 for (const name of ['log', 'state'] as const) {
-  test(`a byte flipped anywhere before the last batch of ${name}/*.log is refused before LevelDB opens it, and again`, async (context) => {
+  test(`a flipped byte before the last batch of ${name}/*.log is detected on every open`, async (context) => {
     const killed = await killedMember(context);
     const file = await newestFile(join(killed, name), '.log');
     const pristine = await readFile(file);
@@ -75,7 +74,7 @@ for (const name of ['log', 'state'] as const) {
     for (let at = 3; at < pristine.length - last; at += Math.floor(pristine.length / 40)) {
       await flipByte(file, at);
       for (let attempt = 0; attempt < 2; attempt++) {
-        const error = await refusal(killed);
+        const error = await expectOpenError(killed);
         assert.equal(error.code, 'corrupt', `byte ${at}: ${error.message}`);
         assert.match(error.message, new RegExp(`${name}/\\d+\\.log is damaged at byte \\d+`));
       }
@@ -85,7 +84,7 @@ for (const name of ['log', 'state'] as const) {
   });
 }
 
-test('a byte flipped in the last acknowledged batch of the log is a loss, never a smaller log', async (context) => {
+test('a flipped byte in the last acknowledged batch is detected and not dropped as torn', async (context) => {
   const killed = await killedMember(context);
   const pristine = `${killed}-pristine`;
   await cp(killed, pristine, { recursive: true });
@@ -94,13 +93,13 @@ test('a byte flipped in the last acknowledged batch of the log is a loss, never 
     await cp(pristine, killed, { recursive: true });
     await flipByte(await newestFile(join(killed, 'log'), '.log'), at);
     for (let attempt = 0; attempt < 2; attempt++) {
-      const error = await refusal(killed);
+      const error = await expectOpenError(killed);
       assert.ok(['lost-acknowledged', 'corrupt'].includes(error.code), `byte ${at}: ${error.message}`);
     }
   }
 });
 
-test('a log whose acknowledged end was cut off is a loss, however long the piece', async (context) => {
+test('truncating acknowledged batches by any amount is reported as lost-acknowledged', async (context) => {
   const killed = await killedMember(context);
   const pristine = `${killed}-pristine`;
   await cp(killed, pristine, { recursive: true });
@@ -109,13 +108,12 @@ test('a log whose acknowledged end was cut off is a loss, however long the piece
     await cp(pristine, killed, { recursive: true });
     const file = await newestFile(join(killed, 'log'), '.log');
     await truncate(file, (await stat(file)).size - cut);
-    assert.equal((await refusal(killed)).code, 'lost-acknowledged', `${cut} bytes`);
-    assert.equal((await refusal(killed)).code, 'lost-acknowledged', `${cut} bytes, again`);
+    assert.equal((await expectOpenError(killed)).code, 'lost-acknowledged', `${cut} bytes`);
+    assert.equal((await expectOpenError(killed)).code, 'lost-acknowledged', `${cut} bytes, again`);
   }
 });
 
-// What a crash or a power loss may leave of one batch that was under way, written behind the last one: LevelDB drops some of these in
-// silence and complains of others.
+// Ways in which a crash can tear an in-flight batch. LevelDB drops some of them silently and logs others.
 const unfinished: Readonly<Record<string, (whole: Buffer) => Buffer>> = {
   'a header cut off': () => Buffer.of(1, 2, 3),
   'the beginning of a record': (whole) => whole.subarray(whole.length - 1300, whole.length - 700),
@@ -133,7 +131,7 @@ const unfinished: Readonly<Record<string, (whole: Buffer) => Buffer>> = {
 };
 
 for (const [what, rest] of Object.entries(unfinished)) {
-  test(`an unfinished batch that nobody was promised is dropped and noted: ${what}`, async (context) => {
+  test(`a torn, unacknowledged batch is dropped with a note: ${what}`, async (context) => {
     const killed = await killedMember(context);
     const file = await newestFile(join(killed, 'log'), '.log');
     const whole = await readFile(file);
@@ -146,7 +144,7 @@ for (const [what, rest] of Object.entries(unfinished)) {
   });
 }
 
-test('a crash between the batch and its anchor leaves the log ahead, and the next open brings the anchor up to it', async (context) => {
+test('after a crash between batch and anchor, opening updates the anchor', async (context) => {
   const directory = await newDirectory(context);
   let storage = await reopen(directory);
   await storage.log.persist([job({ term: 4, entries: entries(1, 2, 4) })]);
@@ -156,7 +154,7 @@ test('a crash between the batch and its anchor leaves the log ahead, and the nex
   await storage.log.persist([job({ term: 5, vote: 3, entries: entries(3, 4, 5) })]);
   await storage.close();
   await writeFile(join(directory, 'anchor'), anchor);
-  // Its promises may be repeated from the log alone: so they must be anchored before anything else happens.
+  // Raft can repeat a vote or acknowledgement without writing again, so opening itself must update the anchor.
   storage = await reopen(directory);
   assert.deepEqual(storage.log.recovered.hardState, { term: 5, vote: 3, commit: 0 });
   await cp(join(directory, 'anchor'), `${directory}-anchor`);
@@ -179,27 +177,27 @@ test('a state whose last checkpoints were cut off is brought up to date from the
 
 for (const name of ['log', 'state']) {
   for (const file of ['.log', 'CURRENT', 'MANIFEST-', '.ldb']) {
-    test(`a deleted ${name}/${file} is refused, and nothing is begun anew in its place`, async (context) => {
+    test(`a deleted ${name}/${file} is detected and not recreated`, async (context) => {
       const killed = await killedMember(context);
       await rm(await newestFile(join(killed, name), file));
       for (let attempt = 0; attempt < 2; attempt++) {
-        const error = await refusal(killed);
+        const error = await expectOpenError(killed);
         assert.equal(error.code, 'corrupt', error.message);
         assert.match(error.message, new RegExp(`${name}/.*(is missing|names no)`));
       }
     });
 
-    // An empty log looks like one that was just begun; but of the log the anchor knows better, and the state is replayed from there.
+    // An emptied write-ahead log looks like a new one. For the state that is harmless, because the log is replayed.
     if (name === 'state' && file === '.log') continue;
-    test(`an emptied ${name}/${file} is refused`, async (context) => {
+    test(`an emptied ${name}/${file} is rejected`, async (context) => {
       const killed = await killedMember(context);
       await truncate(await newestFile(join(killed, name), file), 0);
-      assert.equal((await refusal(killed)).code, file === '.log' ? 'lost-acknowledged' : 'corrupt');
+      assert.equal((await expectOpenError(killed)).code, file === '.log' ? 'lost-acknowledged' : 'corrupt');
     });
   }
 }
 
-test('a MANIFEST with a flipped byte or without its end is refused, or loses nothing', async (context) => {
+test('a flipped byte or truncation in a MANIFEST is detected or harmless', async (context) => {
   const killed = await killedMember(context);
   const manifest = await newestFile(join(killed, 'log'), 'MANIFEST-');
   const pristine = await readFile(manifest);
@@ -212,7 +210,7 @@ test('a MANIFEST with a flipped byte or without its end is refused, or loses not
       await writeFile(manifest, damaged);
       const opened = await reopen(killed).catch((error: unknown) => error);
       if (opened instanceof Error) {
-        assert.ok(refusedAs('corrupt')(opened) || refusedAs('lost-acknowledged')(opened), String(opened));
+        assert.ok(hasCode('corrupt')(opened) || hasCode('lost-acknowledged')(opened), String(opened));
         continue;
       }
       const storage = opened as Awaited<ReturnType<typeof reopen>>;
@@ -222,33 +220,33 @@ test('a MANIFEST with a flipped byte or without its end is refused, or loses not
   }
 });
 
-test('a byte flipped in a table of the log is refused, or hits nothing that counts', async (context) => {
+test('a flipped byte in a log table is detected or harmless', async (context) => {
   const directory = await killedMember(context);
   // An open and a close move the log into a table.
   await (await reopen(directory)).close();
   const pristine = `${directory}-pristine`;
   await cp(directory, pristine, { recursive: true });
   const size = (await stat(await newestFile(join(directory, 'log'), '.ldb'))).size;
-  let refused = 0;
+  let rejected = 0;
   for (let at = 100; at < size - 100; at += Math.floor(size / 12)) {
     await rm(directory, { recursive: true });
     await cp(pristine, directory, { recursive: true });
     await flipByte(await newestFile(join(directory, 'log'), '.ldb'), at);
     const opened = await reopen(directory).catch((error: unknown) => error);
     if (opened instanceof Error) {
-      assert.ok(refusedAs('corrupt')(opened) || refusedAs('lost-acknowledged')(opened), String(opened));
-      refused++;
+      assert.ok(hasCode('corrupt')(opened) || hasCode('lost-acknowledged')(opened), String(opened));
+      rejected++;
       continue;
     }
-    // An older version of the meta record, which a table keeps until it is compacted.
+    // The flipped byte was not part of any live data.
     const storage = opened as Awaited<ReturnType<typeof reopen>>;
     assert.deepEqual(plain(await storage.log.read(index(1), index(written), 1e9)), entries(1, written, 1, 1000));
     await storage.close();
   }
-  assert.ok(refused >= 8, `${refused} refused`);
+  assert.ok(rejected >= 8, `${rejected} rejected`);
 });
 
-test('a byte that flips in a value of the state while a member runs is an error that names the key, and never data', async (context) => {
+test('a value damaged at run time fails with an error that names its key', async (context) => {
   const directory = await newDirectory(context);
   let storage = await reopen(directory);
   const changes = ['a', 'b', 'c'].map((key) => ({ key: bytes(key), value: randomBytes(3000) }));
@@ -257,7 +255,7 @@ test('a byte that flips in a value of the state while a member runs is an error 
   storage = await reopen(directory);
   const table = await newestFile(join(directory, 'state'), '.ldb');
   const at = (await readFile(table)).indexOf(changes[1]!.value.subarray(100, 200));
-  assert.ok(at > 0, 'the table holds the value as it is');
+  assert.ok(at > 0, 'the table contains the raw value');
   await flipByte(table, at + 3);
 
   assert.throws(() => storage.state.get(bytes('b')), namesKey);
@@ -273,7 +271,7 @@ test('a byte that flips in a value of the state while a member runs is an error 
   );
 });
 
-test('a log that was put back from an old copy under its newer anchor is a loss', async (context) => {
+test('the anchor detects a log restored from an old copy', async (context) => {
   const directory = await newDirectory(context);
   let storage = await reopen(directory);
   await storage.log.persist([job({ term: 1, entries: entries(1, 10, 1) })]);
@@ -284,16 +282,16 @@ test('a log that was put back from an old copy under its newer anchor is a loss'
   await storage.close();
   await rm(join(directory, 'log'), { recursive: true });
   await cp(`${directory}-old`, join(directory, 'log'), { recursive: true });
-  const error = await refusal(directory);
+  const error = await expectOpenError(directory);
   assert.equal(error.code, 'lost-acknowledged');
-  assert.match(error.message, /up to index 10 in term 1, and it once acknowledged index 12 in term 1/);
+  assert.match(error.message, /index 10 in term 1, but the anchor has index 12 in term 1/);
 });
 
 function namesKey(error: unknown): boolean {
-  return refusedAs('corrupt')(error) && /state.* key 0x62 /.test((error as Error).message);
+  return hasCode('corrupt')(error) && /state.* key 0x62 /.test((error as Error).message);
 }
 
-/** As LevelDB's log holds it; its checksum is right only if asked for. */
+/** Encodes a physical record of LevelDB's log, with a wrong checksum unless `valid`. */
 function physicalRecord(type: number, payload: Buffer, valid = false): Buffer {
   const record = Buffer.concat([Buffer.alloc(6), Buffer.of(type), payload]);
   record.writeUInt32LE(valid ? maskedCrc32c(record.subarray(6)) : 1, 0);

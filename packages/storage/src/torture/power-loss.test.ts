@@ -1,26 +1,26 @@
-// kill -9 leaves the page cache; only a loss of power shows what was synced.
+// The page cache survives kill -9, so only a power loss shows what was really synced.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { founders } from '../conformance/entries.ts';
+import { founders } from '../conformance/fixtures.ts';
 import { initStorage } from '../init.ts';
 import { identity, reopen } from './directories.ts';
 import { exited, hasCommand, linesOf, start } from './processes.ts';
 import { SmallDisk } from './small-disk.ts';
 
-const skip = hasCommand('python3') ? false : 'python3, which takes the power away, is not installed';
-const nobody = async (): Promise<void> => undefined;
+const skip = hasCommand('python3') ? false : 'simulating a power loss needs python3';
+const killNothing = async (): Promise<void> => undefined;
 
-test('a member that was just initialised is there after a power loss', { skip }, async (context) => {
+test('a newly initialized member survives a power loss', { skip }, async (context) => {
   const disk = await SmallDisk.mount(context);
   if (typeof disk === 'string') return context.skip(disk);
   const directory = join(disk.path, 'somewhere', 'deep', 'member');
   await initStorage({ directory, ...identity, reserveBytes: 0, configuration: founders });
-  await disk.losePower(nobody);
+  await disk.losePower(killNothing);
   await (await reopen(directory)).close();
 });
 
-test('after a power loss, again and again, every job that was durable is there', { skip }, async (context) => {
+test('durable jobs survive repeated power losses', { skip }, async (context) => {
   const disk = await SmallDisk.mount(context);
   if (typeof disk === 'string') return context.skip(disk);
   const directory = join(disk.path, 'member');
@@ -39,10 +39,7 @@ test('after a power loss, again and again, every job that was durable is there',
     }
     const durable = Math.max(...lines.map(Number).filter((number) => number > 0));
     const storage = await reopen(directory);
-    assert.ok(
-      storage.log.tail >= durable,
-      `${durable} was printed as durable, and the log ends at ${storage.log.tail}`,
-    );
+    assert.ok(storage.log.tail >= durable, `entry ${durable} was durable, but the log ends at ${storage.log.tail}`);
     await storage.close();
   }
 });

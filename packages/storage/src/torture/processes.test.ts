@@ -2,17 +2,16 @@ import assert from 'node:assert/strict';
 import { readFile, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { entries, founders, index, job, plain } from '../conformance/entries.ts';
-import { refusedAs } from '../conformance/log-claims.ts';
+import { entries, founders, hasCode, index, job, plain } from '../conformance/fixtures.ts';
 import { initStorage } from '../init.ts';
-import { identity, newDirectory, reopen, temporaryPlace } from './directories.ts';
+import { identity, newDirectory, reopen, temporaryDirectory } from './directories.ts';
 import { exited, hasCommand, linesOf, start } from './processes.ts';
 import { SmallDisk } from './small-disk.ts';
 
 const writer = './writer.process.ts';
 const lacksStrace = hasCommand('strace') ? false : 'strace is not installed';
 
-/** Runs a writer until it has printed a line for which `enough` says so; returns the lines. */
+/** Runs a writer until it exits or `enough` returns true. Returns its output lines. */
 async function runUntil(
   context: TestContext,
   args: string[],
@@ -32,7 +31,7 @@ async function runUntil(
 
 async function assertHolds(directory: string, durable: number, size: number): Promise<void> {
   const storage = await reopen(directory);
-  assert.ok(storage.log.tail >= durable, `${durable} was printed as durable, and the log ends at ${storage.log.tail}`);
+  assert.ok(storage.log.tail >= durable, `entry ${durable} was durable, but the log ends at ${storage.log.tail}`);
   const found = plain(await storage.log.read(index(1), storage.log.tail, Number.MAX_SAFE_INTEGER));
   assert.deepEqual(found, entries(1, storage.log.tail, 1, size));
   assert.ok((storage.state.checkpointed?.position.index ?? 0) >= durable - (durable % 20) - 20);
@@ -40,7 +39,7 @@ async function assertHolds(directory: string, durable: number, size: number): Pr
 }
 
 for (const size of [280, 150_000]) {
-  test(`after kill -9, again and again, every job of ${size} bytes that was durable is there`, async (context) => {
+  test(`durable jobs of ${size} bytes survive repeated kill -9`, async (context) => {
     const directory = await newDirectory(context);
     let durable = 0;
     for (let round = 1; round <= 4; round++) {
@@ -51,7 +50,7 @@ for (const size of [280, 150_000]) {
   });
 }
 
-test('a directory that another process has open is locked, not damaged, however busy that one is', async (context) => {
+test('a directory that another process is writing to is reported as locked, not damaged', async (context) => {
   const directory = await newDirectory(context);
   const child = start(writer, [directory, '1000', '0']);
   context.after(() => child.kill('SIGKILL'));
@@ -59,9 +58,9 @@ test('a directory that another process has open is locked, not damaged, however 
   for await (const _ of linesOf(child)) {
     seen++;
     if (seen < 20 || seen % 10 > 0) continue;
-    // The writer writes on while we look at its files.
+    // The writer keeps writing during this attempt.
     await assert.rejects(reopen(directory), (error: unknown) => (error as { code?: string }).code === 'locked');
-    // Lines that it printed before it died may still come, and its lock is gone by then.
+    // Stop before killing it, because buffered lines can arrive after its lock is released.
     if (seen >= 100) break;
   }
   child.kill('SIGKILL');
@@ -69,7 +68,7 @@ test('a directory that another process has open is locked, not damaged, however 
   await assertHolds(directory, seen - 1, 1000);
 });
 
-test('one persist is one fdatasync of the log, and an anchor sync only when it is due', {
+test('each persist syncs the log once, and the anchor only when due', {
   skip: lacksStrace,
 }, async (context) => {
   const directory = await newDirectory(context);
@@ -82,40 +81,36 @@ test('one persist is one fdatasync of the log, and an anchor sync only when it i
   const anchor = calls.filter((line) => line.includes('/anchor>'));
   const log = calls.filter((line) => /\/log\/\d+\.log>/.test(line));
   assert.equal(log.length, jobs);
-  // One at the open, one for the change of term, one at the close, and one for each second that strace makes it last.
+  // One each for open, term change and close, plus one per second of run time.
   assert.ok(anchor.length >= 3 && anchor.length <= 6, `${anchor.length} syncs of the anchor`);
   const firstOfLog = calls.findIndex((line) => line === log[0]);
   const termSync = calls.findIndex((line, at) => at > firstOfLog && line.includes('/anchor>'));
-  assert.equal(
-    calls[firstOfLog + 1],
-    calls[termSync],
-    'the change of term is synced to the anchor right behind the log',
-  );
+  assert.equal(calls[firstOfLog + 1], calls[termSync], 'a term change syncs the anchor right after the log');
 });
 
-test('an initialisation syncs every name that it makes, and the member file is the last', {
+test('initialization syncs everything it creates before renaming member.json', {
   skip: lacksStrace,
 }, async (context) => {
-  const place = await temporaryPlace(context);
-  const trace = join(place, 'trace');
+  const root = await temporaryDirectory(context);
+  const trace = join(root, 'trace');
   const strace = ['strace', '-f', '-y', '-o', trace, '-e', 'trace=fsync,rename'];
-  await exited(start('./init.process.ts', [join(place, 'deep', 'member')], strace));
+  await exited(start('./init.process.ts', [join(root, 'deep', 'member')], strace));
   const calls = (await readFile(trace, 'utf8')).split('\n');
   const last = (path: string): number =>
     calls.findLastIndex((line) => /fsync\(/.test(line) && line.includes(`${path}>`));
   const renamed = calls.findIndex((line) => line.includes('rename(') && line.includes('/member.json"'));
-  for (const path of [place, `${place}/deep`, '/member/log', '/member/state', '/member/anchor', '/member/reserve']) {
+  for (const path of [root, `${root}/deep`, '/member/log', '/member/state', '/member/anchor', '/member/reserve']) {
     assert.ok(last(path) >= 0 && last(path) < renamed, path);
   }
   assert.ok(last('/deep/member') > renamed);
-  // LevelDB renames CURRENT and leaves the rest to the file system.
+  // LevelDB renames CURRENT without syncing the directory.
   for (const name of ['log', 'state']) {
     const current = calls.findLastIndex((line) => line.includes('rename(') && line.includes(`/${name}/CURRENT"`));
     assert.ok(current >= 0 && last(`/member/${name}`) > current, name);
   }
 });
 
-test('a failed fdatasync poisons the store, and what was durable before it is there', {
+test('a failed fdatasync poisons the store and loses no durable job', {
   skip: lacksStrace,
 }, async (context) => {
   const directory = await newDirectory(context);
@@ -127,13 +122,12 @@ test('a failed fdatasync poisons the store, and what was durable before it is th
   await assertHolds(directory, Number.isNaN(durable) ? 0 : durable, 280);
 });
 
-/** Until nothing fits any more. */
 async function fillUp(folder: string): Promise<void> {
   const rest = Buffer.alloc(64 * 1024 * 1024, 1);
-  await writeFile(join(folder, 'somebody else'), rest).catch((error: unknown) => assert.match(String(error), /ENOSPC/));
+  await writeFile(join(folder, 'filler'), rest).catch((error: unknown) => assert.match(String(error), /ENOSPC/));
 }
 
-test('a full disk fails the write, loses nothing, and the reserve makes room to open again', async (context) => {
+test('a full disk loses nothing, and the reserve lets the member reopen', async (context) => {
   const disk = await SmallDisk.mount(context);
   if (typeof disk === 'string') return context.skip(disk);
   const directory = join(disk.path, 'member');
@@ -143,18 +137,18 @@ test('a full disk fails the write, loses nothing, and the reserve makes room to 
   const size = 20_000;
   const { freeBytes, low } = await storage.space();
   assert.equal(low, false);
-  await writeFile(join(disk.path, 'somebody else'), Buffer.alloc(freeBytes - 8_000_000));
-  assert.equal((await storage.space()).low, true, 'the watermark speaks long before a write fails');
+  await writeFile(join(disk.path, 'filler'), Buffer.alloc(freeBytes - 8_000_000));
+  assert.equal((await storage.space()).low, true, 'space is reported as low before a write fails');
   let durable = 0;
   const append = async (): Promise<void> =>
     storage.log.persist([job({ term: 1, entries: entries(durable + 1, durable + 1, 1, size) })]);
   const failure = await (async () => {
     for (; ; durable++) await append();
   })().catch((error: unknown) => error);
-  assert.ok(refusedAs('no-space')(failure), String(failure));
+  assert.ok(hasCode('no-space')(failure), String(failure));
   await assert.rejects(append(), (again: unknown) => again === failure);
-  // Room that comes back does not bring it back: LevelDB would go on, mis-framed.
-  await truncate(join(disk.path, 'somebody else'), 0);
+  // Freeing space must not revive the store, because LevelDB would write misaligned records.
+  await truncate(join(disk.path, 'filler'), 0);
   assert.ok((await storage.space()).freeBytes > 8_000_000);
   await assert.rejects(append(), (again: unknown) => again === failure);
   await assert.rejects(storage.log.read(index(1), index(1), 1), (again: unknown) => again === failure);
@@ -164,7 +158,7 @@ test('a full disk fails the write, loses nothing, and the reserve makes room to 
   storage = await reopen(directory, options);
   assert.ok(storage.log.tail >= durable);
   assert.deepEqual(plain(await storage.log.read(index(1), index(durable), 1e9)), entries(1, durable, 1, size));
-  assert.match(storage.notes.join(), /the reserve of 12000000 bytes was given up/);
+  assert.match(storage.notes.join(), /deleted the reserve of 12000000 bytes/);
   assert.equal((await storage.space()).reserveIntact, false);
   await storage.close();
 });

@@ -1,20 +1,19 @@
-// A snapshot that arrives while the power goes, the disk fails or fills up.
+// Power losses, disk failures and full disks while a snapshot is being received.
 import assert from 'node:assert/strict';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { entries, entry, founders, index, job, plain } from '../conformance/entries.ts';
-import { refusedAs } from '../conformance/log-claims.ts';
+import { entries, entry, founders, hasCode, index, job, plain } from '../conformance/fixtures.ts';
 import { initStorage } from '../init.ts';
 import { identity, newDirectory, reopen } from './directories.ts';
 import { exited, hasCommand, linesOf, start } from './processes.ts';
-import { assertReceived, stateNames, stateToGive } from './received-state.ts';
 import { SmallDisk } from './small-disk.ts';
+import { assertReceived, createSnapshotSource, stateNames } from './snapshot-source.ts';
 
-const lacksPython = hasCommand('python3') ? false : 'python3, which takes the power away, is not installed';
+const lacksPython = hasCommand('python3') ? false : 'simulating a power loss needs python3';
 const lacksStrace = hasCommand('strace') ? false : 'strace is not installed';
 
-/** Runs a receiver until it prints a line, then does something to it. */
+/** Runs a receiver and calls `then` when it prints `line`. Returns its output lines. */
 async function runUntil(
   context: TestContext,
   args: string[],
@@ -42,31 +41,31 @@ for (const [line, switched] of [
   ['finished', false],
   ['switched', true],
 ] as const) {
-  test(`a power loss right behind "${line}" leaves the ${switched ? 'new' : 'old'} state, whole`, {
+  test(`a power loss after "${line}" leaves one intact state`, {
     skip: lacksPython,
   }, async (context) => {
     const disk = await SmallDisk.mount(context);
     if (typeof disk === 'string') return context.skip(disk);
-    const given = await stateToGive(context, 300);
+    const sender = await createSnapshotSource(context, 300);
     const directory = join(disk.path, 'member');
     await initStorage({ directory, ...identity, reserveBytes: 0, configuration: founders });
-    await runUntil(context, [given.directory, directory], line, async (kill) => disk.losePower(kill));
+    await runUntil(context, [sender.directory, directory], line, async (kill) => disk.losePower(kill));
     const storage = await reopen(directory, { lowSpaceBytes: 0 });
-    if (switched) await assertReceived(storage, given);
+    if (switched) await assertReceived(storage, sender);
     else assert.deepEqual([storage.log.tail, storage.state.checkpointed], [0, null]);
     await storage.close();
     assert.deepEqual(await stateNames(directory), [switched ? 'state-1' : 'state']);
   });
 }
 
-test('the directory of a snapshot and its name are synced before the log switches to it', {
+test("a snapshot's directory and its parent are synced before the log switches to it", {
   skip: lacksStrace,
 }, async (context) => {
-  const given = await stateToGive(context, 5);
+  const sender = await createSnapshotSource(context, 5);
   const directory = await newDirectory(context);
   const trace = `${directory}-trace`;
   const strace = ['strace', '-f', '-y', '-o', trace, '-e', 'trace=fsync,fdatasync,rename'];
-  await runUntil(context, [given.directory, directory], 'the end', async () => undefined, strace);
+  await runUntil(context, [sender.directory, directory], 'the end', async () => undefined, strace);
   const calls = (await readFile(trace, 'utf8')).split('\n');
   const last = (call: string, path: string): number =>
     calls.findLastIndex((line) => line.includes(`${call}(`) && line.includes(path));
@@ -79,12 +78,12 @@ test('the directory of a snapshot and its name are synced before the log switche
   assert.ok(current < inside && data < inside && inside < name && name < switched, calls.join('\n'));
 });
 
-test('a failed fdatasync of a snapshot ends the snapshot, and neither log nor state', {
+test('a failed fdatasync of a snapshot affects neither log nor state', {
   skip: lacksStrace,
 }, async (context) => {
-  const given = await stateToGive(context, 800);
+  const sender = await createSnapshotSource(context, 800);
   const directory = await newDirectory(context);
-  // Writes of the staging only: strace sees the path of the descriptor.
+  // `-P` limits the injected error to the staging's write-ahead log.
   const inject = 'inject=fdatasync:error=EIO:when=2';
   const path = join(directory, 'state-1');
   const strace = [
@@ -99,55 +98,55 @@ test('a failed fdatasync of a snapshot ends the snapshot, and neither log nor st
     '-e',
     inject,
   ];
-  const lines = await runUntil(context, [given.directory, directory], 'the end', async () => undefined, strace);
-  assert.ok(lines.includes('write-failed') && lines.at(-1) === 'log goes on', lines.join());
+  const lines = await runUntil(context, [sender.directory, directory], 'the end', async () => undefined, strace);
+  assert.ok(lines.includes('write-failed') && lines.at(-1) === 'log writable', lines.join());
   const storage = await reopen(directory);
   assert.deepEqual([storage.log.recovered.hardState.term, storage.state.checkpointed], [1, null]);
   await storage.close();
   assert.deepEqual(await stateNames(directory), ['state']);
 });
 
-test('a snapshot for which there is no room is refused before it fills the disk, and removed', async (context) => {
+test('an oversized snapshot is removed before it fills the disk', async (context) => {
   const disk = await SmallDisk.mount(context);
   if (typeof disk === 'string') return context.skip(disk);
-  const given = await stateToGive(context, 3000);
-  const source = await reopen(given.directory);
-  // An open has moved its records into tables, which LevelDB can estimate.
+  const sender = await createSnapshotSource(context, 3000);
+  const source = await reopen(sender.directory);
+  // Reopening moved the records into tables, so LevelDB can estimate their size.
   const exported = await source.snapshots.export();
   const directory = join(disk.path, 'member');
   await initStorage({ directory, ...identity, reserveBytes: 0, configuration: founders });
   let storage = await reopen(directory, { lowSpaceBytes: 20_000_000 });
-  const refused = await storage.snapshots.stage(exported.meta);
+  const rejected = await storage.snapshots.stage(exported.meta);
   const [first] = await firstChunks(exported.chunks(), 1);
-  await assert.rejects(refused.write(first!), (error: unknown) => {
+  await assert.rejects(rejected.write(first!), (error: unknown) => {
     assert.match(
       String(error),
-      /No room for the snapshot .* of about \d+ bytes: \d+ bytes are free, and 20000000 are kept/,
+      /Not enough space for snapshot .* of about \d+ bytes: \d+ bytes are free, and 20000000 are kept/,
     );
-    return refusedAs('no-space')(error);
+    return hasCode('no-space')(error);
   });
   assert.deepEqual([storage.snapshots.staging, await stateNames(directory)], [null, ['state']]);
   await storage.log.persist([job({ term: 1, entries: entries(1, 1, 1) })]);
-  await writeFile(join(disk.path, 'somebody else'), Buffer.alloc(15_000_000));
+  await writeFile(join(disk.path, 'filler'), Buffer.alloc(15_000_000));
   assert.equal((await storage.space()).low, true);
-  await assert.rejects(storage.snapshots.stage(exported.meta), refusedAs('no-space'));
+  await assert.rejects(storage.snapshots.stage(exported.meta), hasCode('no-space'));
   assert.deepEqual(await stateNames(directory), ['state']);
   await storage.close();
 
-  // The watermark is the member's choice. Without one the disk fills up for good, and the log still has not failed.
-  await rm(join(disk.path, 'somebody else'));
+  // Without a watermark the snapshot fills the disk, and the log must survive that too.
+  await rm(join(disk.path, 'filler'));
   storage = await reopen(directory, { lowSpaceBytes: 0 });
   const staging = await storage.snapshots.stage(exported.meta);
   await staging.write(first!);
   const { freeBytes } = await storage.space();
-  await writeFile(join(disk.path, 'somebody else'), Buffer.alloc(freeBytes - 5_000_000));
+  await writeFile(join(disk.path, 'filler'), Buffer.alloc(freeBytes - 5_000_000));
   const stream = exported.chunks(1)[Symbol.asyncIterator]();
   const failure: unknown = await (async () => {
     for (let next = await stream.next(); next.done !== true; next = await stream.next())
       await staging.write(next.value);
   })().catch((error: unknown) => error);
-  assert.ok(refusedAs('no-space')(failure), String(failure));
-  await assert.rejects(staging.finish(), refusedAs('closed'));
+  assert.ok(hasCode('no-space')(failure), String(failure));
+  await assert.rejects(staging.finish(), hasCode('closed'));
   assert.deepEqual([storage.snapshots.staging, await stateNames(directory)], [null, ['state']]);
   await storage.log.persist([job({ term: 1, entries: [entry(2, 1)] })]);
   await storage.close();

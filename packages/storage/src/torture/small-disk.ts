@@ -1,50 +1,50 @@
-// A file system of its own, small enough to fill and disposable enough to lose its power.
+// A small loop-mounted file system that tests can fill up or cut power to.
 import { spawnSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 
-/** EXT4_IOC_SHUTDOWN with "do not flush the journal": what was not synced is gone. Node has no ioctl. */
+/** EXT4_IOC_SHUTDOWN without a journal flush, which discards unsynced data. Uses Python because Node has no ioctl. */
 const shutdown =
   'import fcntl,os,struct,sys;fcntl.ioctl(os.open(sys.argv[1],os.O_RDONLY),0x8004587d,struct.pack("I",2))';
 
 export class SmallDisk {
   readonly path: string;
-  readonly #place: string;
+  readonly #root: string;
 
-  private constructor(place: string) {
-    this.#place = place;
-    this.path = join(place, 'disk');
+  private constructor(root: string) {
+    this.#root = root;
+    this.path = join(root, 'disk');
   }
 
-  /** A mounted disk of 40 MiB, or the reason why there is none. */
+  /** Mounts a 40 MiB disk, or returns the reason to skip the test. */
   static async mount(context: TestContext): Promise<SmallDisk | string> {
     if (process.getuid?.() !== 0) return 'mounting a small file system needs root';
     const disk = new SmallDisk(await mkdtemp(join(tmpdir(), 'conclave-disk-')));
     context.after(async () => {
-      run(disk.#place, 'umount disk || umount -l disk');
-      await rm(disk.#place, { recursive: true });
+      run(disk.#root, 'umount disk || umount -l disk');
+      await rm(disk.#root, { recursive: true });
     });
     const failure = run(
-      disk.#place,
+      disk.#root,
       'truncate -s 40M image && mkfs.ext4 -q image && mkdir disk && mount -o loop image disk',
     );
     return failure === null ? disk : `no loop-mounted file system: ${failure}`;
   }
 
-  /** Takes the power away and gives it back. Whoever still runs on the disk must have been killed by `kill`. */
+  /** Simulates a power loss and remounts. `kill` must end every process that uses the disk. */
   async losePower(kill: () => Promise<void>): Promise<void> {
-    const failure = run(this.#place, `python3 -c '${shutdown}' disk`);
+    const failure = run(this.#root, `python3 -c '${shutdown}' disk`);
     if (failure !== null) throw new Error(failure);
     await kill();
-    const remounted = run(this.#place, 'umount disk && mount -o loop image disk');
+    const remounted = run(this.#root, 'umount disk && mount -o loop image disk');
     if (remounted !== null) throw new Error(remounted);
   }
 }
 
-/** Null, or the last thing that it said. */
-function run(place: string, script: string): string | null {
-  const { status, stderr } = spawnSync('sh', ['-c', script], { cwd: place, encoding: 'utf8' });
+/** Runs a shell script. Returns `null` on success, or the last line of stderr. */
+function run(root: string, script: string): string | null {
+  const { status, stderr } = spawnSync('sh', ['-c', script], { cwd: root, encoding: 'utf8' });
   return status === 0 ? null : (stderr.trim().split('\n').at(-1) ?? `exit ${status}`);
 }

@@ -1,7 +1,7 @@
-// Writes entries one job after the other and prints the index of each that is durable, until it is killed or a write fails.
-// Arguments: directory, bytes of an entry, first index, jobs or 0 for no end.
+// Persists one entry per job and prints each durable index, until it is killed or a write fails.
+// Arguments: directory, entry size in bytes, and number of jobs (0 for no limit).
 import { argv, stdout } from 'node:process';
-import { bytes, entries, founders, index, job, position } from '../conformance/entries.ts';
+import { bytes, entries, founders, index, job, position } from '../conformance/fixtures.ts';
 import { StorageError } from '../storage-error.ts';
 import { reopen } from './directories.ts';
 

@@ -1,30 +1,31 @@
-// `npm run torture`: everything that can befall a data directory, done to real ones, and the tables of docs/durability.md as this run
-// makes them. Fails when a row comes out otherwise than the document says, or was not tried. What this machine does not allow is
-// skipped by name; with CONCLAVE_REQUIRE=all that is a failure, too.
+// `npm run torture` runs the storage fault tests and prints the two tables of docs/durability.md with the results. It
+// fails if a row's test fails or does not run. Tests that this machine cannot run are skipped, which is also a failure
+// with CONCLAVE_REQUIRE=all.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { run } from 'node:test';
 import { guard } from '../processes/guardian.ts';
 import { root } from '../workspace/packages.ts';
-import { type Event, eventsIn, type Outcome, outcomeOf } from './events.ts';
+import { type Fault, type Outcome, outcomeOf, parseFaults } from './fault-table.ts';
 
 const fileTimeoutMs = 600_000;
-const tortures = 'packages/storage/src/torture';
+const testDirectory = 'packages/storage/src/torture';
 const files = [
-  ...readdirSync(join(root, tortures))
+  ...readdirSync(join(root, testDirectory))
     .filter((name) => name.endsWith('.test.ts'))
-    .map((name) => join(root, tortures, name)),
+    .map((name) => join(root, testDirectory, name)),
   join(root, 'packages/testkit/src/pressure/old-copy.test.ts'),
+  join(root, 'packages/testkit/src/pressure/copied-directory.test.ts'),
 ];
 
 guard();
-// The test that makes the table of damages prints it then.
+// Makes outcome-table.test.ts print its table.
 process.env['CONCLAVE_SHOW'] = 'outcomes';
 
 const outcomes = new Map<string, Outcome>();
 let table = '';
 const stream = run({ files, concurrency: 2, timeout: fileTimeoutMs, forceExit: true });
-stream.on('test:pass', ({ name, skip }) => outcomes.set(name, skip === undefined ? 'as said' : `skipped: ${skip}`));
+stream.on('test:pass', ({ name, skip }) => outcomes.set(name, skip === undefined ? 'passed' : `skipped: ${skip}`));
 stream.on('test:fail', ({ details, name }) => {
   outcomes.set(name, 'FAILED');
   console.log(`FAILED ${name}\n${String(details.error.cause ?? details.error)}\n`);
@@ -34,17 +35,17 @@ stream.on('test:stdout', ({ message }) => {
 });
 for await (const _ of stream);
 
-console.log(`One damage to one file, and what an open makes of it:\n\n${table}`);
-console.log('Events that are more than damage to a file:\n');
-const events = eventsIn(readFileSync(join(root, 'docs/durability.md'), 'utf8'));
-const rows = events.map((event): readonly [Event, Outcome] => [event, outcomeOf(event, outcomes)]);
-for (const [{ event, happens }, outcome] of rows) console.log(`| ${event} | ${happens} | ${outcome} |`);
+console.log(`Result of opening a directory with one damaged file:\n\n${table}`);
+console.log('Other faults:\n');
+const faults = parseFaults(readFileSync(join(root, 'docs/durability.md'), 'utf8'));
+const rows = faults.map((fault): readonly [Fault, Outcome] => [fault, outcomeOf(fault, outcomes)]);
+for (const [{ fault, result }, outcome] of rows) console.log(`| ${fault} | ${result} | ${outcome} |`);
 
 const all = [...outcomes.values(), ...rows.map(([, outcome]) => outcome)];
-const failed = all.filter((outcome) => outcome === 'FAILED' || outcome === 'not tried').length;
+const failed = all.filter((outcome) => outcome === 'FAILED' || outcome === 'not run').length;
 const skipped = [...outcomes.values()].filter((outcome) => outcome.startsWith('skipped')).length;
 console.log(
   `\n${outcomes.size - skipped} tests in ${files.length} files, ${skipped} skipped, ${failed} rows or tests failed`,
 );
-const lacks = process.env['CONCLAVE_REQUIRE'] === 'all' && skipped > 0;
-process.exitCode = failed > 0 || events.length === 0 || table === '' || lacks ? 1 : 0;
+const hasForbiddenSkips = process.env['CONCLAVE_REQUIRE'] === 'all' && skipped > 0;
+process.exitCode = failed > 0 || faults.length === 0 || table === '' || hasForbiddenSkips ? 1 : 0;

@@ -1,0 +1,158 @@
+import type { IncomingMessage } from 'node:http';
+import type { Socket } from 'node:net';
+import type { Member } from '@conclave/member';
+import { subprotocol, wireLimits } from '@conclave/protocol';
+import type { Logger } from 'pino';
+import { type WebSocket, WebSocketServer } from 'ws';
+import { bounds } from '../bounds.ts';
+import type { Endpoint } from '../config/options.ts';
+import type { OriginPolicy } from '../config/origin-policy.ts';
+import { routeRequest } from '../http/routes.ts';
+import type { WebFile } from '../http/web-files.ts';
+import { HttpPort } from '../net/http-port.ts';
+import { LivenessMonitor, type LivenessOptions } from '../net/liveness.ts';
+import { RequestSlots } from '../net/request-slots.ts';
+import {
+  closeWebSocket,
+  policyViolation,
+  refuseUpgrade,
+  sendFrame,
+  webSocketServerOptions,
+} from '../net/web-socket.ts';
+import { MetricsPage } from '../telemetry/metrics.ts';
+import { answerPings, LargeMessages, SocketReader } from './input.ts';
+
+export interface ClientListenerOptions {
+  /** Files of the dashboard by path, or `null` to serve a status page instead. */
+  readonly dashboard?: ReadonlyMap<string, WebFile> | null;
+  readonly maxConnections?: number;
+  readonly liveness?: LivenessOptions;
+}
+
+const clientLiveness = { pingIntervalMs: bounds.clientPingIntervalMs, silenceMs: bounds.clientSilenceMs };
+
+/** The port for clients and browsers: WebSocket for the protocol, HTTP for everything else. */
+export class ClientListener {
+  readonly #member: Member;
+  readonly #policy: OriginPolicy;
+  readonly #log: Logger;
+  readonly #port: HttpPort;
+  readonly #sockets: WebSocketServer;
+  readonly #liveness: LivenessMonitor;
+  readonly #reader = new SocketReader();
+  readonly #largeMessages = new LargeMessages();
+
+  constructor(
+    member: Member,
+    policy: OriginPolicy,
+    log: Logger,
+    {
+      dashboard = null,
+      maxConnections = bounds.maxClientConnections,
+      liveness = clientLiveness,
+    }: ClientListenerOptions = {},
+  ) {
+    this.#member = member;
+    this.#policy = policy;
+    this.#log = log;
+    this.#sockets = new WebSocketServer({
+      ...webSocketServerOptions,
+      noServer: true,
+      autoPong: false,
+      maxPayload: wireLimits.maxClientFrameBytes,
+      handleProtocols: (offered) => (offered.has(subprotocol) ? subprotocol : false),
+    });
+    this.#port = new HttpPort(maxConnections, this.#sockets, log, {
+      request: async (request, response, signal) => routeRequest(routes, request, response, signal),
+      upgrade: (request, transport, head) => this.#upgrade(request, transport, head),
+    });
+    const routes = {
+      member,
+      policy,
+      dashboard,
+      metrics: new MetricsPage(member),
+      slots: new RequestSlots(bounds.maxHttpRequests),
+      tasks: this.#port.tasks,
+    };
+    this.#liveness = new LivenessMonitor(liveness);
+  }
+
+  /** Rejects if the address is in use. Resolves to the port, which the system chooses if it is 0. */
+  async listen(endpoint: Endpoint): Promise<number> {
+    return this.#port.listen(endpoint);
+  }
+
+  async close(): Promise<void> {
+    this.#liveness.close();
+    await this.#port.close();
+  }
+
+  #upgrade(request: IncomingMessage, transport: Socket, head: Buffer): void {
+    const refusal = this.#refusal(request, transport);
+    const forbidden = this.#policy.upgradeRefusal(request.headers);
+    const reason = refusal?.reason ?? forbidden;
+    if (reason !== null) this.#log.warn({ address: transport.remoteAddress, reason }, 'refused a client');
+    if (refusal !== null) return refuseUpgrade(transport, refusal.status, refusal.reason);
+    this.#sockets.handleUpgrade(request, transport, head, (client) => {
+      if (forbidden === null) return this.#accept(client, transport);
+      // A page can read the reason of a closed WebSocket, but not the response to a refused upgrade.
+      client.on('error', () => {});
+      this.#reader.attach(client, transport);
+      closeWebSocket(client, policyViolation, forbidden);
+    });
+  }
+
+  #refusal(request: IncomingMessage, transport: Socket): { readonly status: number; readonly reason: string } | null {
+    const offered = (request.headers['sec-websocket-protocol'] ?? '').split(',').map((one) => one.trim());
+    if (!offered.includes(subprotocol))
+      return { status: 400, reason: `the WebSocket subprotocol must be ${subprotocol}` };
+    const { connections } = this.#port;
+    if (connections.establish(transport)) return null;
+    return {
+      status: 503,
+      reason: `this member has ${connections.establishedLimit} client connections, which is its limit`,
+    };
+  }
+
+  #accept(client: WebSocket, transport: Socket): void {
+    client.binaryType = 'nodebuffer';
+    let handledMs = 0;
+    // This listener must run first: `LargeMessages` keeps the slot of a message if the member pauses the socket here.
+    client.on('message', (data: Buffer, isBinary) => {
+      const beganMs = performance.now();
+      if (isBinary) connection.receive(data);
+      else client.close(1003, 'binary frames only');
+      handledMs += performance.now() - beganMs;
+    });
+    const input = this.#reader.attach(client, transport, (tookMs) => {
+      // The member has already charged for handling the messages, so charge only for parsing them.
+      connection.charge(tookMs - handledMs);
+      handledMs = 0;
+    });
+    const flow = this.#largeMessages.watch(client, transport, input);
+    const connection = this.#member.connectClient({
+      send: (frame) => sendFrame(client, transport, frame),
+      get bufferedBytes(): number {
+        return client.bufferedAmount;
+      },
+      address: transport.remoteAddress,
+      port: transport.remotePort,
+      ...flow,
+      close: () => client.close(),
+    });
+    this.#liveness.watch(client, transport);
+    answerPings(client, () => {
+      const fields = { address: transport.remoteAddress, limitPerSecond: bounds.maxControlFramesPerSecond };
+      this.#log.warn(fields, 'closed a client connection that sent too many pings or pongs');
+    });
+    client.on('error', (error: NodeJS.ErrnoException) =>
+      this.#log.warn(
+        { error: error.message },
+        error.code === 'WS_ERR_UNSUPPORTED_MESSAGE_LENGTH'
+          ? `a client sent a frame of more than ${wireLimits.maxClientFrameBytes} bytes`
+          : 'client connection failed',
+      ),
+    );
+    client.on('close', () => connection.closed());
+  }
+}

@@ -1,0 +1,173 @@
+// Limits on a client's WebSocket input before it reaches the member: parsing time, memory and control frames.
+import type { Socket } from 'node:net';
+import { clientIdentity } from '@conclave/member';
+import type { WebSocket } from 'ws';
+import { bounds } from '../bounds.ts';
+import { RequestSlots } from '../net/request-slots.ts';
+import { TaskQueue } from '../net/task-queue.ts';
+
+/** Pauses and resumes reading from one connection. Calls nest. */
+export interface FlowControl {
+  pause(): void;
+  resume(): void;
+}
+
+interface Input {
+  readonly socket: WebSocket;
+  readonly transport: Socket;
+  readonly client: string;
+  readonly onParsed: (tookMs: number) => void;
+  isQueued: boolean;
+  /** Bytes that were parsed since the WebSocket began to close. */
+  closingBytes: number;
+}
+
+/**
+ * Feeds the input of clients to ws a piece at a time.
+ *
+ * Left alone, ws parses everything that has arrived, even after a pause. That can be ten thousand frames for each
+ * connection. Here the input stays in the socket as bytes. After `inputSliceMs`, clients are served round-robin.
+ */
+export class SocketReader {
+  readonly #tasks = new TaskQueue(1);
+  /** Time spent on input in this turn of the event loop, or null before the first piece. */
+  #usedMs: number | null = null;
+
+  /** Takes over the input of `socket`. `onParsed` receives the time for each piece, including `message` listeners. */
+  attach(socket: WebSocket, transport: Socket, onParsed: (tookMs: number) => void = () => {}): FlowControl {
+    const client = clientIdentity(transport.remoteAddress);
+    const input = { socket, transport, client, onParsed, isQueued: false, closingBytes: 0 };
+    // With a `readable` listener, a stream emits `data` only when `read` is called.
+    transport.on('readable', () => this.#drain(input));
+    // When the connection closes, ws would parse all remaining input at once.
+    transport.prependListener('close', () => void transport.removeAllListeners('data').read());
+    let pauses = 0;
+    return {
+      pause: () => {
+        if (pauses++ === 0) socket.pause();
+      },
+      resume: () => {
+        if (--pauses > 0) return;
+        socket.resume();
+        // The caller does not expect to receive a message during this call.
+        queueMicrotask(() => this.#drain(input));
+      },
+    };
+  }
+
+  #drain(input: Input): void {
+    if (input.isQueued) return;
+    while ((this.#usedMs ?? 0) < bounds.inputSliceMs || input.transport.readableLength <= bounds.smallInputBytes) {
+      if (!this.#parsePiece(input)) return;
+    }
+    input.isQueued = true;
+    this.#tasks.add(input.client, () => {
+      input.isQueued = false;
+      if (this.#parsePiece(input)) this.#drain(input);
+    });
+  }
+
+  /** Returns false if there is no input, or if it must not be read now. */
+  #parsePiece(input: Input): boolean {
+    const { socket, transport } = input;
+    if (socket.isPaused || transport.destroyed || input.closingBytes > bounds.maxClosingBytes) return false;
+    const beganMs = performance.now();
+    const size = transport.readableLength > bounds.inputPieceBytes ? bounds.inputPieceBytes : undefined;
+    const piece = transport.read(size) as Buffer | null;
+    if (piece === null) return false;
+    if (socket.readyState !== socket.OPEN) input.closingBytes += piece.length;
+    const tookMs = performance.now() - beganMs;
+    if (this.#usedMs === null) setImmediate(() => (this.#usedMs = null));
+    this.#usedMs = (this.#usedMs ?? 0) + tookMs;
+    input.onParsed(tookMs);
+    return true;
+  }
+}
+
+/** Header and mask of a control frame from a client (RFC 6455 §5.2). */
+const controlHeaderBytes = 6;
+
+/**
+ * Limits the memory used by large messages that are partly received or not handled yet.
+ *
+ * A message that is larger than `smallMessageBytes` needs one of `maxLargeMessages` slots. Its connection is paused
+ * until a slot is free. It has `messageTimeoutMs` to get the slot, and the same time again to arrive.
+ */
+export class LargeMessages {
+  readonly #slots = new RequestSlots(bounds.maxLargeMessages);
+
+  /**
+   * Observes the messages of `socket`, which runs over `transport`, until it closes. The member pauses the socket
+   * through the returned object while messages wait, and a large message keeps its slot for that time.
+   */
+  watch(socket: WebSocket, transport: Socket, flow: FlowControl): FlowControl {
+    const client = clientIdentity(transport.remoteAddress);
+    let receivedBytes = 0;
+    let isBacklogged = false;
+    /** Aborting it frees the slot. */
+    let slot: AbortController | null = null;
+    let timeout: NodeJS.Timeout | undefined;
+    const restartTimeout = (): void => {
+      clearTimeout(timeout);
+      timeout = setTimeout(() => socket.terminate(), bounds.messageTimeoutMs);
+    };
+    const free = (): void => {
+      clearTimeout(timeout);
+      slot?.abort();
+      slot = null;
+    };
+    const completed = (): void => {
+      receivedBytes = 0;
+      clearTimeout(timeout);
+      if (!isBacklogged) free();
+    };
+    const subtract = (data: Buffer): void => {
+      receivedBytes = Math.max(0, receivedBytes - data.length - controlHeaderBytes);
+    };
+    // Runs before ws reads the data, which can complete the message.
+    transport.prependListener('data', (data: Buffer) => {
+      receivedBytes += data.length;
+      if (receivedBytes <= bounds.smallMessageBytes || slot !== null) return;
+      slot = new AbortController();
+      const { signal } = slot;
+      restartTimeout();
+      flow.pause();
+      void this.#slots.take(client, signal).then(() => {
+        if (!signal.aborted && !isBacklogged) restartTimeout();
+        flow.resume();
+      });
+    });
+    socket.on('message', completed).on('close', free).on('ping', subtract).on('pong', subtract);
+    return {
+      pause: () => {
+        isBacklogged = true;
+        flow.pause();
+      },
+      resume: () => {
+        isBacklogged = false;
+        free();
+        flow.resume();
+      },
+    };
+  }
+}
+
+const secondMs = 1_000;
+
+/**
+ * Answers a client's pings. Control frames bypass the request limits, so a flood of pings or pongs terminates the
+ * connection and calls `onFlood`.
+ */
+export function answerPings(socket: WebSocket, onFlood: () => void): void {
+  let sinceMs = Number.NEGATIVE_INFINITY;
+  let frames = 0;
+  const answer = (data: Buffer): void => socket.pong(data);
+  const count = (): void => {
+    const nowMs = performance.now();
+    if (nowMs - sinceMs >= secondMs) [sinceMs, frames] = [nowMs, 0];
+    if (++frames <= bounds.maxControlFramesPerSecond) return;
+    socket.off('ping', answer).off('ping', count).off('pong', count).terminate();
+    onFlood();
+  };
+  socket.on('ping', answer).on('ping', count).on('pong', count);
+}

@@ -1,0 +1,150 @@
+import { readFileSync } from 'node:fs';
+import { z } from 'zod';
+import { type MemberOptions, type MemberUrls, OptionError } from './options.ts';
+import { parseAllowed } from './origin-policy.ts';
+
+const logFormats = ['json', 'text'] as const;
+const logLevels = ['debug', 'info', 'warn', 'error', 'silent'] as const;
+
+const maxMemberId = 2 ** 32 - 1;
+const maxElectionMs = 60_000;
+const heartbeatsPerElection = 3;
+
+const memberUrls = z.strictObject({
+  id: z.int().min(1).max(maxMemberId),
+  clientUrl: z.string(),
+  peerUrl: z.string(),
+});
+
+/** A member's configuration, merged from the command line, the environment and a file. */
+export interface MemberConfiguration {
+  readonly data: string;
+  readonly id?: number | undefined;
+  readonly cluster?: string | undefined;
+  readonly members: readonly MemberUrls[];
+  readonly join?: string | undefined;
+  readonly listen?: string | undefined;
+  readonly listenPeer?: string | undefined;
+  readonly allowHosts: readonly string[];
+  readonly allowOrigins: readonly string[];
+  readonly heartbeatMs: number;
+  readonly electionMs: number;
+  readonly logLevel: (typeof logLevels)[number];
+  readonly logFormat: (typeof logFormats)[number];
+  readonly noThrottle: boolean;
+  readonly insecure: boolean;
+}
+
+/** The settings from one of those sources. */
+export type ConfigurationLayer = {
+  readonly [Name in keyof MemberConfiguration]?: MemberConfiguration[Name] | undefined;
+};
+
+const layer = z
+  .strictObject({
+    data: z.string().min(1),
+    id: z.int().min(1).max(maxMemberId),
+    cluster: z.string(),
+    members: z.array(memberUrls),
+    join: z.string(),
+    listen: z.string(),
+    listenPeer: z.string(),
+    allowHosts: z.array(z.string()),
+    allowOrigins: z.array(z.string()),
+    heartbeatMs: z.int().min(5).max(maxElectionMs),
+    electionMs: z.int().min(10).max(maxElectionMs),
+    logLevel: z.enum(logLevels),
+    logFormat: z.enum(logFormats),
+    noThrottle: z.boolean(),
+    insecure: z.boolean(),
+  })
+  .partial();
+
+const defaults = {
+  members: [],
+  allowHosts: [],
+  allowOrigins: [],
+  heartbeatMs: 100,
+  electionMs: 1_000,
+  logLevel: 'info',
+  logFormat: 'json',
+  noThrottle: false,
+  insecure: false,
+} as const;
+
+/** Reads a JSON file. Throws an OptionError that names the file and everything that is wrong in it. */
+export function readConfigurationFile(path: string): ConfigurationLayer {
+  let text: string;
+  try {
+    // Not 'utf8': that would keep a byte order mark, which editors on Windows write and JSON.parse rejects.
+    text = new TextDecoder().decode(readFileSync(path));
+  } catch (error) {
+    throw new OptionError(`${path}: ${(error as NodeJS.ErrnoException).code ?? String(error)}`, { cause: error });
+  }
+  try {
+    return validateLayer(JSON.parse(text), path);
+  } catch (error) {
+    if (error instanceof SyntaxError) throw new OptionError(`${path}: ${error.message}`, { cause: error });
+    throw error;
+  }
+}
+
+/** The first layer that sets any of these decides whether the member founds or joins a cluster. */
+const identitySettings = ['id', 'cluster', 'join'] as const;
+
+/** Merges and validates the layers. Earlier layers take precedence. Throws OptionError. */
+export function mergeConfiguration(layers: readonly ConfigurationLayer[]): MemberConfiguration {
+  const identityLayer = layers.find((one) => identitySettings.some((name) => one[name] !== undefined)) ?? {};
+  const merged: Record<string, unknown> = { ...defaults };
+  for (const one of layers.toReversed()) {
+    for (const [name, value] of Object.entries(one)) if (value !== undefined) merged[name] = value;
+  }
+  if (identityLayer.join !== undefined && identityLayer.id === undefined && identityLayer.cluster === undefined) {
+    delete merged['id'];
+    delete merged['cluster'];
+  } else if (identityLayer.join === undefined) delete merged['join'];
+  const validated = validateLayer(merged, 'configuration');
+  if (validated.data === undefined) throw new OptionError(describeMissing('data'));
+  // All other required settings have defaults.
+  const configuration = validated as MemberConfiguration;
+  parseAllowed(configuration);
+  const { cluster, electionMs, heartbeatMs, id, join } = configuration;
+  if (electionMs < heartbeatMs * heartbeatsPerElection) {
+    const minimum = `${heartbeatsPerElection} times heartbeatMs (${heartbeatMs})`;
+    throw new OptionError(`electionMs must be at least ${minimum}, got ${electionMs}`);
+  }
+  if (join !== undefined && (id !== undefined || cluster !== undefined)) {
+    throw new OptionError(
+      `${id === undefined ? 'cluster' : 'id'} cannot be combined with a join token, which already contains it`,
+    );
+  }
+  if (join === undefined && (id === undefined || cluster === undefined)) {
+    throw new OptionError(`${describeMissing(id === undefined ? 'id' : 'cluster')}, or use a join token`);
+  }
+  return configuration;
+}
+
+function describeMissing(name: 'data' | 'id' | 'cluster'): string {
+  return `${name} is required: set --${name}, $CONCLAVE_${name.toUpperCase()} or "${name}" in the --config file`;
+}
+
+export function toMemberOptions(configuration: MemberConfiguration): MemberOptions {
+  const { cluster, data, id, join, listen, listenPeer, members, ...rest } = configuration;
+  const run = {
+    ...rest,
+    directory: data,
+    ...(listen === undefined ? {} : { listen }),
+    ...(listenPeer === undefined ? {} : { listenPeer }),
+  };
+  if (join !== undefined) return { ...run, join, members };
+  return { ...run, id: id ?? 0, cluster: cluster ?? '', members };
+}
+
+function validateLayer(value: unknown, source: string): ConfigurationLayer {
+  const result = layer.safeParse(value);
+  if (result.success) return result.data;
+  const issues = result.error.issues.map(({ message, path }) =>
+    path.length === 0 ? message : `${path.map(String).join('.')}: ${message}`,
+  );
+  throw new OptionError(`${source}: ${issues.join('; ')}`);
+}

@@ -1,0 +1,181 @@
+import { createHash } from 'node:crypto';
+import type { Configuration, MemberAddress, MemberId } from '@conclave/member';
+import { decodeJoinToken, type JoinToken, memberUrlProblem, ProtocolError } from '@conclave/protocol';
+
+/** An invalid option. The message names it and the expected form. */
+export class OptionError extends Error {
+  override readonly name = 'OptionError';
+}
+
+export interface MemberUrls {
+  readonly id: number;
+  readonly clientUrl: string;
+  readonly peerUrl: string;
+}
+
+export type MemberOptions = FoundingOptions | JoiningOptions;
+
+/** Options for one of the cluster's initial members. */
+export interface FoundingOptions extends RunOptions {
+  readonly id: number;
+  /** Printable ASCII without spaces, at most 40 bytes. The same for all founding members. */
+  readonly cluster: string;
+  /** All founding members, this one included. */
+  readonly members: readonly MemberUrls[];
+}
+
+/** Options for a member added to a running cluster. */
+export interface JoiningOptions extends RunOptions {
+  /** The token printed by `conclave member add`. */
+  readonly join: string;
+  /** Addresses of members that are no longer where the token or the membership table says. */
+  readonly members?: readonly MemberUrls[];
+}
+
+export interface AllowOptions {
+  /** `Host` header names to accept in addition to the members' own. */
+  readonly allowHosts?: readonly string[];
+  /** Origins of web pages that may connect, in addition to the members' own. */
+  readonly allowOrigins?: readonly string[];
+}
+
+interface RunOptions extends AllowOptions {
+  /** The data directory. It is created on first start and permanently tied to this member. */
+  readonly directory: string;
+  /** `host:port` for clients. Defaults to this member's client URL. */
+  readonly listen?: string;
+  /** `host:port` for other members. Defaults to this member's peer URL. */
+  readonly listenPeer?: string;
+  /** Folder of a built dashboard to serve at `/`. Without it, `/` is a simple status page. */
+  readonly dashboard?: string;
+  readonly heartbeatMs?: number;
+  readonly electionMs?: number;
+  /** Never throttle a client address that causes most of the load, such as a proxy. */
+  readonly noThrottle?: boolean;
+  /** Allows non-loopback addresses, although there is no encryption or authentication yet. */
+  readonly insecure?: boolean;
+  /** Destination for log lines. Defaults to stderr. */
+  readonly log?: { write(line: string): void };
+  readonly logFormat?: 'json' | 'text';
+  readonly logLevel?: 'debug' | 'info' | 'warn' | 'error' | 'silent';
+}
+
+export interface Endpoint {
+  readonly host: string;
+  readonly port: number;
+}
+
+const maxClusterNameBytes = 40;
+const clusterName = /^[\x21-\x7e]+$/;
+
+/** A member's identity and initial peers, derived from its options. */
+export interface MemberIdentity {
+  readonly clusterId: string;
+  readonly id: MemberId;
+  /** Includes this member. */
+  readonly members: readonly MemberAddress[];
+  /** This member's peer URL if it was given explicitly, or `null` if it only comes from the join token. */
+  readonly peerUrl: string | null;
+  /** `null` for a founding member. */
+  readonly joinSecret: Uint8Array | null;
+}
+
+/** Throws OptionError. */
+export function resolveIdentity(options: MemberOptions): MemberIdentity {
+  return 'join' in options ? joiningIdentity(options) : foundingIdentity(options);
+}
+
+function foundingIdentity({ cluster, id, members }: FoundingOptions): MemberIdentity {
+  if (!clusterName.test(cluster) || cluster.length > maxClusterNameBytes) {
+    throw new OptionError(
+      `cluster name must be 1 to ${maxClusterNameBytes} printable ASCII characters without spaces, got ${JSON.stringify(cluster)}`,
+    );
+  }
+  checkMemberId(id);
+  const addresses = parseAddresses(members);
+  const ids = addresses.map((member) => member.id);
+  const own = addresses.find((member) => member.id === id);
+  if (own === undefined) throw new OptionError(`member ${id} is not among the members given: ${ids.join(', ')}`);
+  return {
+    clusterId: deriveClusterId(cluster, ids),
+    id: own.id,
+    members: addresses,
+    peerUrl: own.peerUrl,
+    joinSecret: null,
+  };
+}
+
+/** Returns the initial Raft configuration. It is empty for a joining member, which waits for the leader to add it. */
+export function foundingConfiguration({ joinSecret, members }: MemberIdentity): Configuration {
+  const voters = joinSecret === null ? members.map(({ id }) => id).toSorted((a, b) => a - b) : [];
+  return { voters, votersOutgoing: [], learners: [], learnersNext: [], leaseReads: false };
+}
+
+function joiningIdentity({ join, members = [] }: JoiningOptions): MemberIdentity {
+  const { clientUrl, clusterId, member, members: others, peerUrl, secret } = parseToken(join);
+  const given = new Map([...others, { id: member, clientUrl, peerUrl }, ...members].map((one) => [one.id, one]));
+  const own = members.find(({ id }) => id === member)?.peerUrl ?? null;
+  const all = parseAddresses([...given.values()]);
+  return { clusterId, id: member as MemberId, members: all, peerUrl: own, joinSecret: secret };
+}
+
+function parseToken(join: string): JoinToken {
+  try {
+    return decodeJoinToken(join);
+  } catch (error) {
+    if (!(error instanceof ProtocolError)) throw error;
+    throw new OptionError(error.message, { cause: error });
+  }
+}
+
+function parseAddresses(members: readonly MemberUrls[]): MemberAddress[] {
+  const seen = new Set<number>();
+  return members.map(({ clientUrl, id, peerUrl }) => {
+    checkMemberId(id);
+    if (seen.has(id)) throw new OptionError(`member ${id} is given twice`);
+    seen.add(id);
+    for (const url of [clientUrl, peerUrl]) parseEndpoint(url);
+    return { id: id as MemberId, name: `member-${id}`, clientUrl, peerUrl };
+  });
+}
+
+function checkMemberId(id: number): void {
+  const isMemberId = Number.isInteger(id) && id > 0 && id < 2 ** 32;
+  if (!isMemberId) throw new OptionError(`member ID must be an integer from 1 to 4294967295, got ${id}`);
+}
+
+/** Derives the cluster ID from the name and the founding member IDs. Addresses are excluded because they can change. */
+function deriveClusterId(cluster: string, members: readonly MemberId[]): string {
+  const ids = members.toSorted((a, b) => a - b);
+  const digest = createHash('sha256')
+    .update(JSON.stringify([cluster, ids]))
+    .digest('hex');
+  return `${cluster}-${digest.slice(0, 12)}`;
+}
+
+export function parseEndpoint(url: string): Endpoint {
+  let parsed: URL;
+  try {
+    parsed = new URL(url);
+  } catch (error) {
+    throw new OptionError(`expected a URL such as ws://127.0.0.1:7401, got ${JSON.stringify(url)}`, { cause: error });
+  }
+  if (parsed.protocol !== 'ws:') throw new OptionError(`URL ${url}: only ws:// is supported`);
+  if (parsed.port === '') throw new OptionError(`URL ${url}: the port is missing`);
+  const problem = memberUrlProblem(url);
+  if (problem !== null) throw new OptionError(`URL ${problem}`);
+  return { host: parsed.hostname.replaceAll(/^\[|\]$/g, ''), port: Number(parsed.port) };
+}
+
+export function parseListen(text: string): Endpoint {
+  const match = /^(?:\[(?<six>[^\]]+)\]|(?<host>[^:]+)):(?<port>\d+)$/.exec(text);
+  const port = Number(match?.groups?.['port']);
+  const host = match?.groups?.['six'] ?? match?.groups?.['host'];
+  if (host === undefined || port > 65_535)
+    throw new OptionError(`listen address must be host:port, such as 127.0.0.1:7401, got ${JSON.stringify(text)}`);
+  return { host, port };
+}
+
+export function isLoopback(host: string): boolean {
+  return host === 'localhost' || host === '::1' || /^127(?:\.\d{1,3}){3}$/.test(host);
+}

@@ -1,0 +1,67 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { OriginPolicy } from './origin-policy.ts';
+
+const members = ['ws://127.0.0.1:7401', 'ws://127.0.0.1:7402', 'ws://db-1.example:7400'];
+const policy = new OriginPolicy(() => members, {
+  allowHosts: ['conclave', '.conclave.svc'],
+  allowOrigins: ['https://ops.example'],
+});
+
+function refusal(host: string, origin?: string): string | null {
+  return policy.requestRefusal({ host, origin });
+}
+
+test('a page served by one member may connect to every member', () => {
+  const pages = ['http://127.0.0.1:7401', 'http://localhost:7401', 'http://db-1.example:7400', 'https://ops.example'];
+  for (const page of pages) assert.equal(refusal('127.0.0.1:7402', page), null, page);
+  // A tunnel uses a port that the member does not know, but the page is same-origin.
+  assert.equal(refusal('localhost:9000', 'http://localhost:9000'), null);
+});
+
+test('foreign origins and DNS rebinding are rejected', () => {
+  assert.match(refusal('127.0.0.1:7402', 'http://evil.example') ?? '', /Origin "http:\/\/evil\.example"/);
+  assert.match(refusal('127.0.0.1:7402', 'http://localhost:9000') ?? '', /Origin/);
+  assert.match(
+    refusal('evil.example:7402', 'http://evil.example:7402') ?? '',
+    /Host "evil\.example:7402".*--allow-host/,
+  );
+  // A same-origin GET has no Origin.
+  assert.match(refusal('evil.example:7402') ?? '', /Host/);
+});
+
+test('a non-browser client may connect under any host name', () => {
+  for (const host of ['conclave.other.svc:7400', 'proxy.example', 'evil.example']) {
+    assert.equal(policy.upgradeRefusal({ host }), null, host);
+    assert.match(policy.upgradeRefusal({ host, origin: `http://${host}` }) ?? '', /Host/, host);
+  }
+  assert.equal(policy.requestRefusal({}), null, 'HTTP/1.0 without Host');
+});
+
+test('allowed hosts match exact names, subdomains of dotted names, and hosts of allowed origins', () => {
+  const allowed = [
+    'conclave',
+    'conclave:7400',
+    'CONCLAVE.',
+    'conclave.svc',
+    'a.conclave.svc',
+    'b.a.conclave.svc:7400',
+    'ops.example',
+  ];
+  for (const host of allowed) assert.equal(refusal(host), null, host);
+  for (const host of ['a.conclave', 'evilconclave.svc', 'svc', 'conclave.svc.evil.example', '', 'a.ops.example'])
+    assert.match(refusal(host) ?? '', /Host/, host);
+});
+
+test('malformed hosts and malformed or opaque origins are rejected', () => {
+  for (const host of ['*', '*.svc', '.', '', 'http://a', 'a:80', 'a/b', 'a b']) {
+    assert.throws(() => new OriginPolicy(() => [], { allowHosts: [host] }), /allowed host must be .*, got "/, host);
+  }
+  for (const origin of ['*', 'null', 'app.example', 'chrome-extension://abc', 'file:///a']) {
+    assert.throws(
+      () => new OriginPolicy(() => [], { allowOrigins: [origin] }),
+      /allowed origin must be .*, got "/,
+      origin,
+    );
+  }
+});

@@ -1,0 +1,94 @@
+import type { IncomingHttpHeaders } from 'node:http';
+import { isIP } from 'node:net';
+import { domainToASCII } from 'node:url';
+import { type AllowOptions, isLoopback, OptionError } from './options.ts';
+
+/**
+ * Decides which web pages may use this member. Otherwise any site opened in a browser on this network could.
+ *
+ * A browser names the page in the `Origin` header of each WebSocket upgrade and of each request that is not a
+ * same-origin GET. The `Host` header stops DNS rebinding, where a page makes its own name resolve to this member and
+ * so becomes same-origin. WebSocket clients other than browsers are not restricted.
+ */
+export class OriginPolicy {
+  readonly #clientUrls: () => readonly string[];
+  readonly #allowedHosts: readonly string[];
+  readonly #allowedOrigins: readonly string[];
+
+  /** `clientUrls` returns the client URLs of all current members. Throws OptionError like `parseAllowed`. */
+  constructor(clientUrls: () => readonly string[], options: AllowOptions) {
+    const { hosts, origins } = parseAllowed(options);
+    this.#clientUrls = clientUrls;
+    this.#allowedOrigins = origins;
+    this.#allowedHosts = [...hosts, ...origins.map((origin) => new URL(origin).hostname)];
+  }
+
+  /** Returns why an HTTP request is refused, or `null`. Checks `Host` even without `Origin`, against DNS rebinding. */
+  requestRefusal({ host, origin }: IncomingHttpHeaders): string | null {
+    // Browsers always send Host. Health checks that speak HTTP/1.0 do not.
+    if (host !== undefined && !this.#allowsHost(hostnameOf(host))) {
+      const name = JSON.stringify(host);
+      return `Host ${name} is not an address or a known name of this member. Allow it with --allow-host`;
+    }
+    if (origin === undefined || this.#allowsOrigin(origin, host)) return null;
+    return `Origin ${JSON.stringify(origin)} is not allowed. Allow it with --allow-origin`;
+  }
+
+  /** Returns why a WebSocket upgrade is refused, or `null`. An upgrade without `Origin` is not from a browser. */
+  upgradeRefusal(headers: IncomingHttpHeaders): string | null {
+    return headers.origin === undefined ? null : this.requestRefusal(headers);
+  }
+
+  #allowsHost(name: string): boolean {
+    if (isIP(name) !== 0 || name === 'localhost') return true;
+    if (this.#clientUrls().some((url) => new URL(url).hostname === name)) return true;
+    return this.#allowedHosts.some((allowed) => allowed === name || matchesDomain(name, allowed));
+  }
+
+  #allowsOrigin(origin: string, host: string | undefined): boolean {
+    if (this.#allowedOrigins.includes(origin)) return true;
+    const own = this.#clientUrls().flatMap((url) => hostsOf(new URL(url)));
+    return [...own, host].some((name) => origin === `http://${name}` || origin === `https://${name}`);
+  }
+}
+
+/** Returns whether `allowed` starts with a dot and `name` is that domain or a subdomain. */
+function matchesDomain(name: string, allowed: string): boolean {
+  return allowed.startsWith('.') && `.${name}`.endsWith(allowed) && hostName.test(name);
+}
+
+/** A member on a loopback address also serves its page as `localhost`, and that page connects to the other members. */
+function hostsOf({ host, hostname, port }: URL): string[] {
+  return isLoopback(hostname) ? [host, `localhost:${port}`] : [host];
+}
+
+function hostnameOf(host: string): string {
+  return host
+    .replace(/:\d*$/, '')
+    .replaceAll(/^\[|\]$|\.$/g, '')
+    .toLowerCase();
+}
+
+const hostName = /^[\w-]+(?:\.[\w-]+)*$/;
+
+/** Normalizes the options to the form that browsers send. Throws OptionError if one is malformed. */
+export function parseAllowed({ allowHosts = [], allowOrigins = [] }: AllowOptions): {
+  readonly hosts: readonly string[];
+  readonly origins: readonly string[];
+} {
+  return { hosts: allowHosts.map(parseHost), origins: allowOrigins.map(parseOrigin) };
+}
+
+function parseHost(text: string): string {
+  const name = text.includes('/') ? '' : domainToASCII(text).replace(/\.$/, '');
+  if (hostName.test(name.replace(/^\./, ''))) return name;
+  const form = 'a host name without a port, such as conclave.example, or .conclave.example to include subdomains';
+  throw new OptionError(`allowed host must be ${form}, got ${JSON.stringify(text)}`);
+}
+
+function parseOrigin(text: string): string {
+  const url = URL.canParse(text) ? new URL(text) : null;
+  // The origin of other schemes serializes as "null", which is also the Origin of every sandboxed page.
+  if (url?.protocol === 'http:' || url?.protocol === 'https:') return url.origin;
+  throw new OptionError(`allowed origin must be an origin such as https://app.example, got ${JSON.stringify(text)}`);
+}

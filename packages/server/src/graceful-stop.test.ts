@@ -1,0 +1,79 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type Member, type MemberId, TransferError } from '@conclave/member';
+import { type GracefulStopOptions, prepareToStop } from './graceful-stop.ts';
+
+const [own, second, third] = [1, 2, 3] as MemberId[] as [MemberId, MemberId, MemberId];
+const longMs = 2 ** 30;
+
+class FakeMember {
+  readonly raft: Member['raft'];
+  readonly #transfer: () => Promise<void>;
+  transfers = 0;
+
+  constructor(
+    role: 'leader' | 'follower',
+    transfer: () => Promise<void> = async () => {},
+    voters = [own, second, third],
+  ) {
+    this.raft = { id: own, role, configuration: { voters } } as unknown as Member['raft'];
+    this.#transfer = transfer;
+  }
+
+  async transferLeader(): Promise<void> {
+    this.transfers++;
+    await this.#transfer();
+  }
+}
+
+function options(overrides: Partial<GracefulStopOptions> = {}): GracefulStopOptions {
+  const log = { info: () => {} };
+  return { isLinked: () => true, log, majorityWaitMs: longMs, transferTimeoutMs: longMs, ...overrides };
+}
+
+test('a stuck leadership transfer times out', { timeout: 10_000 }, async () => {
+  const stuck = new FakeMember('leader', async () => new Promise(() => {}));
+  await prepareToStop(stuck, options({ transferTimeoutMs: 20 }));
+  assert.equal(stuck.transfers, 1);
+});
+
+test('a leader retries the transfer after transient errors only', {
+  timeout: 10_000,
+}, async () => {
+  const failures = [new TransferError('target-behind'), new TransferError('target-unreachable')];
+  const patient = new FakeMember('leader', async () => {
+    const failure = failures.shift();
+    if (failure !== undefined) throw failure;
+  });
+  await prepareToStop(patient, options());
+  assert.equal(patient.transfers, 3);
+  const alone = new FakeMember('leader', async () => Promise.reject(new TransferError('invalid-target')));
+  await prepareToStop(alone, options());
+  assert.equal(alone.transfers, 1);
+});
+
+test('a member that the majority depends on waits until another one is back', { timeout: 10_000 }, async () => {
+  const linked = new Set([third]);
+  let checks = 0;
+  const isLinked = (peer: MemberId): boolean => {
+    if (++checks === 10) linked.add(second);
+    return linked.has(peer);
+  };
+  await prepareToStop(new FakeMember('follower'), options({ isLinked }));
+  assert.equal(linked.size, 2);
+  assert.ok(checks > 10, `${checks} checks`);
+});
+
+test('a member does not wait if the majority is already lost or can never survive its stop', {
+  timeout: 10_000,
+}, async () => {
+  const isLinked = (): boolean => false;
+  await prepareToStop(new FakeMember('follower'), options({ isLinked }));
+  await prepareToStop(new FakeMember('follower', async () => {}, [own, second]), options());
+  await prepareToStop(new FakeMember('follower', async () => {}, [own]), options({ isLinked }));
+});
+
+test('the wait for a majority ends after its time limit', { timeout: 10_000 }, async () => {
+  const isLinked = (peer: MemberId): boolean => peer === third;
+  await prepareToStop(new FakeMember('follower'), options({ isLinked, majorityWaitMs: 30 }));
+});

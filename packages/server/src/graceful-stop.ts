@@ -1,0 +1,84 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Member, type MemberId, TransferError } from '@conclave/member';
+import type { Logger } from 'pino';
+import { bounds } from './bounds.ts';
+
+type StoppingMember = Pick<Member, 'raft' | 'transferLeader'>;
+
+export interface GracefulStopOptions {
+  /** Whether this member is connected to a peer. */
+  readonly isLinked: (peer: MemberId) => boolean;
+  readonly log: Pick<Logger, 'info'>;
+  readonly majorityWaitMs?: number;
+  readonly transferTimeoutMs?: number;
+}
+
+/**
+ * Prepares a member for an orderly stop, so that clients hardly notice it. Never rejects.
+ *
+ * 1. If the cluster would lose its majority, waits for another member to come back. In a rolling restart, the previous
+ *    member may still be starting.
+ * 2. If this member leads, transfers leadership.
+ *
+ * Both steps have a timeout, because the other members may never return.
+ */
+export async function prepareToStop(
+  member: StoppingMember,
+  {
+    transferTimeoutMs = bounds.transferTimeoutMs,
+    isLinked,
+    log,
+    majorityWaitMs = bounds.majorityWaitMs,
+  }: GracefulStopOptions,
+): Promise<void> {
+  if (isMajorityLostWithout(member, isLinked)) {
+    log.info(
+      { upToMs: majorityWaitMs },
+      'waiting for another member before stopping: without this one the cluster has no majority',
+    );
+    await until(() => !isMajorityLostWithout(member, isLinked), majorityWaitMs);
+  }
+  await transferLeadership(member, transferTimeoutMs);
+}
+
+/** False if there is no majority even with this member, or if the cluster is too small to ever have one without it. */
+function isMajorityLostWithout(
+  { raft: { configuration, id } }: StoppingMember,
+  isLinked: (peer: MemberId) => boolean,
+): boolean {
+  const { voters } = configuration;
+  if (!voters.includes(id)) return false;
+  const majority = Math.floor(voters.length / 2) + 1;
+  const others = voters.filter((voter) => voter !== id);
+  return others.length >= majority && others.filter(isLinked).length === majority - 1;
+}
+
+async function transferLeadership(member: StoppingMember, timeoutMs: number): Promise<void> {
+  const timeout = new AbortController();
+  const timer = setTimeout(() => timeout.abort(), timeoutMs);
+  const expired = new Promise<void>((resolve) => timeout.signal.addEventListener('abort', () => resolve()));
+  while (member.raft.role === 'leader' && !timeout.signal.aborted) {
+    const failure = await Promise.race([
+      expired,
+      member.transferLeader(null).then(
+        () => null,
+        (error: unknown) => error,
+      ),
+    ]);
+    // A member that has just come back needs a moment to catch up.
+    if (!(failure instanceof TransferError) || !transient.has(failure.reason)) break;
+    await sleep(bounds.stopPollMs);
+  }
+  clearTimeout(timer);
+}
+
+const transient: ReadonlySet<TransferError['reason']> = new Set([
+  'target-behind',
+  'target-unreachable',
+  'transferring',
+]);
+
+async function until(isTrue: () => boolean, timeoutMs: number): Promise<void> {
+  const deadlineMs = performance.now() + timeoutMs;
+  while (!isTrue() && performance.now() < deadlineMs) await sleep(bounds.stopPollMs);
+}

@@ -1,0 +1,69 @@
+import { createHash } from 'node:crypto';
+import { readdir, readFile } from 'node:fs/promises';
+import { extname, join, sep } from 'node:path';
+import { promisify } from 'node:util';
+import { gzip } from 'node:zlib';
+import { OptionError } from '../config/options.ts';
+
+export interface WebFile {
+  /** MIME type. */
+  readonly type: string;
+  readonly bytes: Buffer;
+  readonly gzipped: Buffer;
+  readonly etag: string;
+  /** Whether the name contains a content hash, so that the file can be cached forever. */
+  readonly isImmutable: boolean;
+}
+
+const types: Readonly<Record<string, string>> = {
+  '.html': 'text/html; charset=utf-8',
+  '.js': 'text/javascript; charset=utf-8',
+  '.css': 'text/css; charset=utf-8',
+  '.svg': 'image/svg+xml',
+  '.woff2': 'font/woff2',
+};
+/** These limits keep a wrong folder from being read into memory. */
+const maxFiles = 100;
+const maxBytes = 8_388_608;
+/** Where the bundler puts files with content hashes in their names. */
+const hashedFolder = '/assets/';
+
+const compress = promisify(gzip);
+
+/**
+ * Loads the built dashboard into memory, keyed by URL path. Requests never touch the file system, which rules out path
+ * traversal. Rejects with OptionError if the folder is not a built dashboard.
+ */
+export async function readWebFiles(folder: string): Promise<ReadonlyMap<string, WebFile>> {
+  const files = new Map<string, WebFile>();
+  let left = maxBytes;
+  for (const name of await namesIn(folder)) {
+    const type = types[extname(name)];
+    if (type === undefined) continue;
+    const bytes = await readFile(join(folder, name));
+    left -= bytes.length;
+    if (left < 0) throw new OptionError(`dashboard folder ${folder} is larger than ${maxBytes} bytes`);
+    const path = `/${name.replaceAll(sep, '/')}`;
+    const digest = createHash('sha256').update(bytes).digest('base64url').slice(0, 22);
+    const gzipped = await compress(bytes, { level: 9 });
+    const isImmutable = path.startsWith(hashedFolder);
+    files.set(path, { type, bytes, gzipped, etag: `"${digest}"`, isImmutable });
+  }
+  const index = files.get('/index.html');
+  if (index === undefined) throw new OptionError(`dashboard folder ${folder} has no index.html`);
+  return files.set('/', index);
+}
+
+async function namesIn(folder: string): Promise<string[]> {
+  let found: string[];
+  try {
+    const entries = await readdir(folder, { recursive: true, withFileTypes: true });
+    found = entries.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
+  } catch (error) {
+    throw new OptionError(`dashboard folder ${folder} cannot be read`, { cause: error });
+  }
+  if (found.length > maxFiles) {
+    throw new OptionError(`dashboard folder ${folder} has ${found.length} files, limit is ${maxFiles}`);
+  }
+  return found.map((path) => path.slice(folder.length).replace(/^[/\\]/, ''));
+}

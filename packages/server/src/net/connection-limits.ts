@@ -1,0 +1,169 @@
+// Limits on TCP connections: how many there may be, which to evict, and how fast a client may reconnect.
+import type { Socket } from 'node:net';
+import { clientIdentity } from '@conclave/member';
+import { LRUCache } from 'lru-cache';
+import { bounds } from '../bounds.ts';
+import { OptionError } from '../config/options.ts';
+
+export interface ConnectionLimits {
+  readonly clients: number;
+  readonly peers: number;
+}
+
+/**
+ * Divides the file descriptors of this process between clients, peers, and files.
+ *
+ * A member that cannot open a file of its log must stop, so connections may never use the descriptors that storage
+ * needs. Throws OptionError if there are too few to run a member.
+ */
+export function connectionLimits(descriptors: number): ConnectionLimits {
+  const peers = Math.min(bounds.maxPeerConnections, Math.floor(descriptors / 8));
+  // LevelDB maps its first 1,000 tables into memory. For others it holds up to a fifth of all descriptors open.
+  const tables = Math.min(bounds.maxTableDescriptors, Math.floor(descriptors / 5));
+  // A member opens as many links as it accepts.
+  const clients = Math.min(bounds.maxClientConnections, descriptors - bounds.fileDescriptors - tables - 2 * peers);
+  if (clients < bounds.minClientConnections) {
+    throw new OptionError(
+      `this process may open ${descriptors} files, which is too few for a member: raise the limit with ulimit -n`,
+    );
+  }
+  return { clients, peers };
+}
+
+/**
+ * Returns how many file descriptors this process may have. Node.js raises its soft limit to the hard one when it
+ * starts.
+ */
+export function descriptorLimit(): number {
+  const report = process.report as typeof process.report & { excludeNetwork: boolean };
+  const { excludeNetwork } = report;
+  // Otherwise the report does a blocking reverse DNS lookup for every connection.
+  report.excludeNetwork = true;
+  const { userLimits } = report.getReport() as { readonly userLimits?: { readonly open_files?: { soft: unknown } } };
+  report.excludeNetwork = excludeNetwork;
+  const limit = Number(userLimits?.open_files?.soft);
+  // It is "unlimited", or missing on systems without such limits.
+  return Number.isNaN(limit) ? Number.POSITIVE_INFINITY : limit;
+}
+
+/** The connections of one client, oldest first. */
+interface ClientConnections {
+  /** Connections without a WebSocket. */
+  readonly pending: Set<Socket>;
+  readonly established: Set<Socket>;
+}
+
+/** Share of the limit reserved for pending connections, so that a full port can still respond with an error. */
+const pendingShare = 1 / 16;
+
+/**
+ * The TCP connections of one port.
+ *
+ * When the port is full, the client with the most connections loses one. A flood from one address therefore cannot lock
+ * out other clients, yet a gateway with thousands of users can use the whole port.
+ */
+export class ConnectionTable {
+  readonly limit: number;
+  readonly #clients = new Map<string, ClientConnections>();
+  #size = 0;
+  #established = 0;
+
+  constructor(limit: number) {
+    this.limit = limit;
+  }
+
+  /** Number of connections that can be established. */
+  get establishedLimit(): number {
+    return this.limit - Math.ceil(this.limit * pendingShare);
+  }
+
+  get sockets(): Socket[] {
+    return [...this.#clients.values()].flatMap(({ established, pending }) => [...pending, ...established]);
+  }
+
+  /** Adds a connection until it closes. Returns the connection that was closed because the port is full, or `null`. */
+  add(socket: Socket): Socket | null {
+    const client = clientIdentity(socket.remoteAddress);
+    const connections = this.#clients.get(client) ?? { pending: new Set(), established: new Set() };
+    this.#clients.set(client, connections);
+    connections.pending.add(socket);
+    this.#size++;
+    socket.once('close', () => this.#remove(client, socket));
+    if (this.#size <= this.limit) return null;
+    const [largest, theirs] = this.#largest(client, connections);
+    const victim = first(theirs.pending) ?? last(theirs.established) ?? socket;
+    this.#remove(largest, victim);
+    victim.destroy();
+    return victim;
+  }
+
+  /**
+   * Marks a connection as established, so that it is evicted only after its client's pending ones. Returns `false` if
+   * the limit is reached and this client has the most connections.
+   */
+  establish(socket: Socket): boolean {
+    const client = clientIdentity(socket.remoteAddress);
+    const connections = this.#clients.get(client);
+    if (connections === undefined || !connections.pending.has(socket)) return false;
+    if (this.#established >= this.establishedLimit && this.#largest(client, connections)[1] === connections)
+      return false;
+    connections.pending.delete(socket);
+    connections.established.add(socket);
+    this.#established++;
+    return true;
+  }
+
+  /** Returns the client with the most connections. The given client wins a tie. */
+  #largest(client: string, connections: ClientConnections): readonly [client: string, connections: ClientConnections] {
+    let largest: readonly [string, ClientConnections] = [client, connections];
+    for (const entry of this.#clients) if (sizeOf(entry[1]) > sizeOf(largest[1])) largest = entry;
+    return largest;
+  }
+
+  #remove(client: string, socket: Socket): void {
+    const connections = this.#clients.get(client);
+    if (connections === undefined) return;
+    if (connections.established.delete(socket)) this.#established--;
+    else if (!connections.pending.delete(socket)) return;
+    this.#size--;
+    if (sizeOf(connections) === 0) this.#clients.delete(client);
+  }
+}
+
+function sizeOf({ established, pending }: ClientConnections): number {
+  return established.size + pending.size;
+}
+
+function first(sockets: ReadonlySet<Socket>): Socket | undefined {
+  for (const socket of sockets) return socket;
+  return undefined;
+}
+
+/** Returns the newest connection, which is the most likely to be part of a flood. */
+function last(sockets: ReadonlySet<Socket>): Socket | undefined {
+  return [...sockets].at(-1);
+}
+
+/**
+ * Slows down a client that opens and closes WebSockets in a tight loop.
+ *
+ * Only short-lived connections count, so thousands of clients behind one proxy can reconnect at once after a failover.
+ */
+export class ReconnectDelay {
+  /** Monotonic time until which new connections must wait, for each client. */
+  readonly #spentUntilMs = new LRUCache<string, number>({ max: bounds.maxDelayedClients });
+
+  /** Records that a connection of `client` has closed `livedMs` after it requested an upgrade. */
+  closed(client: string, livedMs: number, nowMs: number): void {
+    if (livedMs >= bounds.shortConnectionMs) return;
+    const earliestMs = nowMs - bounds.shortConnectionBurst * bounds.shortConnectionIntervalMs;
+    const spentMs = Math.max(this.#spentUntilMs.get(client) ?? earliestMs, earliestMs);
+    const untilMs = Math.min(spentMs + bounds.shortConnectionIntervalMs, nowMs + bounds.maxReconnectDelayMs);
+    this.#spentUntilMs.set(client, untilMs);
+  }
+
+  /** Returns how long a new connection of `client` must wait before it is read. */
+  delayMs(client: string, nowMs: number): number {
+    return Math.max(0, (this.#spentUntilMs.get(client) ?? nowMs) - nowMs);
+  }
+}

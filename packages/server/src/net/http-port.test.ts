@@ -1,0 +1,146 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import type { IncomingMessage } from 'node:http';
+import { connect, type Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { type TestContext, test } from 'node:test';
+import { pino } from 'pino';
+import { WebSocketServer } from 'ws';
+import { bounds } from '../bounds.ts';
+import { HttpPort, type PortEvents } from './http-port.ts';
+
+async function open(context: TestContext, request: PortEvents['request'], upgrade?: PortEvents['upgrade']) {
+  const sockets = new WebSocketServer({ noServer: true });
+  const port = new HttpPort(100, sockets, pino({ level: 'silent' }), { request, upgrade: upgrade ?? (() => {}) });
+  const number = await port.listen({ host: '127.0.0.1', port: 0 });
+  context.after(async () => port.close());
+  const dial = (): Socket => {
+    const socket = connect(number, '127.0.0.1').on('error', () => {});
+    context.after(() => socket.destroy());
+    return socket;
+  };
+  return { dial, port };
+}
+
+async function closed(socket: Socket): Promise<void> {
+  await new Promise((resolve) => socket.once('close', resolve));
+}
+
+function get(path: string, more = ''): string {
+  return `GET ${path} HTTP/1.1\r\nHost: a\r\n${more}\r\n`;
+}
+
+test('pipelined requests are handled one at a time, in order', async (context) => {
+  let inProgress = 0;
+  let most = 0;
+  const { dial } = await open(context, async (request, response) => {
+    most = Math.max(most, ++inProgress);
+    await new Promise((resolve) => setImmediate(resolve));
+    inProgress--;
+    response.end(`<${request.url}>`);
+  });
+  const socket = dial();
+  const paths = Array.from({ length: 100 }, (_, at) => `/${at}`);
+  socket.write(paths.map((path) => get(path)).join('') + get('/end', 'Connection: close\r\n'));
+  const answers = await text(socket);
+  assert.deepEqual(
+    [...answers.matchAll(/<(.+?)>/g)].map(([, path]) => path),
+    [...paths, '/end'],
+  );
+  assert.equal(most, 1);
+});
+
+test('a client that pipelines too many requests is disconnected', async (context) => {
+  const { dial } = await open(context, async () => {});
+  const socket = dial();
+  socket.write(get('/').repeat(Math.ceil((2 * bounds.maxUnparsedBytes) / get('/').length)));
+  await closed(socket);
+});
+
+test('a request is aborted when its client disconnects', async (context) => {
+  let aborted: () => void = () => {};
+  const stopped = new Promise<void>((resolve) => (aborted = resolve));
+  const socket = await new Promise<Socket>((resolve) => {
+    void open(context, async (_request, _response, signal) => {
+      signal.addEventListener('abort', aborted);
+      resolve(client);
+    }).then(({ dial }) => {
+      client = dial();
+      client.write(get('/'));
+    });
+    let client: Socket;
+  });
+  socket.destroy();
+  await stopped;
+});
+
+test('large bodies arrive whole, in chunks or not', async (context) => {
+  const { dial } = await open(context, async (request, response) => {
+    response.end(`<${(await text(request)).length}>`);
+  });
+  const body = 'x'.repeat(1_000_000);
+  const next = get('/', 'Connection: close\r\n');
+  for (const [header, sent] of [
+    [`Content-Length: ${body.length}`, body],
+    ['Transfer-Encoding: chunked', `${body.length.toString(16)}\r\n${body}\r\n0\r\n\r\n`],
+  ]) {
+    const socket = dial();
+    socket.write(`PUT / HTTP/1.1\r\nHost: a\r\n${header}\r\n\r\n${sent}${next}`);
+    const answers = [...(await text(socket)).matchAll(/<(\d+)>/g)].map(([, length]) => Number(length));
+    assert.deepEqual(answers, [body.length, 0]);
+  }
+});
+
+for (const [what, sent] of [
+  ['sends nothing', ''],
+  ['never ends its headers', 'GET / HTTP/1.1\r\nHost: a\r\n'],
+  ['is idle after a response', get('/')],
+] as const) {
+  test(`a connection that ${what} is closed`, async (context) => {
+    context.mock.timers.enable({ apis: ['setTimeout'] });
+    const { dial, port } = await open(context, async (_request, response) => void response.end('done'));
+    const socket = dial();
+    await once(socket, 'connect');
+    socket.write(sent);
+    if (sent.endsWith('\r\n\r\n')) await once(socket, 'data');
+    while (port.connections.sockets.length === 0) await new Promise((resolve) => setImmediate(resolve));
+    const end = closed(socket);
+    context.mock.timers.tick(bounds.headersTimeoutMs);
+    await end;
+  });
+}
+
+test('a client that does not read its response in time is disconnected', async (context) => {
+  context.mock.timers.enable({ apis: ['setTimeout'] });
+  const answered = new Promise<IncomingMessage>((resolve) => {
+    void open(context, async (request, response) => {
+      response.end(Buffer.alloc(33_554_432));
+      resolve(request);
+    }).then(({ dial }) => dial().pause().write(get('/')));
+  });
+  const { socket } = await answered;
+  const end = closed(socket);
+  context.mock.timers.tick(bounds.requestTimeoutMs);
+  await end;
+});
+
+test('an upgrade keeps the bytes sent after the request', async (context) => {
+  const { dial } = await open(
+    context,
+    async () => {},
+    (_request, transport, head) => {
+      transport.end(`got ${head.toString()}`);
+    },
+  );
+  const socket = dial();
+  const more = 'y'.repeat(2 * bounds.maxParsedBytes);
+  socket.write(get('/', 'Upgrade: websocket\r\nConnection: Upgrade\r\n') + more);
+  assert.equal(await text(socket), `got ${more}`);
+});
+
+test('garbage gets a 400 and is closed', async (context) => {
+  const { dial } = await open(context, async () => {});
+  const socket = dial();
+  socket.write('\0\0\0\0');
+  assert.match(await text(socket), /^HTTP\/1\.1 400 /);
+});

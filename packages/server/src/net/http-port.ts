@@ -1,0 +1,126 @@
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { createServer as createNetServer, type Server as NetServer, type Socket } from 'node:net';
+import { clientIdentity } from '@conclave/member';
+import type { Logger } from 'pino';
+import type { WebSocketServer } from 'ws';
+import { bounds } from '../bounds.ts';
+import type { Endpoint } from '../config/options.ts';
+import { ConnectionTable, ReconnectDelay } from './connection-limits.ts';
+import { HttpStream } from './http-stream.ts';
+import { TaskQueue } from './task-queue.ts';
+
+export interface PortEvents {
+  /** Handles a request. `signal` aborts when the response ends, the client disconnects or the request times out. */
+  request(request: IncomingMessage, response: ServerResponse, signal: AbortSignal): Promise<void>;
+  /** Takes over a connection. `head` is what the client sent after its request. */
+  upgrade(request: IncomingMessage, transport: Socket, head: Buffer): void;
+}
+
+/**
+ * A TCP port that speaks HTTP/1.1 and WebSocket to clients that may be hostile.
+ *
+ * It limits connections and gives each client a share of them, closes those that do not finish a request in time, works
+ * on one request of a connection at a time, and parses requests in short slices between other work.
+ */
+export class HttpPort {
+  readonly connections: ConnectionTable;
+  /** Queue for expensive work on HTTP requests. */
+  readonly tasks: TaskQueue = new TaskQueue(bounds.httpShare);
+  readonly #events: PortEvents;
+  readonly #log: Logger;
+  readonly #listener: NetServer;
+  /** Parses requests. It does not listen: `#accept` gives it connections. */
+  readonly #http: Server;
+  readonly #parsing = new TaskQueue(bounds.parserShare);
+  readonly #reconnects = new ReconnectDelay();
+  readonly #sockets: WebSocketServer;
+
+  constructor(maxConnections: number, sockets: WebSocketServer, log: Logger, events: PortEvents) {
+    this.connections = new ConnectionTable(maxConnections);
+    this.#sockets = sockets;
+    this.#log = log;
+    this.#events = events;
+    this.#listener = createNetServer({ allowHalfOpen: true, noDelay: true }, (socket) => this.#accept(socket));
+    this.#http = createServer((request, response) => void this.#request(request, response));
+    this.#http.on('upgrade', (request: IncomingMessage, stream, head: Buffer) => {
+      const { head: rest, transport } = (stream as unknown as HttpStream).detach(head);
+      this.#measureLifetime(transport);
+      events.upgrade(request, transport, rest);
+    });
+  }
+
+  /** Rejects if the address is in use. Resolves to the port, which the system chooses if it is 0. */
+  async listen({ host, port }: Endpoint): Promise<number> {
+    return new Promise((resolve, reject) => {
+      this.#listener.once('error', reject);
+      this.#listener.listen({ port, host, backlog: bounds.listenBacklog }, () => {
+        this.#listener.off('error', reject);
+        const address = this.#listener.address();
+        resolve(typeof address === 'object' && address !== null ? address.port : port);
+      });
+    });
+  }
+
+  /** Stops listening, gives WebSockets `closeTimeoutMs` to close cleanly, and destroys all connections. */
+  async close(): Promise<void> {
+    const closed = new Promise<void>((resolve) => this.#listener.close(() => resolve()));
+    const open = [...this.#sockets.clients];
+    const allClosed = Promise.all(open.map((socket) => new Promise((resolve) => socket.once('close', resolve))));
+    for (const socket of open) socket.close(1001);
+    const timer = setTimeout(() => {
+      for (const socket of open) socket.terminate();
+    }, bounds.closeTimeoutMs);
+    await allClosed;
+    clearTimeout(timer);
+    this.#sockets.close();
+    // This includes connections that were accepted or upgraded meanwhile.
+    for (const socket of this.connections.sockets) socket.destroy();
+    await closed;
+  }
+
+  #accept(socket: Socket): void {
+    // Every error is followed by `close`, which does the cleanup.
+    socket.on('error', () => {});
+    const closed = this.connections.add(socket);
+    if (closed !== null) {
+      const fields = { client: clientIdentity(closed.remoteAddress), limit: this.connections.limit };
+      this.#log.warn(fields, 'connection limit reached: closed a connection of the client that has the most');
+    }
+    const delayMs = this.#reconnects.delayMs(clientIdentity(socket.remoteAddress), performance.now());
+    if (delayMs === 0) this.#read(socket);
+    else setTimeout(() => this.#read(socket), delayMs);
+  }
+
+  #read(socket: Socket): void {
+    if (!socket.destroyed) this.#http.emit('connection', new HttpStream(socket, this.#parsing));
+  }
+
+  #measureLifetime(transport: Socket): void {
+    const client = clientIdentity(transport.remoteAddress);
+    const sinceMs = performance.now();
+    transport.once('close', () => {
+      const nowMs = performance.now();
+      this.#reconnects.closed(client, nowMs - sinceMs, nowMs);
+    });
+  }
+
+  async #request(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const stream = request.socket as unknown as HttpStream;
+    await stream.waitForTurn(request, response);
+    this.tasks.add(stream.client, () => void this.#handle(request, response));
+  }
+
+  async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    if (request.socket.destroyed) return;
+    const done = new AbortController();
+    response.once('close', () => done.abort());
+    try {
+      await this.#events.request(request, response, done.signal);
+    } catch (error) {
+      if (done.signal.aborted) return;
+      const message = error instanceof Error ? error.message : String(error);
+      this.#log.error({ error: message, method: request.method }, 'an HTTP request failed');
+      response.destroy();
+    }
+  }
+}

@@ -1,0 +1,163 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import { Duplex } from 'node:stream';
+import { clientIdentity } from '@conclave/member';
+import { bounds } from '../bounds.ts';
+import type { TaskQueue } from './task-queue.ts';
+
+const emptyBuffer = Buffer.alloc(0);
+
+/**
+ * Wraps a TCP connection to pace its input to Node's HTTP server.
+ *
+ * On a plain socket, Node.js dispatches every pipelined request in 64 KiB of input at once, which can be thousands.
+ * This stream feeds the parser small pieces, and none while a response is pending.
+ */
+export class HttpStream extends Duplex {
+  readonly remoteAddress: string | undefined;
+  readonly client: string;
+  readonly #transport: Socket;
+  /** Runs the parser. */
+  readonly #tasks: TaskQueue;
+  /** Input not yet passed to the HTTP parser. */
+  #received: Buffer = emptyBuffer;
+  #hasEnded = false;
+  #isDetached = false;
+  #isWanted = false;
+  #isQueued = false;
+  #unanswered = 0;
+  /** Resolves when the latest request is answered. */
+  #answered: Promise<void> | null = null;
+  #latest: IncomingMessage | null = null;
+  /** At least this much of the following input belongs to the body of the latest request. */
+  #bodyBytes = 0;
+  #timeout: NodeJS.Timeout;
+
+  constructor(transport: Socket, tasks: TaskQueue) {
+    // At most one piece is on its way to the parser.
+    super({ readableHighWaterMark: 1 });
+    this.remoteAddress = transport.remoteAddress;
+    this.client = clientIdentity(transport.remoteAddress);
+    this.#transport = transport;
+    this.#tasks = tasks;
+    this.#timeout = this.#closeAfter(bounds.headersTimeoutMs);
+    transport.on('data', this.#onData).on('end', this.#onEnd).on('close', this.#onClose);
+  }
+
+  /**
+   * Must be called for each request. Resolves when all earlier responses are done. Until this response is done, the
+   * parser receives nothing beyond the request's body.
+   */
+  async waitForTurn(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const earlier = this.#answered;
+    this.#latest = request;
+    this.#bodyBytes = Number(request.headers['content-length'] ?? 0) - bounds.maxParsedBytes;
+    this.#unanswered++;
+    this.#restartTimeout(bounds.requestTimeoutMs);
+    this.#answered = new Promise((resolve) => {
+      response.once('close', () => {
+        if (--this.#unanswered === 0) this.#restartTimeout(bounds.headersTimeoutMs);
+        this.#advance();
+        resolve();
+      });
+    });
+    await earlier;
+  }
+
+  /** Ends this stream and returns its connection for an upgrade. `head` is the input that the parser did not use. */
+  detach(head: Buffer): { readonly transport: Socket; readonly head: Buffer } {
+    const transport = this.#transport;
+    transport.off('data', this.#onData).off('end', this.#onEnd).off('close', this.#onClose);
+    clearTimeout(this.#timeout);
+    transport.resume();
+    const all = Buffer.concat([head, this.#received]);
+    this.#isDetached = true;
+    this.destroy();
+    return { transport, head: all };
+  }
+
+  override _read(): void {
+    this.#isWanted = true;
+    this.#advance();
+  }
+
+  override _write(chunk: Buffer, _encoding: BufferEncoding, done: (error?: Error | null) => void): void {
+    this.#transport.write(chunk, done);
+  }
+
+  /**
+   * Discards input for a moment: closing with unread input resets the connection, and the last response can get lost.
+   */
+  override _final(done: () => void): void {
+    this.#restartTimeout(bounds.closeTimeoutMs);
+    this.#transport.resume();
+    this.#transport.end(done);
+  }
+
+  override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+    clearTimeout(this.#timeout);
+    if (!this.#isDetached) this.#transport.destroy();
+    done(error);
+  }
+
+  readonly #onData = (chunk: Buffer): void => {
+    if (this.writableEnded) return;
+    this.#received = Buffer.concat([this.#received, chunk]);
+    if (this.#received.length >= bounds.maxUnparsedBytes) {
+      // A large body gets backpressure. This much pipelining means that the client is not reading its responses.
+      if (this.#isBusy) return void this.destroy();
+      this.#transport.pause();
+    }
+    this.#advance();
+  };
+
+  readonly #onEnd = (): void => {
+    this.#hasEnded = true;
+    this.#advance();
+  };
+
+  readonly #onClose = (): void => {
+    this.destroy();
+  };
+
+  /** Whether a request was received completely and is not answered yet. */
+  get #isBusy(): boolean {
+    return this.#unanswered > 0 && this.#latest?.complete !== false;
+  }
+
+  #advance(): void {
+    if (!this.#isWanted || this.#isQueued || this.destroyed) return;
+    if (this.#hasEnded && (this.#isBusy || this.#received.length === 0)) {
+      // Like Node.js, treat a half-close as a disconnect.
+      this.#isWanted = false;
+      this.push(null);
+    } else if (!this.#isBusy && this.#received.length > 0) {
+      this.#isQueued = true;
+      this.#tasks.add(this.client, () => this.#feedParser());
+    }
+  }
+
+  #feedParser(): void {
+    this.#isQueued = false;
+    if (this.destroyed) return;
+    const piece = this.#received.subarray(0, Math.max(this.#bodyBytes, bounds.maxParsedBytes));
+    this.#bodyBytes -= piece.length;
+    this.#received = this.#received.subarray(piece.length);
+    if (this.#received.length < bounds.maxUnparsedBytes) this.#transport.resume();
+    this.#isWanted = false;
+    this.push(piece);
+  }
+
+  #restartTimeout(timeoutMs: number): void {
+    clearTimeout(this.#timeout);
+    this.#timeout = this.#closeAfter(timeoutMs);
+  }
+
+  #closeAfter(timeoutMs: number): NodeJS.Timeout {
+    return setTimeout(() => {
+      // If input is waiting for the parser, the delay is ours and not the client's.
+      if (this.#isQueued) this.#restartTimeout(timeoutMs);
+      else this.destroy();
+    }, timeoutMs);
+  }
+}

@@ -1,0 +1,126 @@
+import type { Socket } from 'node:net';
+import type { WebSocket } from 'ws';
+import { bounds } from '../bounds.ts';
+
+export interface LivenessOptions {
+  readonly pingIntervalMs: number;
+  /** Counted in whole ping intervals. */
+  readonly silenceMs: number;
+}
+
+interface Watched {
+  readonly transport: Socket;
+  bytesRead: number;
+  /** Written bytes that a pong has confirmed. */
+  bytesConfirmed: number;
+  /** Stream offset of each unanswered ping, oldest first. */
+  pingOffsets: number[];
+  silentChecks: number;
+}
+
+/**
+ * Terminates connections that died silently, as after a power loss. TCP alone takes about 15 minutes to notice, and
+ * never notices on a side that only reads.
+ *
+ * One timer checks all sockets. A socket with no input since the last check is pinged, and it is terminated after too
+ * many silent checks. Counting checks instead of time keeps a pause of this process from dropping every socket.
+ *
+ * A ping queues behind earlier data, so the timeout grows with the bytes in flight. The socket cannot report that
+ * amount, because the kernel buffers megabytes and frees them in large steps. Instead, each ping carries its stream
+ * offset, and the pong confirms delivery up to there.
+ */
+export class LivenessMonitor {
+  readonly #maxSilentChecks: number;
+  readonly #minBytesPerCheck: number;
+  readonly #bytesBetweenPings: number;
+  readonly #watched = new Map<WebSocket, Watched>();
+  readonly #timer: NodeJS.Timeout;
+
+  constructor({ pingIntervalMs, silenceMs }: LivenessOptions) {
+    this.#maxSilentChecks = Math.max(1, Math.floor(silenceMs / pingIntervalMs));
+    this.#minBytesPerCheck = (bounds.minSendBytesPerSecond * pingIntervalMs) / 1_000;
+    this.#bytesBetweenPings = checksBetweenPings * this.#minBytesPerCheck;
+    // After a stall, timers run before I/O. `setImmediate` lets pending input be read first.
+    this.#timer = setInterval(() => setImmediate(() => this.#check()), pingIntervalMs);
+    this.#timer.unref();
+  }
+
+  /** Monitors a WebSocket until it closes. `transport` is its TCP socket. */
+  watch(socket: WebSocket, transport: Socket): void {
+    const watched = {
+      transport,
+      bytesRead: -1,
+      bytesConfirmed: transport.bytesWritten,
+      pingOffsets: [],
+      silentChecks: 0,
+    };
+    this.#watched.set(socket, watched);
+    socket.on('pong', (data: Buffer) => onPong(watched, data));
+    socket.once('close', () => this.#watched.delete(socket));
+  }
+
+  /** Call after sending. Interleaves pings with bulk data, so that a large transfer cannot hide a dead link. */
+  sent(socket: WebSocket): void {
+    const watched = this.#watched.get(socket);
+    if (watched === undefined) return;
+    if (bytesSincePing(watched) >= this.#bytesBetweenPings) ping(socket, watched);
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+    this.#watched.clear();
+  }
+
+  #check(): void {
+    for (const [socket, watched] of this.#watched) {
+      if (socket.readyState !== socket.OPEN) continue;
+      watched.silentChecks = isAlive(socket, watched) ? 0 : watched.silentChecks + 1;
+      if (watched.silentChecks >= this.#allowedSilentChecks(watched)) socket.terminate();
+      else if (watched.silentChecks > 0 || bytesSincePing(watched) >= this.#minBytesPerCheck) ping(socket, watched);
+    }
+  }
+
+  /** Returns the number of silent checks after which this socket is considered dead. */
+  #allowedSilentChecks({ bytesConfirmed, pingOffsets, transport }: Watched): number {
+    const next = pingOffsets[0] ?? transport.bytesWritten;
+    const inFlight = Math.min(next - bytesConfirmed, bounds.maxInFlightBytes);
+    return this.#maxSilentChecks + Math.floor(inFlight / this.#minBytesPerCheck);
+  }
+}
+
+/** Bulk data gets a ping after as many bytes as the slowest link transfers in this many checks. */
+const checksBetweenPings = 2;
+
+function ping(socket: WebSocket, { pingOffsets, transport }: Watched): void {
+  pingOffsets.push(transport.bytesWritten);
+  socket.ping(encodeOffset(transport.bytesWritten));
+}
+
+function bytesSincePing({ bytesConfirmed, pingOffsets, transport }: Watched): number {
+  return transport.bytesWritten - (pingOffsets.at(-1) ?? bytesConfirmed);
+}
+
+function isAlive(socket: WebSocket, watched: Watched): boolean {
+  const { bytesRead } = watched.transport;
+  const hasRead = bytesRead > watched.bytesRead;
+  watched.bytesRead = bytesRead;
+  // A paused socket may have an unread pong.
+  return hasRead || socket.isPaused;
+}
+
+const offsetBytes = 8;
+
+function encodeOffset(bytesWritten: number): Buffer {
+  const data = Buffer.alloc(offsetBytes);
+  data.writeDoubleBE(bytesWritten);
+  return data;
+}
+
+/** Validates the payload, because pongs can be unsolicited and contain anything. */
+function onPong(watched: Watched, data: Buffer): void {
+  if (data.length !== offsetBytes) return;
+  const bytesConfirmed = data.readDoubleBE();
+  if (bytesConfirmed <= watched.bytesConfirmed || bytesConfirmed > watched.transport.bytesWritten) return;
+  watched.bytesConfirmed = bytesConfirmed;
+  watched.pingOffsets = watched.pingOffsets.filter((written) => written > bytesConfirmed);
+}

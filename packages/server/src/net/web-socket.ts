@@ -1,0 +1,85 @@
+// Sending on, closing and refusing WebSockets, for both clients and peers.
+import { STATUS_CODES } from 'node:http';
+import type { Socket } from 'node:net';
+import type { WebSocket } from 'ws';
+import { bounds } from '../bounds.ts';
+
+/** Up to this size, copying the payload is cheaper than a second write. */
+const maxCopiedBytes = 16_384;
+const finalBinary = 0x82;
+const masked = 0x80;
+const maskBytes = 4;
+/** Lengths from this value on need two more header bytes (RFC 6455 §5.2). */
+const longLength = 126;
+
+/**
+ * Sends a binary frame with a single write to `transport`, the TCP socket under `socket`.
+ *
+ * ws writes header and payload separately, which is a third of the cost of a small frame. Bypassing it is safe because
+ * it also writes only whole frames. The side that opened the connection must mask its frames: with `isClient`, they get
+ * an all-zero mask.
+ */
+export function sendFrame(socket: WebSocket, transport: Socket, payload: Uint8Array, isClient = false): void {
+  const { length } = payload;
+  if (length > maxCopiedBytes) return socket.send(payload);
+  // Like ws, drop frames once closing has started.
+  if (socket.readyState !== socket.OPEN) return;
+  const mask = isClient ? masked : 0;
+  const headerBytes = (length < longLength ? 2 : 4) + (isClient ? maskBytes : 0);
+  const frame = Buffer.allocUnsafe(headerBytes + length);
+  frame[0] = finalBinary;
+  if (length < longLength) frame[1] = mask + length;
+  else {
+    frame[1] = mask + longLength;
+    frame.writeUInt16BE(length, 2);
+  }
+  if (isClient) frame.fill(0, headerBytes - maskBytes, headerBytes);
+  frame.set(payload, headerBytes);
+  transport.write(frame);
+}
+
+/**
+ * Options for every WebSocketServer. The type definitions of ws lack `closeTimeout`, the time for a closing handshake,
+ * and `maxFragments`.
+ */
+export const webSocketServerOptions: {
+  readonly perMessageDeflate: false;
+  readonly closeTimeout: number;
+  readonly maxFragments: number;
+} = {
+  perMessageDeflate: false,
+  closeTimeout: bounds.closeTimeoutMs,
+  maxFragments: bounds.maxMessageFragments,
+};
+
+/** RFC 6455 §7.4.1: a policy forbids the connection. */
+export const policyViolation = 1008;
+
+/** RFC 6455 §5.5, without the two bytes of the code. */
+const maxReasonBytes = 123;
+
+/** Closes a WebSocket with as much of `reason` as fits in a close frame. */
+export function closeWebSocket(socket: WebSocket, code: number, reason: string): void {
+  // ws throws if the reason has too many bytes, and part of it may come from the other side.
+  socket.close(code, reason.replaceAll(/[^\x20-\x7e]/g, '?').slice(0, maxReasonBytes));
+  // ws only sees the peer's close frame while it is reading.
+  socket.resume();
+}
+
+/**
+ * Responds to an upgrade request with an HTTP error and destroys the socket. Node's HTTP server no longer times out
+ * such a socket, so a client that never closed its side would hold it forever.
+ */
+export function refuseUpgrade(socket: Socket, status: number, reason: string): void {
+  const body = `${reason}\n`;
+  const head = [
+    `HTTP/1.1 ${status} ${STATUS_CODES[status]}`,
+    'Connection: close',
+    'Content-Type: text/plain; charset=utf-8',
+    `Content-Length: ${Buffer.byteLength(body)}`,
+  ];
+  socket.once('finish', () => socket.destroy());
+  // `finish` never fires if the client does not read.
+  socket.setTimeout(bounds.closeTimeoutMs, () => socket.destroy());
+  socket.end(`${head.join('\r\n')}\r\n\r\n${body}`);
+}

@@ -1,0 +1,127 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { channels, type Member, type MemberId } from '@conclave/member';
+import { pino } from 'pino';
+import { WebSocket, WebSocketServer } from 'ws';
+import { bounds } from '../bounds.ts';
+import { LivenessMonitor } from '../net/liveness.ts';
+import { type RunningMember, startMember } from '../start-member.ts';
+import { PeerLink } from './peer-links.ts';
+import { peerSubprotocol } from './peer-listener.ts';
+
+const [near, far] = [1 as MemberId, 2 as MemberId];
+const log = pino({ level: 'silent' });
+
+/** Starts one member of a two-member cluster. `farPort` is the peer port configured for member 2. */
+async function startOne(id: MemberId, farPort: number): Promise<RunningMember> {
+  const directory = await mkdtemp(join(tmpdir(), 'conclave-link-'));
+  const running = await startMember({
+    directory: join(directory, 'member'),
+    id,
+    cluster: 'link',
+    members: [
+      { id: near, clientUrl: 'ws://127.0.0.1:7401', peerUrl: 'ws://127.0.0.1:7501' },
+      { id: far, clientUrl: 'ws://127.0.0.1:7402', peerUrl: `ws://127.0.0.1:${farPort}` },
+    ],
+    listen: '127.0.0.1:0',
+    listenPeer: '127.0.0.1:0',
+    logLevel: 'silent',
+  });
+  void running.stopped.then(async () => rm(directory, { recursive: true }));
+  return running;
+}
+
+/** Returns a real hello from member 2 to member 1. */
+async function helloOfPeer(farPort = 7502): Promise<Uint8Array> {
+  await using running = await startOne(far, farPort);
+  return running.member.hello(near);
+}
+
+test('a link interleaves pings with bulk data', {
+  timeout: 20_000,
+}, async (context) => {
+  // The periodic check never runs during this test.
+  const liveness = new LivenessMonitor({ pingIntervalMs: 60_000, silenceMs: 120_000 });
+  const server = new WebSocketServer({ port: 0, host: '127.0.0.1', handleProtocols: () => peerSubprotocol });
+  await once(server, 'listening');
+  const hello = await helloOfPeer();
+  const accepted = new Promise<void>((resolve) => {
+    const member: Partial<Member> = {
+      hello: () => new Uint8Array(1),
+      admit: async () => {},
+      acceptedBy: () => resolve(),
+      peerLost: () => {},
+    };
+    const link = new PeerLink(far, 'snapshot', () => member as Member, log, liveness);
+    context.after(() => {
+      link.close();
+      liveness.close();
+      for (const socket of server.clients) socket.terminate();
+      server.close();
+    });
+    server.once('connection', (socket: WebSocket) => {
+      let [bytes, pings] = [0, 0];
+      socket.on('ping', () => pings++);
+      socket.once('message', () => socket.send(hello));
+      socket.on('message', (data: Buffer) => {
+        bytes += data.length;
+        seen.bytes = bytes;
+        seen.pings = pings;
+        seen.changed();
+      });
+    });
+    link.setUrls([`ws://127.0.0.1:${(server.address() as AddressInfo).port}`]);
+    sending.link = link;
+  });
+  await accepted;
+  const frame = new Uint8Array(1_048_576);
+  // With this interval, there is a ping after every 16 MB.
+  const frames = 40;
+  for (let sent = 0; sent < frames; sent++) {
+    while (sending.link?.send(frame) === false) await new Promise((resolve) => setImmediate(resolve));
+  }
+  while (seen.bytes < frames * frame.length) await new Promise<void>((resolve) => (seen.changed = resolve));
+  assert.ok(seen.pings >= 2, `${seen.pings} pings`);
+});
+
+test('a returning peer is dialed at once, without waiting for the backoff', {
+  timeout: 20_000,
+}, async (context) => {
+  const server = new WebSocketServer({ port: 0, host: '127.0.0.1', handleProtocols: () => peerSubprotocol });
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  const hello = await helloOfPeer(port);
+  await using running = await startOne(near, port);
+  while (server.clients.size < channels.length) await once(server, 'connection');
+  // With mocked timers, the backoff never expires.
+  context.mock.timers.enable({ apis: ['setTimeout'] });
+  for (const socket of server.clients) socket.terminate();
+  const dialed: WebSocket[] = [];
+  server.on('connection', (socket) => dialed.push(socket));
+  const connectAsPeer = async (): Promise<void> => {
+    const peer = new WebSocket(`ws://127.0.0.1:${running.peerPort}/control`, peerSubprotocol);
+    await once(peer, 'open');
+    peer.send(hello);
+    await once(peer, 'message');
+    peer.terminate();
+  };
+  while (dialed.length < channels.length) await connectAsPeer();
+  // The peer now drops our links but keeps dialing. Its attempts must not each trigger one of ours.
+  server.on('connection', (socket) => socket.terminate());
+  for (const socket of dialed) socket.terminate();
+  const beganMs = performance.now();
+  for (let attempt = 0; attempt < 30; attempt++) await connectAsPeer();
+  const most = channels.length * (1 + Math.ceil((performance.now() - beganMs) / bounds.maxReconnectMs));
+  assert.ok(dialed.length <= most, `${dialed.length} attempts, ${most} at most`);
+  context.mock.timers.reset();
+  for (const socket of server.clients) socket.terminate();
+  server.close();
+});
+
+const sending: { link: PeerLink | null } = { link: null };
+const seen = { bytes: 0, pings: 0, changed: (): void => {} };

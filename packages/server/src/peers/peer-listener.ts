@@ -1,0 +1,214 @@
+import type { Socket } from 'node:net';
+import {
+  decodeHello,
+  type Member,
+  type MemberId,
+  type PeerHello,
+  PeerRefusedError,
+  type PeerRoute,
+  type Verdict,
+} from '@conclave/member';
+import type { Logger } from 'pino';
+import { type WebSocket, WebSocketServer } from 'ws';
+import { bounds } from '../bounds.ts';
+import type { Endpoint } from '../config/options.ts';
+import { HttpPort } from '../net/http-port.ts';
+import { LivenessMonitor, type LivenessOptions } from '../net/liveness.ts';
+import { closeWebSocket, policyViolation, refuseUpgrade, webSocketServerOptions } from '../net/web-socket.ts';
+
+export const peerSubprotocol = 'conclave-peer.v1';
+
+/** WebSocket close codes that reject a member permanently. */
+export const verdictCodes: Readonly<Record<Verdict, number>> = { removed: 4001, lost: 4002 };
+/** Normal closure: one of the two members has left the cluster. */
+export const leftClusterCode = 1000;
+
+export const peerLiveness: LivenessOptions = {
+  pingIntervalMs: bounds.peerPingIntervalMs,
+  silenceMs: bounds.peerSilenceMs,
+};
+
+/** Accepts links from other members. After the handshake they only carry input. Replies go out through `PeerLinks`. */
+export class PeerListener {
+  readonly #member: Member;
+  readonly #log: Logger;
+  readonly #onLink: (peer: MemberId) => void;
+  readonly #port: HttpPort;
+  readonly #sockets: WebSocketServer;
+  readonly #admitted = new Map<WebSocket, MemberId>();
+  readonly #liveness = new LivenessMonitor(peerLiveness);
+  readonly #duplicates = new DuplicateDetector();
+
+  /** `onLink` is called for each accepted link. */
+  constructor(
+    member: Member,
+    log: Logger,
+    onLink: (peer: MemberId) => void,
+    maxConnections: number = bounds.maxPeerConnections,
+  ) {
+    this.#member = member;
+    this.#log = log;
+    this.#onLink = onLink;
+    this.#sockets = new WebSocketServer({
+      ...webSocketServerOptions,
+      noServer: true,
+      maxPayload: bounds.maxPeerFrameBytes,
+      handleProtocols: (offered) => (offered.has(peerSubprotocol) ? peerSubprotocol : false),
+    });
+    this.#port = new HttpPort(maxConnections, this.#sockets, log, {
+      request: async (_request, response) => {
+        response.writeHead(426, { connection: 'close' }).end('this port is for the other members\n');
+      },
+      upgrade: (request, transport, head) => {
+        if (request.headers.origin !== undefined)
+          return refuseUpgrade(transport, 403, 'this port is for the other members');
+        this.#sockets.handleUpgrade(request, transport, head, (socket) => {
+          this.#liveness.watch(socket, transport);
+          this.#accept(socket, transport);
+        });
+      },
+    });
+  }
+
+  async listen(endpoint: Endpoint): Promise<number> {
+    return this.#port.listen(endpoint);
+  }
+
+  async close(): Promise<void> {
+    this.#liveness.close();
+    await this.#port.close();
+  }
+
+  /** Closes the links from members that are not in `peers`. */
+  reach(peers: readonly PeerRoute[]): void {
+    const wanted = new Set(peers.map(({ id }) => id));
+    for (const [socket, peer] of this.#admitted) {
+      if (wanted.has(peer)) continue;
+      const reason = 'one of the two members has left the cluster';
+      this.#log.info({ peer, reason }, 'closed a link from a peer');
+      closeWebSocket(socket, leftClusterCode, reason);
+    }
+  }
+
+  #accept(socket: WebSocket, transport: Socket): void {
+    let from: MemberId | null = null;
+    let receivedBytes = 0;
+    const limitHello = (data: Buffer): void => {
+      receivedBytes += data.length;
+      if (receivedBytes <= bounds.maxPeerHelloBytes) return;
+      this.#log.warn({ limitBytes: bounds.maxPeerHelloBytes }, 'a peer sent too much before it was admitted');
+      socket.terminate();
+    };
+    transport.on('data', limitHello);
+    const timer = setTimeout(
+      () => this.#drop(socket, `no hello within ${bounds.peerHelloTimeoutMs} ms`),
+      bounds.peerHelloTimeoutMs,
+    );
+    socket.on('error', (error) => this.#log.warn({ error: error.message }, 'a link from a peer failed'));
+    socket.on('close', () => {
+      clearTimeout(timer);
+      this.#admitted.delete(socket);
+    });
+    socket.on('message', (data: Buffer) => {
+      // Ignore messages that arrive while the link is closing.
+      if (socket.readyState !== socket.OPEN) return;
+      if (from !== null) return this.#receive(socket, from, data);
+      clearTimeout(timer);
+      // Pause until the handshake is decided. The peer's store UUID must be durable before its messages count.
+      socket.pause();
+      this.#admit(socket, data).then(
+        (peer) => {
+          if (socket.readyState !== socket.OPEN) return;
+          from = peer;
+          transport.off('data', limitHello);
+          this.#admitted.set(socket, peer);
+          this.#port.connections.establish(transport);
+          socket.send(this.#member.hello(peer));
+          socket.resume();
+          this.#onLink(peer);
+        },
+        (error: unknown) => this.#refuse(socket, error),
+      );
+    });
+  }
+
+  async #admit(socket: WebSocket, data: Buffer): Promise<MemberId> {
+    const hello = decodeHello(data);
+    await this.#duplicates.rejectDuplicate(hello);
+    await this.#member.admit(hello);
+    this.#duplicates.linked(socket, hello);
+    return hello.memberId;
+  }
+
+  #receive(socket: WebSocket, from: MemberId, data: Buffer): void {
+    try {
+      this.#member.receivePeer(from, data);
+    } catch (error) {
+      this.#drop(socket, `member ${from}: ${error instanceof Error ? error.message : String(error)}`);
+    }
+  }
+
+  #refuse(socket: WebSocket, error: unknown): void {
+    const verdict = error instanceof PeerRefusedError ? error.verdict : null;
+    const code = verdict === null ? policyViolation : verdictCodes[verdict];
+    this.#drop(socket, error instanceof Error ? error.message : String(error), code);
+  }
+
+  #drop(socket: WebSocket, reason: string, code = policyViolation): void {
+    this.#log.warn({ reason }, 'dropped a link from a peer');
+    closeWebSocket(socket, code, reason);
+  }
+}
+
+/**
+ * Detects two processes running as the same member, as happens when a copied data directory is started.
+ *
+ * When a new process says hello, the links of the old one are pinged. A pong proves that both are alive, and the new
+ * process is rejected.
+ */
+export class DuplicateDetector {
+  readonly #links = new Map<WebSocket, Pick<PeerHello, 'storeUuid' | 'bootId'>>();
+
+  /** Rejects with PeerRefusedError if another process with the same store is alive. */
+  async rejectDuplicate({ bootId, memberId, storeUuid }: PeerHello): Promise<void> {
+    const others = [...this.#links].filter(([, known]) => known.storeUuid === storeUuid && known.bootId !== bootId);
+    const answers = await Promise.all(others.map(async ([link]) => answersPing(link)));
+    if (answers.includes(true)) throw new PeerRefusedError(duplicateProblem(memberId));
+  }
+
+  /** Remembers the link until it closes. */
+  linked(link: WebSocket, { bootId, storeUuid }: PeerHello): void {
+    if (link.readyState !== link.OPEN) return;
+    this.#links.set(link, { bootId, storeUuid });
+    link.once('close', () => this.#links.delete(link));
+  }
+}
+
+/** The message must fit in the 123 bytes of a WebSocket close reason. */
+function duplicateProblem(memberId: MemberId): string {
+  return `another process already runs as member ${memberId}: was its data directory copied? Stop one of them`;
+}
+
+/** Distinct from the 8-byte pings of `LivenessMonitor`. */
+const probe = Buffer.from('are you still there?');
+
+/** Resolves to false if the link closes first, or stays silent for `bounds.duplicatePingMs`. */
+async function answersPing(link: WebSocket): Promise<boolean> {
+  return new Promise((resolve) => {
+    const settle = (isAlive: boolean): void => {
+      clearTimeout(timer);
+      link.off('pong', onPong);
+      link.off('close', onClose);
+      resolve(isAlive);
+    };
+    const onPong = (data: Buffer): void => {
+      if (data.equals(probe)) settle(true);
+    };
+    const onClose = (): void => settle(false);
+    const timer = setTimeout(onClose, bounds.duplicatePingMs);
+    link.on('pong', onPong);
+    link.on('close', onClose);
+    if (link.readyState === link.OPEN) link.ping(probe, undefined, () => {});
+    else settle(false);
+  });
+}

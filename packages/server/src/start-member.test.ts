@@ -1,0 +1,155 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { connect, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { Member, type MemberId } from '@conclave/member';
+import { pino } from 'pino';
+import { WebSocketServer } from 'ws';
+import { HttpPort } from './net/http-port.ts';
+import { type RunningMember, startMember } from './start-member.ts';
+
+test('a fatal error during startup rejects startMember and releases the directory', {
+  timeout: 20_000,
+}, async (context) => {
+  const directory = await mkdtemp(join(tmpdir(), 'conclave-starting-'));
+  context.after(async () => rm(directory, { recursive: true, force: true }));
+  const tryStart = async (): Promise<string> => {
+    const starting = startMember({
+      directory: join(directory, 'member'),
+      id: 1,
+      cluster: 'starting',
+      members: [{ id: 1, clientUrl: 'ws://127.0.0.1:7401', peerUrl: 'ws://127.0.0.1:7501' }],
+      listen: '127.0.0.1:0',
+      listenPeer: '127.0.0.1:0',
+      logLevel: 'silent',
+    });
+    try {
+      await (await starting).stop();
+      return 'started';
+    } catch (error) {
+      const { code, name } = error as Error & { readonly code?: string };
+      return code ?? name;
+    }
+  };
+
+  const open = Member.open.bind(Member);
+  context.mock.method(Member, 'open', async (...given: Parameters<typeof open>) => {
+    const member = await open(...given);
+    member.rejectedBy(2 as MemberId, 'lost');
+    return member;
+  });
+  assert.equal(await tryStart(), 'LostAcknowledgedError');
+  assert.equal(await tryStart(), 'lost-acknowledged', 'the directory is quarantined and unlocked');
+});
+
+/** A raw WebSocket client that never responds, even to a close frame. */
+class UnresponsiveClient {
+  readonly socket: Socket;
+  readonly #rest: string;
+
+  /** Connects and sends the first half of the upgrade request. `more` holds extra headers. */
+  constructor(port: number, subprotocol: string, { allowHalfOpen = false, more = '' } = {}) {
+    this.socket = connect({ port, host: '127.0.0.1', allowHalfOpen });
+    this.socket.on('error', () => {});
+    this.socket.write(`GET /bulk HTTP/1.1\r\nHost: 127.0.0.1:${port}\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n`);
+    const key = Buffer.alloc(16).toString('base64');
+    this.#rest = `Sec-WebSocket-Key: ${key}\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Protocol: ${subprotocol}\r\n${more}\r\n`;
+  }
+
+  /** Sends the second half, and resolves on a response or a close. */
+  async upgrade(): Promise<void> {
+    const isOver = new Promise<void>((resolve) => {
+      this.socket.once('data', () => resolve());
+      this.socket.once('close', () => resolve());
+    });
+    this.socket.write(this.#rest);
+    await isOver;
+  }
+
+  async closed(): Promise<void> {
+    if (!this.socket.closed) await once(this.socket, 'close');
+  }
+}
+
+async function start(directory: string): Promise<RunningMember> {
+  return startMember({
+    directory: join(directory, 'member'),
+    id: 1,
+    cluster: 'closing',
+    members: [{ id: 1, clientUrl: 'ws://127.0.0.1:7401', peerUrl: 'ws://127.0.0.1:7501' }],
+    listen: '127.0.0.1:0',
+    listenPeer: '127.0.0.1:0',
+    electionMs: 100,
+    heartbeatMs: 20,
+    logLevel: 'silent',
+  });
+}
+
+for (const [who, subprotocol] of [
+  ['a client', 'conclave.v1'],
+  ['a peer', 'conclave-peer.v1'],
+] as const) {
+  test(`${who} that connects while a member stops does not keep it from stopping`, {
+    timeout: 20_000,
+  }, async (context) => {
+    const directory = await mkdtemp(join(tmpdir(), 'conclave-closing-'));
+    context.after(async () => rm(directory, { recursive: true, force: true }));
+    const running = await start(directory);
+    const port = who === 'a client' ? running.clientPort : running.peerPort;
+    const early = new UnresponsiveClient(port, subprotocol);
+    const half = new UnresponsiveClient(port, subprotocol);
+    await early.upgrade();
+    // The others connect while the member waits for `early` to acknowledge the close frame.
+    const closeFrame = once(early.socket, 'data');
+    const stopped = running.stop();
+    await closeFrame;
+    const late = new UnresponsiveClient(port, subprotocol);
+    for (const one of [half, late]) context.after(() => one.socket.destroy());
+    await Promise.all([half.upgrade(), late.upgrade()]);
+    await stopped;
+    await Promise.all([half.closed(), late.closed()]);
+    assert.equal(early.socket.closed, true);
+  });
+}
+
+for (const [who, portOf, subprotocol] of [
+  ['client', 'clientPort', 'unknown.v1'],
+  ['peer', 'peerPort', 'conclave-peer.v1'],
+] as const) {
+  test(`a refused ${who} is disconnected and does not keep a member from stopping`, {
+    timeout: 20_000,
+  }, async (context) => {
+    const directory = await mkdtemp(join(tmpdir(), 'conclave-closing-'));
+    context.after(async () => rm(directory, { recursive: true, force: true }));
+    const running = await start(directory);
+    const more = 'Origin: http://elsewhere.example\r\n';
+    const refused = new UnresponsiveClient(running[portOf], subprotocol, { allowHalfOpen: true, more });
+    context.after(() => refused.socket.destroy());
+    const answered = once(refused.socket, 'data');
+    await refused.upgrade();
+    assert.match(`${(await answered)[0]}`, /^HTTP\/1\.1 40[03] /);
+    await running.stop();
+  });
+}
+
+test('a connection that is being upgraded when a port closes is closed with it', {
+  timeout: 20_000,
+}, async (context) => {
+  let upgrading: () => void = () => {};
+  const reached = new Promise<void>((resolve) => (upgrading = resolve));
+  const sockets = new WebSocketServer({ noServer: true });
+  const port = new HttpPort(10, sockets, pino({ level: 'silent' }), {
+    request: async () => {},
+    upgrade: () => upgrading(),
+  });
+  const between = new UnresponsiveClient(await port.listen({ host: '127.0.0.1', port: 0 }), 'any');
+  context.after(() => between.socket.destroy());
+  void between.upgrade();
+  await reached;
+  await port.close();
+  await between.closed();
+  assert.deepEqual(port.connections.sockets, []);
+});

@@ -1,0 +1,69 @@
+import { readFileSync } from 'node:fs';
+import { readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
+import type { Host, ProcessUsage } from '@conclave/member';
+import { bounds } from '../bounds.ts';
+
+const nanosecondsPerMs = 1e6;
+
+export const version: string = String(
+  JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')).version,
+);
+
+/** Reports this process's event loop lag, memory use and disk usage to the member. */
+export class HostProcess implements Host {
+  readonly version: string = version;
+  readonly runtime: string = `Node.js ${process.versions.node}`;
+  readonly #directory: string;
+  readonly #delay: IntervalHistogram = monitorEventLoopDelay({ resolution: bounds.loopSampleMs });
+  #sizes: Pick<ProcessUsage, 'logBytes' | 'stateBytes'> = { logBytes: null, stateBytes: null };
+  #measuredMs = Number.NEGATIVE_INFINITY;
+
+  constructor(directory: string) {
+    this.#directory = directory;
+    this.#delay.enable();
+  }
+
+  usage(): ProcessUsage {
+    // Node's measurement includes the sampling interval.
+    const lateMs = this.#delay.count === 0 ? 0 : this.#delay.max / nanosecondsPerMs - bounds.loopSampleMs;
+    this.#delay.reset();
+    this.#measure();
+    return { loopLagMs: Math.max(0, lateMs), memoryBytes: process.memoryUsage.rss(), ...this.#sizes };
+  }
+
+  stop(): void {
+    this.#delay.disable();
+  }
+
+  #measure(): void {
+    if (performance.now() - this.#measuredMs < bounds.diskUsageIntervalMs) return;
+    this.#measuredMs = performance.now();
+    diskUsage(this.#directory).then(
+      (sizes) => (this.#sizes = sizes),
+      // Keep the last known sizes. A failing disk is detected by the log's writes.
+      () => undefined,
+    );
+  }
+}
+
+async function diskUsage(directory: string): Promise<Pick<ProcessUsage, 'logBytes' | 'stateBytes'>> {
+  const sizes = { logBytes: 0, stateBytes: 0 };
+  for (const { name } of (await readdir(directory, { withFileTypes: true })).filter((one) => one.isDirectory())) {
+    sizes[name === 'log' ? 'logBytes' : 'stateBytes'] += await bytesIn(join(directory, name));
+  }
+  return sizes;
+}
+
+/** Sums the file sizes, skipping files that LevelDB deletes meanwhile. */
+async function bytesIn(directory: string): Promise<number> {
+  let bytes = 0;
+  for (const name of await readdir(directory)) {
+    bytes += await stat(join(directory, name)).then(
+      ({ size }) => size,
+      () => 0,
+    );
+  }
+  return bytes;
+}

@@ -1,0 +1,244 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Histogram, Member } from '@conclave/member';
+import { collectDefaultMetrics, type Metric, Registry } from 'prom-client';
+import { bounds } from '../bounds.ts';
+import { version } from './host-process.ts';
+
+interface Sample {
+  readonly labels: Readonly<Record<string, string | number>>;
+  readonly value: number;
+}
+
+/** A single value, labeled values, or a histogram of durations. `null` omits the sample. */
+type Value = number | null | readonly Sample[] | Histogram;
+
+interface Definition {
+  readonly type: 'counter' | 'gauge' | 'histogram';
+  readonly help: string;
+  readonly read: (member: Member) => Value;
+}
+
+const flag = (value: boolean): number => (value ? 1 : 0);
+
+/**
+ * The metrics served at `/metrics`, in addition to the standard Node.js ones.
+ *
+ * To add a metric, add an entry here and a row to docs/metrics.md (a test compares the two). Counters and histograms
+ * are recorded in packages/member/src/meters.ts.
+ */
+export const metrics: Readonly<Record<string, Definition>> = {
+  conclave_info: {
+    type: 'gauge',
+    help: 'Always 1. The labels identify the release, member and cluster.',
+    read: ({ raft: { id }, status: { clusterId } }) => [
+      { labels: { version, member: id, cluster: clusterId }, value: 1 },
+    ],
+  },
+  conclave_has_leader: {
+    type: 'gauge',
+    help: '1 if this member knows a leader. Without one, it serves only local reads.',
+    read: ({ raft: { leader } }) => flag(leader !== null),
+  },
+  conclave_is_leader: {
+    type: 'gauge',
+    help: '1 if this member is the leader.',
+    read: ({ raft: { role } }) => flag(role === 'leader'),
+  },
+  conclave_leader_changes_total: {
+    type: 'counter',
+    help: 'Leader changes seen by this member.',
+    read: ({ stats }) => stats.terms.changes,
+  },
+  conclave_raft_term: { type: 'gauge', help: 'Current Raft term.', read: ({ raft: { term } }) => term },
+  conclave_raft_last_index: {
+    type: 'gauge',
+    help: 'Index of the last log entry.',
+    read: ({ raft: { lastIndex } }) => lastIndex,
+  },
+  conclave_raft_durable_index: {
+    type: 'gauge',
+    help: 'Index of the last entry synced to disk.',
+    read: ({ raft: { durable } }) => durable,
+  },
+  conclave_raft_committed_index: {
+    type: 'gauge',
+    help: 'Highest index known to be committed.',
+    read: ({ raft: { committed } }) => committed,
+  },
+  conclave_raft_applied_index: {
+    type: 'gauge',
+    help: 'Index of the last applied entry.',
+    read: ({ raft: { applied } }) => applied,
+  },
+  conclave_raft_disk_behind_seconds: {
+    type: 'gauge',
+    help: 'Age of the oldest log write that is not synced yet.',
+    read: ({ raft: { diskBehindMs } }) => diskBehindMs / 1_000,
+  },
+  conclave_raft_peer_match_index: {
+    type: 'gauge',
+    help: 'Highest index known to be durable on each peer. Leader only.',
+    read: ({ raft: { peers } }) => peers.map(({ id, match }) => ({ labels: { peer: id }, value: match })),
+  },
+  conclave_raft_peer_last_contact_seconds: {
+    type: 'gauge',
+    help: 'Time since the last message from each peer. Leader only.',
+    read: ({ raft: { peers } }) =>
+      peers.map(({ id, sinceLastContactMs }) => ({ labels: { peer: id }, value: sinceLastContactMs / 1_000 })),
+  },
+  conclave_log_sync_duration_seconds: {
+    type: 'histogram',
+    help: 'Latency of log writes, including fdatasync and the anchor.',
+    read: ({ stats }) => stats.meters.syncs,
+  },
+  conclave_write_duration_seconds: {
+    type: 'histogram',
+    help: 'Latency of applied client writes, from request arrival to response.',
+    read: ({ stats }) => stats.meters.writes,
+  },
+  conclave_read_duration_seconds: {
+    type: 'histogram',
+    help: 'Latency of client reads, from request arrival to response.',
+    read: ({ stats }) => stats.meters.reads,
+  },
+  conclave_requests_refused_total: {
+    type: 'counter',
+    help: 'Requests rejected before they reached the state machine, by error code.',
+    read: ({ stats }) => [...stats.meters.refusals].map(([code, value]) => ({ labels: { code }, value })),
+  },
+  conclave_throttled_seconds_total: {
+    type: 'counter',
+    help: 'Time spent throttling clients that cause most of the load.',
+    read: ({ stats }) => stats.meters.throttledMs / 1_000,
+  },
+  conclave_watch_events_sent_total: {
+    type: 'counter',
+    help: 'Events sent, counted once per watch.',
+    read: ({ stats }) => stats.meters.events,
+  },
+  conclave_pending_mutations: {
+    type: 'gauge',
+    help: 'Writes waiting for a response on this member.',
+    read: ({ stats }) => stats.counts.pending,
+  },
+  conclave_client_connections: {
+    type: 'gauge',
+    help: 'Clients connected to this member.',
+    read: ({ stats }) => stats.counts.connections,
+  },
+  conclave_client_sessions: {
+    type: 'gauge',
+    help: 'Sessions attached to this member.',
+    read: ({ stats }) => stats.counts.sessions,
+  },
+  conclave_watches: { type: 'gauge', help: 'Watches on this member.', read: ({ stats }) => stats.counts.watches },
+  conclave_revision: {
+    type: 'gauge',
+    help: 'Latest applied revision.',
+    read: ({ stats }) => stats.contents.revision,
+  },
+  conclave_keys: { type: 'gauge', help: 'Keys in the state.', read: ({ stats }) => stats.contents.keys },
+  conclave_leases: {
+    type: 'gauge',
+    help: 'Leases in the cluster, excluding sessions.',
+    read: ({ stats: { contents } }) => contents.leases,
+  },
+  conclave_sessions: {
+    type: 'gauge',
+    help: 'Sessions in the cluster.',
+    read: ({ stats }) => stats.contents.sessions,
+  },
+  conclave_holds: {
+    type: 'gauge',
+    help: 'Current holds on locks, semaphores and elections.',
+    read: ({ stats }) => stats.contents.holds,
+  },
+  conclave_members: {
+    type: 'gauge',
+    help: 'Cluster members by standing: voter, learner, joining or leaving.',
+    read: ({ status: { members } }) =>
+      ['voter', 'learner', 'joining', 'leaving'].map((standing) => ({
+        labels: { standing },
+        value: members.filter((member) => member.standing === standing).length,
+      })),
+  },
+  conclave_disk_free_bytes: {
+    type: 'gauge',
+    help: 'Free space on the data disk.',
+    read: ({ stats }) => stats.disk.freeBytes,
+  },
+  conclave_log_size_bytes: {
+    type: 'gauge',
+    help: 'Size of the log on disk.',
+    read: ({ stats }) => stats.disk.logBytes,
+  },
+  conclave_state_size_bytes: {
+    type: 'gauge',
+    help: 'Size of the state on disk.',
+    read: ({ stats }) => stats.disk.stateBytes,
+  },
+  conclave_alarm: {
+    type: 'gauge',
+    help: '1 for each active alarm. The `about` label is the affected member.',
+    read: ({ stats }) =>
+      stats.alarmMonitor.alarms.map(({ kind, member }) => ({ labels: { kind, about: member }, value: 1 })),
+  },
+};
+
+/** Histogram buckets, from a fast fdatasync to a slow election. */
+const bucketSeconds: readonly number[] = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
+
+/** prom-client gauges that are named like counters, which fails `promtool check metrics`. */
+const misnamed = ['nodejs_active_handles_total', 'nodejs_active_requests_total', 'nodejs_active_resources_total'];
+
+/** The body of `/metrics`. Rendering takes milliseconds, so concurrent requests share one result. */
+export class MetricsPage {
+  readonly contentType: string;
+  readonly #registry: Registry;
+  #renderedMs = Number.NEGATIVE_INFINITY;
+  #next: Promise<Buffer> | null = null;
+
+  constructor(member: Member) {
+    this.#registry = createRegistry(member);
+    this.contentType = this.#registry.contentType;
+  }
+
+  /** Resolves to a page that is no older than this call. */
+  async render(): Promise<Buffer> {
+    this.#next ??= this.#render();
+    return this.#next;
+  }
+
+  async #render(): Promise<Buffer> {
+    await delay(Math.max(0, this.#renderedMs + bounds.metricsIntervalMs - performance.now()));
+    // Later requests need fresh values, so they wait for the next rendering.
+    this.#next = null;
+    this.#renderedMs = performance.now();
+    return Buffer.from(await this.#registry.metrics());
+  }
+}
+
+function createRegistry(member: Member): Registry {
+  const registry = new Registry();
+  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: bounds.loopSampleMs });
+  for (const name of misnamed) registry.removeSingleMetric(name);
+  for (const [name, { help, read, type }] of Object.entries(metrics)) {
+    const get = async (): Promise<object> => ({ name, help, type, values: toSamples(name, read(member)) });
+    // Values are read from the member at scrape time. The registry needs only these four properties.
+    registry.registerMetric({ name, help, type, get } as object as Metric);
+  }
+  return registry;
+}
+
+function toSamples(name: string, value: Value): readonly (Sample & { readonly metricName?: string })[] {
+  if (value === null) return [];
+  if (typeof value === 'number') return [{ labels: {}, value }];
+  if (!('sumMs' in value)) return value;
+  const { count, sumMs } = value;
+  return [
+    ...bucketSeconds.map((le) => ({ labels: { le }, value: value.atMost(le * 1_000), metricName: `${name}_bucket` })),
+    { labels: { le: '+Inf' }, value: count, metricName: `${name}_bucket` },
+    { labels: {}, value: sumMs / 1_000, metricName: `${name}_sum` },
+    { labels: {}, value: count, metricName: `${name}_count` },
+  ];
+}

@@ -1,0 +1,64 @@
+import type { MemberId, TracedRequest } from '@conclave/member';
+import type * as OpenTelemetry from '@opentelemetry/api';
+import type { Logger } from 'pino';
+
+type Api = typeof OpenTelemetry;
+
+/** W3C Trace Context version 00 with the sampled flag set. */
+const traceparentPattern = /^00-(?<traceId>[\da-f]{32})-(?<spanId>[\da-f]{16})-01$/;
+
+/**
+ * Returns a callback that records a traced request as a child of the client's span, or `undefined` if
+ * `@opentelemetry/api` is not installed. The API is loaded on the first traced request.
+ */
+export function createSpanRecorder(member: MemberId, log: Logger): ((request: TracedRequest) => void) | undefined {
+  if (!isInstalled()) return undefined;
+  let api: Promise<Api> | null = null;
+  let isBroken = false;
+  return (request) => {
+    if (isBroken) return;
+    api ??= import('@opentelemetry/api');
+    api
+      .then((loaded) => record(loaded, member, request))
+      .catch((error: unknown) => {
+        if (!isBroken)
+          log.warn({ error: String(error) }, 'OpenTelemetry failed to record a span: tracing is now disabled');
+        isBroken = true;
+      });
+  };
+}
+
+function isInstalled(): boolean {
+  try {
+    import.meta.resolve('@opentelemetry/api');
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function record(
+  { ROOT_CONTEXT, SpanKind, SpanStatusCode, TraceFlags, trace }: Api,
+  member: MemberId,
+  request: TracedRequest,
+): void {
+  const { spanId, traceId } = traceparentPattern.exec(request.traceparent)?.groups ?? {};
+  if (spanId === undefined || traceId === undefined) return;
+  const tracer = trace.getTracer('@conclave/server');
+  // The member reports monotonic times, but spans need wall-clock times.
+  const epochMs = Date.now() - performance.now();
+  const { beganMs, code, endedMs, phases, type } = request;
+  const caller = { traceId, spanId, traceFlags: TraceFlags.SAMPLED, isRemote: true };
+  const span = tracer.startSpan(
+    `conclave member ${type}`,
+    { kind: SpanKind.SERVER, startTime: epochMs + beganMs, attributes: { 'conclave.member': member } },
+    trace.setSpanContext(ROOT_CONTEXT, caller),
+  );
+  if (code !== null) span.setAttribute('conclave.code', code).setStatus({ code: SpanStatusCode.ERROR });
+  const within = trace.setSpan(ROOT_CONTEXT, span);
+  for (const [at, { beganMs: fromMs, phase }] of phases.entries()) {
+    const untilMs = phases[at + 1]?.beganMs ?? endedMs;
+    tracer.startSpan(phase, { startTime: epochMs + fromMs }, within).end(epochMs + untilMs);
+  }
+  span.end(epochMs + endedMs);
+}

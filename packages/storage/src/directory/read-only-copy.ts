@@ -1,0 +1,97 @@
+// LevelDB cannot open a database without writing to it: it rewrites its logs as tables and starts a new MANIFEST. That
+// destroys evidence of damage, so offline tools open a cheap copy of the data directory instead.
+import { constants } from 'node:fs';
+import { access, copyFile, mkdir, mkdtemp, readdir, rm, symlink } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { basename, join, resolve } from 'node:path';
+import { assertUnlocked } from '../leveldb/open-level.ts';
+import { isErrno, StorageError } from '../storage-error.ts';
+import { directoryMode, exists, lockDirectory } from './file-system.ts';
+import { isStateName, layoutOf } from './layout.ts';
+
+/** A temporary directory that opens like the original. Writes to it never reach the original. */
+export interface ReadOnlyCopy extends AsyncDisposable {
+  readonly directory: string;
+  /** Replaces the copy's path with the original's in an error message. */
+  explain(error: unknown): unknown;
+}
+
+/**
+ * Creates the copy in the system's temporary directory. Rejects with `locked` if the original is in use.
+ *
+ * Tables are immutable, so they are symlinked. Mutable files are copied (about 100 MB at most). `LOCK` is symlinked
+ * too, so opening the copy locks the original.
+ */
+export async function createReadOnlyCopy(directory: string): Promise<ReadOnlyCopy> {
+  const original = resolve(directory);
+  const release = await lockDirectory(original);
+  let temporary: string | null = null;
+  try {
+    temporary = await mkdtemp(join(tmpdir(), 'conclave-data-'));
+    await assertNotRunning(original, temporary);
+    await copyDirectory(original, temporary);
+  } catch (error) {
+    release();
+    if (temporary !== null) await rm(temporary, { recursive: true, force: true });
+    throw withOriginalPath(error, temporary, original);
+  }
+  const copy = temporary;
+  return {
+    directory: copy,
+    explain: (error) => withOriginalPath(error, copy, original),
+    [Symbol.asyncDispose]: async () => {
+      release();
+      await rm(copy, { recursive: true, force: true });
+    },
+  };
+}
+
+function withOriginalPath(error: unknown, copy: string | null, original: string): unknown {
+  if (!(error instanceof StorageError) || copy === null) return error;
+  return new StorageError(error.code, error.found.replaceAll(copy, original), { cause: error.cause });
+}
+
+/** Runs before copying, because files that a running member deletes meanwhile would look like damage. */
+async function assertNotRunning(original: string, temporary: string): Promise<void> {
+  const [from, to] = [layoutOf(original).log, layoutOf(temporary).log];
+  const lock = join(from.directory, 'LOCK');
+  if (!(await exists(lock))) return;
+  await mkdir(to.directory, { mode: directoryMode });
+  await linkLock(lock, join(to.directory, 'LOCK'));
+  await assertUnlocked(to);
+  await rm(to.directory, { recursive: true });
+}
+
+async function copyDirectory(original: string, copy: string): Promise<void> {
+  const { anchor, log, memberFile } = layoutOf(original);
+  for (const name of await readdir(original)) {
+    const [from, to] = [join(original, name), join(copy, name)];
+    if (name === basename(log.directory) || isStateName(name)) await copyDatabase(from, to);
+    // Marker files are copied too, so that opening the copy fails wherever opening the original would.
+    else if ([basename(memberFile), basename(anchor)].includes(name) || name.startsWith('member.json.')) {
+      await copyFile(from, to);
+    }
+  }
+}
+
+async function copyDatabase(original: string, copy: string): Promise<void> {
+  await mkdir(copy, { mode: directoryMode });
+  for (const name of await readdir(original)) {
+    const [from, to] = [join(original, name), join(copy, name)];
+    if (name === 'LOCK') await linkLock(from, to);
+    else if (/\.(ldb|sst)$/.test(name)) await symlink(from, to);
+    // Skip LevelDB's diagnostic logs.
+    else if (!/^LOG(\.old)?$/.test(name)) await copyFile(from, to);
+  }
+}
+
+/** Skips the link if LOCK is not writable, as on a read-only mount. LevelDB could not open it. */
+async function linkLock(from: string, to: string): Promise<void> {
+  try {
+    await access(from, constants.W_OK);
+  } catch (error) {
+    if (isErrno(error, 'EROFS') || isErrno(error, 'EACCES')) return;
+    throw error;
+  }
+  await symlink(from, to);
+}
