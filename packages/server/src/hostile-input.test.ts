@@ -169,7 +169,10 @@ test('an unknown message tag is rejected', async () => {
 });
 
 test('a record definition, for which a general decoder may compile code, is rejected', async () => {
-  await assertGoodbye(Uint8Array.from([0x91, 0xd4, 0x72, 0x40, 0x91, 0xa1, 0x61]), /expected an array, got an extension/);
+  await assertGoodbye(
+    Uint8Array.from([0x91, 0xd4, 0x72, 0x40, 0x91, 0xa1, 0x61]),
+    /expected an array, got an extension/,
+  );
 });
 
 const messageTooBig = 1009;

@@ -175,7 +175,7 @@ export interface SnapshotStaging {
   abort(): Promise<void>;
 }
 
-/** Exports and receives complete states. docs/durability.md describes the chunk format. */
+/** Exports and receives complete states. snapshot/chunk.ts describes the chunk format. */
 export interface SnapshotStore {
   /** The open exports. Their receivers can catch up only if the log keeps the entries after their positions. */
   readonly exports: readonly SnapshotExport[];

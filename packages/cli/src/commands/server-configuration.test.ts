@@ -76,10 +76,10 @@ test('a configuration error names the setting and its source', (context) => {
   assertInvalid(
     [...required, '--election-ms', '200'],
     {},
-    /electionMs 200: at least 3 times heartbeatMs, which is 100/,
+    /electionMs must be at least 3 times heartbeatMs \(100\), got 200/,
   );
-  assertInvalid(['--data', 'd', '--id', '1'], {}, /cluster: it is missing/);
-  assertInvalid([...required, '--join', 't'], {}, /id: the join token says it/);
+  assertInvalid(['--data', 'd', '--id', '1'], {}, /cluster is required/);
+  assertInvalid([...required, '--join', 't'], {}, /id cannot be combined with a join token/);
 });
 
 test('docs/server-configuration.md lists every setting with its flag and variable', () => {

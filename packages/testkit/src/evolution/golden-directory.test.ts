@@ -67,7 +67,7 @@ test('a directory of a newer format is rejected and left unmodified', async () =
   const before = hashFiles(directory);
   const expectedError = {
     code: 'unknown-format',
-    message: /has format 2, and this release knows 1\. Run the release that wrote it, or a newer one/,
+    message: /has format 2, but this release supports format 1\. Run the release that wrote it, or a newer one/,
   };
   await assert.rejects(start(directory), expectedError);
   await assert.rejects(verifyData(directory), expectedError);

@@ -114,7 +114,7 @@ test('a page from a foreign origin is rejected, and the close reason says why', 
       const socket = new WebSocket('${cluster.endpoint(1)}', 'conclave.v1');
       socket.onclose = ({ code, reason }) => resolve(code + ' ' + reason);
     })`);
-    assert.equal(reason, `1008 Origin "${pageUrl}" is not a member's own. Allow it with --allow-origin`);
+    assert.equal(reason, `1008 Origin "${pageUrl}" is not allowed. Allow it with --allow-origin`);
     assert.equal(await page.locator('#state').textContent(), 'connecting');
   } finally {
     await context.close();

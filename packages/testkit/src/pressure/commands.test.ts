@@ -278,11 +278,11 @@ test('failures print a reason and exit with 1 (negative result), 2 (usage), 3 (u
     [['get', 'a', '--endpoints', 'here'], 2, /--endpoints must be URLs such as .*, got "here"/],
     [['lock', 'a', '--ttl-ms', '999'], 2, /--ttl-ms must be an integer from 1000 to 300000, got "999"/],
     [['watch', 'a', '--from', '0'], 2, /--from must be an integer of at least 1, got "0"/],
-    [['server', '--id', '1'], 2, /data: it is missing \(--data/],
+    [['server', '--id', '1'], 2, /data is required: set --data/],
     [['fly'], 2, /unknown command "fly"/],
     [['get', 'a', '--endpoints', 'ws://127.0.0.1:1', '--timeout-ms', '500'], 3, /no member answered/],
     [['put', 'k'.repeat(5_000), 'v', ...endpoints], 5, /key must have 1 to 4096 bytes, got 5000/],
-    [member, 3, new RegExp(`${cluster.directoryOf(1)}.*Another process has it open`, 's')],
+    [member, 3, new RegExp(`${cluster.directoryOf(1)}.*Stop the process that has it open`, 's')],
     [busy, 3, /EADDRINUSE: address already in use 127\.0\.0\.1:\d+: is another member running there/],
   ];
   for (const [args, expected, message] of cases) {
@@ -318,7 +318,7 @@ test("a member rejects another member's directory and names the owner", { timeou
 
 test('an error about the data directory is printed only once', { timeout }, async () => {
   const { stderr } = await runConclave(cluster.commandOf(1));
-  assert.equal(stderr.split('Another process has it open').length, 2, stderr);
+  assert.equal(stderr.split('Stop the process that has it open').length, 2, stderr);
 });
 
 test("without a quorum, writes fail and a lock holder's process tree gets SIGTERM, then SIGKILL", {

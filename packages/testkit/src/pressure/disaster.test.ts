@@ -239,10 +239,10 @@ test('snapshot and data commands explain a bad file or directory and use the rig
   assert.deepEqual(JSON.parse(await run(0, /^$/, 'snapshot', 'inspect', runbook.file, '--json')), saved);
   const memberFlags = ['--id', '1', '--cluster', 'test', '--member', '1=ws://127.0.0.1:7401,ws://127.0.0.1:7501'];
   const data = cluster.directoryOf(1);
-  await run(3, /belongs to a member already/, 'snapshot', 'restore', runbook.file, '--data', data, ...memberFlags);
+  await run(3, /already belongs to a member/, 'snapshot', 'restore', runbook.file, '--data', data, ...memberFlags);
   await run(
     2,
-    /more than 1, which is that of the snapshot/,
+    /incarnation must be an integer from 2 to/,
     'snapshot',
     'restore',
     runbook.file,
@@ -257,11 +257,11 @@ test('snapshot and data commands explain a bad file or directory and use the rig
   await run(2, /verify DIR or export DIR FILE/, 'data', 'verify');
   await run(3, /There is no directory/, 'data', 'verify', runbook.data('none'));
   truncateSync(runbook.file, readFileSync(runbook.file).length - 1);
-  const cut = await run(1, /is no whole snapshot/, 'snapshot', 'inspect', runbook.file, '--json');
+  const cut = await run(1, /is not a valid snapshot/, 'snapshot', 'inspect', runbook.file, '--json');
   assert.equal((JSON.parse(cut) as { whole: boolean }).whole, false);
   await run(
     3,
-    /is no whole snapshot/,
+    /is not a valid snapshot/,
     'snapshot',
     'restore',
     runbook.file,

@@ -48,17 +48,20 @@ test('a member restored from an old copy of its directory is quarantined, even i
   const rejections = countRejections();
   const again = cluster.run(rolledBack);
   assert.deepEqual(await again.waitForExit(waitTimeoutMs), { code: 3, signal: null }, again.output());
-  assert.match(again.output(), /has lost what it acknowledged, as member \d said at \S+, and must not vote any more/);
+  assert.match(again.output(), /has lost acknowledged entries, as member \d reported at \S+, and is quarantined/);
   assert.match(again.output(), /`conclave member replace`/);
   assert.equal(countRejections(), rejections, cluster.output());
   await cluster.kill(rolledBack);
   const verified = await runConclave(['data', 'verify', directory]);
   assert.deepEqual([verified.code, verified.stdout], [1, '']);
-  assert.match(verified.stderr, /must not vote any more/);
+  assert.match(verified.stderr, /is quarantined/);
   // The data can still be exported as a last resort.
   const exported = await runConclave(['data', 'export', directory, `${directory}.snapshot`, '--json']);
   assert.equal(exported.code, 0, exported.stderr);
-  assert.match(exported.stderr, /^conclave data: warning: this disk has lost what it acknowledged, as member \d said/);
+  assert.match(
+    exported.stderr,
+    /^conclave data: warning: this disk has lost acknowledged entries, as member \d reported/,
+  );
   assert.equal((await runConclave(['snapshot', 'inspect', `${directory}.snapshot`])).code, 0);
 
   // Two of three members are down, so writes must fail.
