@@ -62,8 +62,8 @@ export const bounds = {
   /** Additional descriptors reserved for the tables of a very large log or state. */
   maxTableDescriptors: 1_000,
   /**
-   * The listen backlog, which Linux caps at `net.core.somaxconn`. All clients of a failed member reconnect at once, and a
-   * dropped SYN is only retried after 1, 3 and 7 s.
+   * The listen backlog, which Linux caps at `net.core.somaxconn`. All clients of a failed member reconnect at once, and
+   * a dropped SYN is only retried after 1, 3 and 7 s.
    */
   listenBacklog: 12_000,
   /** A WebSocket connection is short if it is refused or closed within this time. */

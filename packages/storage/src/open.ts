@@ -215,7 +215,7 @@ async function readCheckpoint(level: Level): Promise<CheckpointRecord> {
   return decodeCheckpoint(value);
 }
 
-export interface LevelStorageParts {
+interface LevelStorageParts {
   readonly layout: Layout;
   readonly member: StoreIdentity;
   readonly log: LevelLog;
@@ -228,7 +228,7 @@ export interface LevelStorageParts {
   readonly release: () => void;
 }
 
-export class LevelStorage implements Storage {
+class LevelStorage implements Storage {
   readonly identity: Identity;
   readonly storeUuid: string;
   readonly log: LevelLog;

@@ -125,7 +125,7 @@ export function causeMessage(error: unknown): string {
   return error.cause instanceof Error ? error.cause.message : error.message;
 }
 
-export function isOutOfSpace(text: string): boolean {
+function isOutOfSpace(text: string): boolean {
   return /No space left on device|ENOSPC|Disk quota exceeded|EDQUOT/i.test(text);
 }
 

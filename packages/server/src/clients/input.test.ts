@@ -10,7 +10,7 @@ import { answerPings, type FlowControl, LargeMessages, SocketReader } from './in
 
 /** A masked binary message without payload. */
 const emptyMessage = Buffer.of(0x82, 0x80, 0, 0, 0, 0);
-const messages = 100_000;
+const floodSize = 100_000;
 const messagesPerPiece = Math.ceil(bounds.inputPieceBytes / emptyMessage.length);
 const timeout = 60_000;
 
@@ -34,7 +34,7 @@ async function flooded(context: TestContext): Promise<Flooded> {
   });
   let received = 0;
   socket.on('message', () => received++);
-  response.socket.write(Buffer.alloc(messages * emptyMessage.length, emptyMessage));
+  response.socket.write(Buffer.alloc(floodSize * emptyMessage.length, emptyMessage));
   return { socket, flow: new SocketReader().attach(socket, request.socket), received: () => received };
 }
 
@@ -44,7 +44,7 @@ test('a pause takes effect within one piece, and all messages arrive after it', 
   await once(socket, 'message');
   assert.ok(received() <= messagesPerPiece, `${received()} messages were parsed`);
   flow.resume();
-  while (received() < messages) await once(socket, 'message');
+  while (received() < floodSize) await once(socket, 'message');
 });
 
 for (const [end, maxBytes] of [

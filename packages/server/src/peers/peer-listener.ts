@@ -166,7 +166,7 @@ export class PeerListener {
  * When a new process says hello, the links of the old one are pinged. A pong proves that both are alive, and the new
  * process is rejected.
  */
-export class DuplicateDetector {
+class DuplicateDetector {
   readonly #links = new Map<WebSocket, Pick<PeerHello, 'storeUuid' | 'bootId'>>();
 
   /** Rejects with PeerRefusedError if another process with the same store is alive. */

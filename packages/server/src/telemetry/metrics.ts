@@ -26,7 +26,7 @@ const flag = (value: boolean): number => (value ? 1 : 0);
  * To add a metric, add an entry here and a row to docs/metrics.md (a test compares the two). Counters and histograms
  * are recorded in packages/member/src/meters.ts.
  */
-export const metrics: Readonly<Record<string, Definition>> = {
+const metrics: Readonly<Record<string, Definition>> = {
   conclave_info: {
     type: 'gauge',
     help: 'Always 1. The labels identify the release, member and cluster.',

@@ -129,7 +129,7 @@ async function readSlot(file: FileHandle, offset: number): Promise<Slot | null> 
 //    46  acknowledged term u64             54  acknowledged index u64
 //    62  cluster id, then zeros          508  CRC-32 of the preceding bytes
 
-export const slotBytes = 512;
+const slotBytes = 512;
 
 const magic = Buffer.from('CCLA', 'latin1');
 const format = 1;

@@ -158,7 +158,7 @@ export function runsBefore(runs: readonly TermRun[], from: Index): readonly Term
 }
 
 /** Returns the runs left after compacting up to `base`, or the same array if they are unchanged. */
-export function runsAfter(runs: readonly TermRun[], base: Index, tail: Index): readonly TermRun[] {
+function runsAfter(runs: readonly TermRun[], base: Index, tail: Index): readonly TermRun[] {
   if (runs.length === 0 || runs[0]!.first > base) return runs;
   if (base === tail) return [];
   // The run that contains the first remaining entry.

@@ -20,7 +20,7 @@ export interface StoredRecord extends UnpackedRecord {
 const recordsPerFetch = 64;
 
 /** Yields the records whose first index is between `from` and `to`, inclusive. */
-export async function* recordsBetween(
+async function* recordsBetween(
   level: Level,
   from: Index,
   to: Index,
@@ -59,7 +59,7 @@ function decodeRecord(key: Uint8Array, bytes: Uint8Array): StoredRecord {
     return { ...unpackRecord(first, value), first, value };
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    throw new StorageError('corrupt', `The log record that begins with entry ${first} is damaged: ${error.message}`, {
+    throw new StorageError('corrupt', `The log record that starts with entry ${first} is damaged: ${error.message}`, {
       cause: error,
     });
   }

@@ -118,7 +118,7 @@ export function cutRecord(value: Buffer, record: UnpackedRecord, from: Index): {
 const entryPrefix = 'e'.charCodeAt(0);
 
 export const metaKey: Buffer = Buffer.from('m', 'latin1');
-export const recordKeyBytes = 9;
+const recordKeyBytes = 9;
 
 export function recordKey(first: Index): Buffer {
   return new FieldWriter(recordKeyBytes).u8(entryPrefix).u64(first).buffer;

@@ -131,7 +131,7 @@ function indexOf(records: readonly StateRecord[], from: Uint8Array): number {
   return low;
 }
 
-export class MemoryStaging implements SnapshotStaging {
+class MemoryStaging implements SnapshotStaging {
   readonly meta: SnapshotMeta;
   readonly #disk: MemoryDisk;
   readonly #alive: () => boolean;
@@ -245,7 +245,7 @@ const table: Uint32Array = Uint32Array.from({ length: 256 }, (_, byte) => {
 });
 
 /** Continues a checksum. `seed` is the CRC of the preceding bytes, or 0. */
-export function crc32(bytes: Uint8Array, seed: number): number {
+function crc32(bytes: Uint8Array, seed: number): number {
   let crc = ~seed;
   for (const byte of bytes) crc = (crc >>> 8) ^ table[(crc ^ byte) & 0xff]!;
   return ~crc >>> 0;

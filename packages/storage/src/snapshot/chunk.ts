@@ -1,6 +1,7 @@
 // The snapshot stream format. Each chunk is at most 256 KiB, with these big-endian fields by offset:
 //
-//     0  magic "CCLS"    4  format u8    5  kind u8    6  number u32    10  payload length u32    14  crc u32    18  payload
+//     0  magic "CCLS"    4  format u8    5  kind u8    6  number u32
+//    10  payload length u32    14  crc u32    18  payload
 //
 // The CRC-32 covers bytes 0 to 13 and the payload. It is seeded with the previous chunk's CRC (0 for the first), so it
 // also verifies order. Chunk 0 is the head and the last chunk is the trailer. Both are JSON, so that a backup file can

@@ -118,7 +118,7 @@ export class HistoryIndex {
   }
 
   /**
-   * Collects about `limit` tombstones as alternating revisions and parts, starting at block `from`. `next` in the result
+   * Collects about `limit` tombstones as alternating revisions and parts, starting at block `from`. The returned `next`
    * is the block to continue with.
    */
   collectTombstones(

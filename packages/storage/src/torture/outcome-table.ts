@@ -39,7 +39,7 @@ interface Kind {
 
 const state = 'state-1';
 
-export const kinds: readonly Kind[] = [
+const kinds: readonly Kind[] = [
   ...['log', state].flatMap((folder): Kind[] => [
     { name: `${folder}/CURRENT`, find: async (directory) => join(directory, folder, 'CURRENT') },
     { name: `${folder}/MANIFEST-N`, find: async (directory) => newestFile(join(directory, folder), 'MANIFEST-') },
@@ -139,7 +139,7 @@ function valueOf(id: number, round: number): string {
 }
 
 /** Returns the outcome of each variant of the damage, or `null` if it does not apply to an empty file. */
-export async function outcomesOf(victim: Victim, kind: Kind, damage: Damage): Promise<readonly Outcome[] | null> {
+async function outcomesOf(victim: Victim, kind: Kind, damage: Damage): Promise<readonly Outcome[] | null> {
   const file = await kind.find(victim.directory);
   const { size } = await stat(file);
   if (size === 0 && (damage === 'truncated' || damage === 'flipped' || damage === 'zeroed')) return null;
