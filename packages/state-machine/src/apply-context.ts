@@ -48,9 +48,9 @@ export type DeadlineChange =
   /** A lease checkpoint from the current term was applied. */
   | { readonly type: 'leasesCheckpointed' }
   /** A command from the session cleared its checkpointed remaining time, so it has its full TTL again. */
-  | { readonly type: 'leaseLivesAnew'; readonly lease: LeaseId }
+  | { readonly type: 'leaseTtlRestored'; readonly lease: LeaseId }
   | {
-      readonly type: 'delayBegun';
+      readonly type: 'delayStarted';
       readonly session: LeaseId;
       readonly sequence: number;
       readonly delayMs: number;

@@ -69,7 +69,7 @@ export function applyCommand(state: State, index: number, term: number, data: Ui
       sequence = identity.sequence;
       cached = findDuplicate(state, session, identity);
       if (cached === null) checkEpoch(session, identity);
-      if (restoreFullTtl(state, session)) renewals = [{ type: 'leaseLivesAnew', lease: session.id }];
+      if (restoreFullTtl(state, session)) renewals = [{ type: 'leaseTtlRestored', lease: session.id }];
     } else if (identity.by === 'key') {
       cached = findDuplicateByKey(state, identity, header, operation);
     }

@@ -12,7 +12,7 @@ export function toErrorResponse(error: ProtocolError): ErrorResponse {
   return { type: 'error', ...toErrorBody(error) };
 }
 
-export function protocolError(response: ErrorResponse): ProtocolError {
+export function toProtocolError(response: ErrorResponse): ProtocolError {
   return fromErrorBody(response);
 }
 

@@ -2,7 +2,13 @@ export type { Applied } from './apply.ts';
 export type { DeadlineChange, Notification, SessionEnd } from './apply-context.ts';
 export type { Change, Digest } from './checkpoint/change-tracker.ts';
 export { type LoadOptions, StateLoader, type StateRecord } from './checkpoint/load.ts';
-export { DamagedStateError, type ErrorResponse, protocolError, type Response, UnknownCommandError } from './errors.ts';
+export {
+  DamagedStateError,
+  type ErrorResponse,
+  type Response,
+  toProtocolError,
+  UnknownCommandError,
+} from './errors.ts';
 export type { Sweep } from './keys/compaction.ts';
 export { isRewrite } from './keys/events.ts';
 export type { HistoryPage } from './keys/history.ts';

@@ -144,7 +144,7 @@ test('the response size estimate is an upper bound, and slow operations count as
   ];
   for (const query of small) {
     const { length } = encodeResult(machine.query(query) as Result);
-    const estimate = machine.answerBytes(query);
+    const estimate = machine.estimateResponseBytes(query);
     assert.equal(estimate >= length && estimate < 2 * length + 10_000, true, `${estimate} for ${length}`);
   }
   const large: readonly Operation[] = [
@@ -155,6 +155,7 @@ test('the response size estimate is an upper bound, and slow operations count as
     txn(Array.from({ length: 1_024 }, () => range(everything, { countOnly: true }))),
     { type: 'history', key: bytes('large'), before: null, limit: 0 },
   ];
-  for (const operation of large) assert.equal(machine.answerBytes(operation) >= limits.maxRangeBytes, true);
-  for (const write of [put('large', 'y'), remove(one('large'))]) assert.equal(machine.answerBytes(write) < 100, true);
+  for (const operation of large) assert.equal(machine.estimateResponseBytes(operation) >= limits.maxRangeBytes, true);
+  for (const write of [put('large', 'y'), remove(one('large'))])
+    assert.equal(machine.estimateResponseBytes(write) < 100, true);
 });

@@ -134,7 +134,7 @@ export class StateMachine {
   }
 
   /** Takes over the newer state of `loaded`, so that references to this machine stay valid. Discard `loaded`. */
-  replaceBy(loaded: StateMachine): void {
+  replaceWith(loaded: StateMachine): void {
     invariant(
       loaded.applied.index > this.#applied.index,
       `cannot replace the state at index ${this.#applied.index} with one at ${loaded.applied.index}`,
@@ -181,7 +181,7 @@ export class StateMachine {
   }
 
   /** Estimates the response size. Operations that may be slow count as at least `limits.maxRangeBytes`. */
-  answerBytes(operation: Operation): number {
+  estimateResponseBytes(operation: Operation): number {
     this.#assertHealthy();
     return estimateResponseBytes(this.#state, operation);
   }

@@ -221,7 +221,7 @@ export class ClientConnection {
     );
     throttle.requested(this.address.host);
     mutation.trace = this.#startTrace(id, decoded.type);
-    const responseBytes = machine.answerBytes(decoded);
+    const responseBytes = machine.estimateResponseBytes(decoded);
     if (responseBytes <= bounds.smallResponseBytes) return writes.submit(mutation);
     writes.limitDeadline(mutation);
     scheduler.submit(new LargeCommand(this.#gateway, this.outbox, mutation, responseBytes), 'command');

@@ -104,12 +104,12 @@ export class Lessor {
         case 'leasesCheckpointed':
           this.#checkpoints.applied();
           break;
-        case 'leaseLivesAnew':
+        case 'leaseTtlRestored':
           this.#checkpoints.cleared(change.lease);
           // The command may have been proposed before `start`, when `touch` had no effect yet.
           this.touch(change.lease);
           break;
-        case 'delayBegun':
+        case 'delayStarted':
           this.#trackDelay(change, change.delayMs, nowMs);
           break;
         case 'delayEnded':

@@ -1,5 +1,5 @@
 import { encodeEntries, ProtocolError, type Range, type Revision } from '@conclave/protocol';
-import { type HistoryPage, protocolError, type Response, type StateMachine } from '@conclave/state-machine';
+import { type HistoryPage, type Response, type StateMachine, toProtocolError } from '@conclave/state-machine';
 import type { MemberContext } from '../component.ts';
 import type { Clock, Timers } from '../environment.ts';
 import type { Meters } from '../meters.ts';
@@ -218,7 +218,7 @@ export class UnsyncedWatches {
     };
     const result = this.#read(watch, () => this.#machine.queryInSteps(query));
     if (result === null) return 0;
-    if (result.type === 'error') throw protocolError(result);
+    if (result.type === 'error') throw toProtocolError(result);
     if (result.type !== 'range') throw new Error(`expected a range response, got ${result.type}`);
     const last = result.entries.at(-1);
     if (result.more && last !== undefined) {

@@ -149,7 +149,7 @@ export class LockHistory implements MemberObserver {
       }
     }
     for (const change of deadlines) {
-      if (change.type === 'delayBegun') this.#delay(this.request(change.session, change.sequence));
+      if (change.type === 'delayStarted') this.#delay(this.request(change.session, change.sequence));
     }
     for (const notification of notifications) {
       if (notification.type !== 'granted') continue;

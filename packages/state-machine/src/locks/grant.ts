@@ -207,7 +207,7 @@ function beginDelay(state: State, context: ApplyContext, request: LockRequest, {
   request.sinceWallMs = context.wallTimeMs;
   state.delayed.set(requestName(request.owner, request.sequence), request);
   state.tracker.markDirty(request);
-  context.changeDeadline({ type: 'delayBegun', session: request.owner, sequence: request.sequence, delayMs });
+  context.changeDeadline({ type: 'delayStarted', session: request.owner, sequence: request.sequence, delayMs });
 }
 
 function detachFromSession(request: LockRequest): void {

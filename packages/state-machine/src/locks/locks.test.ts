@@ -91,7 +91,9 @@ test('only the holder can release a lock, and a revocation delays the next grant
   assert.equal(others?.type === 'lockRelease' && others.outcome, 'ended');
   const broken = member.do({ type: 'lockBreak', name: a, fence: 1, holder: null, now: false });
   assert.deepEqual(broken.response, { type: 'lockBreak', revision: 1, broken: true, delayMs: 10_000 });
-  assert.deepEqual(plain(broken.deadlines), [plain({ type: 'delayBegun', session: 1, sequence: 1, delayMs: 10_000 })]);
+  assert.deepEqual(plain(broken.deadlines), [
+    plain({ type: 'delayStarted', session: 1, sequence: 1, delayMs: 10_000 }),
+  ]);
   const notification = { type: 'broken', session: 1, sequence: 1, fence: 1, author: null, reason: null } as const;
   assert.deepEqual(broken.notifications, [{ ...notification, delayMs: 10_000 }]);
   assert.equal(
@@ -128,7 +130,7 @@ test("a revoked session's locks are delayed by its TTL", () => {
   requestLock(member, 2, 1, a);
   const { notifications, deadlines } = member.do({ type: 'leaseRevoke', lease: 1 });
   assert.deepEqual(notifications, [{ type: 'sessionEnded', session: 1, cause: 'revoked' }]);
-  assert.deepEqual(plain(deadlines[0]), plain({ type: 'delayBegun', session: 1, sequence: 1, delayMs: 10_000 }));
+  assert.deepEqual(plain(deadlines[0]), plain({ type: 'delayStarted', session: 1, sequence: 1, delayMs: 10_000 }));
 });
 
 test('the lock delay also applies when a session revokes itself', () => {
@@ -137,7 +139,7 @@ test('the lock delay also applies when a session revokes itself', () => {
   requestLock(member, 2, 1, a);
   const { notifications, deadlines } = member.do({ type: 'leaseRevoke', lease: 1 }, session(1, 2));
   assert.deepEqual(notifications, [{ type: 'sessionEnded', session: 1, cause: 'revoked' }]);
-  assert.deepEqual(plain(deadlines[0]), plain({ type: 'delayBegun', session: 1, sequence: 1, delayMs: 10_000 }));
+  assert.deepEqual(plain(deadlines[0]), plain({ type: 'delayStarted', session: 1, sequence: 1, delayMs: 10_000 }));
 });
 
 test('lockDelayMs applies when a session expires but not when it closes', () => {

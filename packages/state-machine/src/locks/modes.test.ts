@@ -99,7 +99,7 @@ test('a delayed shared hold blocks writers but not readers', () => {
   const member = withSessions(3);
   member.do(share(a, { lockDelayMs: 500 }), session(1, 1));
   assert.deepEqual(member.do(expire(1, member.term)).deadlines[0], {
-    type: 'delayBegun',
+    type: 'delayStarted',
     session: 1,
     sequence: 1,
     delayMs: 500,

@@ -81,13 +81,13 @@ export class ReadPipeline {
     const { machine } = this.#context;
     // Most reads are for a single key. They are fast even if the value is large, so skip the estimate.
     const isSingleKey = query.type === 'range' && query.range.end === null;
-    const responseBytes = isSingleKey ? 0 : machine.answerBytes(query);
+    const responseBytes = isSingleKey ? 0 : machine.estimateResponseBytes(query);
     if (responseBytes <= bounds.smallResponseBytes && outbox.tryFastPath()) {
       const response = machine.query(query);
       respond({ response, stalenessMs: consistency === 'local' ? this.#staleness.boundMs() : null });
       return;
     }
-    const bytes = isSingleKey ? machine.answerBytes(query) : responseBytes;
+    const bytes = isSingleKey ? machine.estimateResponseBytes(query) : responseBytes;
     const read = new ScheduledRead(this.#context, this.#staleness, request, bytes);
     this.#scheduler.submit(read, isSingleKey || bytes <= bounds.smallResponseBytes ? 'small' : 'large');
   }

@@ -58,7 +58,7 @@ export class SnapshotInstaller {
 
   #switchTo(loaded: StateMachine, { id, position }: SnapshotMeta): void {
     const { events, log, machine } = this.#context;
-    machine.replaceBy(loaded);
+    machine.replaceWith(loaded);
     this.#isInstalling = false;
     this.#checkpointer.resume();
     log.info({ applied: position.index, revision: machine.revision }, 'installed a snapshot');
