@@ -1,6 +1,6 @@
-// What operators do, and what applications that only lock, elect and configure need not load: `@conclave/client/admin`.
+// `@conclave/client/admin`: leases, lock inspection, membership and monitoring.
 
-/** How long history is kept: what `perform({ type: 'history', … })` answers with, and `retentionSet` changes. */
+/** The policy for how long history is kept. Change it with the `retentionSet` operation. */
 export type { Retention } from '@conclave/protocol';
 export {
   grantLease,

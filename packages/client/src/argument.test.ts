@@ -11,11 +11,11 @@ import { configDiff, configHistory, keyHistory, rollbackConfig } from './history
 import { cron, forgetOnce, once } from './jobs.ts';
 import { toBytes } from './text.ts';
 
-/** The client as plain JavaScript sees it, and TypeScript behind `JSON.parse` or a cast. */
-type Untyped = { readonly [Method in Exclude<keyof Client, 'state' | symbol>]: (...given: unknown[]) => Made };
+/** The client without type checks, as plain JavaScript sees it. */
+type Untyped = { readonly [Method in Exclude<keyof Client, 'state' | symbol>]: (...args: unknown[]) => UntypedResult };
 
-interface Made {
-  campaign(...given: unknown[]): unknown;
+interface UntypedResult {
+  campaign(...args: unknown[]): unknown;
   next(): unknown;
 }
 
@@ -33,7 +33,7 @@ test('an option may be undefined, unless the call would do more without it', () 
   });
 });
 
-test('a misspelt option is rejected with the right name, and an unrelated one is ignored', () => {
+test('a misspelled option is rejected with the right name, and an unrelated one is ignored', () => {
   for (const [name, meant] of [
     ['ttl', 'ttlMs'],
     ['ttlSeconds', 'ttlMs'],
@@ -54,7 +54,7 @@ test('a misspelt option is rejected with the right name, and an unrelated one is
   checkOptions({ retries: 3, count: 1, toString: 1, host: 'a' }, rules);
 });
 
-test('bytes of another realm, as tests under Jest have them, are bytes', () => {
+test('a Uint8Array from another realm is accepted, as under Jest', () => {
   const foreign: Uint8Array = runInNewContext('Uint8Array.of(1, 2)');
   assert.equal(foreign instanceof Uint8Array, false);
   assert.deepEqual(toBytes(foreign, 'key'), Uint8Array.of(1, 2));
@@ -90,15 +90,18 @@ const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknow
   [(client) => client.delete('n', { previous: 1 }), 'previous must be a boolean, got 1'],
   [
     (client) => client.delete({ prefix: 'n' }, { ifRevision: 0 }),
-    'ifRevision must come with a single key: it compares no range',
+    'ifRevision must be used with a single key, got a range',
   ],
   [(client) => client.txn(), 'request must be an object, got undefined'],
   [(client) => client.txn({ if: undefined, then: [] }), 'request.if must be an array, got undefined'],
-  [(client) => client.txn({ compare: [], then: [] }), 'request must consist of if, then, else, got compare'],
+  [
+    (client) => client.txn({ compare: [], then: [] }),
+    'request must have only the properties if, then, else, got compare',
+  ],
   [(client) => client.txn({ then: [{ put: 'n' }] }), 'then[0].value must be a string or a Uint8Array, got undefined'],
   [
     (client) => client.txn({ then: [{ put: 'n', value: '', delete: 'm' }] }),
-    'then[0] must consist of put, value, session, lease, previous, got delete',
+    'then[0] must have only the properties put, value, session, lease, previous, got delete',
   ],
   [(client) => client.txn({ then: [], else: [{}] }), 'else[0] must be a get, a list, a put or a delete'],
   [
@@ -215,7 +218,7 @@ test('every public function rejects a wrong argument before it sends or changes 
   assert.equal((await client.status()).members.length, 1);
 });
 
-test('a document rejects wrong arguments, and an undefined default is none', async (context) => {
+test('Config rejects invalid arguments, and an undefined default means no default', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
   await assert.rejects(client.config('n', anySchema, { default: undefined } as never), { code: 'NOT_FOUND' });
@@ -229,7 +232,7 @@ test('a document rejects wrong arguments, and an undefined default is none', asy
   }
 });
 
-test('a client is not made from wrong options', async (context) => {
+test('connect rejects invalid options', async (context) => {
   const harness = await Harness.start(context, 1);
   for (const [options, message] of [
     [{ endpoints: 'ws://a:1' }, 'endpoints must be an array, got "ws://a:1"'],
@@ -247,7 +250,7 @@ test('a client is not made from wrong options', async (context) => {
   }
 });
 
-test('ConclaveError is the only class of errors, also for what the protocol alone can tell', async (context) => {
+test('violations of protocol limits are reported as ConclaveError', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
   const long = 'x'.repeat(5_000);
@@ -257,6 +260,6 @@ test('ConclaveError is the only class of errors, also for what the protocol alon
   await assert.rejects(client.get(long), { ...tooLarge, message: 'key must have 1 to 4096 bytes, got 5000' });
   await assert.rejects(client.put('k', new Uint8Array(2 ** 20 + 1)), { ...tooLarge, details: { limit: 2 ** 20 } });
   await assert.rejects(client.perform({ type: 'txn', compares: 5 } as never), { code: 'INVALID_ARGUMENT' });
-  // The connection of all others is still the same.
+  // None of these errors dropped the connection.
   assert.equal(client.state, 'ready');
 });

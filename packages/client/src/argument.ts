@@ -1,8 +1,8 @@
-// Checks what callers pass. TypeScript cannot: most wrong values come from JSON, environment variables and casts.
+// Runtime validation of arguments. Types do not catch values from JSON, environment variables and casts.
 import { utf8Length } from '@conclave/protocol';
 import { ConclaveError } from './error.ts';
 
-/** What one argument or option accepts. */
+/** The values that one argument or option accepts. */
 export interface Rule {
   /** Completes "timeoutMs must be …". */
   readonly expected: string;
@@ -22,45 +22,46 @@ export function check(name: string, value: unknown, { accepts, expected }: Rule)
 }
 
 /**
- * Throws INVALID_ARGUMENT if an option has a wrong value or a misspelt name. Options with other unknown names are
- * ignored, because callers may pass an object that has more than this function needs.
+ * Throws INVALID_ARGUMENT if an option has an invalid value or a misspelled name. Other unknown names are ignored, so
+ * that callers can reuse one options object for different calls.
  */
 export function checkOptions(options: object, rules: RuleTable): void {
   check('options', options, object);
   for (const name in options) {
     if (Object.hasOwn(rules, name)) checkProperty('', options, name, rules);
-    else rejectMisspelt(name, rules);
+    else rejectMisspelled(name, rules);
   }
 }
 
-/**
- * Throws INVALID_ARGUMENT if a part of an operation has a wrong value or any unknown property. `name` says where it
- * stands, such as `then[0]`.
- */
+/** Like `checkOptions`, but rejects every unknown property. `name` is the path of the object, such as `then[0]`. */
 export function checkPart(name: string, part: object, rules: RuleTable): void {
   check(name, part, object);
   for (const property in part) {
     if (Object.hasOwn(rules, property)) checkProperty(`${name}.`, part, property, rules);
-    else throw new ConclaveError('INVALID_ARGUMENT', `${name} must consist of ${listed(rules)}, got ${property}`);
+    else
+      throw new ConclaveError(
+        'INVALID_ARGUMENT',
+        `${name} must have only the properties ${listNames(rules)}, got ${property}`,
+      );
   }
 }
 
-function checkProperty(prefix: string, of: object, name: string, rules: RuleTable): void {
-  const value = (of as Readonly<Record<string, unknown>>)[name];
+function checkProperty(prefix: string, owner: object, name: string, rules: RuleTable): void {
+  const value = (owner as Readonly<Record<string, unknown>>)[name];
   const rule = rules[name] as Rule;
   if (value !== undefined || rule.needsValue === true) check(`${prefix}${name}`, value, rule);
 }
 
-function listed(rules: RuleTable): string {
+function listNames(rules: RuleTable): string {
   return Object.keys(rules).join(', ');
 }
 
 /** Creates the error for an argument of the wrong type or outside its range. `expected` completes "must be …". */
 export function invalidArgument(name: string, expected: string, value: unknown): ConclaveError {
-  return new ConclaveError('INVALID_ARGUMENT', `${name} must be ${expected}, got ${described(value)}`);
+  return new ConclaveError('INVALID_ARGUMENT', `${name} must be ${expected}, got ${describeValue(value)}`);
 }
 
-/** Throws TOO_LARGE, or INVALID_ARGUMENT if there are too few. */
+/** Throws TOO_LARGE above `max` bytes and INVALID_ARGUMENT below `min`. */
 export function checkSize(name: string, { length }: Uint8Array, min: number, max: number): void {
   if (length >= min && length <= max) return;
   const message = `${name} must have ${min === 0 ? 'at most' : `${min} to`} ${max} bytes, got ${length}`;
@@ -68,10 +69,10 @@ export function checkSize(name: string, { length }: Uint8Array, min: number, max
   throw new ConclaveError('TOO_LARGE', message, { details: { limit: max } });
 }
 
-/** Longer texts are cut in messages. */
+/** Longer strings are truncated in error messages. */
 const maxShownCharacters = 64;
 
-function described(value: unknown): string {
+function describeValue(value: unknown): string {
   if (typeof value === 'string') {
     const isLong = value.length > maxShownCharacters;
     return JSON.stringify(isLong ? value.slice(0, maxShownCharacters) : value) + (isLong ? '…' : '');
@@ -90,8 +91,8 @@ export const textOrBytes: Rule = {
   expected: 'a string or a Uint8Array',
   accepts: (value) => typeof value === 'string' || isBytes(value),
 };
-/** Accepts everything: for what is checked where it is converted, as keys and values are by `toBytes`. */
-export const converted: Rule = { expected: '', accepts: () => true };
+/** Accepts any value. For properties that are validated on conversion, as keys are by `toBytes`. */
+export const checkedLater: Rule = { expected: '', accepts: () => true };
 export const array: Rule = { expected: 'an array', accepts: Array.isArray };
 export const boolean: Rule = { expected: 'a boolean', accepts: (value) => typeof value === 'boolean' };
 export const callback: Rule = { expected: 'a function', accepts: (value) => typeof value === 'function' };
@@ -118,7 +119,7 @@ export function oneOf(...names: readonly string[]): Rule {
   };
 }
 
-/** A text that the protocol carries: `maxBytes` of UTF-8, well-formed, without a byte order mark in front. */
+/** Accepts a well-formed string without a leading byte order mark. The bounds are in bytes of UTF-8. */
 export function shortText(maxBytes: number, minBytes = 0): Rule {
   return {
     expected: `a well-formed string of ${minBytes === 0 ? 'at most' : `${minBytes} to`} ${maxBytes} bytes`,
@@ -130,7 +131,7 @@ export function shortText(maxBytes: number, minBytes = 0): Rule {
   };
 }
 
-/** Other implementations than the runtime's own are accepted, too. */
+/** Also accepts polyfills. */
 export const abortSignal: Rule = {
   expected: 'an AbortSignal',
   accepts: (value) => {
@@ -140,8 +141,8 @@ export const abortSignal: Rule = {
 };
 
 /**
- * For an option that limits what a call does, such as `ifRevision`. If a program sets it from a variable that has no
- * value, the call must not do more than the program meant.
+ * Rejects an explicit `undefined`. For options that restrict a call, such as `ifRevision`, where an unset variable
+ * would otherwise make the call do more than intended.
  */
 export function needsValue(rule: Rule): Rule {
   return { ...rule, needsValue: true };
@@ -156,26 +157,26 @@ export function isBytes(value: unknown): value is Uint8Array {
   return value instanceof Uint8Array || Object.prototype.toString.call(value) === '[object Uint8Array]';
 }
 
-function rejectMisspelt(name: string, rules: RuleTable): void {
-  const meant = Object.keys(rules).find((one) => isMisspelt(name, one));
-  // An ignored condition would let the call do what the caller wanted to prevent.
-  if (meant === undefined && !/^if[A-Z]/.test(name)) return;
-  const hint = meant === undefined ? `the options are ${listed(rules)}` : `did you mean ${meant}?`;
+function rejectMisspelled(name: string, rules: RuleTable): void {
+  const intended = Object.keys(rules).find((candidate) => isMisspelled(name, candidate));
+  // Ignoring an unknown `if…` option would turn a conditional write into an unconditional one.
+  if (intended === undefined && !/^if[A-Z]/.test(name)) return;
+  const hint = intended === undefined ? `the options are ${listNames(rules)}` : `did you mean ${intended}?`;
   throw new ConclaveError('INVALID_ARGUMENT', `unknown option ${name}: ${hint}`);
 }
 
-/** `timeout` and `timeout_seconds` for `timeoutMs`, `endpoint` for `endpoints`. */
+/** Suffixes that are ignored when names are compared, so that `timeout_seconds` matches `timeoutMs`. */
 const unit = /_?(?:s|secs?|seconds|ms|millis|milliseconds|bytes)$/;
 /** Shorter names are similar by chance: `node` and `mode`. */
 const minSimilarCharacters = 5;
 
-function isMisspelt(name: string, known: string): boolean {
-  const [a, b] = [name, known].map((one) => one.toLowerCase().replace(unit, '')) as [string, string];
+function isMisspelled(name: string, known: string): boolean {
+  const [a, b] = [name, known].map((candidate) => candidate.toLowerCase().replace(unit, '')) as [string, string];
   if (a === b) return true;
   const [short, long] = [Math.min(a.length, b.length), Math.max(a.length, b.length)];
   let [start, end] = [0, 0];
   while (start < short && a[start] === b[start]) start++;
   while (end < short - start && a.at(-1 - end) === b.at(-1 - end)) end++;
-  // Two neighbouring characters may be wrong, swapped, missing or too many.
+  // Allow up to two adjacent characters to be wrong, swapped, missing or extra.
   return short >= minSimilarCharacters && long - start - end <= 2;
 }

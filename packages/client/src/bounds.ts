@@ -1,64 +1,57 @@
-/** Every bound and period of the SDK in one place; those of the wire stand in the protocol package. */
+/** The limits and intervals of the SDK. Wire limits are in the protocol package. */
 export const bounds = {
-  /** Requests, and their bytes, that wait for a connection or for room in the member's window. Beyond: OVERLOADED. */
+  /** Limits on requests waiting for a connection or for room in the member's window. Further calls get OVERLOADED. */
   maxQueuedRequests: 16_384,
   maxQueuedBytes: 67_108_864,
-  /** A call without a `timeoutMs` of its own. Waiting for a lock has none. */
+  /** Default `timeoutMs` of a call. */
   requestTimeoutMs: 30_000,
-  /** Left for the answer of a member that could not do something within the time that it was told. */
-  answerMarginMs: 500,
-  /** `connect` without a `timeoutMs`. */
+  /** Time reserved before a deadline for the member's own timeout error to arrive. */
+  responseMarginMs: 500,
+  /** Default `timeoutMs` of `connect`. */
   connectTimeoutMs: 10_000,
-  /** Full jitter: an attempt waits a random part of base * 2^n, of at most the cap. */
+  /** Exponential backoff with full jitter: retry n waits a random time up to min(base * 2^n, cap). */
   backoffBaseMs: 25,
   backoffCapMs: 2_000,
-  /** A connection that lasted so long was a good one: the next attempt does not wait. */
+  /** A connection that lasts this long resets the reconnect backoff. */
   stableConnectionMs: 1_000,
-  /** How long a member may be silent while a request waits for its answer. Less if a session has a short TTL. */
-  answerPatienceMs: 2_000,
-  /** How long it may be silent while the client only waits for events. Less if a session has a short TTL. */
-  patienceMs: 5_000,
-  minPatienceMs: 250,
+  /** How long a member may be silent while a request is pending. Shorter if a session has a short TTL. */
+  responseSilenceMs: 2_000,
+  /** How long a member may be silent while the client only waits for events. Shorter if a session has a short TTL. */
+  eventSilenceMs: 5_000,
+  minSilenceMs: 250,
   /** Allowance for timers, which may fire a fraction of a millisecond early. */
   timerToleranceMs: 2,
-  /** Connection attempts of one client at a time. */
+  /** Concurrent connection attempts. */
   maxConnectionAttempts: 4,
-  /**
-   * How long an attempt may be silent before the next address is tried alongside: the Connection Attempt Delay of RFC
-   * 8305.
-   */
+  /** Delay before the next address is tried in parallel (the Connection Attempt Delay of RFC 8305). */
   attemptDelayMs: 250,
-  /** How long an attempt may be silent before a second one is made at the same address, if that has worked before. */
+  /** Delay before a second, parallel attempt at an address that has worked before. */
   silentAttemptMs: 1_000,
-  /**
-   * The longest that an attempt or a welcome is waited for. A member closes a connection without a hello after the same
-   * time.
-   */
+  /** Time limit for a socket to open, and for the welcome. Matches the member's time limit for the hello. */
   maxWelcomeMs: 5_000,
-  /** Orderly ends of sessions are waited for when the client is closed. */
+  /** How long `close` waits for sessions to close in the cluster. */
   closeTimeoutMs: 2_000,
-  /** The client's own session. */
   defaultSessionTtlMs: 15_000,
-  /** Taken off a deadline beside one hundredth: what the clocks of both sides round, and a turn of the event loop. */
+  /** Fixed part of a session's safety margin. Covers clock rounding and one event loop turn. */
   driftConstantMs: 20,
-  /** How often the clocks are compared: a machine that slept is noticed so soon after it woke. */
-  clockWatchMs: 100,
-  /** Bytes of events that one watch buffers until the application has taken them. */
+  /** How often the clocks are compared to detect that the machine was suspended. */
+  sleepCheckMs: 100,
+  /** Default `maxBufferedBytes` of a watch. */
   watchBufferBytes: 1_048_576,
-  /** News of how members fare, one a second, that wait to be taken. */
-  maxStatsNews: 120,
-  /** A quiet watch learns this often how far the cluster is. */
+  /** Unread updates that `watchStats` buffers. One arrives every second. */
+  maxStatsUpdates: 120,
+  /** Default `progressMs` of a watch. */
   watchProgressMs: 5_000,
-  /** A mirror's keys, values and what it takes to hold them, without a `maxBytes` of its own. Beyond: LIMIT_EXCEEDED. */
+  /** Default `maxBytes` of a mirror. */
   mirrorBytes: 67_108_864,
-  /** What JavaScript adds to one mirrored entry: measured 520 to 540, for values of 0 to 1,000 bytes. */
+  /** Heap overhead per mirrored entry. Measured at 520 to 540 bytes for values of up to 1,000 bytes. */
   mirrorEntryBytes: 530,
-  /** A quiet mirror learns this often how far the cluster is. */
+  /** Progress interval of a mirror's watch. */
   mirrorProgressMs: 1_000,
-  /** How long `config` waits for the cluster before it begins with what is in its cache. */
+  /** How long `config` waits for the cluster before it falls back to its cache. */
   cacheAfterMs: 1_000,
-  /** Handles of one lock that one owner has at a time. */
+  /** Handles that one owner may have for a reentrant lock. */
   maxReentries: 65_536,
-  /** Attempts of `config.update` against other writers, before it gives up. */
+  /** Attempts that `config.update` makes when it conflicts with other writers. */
   maxUpdateAttempts: 100,
 } as const;

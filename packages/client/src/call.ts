@@ -1,37 +1,159 @@
-import { limits } from '@conclave/protocol';
+// The options that every call accepts, and how a call waits within them.
+
+import { limits, type Outcome } from '@conclave/protocol';
 import { abortSignal, check, milliseconds, type Rules, shortText } from './argument.ts';
 import { bounds } from './bounds.ts';
-import type { ClientCore } from './client-core.ts';
-import type { Waiting } from './exchange/exchange.ts';
+import type { Cancel, Environment } from './environment.ts';
+import { ConclaveError, cancelledError, timeoutError } from './error.ts';
 
-/** Last argument of every call. */
+/** Options that every call accepts as its last argument. */
 export interface CallOptions {
-  /** Ends the waiting. What has left for the cluster may take effect all the same: the error's `outcome` says so. */
+  /**
+   * Cancels the call, which then rejects with `CANCELLED`. A write that was already sent may still be applied: check
+   * the error's `outcome`.
+   */
   readonly signal?: AbortSignal;
-  /** For the call as a whole, with every attempt in it. 30 s, where nothing else is said. */
+  /**
+   * Time limit in milliseconds for the whole call, including retries. The call then rejects with `DEADLINE_EXCEEDED`.
+   * Default: 30,000, unless the method says otherwise.
+   */
   readonly timeoutMs?: number;
 }
 
+/** Options that every write accepts. */
 export interface WriteOptions extends CallOptions {
-  /** Why: kept with the revision, for people. */
+  /** Why the change was made. Stored with the revision and shown in watches and history. */
   readonly reason?: string;
 }
 
 export const callRules: Rules<CallOptions> = { signal: abortSignal, timeoutMs: milliseconds };
-/** For what only ends by a signal. */
-export const observeRules: Rules<Pick<CallOptions, 'signal'>> = { signal: abortSignal };
+export const signalRules: Rules<Pick<CallOptions, 'signal'>> = { signal: abortSignal };
 export const writeRules: Rules<WriteOptions> = { ...callRules, reason: shortText(limits.maxReasonBytes) };
 
-/**
- * Returns how long a call waits. Throws INVALID_ARGUMENT for a wrong `timeoutMs`, because some callers have not checked
- * their options yet.
- */
-export function waitingFor(
-  { environment }: Pick<ClientCore, 'environment'>,
+/** When a caller stops waiting: at a point in time, or earlier if its signal aborts. */
+export interface Deadline {
+  /** Monotonic time in milliseconds. May be infinite. */
+  readonly atMs: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export const noDeadline: Deadline = { atMs: Number.POSITIVE_INFINITY };
+
+/** Returns the deadline of a call that starts now. */
+export function toDeadline(
+  { clock }: Environment,
   { signal, timeoutMs }: CallOptions,
-  otherwiseMs: number = bounds.requestTimeoutMs,
-): Waiting {
-  const limitMs = timeoutMs ?? otherwiseMs;
+  defaultTimeoutMs: number = bounds.requestTimeoutMs,
+): Deadline {
+  const limitMs = timeoutMs ?? defaultTimeoutMs;
   check('timeoutMs', limitMs, milliseconds);
-  return { deadlineMs: environment.clock.nowMs() + limitMs, signal };
+  return { atMs: clock.nowMs() + limitMs, signal };
+}
+
+/** Returns the options for a nested call that must finish by the same deadline. */
+export function toCallOptions({ clock }: Environment, { atMs, signal }: Deadline): CallOptions {
+  const timeoutMs = Math.max(0, atMs - clock.nowMs());
+  return signal === undefined ? { timeoutMs } : { timeoutMs, signal };
+}
+
+interface WaitOptions {
+  /** Names the call in error messages. */
+  readonly label: string;
+  readonly deadline: Deadline;
+  /** The outcome to report if the caller stops waiting. Default: `not-applied`. */
+  readonly outcome?: Outcome;
+  /** Returns the cause to report on a timeout. */
+  readonly lastError?: () => ConclaveError | null;
+}
+
+/** Settles like `promise`, or rejects with DEADLINE_EXCEEDED or CANCELLED. The work behind the promise continues. */
+export function waitFor<T>({ clock, timers }: Environment, promise: Promise<T>, options: WaitOptions): Promise<T> {
+  const { deadline, label, lastError, outcome } = options;
+  const { atMs, signal } = deadline;
+  return new Promise((resolve, reject) => {
+    const settle = <V>(finish: (value: V) => void, value: V): void => {
+      cancelTimer?.();
+      stopListening();
+      finish(value);
+    };
+    const timeOut = (): void => settle(reject, timeoutError(`${label}: timed out`, lastError?.() ?? null, outcome));
+    const abort = (): void => settle(reject, cancelledError(signal, label, outcome));
+    const cancelTimer = Number.isFinite(atMs) ? timers.after(Math.max(0, atMs - clock.nowMs()), timeOut) : null;
+    const stopListening = onAbort(signal, abort);
+    promise.then(
+      (value) => settle(resolve, value),
+      (error: unknown) => settle(reject, error),
+    );
+    if (signal?.aborted === true) abort();
+  });
+}
+
+/** A condition variable. Waiters test their predicate again after every `notify`. */
+export class Condition {
+  readonly #environment: Environment;
+  readonly #label: string;
+  readonly #closed: AbortSignal | undefined;
+  readonly #waiters = new Set<() => void>();
+
+  /** Once `closed` aborts, every wait rejects with its reason. */
+  constructor(environment: Environment, label: string, closed?: AbortSignal) {
+    this.#environment = environment;
+    this.#label = label;
+    this.#closed = closed;
+  }
+
+  notify(): void {
+    for (const wake of this.#waiters) wake();
+  }
+
+  /** Resolves once `predicate` returns true. Rejects like `waitFor`. */
+  async until(predicate: () => boolean, deadline: Deadline): Promise<void> {
+    for (;;) {
+      this.#closed?.throwIfAborted();
+      if (deadline.signal?.aborted === true) throw cancelledError(deadline.signal, this.#label);
+      if (predicate()) return;
+      const { promise, resolve: wake } = createDeferred();
+      const stopListening = onAbort(this.#closed, wake);
+      this.#waiters.add(wake);
+      try {
+        await waitFor(this.#environment, promise, { label: this.#label, deadline });
+      } finally {
+        this.#waiters.delete(wake);
+        stopListening();
+      }
+    }
+  }
+}
+
+/** Stands in for `Promise.withResolvers`, which Node.js 20 lacks. */
+export function createDeferred<T = void>(): { readonly promise: Promise<T>; readonly resolve: (value: T) => void } {
+  let resolve!: (value: T) => void;
+  const promise = new Promise<T>((settle) => {
+    resolve = settle;
+  });
+  return { promise, resolve };
+}
+
+const abortCallbacks = new WeakMap<AbortSignal, Set<() => void>>();
+
+/**
+ * Calls `run` when the signal aborts. All callbacks of a signal share one event listener, because applications pass one
+ * signal to many calls and Node.js warns of a leak above ten listeners.
+ */
+export function onAbort(signal: AbortSignal | undefined, run: () => void): Cancel {
+  if (signal === undefined) return () => {};
+  const existing = abortCallbacks.get(signal);
+  const callbacks = existing ?? new Set();
+  if (existing === undefined) {
+    abortCallbacks.set(signal, callbacks);
+    signal.addEventListener('abort', () => {
+      // Iterate the live set, so that one callback can still cancel a later one.
+      for (const next of callbacks) next();
+      callbacks.clear();
+    });
+  }
+  callbacks.add(run);
+  return () => {
+    callbacks.delete(run);
+  };
 }

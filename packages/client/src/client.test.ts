@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness } from '../testing/harness.ts';
 
-test('what one client writes another one reads, through any member', async (context) => {
+test('one client reads what another has written', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client({ identity: 'idempotency-key' });
@@ -12,14 +12,14 @@ test('what one client writes another one reads, through any member', async (cont
   assert.equal(await other.get('nothing'), null);
   const second = await other.put('greeting', '{"a":1}', { previous: true });
   assert.equal(second.previous?.text(), 'hello');
-  assert.ok(second.revision > first.revision, 'it is not so');
+  assert.ok(second.revision > first.revision);
   assert.deepEqual((await client.get('greeting'))?.json(), { a: 1 });
   const { deleted } = await client.delete({ prefix: 'greet' });
   assert.equal(deleted, 1);
   assert.equal(await other.get('greeting'), null);
 });
 
-test('a lock is held by one, then by the next', async (context) => {
+test('a released lock is granted to the waiting client', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
@@ -31,6 +31,6 @@ test('a lock is held by one, then by the next', async (context) => {
   assert.equal(guarded.branch === 'then' && guarded.results[1]?.text(), 'b');
   await lock.release();
   const second = await next;
-  assert.ok(second.fence > lock.fence, 'it is not so');
+  assert.ok(second.fence > lock.fence);
   await second.release();
 });

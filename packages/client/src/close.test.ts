@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../testing/harness.ts';
+import { createClient } from './connect.ts';
 import { ConclaveError } from './error.ts';
 
-test('no timer is left after close, also when the member answers nothing', { timeout: 20_000 }, async (context) => {
+test('close leaves no timer running, even if the member is silent', { timeout: 20_000 }, async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const lock = await client.lock('l', { ttlMs: 5_000 });
@@ -26,7 +27,7 @@ test('no timer is left after close, also when the member answers nothing', { tim
   await client.close();
 });
 
-test('close ends the sessions in order: what they held is free at once', async (context) => {
+test('close releases the locks and deletes the keys of all sessions', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
@@ -38,10 +39,9 @@ test('close ends the sessions in order: what they held is free at once', async (
   assert.equal(await other.get('mine'), null);
 });
 
-test('connect gives up when nobody answers, and leaves nothing behind', async (context) => {
+test('connect fails if no member is reachable, and leaves no timer running', async (context) => {
   const harness = await Harness.start(context);
   const { network } = await harness.client();
-  const { createClient } = await import('./create-client.ts');
   for (const id of harness.cluster.ids) network.down.add(id);
   const { timersRunning } = network;
   const endpoints = harness.cluster.endpoints;
@@ -49,10 +49,10 @@ test('connect gives up when nobody answers, and leaves nothing behind', async (c
   const signal = AbortSignal.timeout(20);
   await assert.rejects(createClient(network.environment, { endpoints, signal }), { code: 'CANCELLED' });
   await assert.rejects(createClient(network.environment, { endpoints: ['http://x'] }), { code: 'INVALID_ARGUMENT' });
-  assert.ok(network.timersRunning <= timersRunning, 'it is not so');
+  assert.ok(network.timersRunning <= timersRunning);
 });
 
-test('a listener that throws is reported and disturbs nobody', async (context) => {
+test('an exception in a listener is reported and does not affect other listeners', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const states: string[] = [];

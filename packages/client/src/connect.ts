@@ -1,41 +1,104 @@
-import { openSocket } from '#websocket';
+import { limits } from '@conclave/protocol';
+import {
+  array,
+  boolean,
+  callback,
+  check,
+  checkOptions,
+  needsValue,
+  object,
+  oneOf,
+  type Rule,
+  type Rules,
+  shortText,
+  textOrBytes,
+} from './argument.ts';
+import { type CallOptions, callRules } from './call.ts';
 import type { Client } from './client.ts';
-import { type ConnectOptions, createClient } from './create-client.ts';
-import type { Environment, Timers } from './environment.ts';
+import { ClientCore } from './client-core.ts';
+import { ClientHandle } from './client-handle.ts';
+import { type Environment, realEnvironment } from './environment.ts';
+import { ConclaveError } from './error.ts';
+import type { Tracer } from './exchange/trace.ts';
+import { type Key, KeySpace } from './keys/key-space.ts';
+import { metadataRule } from './session/session.ts';
 
-/** Resolves when a member has answered; rejects with ConclaveError when none does within `timeoutMs` (10 s). */
+/** Options for `connect`. */
+export interface ConnectOptions extends CallOptions {
+  /** Member URLs, `ws://host:port` or `wss://host:port`. One reachable member is enough to discover the others. */
+  readonly endpoints: readonly string[];
+  /** A name stored with every revision that this client writes, up to 128 bytes. It is not authenticated. */
+  readonly author?: string;
+  /** Labels for the client's sessions that operators see, such as host and process ID. Up to 1,024 bytes in total. */
+  readonly metadata?: Readonly<Record<string, string>>;
+  /** A prefix for all keys and names. See `Client.namespace`. */
+  readonly namespace?: Key;
+  /**
+   * How the cluster recognizes a retried write. `session`, the default, opens a session on the first write.
+   * `idempotency-key` sends a random key with each write instead, which suits short-lived processes.
+   */
+  readonly identity?: 'session' | 'idempotency-key';
+  /**
+   * Whether `connect` waits for a connection. With `false` it resolves immediately and each call waits instead, so an
+   * application can start from its configuration cache. Default: `true`.
+   */
+  readonly waitForReady?: boolean;
+  /** Receives errors that have no caller, such as exceptions from event listeners. Default: `console.error`. */
+  readonly onError?: (error: unknown, where: string) => void;
+  /** An OpenTelemetry tracer, such as `trace.getTracer('my-service')`. Each request becomes a span. */
+  readonly tracer?: Tracer;
+}
+
+const connectRules: Rules<ConnectOptions> = {
+  ...callRules,
+  endpoints: array,
+  author: shortText(limits.maxAuthorBytes),
+  metadata: metadataRule,
+  namespace: needsValue(textOrBytes),
+  identity: oneOf('session', 'idempotency-key'),
+  waitForReady: boolean,
+  onError: callback,
+  tracer: {
+    expected: 'an object with startSpan()',
+    accepts: (value) => object.accepts(value) && 'startSpan' in (value as object),
+  },
+};
+
+/**
+ * Connects to a cluster. Resolves once a member has accepted the connection.
+ * @throws `DEADLINE_EXCEEDED` if no member does so within `timeoutMs`, which defaults to 10,000.
+ * @throws `INVALID_ARGUMENT` or `UNSUPPORTED_VERSION` if every endpoint rejects the client.
+ */
 export async function connect(options: ConnectOptions): Promise<Client> {
   return createClient(realEnvironment, options);
 }
 
-const timers: Timers = {
-  after: (delayMs, run) => {
-    // What is further away than timers reach is never waited for: 24 days.
-    const timer = setTimeout(run, Math.min(delayMs, 0x7fff_ffff));
-    return () => clearTimeout(timer);
-  },
-  soon: atEndOfTurn(),
-};
-
-/** Of a process or a page. */
-export const realEnvironment: Environment = {
-  clock: { nowMs: () => performance.now(), wallMs: () => Date.now() },
-  timers,
-  random: { fraction: () => Math.random(), bytes: (length) => crypto.getRandomValues(new Uint8Array(length)) },
-  openSocket,
-  report: (error, where) => console.error(`conclave: ${where}:`, error),
-};
-
-/** After everything that has arrived was handled. Browsers have no setImmediate, and a timer of theirs waits for 4 ms. */
-function atEndOfTurn(): (run: () => void) => void {
-  const { setImmediate } = globalThis as { readonly setImmediate?: (run: () => void) => void };
-  if (setImmediate !== undefined) return setImmediate;
-  const queue: (() => void)[] = [];
-  const { port1, port2 } = new MessageChannel();
-  port1.addEventListener('message', () => queue.shift()?.());
-  port1.start();
-  return (run) => {
-    queue.push(run);
-    port2.postMessage(null);
-  };
+/** Like `connect`, but in a given environment, such as the simulator's. */
+export async function createClient(environment: Environment, options: ConnectOptions): Promise<Client> {
+  checkOptions(options, connectRules);
+  const { author = null, endpoints, identity = 'session', metadata = {}, namespace } = options;
+  checkEndpoints(endpoints);
+  const space = namespace === undefined ? new KeySpace() : new KeySpace().within(namespace);
+  const { onError: report = environment.report, tracer } = options;
+  const core = new ClientCore({ ...environment, report, tracer }, { endpoints, author, identity, metadata });
+  try {
+    if (options.waitForReady === false) core.link.start();
+    else await core.connect(options);
+  } catch (error) {
+    await core.close();
+    throw error;
+  }
+  return new ClientHandle(core, space);
 }
+
+function checkEndpoints(endpoints: readonly string[]): void {
+  check('endpoints', endpoints, array);
+  if (endpoints.length === 0)
+    throw new ConclaveError('INVALID_ARGUMENT', 'endpoints must have at least one URL, got none');
+  for (const [at, endpoint] of endpoints.entries()) check(`endpoints[${at}]`, endpoint, memberUrl);
+}
+
+const memberUrl: Rule = {
+  expected: 'a ws:// or wss:// URL',
+  accepts: (value) => typeof value === 'string' && /^wss?:\/\/./.test(value),
+};

@@ -1,15 +1,16 @@
 import { callback, check, oneOf } from './argument.ts';
 
+/** Removes an event listener. */
 export type Unsubscribe = () => void;
 
-/** Calls listeners in the order in which they came. What one throws is reported, and stops nobody. */
+/** Calls listeners in the order they were added. An exception is reported and does not affect other listeners. */
 export class Emitter<Events extends Record<string, readonly unknown[]>> {
-  /** Null: there was none yet, as with most. */
+  /** Allocated on first use, because most emitters never get a listener. */
   #listeners: Map<keyof Events, Set<(...values: never) => void>> | null = null;
   readonly #report: (error: unknown, where: string) => void;
   readonly #events: readonly (keyof Events & string)[];
 
-  /** `events` has all names, so that a listener for a misspelt one is rejected. */
+  /** `events` lists the valid names, so that `on` can reject a misspelled one. */
   constructor(report: (error: unknown, where: string) => void, events: readonly (keyof Events & string)[]) {
     this.#report = report;
     this.#events = events;
@@ -21,20 +22,20 @@ export class Emitter<Events extends Record<string, readonly unknown[]>> {
     this.#listeners ??= new Map();
     const listeners = this.#listeners.get(event) ?? new Set();
     this.#listeners.set(event, listeners);
-    // Wrapped, so that a listener that is added twice is called twice and removed once.
-    const own = (...values: Events[E]): void => listener(...values);
-    listeners.add(own);
+    // The wrapper gives each registration its own identity, even if the same function is added twice.
+    const wrapper = (...values: Events[E]): void => listener(...values);
+    listeners.add(wrapper);
     return () => {
-      listeners.delete(own);
+      listeners.delete(wrapper);
     };
   }
 
   emit<E extends keyof Events>(event: E, ...values: Events[E]): void {
     if (this.#listeners === null) return;
-    // A copy: a listener may add and remove others.
+    // Iterate over a copy, because a listener may add or remove listeners.
     for (const listener of Array.from(this.#listeners.get(event) ?? [])) {
       try {
-        (listener as (...given: Events[E]) => void)(...values);
+        (listener as (...args: Events[E]) => void)(...values);
       } catch (error) {
         this.#report(error, `a listener of '${String(event)}'`);
       }

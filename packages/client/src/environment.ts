@@ -1,44 +1,45 @@
-// Everything that the SDK knows of the world comes in through here, so that a simulator can drive it in virtual time.
+// All time, randomness and I/O of the SDK, so that the simulator can run it deterministically.
 
+import { openSocket } from '#websocket';
 import type { Tracer } from './exchange/trace.ts';
 
 export interface Clock {
-  /** Monotonic milliseconds of any origin. Decides. */
+  /** Monotonic milliseconds since an arbitrary origin. All deadlines use this clock. */
   nowMs(): number;
-  /** Milliseconds since 1970. Only tells whether the machine slept. */
+  /** Milliseconds since the Unix epoch. */
   wallMs(): number;
 }
 
 export type Cancel = () => void;
 
 export interface Timers {
-  /** Keeps the process alive until it has run or was cancelled: a deadline that must fire is of no use otherwise. */
+  /** Starts a timer that keeps the process alive until it fires or is canceled. */
   after(delayMs: number, run: () => void): Cancel;
-  /** At the end of this turn of the event loop: what was asked in one turn leaves in one frame. */
+  /** Runs the callback at the end of this event loop turn, after pending I/O. */
   soon(run: () => void): void;
 }
 
 export interface Random {
-  /** 0 <= x < 1. For jitter. */
+  /** Returns a number in [0, 1), for jitter. */
   fraction(): number;
-  /** Unpredictable bytes: session secrets, idempotency keys. */
+  /** Returns cryptographically secure bytes, for secrets and idempotency keys. */
   bytes(length: number): Uint8Array;
 }
 
 export interface SocketEvents {
   opened(): void;
   received(frame: Uint8Array): void;
-  /** Called once, and nothing after it. `isRefused`: every further attempt at this URL will fail in the same way. */
-  closed(reason: string, isRefused?: boolean): void;
+  /** The last event. `isPermanent` means that further attempts at this URL will fail the same way. */
+  closed(reason: string, isPermanent?: boolean): void;
 }
 
 export interface Socket {
   send(frame: Uint8Array): void;
-  /** Nothing is told any more after this. */
+  /** Closes the socket. No events follow. */
   close(): void;
 }
 
-/** Opens a WebSocket with the subprotocol. Never throws: what is wrong with the URL is told by `closed`. */
+/** Opens a WebSocket. Never throws: an invalid URL is reported through `closed`. */
 export type OpenSocket = (url: string, events: SocketEvents) => Socket;
 
 export interface Environment {
@@ -46,8 +47,39 @@ export interface Environment {
   readonly timers: Timers;
   readonly random: Random;
   readonly openSocket: OpenSocket;
-  /** Something that has nobody to be told to: a listener of the application threw. */
+  /** Reports an error that has no caller, such as an exception from a listener. */
   readonly report: (error: unknown, where: string) => void;
-  /** Without it nothing is traced. */
   readonly tracer?: Tracer | undefined;
+}
+
+const realTimers: Timers = {
+  after: (delayMs, run) => {
+    // Delays above 2^31 - 1 ms (about 24 days) would overflow and fire immediately.
+    const timer = setTimeout(run, Math.min(delayMs, 0x7fff_ffff));
+    return () => clearTimeout(timer);
+  },
+  soon: createEndOfTurnScheduler(),
+};
+
+/** The environment of a Node.js process or a browser page. */
+export const realEnvironment: Environment = {
+  clock: { nowMs: () => performance.now(), wallMs: () => Date.now() },
+  timers: realTimers,
+  random: { fraction: () => Math.random(), bytes: (length) => crypto.getRandomValues(new Uint8Array(length)) },
+  openSocket,
+  report: (error, where) => console.error(`conclave: ${where}:`, error),
+};
+
+/** Browsers lack `setImmediate` and clamp nested timers to 4 ms, so they use a message channel. */
+function createEndOfTurnScheduler(): (run: () => void) => void {
+  const { setImmediate } = globalThis as { readonly setImmediate?: (run: () => void) => void };
+  if (setImmediate !== undefined) return setImmediate;
+  const queue: (() => void)[] = [];
+  const { port1, port2 } = new MessageChannel();
+  port1.addEventListener('message', () => queue.shift()?.());
+  port1.start();
+  return (run) => {
+    queue.push(run);
+    port2.postMessage(null);
+  };
 }

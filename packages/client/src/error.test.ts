@@ -5,14 +5,14 @@ import { test } from 'node:test';
 import type { ErrorCode } from '@conclave/protocol';
 import type { ConclaveErrorCode } from './error.ts';
 
-/** The compiler refuses it when one is missing. */
+/** The type makes the compiler check that this list is complete. */
 const ownCodes: Readonly<Record<Exclude<ConclaveErrorCode, ErrorCode>, true>> = {
   LOCK_LOST: true,
   CANCELLED: true,
   CLIENT_CLOSED: true,
 };
 
-test('docs/errors.md says what the codes of the SDK alone mean', () => {
+test('docs/errors.md describes every client-only error code', () => {
   const text = readFileSync(join(import.meta.dirname, '../../../docs/errors.md'), 'utf8');
   // Another section lists the details of codes.
   const section = text.split(/^#+ /m).find((part) => part.includes('| `CANCELLED` |')) ?? '';

@@ -1,6 +1,6 @@
 import { type ErrorBody, type ErrorCode, errorCodes, type Outcome, ProtocolError } from '@conclave/protocol';
 
-/** Those of the cluster, and three that only this side knows. What they mean stands in docs/errors.md. */
+/** The cluster's error codes, plus three that only the client produces. See docs/errors.md. */
 export type ConclaveErrorCode = ErrorCode | 'LOCK_LOST' | 'CANCELLED' | 'CLIENT_CLOSED';
 
 export interface ConclaveErrorOptions {
@@ -9,19 +9,18 @@ export interface ConclaveErrorOptions {
   readonly cause?: unknown;
 }
 
-/** Two copies of this package in one program know each other's errors by it. */
+/** Lets several copies of this package in one program recognize each other's errors. */
 const brand: symbol = Symbol.for('conclave.error');
 
-/**
- * The one error of this package. `outcome`: `not-applied` when the call has certainly changed nothing; `unknown` when it may have.
- * `retryable`: the same call may succeed later as it is.
- */
+/** The error that SDK calls throw or reject with. Branch on `code`, not on the message. */
 export class ConclaveError extends Error {
   override readonly name = 'ConclaveError';
   readonly code: ConclaveErrorCode;
+  /** Whether repeating the same call is safe and may succeed later. */
   readonly retryable: boolean;
+  /** `not-applied` if the call certainly changed nothing, `unknown` if it may have been applied. */
   readonly outcome: Outcome;
-  /** For programs: `limit`, `revision`, `oldest`; of a session that the cluster ended, `cause`. */
+  /** Machine-readable context that depends on the code, such as `limit`, `revision`, `oldest` or `cause`. */
   readonly details: Readonly<Record<string, number | string>>;
 
   constructor(code: ConclaveErrorCode, message: string, options: ConclaveErrorOptions = {}) {
@@ -33,7 +32,7 @@ export class ConclaveError extends Error {
     Object.defineProperty(this, brand, { value: true });
   }
 
-  /** Also true of errors of another copy of this package. */
+  /** Tests for a `ConclaveError`, optionally with a code. Unlike `instanceof`, works across copies of the package. */
   static is(error: unknown, code?: ConclaveErrorCode): error is ConclaveError {
     if (typeof error !== 'object' || error === null || !(brand in error)) return false;
     return code === undefined || ('code' in error && error.code === code);
@@ -49,33 +48,36 @@ export function fromBody(body: ErrorBody, outcome: Outcome = body.outcome): Conc
 }
 
 /**
- * Returns the error in the one class that callers get. An error that neither the SDK nor the codec made is a defect of
- * this package.
+ * Converts any exception to a ConclaveError. One that is not from the SDK or the codec is a bug and becomes INTERNAL.
  */
 export function asConclaveError(cause: unknown): ConclaveError {
   if (ConclaveError.is(cause)) return cause;
   if (cause instanceof ProtocolError) {
     return new ConclaveError(cause.code, cause.message, { outcome: cause.outcome, details: cause.details, cause });
   }
-  const message = cause instanceof Error ? cause.message : 'something that is no error was thrown';
+  const message = cause instanceof Error ? cause.message : 'unknown error';
   return new ConclaveError('INTERNAL', message, { outcome: 'unknown', cause });
 }
 
-/** The caller's time is over. `why`: what stood in the way to the end. A low disk is told as such: waiting longer is no help, a person is. */
-export function outOfTime(message: string, why: ConclaveError | null, outcome: Outcome = 'not-applied'): ConclaveError {
-  const code = why?.code === 'NO_SPACE' && outcome === 'not-applied' ? why.code : 'DEADLINE_EXCEEDED';
-  const told = why === null ? message : `${message} (${why.message})`;
-  return new ConclaveError(code, told, { outcome, cause: why ?? undefined });
-}
-
-export function cancelled(
-  signal: AbortSignal | undefined,
-  what: string,
+/** Creates the error for a missed deadline. Keeps the code NO_SPACE, because a longer timeout would not help then. */
+export function timeoutError(
+  message: string,
+  cause: ConclaveError | null,
   outcome: Outcome = 'not-applied',
 ): ConclaveError {
-  return new ConclaveError('CANCELLED', `${what}: the caller's signal aborted`, { outcome, cause: signal?.reason });
+  if (cause === null) return new ConclaveError('DEADLINE_EXCEEDED', message, { outcome });
+  const code = cause.code === 'NO_SPACE' && outcome === 'not-applied' ? cause.code : 'DEADLINE_EXCEEDED';
+  return new ConclaveError(code, `${message} (${cause.message})`, { outcome, details: cause.details, cause });
 }
 
-export function clientClosed(outcome: Outcome = 'not-applied'): ConclaveError {
+export function cancelledError(
+  signal: AbortSignal | undefined,
+  label: string,
+  outcome: Outcome = 'not-applied',
+): ConclaveError {
+  return new ConclaveError('CANCELLED', `${label}: the caller's signal aborted`, { outcome, cause: signal?.reason });
+}
+
+export function clientClosedError(outcome: Outcome = 'not-applied'): ConclaveError {
   return new ConclaveError('CLIENT_CLOSED', 'the client is closed', { outcome });
 }

@@ -20,7 +20,7 @@ function file(context: TestContext): string {
   return join(folder, 'below', 'limits.cache');
 }
 
-test('a file has what was saved last, for its owner alone, and nothing is left beside it', async (context) => {
+test('the cache file holds the last save, is private to its owner, and leaves no temporary file', async (context) => {
   const path = file(context);
   const cache = fileCache(path);
   assert.equal(await cache.load(), null);
@@ -31,7 +31,7 @@ test('a file has what was saved last, for its owner alone, and nothing is left b
   assert.deepEqual(readdirSync(join(path, '..')), ['limits.cache']);
 });
 
-test('a file that lost or changed any byte is refused', async (context) => {
+test('a truncated or corrupted cache file is rejected', async (context) => {
   const path = file(context);
   const cache = fileCache(path);
   await cache.save('{"a":1}');
@@ -46,18 +46,18 @@ test('a file that lost or changed any byte is refused', async (context) => {
   }
 });
 
-test('a save that fails leaves the old one', async (context) => {
+test('a failed save keeps the old file', async (context) => {
   const path = file(context);
   const cache = fileCache(path);
   await cache.save('first');
-  // A folder stands where the file should be renamed to.
+  // This cache's path is a directory.
   const other = fileCache(join(path, '..'));
   await assert.rejects(other.save('second'), { name: 'ConclaveError' });
   assert.equal(await cache.load(), 'first');
   assert.deepEqual(readdirSync(join(path, '../..')), ['below']);
 });
 
-test('a symbolic link stays one, and the file behind it gets the documents', async (context) => {
+test('saving through a symbolic link replaces its target and keeps the link', async (context) => {
   const path = file(context);
   await fileCache(path).save('first');
   const link = join(path, '..', 'link.cache');

@@ -1,4 +1,4 @@
-// A cache of documents in a file: `@conclave/client/file-cache`. Node only, and for nobody else's eyes: documents may hold what is secret.
+// `@conclave/client/file-cache`: a configuration cache in a file. Node.js only.
 import { createHash } from 'node:crypto';
 import { mkdir, readFile, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -7,15 +7,14 @@ import { check } from './argument.ts';
 import type { ConfigCache } from './config/cache.ts';
 import { ConclaveError } from './error.ts';
 
-/** More than 64 documents of the largest size: whatever is larger was not written by us. */
+/** Room for more than 64 documents of the maximum size. A larger file is treated as corrupt. */
 const maxCacheBytes = 134_217_728;
 
-const mark = 'conclave config cache 1';
+const magic = 'conclave config cache 1';
 
 /**
- * Keeps what `config` saves in the file at `path`, one file for each call of `config`. The file is replaced atomically,
- * so that after a crash it has the old content or the new one. A checksum finds damage. Every failure is a
- * ConclaveError.
+ * Returns a cache for `client.config` that is stored at `path`. Use a separate file for each `config` call. The file is
+ * replaced atomically, has a checksum, and is created with access for its owner only.
  */
 export function fileCache(path: string): ConfigCache {
   check('path', path, {
@@ -23,8 +22,8 @@ export function fileCache(path: string): ConfigCache {
     accepts: (value) => typeof value === 'string' && value !== '',
   });
   return {
-    load: async () => load(path).catch((error: unknown) => failed(path, error)),
-    save: async (text) => save(path, text).catch((error: unknown) => failed(path, error)),
+    load: async () => load(path).catch((error: unknown) => rethrow(path, error)),
+    save: async (text) => save(path, text).catch((error: unknown) => rethrow(path, error)),
   };
 }
 
@@ -32,7 +31,7 @@ async function load(path: string): Promise<string | null> {
   let content: string;
   try {
     const { size } = await stat(path);
-    if (size > maxCacheBytes) throw damaged(path, `it has ${size} bytes, the limit is ${maxCacheBytes}`);
+    if (size > maxCacheBytes) throw corruptError(path, `the file has ${size} bytes, the limit is ${maxCacheBytes}`);
     content = await readFile(path, 'utf8');
   } catch (error) {
     if (isMissing(error)) return null;
@@ -40,16 +39,16 @@ async function load(path: string): Promise<string | null> {
   }
   const end = content.indexOf('\n');
   const text = content.slice(end + 1);
-  if (content.slice(0, end) !== headOf(text)) throw damaged(path, 'its checksum is wrong');
+  if (content.slice(0, end) !== createHeader(text)) throw corruptError(path, 'checksum mismatch');
   return text;
 }
 
 async function save(path: string, text: string): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
-  // Nothing else can be read back.
-  if (!(await isFileOrMissing(path))) throw new ConclaveError('INVALID_ARGUMENT', `cache ${path}: it is not a file`);
+  // A pipe or device could not be read back.
+  if (!(await isFileOrMissing(path))) throw new ConclaveError('INVALID_ARGUMENT', `cache ${path}: not a file`);
   await using file = await openOutputFile(path);
-  await file.write(Buffer.from(`${headOf(text)}\n${text}`));
+  await file.write(Buffer.from(`${createHeader(text)}\n${text}`));
   await file.commit();
 }
 
@@ -66,16 +65,16 @@ function isMissing(error: unknown): boolean {
   return error instanceof Error && 'code' in error && error.code === 'ENOENT';
 }
 
-function failed(path: string, cause: unknown): never {
+function rethrow(path: string, cause: unknown): never {
   if (ConclaveError.is(cause)) throw cause;
-  const why = cause instanceof Error ? cause.message : String(cause);
-  throw new ConclaveError('UNAVAILABLE', `cache ${path}: ${why}`, { cause });
+  const reason = cause instanceof Error ? cause.message : String(cause);
+  throw new ConclaveError('UNAVAILABLE', `cache ${path}: ${reason}`, { cause });
 }
 
-function headOf(text: string): string {
-  return `${mark} ${createHash('sha256').update(text).digest('hex')}`;
+function createHeader(text: string): string {
+  return `${magic} ${createHash('sha256').update(text).digest('hex')}`;
 }
 
-function damaged(path: string, why: string): ConclaveError {
-  return new ConclaveError('INVALID_ARGUMENT', `cache ${path}: ${why}`);
+function corruptError(path: string, reason: string): ConclaveError {
+  return new ConclaveError('INVALID_ARGUMENT', `cache ${path}: ${reason}`);
 }

@@ -1,4 +1,4 @@
-// What was, who did it and why, and how to have it again: `@conclave/client/history`. Apart from the client itself, which only needs what is.
+// `@conclave/client/history`: history, diffs and rollback of keys and configuration documents.
 export {
   type ConfigDiff,
   type ConfigDiffOptions,

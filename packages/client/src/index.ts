@@ -1,6 +1,6 @@
 export type { ClusterStatus, ErrorCode, Fence, Outcome, Revision } from '@conclave/protocol';
 export type { CallOptions, WriteOptions } from './call.ts';
-export type { Client, LockChoice, SessionCallOptions } from './client.ts';
+export type { Client } from './client.ts';
 export type { ConfigCache } from './config/cache.ts';
 export type {
   Config,
@@ -13,10 +13,9 @@ export type {
   ConfigUpdate,
 } from './config/config.ts';
 export type { SchemaIssue, SchemaResult, StandardSchema } from './config/standard-schema.ts';
+export type { ConnectOptions } from './connect.ts';
 export { connect } from './connect.ts';
-export type { ConnectOptions } from './create-client.ts';
-export type { Election, LeaderInfo, ObserveOptions } from './election/election.ts';
-export type { Candidate, Leadership } from './election/leadership.ts';
+export type { Candidate, Election, LeaderInfo, Leadership, ObserveOptions } from './election/election.ts';
 export type { Unsubscribe } from './emitter.ts';
 export { ConclaveError, type ConclaveErrorCode } from './error.ts';
 export type { Span, Tracer } from './exchange/trace.ts';
@@ -38,16 +37,14 @@ export type {
 } from './keys/txn.ts';
 export type { CompareLost, DeleteDone, DeleteOptions, PutDone, PutOptions } from './keys/write.ts';
 export type { ClientState } from './link/link.ts';
+export type { Held, Lock, LockMode, SingleLock, UpgradeOptions } from './lock/handle.ts';
 export type { Guard, HoldEvents } from './lock/hold.ts';
-export type { Held, Lock } from './lock/lock.ts';
-export type { HoldOptions, LockOptions } from './lock/locks.ts';
-export type { PermitOptions, Semaphore, SemaphoreOptions } from './lock/semaphore.ts';
-export type { LockMode, SingleLock, UpgradeOptions } from './lock/single-lock.ts';
+export type { HoldOptions, LockChoice, LockOptions, PermitOptions, Semaphore, SemaphoreOptions } from './lock/lock.ts';
 export type { MirrorChange, MirrorEvent } from './mirror/change.ts';
 export type { Mirror, MirrorEvents, MirrorOptions } from './mirror/mirror.ts';
 export type { MirrorListOptions, MirrorView } from './mirror/view.ts';
-export type { Session } from './session/session.ts';
-export type { SessionState } from './session/session-state.ts';
+export type { SessionState } from './session/liveness.ts';
+export type { Session, SessionCallOptions } from './session/session.ts';
 export type {
   DeleteEvent,
   EventsBatch,

@@ -1,5 +1,6 @@
-// For the simulator and the tests of this project: a client in an environment of one's own. No promise is made about what is here.
-export { realEnvironment } from './connect.ts';
-export { createClient } from './create-client.ts';
+// Lets this project's simulator and tests run the client in their own environment. Not a stable API.
+
+export { createClient } from './connect.ts';
 export type { Cancel, Clock, Environment, OpenSocket, Random, Socket, SocketEvents, Timers } from './environment.ts';
+export { realEnvironment } from './environment.ts';
 export { ConclaveError } from './error.ts';

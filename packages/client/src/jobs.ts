@@ -1,4 +1,4 @@
-// Work that one of many instances does: `@conclave/client/jobs`. Apart from the client itself, which need not know what a cron expression is.
+// `@conclave/client/jobs`: one-time and scheduled jobs that run on one of many instances.
 export {
   type CatchUp,
   type CronContext,

@@ -3,15 +3,15 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { limits, wireLimits } from '@conclave/protocol';
-import { examplesOf, runExamples } from '../testing/examples.ts';
+import { parseExamples, runExamples } from '../testing/examples.ts';
 import { bounds } from './bounds.ts';
 
 const folder = join(import.meta.dirname, '..');
 const readme = readFileSync(join(folder, 'README.md'), 'utf8');
-const examples = examplesOf(readme);
+const examples = parseExamples(readme);
 
-test('the examples of the README run over real sockets, print what it says, and their process ends', async (context) => {
-  assert.ok((examples[0]?.code ?? '').trimEnd().split('\n').length <= 10, 'the first has ten lines');
+test('the README examples print the documented output and exit', async (context) => {
+  assert.ok((examples[0]?.code ?? '').trimEnd().split('\n').length <= 10, 'the first example exceeds ten lines');
   await runExamples(context, 'readme', examples);
 });
 
@@ -26,14 +26,14 @@ for (const name of [
   'recipes',
   'migrating',
 ]) {
-  test(`the examples of docs/${name}.md run, and print what it says`, async (context) => {
-    const found = examplesOf(readFileSync(join(folder, '../../docs', `${name}.md`), 'utf8'));
+  test(`the examples in docs/${name}.md print the documented output`, async (context) => {
+    const found = parseExamples(readFileSync(join(folder, '../../docs', `${name}.md`), 'utf8'));
     assert.ok(found.length > 0);
     await runExamples(context, name, found);
   });
 }
 
-test('the limits of the README are those of the protocol and of the SDK', () => {
+test('the limits in the README match the code', () => {
   const all: Readonly<Record<string, number>> = { ...limits, ...wireLimits, ...bounds };
   const rows = [...readme.matchAll(/^\| `(?<name>m\w+)` \| (?<value>[\d,]+) \|/gm)].map(
     ({ groups }) => [groups?.['name'] ?? '', Number(groups?.['value']?.replaceAll(',', ''))] as const,

@@ -5,13 +5,12 @@ import { ConclaveError } from './error.ts';
 const encoder: TextEncoder = new TextEncoder();
 const decoder: TextDecoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
-/** Half of a surrogate pair. UTF-8 cannot carry it, so `TextEncoder` writes U+FFFD and makes different texts equal. */
+/** `TextEncoder` replaces a lone surrogate with U+FFFD, which would make different strings the same key. */
 const loneSurrogate = /\p{Surrogate}/u;
 
 /**
- * Returns the UTF-8 bytes of a text, or a copy of the given bytes, so that the caller may reuse its buffer. All keys,
- * names and values pass through here. Throws INVALID_ARGUMENT for every other type and for malformed Unicode. `name` is
- * the argument's name in that message.
+ * Encodes a string as UTF-8, or copies bytes so that the caller may reuse its buffer. Throws INVALID_ARGUMENT, naming
+ * the argument `name`, for other types and for malformed Unicode.
  */
 export function toBytes(value: string | Uint8Array, name: string): Uint8Array {
   if (typeof value === 'string') {
@@ -27,21 +26,18 @@ export function toBytes(value: string | Uint8Array, name: string): Uint8Array {
     // Not `slice`, which returns a view of a Node.js Buffer.
     return new Uint8Array(value);
   } catch {
-    throw new ConclaveError('INVALID_ARGUMENT', `${name} must have its bytes, got an array whose buffer is detached`);
+    throw new ConclaveError('INVALID_ARGUMENT', `${name} must not have a detached buffer`);
   }
 }
 
-/** Returns what is stored under a key. `name` is the argument's name in messages. */
+/** Like `toBytes`, but also enforces the size limit for values. */
 export function toValue(value: string | Uint8Array, name = 'value'): Uint8Array {
   const bytes = toBytes(value, name);
   checkSize(name, bytes, 0, limits.maxValueBytes);
   return bytes;
 }
 
-/**
- * Decodes UTF-8 for people. Different bytes can give the same text, so never compare the result or use it as a key: see
- * `latin1Of`.
- */
+/** Decodes UTF-8 for display. Different bytes can give the same string, so use `toLatin1` for comparisons. */
 export function toText(bytes: Uint8Array): string {
   return decoder.decode(bytes);
 }
@@ -57,15 +53,14 @@ export function toExactText(bytes: Uint8Array): string | null {
   }
 }
 
-/** Parses JSON, also behind a byte order mark: many editors write one, and RFC 8259 lets parsers ignore it. */
+/** Parses JSON and ignores a leading byte order mark, as RFC 8259 allows. Many editors write one. */
 export function parseJson(text: string): unknown {
   return JSON.parse(text.startsWith('\ufeff') ? text.slice(1) : text);
 }
 
 /**
- * Returns one character per byte, so that texts are equal and ordered exactly as the bytes of keys and names are. Bytes
- * beyond the longest possible key are cut off.
+ * Returns one character per byte, so that the strings compare like the bytes. Truncates beyond the maximum key size.
  */
-export function latin1Of(bytes: Uint8Array): string {
+export function toLatin1(bytes: Uint8Array): string {
   return String.fromCharCode(...bytes.subarray(0, limits.maxKeyBytes + 1));
 }

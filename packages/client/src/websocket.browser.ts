@@ -1,4 +1,47 @@
-import type { OpenSocket } from './environment.ts';
-import { openStandardSocket } from './link/standard-socket.ts';
+import { subprotocol } from '@conclave/protocol';
+import type { OpenSocket, Socket, SocketEvents } from './environment.ts';
 
 export const openSocket: OpenSocket = (url, events) => openStandardSocket(WebSocket, url, events);
+
+/** The close code that members use for a disallowed origin (RFC 6455 §7.4.1). */
+const policyViolation = 1008;
+
+/** Adapts a WHATWG WebSocket. */
+export function openStandardSocket(Implementation: typeof WebSocket, url: string, events: SocketEvents): Socket {
+  let closed = false;
+  const end = (reason: string, isPermanent = false): void => {
+    if (closed) return;
+    closed = true;
+    events.closed(reason, isPermanent);
+  };
+  let socket: WebSocket;
+  try {
+    socket = new Implementation(url, subprotocol);
+  } catch (error) {
+    queueMicrotask(() => end(error instanceof Error ? error.message : `${url} is not a valid URL`, true));
+    return { send: () => {}, close: () => (closed = true) };
+  }
+  socket.binaryType = 'arraybuffer';
+  socket.addEventListener('open', () => {
+    if (!closed) events.opened();
+  });
+  socket.addEventListener('message', ({ data }: MessageEvent<unknown>) => {
+    if (closed) return;
+    if (!(data instanceof ArrayBuffer)) return end('received a text frame');
+    events.received(new Uint8Array(data));
+  });
+  // Error events carry no detail. The close event that follows has the reason.
+  socket.addEventListener('error', () => {});
+  socket.addEventListener('close', ({ code, reason }) => {
+    end(reason === '' ? `closed with code ${code}` : reason, code === policyViolation);
+  });
+  return {
+    send: (frame) => {
+      if (!closed && socket.readyState === Implementation.OPEN) socket.send(new Uint8Array(frame));
+    },
+    close: () => {
+      closed = true;
+      socket.close();
+    },
+  };
+}

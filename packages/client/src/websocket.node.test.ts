@@ -5,10 +5,13 @@ import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { connect } from './connect.ts';
 
-/** Answers every request for an upgrade with HTTP. Returns the client URL. */
-async function refusing(context: TestContext, answer: (response: ServerResponse) => void): Promise<string> {
-  // Without a listener for `upgrade`, Node handles the request as any other.
-  const server = createServer((_, response) => answer(response)).listen(0, '127.0.0.1');
+/** Starts a server that rejects every WebSocket upgrade with an HTTP response. Returns its URL. */
+async function startRejectingServer(
+  context: TestContext,
+  respond: (response: ServerResponse) => void,
+): Promise<string> {
+  // Without an `upgrade` listener, Node.js treats the upgrade as an ordinary request.
+  const server = createServer((_, response) => respond(response)).listen(0, '127.0.0.1');
   await once(server, 'listening');
   context.after(() => {
     server.closeAllConnections();
@@ -18,22 +21,22 @@ async function refusing(context: TestContext, answer: (response: ServerResponse)
 }
 
 const text = { 'Content-Type': 'text/plain; charset=utf-8' };
-/** `connect` must not wait for so long. */
+/** Long enough that `connect` must fail for another reason. */
 const timeoutMs = 60_000;
 
-test('the reason for which a member refuses a connection is in the error of connect, which does not wait for its time', async (context) => {
-  const url = await refusing(context, (response) =>
+test('connect fails at once with the reason for a permanent rejection', async (context) => {
+  const url = await startRejectingServer(context, (response) =>
     response.writeHead(403, text).end('Host "db" is not allowed\nmore\n'),
   );
   await assert.rejects(connect({ endpoints: [url], timeoutMs }), {
     code: 'INVALID_ARGUMENT',
-    message: `connect: every endpoint refused this client (${url}: HTTP 403 Forbidden: Host "db" is not allowed)`,
+    message: `connect: every endpoint rejected this client (${url}: HTTP 403 Forbidden: Host "db" is not allowed)`,
   });
 });
 
-test('a refusal that may pass is tried again, and its reason is in the error', async (context) => {
+test('connect retries a transient rejection and reports its reason on timeout', async (context) => {
   let requests = 0;
-  const url = await refusing(context, (response) => {
+  const url = await startRejectingServer(context, (response) => {
     requests++;
     response.writeHead(503, text).end('12000 client connections are the limit\n');
   });
@@ -44,11 +47,11 @@ test('a refusal that may pass is tried again, and its reason is in the error', a
   assert.equal(requests > 1, true, `${requests} requests`);
 });
 
-test('the page of a proxy is not part of the error, and an answer without an end is not waited for', async (context) => {
-  const page = await refusing(context, (response) => {
+test('the error omits HTML bodies, and connect does not wait for an unfinished body', async (context) => {
+  const page = await startRejectingServer(context, (response) => {
     response.writeHead(401, { 'Content-Type': 'text/html' }).end('<html><body>Log in</body></html>');
   });
-  const endless = await refusing(context, (response) => void response.writeHead(403, text).write('no end'));
+  const endless = await startRejectingServer(context, (response) => void response.writeHead(403, text).write('no end'));
   await assert.rejects(connect({ endpoints: [page, endless], timeoutMs }), ({ message }: Error) => {
     assert.match(message, /HTTP 401 Unauthorized/);
     assert.match(message, /HTTP 403 Forbidden: no end/);
@@ -57,6 +60,6 @@ test('the page of a proxy is not part of the error, and an answer without an end
   });
 });
 
-test('a URL that no socket can be opened for is refused at once', async () => {
+test('connect fails at once for an invalid URL', async () => {
   await assert.rejects(connect({ endpoints: ['ws://127.0.0.1:99999'], timeoutMs }), { code: 'INVALID_ARGUMENT' });
 });

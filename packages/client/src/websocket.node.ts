@@ -3,7 +3,7 @@ import { subprotocol, wireLimits } from '@conclave/protocol';
 import { WebSocket } from 'ws';
 import type { OpenSocket, Socket, SocketEvents } from './environment.ts';
 
-/** ws, and not the global WebSocket, which Node 20 lacks. */
+/** Uses `ws`, because Node.js 20 has no global WebSocket. */
 export const openSocket: OpenSocket = (url, events) => {
   try {
     return open(url, events);
@@ -21,22 +21,22 @@ function open(url: string, events: SocketEvents): Socket {
   });
   socket.binaryType = 'nodebuffer';
   let closed = false;
-  const end = (reason: string, isRefused = false): void => {
+  const end = (reason: string, isPermanent = false): void => {
     if (closed) return;
     closed = true;
-    events.closed(reason, isRefused);
+    events.closed(reason, isPermanent);
   };
   socket.on('open', () => {
     if (!closed) events.opened();
   });
   socket.on('message', (data, isBinary) => {
     if (closed) return;
-    if (!isBinary || !(data instanceof Uint8Array)) return end('a text message');
+    if (!isBinary || !(data instanceof Uint8Array)) return end('received a text frame');
     events.received(data);
   });
   socket.on('unexpected-response', (_, response) => {
-    void reasonOf(response).then((reason) => {
-      end(reason, lastingStatuses.has(response.statusCode ?? 0));
+    void readReason(response).then((reason) => {
+      end(reason, permanentStatuses.has(response.statusCode ?? 0));
       socket.terminate();
     });
   });
@@ -53,7 +53,7 @@ function open(url: string, events: SocketEvents): Socket {
       closed = true;
       if (socket.readyState !== WebSocket.OPEN) return socket.terminate();
       socket.close();
-      // A member that does not answer the closing handshake must not keep this process alive.
+      // A member that never completes the closing handshake must not keep this process alive.
       setTimeout(() => socket.terminate(), terminateAfterMs).unref();
     },
   };
@@ -61,13 +61,13 @@ function open(url: string, events: SocketEvents): Socket {
 
 const terminateAfterMs = 500;
 
-/** HTTP statuses with which a member, or a proxy in front of it, refuses every attempt of this client. */
-const lastingStatuses: ReadonlySet<number> = new Set([400, 401, 403]);
+/** HTTP statuses from a member or proxy that a retry will not change. */
+const permanentStatuses: ReadonlySet<number> = new Set([400, 401, 403]);
 const maxReasonCharacters = 300;
 const reasonTimeoutMs = 500;
 
 /** Returns the status, and the first line of the body if that is text. Members write the reason there. */
-async function reasonOf(response: IncomingMessage): Promise<string> {
+async function readReason(response: IncomingMessage): Promise<string> {
   const status = `HTTP ${response.statusCode} ${response.statusMessage ?? ''}`.trim();
   if (response.headers['content-type']?.startsWith('text/plain') !== true) return status;
   const line = await new Promise<string>((resolve) => {

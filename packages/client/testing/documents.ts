@@ -5,7 +5,7 @@ export interface Limits {
   readonly perSecond: number;
 }
 
-/** A document with one number under `field`. */
+/** Returns a schema for documents with one numeric field. */
 export function numberSchema<Field extends string>(field: Field): StandardSchema<{ readonly [F in Field]: number }> {
   return {
     '~standard': {
@@ -22,7 +22,7 @@ export function numberSchema<Field extends string>(field: Field): StandardSchema
 
 export const limitsSchema: StandardSchema<Limits> = numberSchema('perSecond');
 
-/** Answers some turns of the event loop later, as one that asks somebody. */
+/** An asynchronous schema that takes several event loop turns. */
 export const slowLimitsSchema: StandardSchema<Limits> = {
   '~standard': {
     ...limitsSchema['~standard'],
@@ -33,7 +33,7 @@ export const slowLimitsSchema: StandardSchema<Limits> = {
   },
 };
 
-/** A cache in memory; `broken`: what it throws from now on. */
+/** An in-memory cache. Set `broken` to make every call throw. */
 export class MemoryCache implements ConfigCache {
   text: string | null = null;
   broken: Error | null = null;

@@ -1,4 +1,4 @@
-// Examples of a document, run as they stand there.
+// Runs the code examples of a Markdown page and compares their output with the page.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -16,36 +16,33 @@ export interface Example {
   readonly output: string;
 }
 
-/** Throws when one does not say what it prints. */
-export function examplesOf(document: string): Example[] {
+/** Throws if an example is not followed by its expected output. */
+export function parseExamples(document: string): Example[] {
   const found = [...document.matchAll(/```ts\n(?<code>[^]*?)```\s+prints\s+```text\n(?<output>[^]*?)```/g)];
-  assert.equal(found.length, document.split('```ts').length - 1, 'every example says what it prints');
+  assert.equal(found.length, document.split('```ts').length - 1, 'every example must show its output');
   return found.map(({ groups }) => ({ code: groups?.['code'] ?? '', output: groups?.['output'] ?? '' }));
 }
 
-/**
- * Over real sockets, as they stand in the document, one behind the other in a process that ends by itself: starting one takes longer than most of them.
- * `name`: of the folder they are run from.
- */
+/** Runs the examples in order over real sockets. They share one process, because startup dominates their run time. */
 export async function runExamples(context: TestContext, name: string, examples: readonly Example[]): Promise<void> {
   const served = await serveCluster();
   const { cluster } = served;
   context.after(() => served.stop());
   await until(() => cluster.leader !== null);
-  // Inside the package, so that they import the package by its name; in a folder that nothing else looks into.
+  // The files must be inside the package to import it by name. Other tools ignore dist.
   const place = join(folder, 'dist', `${name}-examples`);
   mkdirSync(place, { recursive: true });
   context.after(() => rmSync(place, { recursive: true }));
   const modules = examples.map(({ code }, at) => {
     writeFileSync(join(place, `${at}.ts`), code.replaceAll('ws://127.0.0.1:7401', cluster.endpoints[1] ?? ''));
-    return `await import('./${at}.ts');\nconsole.log(${JSON.stringify(between)});`;
+    return `await import('./${at}.ts');\nconsole.log(${JSON.stringify(separator)});`;
   });
   writeFileSync(join(place, 'all.ts'), `${modules.join('\n')}\nexport {};`);
   const child = spawn(process.execPath, [...process.execArgv, join(place, 'all.ts')], {
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   const [stdout, stderr, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
-  const printed = stdout.split(`${between}\n`);
+  const printed = stdout.split(`${separator}\n`);
   assert.deepEqual(
     printed.slice(0, -1),
     examples.map(({ output }) => output),
@@ -54,5 +51,5 @@ export async function runExamples(context: TestContext, name: string, examples: 
   assert.equal(code, 0, stderr);
 }
 
-/** What no example prints. */
-const between = '--- the next example ---';
+/** Separates the outputs of the examples. */
+const separator = '--- the next example ---';

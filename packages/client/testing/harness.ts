@@ -1,14 +1,14 @@
 import type { TestContext } from 'node:test';
 import { TestCluster } from '../../member/testing/cluster.ts';
 import type { Client } from '../src/client.ts';
-import { type ConnectOptions, createClient } from '../src/create-client.ts';
+import { type ConnectOptions, createClient } from '../src/connect.ts';
 import { Timeline } from '../src/testing/timeline.ts';
 import { TestNetwork } from './network.ts';
 
-/** An hour of it takes some seconds: a wait that is in vain ends then. */
+/** Ends a stuck test. An hour of virtual time takes a few seconds. */
 const limitMs = 3_600_000;
 
-/** In virtual time: a cluster, and clients of it each with a network of its own, all gone when the test is over. */
+/** A cluster in virtual time whose clients each have their own network. Stops when the test ends. */
 export class Harness {
   readonly cluster: TestCluster;
   readonly #clients: Client[] = [];
@@ -38,7 +38,7 @@ export class Harness {
     return { client, network };
   }
 
-  /** Every member has applied what any of them has. */
+  /** Waits until all members have applied the same entries. */
   async settled(): Promise<void> {
     const { ids } = this.cluster;
     const applied = (): Set<number | undefined> => new Set(ids.map((id) => this.cluster.member(id)?.applied));
@@ -52,7 +52,7 @@ export class Harness {
   }
 }
 
-/** Waits for a condition, and looks in each turn of the event loop: so virtual time does not get far beyond it. */
+/** Polls on every event loop turn, so that little virtual time passes after the condition becomes true. */
 export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
   while (!(await condition())) await new Promise((resolve) => setImmediate(resolve));
 }

@@ -15,19 +15,19 @@ export interface TestConnection {
   readonly url: string;
   readonly memberId: number;
   readonly isOpen: boolean;
-  /** Both sides learn that it is gone. */
+  /** Closes the connection and notifies both sides. */
   cut(): void;
-  /** Nothing goes through any more in the named direction, and nobody is told. */
+  /** Drops all traffic in a direction without notifying either side. */
   silence(direction?: 'to-member' | 'to-client' | 'both'): void;
 }
 
 interface Filters {
-  /** False: the message and everything behind it is lost, as on a connection that dies; the connection is cut. */
+  /** Returning false drops the message's frame and cuts the connection. */
   toMember?: (message: ClientMessage, connection: TestConnection) => boolean;
   toClient?: (message: MemberMessage, connection: TestConnection) => boolean;
-  /** Not null: the member says so, and does nothing. */
+  /** Returning an error sends it to the client and keeps the message from the member. */
   refuse?: (message: ClientMessage) => ErrorBody | null;
-  /** What the client is told instead. */
+  /** Rewrites messages to the client. */
   replace?: (message: MemberMessage) => MemberMessage;
 }
 
@@ -41,10 +41,10 @@ export class TestNetwork {
   /** Frames of clients, decoded, in the order in which they were sent. */
   readonly framesSent: (readonly ClientMessage[])[] = [];
   filters: Filters = {};
-  /** By member: what its welcomes say, as if the cluster had been restored. */
+  /** Overrides the incarnation in each member's welcome, to simulate a restore. */
   readonly incarnations: Map<number, number> = new Map();
   #heldBack: (() => void)[] | null = null;
-  /** Added to both clocks: time that passes at once, as for a process that stood still. */
+  /** Added to both clocks, to simulate a process pause. */
   skippedMs = 0;
   wallSkippedMs = 0;
   timersRunning = 0;
@@ -87,7 +87,7 @@ export class TestNetwork {
     report: (error) => this.errors.push(error),
   };
 
-  /** What members send waits, as in the socket of a client that stands still, until the function is called: then it is read in one turn. */
+  /** Buffers incoming frames. The returned function delivers all of them synchronously. */
   holdBack(): () => void {
     const heldBack: (() => void)[] = [];
     this.#heldBack = heldBack;
@@ -97,7 +97,7 @@ export class TestNetwork {
     };
   }
 
-  /** This client reaches nobody any more, and is not told: as when its machine is cut off. */
+  /** Silently partitions this client from all members. */
   cutOff(): void {
     for (const id of this.#cluster.ids) this.down.add(id);
     this.current?.silence();
@@ -114,7 +114,6 @@ export class TestNetwork {
     this.down.delete(id);
   }
 
-  /** At this very time, behind everything that is under way already. */
   #soon(run: () => void): void {
     this.#cluster.world.timers.soon(run);
   }
@@ -127,11 +126,11 @@ export class TestNetwork {
       return { send: () => {}, close: () => {} };
     }
     let open = true;
-    let told = false;
+    let isClientClosed = false;
     const silenced = { toMember: false, toClient: false };
-    const tell = (reason: string): void => {
-      if (told) return;
-      told = true;
+    const notifyClosed = (reason: string): void => {
+      if (isClientClosed) return;
+      isClientClosed = true;
       this.#soon(() => events.closed(reason));
     };
     const toClient = (sent: Uint8Array): void => {
@@ -143,7 +142,7 @@ export class TestNetwork {
         return connection.cut();
       }
       const deliver = (): void => {
-        if (!told && !silenced.toClient) events.received(this.#asRestored(memberId, frame));
+        if (!isClientClosed && !silenced.toClient) events.received(this.#asRestored(memberId, frame));
       };
       if (this.#heldBack === null) this.#soon(deliver);
       else this.#heldBack.push(deliver);
@@ -156,7 +155,7 @@ export class TestNetwork {
       close: () => {
         this.#soon(() => {
           open = false;
-          if (!silenced.toClient) tell('closed by the member');
+          if (!silenced.toClient) notifyClosed('closed by the member');
         });
       },
     });
@@ -170,7 +169,7 @@ export class TestNetwork {
         if (!open) return;
         open = false;
         this.#soon(() => accepted.closed());
-        tell('cut');
+        notifyClosed('cut');
       },
       silence: (direction = 'both') => {
         if (direction !== 'to-client') silenced.toMember = true;
@@ -179,7 +178,7 @@ export class TestNetwork {
     };
     this.connections.push(connection);
     this.#soon(() => {
-      if (!told) events.opened();
+      if (!isClientClosed) events.opened();
     });
     return {
       send: (frame) => {
@@ -188,23 +187,23 @@ export class TestNetwork {
         this.framesSent.push(messages);
         const { refuse, toMember: passes } = this.filters;
         if (passes !== undefined && !messages.every((message) => passes(message, connection))) return connection.cut();
-        const taken = messages.filter((message) => {
+        const forwarded = messages.filter((message) => {
           const error = refuse?.(message) ?? null;
           if (error !== null && 'id' in message)
             toClient(encodeMemberFrame([{ type: 'error', id: message.id, error }]));
           return error === null;
         });
-        if (taken.length === 0) return;
-        const received = taken.length === messages.length ? frame : encodeClientFrame(taken);
+        if (forwarded.length === 0) return;
+        const received = forwarded.length === messages.length ? frame : encodeClientFrame(forwarded);
         this.#soon(() => {
           if (open && !silenced.toMember) accepted.receive(received);
         });
       },
       close: () => {
         if (!open) return;
-        told = true;
+        isClientClosed = true;
         open = false;
-        // What was sent before arrives before.
+        // Let the frames that were already sent arrive first.
         this.#soon(() => this.#soon(() => accepted.closed()));
       },
     };

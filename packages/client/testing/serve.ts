@@ -4,7 +4,7 @@ import { subprotocol } from '@conclave/protocol';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { TestCluster } from '../../member/testing/cluster.ts';
 
-/** Three members behind real sockets of this machine, as thin as can be: no more of a server than frames in and out. */
+/** Starts three in-memory members behind minimal WebSocket servers on localhost. */
 export async function serveCluster(): Promise<{ readonly cluster: TestCluster; stop(): Promise<void> }> {
   const servers = Array.from({ length: 3 }, () => {
     return new WebSocketServer({ host: '127.0.0.1', port: 0, handleProtocols: () => subprotocol });

@@ -14,7 +14,7 @@ import {
   revokeLease,
 } from '../admin.ts';
 
-test('a lock is looked into: who holds it, who waits, who held it before', async (context) => {
+test('inspectLock shows the holders, waiters and past holds', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client({ metadata: { host: 'a' } });
   const { client: other } = await harness.client();
@@ -42,7 +42,7 @@ test('a lock is looked into: who holds it, who waits, who held it before', async
   granted.assertHeld();
 });
 
-test('what is held is listed by kind', async (context) => {
+test('listLocks lists held locks by kind', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   await client.lock('b');
@@ -54,13 +54,13 @@ test('what is held is listed by kind', async (context) => {
     for await (const one of listLocks(client, { kind })) named.push(`${one.kind} ${one.name} ${one.holder?.mode}`);
   }
   assert.deepEqual(named, ['lock a shared', 'lock b exclusive', 'semaphore s permits', 'election e exclusive']);
-  const behind: string[] = [];
-  for await (const { name } of listLocks(client, { after: 'a' })) behind.push(name);
-  assert.deepEqual(behind, ['b']);
+  const rest: string[] = [];
+  for await (const { name } of listLocks(client, { after: 'a' })) rest.push(name);
+  assert.deepEqual(rest, ['b']);
   assert.equal((await inspectLock(client, 's', { kind: 'semaphore' })).permits, 4);
 });
 
-test('leases are granted, listed page by page, and revoked with what hangs on them', async (context) => {
+test('leases can be granted, listed in pages, and revoked with their keys', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const leases = await Promise.all(Array.from({ length: 1_005 }, async () => grantLease(client, { ttlMs: 60_000 })));
@@ -82,7 +82,7 @@ test('leases are granted, listed page by page, and revoked with what hangs on th
   assert.equal(await client.get('k'), null);
 });
 
-test('a lease is renewed by whoever knows it, and a session by nobody but its client', async (context) => {
+test('any client can renew a lease, but only the owner can renew a session', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
@@ -95,7 +95,7 @@ test('a lease is renewed by whoever knows it, and a session by nobody but its cl
   assert.equal(await renewLease(other, lease), null);
 });
 
-test('what leases have left is seen through any member, and is no renewal', async (context) => {
+test('leaseTimesLeft works through any member and does not renew the lease', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const lease = await grantLease(client, { ttlMs: 60_000 });
@@ -104,12 +104,12 @@ test('what leases have left is seen through any member, and is no renewal', asyn
   let before = 60_001;
   for (const endpoint of harness.cluster.endpoints) {
     const { client: other } = await harness.client({ endpoints: [endpoint] });
-    // If asking renewed it, it would never get less.
+    // If the query renewed the lease, the remaining time would never decrease.
     await until(async () => {
-      const [left = null, ofSession = null, ofNone] = await leaseTimesLeft(other, leases);
+      const [left = null, sessionLeft = null, unknownLeft] = await leaseTimesLeft(other, leases);
       assert.ok(left !== null && left <= before && left > 50_000, `${left} after ${before}`);
-      assert.ok(ofSession !== null && ofSession <= 10_000, `${ofSession}`);
-      assert.equal(ofNone, null);
+      assert.ok(sessionLeft !== null && sessionLeft <= 10_000, `${sessionLeft}`);
+      assert.equal(unknownLeft, null);
       const isLess = left < before - 1;
       if (isLess) before = left;
       return isLess;
@@ -118,7 +118,7 @@ test('what leases have left is seen through any member, and is no renewal', asyn
   assert.deepEqual(await leaseTimesLeft(client, []), []);
 });
 
-test('the keys of a lease are listed in their order, page by page', async (context) => {
+test('listLeaseKeys returns all keys in order, across pages', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const lease = await grantLease(client, { ttlMs: 60_000 });
@@ -128,5 +128,5 @@ test('the keys of a lease are listed in their order, page by page', async (conte
   for await (const key of listLeaseKeys(client, lease)) found.push(Buffer.from(key).toString());
   assert.deepEqual(found, keys);
   await revokeLease(client, lease);
-  for await (const _ of listLeaseKeys(client, lease)) assert.fail('it has ended');
+  for await (const _ of listLeaseKeys(client, lease)) assert.fail('a revoked lease still has keys');
 });

@@ -1,24 +1,26 @@
 import { type LeaseDescription, type LeaseKeysQuery, type LeaseKeysResult, wireLimits } from '@conclave/protocol';
 import { array, check, checkOptions, integer, type Rules } from '../argument.ts';
-import { type CallOptions, callRules, type WriteOptions, waitingFor, writeRules } from '../call.ts';
-import { type Client, checkClient, coreOfClient } from '../client.ts';
+import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
+import type { Client } from '../client.ts';
+import { checkClient, getCore } from '../client-handle.ts';
 import { ConclaveError } from '../error.ts';
 import { ttlRule } from '../session/session.ts';
 
-/** A lease, or a session, which is a lease with an identity. */
+/** A lease or a session. */
 export interface LeaseInfo {
   readonly id: number;
   readonly ttlMs: number;
   readonly isSession: boolean;
-  /** Of a session: who it is. */
+  /** The session's labels. Empty for a plain lease. */
   readonly metadata: Readonly<Record<string, string>>;
-  /** Keys that end with it. */
+  /** Number of attached keys. */
   readonly keys: number;
+  /** Number of granted lock requests. */
   readonly holds: number;
 }
 
 export interface ListLeasesOptions extends CallOptions {
-  /** Only those with larger ids: what was granted later. */
+  /** Lists only leases with a larger ID. */
   readonly after?: number;
 }
 
@@ -26,7 +28,10 @@ const leaseId = integer(1);
 const grantRules: Rules<{ readonly ttlMs: number } & WriteOptions> = { ...writeRules, ttlMs: ttlRule };
 const listRules: Rules<ListLeasesOptions> = { ...callRules, after: integer(0) };
 
-/** Keys can be put under it (`lease`), and are deleted when it ends: revoked, or not kept alive for `ttlMs`. */
+/**
+ * Creates a lease and returns its ID. Attach keys with the `lease` option of `put`. They are deleted when the lease is
+ * revoked or is not renewed for `ttlMs` (1,000 to 300,000).
+ */
 export async function grantLease(client: Client, options: { readonly ttlMs: number } & WriteOptions): Promise<number> {
   checkClient(client);
   checkOptions(options, grantRules);
@@ -37,31 +42,22 @@ export async function grantLease(client: Client, options: { readonly ttlMs: numb
 }
 
 /**
- * It lives for so many milliseconds from when this was asked. Null: there is no such lease, or none any more. Rejects with FENCED for a session:
- * nobody but its own client renews that.
+ * Renews a lease. Returns its TTL in milliseconds, counted from the call, or `null` if the lease does not exist.
+ * @throws `FENCED` if the ID belongs to another client's session.
  */
 export async function renewLease(client: Client, lease: number, options: CallOptions = {}): Promise<number | null> {
   check('lease', lease, leaseId);
   checkOptions(options, callRules);
-  const core = coreOfClient(client);
-  const { message } = await core.exchange.ask(
-    {
-      what: 'lease.renew',
-      lane: core.exchange.common,
-      changes: false,
-      repeatable: true,
-      bytes: 0,
-      message: (id) => ({ type: 'keepalive', id, leases: [lease], holds: [] }),
-    },
-    waitingFor(core, options),
-  );
-  if (message.type !== 'keepaliveResponse') throw new ConclaveError('PROTOCOL', `answered by ${message.type}`);
-  const [standing] = message.leases;
-  if (standing === undefined) throw new ConclaveError('FENCED', `lease ${lease} is a session of another client`);
-  return standing.ttlMs;
+  const { leases } = await getCore(client).control('lease.renew', 'keepalive', { leases: [lease], holds: [] }, options);
+  const [renewed] = leases;
+  if (renewed === undefined) throw new ConclaveError('FENCED', `lease ${lease} is a session of another client`);
+  return renewed.ttlMs;
 }
 
-/** Of a session, too: what it holds is free after its ttl. False: there was none. */
+/**
+ * Revokes a lease or session and deletes its keys. A session's locks become free after its TTL. Returns `false` if the
+ * lease does not exist.
+ */
 export async function revokeLease(client: Client, lease: number, options: WriteOptions = {}): Promise<boolean> {
   checkClient(client);
   check('lease', lease, leaseId);
@@ -69,7 +65,7 @@ export async function revokeLease(client: Client, lease: number, options: WriteO
   return existed;
 }
 
-/** Null: there is none, or none any more. */
+/** Returns a lease or session, or `null` if it does not exist. */
 export async function inspectLease(
   client: Client,
   lease: number,
@@ -78,62 +74,54 @@ export async function inspectLease(
   checkClient(client);
   check('lease', lease, leaseId);
   const found = await client.perform({ type: 'lease', lease }, options);
-  return found.lease === null ? null : infoOf(found.lease);
+  return found.lease === null ? null : toLeaseInfo(found.lease);
 }
 
-/** Leases and sessions, in the order of their ids; fetched a thousand at a time. */
+/** Yields all leases and sessions in ID order, fetching 1,000 at a time. */
 export async function* listLeases(
   client: Client,
   options: ListLeasesOptions = {},
 ): AsyncGenerator<LeaseInfo, void, void> {
   checkClient(client);
   checkOptions(options, listRules);
-  const { after: behind = 0, ...call } = options;
-  let after = behind;
+  const { after: start = 0, ...call } = options;
+  let after = start;
   for (;;) {
     const operation = { type: 'leases', after, limit: 0 } as const;
     const page: { readonly leases: readonly LeaseDescription[]; readonly more: boolean } = await client.perform(
       operation,
       call,
     );
-    for (const lease of page.leases) yield infoOf(lease);
+    for (const lease of page.leases) yield toLeaseInfo(lease);
     const last = page.leases.at(-1);
     if (!page.more || last === undefined) return;
     after = last.lease;
   }
 }
 
-/** What each has left, at least; sessions and leases of others too. Renews nothing. Null: there is none, or none any more. */
+/**
+ * Returns the minimum remaining milliseconds of each lease or session, or `null` for one that does not exist. Does not
+ * renew them.
+ */
 export async function leaseTimesLeft(
   client: Client,
   leases: readonly number[],
   options: CallOptions = {},
 ): Promise<(number | null)[]> {
   check('leases', leases, array);
-  for (const [at, lease] of leases.entries()) check(`leases[${at}]`, lease, leaseId);
+  for (const [index, lease] of leases.entries()) check(`leases[${index}]`, lease, leaseId);
   checkOptions(options, callRules);
-  const core = coreOfClient(client);
-  const left: (number | null)[] = [];
+  const core = getCore(client);
+  const times: (number | null)[] = [];
   for (let from = 0; from < leases.length; from += wireLimits.maxLeasesPerKeepalive) {
-    const asked = leases.slice(from, from + wireLimits.maxLeasesPerKeepalive);
-    const { message } = await core.exchange.ask(
-      {
-        what: 'lease.times',
-        lane: core.exchange.common,
-        changes: false,
-        repeatable: true,
-        bytes: 0,
-        message: (id) => ({ type: 'leaseTimes', id, leases: asked }),
-      },
-      waitingFor(core, options),
-    );
-    if (message.type !== 'leaseTimesResponse') throw new ConclaveError('PROTOCOL', `answered by ${message.type}`);
-    for (const { remainingMs } of message.leases) left.push(remainingMs);
+    const batch = leases.slice(from, from + wireLimits.maxLeasesPerKeepalive);
+    const result = await core.control('lease.times', 'leaseTimes', { leases: batch }, options);
+    for (const { remainingMs } of result.leases) times.push(remainingMs);
   }
-  return left;
+  return times;
 }
 
-/** Keys that end with it, in their order, what it publishes as a leader among them; fetched a thousand at a time. */
+/** Yields the keys attached to a lease in key order, fetching 1,000 at a time. Includes election keys. */
 export async function* listLeaseKeys(
   client: Client,
   lease: number,
@@ -152,6 +140,6 @@ export async function* listLeaseKeys(
   }
 }
 
-function infoOf({ holds, isSession, keys, lease, metadata, ttlMs }: LeaseDescription): LeaseInfo {
+function toLeaseInfo({ holds, isSession, keys, lease, metadata, ttlMs }: LeaseDescription): LeaseInfo {
   return { id: lease, ttlMs, isSession, metadata, keys, holds };
 }

@@ -20,26 +20,29 @@ import {
   textOrBytes,
 } from '../argument.ts';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
-import { type Client, checkClient } from '../client.ts';
+import type { Client } from '../client.ts';
+import { checkClient } from '../client-handle.ts';
 import type { Key } from '../keys/key-space.ts';
 import { toBytes, toText } from '../text.ts';
 
 export interface LockRequestInfo extends LockRequestId {
   readonly mode: 'exclusive' | 'shared' | 'permits';
-  /** Permits; 1 of a lock. */
+  /** Number of permits. Always 1 for a lock. */
   readonly count: number;
-  /** By the leader's wall clock: of the request; of a holder, of the grant. */
+  /** When the request was queued or, for a holder, granted, by the leader's wall clock. */
   readonly since: Date;
 }
 
 export interface LockWaiterInfo extends LockRequestInfo {
-  /** The higher, the sooner. */
+  /** Higher priorities are granted first. */
   readonly priority: number;
 }
 
 export interface LockHolderInfo extends LockRequestInfo {
   readonly fence: number;
-  /** Null: it holds. Else the hold has ended in disorder, and its place is kept for so long from `since`. */
+  /**
+   * `null` while the lock is held. For a lost hold, how long after `since` it blocks the next grant, in milliseconds.
+   */
   readonly delayMs: number | null;
 }
 
@@ -55,21 +58,23 @@ export interface LockInfo {
   /** The name as text. If it is not valid UTF-8, this has replacement characters: use `nameBytes`. */
   readonly name: string;
   readonly nameBytes: Uint8Array;
-  /** Of a semaphore in use; else null. */
+  /** Total permits of a semaphore that is in use, otherwise `null`. */
   readonly permits: number | null;
+  /** Number of holders. */
   readonly holding: number;
-  /** The first thousand, by fence. */
+  /** The first 1,000 holders, ordered by fence. */
   readonly holders: readonly LockHolderInfo[];
+  /** Number of waiting requests. */
   readonly waiting: number;
-  /** The first thousand, in the order of their turns. */
+  /** The first 1,000 waiting requests, in queue order. */
   readonly queue: readonly LockWaiterInfo[];
-  /** The last eight holds that have ended, the latest first, as long as the lock is among the thousand that were used last. */
+  /** The last eight ended holds, newest first. Kept only for recently used locks. */
   readonly past: readonly PastHoldInfo[];
 }
 
 export interface LockListing {
   readonly kind: LockKind;
-  /** As in `LockInfo`. */
+  /** The name as text. If it is not valid UTF-8, this has replacement characters: use `nameBytes`. */
   readonly name: string;
   readonly nameBytes: Uint8Array;
   readonly holder: LockHolderInfo | null;
@@ -79,21 +84,24 @@ export interface LockListing {
 }
 
 export interface KindOptions extends CallOptions {
-  /** `lock` without a word. */
+  /** Default: `lock`. */
   readonly kind?: LockKind;
 }
 
 export interface ListLocksOptions extends KindOptions {
-  /** Only what follows this name. */
+  /** Lists only names that sort after this one. */
   readonly after?: Key;
 }
 
 export interface BreakOptions extends KindOptions, WriteOptions {
-  /** Of the hold, as `inspectLock` shows it: a later one is not ended. */
+  /** The fence of the hold to revoke, from `inspectLock`. A later hold is not affected. */
   readonly fence: number;
-  /** Of several with this fence only the one of this request. */
+  /** Selects one holder if several have the same fence. */
   readonly holder?: LockRequestId;
-  /** The next one is granted at once, and only the fence protects what was held. Else the holder's ttl is waited out. */
+  /**
+   * Grants the lock again immediately instead of after the holder's TTL. The old holder may not know yet, so only
+   * fencing protects the resource. Default: `false`.
+   */
   readonly now?: boolean;
 }
 
@@ -108,44 +116,44 @@ const breakRules: Rules<BreakOptions> = {
 };
 
 export interface Broken {
-  /** False: nobody holds it under this fence. */
+  /** `false` if no hold has this fence. */
   readonly broken: boolean;
-  /** Nobody is granted for so long. */
+  /** Milliseconds until the lock can be granted again. */
   readonly delayMs: number;
 }
 
-/** Who holds it, who waits, who held it before. Names are whole: a namespace adds nothing. */
+/** Returns the holders, waiters and recent holds of a lock. Takes the full name and ignores the client's namespace. */
 export async function inspectLock(client: Client, name: Key, options: KindOptions = {}): Promise<LockInfo> {
   checkClient(client);
   checkOptions(options, kindRules);
   const { kind = 'lock', ...call } = options;
   const lockName = { kind, name: toBytes(name, 'name') };
   const { lock } = await client.perform({ type: 'lock', name: lockName }, call);
-  return infoOf(lock);
+  return toLockInfo(lock);
 }
 
-/** Everything that is held, awaited or delayed, in the order of names; fetched a thousand at a time. */
+/** Yields every lock that is held, awaited or delayed, in name order, fetching 1,000 at a time. */
 export async function* listLocks(
   client: Client,
   options: ListLocksOptions = {},
 ): AsyncGenerator<LockListing, void, void> {
   checkClient(client);
   checkOptions(options, listRules);
-  const { after: behind, kind = 'lock', ...call } = options;
-  let after: Uint8Array | null = behind === undefined ? null : toBytes(behind, 'after');
+  const { after: start, kind = 'lock', ...call } = options;
+  let after: Uint8Array | null = start === undefined ? null : toBytes(start, 'after');
   for (;;) {
     const operation = { type: 'locks', kind, after, limit: 0 } as const;
     const page: { readonly locks: readonly LockSummary[]; readonly more: boolean } = await client.perform(
       operation,
       call,
     );
-    for (const summary of page.locks) yield listingOf(summary);
+    for (const summary of page.locks) yield toListing(summary);
     after = page.locks.at(-1)?.name.name ?? null;
     if (!page.more || after === null) return;
   }
 }
 
-/** Ends somebody else's hold. Its holder is told, with the reason, and its signal aborts. */
+/** Revokes a hold. The holder's signal aborts with an error that includes `reason`. */
 export async function breakLock(client: Client, name: Key, options: BreakOptions): Promise<Broken> {
   checkClient(client);
   checkOptions(options, breakRules);
@@ -156,35 +164,35 @@ export async function breakLock(client: Client, name: Key, options: BreakOptions
   return { broken, delayMs };
 }
 
-function infoOf({ holders, holding, limit, name, past, queue, waiting }: LockDescription): LockInfo {
+function toLockInfo({ holders, holding, limit, name, past, queue, waiting }: LockDescription): LockInfo {
   return {
-    ...nameOf(name),
+    ...toNameFields(name),
     permits: limit,
     holding,
-    holders: holders.map(holderOf),
+    holders: holders.map(toHolder),
     waiting,
-    queue: queue.map((waiter) => ({ ...requestOf(waiter), priority: waiter.priority })),
-    past: past.map(pastOf),
+    queue: queue.map((waiter) => ({ ...toRequest(waiter), priority: waiter.priority })),
+    past: past.map(toPastHold),
   };
 }
 
-function listingOf({ delayed, holder, holding, name, waiting }: LockSummary): LockListing {
-  const first = holder === null ? null : holderOf(holder);
-  return { ...nameOf(name), holder: first, holding, waiting, delayed };
+function toListing({ delayed, holder, holding, name, waiting }: LockSummary): LockListing {
+  const first = holder === null ? null : toHolder(holder);
+  return { ...toNameFields(name), holder: first, holding, waiting, delayed };
 }
 
-function nameOf({ kind, name }: LockName): Pick<LockInfo, 'kind' | 'name' | 'nameBytes'> {
+function toNameFields({ kind, name }: LockName): Pick<LockInfo, 'kind' | 'name' | 'nameBytes'> {
   return { kind, name: toText(name), nameBytes: name.slice() };
 }
 
-function holderOf({ delayMs, fence, ...waiter }: LockHolder): LockHolderInfo {
-  return { ...requestOf(waiter), fence, delayMs };
+function toHolder({ delayMs, fence, ...waiter }: LockHolder): LockHolderInfo {
+  return { ...toRequest(waiter), fence, delayMs };
 }
 
-function requestOf({ count, mode, sequence, session, sinceWallMs }: Omit<LockWaiter, 'priority'>): LockRequestInfo {
+function toRequest({ count, mode, sequence, session, sinceWallMs }: Omit<LockWaiter, 'priority'>): LockRequestInfo {
   return { session, sequence, mode, count, since: new Date(sinceWallMs) };
 }
 
-function pastOf({ end, endedWallMs, fence, sequence, session, sinceWallMs }: PastHold): PastHoldInfo {
+function toPastHold({ end, endedWallMs, fence, sequence, session, sinceWallMs }: PastHold): PastHoldInfo {
   return { session, sequence, fence, since: new Date(sinceWallMs), until: new Date(endedWallMs), end };
 }

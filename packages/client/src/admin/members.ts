@@ -9,32 +9,33 @@ import {
 import { sha256 } from '@noble/hashes/sha2.js';
 import { check, checkOptions, integer, oneOf, type Rule, type Rules, shortText } from '../argument.ts';
 import { type CallOptions, type WriteOptions, writeRules } from '../call.ts';
-import { type Client, checkClient, coreOfClient } from '../client.ts';
+import type { Client } from '../client.ts';
+import { checkClient, getCore } from '../client-handle.ts';
 
-/** Who is to be in the cluster. What each is at this moment, `client.status()` tells. */
+/** A member's desired configuration. `client.status()` shows its current state. */
 export interface MemberRecord {
   readonly id: number;
   readonly name: string;
   readonly clientUrl: string;
   readonly peerUrl: string;
-  /** `removed`: its id is never given again. */
+  /** The ID of a `removed` member is never reused. */
   readonly role: DesiredRole | 'removed';
 }
 
 export interface ClusterRecord {
   readonly leaseReads: boolean;
-  /** By id, the removed ones included. Empty before the first leader has put the founders on record. */
+  /** In ID order, including removed members. Empty until the first leader has recorded the initial members. */
   readonly members: readonly MemberRecord[];
 }
 
 export interface AddMemberOptions extends WriteOptions {
-  /** Where clients reach it, `ws://host:port`. */
+  /** The URL that clients connect to, such as `ws://host:port`. */
   readonly clientUrl: string;
-  /** Where the other members reach it. */
+  /** The URL that other members connect to. */
   readonly peerUrl: string;
-  /** For people. `member-ID`, if not given. */
+  /** Display name. Default: `member-ID`. */
   readonly name?: string;
-  /** `voter`, if not given: it votes once it has caught up. */
+  /** Default: `voter`. A new voter starts as a learner and is promoted once it has caught up. */
   readonly role?: DesiredRole;
 }
 
@@ -52,17 +53,21 @@ const addRules: Rules<AddMemberOptions> = {
 
 export interface AddedMember {
   readonly id: number;
-  /** For `conclave server --join TOKEN`. A secret that is shown nowhere again: who has it can take the member's place. */
+  /**
+   * The token for `conclave server --join TOKEN`. It cannot be retrieved later. Keep it secret: it lets a process join
+   * as this member.
+   */
   readonly token: string;
 }
 
+/** Returns the desired membership of the cluster. */
 export async function listMembers(client: Client, options: CallOptions = {}): Promise<ClusterRecord> {
   checkClient(client);
   const { leaseReads, members } = await client.perform({ type: 'members' }, options);
-  return { leaseReads, members: members.map(recordOf) };
+  return { leaseReads, members: members.map(toMemberRecord) };
 }
 
-/** Puts a new member on record. It takes part once somebody starts it with the token. */
+/** Registers a new member. It joins when a server is started with the returned token. */
 export async function addMember(client: Client, options: AddMemberOptions): Promise<AddedMember> {
   checkClient(client);
   checkOptions(options, addRules);
@@ -72,17 +77,17 @@ export async function addMember(client: Client, options: AddMemberOptions): Prom
   const { reason: _reason, ...call } = write;
   const { clusterId } = await client.status(call);
   const { members } = await listMembers(client, call);
-  const secret = coreOfClient(client).environment.random.bytes(joinSecretBytes);
-  // Not of Web Crypto, which browsers give only to pages that come over TLS or from this machine.
+  const secret = getCore(client).environment.random.bytes(joinSecretBytes);
+  // Web Crypto is not an option, because browsers provide its digests only in secure contexts.
   const joinSecretHash = sha256(secret);
   const { member } = await client.perform({ type: 'memberAdd', name, clientUrl, peerUrl, joinSecretHash, role }, write);
-  const others = members.filter((one) => one.role !== 'removed');
+  const others = members.filter((other) => other.role !== 'removed');
   return { id: member, token: encodeJoinToken({ clusterId, member, secret, clientUrl, peerUrl, members: others }) };
 }
 
 /**
- * Promotes, demotes, or removes for ever. It is on record then, and the leader brings it about: `client.status()` shows when it is so. False: it was so
- * already.
+ * Promotes, demotes or permanently removes a member. Resolves once the desired role is recorded, and the leader then
+ * applies it in the background. Returns `false` if that role was already recorded.
  */
 export async function setMemberRole(
   client: Client,
@@ -97,11 +102,11 @@ export async function setMemberRole(
   return changed;
 }
 
-/** The member whose answers this client gets; another one after its connection was lost. Null: there is no connection. */
+/** Returns the ID of the member that the client is connected to, or `null` while it is disconnected. */
 export function connectedMember(client: Client): number | null {
-  return coreOfClient(client).link.member;
+  return getCore(client).link.member;
 }
 
-function recordOf({ clientUrl, member, name, peerUrl, role }: MemberDescription): MemberRecord {
+function toMemberRecord({ clientUrl, member, name, peerUrl, role }: MemberDescription): MemberRecord {
   return { id: member, name, clientUrl, peerUrl, role };
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
 import { clusterHealth, inspectMember, type MemberSample, memberStats, watchStats } from '../admin.ts';
 
-test('every member is seen through any one: its samples, its clients, and who led since when', async (context) => {
+test('the samples and clients of every member are available through any member', async (context) => {
   const harness = await Harness.start(context);
   const [first = '', second = ''] = harness.cluster.endpoints;
   const { client: worker } = await harness.client({ endpoints: [first], author: 'worker' });
@@ -14,8 +14,8 @@ test('every member is seen through any one: its samples, its clients, and who le
   await worker.get('k');
   for await (const { members, terms } of watchStats(operator)) {
     assert.equal(terms.at(-1)?.leader, harness.cluster.leader);
-    const heard = members.filter(({ minutes }) => minutes.length > 0);
-    if (heard.length === 3) break;
+    const reporting = members.filter(({ minutes }) => minutes.length > 0);
+    if (reporting.length === 3) break;
   }
   const sum = async (of: (sample: MemberSample) => number, member: number): Promise<number> =>
     (await memberStats(operator, { member })).reduce((all, sample) => all + of(sample), 0);
@@ -32,19 +32,19 @@ test('every member is seen through any one: its samples, its clients, and who le
   assert.equal(terms[0]?.cause, 'started');
 });
 
-test('a low disk raises an alarm that every member knows, and that ends with its cause', async (context) => {
+test('low disk space raises an alarm that clears when space returns', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client({ identity: 'idempotency-key' });
   const low = harness.cluster.ids.find((id) => id !== harness.cluster.leader) ?? 0;
-  const raised = async (): Promise<string[]> =>
+  const listAlarms = async (): Promise<string[]> =>
     (await clusterHealth(client)).alarms.map(({ kind, member }) => `${kind} ${member}`);
   harness.cluster.setDiskLow(low, true);
-  await until(async () => (await raised()).includes(`diskLow ${low}`));
+  await until(async () => (await listAlarms()).includes(`diskLow ${low}`));
   harness.cluster.setDiskLow(low, false);
-  await until(async () => (await raised()).length === 0);
+  await until(async () => (await listAlarms()).length === 0);
 });
 
-test('news of members stop with the iteration, and end with the client', async (context) => {
+test('watchStats ends when its signal aborts or the client closes', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const abort = new AbortController();

@@ -3,14 +3,14 @@ import { test } from 'node:test';
 import { limitsSchema, MemoryCache, numberSchema } from '../../testing/documents.ts';
 import { Harness, until } from '../../testing/harness.ts';
 import { TestNetwork } from '../../testing/network.ts';
-import { createClient } from '../create-client.ts';
+import { createClient } from '../connect.ts';
 import { ConclaveError } from '../error.ts';
 import { encodeCache } from './cache.ts';
 
 const spec = { name: 'limits', key: 'config/limits', schema: limitsSchema, fallback: null };
 const saved = (text: string, savedMs = 0, revision = 1): string => encodeCache(savedMs, [spec], [{ text, revision }]);
 
-test('with a cache a program starts without its cluster, and follows it when it comes', async (context) => {
+test('an application starts from the cache, and switches to the cluster once it is reachable', async (context) => {
   const harness = await Harness.start(context);
   const cache = new MemoryCache();
   const { client: writer } = await harness.client();
@@ -41,7 +41,7 @@ test('with a cache a program starts without its cluster, and follows it when it 
   await until(() => cache.text?.includes('6') === true);
 });
 
-test('what the cache has and the cluster has is no change', async (context) => {
+test('the value stays the same object if the cluster confirms the cached version', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const { revision } = await client.put('config/limits', '{"perSecond":5}');
@@ -57,7 +57,7 @@ test('what the cache has and the cluster has is no change', async (context) => {
   assert.equal(limits.value, value);
 });
 
-test('a cluster that is there is preferred, and an invalid document there is not: what was valid last stays', async (context) => {
+test('a valid document in the cluster overrides the cache, and an invalid one does not', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const cache = new MemoryCache();
@@ -79,12 +79,12 @@ test('a cluster that is there is preferred, and an invalid document there is not
 });
 
 for (const [what, text] of [
-  ['cut off', saved('{"perSecond":5}').slice(0, -3)],
-  ['of another format', '{"format":2}'],
-  ['no longer valid by the schema', saved('{"perSecond":"5"}')],
-  ['without the document', encodeCache(0, [spec], [null])],
+  ['truncated', saved('{"perSecond":5}').slice(0, -3)],
+  ['in an unknown format', '{"format":2}'],
+  ['invalid under the current schema', saved('{"perSecond":"5"}')],
+  ['missing the document', encodeCache(0, [spec], [null])],
 ] as const) {
-  test(`a cache that is ${what} is ignored, and told of`, async (context) => {
+  test(`a cache that is ${what} is ignored and reported`, async (context) => {
     const harness = await Harness.start(context, 1);
     const { client, network } = await harness.client();
     const cache = new MemoryCache();
@@ -96,7 +96,7 @@ for (const [what, text] of [
     assert.equal(limits.value.perSecond, 6);
     await until(() => failures.length === 1);
     await until(() => cache.text?.includes('6') === true);
-    // And where there is nothing else, it is the reason that is given.
+    // If the cluster is unreachable too, the error mentions the cache.
     cache.text = text;
     network.cutOff();
     await assert.rejects(
@@ -104,13 +104,13 @@ for (const [what, text] of [
       (error) =>
         ConclaveError.is(error, 'DEADLINE_EXCEEDED') && error.cause !== undefined && /cache/.test(error.message),
     );
-    // So that its session ends in order.
+    // Reconnect, so that the session closes cleanly.
     network.current?.cut();
     network.down.clear();
   });
 }
 
-test('a cache that cannot be written stops nothing', async (context) => {
+test('a failed cache write does not stop updates', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
   const cache = new MemoryCache();
@@ -124,7 +124,7 @@ test('a cache that cannot be written stops nothing', async (context) => {
   assert.deepEqual([failures[0], limits.value.perSecond], [cache.broken, 7]);
 });
 
-test('of several documents the cache gives those that were valid together, and the cluster afterwards what it has', async (context) => {
+test('the cache provides a consistent set of documents until all are valid in the cluster', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const cache = new MemoryCache();

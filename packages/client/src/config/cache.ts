@@ -1,25 +1,28 @@
 import type { Revision } from '@conclave/protocol';
 import { ConclaveError } from '../error.ts';
-import { type Document, type DocumentSpec, explained, readDocument } from './document.ts';
+import { type Document, type DocumentSpec, formatIssues, readDocument } from './document.ts';
 
-/** Where documents are kept between two starts: a file (`@conclave/client/file-cache`), the storage of a browser, whatever keeps a text. */
+/**
+ * Stores the last valid documents as one string, so that an application can start without the cluster. Use
+ * `@conclave/client/file-cache`, or implement it on top of `localStorage` or similar.
+ */
 export interface ConfigCache {
-  /** What was saved last. Null: nothing. Rejects when it is damaged. */
+  /** Returns the last saved string, or `null` if there is none. Should reject if the data is corrupt. */
   load(): Promise<string | null>;
-  /** Replaces it, all or nothing. One call at a time. */
+  /** Replaces the saved string atomically. Calls never overlap. */
   save(text: string): Promise<void>;
 }
 
-/** A document as it stood at a revision. */
+/** The text of a document and the revision that wrote it. */
 export interface Saved {
   readonly text: string;
   readonly revision: Revision;
 }
 
 export interface Cached {
-  /** By the wall clock of whoever saved it. */
+  /** Wall-clock time of the save. */
   readonly savedMs: number;
-  /** In the order of the documents; null: it has a default, and was not there. */
+  /** In the order of the specs. `null` for a document that uses its default. */
   readonly documents: readonly (Saved | null)[];
   readonly values: readonly unknown[];
 }
@@ -31,24 +34,24 @@ export function encodeCache(
   specs: readonly DocumentSpec[],
   documents: readonly (Saved | null)[],
 ): string {
-  const named = specs.map(({ name }, at) => [name, documents[at] ?? null] as const);
+  const named = specs.map(({ name }, index) => [name, documents[index] ?? null] as const);
   return JSON.stringify({ format, savedMs, documents: Object.fromEntries(named) });
 }
 
-/** What was saved must be valid by the schema of today. Throws what is wrong. */
+/** Parses the cache and validates it against the current schemas. Throws if it is unusable. */
 export async function decodeCache(text: string, specs: readonly DocumentSpec[]): Promise<Cached> {
   const saved: unknown = JSON.parse(text);
   if (!isObject(saved) || saved['format'] !== format || typeof saved['savedMs'] !== 'number')
-    throw wrong('its format is unknown');
+    throw invalidCache('unknown format');
   const all = saved['documents'];
-  if (!isObject(all)) throw wrong('its format is unknown');
+  if (!isObject(all)) throw invalidCache('unknown format');
   const documents: (Saved | null)[] = [];
   const values: unknown[] = [];
   for (const spec of specs) {
-    const found = savedOf(Object.hasOwn(all, spec.name) ? all[spec.name] : null);
+    const found = parseSaved(Object.hasOwn(all, spec.name) ? all[spec.name] : null);
     const document: Document = await readDocument(found?.text ?? null, spec);
     if (document.issues !== null && (found !== null || spec.fallback === null)) {
-      throw wrong(`${spec.name}: ${explained(document.issues)}`);
+      throw invalidCache(`${spec.name}: ${formatIssues(document.issues)}`);
     }
     documents.push(found);
     values.push(document.issues === null ? document.value : spec.fallback?.value);
@@ -56,11 +59,11 @@ export async function decodeCache(text: string, specs: readonly DocumentSpec[]):
   return { savedMs: saved['savedMs'], documents, values };
 }
 
-function savedOf(found: unknown): Saved | null {
+function parseSaved(found: unknown): Saved | null {
   if (found === null) return null;
-  if (!isObject(found)) throw wrong('its format is unknown');
+  if (!isObject(found)) throw invalidCache('unknown format');
   const { revision, text } = found;
-  if (typeof revision !== 'number' || typeof text !== 'string') throw wrong('its format is unknown');
+  if (typeof revision !== 'number' || typeof text !== 'string') throw invalidCache('unknown format');
   return { revision, text };
 }
 
@@ -68,20 +71,20 @@ function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null;
 }
 
-function wrong(what: string): ConclaveError {
-  return new ConclaveError('INVALID_ARGUMENT', `cache: ${what}`);
+function invalidCache(problem: string): ConclaveError {
+  return new ConclaveError('INVALID_ARGUMENT', `cache: ${problem}`);
 }
 
-/** Saves the newest of what it is given, one after the other. */
+/** Runs one save at a time, and skips versions that are superseded while they wait. */
 export class CacheWriter {
   readonly #cache: ConfigCache;
-  readonly #failed: (error: unknown) => void;
+  readonly #onError: (error: unknown) => void;
   #next: string | null = null;
   #writing: Promise<void> | null = null;
 
-  constructor(cache: ConfigCache, failed: (error: unknown) => void) {
+  constructor(cache: ConfigCache, onError: (error: unknown) => void) {
     this.#cache = cache;
-    this.#failed = failed;
+    this.#onError = onError;
   }
 
   save(text: string): void {
@@ -89,7 +92,7 @@ export class CacheWriter {
     this.#writing ??= this.#write();
   }
 
-  /** Nothing is on its way any more. Never rejects. */
+  /** Resolves once no save is pending. Never rejects. */
   async settled(): Promise<void> {
     await this.#writing;
   }
@@ -101,7 +104,7 @@ export class CacheWriter {
       try {
         await this.#cache.save(text);
       } catch (error) {
-        this.#failed(error);
+        this.#onError(error);
       }
     }
     this.#writing = null;

@@ -19,7 +19,7 @@ test('a document is typed and live, and an invalid one leaves the last valid val
   await writer.put('config/payments/limits', '{"perSecond":"many"}');
   await until(() => invalid.length === 1);
   assert.equal(limits.value.perSecond, 5);
-  await writer.put('config/payments/limits', 'no JSON');
+  await writer.put('config/payments/limits', 'not JSON');
   await until(() => invalid.length === 2);
   await writer.delete('config/payments/limits');
   await until(() => invalid.length === 3);
@@ -28,10 +28,10 @@ test('a document is typed and live, and an invalid one leaves the last valid val
   const { value } = await change;
   assert.deepEqual(value === undefined ? null : [value.previous, value.value], [{ perSecond: 5 }, { perSecond: 7 }]);
   assert.equal(limits.value.perSecond, 7);
-  assert.ok(limits.staleMs >= 0, 'it is not so');
+  assert.ok(limits.staleMs >= 0);
 });
 
-test('a slow reader of changes sees the latest, and follows over a lost connection', async (context) => {
+test('a slow consumer of changes skips to the latest value, across a reconnect', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const { client: writer } = await harness.client();
@@ -47,7 +47,7 @@ test('a slow reader of changes sees the latest, and follows over a lost connecti
   assert.equal((await changes.next()).value?.value.perSecond, 9);
 });
 
-test('updates of many writers all take effect, and an invalid one is refused before it is written', async (context) => {
+test('concurrent updates all take effect, and an invalid update is not written', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
@@ -65,7 +65,7 @@ test('updates of many writers all take effect, and an invalid one is refused bef
   assert.equal((await client.get('config/count'))?.text(), '{"perSecond":6}');
 });
 
-test('a change says who and why; an update is seen here when it is answered, and what is the same is not written', async (context) => {
+test('an update is visible when it resolves, carries author and reason, and is skipped if nothing changed', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client({ author: 'ann' });
   await using limits = await client.config('l', slowLimitsSchema, { default: { perSecond: 1 } });
@@ -73,7 +73,7 @@ test('a change says who and why; an update is seen here when it is answered, and
   limits.on('change', ({ author, previous, reason, value }) =>
     changes.push([previous.perSecond, value.perSecond, author, reason]),
   );
-  // A default that is written is a document.
+  // Updating a default creates the document, even without a change.
   const first = await limits.update((now) => now, { reason: 'begin' });
   assert.deepEqual([limits.revision, (await client.get('config/l'))?.text()], [first, '{"perSecond":1}']);
   const second = await limits.update(() => ({ perSecond: 2 }), { reason: 'more' });
@@ -90,7 +90,7 @@ test('a change says who and why; an update is seen here when it is answered, and
   );
 });
 
-test('a document that ends with a session still does after an update and a rollback', async (context) => {
+test('a document stays attached to its session after an update and a rollback', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
   const session = await client.session();
@@ -103,7 +103,7 @@ test('a document that ends with a session still does after an update and a rollb
   assert.deepEqual([entry?.text(), entry?.lease], ['{"perSecond":1}', session.id]);
 });
 
-/** Accepts everything and shows it as it is. */
+/** Returns a schema that accepts any value unchanged. */
 function anySchema<T>(): StandardSchema<T> {
   return { '~standard': { version: 1, vendor: 'test', validate: (value) => ({ value: value as T }) } };
 }
@@ -134,7 +134,7 @@ test('an update changes in place or returns a new document, and leaves the rest 
   assert.deepEqual([before, hosts.value], [{ allowed: ['a'] }, { allowed: ['a', 'b', 'c'] }]);
 });
 
-test('an update that is refused changes neither the document, nor the value, nor the default', async (context) => {
+test('a rejected update leaves the document, the value and the default unchanged', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
   const initial = { allowed: ['a'] };
@@ -160,7 +160,7 @@ test('an update of a document that is invalid or missing starts from the last va
   }
 });
 
-test('opening is given up at its time and by its signal, and the end of the client is the end of it', async (context) => {
+test('config honors its timeout and signal, and ends when the client closes', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const limits = await client.config('l', schema, { default: { perSecond: 1 } });
@@ -176,7 +176,7 @@ test('opening is given up at its time and by its signal, and the end of the clie
   assert.equal(network.timersRunning, 0);
 });
 
-test('a document that was written before is found through every member, also one that has not heard of it yet', async (context) => {
+test('config finds a newly written document even through a lagging member', async (context) => {
   const harness = await Harness.start(context);
   const { client: writer } = await harness.client();
   for (const [at, endpoint] of harness.cluster.endpoints.entries()) {
@@ -188,32 +188,32 @@ test('a document that was written before is found through every member, also one
   }
 });
 
-test('an update is seen here when it is answered, also when a restored state comes in between that is older', async (context) => {
+test('an update is visible when it resolves, even if an older restored snapshot arrives first', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const { client: writer } = await harness.client();
-  let goOn = (): void => {};
-  const isOver = new Promise<void>((resolve) => (goOn = resolve));
-  let isLooking = false;
+  let resume = (): void => {};
+  const resumed = new Promise<void>((resolve) => (resume = resolve));
+  let isValidating = false;
   const validate = async (value: unknown): Promise<SchemaResult<Limits>> => {
     const result = await schema['~standard'].validate(value);
-    isLooking = 'value' in result && result.value.perSecond === 100;
-    if (isLooking) await isOver;
+    isValidating = 'value' in result && result.value.perSecond === 100;
+    if (isValidating) await resumed;
     return result;
   };
   const slow: StandardSchema<Limits> = { '~standard': { ...schema['~standard'], validate } };
   await using limits = await client.config('l', slow, { default: { perSecond: 0 } });
   await writer.put('config/l', '{"perSecond":100}');
-  await until(() => isLooking);
+  await until(() => isValidating);
   await writer.put('config/l', '{"perSecond":2}');
   for (const id of harness.cluster.ids) network.incarnations.set(id, 2);
   network.current?.cut();
-  // Long enough for the restored state to wait here until that look is over.
+  // Let the restored snapshot queue up behind the blocked validation.
   await client.get('config/l');
   await harness.settled();
   const updating = limits.update(() => ({ perSecond: 3 }));
   await until(async () => (await writer.get('config/l'))?.text() === '{"perSecond":3}');
-  goOn();
+  resume();
   await updating;
   assert.equal(limits.value.perSecond, 3);
 });

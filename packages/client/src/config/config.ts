@@ -1,6 +1,15 @@
 import type { Revision } from '@conclave/protocol';
-import { check, checkOptions, checkPart, converted, milliseconds, object, type Rule, type Rules } from '../argument.ts';
-import { type CallOptions, callRules, type WriteOptions, waitingFor } from '../call.ts';
+import {
+  check,
+  checkedLater,
+  checkOptions,
+  checkPart,
+  milliseconds,
+  object,
+  type Rule,
+  type Rules,
+} from '../argument.ts';
+import { type CallOptions, callRules, toDeadline, type WriteOptions } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import type { Unsubscribe } from '../emitter.ts';
 import { ConclaveError } from '../error.ts';
@@ -10,26 +19,27 @@ import { ConfigHandle } from './config-handle.ts';
 import { type DocumentSpec, documentKey, type Shape, standardSchema } from './document.ts';
 import type { SchemaIssue, Validates } from './standard-schema.ts';
 
-/** Several of them are one `Config`: name, schema and default of each, under the field of `value` that is to have it. */
+/** One of several documents that are loaded together. */
 export interface ConfigDocument<T> {
-  /** It stands under the key `config/NAME`. */
+  /** The document is stored at the key `config/NAME`. */
   readonly name: string;
   readonly schema: Validates<T>;
-  /** As `ConfigOptions.default`. */
+  /** The value to use until a valid document exists. */
   readonly default?: NoInfer<T>;
 }
 
+/** Maps each field of the combined value to its document. */
 export type ConfigDocuments<T> = { readonly [Field in keyof T]: ConfigDocument<T[Field]> };
 
 export interface ConfigSetOptions extends CallOptions {
-  /** Valid documents are saved there, and had from there when the cluster is away at the start, or has no valid ones: see `docs/configuration.md`. */
+  /** Saves valid documents, and provides them at startup if the cluster is unreachable or has no valid ones. */
   readonly cache?: ConfigCache;
-  /** How long the cluster is waited for before the cache is used, in milliseconds. 1,000, if not given. */
+  /** Milliseconds to wait for the cluster before using the cache. Default: 1,000. */
   readonly cacheAfterMs?: number;
 }
 
 export interface ConfigOptions<T> extends ConfigSetOptions {
-  /** As long as there never was a valid document. Without it, `config` rejects then. */
+  /** The value to use until a valid document exists. */
   readonly default?: T;
 }
 
@@ -41,60 +51,67 @@ const cache: Rule = {
   },
 };
 const setRules: Rules<ConfigSetOptions> = { ...callRules, cache, cacheAfterMs: milliseconds };
-const configRules: Rules<ConfigOptions<unknown>> = { ...setRules, default: converted };
+const configRules: Rules<ConfigOptions<unknown>> = { ...setRules, default: checkedLater };
 /** `documentKey` checks the name. */
-const documentRules: Rules<ConfigDocument<unknown>> = { name: converted, schema: standardSchema, default: converted };
+const documentRules: Rules<ConfigDocument<unknown>> = {
+  name: checkedLater,
+  schema: standardSchema,
+  default: checkedLater,
+};
 
 export interface ConfigChange<T> {
   readonly value: T;
-  /** What was given before this; changes in between are left out. */
+  /** The value that was delivered before this one. Intermediate values may have been skipped. */
   readonly previous: T;
   readonly revision: Revision;
-  /** Who and why, as the writer said. Null also when several changes came as one. */
+  /** The writer's `author` and `reason`. `null` if not set, or if several changes were merged. */
   readonly author: string | null;
   readonly reason: string | null;
 }
 
 export type ConfigEvents<T> = {
+  /** `value` changed. */
   readonly change: readonly [ConfigChange<T>];
-  /** What is there now is not valid, or there is nothing any more; the value stays as it was. The last: the name of the document. */
+  /** A document became invalid or was deleted, and `value` is unchanged. Receives the issues, revision and name. */
   readonly invalid: readonly [readonly SchemaIssue[], Revision, string];
-  /** The cache could not be read, or not be written, and was left alone. */
+  /** Reading or writing the cache failed. */
   readonly cacheFailed: readonly [unknown];
 };
 
 /**
- * Changes a document for `Config.update`. Returns the new document, or nothing after changing the argument in place. It
- * can run several times, each time with what is stored then.
+ * The callback of `Config.update`. Returns the new document, or modifies its argument and returns nothing. It runs
+ * again with the latest document after a write conflict.
  */
 export type ConfigUpdate<T> = (current: T) => T | void | Promise<T | void>;
 
-/** A document, or several at one revision, that is always at hand, always valid, and follows what is written to it. */
+/** A live, validated configuration value, made of one or more JSON documents. */
 export interface Config<T> extends AsyncDisposable {
-  /** The last valid one. Of several documents: as they were when all of them were valid. */
+  /** The last valid value. With several documents, the last state in which all of them were valid. */
   readonly value: T;
-  /** At which the newest of `value` was written. 0: it is the default. */
+  /** The revision of the last write that `value` reflects, or 0 for the default. */
   readonly revision: Revision;
-  /** Since a member last said that nothing is missing. From the cache: since it was saved, by the wall clock. */
+  /** Milliseconds since the last update or progress report. For a cached value, milliseconds since it was saved. */
   readonly staleMs: number;
-  /** The cluster has not been heard of since the start, or has nothing valid: `value` is what was saved. */
+  /** Whether `value` comes from the cache, because the cluster has not provided a valid one yet. */
   readonly fromCache: boolean;
-  /** Aborts when it follows no longer: it was closed, or its client. */
+  /** Aborts when updates stop, because this object or its client was closed. */
   readonly signal: AbortSignal;
-  /** The changes from now on. A slow reader sees the latest, not each. */
+  /** Yields future changes. A slow consumer skips to the latest value. */
   changes(options?: { readonly signal?: AbortSignal }): AsyncIterable<ConfigChange<T>>;
+  /** Adds an event listener. Returns a function that removes it. */
   on<E extends keyof ConfigEvents<T>>(event: E, listener: (...values: ConfigEvents<T>[E]) => void): Unsubscribe;
   /**
-   * Applies the changes that `change` makes to the stored JSON, again until no other client wrote in between.
-   * Everything else in the stored text stays as it is, including fields that the schema does not know. Resolves with
-   * the revision. `value` is up to date by then, unless the time ran out. Rejects with INVALID_ARGUMENT if the result
-   * is not valid, or if a change cannot be applied to the stored text.
+   * Edits the stored JSON with compare-and-set, retrying on conflicts, and returns the revision. Only the changed parts
+   * are rewritten, so formatting and fields unknown to the schema are preserved. `value` reflects the write when the
+   * call resolves, unless the timeout expired first.
+   * @throws `INVALID_ARGUMENT` if the result is invalid or a change cannot be mapped to the stored JSON.
+   * @throws `OVERLOADED` after 100 conflicts with other writers.
    */
   update(change: ConfigUpdate<T>, options?: WriteOptions): Promise<Revision>;
+  /** Stops updates and waits for pending cache writes. */
   close(): Promise<void>;
 }
 
-/** Resolves when there is a valid value. */
 export async function openConfig<T>(
   core: ClientCore,
   space: KeySpace,
@@ -105,14 +122,13 @@ export async function openConfig<T>(
   check('schema', schema, standardSchema);
   checkOptions(options, configRules);
   const shape: Shape<T> = {
-    documents: [{ name, key: documentKey(name), schema, fallback: fallbackOf(options) }],
+    documents: [{ name, key: documentKey(name), schema, fallback: toFallback(options) }],
     assemble: ([value]) => value as T,
     split: (value) => [value],
   };
   return open(core, space, shape, options);
 }
 
-/** Resolves when all of them are valid. */
 export async function openConfigs<T>(
   core: ClientCore,
   space: KeySpace,
@@ -127,21 +143,21 @@ export async function openConfigs<T>(
     check(`documents.${field}.schema`, document.schema, standardSchema);
   }
   if (new Set(fields.map(([, { name }]) => name)).size < fields.length) {
-    throw new ConclaveError('INVALID_ARGUMENT', 'config: a document is named twice');
+    throw new ConclaveError('INVALID_ARGUMENT', 'documents must have distinct names');
   }
   const shape: Shape<T> = {
     documents: fields.map(([, document]): DocumentSpec => {
       const { name, schema } = document;
-      return { name, key: documentKey(name), schema, fallback: fallbackOf(document) };
+      return { name, key: documentKey(name), schema, fallback: toFallback(document) };
     }),
-    assemble: (values) => Object.fromEntries(fields.map(([field], at) => [field, values[at]])) as T,
+    assemble: (values) => Object.fromEntries(fields.map(([field], index) => [field, values[index]])) as T,
     split: (value) => fields.map(([field]) => (value as Partial<T> | null)?.[field as keyof T]),
   };
   return open(core, space, shape, options);
 }
 
-/** An undefined default is none: no document can be undefined. */
-function fallbackOf({ default: value }: { readonly default?: unknown }): DocumentSpec['fallback'] {
+/** `undefined` means no default, because it is not a JSON value. */
+function toFallback({ default: value }: { readonly default?: unknown }): DocumentSpec['fallback'] {
   return value === undefined ? null : { value };
 }
 
@@ -151,10 +167,10 @@ async function open<T>(
   shape: Shape<T>,
   options: ConfigSetOptions,
 ): Promise<Config<T>> {
-  const waiting = waitingFor(core, options);
+  const deadline = toDeadline(core.environment, options);
   const config = new ConfigHandle(core, space, shape, options.cache ?? null);
   try {
-    await config.begin(waiting, options.cacheAfterMs);
+    await config.start(deadline, options.cacheAfterMs);
     return config;
   } catch (error) {
     await config.close();

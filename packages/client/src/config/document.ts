@@ -2,7 +2,7 @@ import { check, type Rule } from '../argument.ts';
 import { parseJson, toExactText } from '../text.ts';
 import type { SchemaIssue, Validates } from './standard-schema.ts';
 
-/** A document that a schema has read, or the reasons why it is not valid. */
+/** A validated document, or its validation issues. */
 export type Document =
   | { readonly text: string; readonly value: unknown; readonly issues: null }
   | { readonly issues: readonly SchemaIssue[] };
@@ -11,11 +11,11 @@ export interface DocumentSpec {
   readonly name: string;
   readonly key: string;
   readonly schema: Validates<unknown>;
-  /** Null: it must be there. */
+  /** The default value, or `null` if the document is required. */
   readonly fallback: { readonly value: unknown } | null;
 }
 
-/** One value made of documents, and the documents of a value. */
+/** Converts between the application's value and the documents that it consists of. */
 export interface Shape<T> {
   readonly documents: readonly DocumentSpec[];
   readonly assemble: (values: readonly unknown[]) => T;
@@ -27,7 +27,7 @@ const nonEmptyText: Rule = {
   accepts: (value) => typeof value === 'string' && value !== '',
 };
 
-/** Any Standard Schema. Those of some libraries are functions. */
+/** Does not require an object, because some libraries' schemas are functions. */
 export const standardSchema: Rule = {
   expected: 'a Standard Schema',
   accepts: (value) => {
@@ -42,10 +42,7 @@ export function documentKey(name: string): string {
   return `config/${name}`;
 }
 
-/**
- * Reads a document from its text or its bytes. Null: there is none. Never throws: an error in the schema becomes an
- * issue.
- */
+/** Parses and validates a document. Never throws: missing content and exceptions become issues. */
 export async function readDocument(content: string | Uint8Array | null, { schema }: DocumentSpec): Promise<Document> {
   if (content === null) return { issues: [{ message: 'there is no document' }] };
   const text = typeof content === 'string' ? content : toExactText(content);
@@ -54,15 +51,14 @@ export async function readDocument(content: string | Uint8Array | null, { schema
     const result = await schema['~standard'].validate(parseJson(text));
     return result.issues === undefined ? { text, value: result.value, issues: null } : { issues: result.issues };
   } catch (error) {
-    return { issues: [{ message: error instanceof Error ? error.message : 'it cannot be read' }] };
+    return { issues: [{ message: error instanceof Error ? error.message : 'validation failed' }] };
   }
 }
 
-/** For messages. */
-export function explained(issues: readonly SchemaIssue[]): string {
-  return issues.map(({ message, path = [] }) => [...path.map(segment), message].join(': ')).join('; ');
+export function formatIssues(issues: readonly SchemaIssue[]): string {
+  return issues.map(({ message, path = [] }) => [...path.map(formatSegment), message].join(': ')).join('; ');
 }
 
-function segment(part: PropertyKey | { readonly key: PropertyKey }): string {
+function formatSegment(part: PropertyKey | { readonly key: PropertyKey }): string {
   return String(typeof part === 'object' ? part.key : part);
 }

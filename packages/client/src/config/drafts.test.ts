@@ -8,18 +8,18 @@ import { exactNumber, type JsonNode, locateJson, textOf } from './json-text.ts';
 /** Fields that the schema of the callback does not know. */
 const unknown = /^_[a-z]/;
 
-/** What a schema shows if it strips unknown fields, as zod's `z.object()` does. */
-function shown(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(shown);
+/** Strips unknown fields, as Zod's `z.object()` does. */
+function stripUnknown(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(stripUnknown);
   if (typeof value !== 'object' || value === null) return value;
   const fields = Object.entries(value).filter(([name]) => !unknown.test(name));
-  return Object.fromEntries(fields.map(([name, field]) => [name, shown(field)]));
+  return Object.fromEntries(fields.map(([name, field]) => [name, stripUnknown(field)]));
 }
 
 type Read = (value: unknown) => unknown;
 
 /** Changes a document as `config.update` does, without a cluster. */
-function edit(text: string, change: (current: never) => unknown, read: Read = shown): string {
+function edit(text: string, change: (current: never) => unknown, read: Read = stripUnknown): string {
   const drafts = new Drafts([{ name: 'd', text, value: read(parseJson(text)) }]);
   const argument = drafts.values[0];
   const returned = change(argument as never);
@@ -97,7 +97,7 @@ const a = '{"host":"a", "port":1, "_secret":"A"}';
 const b = '{"host":"b", "port":2, "_secret":"B"}';
 const hosts = `{"hosts":[${a}, ${b}]}`;
 
-test('elements that the callback keeps, moves, copies, changes or removes take along the data that it cannot see', () => {
+test('hidden data follows the elements that the callback keeps, moves, copies or changes', () => {
   const changes: [(now: Hosts) => unknown, string][] = [
     [(now) => void now.hosts.push(now.hosts.shift() as Host), `${b}, ${a}`],
     [(now) => ({ hosts: now.hosts.filter(({ host }) => host !== 'a') }), b],
@@ -133,7 +133,7 @@ test('elements that look equal to the callback can change places', () => {
   rejects(text, () => [{ a: 1 }], '');
 });
 
-test('an object that moves to another field takes along its data instead of that of the field', () => {
+test('an object that moves to another field keeps its own hidden data', () => {
   type Pair = { first: Host; second: Host };
   const text = `{"first":${a},"second":${b}}`;
   assert.equal(
@@ -152,7 +152,7 @@ test('an object that moves to another field takes along its data instead of that
   assert.deepEqual([two.write(0, []), two.write(1, one)], ['[]', `[${a}]`], 'also to another document');
 });
 
-test('elements that the callback builds itself are matched by value, id, key or name, and refused if that leaves a doubt', () => {
+test('rebuilt elements are matched by value, id, key or name, and rejected if that is ambiguous', () => {
   type Rule = { id?: number; name?: string; limit: number };
   const text = '[{"id":1,"limit":5,"_x":1}, {"id":2,"limit":7,"_x":2}]';
   const built = edit(text, (rules: Rule[]) => rules.map(({ id, limit }) => ({ limit: limit + 1, id: id as number })));
@@ -204,7 +204,7 @@ test('numbers that JavaScript rounds are kept, and never written rounded in anot
   );
 });
 
-test('a value that JSON cannot represent is refused by its path, unless it was there before', () => {
+test('a new value that JSON cannot represent is rejected with its path', () => {
   const given = (value: unknown) => (now: Limits) => ({ ...now, extra: { deep: [value] } });
   const values = [undefined, NaN, Infinity, -Infinity, 5n, Symbol('s'), () => 1, new Map([[1, 2]]), new Set([1])];
   const objects = [
@@ -250,7 +250,7 @@ test('-0 equals 0, and is written as 0', () => {
   );
 });
 
-test('a field named __proto__ is a field like others', () => {
+test('a field named __proto__ is treated like any other', () => {
   const text = '{"__proto__":{"a":1,"_b":2},"limit":1}';
   assert.equal(
     edit(text, (now: Limits) => ({ ...now, limit: 2 })),
@@ -264,7 +264,7 @@ test('a field named __proto__ is a field like others', () => {
   assert.equal(Reflect.get({}, 'a'), undefined);
 });
 
-test('of fields with the same name the last one counts: it is changed alone, and they are removed together', () => {
+test('with duplicate field names, a change affects the last one and a removal affects all', () => {
   const text = '{"limit":1,"limit":2,"b":3}';
   assert.equal(
     edit(text, (now: Limits) => ({ ...now, limit: now.limit + 5 })),
@@ -276,7 +276,7 @@ test('of fields with the same name the last one counts: it is changed alone, and
   );
 });
 
-test('schemas may add defaults, convert and compute; a change that they do not read back is refused', () => {
+test('schemas may transform values, but a change that does not survive a round trip is rejected', () => {
   const defaults: Read = (value) => ({ burst: 9, ...(value as Limits) });
   assert.equal(
     edit('{"limit":1}', (now: Limits) => ({ ...now, limit: 2 }), defaults),
@@ -331,10 +331,10 @@ test('messages say what is wrong and what to do', () => {
       return (error as Error).message;
     }
   };
-  const wayOut = 'To replace the whole document, write it with put()';
+  const putHint = 'To replace the whole document, write it with put()';
   assert.equal(
     messageOf('{"mail":"a"}', () => ({ mail: 'B' }), lower),
-    `config d: /mail would be "b" instead of "B", because the schema reads it differently. ${wayOut}`,
+    `config d: /mail would be "b" instead of "B", because the schema reads it differently. ${putHint}`,
   );
   assert.equal(
     messageOf(hosts, ({ hosts: [, second] }: Hosts) => ({ hosts: [{ host: 'c', port: 3 }, second] })),
@@ -345,11 +345,11 @@ test('messages say what is wrong and what to do', () => {
   assert.equal(
     messageOf('{"n":9007199254740993}', ({ n }: { n: number }) => ({ n, m: n })),
     'config d: /m cannot be set to 9007199254740992, because the stored document has 9007199254740993, ' +
-      `which JavaScript rounds to 9007199254740992. ${wayOut}`,
+      `which JavaScript rounds to 9007199254740992. ${putHint}`,
   );
 });
 
-test('a callback that changes its argument and returns something else by mistake is refused', () => {
+test('a callback that modifies its argument and accidentally returns a scalar is rejected', () => {
   rejects('[1]', (now: number[]) => now.push(2), '');
   rejects('{"limit":1}', (now: Limits) => (now.limit = 2), '');
   assert.equal(
@@ -362,7 +362,7 @@ test('a callback that changes its argument and returns something else by mistake
   );
 });
 
-test('a document nested too deeply to be edited is refused', () => {
+test('a document that is nested too deeply is rejected', () => {
   const text = '['.repeat(100_000) + ']'.repeat(100_000);
   assert.throws(
     () =>
@@ -375,7 +375,7 @@ test('a document nested too deeply to be edited is refused', () => {
   );
 });
 
-// A document as tokens, so that what must come out can be computed by applying the same changes to all of it.
+// The model keeps every token of a document. Applying the same changes to it gives the expected text.
 type Model = string | { readonly items: Model[] } | { readonly members: [string, Model][] };
 
 const scalars = [
@@ -412,9 +412,9 @@ function print(value: Model, space = ''): string {
   return `${open}${space}${parts.join(`${space},${space}`)}${parts.length === 0 ? '' : space}${close}`;
 }
 
-/** Without white space, and if `inOneNotation` also with one notation for equal values. */
-function minified(node: JsonNode, inOneNotation: boolean): string {
-  const inside = (value: JsonNode): string => minified(value, inOneNotation);
+/** Prints a node without white space. With `inOneNotation`, also normalizes numbers and strings. */
+function minify(node: JsonNode, inOneNotation: boolean): string {
+  const inside = (value: JsonNode): string => minify(value, inOneNotation);
   if (node.kind === 'array') return `[${node.items.map(inside).join()}]`;
   if (node.kind === 'object') {
     return `{${node.members.map(({ name, value }) => `${JSON.stringify(name)}:${inside(value)}`).join()}}`;
@@ -424,10 +424,7 @@ function minified(node: JsonNode, inOneNotation: boolean): string {
   return /^[-\d]/.test(text) ? exactNumber(text) : JSON.stringify(JSON.parse(text));
 }
 
-/**
- * A copy of an array cannot be traced to its origin. Inside of another array it has no name either, so it can lose its
- * notation.
- */
+/** A copied array inside another array cannot be traced to its origin, so it may lose its notation. */
 function hasNestedArrays(value: Model): boolean {
   if (typeof value === 'string') return false;
   if ('members' in value) return value.members.some(([, field]) => hasNestedArrays(field));
@@ -436,7 +433,7 @@ function hasNestedArrays(value: Model): boolean {
 
 type Container = [value: Record<string, unknown> | unknown[], model: Exclude<Model, string>];
 
-/** Each container that the callback sees, beside its model. */
+/** Returns each container that the callback sees, paired with its model. */
 function containers(value: unknown, of: Model, found: Container[] = []): Container[] {
   if (typeof of === 'string' || typeof value !== 'object' || value === null) return found;
   found.push([value as unknown[], of]);
@@ -485,7 +482,7 @@ function operate([value, of]: Container, which: number, what: string, nth: numbe
       Reflect.set(value, `new ${nth}`, [nth]);
       of.members.push([`new ${nth}`, { items: [`${nth}`] }]);
     } else if (member?.[1] === '"new"') {
-      // Without it, an element that was built anew could equal one that was there.
+      // Keep this marker, or a new element could become equal to a stored one.
     } else if (member !== undefined && what === 'remove') {
       Reflect.deleteProperty(value, member[0]);
       of.members.splice(of.members.indexOf(member), 1);
@@ -501,7 +498,7 @@ function operate([value, of]: Container, which: number, what: string, nth: numbe
   }
 }
 
-/** As programs without mutation do it. */
+/** Copies deeply with spread syntax, as code in an immutable style does. */
 function spread(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(spread);
   if (typeof value !== 'object' || value === null) return value;
@@ -512,8 +509,8 @@ function spread(value: unknown): unknown {
   return copy;
 }
 
-test('any changes give the same text as if they were made to the whole document, or are refused', (context) => {
-  const refused = { inPlace: 0, copied: 0 };
+test('random edits either match the model or are rejected', (context) => {
+  const rejected = { inPlace: 0, copied: 0 };
   const runs = 4_000;
   fc.assert(
     fc.property(
@@ -540,18 +537,15 @@ test('any changes give the same text as if they were made to the whole document,
           });
         } catch (error) {
           assert.equal((error as { code?: string }).code, 'INVALID_ARGUMENT', String(error));
-          refused[isCopied ? 'copied' : 'inPlace']++;
+          rejected[isCopied ? 'copied' : 'inPlace']++;
           return;
         }
         const inOneNotation = isCopied && hasNestedArrays(expected);
-        assert.equal(
-          minified(locateJson(written), inOneNotation),
-          minified(locateJson(print(expected)), inOneNotation),
-        );
+        assert.equal(minify(locateJson(written), inOneNotation), minify(locateJson(print(expected)), inOneNotation));
       },
     ),
     { numRuns: runs },
   );
-  context.diagnostic(`refused: ${JSON.stringify(refused)} of ${runs}`);
-  assert.equal(refused.inPlace < runs / 50 && refused.copied < runs / 10, true, JSON.stringify(refused));
+  context.diagnostic(`refused: ${JSON.stringify(rejected)} of ${runs}`);
+  assert.equal(rejected.inPlace < runs / 50 && rejected.copied < runs / 10, true, JSON.stringify(rejected));
 });

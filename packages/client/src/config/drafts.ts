@@ -11,7 +11,7 @@ import {
 } from './json-text.ts';
 import {
   type ArraySnapshot,
-  copyOf,
+  deepCopy,
   isPlain,
   type ObjectSnapshot,
   type ScalarSnapshot,
@@ -19,11 +19,10 @@ import {
   Snapshots,
 } from './snapshot.ts';
 
-/** A document as it is stored, and the value that its schema made of it. */
+/** The stored text of a document, and the schema's output for it. */
 export interface Stored {
-  /** For messages. */
   readonly name: string;
-  /** Null if nothing is stored, so that the value is a default. */
+  /** `null` if nothing is stored and the value is a default. */
   readonly text: string | null;
   readonly value: unknown;
 }
@@ -33,16 +32,16 @@ interface Document extends Stored {
   readonly seen: Snapshot;
 }
 
-/** How the stored text of a value differs from the text that `JSON.stringify` makes of what the callback saw. */
+// How the stored text of a value differs from `JSON.stringify` of the value that the callback saw.
 const same = 0;
-/** Only in notation, such as `1.50` for 1.5, in the order of fields, or by a default that the schema added. */
+/** The texts differ only in notation (`1.50` for 1.5), field order, or defaults that the schema added. */
 const notation = 1;
 /** The text holds data that the callback could not see: fields unknown to the schema, digits that JavaScript rounds. */
 const hidden = 2;
 
 type Excess = typeof same | typeof notation | typeof hidden;
 
-/** A stored value and what the callback saw of it. */
+/** A stored value and the callback's view of it. */
 interface Origin {
   readonly node: JsonNode;
   readonly seen: Snapshot;
@@ -62,9 +61,9 @@ const identifyingFields = ['id', 'key', 'name'] as const;
  * Documents that a callback changes as plain values. Only its changes are applied to the stored JSON text: unknown
  * fields, all digits of numbers, the order of fields and the formatting stay as they are.
  *
- * A value that came from the documents takes its stored text along wherever the callback puts it. What the callback
- * built itself is compared with what is stored at the same place. If that leaves a doubt about data that the callback
- * could not see, it is an error.
+ * A value that came from a document keeps its stored text wherever the callback moves it. A value that the callback
+ * built is compared with the stored value at the same position. If the result could lose data that the callback could
+ * not see, the update fails.
  */
 export class Drafts {
   /** Copies for the callback, in the order of the documents. */
@@ -75,11 +74,11 @@ export class Drafts {
   readonly #written: Snapshot[] = [];
   /** The stored text of each value, by the object that the callback received and by the token that marks it. */
   readonly #origins = new Map<object, Origin>();
-  /** The stored text of the numbers that JavaScript rounds, by what it makes of them. */
+  /** The stored text of numbers that JavaScript rounds, by their rounded value. */
   readonly #rounded = new Map<number, string>();
 
   constructor(documents: readonly Stored[]) {
-    this.values = documents.map(({ value }) => copyOf(value));
+    this.values = documents.map(({ value }) => deepCopy(value));
     this.#documents = documents.map((document, at) => {
       const root = document.text === null ? null : locateJson(document.text);
       const seen = this.#snapshots.take(this.values[at]);
@@ -93,7 +92,7 @@ export class Drafts {
     const { name, root, seen, text } = this.#documents[at] as Document;
     const after = this.#snapshots.take(value);
     if (after.kind === 'scalar' && seen.kind !== 'scalar' && this.#snapshots.take(this.values[at]).id !== seen.id) {
-      const returned = `returned ${described(after)}`;
+      const returned = `returned ${describeValue(after)}`;
       throw invalid(name, '', `the callback changed its argument and ${returned}. Return the document or nothing`);
     }
     this.#written[at] = after;
@@ -107,15 +106,15 @@ export class Drafts {
   }
 
   /**
-   * Throws unless the callback's changes are in `reread`, the value that the schema makes of the text that `write`
-   * returned. That finds changes of fields that the schema renames, computes or removes.
+   * Throws unless the callback's changes appear in `reread`, the schema's output for the new text. This catches changes
+   * to fields that the schema renames, computes or removes.
    */
   verify(at: number, text: string, reread: unknown): void {
     const { name } = this.#documents[at] as Document;
-    const found = mismatch(locateJson(text), this.#written[at] as Snapshot, this.#snapshots.take(reread));
+    const found = findMismatch(locateJson(text), this.#written[at] as Snapshot, this.#snapshots.take(reread));
     if (found === null) return;
-    const change = `would be ${described(found.reread)} instead of ${described(found.after)}`;
-    throw invalid(name, found.path, `${change}, because the schema reads it differently. ${wayOut}`);
+    const change = `would be ${describeValue(found.reread)} instead of ${describeValue(found.after)}`;
+    throw invalid(name, found.path, `${change}, because the schema reads it differently. ${putHint}`);
   }
 
   /** Registers the origins of all values in `seen`. */
@@ -124,7 +123,7 @@ export class Drafts {
     if (seen.kind === 'scalar') return this.#traceScalar(node, seen);
     let excess: Excess = hidden;
     if (node.kind === 'array' && seen.kind === 'array' && node.items.length === seen.items.length) {
-      excess = most(node.items.map((item, index) => this.#trace(item, seen.items[index] as Snapshot)));
+      excess = maxExcess(node.items.map((item, index) => this.#trace(item, seen.items[index] as Snapshot)));
       if (excess !== same) for (const item of seen.items) this.#mark(item);
     } else if (node.kind === 'object' && seen.kind === 'object') {
       const names = [...seen.fields.keys()];
@@ -133,7 +132,7 @@ export class Drafts {
         const field = seen.fields.get(name);
         return field === undefined ? hidden : this.#trace(value, field);
       });
-      excess = most([isSame ? same : notation, ...parts]);
+      excess = maxExcess([isSame ? same : notation, ...parts]);
     }
     this.#origins.set(seen.object, { node, seen, excess });
     return excess;
@@ -174,7 +173,7 @@ export class Drafts {
     if (from === null) return this.#create(after, place);
     const { node, seen } = from;
     const isEqual = seen.id === after.id;
-    // Elements that look equal can still have changed places, which matters if something is hidden in them.
+    // Elements that look equal may still have swapped positions, which matters if they have hidden data.
     if (isEqual && this.#originOf(seen)?.excess !== hidden) return textOf(node);
     if (node.kind === 'object' && seen.kind === 'object' && after.kind === 'object') {
       return this.#editObject(node, seen, after, place);
@@ -190,7 +189,7 @@ export class Drafts {
     const line = lineIn(node, place);
     const inside = (step: string): Place => ({ style: place.style, outer: place, step, line });
     const pieces: Piece[] = [];
-    // The last member with a name is the one that counts.
+    // With duplicate names, the last member wins.
     const effective = new Map(members.map((member) => [member.name, member]));
     for (const [index, member] of members.entries()) {
       const { name, start, value } = member;
@@ -210,8 +209,8 @@ export class Drafts {
     }
     for (const name of seen.fields.keys()) {
       if (effective.has(name) || after.fields.has(name)) continue;
-      const why = 'the stored document has no such field. The schema adds it';
-      throw refused(inside(name), `cannot be removed, because ${why}`);
+      const reason = 'the stored document has no such field. The schema adds it';
+      throw invalidAt(inside(name), `cannot be removed, because ${reason}`);
     }
     const spans = members.map(({ start, value }) => ({ start, end: value.end }));
     return assemble(node, spans, pieces, place);
@@ -220,8 +219,8 @@ export class Drafts {
   #editArray(node: JsonArray, seen: ArraySnapshot, after: ArraySnapshot, place: Place): string {
     if (node.items.length !== seen.items.length) {
       if (seen.id === after.id) return textOf(node);
-      const why = `the schema shows ${seen.items.length} of ${node.items.length} stored elements`;
-      throw refused(place, `cannot be changed, because ${why}. ${wayOut}`);
+      const reason = `the schema shows ${seen.items.length} of ${node.items.length} stored elements`;
+      throw invalidAt(place, `cannot be changed, because ${reason}. ${putHint}`);
     }
     const line = lineIn(node, place);
     const stored = node.items.map((item, index): Origin => {
@@ -238,7 +237,7 @@ export class Drafts {
     return assemble(node, node.items, pieces, place);
   }
 
-  /** Finds the stored element for each element that the callback returned. Undefined: it is new. */
+  /** Returns the stored element for each element that the callback returned, or `undefined` for a new one. */
   #match(stored: readonly Origin[], items: readonly Snapshot[], place: Place): (Origin | undefined)[] {
     const found = items.map((item) => this.#originOf(item));
     const hasKept = found.some((origin) => origin !== undefined);
@@ -251,16 +250,16 @@ export class Drafts {
     const unmatched = (): number[] => [...items.keys()].filter((index) => found[index] === undefined);
 
     // Equal elements match in their order.
-    const remaining = grouped(missing, ({ seen }) => seen.id);
-    for (const [id, indices] of grouped(unmatched(), (index) => (items[index] as Snapshot).id)) {
+    const remaining = groupBy(missing, ({ seen }) => seen.id);
+    for (const [id, indices] of groupBy(unmatched(), (index) => (items[index] as Snapshot).id)) {
       const equal = remaining.get(id) ?? [];
       if (equal.length > indices.length && new Set(equal.map(({ node }) => textOf(node))).size > 1) {
-        if (equal.some(({ excess }) => excess === hidden)) throw refused(place, `${doubt.equal}. ${wayOut}`);
+        if (equal.some(({ excess }) => excess === hidden)) throw invalidAt(place, `${ambiguity.equal}. ${putHint}`);
       }
       for (const [nth, index] of indices.entries()) match(index, equal[nth]);
     }
 
-    const identified = grouped(missing, ({ seen }) => identityOf(seen));
+    const identified = groupBy(missing, ({ seen }) => identityOf(seen));
     for (const index of unmatched()) {
       const identity = identityOf(items[index] as Snapshot);
       const candidates = identity === null ? [] : (identified.get(identity) ?? []);
@@ -271,14 +270,14 @@ export class Drafts {
     for (const index of unmatched()) {
       const item = items[index] as Snapshot;
       if (item.kind !== 'array' && item.kind !== 'object') continue;
-      // Among elements that the callback passed on, one with another identity is certainly new.
+      // If the callback kept some original elements, an element with an unknown identity is certainly new.
       const isNew = hasKept && identityOf(item) !== null;
       if (lost !== undefined && !isNew) {
         const other = pointer(pathTo(place), stored.indexOf(lost));
-        const why = `may be new or a change of the stored ${other}, which ${doubt.built}`;
-        throw refused({ ...place, outer: place, step: index }, why);
+        const reason = `may be new or a change of the stored ${other}, which ${ambiguity.built}`;
+        throw invalidAt({ ...place, outer: place, step: index }, reason);
       }
-      // An element that hides nothing can lend its notation to the one that replaces it.
+      // A replacement inherits the notation of the old element, unless that element has hidden data.
       const replaced = stored[index];
       if (replaced === undefined || replaced.excess === hidden || !missing.has(replaced)) continue;
       if (hasFieldsOf(item, replaced.seen)) match(index, replaced);
@@ -305,24 +304,24 @@ export class Drafts {
         return enclose('{}', fields, place);
       }
       case 'foreign':
-        throw refused(place, `must be a JSON value, got ${value.description}`);
+        throw invalidAt(place, `must be a JSON value, got ${value.description}`);
       case 'scalar': {
         const { value: scalar } = value;
         if (typeof scalar !== 'number') return JSON.stringify(scalar);
-        if (!Number.isFinite(scalar)) throw refused(place, `must be a finite number, got ${scalar}`);
+        if (!Number.isFinite(scalar)) throw invalidAt(place, `must be a finite number, got ${scalar}`);
         const exact = this.#rounded.get(scalar);
         if (exact === undefined) return JSON.stringify(scalar);
-        const why = `the stored document has ${exact}, which JavaScript rounds to ${scalar}`;
-        throw refused(place, `cannot be set to ${scalar}, because ${why}. ${wayOut}`);
+        const reason = `the stored document has ${exact}, which JavaScript rounds to ${scalar}`;
+        throw invalidAt(place, `cannot be set to ${scalar}, because ${reason}. ${putHint}`);
       }
     }
   }
 }
 
-/** The end of messages about changes that cannot be applied to the stored text. */
-const wayOut = 'To replace the whole document, write it with put()';
+/** Appended to errors about changes that cannot be applied to the stored text. */
+const putHint = 'To replace the whole document, write it with put()';
 
-const doubt = {
+const ambiguity = {
   equal:
     'elements that look equal to the callback differ in the stored document, so it is not clear which ones to remove',
   built:
@@ -335,15 +334,15 @@ function invalid(name: string, path: string, message: string): ConclaveError {
   return new ConclaveError('INVALID_ARGUMENT', `config ${name}: ${where}${message}`, { details: { path } });
 }
 
-function refused(place: Place, message: string): ConclaveError {
+function invalidAt(place: Place, message: string): ConclaveError {
   return invalid(place.style.name, pathTo(place), message);
 }
 
-function most(parts: readonly Excess[]): Excess {
+function maxExcess(parts: readonly Excess[]): Excess {
   return parts.reduce((a, b) => (a > b ? a : b), same);
 }
 
-function grouped<T, K>(values: Iterable<T>, keyOf: (value: T) => K): Map<K, T[]> {
+function groupBy<T, K>(values: Iterable<T>, keyOf: (value: T) => K): Map<K, T[]> {
   const groups = new Map<K, T[]>();
   for (const value of values) {
     const key = keyOf(value);
@@ -368,7 +367,7 @@ function hasFieldsOf(value: Snapshot, other: Snapshot): boolean {
   return [...other.fields.keys()].every((name) => value.fields.has(name));
 }
 
-/** A place where a document is not what the callback returned. Undefined: there is no such field. */
+/** A position where the document differs from the callback's result. `undefined` means that the field is absent. */
 interface Mismatch {
   readonly path: string;
   readonly after: Snapshot | undefined;
@@ -379,13 +378,13 @@ interface Mismatch {
  * Finds a change that the schema does not read back. `node` is the text that was written: fields that it lacks come
  * from the schema, which may compute them from others.
  */
-function mismatch(node: JsonNode | undefined, after: Snapshot, reread: Snapshot, path = ''): Mismatch | null {
+function findMismatch(node: JsonNode | undefined, after: Snapshot, reread: Snapshot, path = ''): Mismatch | null {
   // Only unchanged values can be foreign here, and they may be new objects each time.
   if (after.id === reread.id || after.kind === 'foreign') return null;
   if (after.kind === 'array' && reread.kind === 'array' && after.items.length === reread.items.length) {
     const items = node?.kind === 'array' && node.items.length === after.items.length ? node.items : [];
     for (const [index, item] of after.items.entries()) {
-      const found = mismatch(items[index], item, reread.items[index] as Snapshot, pointer(path, index));
+      const found = findMismatch(items[index], item, reread.items[index] as Snapshot, pointer(path, index));
       if (found !== null) return found;
     }
     return null;
@@ -397,16 +396,16 @@ function mismatch(node: JsonNode | undefined, after: Snapshot, reread: Snapshot,
     const [field, other] = [after.fields.get(name), reread.fields.get(name)];
     const inside = pointer(path, name);
     if (field === undefined || other === undefined) return { path: inside, after: field, reread: other };
-    const found = mismatch(members?.get(name), field, other, inside);
+    const found = findMismatch(members?.get(name), field, other, inside);
     if (found !== null) return found;
   }
   return null;
 }
 
-/** Characters of a value in a message. */
+/** Longer values are truncated in error messages. */
 const maxShownCharacters = 60;
 
-function described(value: Snapshot | undefined): string {
+function describeValue(value: Snapshot | undefined): string {
   if (value === undefined) return 'absent';
   if (value.kind !== 'scalar') return value.kind === 'foreign' ? value.description : `an ${value.kind}`;
   const text = JSON.stringify(value.value);

@@ -1,4 +1,4 @@
-// The formatting of a JSON document: where values stand in it, and how new ones are written in the same style.
+// Detects the formatting of a JSON document and writes new values in the same style.
 import { type JsonArray, type JsonNode, type JsonObject, pointer, textOf } from './json-text.ts';
 
 /** The style in which new values are written into a document. */
@@ -14,7 +14,7 @@ interface Style {
 /** Where a value is written. */
 export interface Place {
   readonly style: Style;
-  /** The container. Null for the outermost value. */
+  /** The container, or `null` for the root value. */
   readonly outer: Place | null;
   /** Name or index in the container. */
   readonly step: string | number;
@@ -22,10 +22,7 @@ export interface Place {
   readonly line: string;
 }
 
-/**
- * An item of a container as it will be written. `index` is its place in the stored container, or null if it is new
- * there.
- */
+/** The new text of a container's item. `index` is its position in the stored container, or `null` if it is new. */
 export interface Piece {
   readonly text: string;
   readonly index: number | null;
@@ -35,7 +32,7 @@ export function pathTo({ outer, step }: Place): string {
   return outer === null ? '' : pointer(pathTo(outer), step);
 }
 
-/** The place of the outermost value, in the style of the document. */
+/** Returns the place of the root value, and detects the document's style. */
 export function placeOf(name: string, root: JsonNode): Place {
   const lead = leadOf(root);
   const indentation = lead.lastIndexOf('\n') + 1;
@@ -45,14 +42,14 @@ export function placeOf(name: string, root: JsonNode): Place {
   return { style, outer: null, step: '', line: lead.slice(0, indentation) };
 }
 
-/** The white space between the opening bracket and the first item if that begins a line, or ''. */
+/** Returns the white space before the first item if that item starts a line, and '' otherwise. */
 function leadOf(node: JsonNode): string {
   const [first] = node.kind === 'array' ? node.items : node.kind === 'object' ? node.members : [];
   const lead = first === undefined ? '' : node.source.slice(node.start + 1, first.start);
   return lead.includes('\n') ? lead : '';
 }
 
-/** The line break and indentation of the items in a stored container. */
+/** Returns the line break and indentation of the items in a stored container. */
 export function lineIn(node: JsonArray | JsonObject, { line, style }: Place): string {
   const isEmpty = (node.kind === 'array' ? node.items : node.members).length === 0;
   return isEmpty && line !== '' ? line + style.unit : leadOf(node);
@@ -88,14 +85,14 @@ export function assemble(
           place,
         );
   }
-  const gapBehind = (index: number): string => source.slice(spans[index]?.end, spans[index + 1]?.start);
+  const gapAfter = (index: number): string => source.slice(spans[index]?.end, spans[index + 1]?.start);
   const lead = source.slice(start + 1, first.start);
   const separator =
-    spans.length > 1 ? gapBehind(spans.length - 2) : `,${lead === '' && /\s$/.test(place.style.colon) ? ' ' : lead}`;
+    spans.length > 1 ? gapAfter(spans.length - 2) : `,${lead === '' && /\s$/.test(place.style.colon) ? ' ' : lead}`;
   let text = source.slice(start, first.start);
   let previous: number | null = null;
   for (const [nth, piece] of pieces.entries()) {
-    if (nth > 0) text += previous !== null && piece.index === previous + 1 ? gapBehind(previous) : separator;
+    if (nth > 0) text += previous !== null && piece.index === previous + 1 ? gapAfter(previous) : separator;
     text += piece.text;
     previous = piece.index;
   }

@@ -48,7 +48,7 @@ type Open =
  * so the nesting depth of the text is not limited here.
  */
 export function locateJson(source: string): JsonNode {
-  // JSON.parse is the judge of what is valid. The scan below relies on it and checks nothing.
+  // JSON.parse validates the text, so the scan below can assume that it is well-formed.
   parseJson(source);
   const root: Open = { kind: 'array', source, start: 0, end: source.length, items: [] };
   const outer: Open[] = [];
@@ -125,7 +125,7 @@ export function pointer(path: string, step: string | number): string {
 
 const numeral = /^(-?)(\d+)(?:\.(\d+))?(?:e([+-]?\d+))?$/i;
 
-/** Brings a JSON number into one notation, exact to the last digit: `1.50`, `15e-1` and `1.5` all become `15e-1`. */
+/** Normalizes a JSON number without rounding: `1.50`, `15e-1` and `1.5` all become `15e-1`. */
 export function exactNumber(text: string): string {
   const [, sign = '', whole = '', fraction = '', exponent = '0'] = numeral.exec(text) ?? [];
   const digits = `${whole}${fraction}`.replace(/^0+/, '');

@@ -24,7 +24,7 @@ export interface ObjectSnapshot {
   readonly fields: ReadonlyMap<string, Snapshot>;
 }
 
-/** What JSON cannot represent, such as a Map, a function or a BigInt. */
+/** A value that JSON cannot represent, such as a Map, a function or a BigInt. */
 export interface ForeignSnapshot {
   readonly kind: 'foreign';
   readonly id: number;
@@ -38,10 +38,7 @@ export const maxDepth = 1_000;
 export class Snapshots {
   readonly #ids = new Map<unknown, number>();
 
-  /**
-   * Sees a value as `JSON.stringify` does, except that what it would drop or turn into `null` or `{}` is kept as
-   * foreign.
-   */
+  /** Follows `JSON.stringify`, except that values it cannot represent become foreign snapshots. */
   take(value: unknown, depth = 0): Snapshot {
     checkDepth(depth);
     if (value === null || typeof value === 'boolean') return { kind: 'scalar', id: this.#id(value), value };
@@ -87,20 +84,20 @@ export function isPlain(value: object): boolean {
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-/** Copies what a callback can change in place. Other instances of classes are shared. */
-export function copyOf(value: unknown, depth = 0): unknown {
+/** Copies a value so that a callback can modify it. Instances of other classes than those below are shared. */
+export function deepCopy(value: unknown, depth = 0): unknown {
   checkDepth(depth);
   if (typeof value !== 'object' || value === null) return value;
-  if (Array.isArray(value)) return value.map((item) => copyOf(item, depth + 1));
+  if (Array.isArray(value)) return value.map((item) => deepCopy(item, depth + 1));
   if (value instanceof Date) return new Date(value);
   if (value instanceof Map) return new Map(value);
   if (value instanceof Set) return new Set(value);
   if (!isPlain(value)) return value;
   // Object.fromEntries creates a field named `__proto__` instead of setting the prototype.
-  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, copyOf(field, depth + 1)]));
+  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, deepCopy(field, depth + 1)]));
 }
 
-/** What a collection holds, to notice changes in place. Returns null for other objects. */
+/** Returns the contents of a collection, so that in-place changes are detected. `null` for other objects. */
 function contentOf(value: object): unknown[] | null {
   if (value instanceof Map || value instanceof Set) return [...value];
   return ArrayBuffer.isView(value) ? Object.values(value) : null;
@@ -108,6 +105,6 @@ function contentOf(value: object): unknown[] | null {
 
 function checkDepth(depth: number): void {
   if (depth <= maxDepth) return;
-  const message = `a document can be updated up to ${maxDepth} nesting levels, this one is deeper or contains itself`;
+  const message = `cannot update a document that is circular or has more than ${maxDepth} nesting levels`;
   throw new ConclaveError('INVALID_ARGUMENT', message);
 }

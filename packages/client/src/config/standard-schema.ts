@@ -1,6 +1,6 @@
-// Standard Schema v1 (https://standardschema.dev), the part that is asked of a schema: its types, copied as the specification
-// suggests, so that any library's schema fits and none is depended on.
+// The types of Standard Schema v1 (https://standardschema.dev), copied as the specification suggests.
 
+/** One validation problem, with the path to the offending field. */
 export interface SchemaIssue {
   readonly message: string;
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
@@ -10,6 +10,7 @@ export type SchemaResult<Output> =
   | { readonly value: Output; readonly issues?: undefined }
   | { readonly issues: readonly SchemaIssue[] };
 
+/** A schema from any library that implements Standard Schema v1, such as Zod, Valibot or ArkType. */
 export interface StandardSchema<Input = unknown, Output = Input> {
   readonly '~standard': {
     readonly version: 1;
@@ -19,7 +20,7 @@ export interface StandardSchema<Input = unknown, Output = Input> {
   };
 }
 
-/** What is asked of a schema here. */
+/** The part of a Standard Schema that the client uses. */
 export interface Validates<Output> {
   readonly '~standard': { readonly validate: StandardSchema<unknown, Output>['~standard']['validate'] };
 }

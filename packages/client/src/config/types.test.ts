@@ -1,4 +1,4 @@
-// What the compiler must know of documents: checked by `npm run check`, run for nothing but being there.
+// Type-level tests. The assertions are checked by the compiler in `npm run check`.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Limits, limitsSchema, numberSchema } from '../../testing/documents.ts';
@@ -24,14 +24,14 @@ async function typed(client: Client): Promise<void> {
   same<typeof limits, Config<Limits>>(true);
   const dated = await client.config('dated', transforming);
   same<typeof dated.value, { readonly at: Date }>(true);
-  // @ts-expect-error the default is a value, not what it is made from
+  // @ts-expect-error the default has the schema's output type, not its input type
   await client.config('dated', transforming, { default: { at: '2026-01-01' } });
   // @ts-expect-error a field is missing
   await limits.update(() => ({}));
-  // @ts-expect-error the result of push is no document
+  // @ts-expect-error push returns a number, not a document
   await (await client.config('hosts', mutable)).update((now) => now.allowed.push('a'));
   await (await client.config('hosts', mutable)).update((now) => void now.allowed.push('a'));
-  // @ts-expect-error nobody writes to the value
+  // @ts-expect-error the value is read-only
   limits.value.perSecond = 5;
 
   const several = await client.config({
@@ -41,24 +41,24 @@ async function typed(client: Client): Promise<void> {
   same<typeof several.value.limits, Limits>(true);
   same<typeof several.value.rollout, { readonly percent: number }>(true);
   await several.update((now) => ({ ...now, rollout: { percent: now.rollout.percent + 1 } }));
-  // @ts-expect-error all of them are returned
+  // @ts-expect-error the callback must return all documents
   await several.update(({ limits: kept }) => ({ limits: kept }));
-  // @ts-expect-error the default is of another type
+  // @ts-expect-error the default has the wrong type
   await client.config({ limits: { name: 'limits', schema: limitsSchema, default: { perSecond: 'many' } } });
   for await (const change of limits.changes()) same<typeof change, ConfigChange<Limits>>(true);
 
   const mirror = await client.mirror(['a', { prefix: 'b/' }]);
-  // @ts-expect-error an entry that may not be there
+  // @ts-expect-error the entry may be null
   mirror.get('a').text();
   for await (const { events } of mirror.changes()) {
-    // @ts-expect-error what was deleted has no entry
+    // @ts-expect-error a delete event has no entry
     for (const event of events) event.entry.text();
     for (const event of events) if (event.type === 'delete') event.previous.text();
   }
-  // @ts-expect-error a view does not follow
+  // @ts-expect-error a view is immutable
   await mirror.view().waitFor(1);
 }
 
-test('documents and mirrors are typed: the compiler has looked at this file', () => {
+test('documents and mirrors have the expected types', () => {
   assert.equal(typeof typed, 'function');
 });

@@ -1,22 +1,22 @@
 import type { Revision } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
-import { type WriteOptions, waitingFor } from '../call.ts';
+import { toCallOptions, toDeadline, type WriteOptions } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
 import type { KeySpace } from '../keys/key-space.ts';
 import { type TxnGet, type TxnPut, txn } from '../keys/txn.ts';
 import type { ConfigUpdate } from './config.ts';
-import { type Document, explained, readDocument, type Shape } from './document.ts';
+import { type Document, formatIssues, readDocument, type Shape } from './document.ts';
 import { Drafts } from './drafts.ts';
 
-/** What an update starts from if the stored document is missing or invalid. */
+/** The starting point of an update if the stored document is missing or invalid. */
 export interface LastValid {
-  /** Null if there never was a valid document, so that `value` is the default. */
+  /** `null` if there has been no valid document and `value` is the default. */
   readonly text: string | null;
   readonly value: unknown;
 }
 
-/** Resolves with the revision at which the result is stored. */
+/** Runs the read-modify-write loop of `Config.update`. Returns the revision that holds the result. */
 export async function updateDocuments<T>(
   core: ClientCore,
   space: KeySpace,
@@ -26,17 +26,17 @@ export async function updateDocuments<T>(
   options: WriteOptions,
 ): Promise<Revision> {
   const { documents: specs } = shape;
-  const { deadlineMs } = waitingFor(core, options);
+  const deadline = toDeadline(core.environment, options);
   for (let attempt = 1; attempt <= bounds.maxUpdateAttempts; attempt++) {
-    const limited = { ...options, timeoutMs: Math.max(0, deadlineMs - core.environment.clock.nowMs()) };
+    const callOptions = { ...options, ...toCallOptions(core.environment, deadline) };
     const gets = specs.map(({ key }): TxnGet => ({ get: key }));
-    const { results: entries } = await txn(core, space, { then: gets, else: [] }, limited);
-    const read = await Promise.all(specs.map((spec, at) => readDocument(entries[at]?.value ?? null, spec)));
+    const { results: entries } = await txn(core, space, { then: gets, else: [] }, callOptions);
+    const read = await Promise.all(specs.map((spec, index) => readDocument(entries[index]?.value ?? null, spec)));
     const fallbacks = lastValid();
     const drafts = new Drafts(
-      specs.map(({ name }, at) => {
-        const document = read[at] as Document;
-        const { text, value } = document.issues === null ? document : (fallbacks[at] as LastValid);
+      specs.map(({ name }, index) => {
+        const document = read[index] as Document;
+        const { text, value } = document.issues === null ? document : (fallbacks[index] as LastValid);
         return { name, text, value };
       }),
     );
@@ -44,27 +44,29 @@ export async function updateDocuments<T>(
     const returned = await change(argument);
     const next = shape.split(returned === undefined ? argument : returned);
     const puts: TxnPut[] = [];
-    for (const [at, spec] of specs.entries()) {
-      const stored = read[at] as Document;
-      const text = drafts.write(at, next[at]);
+    for (const [index, spec] of specs.entries()) {
+      const stored = read[index] as Document;
+      const text = drafts.write(index, next[index]);
       if (stored.issues === null && stored.text === text) continue;
       const written = await readDocument(text, spec);
       if (written.issues !== null) {
-        throw new ConclaveError('INVALID_ARGUMENT', `config ${spec.name}: ${explained(written.issues)}`);
+        throw new ConclaveError('INVALID_ARGUMENT', `config ${spec.name}: ${formatIssues(written.issues)}`);
       }
-      drafts.verify(at, text, written.value);
-      // A document that ends with a lease or a session still does afterwards.
-      const lease = entries[at]?.lease ?? null;
+      drafts.verify(index, text, written.value);
+      // Keep the document attached to its lease or session.
+      const lease = entries[index]?.lease ?? null;
       puts.push({ put: spec.key, value: text, ...(lease === null ? {} : { lease }) });
     }
-    const revisions = specs.map((_, at) => entries[at]?.modRevision ?? 0);
+    const revisions = specs.map((_, index) => entries[index]?.modRevision ?? 0);
     if (puts.length === 0) return Math.max(...revisions);
-    const compares = specs.map(({ key }, at) => ({ key, target: 'mod', op: '=', value: revisions[at] ?? 0 }) as const);
-    const written = await txn(core, space, { if: compares, then: puts }, limited);
+    const compares = specs.map(
+      ({ key }, index) => ({ key, target: 'mod', op: '=', value: revisions[index] ?? 0 }) as const,
+    );
+    const written = await txn(core, space, { if: compares, then: puts }, callOptions);
     if (written.ok) return written.revision;
   }
   const limit = bounds.maxUpdateAttempts;
-  throw new ConclaveError('OVERLOADED', `config: other clients wrote in between ${limit} times`, {
+  throw new ConclaveError('OVERLOADED', `config: the update conflicted with other writers ${limit} times`, {
     details: { limit },
   });
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
 import type { LeaderInfo } from './election.ts';
 
-test('observe gives the present leader first, then every term and every proclaimed value, in order', async (context) => {
+test('observe yields the current leader, then every new leader and value in order', async (context) => {
   const harness = await Harness.start(context);
   const { client: a } = await harness.client();
   const { client: b } = await harness.client();
@@ -26,14 +26,14 @@ test('observe gives the present leader first, then every term and every proclaim
   await first.resign();
   assert.equal(first.signal.aborted, true);
   const leadership = await second;
-  assert.ok(leadership.fence > first.fence, 'it is not so');
+  assert.ok(leadership.fence > first.fence);
   await leadership.resign();
   await observed;
   assert.deepEqual(seen, [null, 'host-a', 'host-a, ready', 'host-b', null]);
   assert.deepEqual(fences, [first.fence, first.fence, leadership.fence]);
 });
 
-test('who does not lead any more proclaims nothing', async (context) => {
+test('a former leader cannot proclaim', async (context) => {
   const harness = await Harness.start(context);
   const { client: a } = await harness.client();
   const { client: operator } = await harness.client({ identity: 'idempotency-key' });
@@ -46,7 +46,7 @@ test('who does not lead any more proclaims nothing', async (context) => {
   assert.equal(leader, null);
 });
 
-test('leadership is handed to a candidate before its turn, and to nobody who does not stand', async (context) => {
+test('handOver transfers leadership out of turn, but only to a waiting candidate', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: second } = await harness.client();
@@ -55,7 +55,7 @@ test('leadership is handed to a candidate before its turn, and to nobody who doe
   const leadership = await election.campaign('first');
   const waiting = second.election('e').campaign('second');
   await until(async () => (await election.candidates()).length === 1);
-  const heir = third.election('e').campaign('third');
+  const chosen = third.election('e').campaign('third');
   await until(async () => (await election.candidates()).length === 2);
   await assert.rejects(leadership.handOver({ session: 999, sequence: 1 }), { code: 'NOT_FOUND' });
   leadership.assertHeld();
@@ -63,14 +63,14 @@ test('leadership is handed to a candidate before its turn, and to nobody who doe
   assert.ok(candidate !== undefined);
   await leadership.handOver(candidate);
   assert.equal(leadership.signal.aborted, true);
-  const successor = await heir;
+  const successor = await chosen;
   assert.equal((await election.leader())?.text(), 'third');
   assert.ok(successor.fence > leadership.fence);
   await successor.resign();
   assert.ok((await waiting).fence > successor.fence);
 });
 
-test('leadership is not handed to who waits for something else: the leader goes on to lead', async (context) => {
+test('handOver to a candidate of another election fails and keeps the leader', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();

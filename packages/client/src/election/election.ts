@@ -1,70 +1,174 @@
-import type { Fence } from '@conclave/protocol';
-import type { CallOptions } from '../call.ts';
-import type { ClientCore } from '../client-core.ts';
-import type { ReadOptions } from '../keys/read.ts';
-import type { HoldOptions } from '../lock/locks.ts';
-import { holding } from '../part.ts';
+import { electionKey, type Fence, type LockName } from '@conclave/protocol';
+import { check, checkOptions, integer, object } from '../argument.ts';
+import { type CallOptions, callRules, signalRules, type WriteOptions, writeRules } from '../call.ts';
+import { ClientCore } from '../client-core.ts';
+import { ConclaveError } from '../error.ts';
+import { type Entry, toEntryOrNull } from '../keys/entry.ts';
+import { KeySpace } from '../keys/key-space.ts';
+import { type ReadOptions, rangeOperation, readRules } from '../keys/read.ts';
+import { type Held, LockHandle } from '../lock/handle.ts';
+import { acquireHold, expectGranted, type HoldOptions, holdRules } from '../lock/lock.ts';
 import { toText, toValue } from '../text.ts';
-import type { Candidate, Leadership } from './leadership.ts';
+import { openWatch } from '../watch/watcher.ts';
 
-export interface LeaderInfo {
-  /** What it published. */
-  readonly value: Uint8Array;
-  text(): string;
-  /** Of its term: grows from leader to leader. */
-  readonly fence: Fence;
-  /** Its session. */
-  readonly session: number | null;
-  /** True: the observer was away for longer than history lasts; terms before this one may have passed unseen. */
-  readonly gap: boolean;
-}
-
-export interface ObserveOptions {
-  readonly signal?: AbortSignal;
-}
-
-/** One leader at a time, chosen in the order of the candidates. */
+/** A leader election. Candidates lead one at a time, in the order in which they campaigned. */
 export interface Election {
+  /** The full name, including any namespace prefix. */
   readonly name: string;
-  /** Resolves when this candidate leads. Without `timeoutMs` it waits for ever. */
+  /**
+   * Joins the election and resolves once this candidate leads. Observers then see `value`, which is typically the
+   * leader's address. There is no default timeout.
+   */
   campaign(value: string | Uint8Array, options?: HoldOptions): Promise<Leadership>;
-  /** Null: nobody leads. */
+  /** Returns the current leader, or `null` if there is none. */
   leader(options?: ReadOptions): Promise<LeaderInfo | null>;
-  /** Those who stand and do not lead, in the order of their turns; the first thousand. */
+  /** Returns the first 1,000 waiting candidates in queue order. The leader is not included. */
   candidates(options?: CallOptions): Promise<readonly Candidate[]>;
-  /** The present leader first (null: there is none), then every change. */
+  /** Yields the current leader, then every change of leader or value. Yields `null` when there is no leader. */
   observe(options?: ObserveOptions): AsyncIterable<LeaderInfo | null>;
 }
 
+/** The leader of an election, as observers see it. */
+export interface LeaderInfo {
+  /** The value that the leader passed to `campaign` or `proclaim`. */
+  readonly value: Uint8Array;
+  /** Decodes `value` as UTF-8. */
+  text(): string;
+  /** The leader's fencing token. Increases with each new leader. */
+  readonly fence: Fence;
+  /** ID of the leader's session. */
+  readonly session: number | null;
+  /** Whether the observer may have missed earlier leaders, because of a compaction or a restore. */
+  readonly gap: boolean;
+}
+
+/** Options for `Election.observe`. */
+export interface ObserveOptions {
+  /** Stops the iteration, which then throws `CANCELLED`. */
+  readonly signal?: AbortSignal;
+}
+
+/** A candidate that is waiting to lead. */
+export interface Candidate {
+  /** ID of the candidate's session. */
+  readonly session: number;
+  /** Identifies the campaign within that session. */
+  readonly sequence: number;
+}
+
+/** One term as the leader of an election. It lasts until `signal` aborts. */
+export interface Leadership extends Held {
+  /**
+   * Publishes a new value without a new election.
+   * @throws `LOCK_LOST` if the term has ended.
+   */
+  proclaim(value: string | Uint8Array, options?: WriteOptions): Promise<void>;
+  /** Ends the term. The next candidate becomes the leader. */
+  resign(options?: CallOptions): Promise<void>;
+  /**
+   * Ends the term and transfers leadership to one of the `candidates`, regardless of its place in the queue.
+   * @throws `NOT_FOUND` if the candidate is not waiting. The term then continues, unless the candidate withdrew during
+   * the transfer. In that case `signal` has aborted and the next candidate leads.
+   */
+  handOver(to: Candidate, options?: CallOptions): Promise<void>;
+}
+
+/** The leader's value is stored under a reserved key, outside any namespace. */
+const rootSpace = new KeySpace();
+
+/** An election is an exclusive lock whose holder publishes a value. */
 export class ElectionHandle implements Election {
   readonly name: string;
   readonly #core: ClientCore;
-  readonly #bytes: Uint8Array;
+  readonly #lock: LockName;
 
   constructor(core: ClientCore, name: Uint8Array) {
-    this.#core = core;
-    this.#bytes = name;
     this.name = toText(name);
+    this.#core = core;
+    this.#lock = { kind: 'election', name };
   }
 
   async campaign(value: string | Uint8Array, options: HoldOptions = {}): Promise<Leadership> {
-    const name = { kind: 'election', name: this.#bytes } as const;
-    const bytes = toValue(value);
-    return holding.use(this.#core, options, async ({ campaign }) => campaign(this.#core, name, bytes, options));
+    const request = { claims: [{ mode: 'exclusive', name: this.#lock }], wait: true, value: toValue(value) } as const;
+    checkOptions(options, holdRules);
+    const hold = await acquireHold(this.#core, `election ${this.name}`, request, options);
+    return new LeadershipHandle(this.#core, expectGranted(hold), this.name);
   }
 
   async leader(options: ReadOptions = {}): Promise<LeaderInfo | null> {
-    const { leader } = await holding.get(this.#core, options);
-    return leader(this.#core, this.#bytes, options);
+    checkOptions(options, readRules);
+    const range = { key: electionKey(this.#lock.name), end: null };
+    const operation = rangeOperation(range, { revision: options.revision ?? null });
+    const { result } = await this.#core.query(`election ${this.name}`, operation, options);
+    return toLeader(toEntryOrNull(result.entries[0], rootSpace), false);
   }
 
   async candidates(options: CallOptions = {}): Promise<readonly Candidate[]> {
-    const { candidates } = await holding.get(this.#core, options);
-    return candidates(this.#core, this.#bytes, options);
+    checkOptions(options, callRules);
+    return listCandidates(this.#core, this.#lock, options);
   }
 
   async *observe(options: ObserveOptions = {}): AsyncGenerator<LeaderInfo | null, void, void> {
-    const { observe } = await holding.get(this.#core, options);
-    yield* observe(this.#core, this.#bytes, options);
+    checkOptions(options, signalRules);
+    const { signal } = options;
+    const watcher = openWatch(this.#core, rootSpace, electionKey(this.#lock.name), {
+      initial: 'snapshot',
+      onCompacted: 'resync',
+      ...(signal !== undefined && { signal }),
+    });
+    try {
+      for await (const batch of watcher) {
+        if (batch.type === 'snapshot') yield toLeader(batch.entries[0] ?? null, batch.reason !== 'initial');
+        if (batch.type !== 'events') continue;
+        for (const event of batch.events) yield event.type === 'put' ? toLeader(event.entry, false) : null;
+      }
+    } finally {
+      await watcher.close();
+    }
   }
+}
+
+class LeadershipHandle extends LockHandle implements Leadership {
+  async proclaim(value: string | Uint8Array, options: WriteOptions = {}): Promise<void> {
+    checkOptions(options, writeRules);
+    this.assertHeld();
+    const { fence, name, session } = this.hold;
+    const operation = { type: 'proclaim', name, fence, value: toValue(value) } as const;
+    const { written } = await this.core.mutate(`election ${this.name}`, operation, options, session);
+    if (written) return;
+    this.hold.end('the term has ended');
+    throw this.signal.reason;
+  }
+
+  async resign(options: CallOptions = {}): Promise<void> {
+    await this.release(options);
+  }
+
+  async handOver(to: Candidate, options: CallOptions = {}): Promise<void> {
+    check('to', to, object);
+    const { sequence, session } = to;
+    check('to.session', session, integer(1));
+    check('to.sequence', sequence, integer(1));
+    checkOptions(options, callRules);
+    this.assertHeld();
+    // Check the candidate first, because the release aborts the signal and cannot be undone.
+    const candidates = await listCandidates(this.core, this.hold.name, options);
+    this.assertHeld();
+    const isWaiting = candidates.some((candidate) => candidate.session === session && candidate.sequence === sequence);
+    if (isWaiting && (await this.releaseTo({ session, sequence }))) return;
+    const problem = isWaiting ? 'withdrew during the transfer, so the next candidate leads' : 'is not campaigning';
+    throw new ConclaveError('NOT_FOUND', `election ${this.name}: candidate ${session}:${sequence} ${problem}`);
+  }
+}
+
+async function listCandidates(core: ClientCore, name: LockName, options: CallOptions): Promise<Candidate[]> {
+  const { result } = await core.query(`election ${toText(name.name)}`, { type: 'lock', name }, options);
+  return result.lock.queue.map(({ sequence, session }) => ({ session, sequence }));
+}
+
+/** Each leader recreates the key, so the key's create revision is the leader's fence. */
+function toLeader(entry: Entry | null, gap: boolean): LeaderInfo | null {
+  if (entry === null) return null;
+  const { createRevision, lease, value } = entry;
+  return { value, text: () => toText(value), fence: createRevision, session: lease, gap };
 }

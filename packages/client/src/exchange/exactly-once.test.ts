@@ -9,7 +9,7 @@ test('a put in flight when its member dies is applied exactly once', async (cont
   const { client, network } = await harness.client();
   await client.put('counter', '0');
   let cuts = 0;
-  // The answer is lost with the member, so only the same identity can tell whether it was applied.
+  // The response is lost with the member, so the client must resend under the same identity.
   network.filters.toClient = (message, connection) => {
     if (message.type !== 'result' || cuts > 0) return true;
     cuts++;
@@ -24,15 +24,15 @@ test('a put in flight when its member dies is applied exactly once', async (cont
   assert.equal(entry?.modRevision, revision);
 });
 
-test('1,000 mutations over connections that are cut again and again take effect once each', async (context) => {
+test('1,000 mutations apply exactly once across repeated disconnects', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const count = 1_000;
   const perCut = 97;
   let sent = 0;
   network.filters.toMember = (message) => message.type !== 'mutate' || ++sent % perCut !== 0;
-  let answered = 0;
-  network.filters.toClient = (message) => message.type !== 'result' || ++answered % perCut !== 0;
+  let responses = 0;
+  network.filters.toClient = (message) => message.type !== 'result' || ++responses % perCut !== 0;
   const revisions = new Set<number>();
   let next = 0;
   const worker = async (): Promise<void> => {
@@ -52,7 +52,7 @@ test('1,000 mutations over connections that are cut again and again take effect 
   );
 });
 
-test('a client that has used up its share of the idempotency keys keeps no other client from writing', async (context) => {
+test('a client that exhausts its share of idempotency keys does not block other clients', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client({ identity: 'idempotency-key' });
   let written = 0;
@@ -85,7 +85,7 @@ test('with idempotency keys a resent mutation takes effect once, and there is no
   assert.equal(kinds.has('sessionOpen'), false);
 });
 
-test('all requests of one turn of the event loop leave in one frame', async (context) => {
+test('all requests of one event loop turn are sent in one frame', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client({ identity: 'idempotency-key' });
   network.framesSent.length = 0;
@@ -94,38 +94,38 @@ test('all requests of one turn of the event loop leave in one frame', async (con
   assert.deepEqual(network.framesSent[0]?.map(({ type }) => type).toSorted(), ['mutate', 'mutate', 'query', 'query']);
 });
 
-test('the outcome is unknown only when it is', async (context) => {
+test('the outcome is unknown only if the mutation was sent and got no response', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   await client.put('warm', 'up');
 
-  // Answered by nobody: it left, and may have been applied.
+  // Sent without a response, so it may have been applied.
   network.filters.toClient = (message) => message.type !== 'result';
-  const left = await client.put('k', 'v', { timeoutMs: 100 }).catch((error: unknown) => error);
-  assert.ok(ConclaveError.is(left, 'DEADLINE_EXCEEDED'), 'it is not so');
-  assert.equal(left.outcome, 'unknown');
+  const timedOut = await client.put('k', 'v', { timeoutMs: 100 }).catch((error: unknown) => error);
+  assert.ok(ConclaveError.is(timedOut, 'DEADLINE_EXCEEDED'));
+  assert.equal(timedOut.outcome, 'unknown');
   network.filters = {};
   await until(() => client.state === 'ready');
 
-  // Refused by the cluster, which says that nothing was applied.
-  const refused = await client.put('k', new Uint8Array(2_000_000)).catch((error: unknown) => error);
-  assert.ok(ConclaveError.is(refused, 'TOO_LARGE'), 'it is not so');
-  assert.equal(refused.outcome, 'not-applied');
+  // Rejected by validation.
+  const rejected = await client.put('k', new Uint8Array(2_000_000)).catch((error: unknown) => error);
+  assert.ok(ConclaveError.is(rejected, 'TOO_LARGE'));
+  assert.equal(rejected.outcome, 'not-applied');
 
-  // Never left.
+  // Never sent.
   for (const id of harness.cluster.ids) network.down.add(id);
   network.current?.cut();
   await until(() => client.state === 'reconnecting');
   const never = await client.put('k', 'v', { timeoutMs: 20 }).catch((error: unknown) => error);
-  assert.ok(ConclaveError.is(never, 'DEADLINE_EXCEEDED'), 'it is not so');
+  assert.ok(ConclaveError.is(never, 'DEADLINE_EXCEEDED'));
   assert.equal(never.outcome, 'not-applied');
   const aborted = await client.put('k', 'v', { signal: AbortSignal.abort('enough') }).catch((error: unknown) => error);
-  assert.ok(ConclaveError.is(aborted, 'CANCELLED'), 'it is not so');
+  assert.ok(ConclaveError.is(aborted, 'CANCELLED'));
   assert.equal(aborted.outcome, 'not-applied');
   assert.equal(aborted.cause, 'enough');
 });
 
-test('a mutation in flight when the session dies is of unknown outcome, and the next one has a new session', async (context) => {
+test('a mutation in flight when its session ends has an unknown outcome, and the next opens a new session', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const { client: operator } = await harness.client({ identity: 'idempotency-key' });
@@ -143,13 +143,13 @@ test('a mutation in flight when the session dies is of unknown outcome, and the 
   await until(() => swallowed);
   await operator.perform({ type: 'leaseRevoke', lease: session });
   const error = await inFlight;
-  assert.ok(ConclaveError.is(error, 'OUTCOME_UNKNOWN'), 'it is not so');
+  assert.ok(ConclaveError.is(error, 'OUTCOME_UNKNOWN'));
   assert.equal(error.outcome, 'unknown');
   network.current?.cut();
   assert.equal((await client.put('k', '3')).ok, true);
 });
 
-test('a lost compare-and-set is a value', async (context) => {
+test('a failed compare-and-set returns a result instead of throwing', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const created = await client.put('k', 'first', { ifRevision: 0 });
@@ -162,14 +162,14 @@ test('a lost compare-and-set is a value', async (context) => {
   assert.equal(deleted.ok && deleted.deleted, 1);
 });
 
-test('what does not fit into the queue is refused, and nothing of it is done', async (context) => {
+test('a request that exceeds the queue limit is rejected and not applied', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client({ identity: 'idempotency-key' });
   for (const id of harness.cluster.ids) network.down.add(id);
   network.current?.cut();
   await until(() => client.state === 'reconnecting');
   const value = new Uint8Array(1_000_000);
-  // Much is written at once: how long that takes is not what this is about.
+  // The generous timeout keeps the speed of these large writes out of the test.
   const waiting = Array.from({ length: 67 }, () => client.put('k', value, { timeoutMs: 60_000 }));
   for (const one of waiting) one.catch(() => {});
   await assert.rejects(client.put('k', value), { code: 'OVERLOADED', outcome: 'not-applied' });
@@ -178,45 +178,45 @@ test('what does not fit into the queue is refused, and nothing of it is done', a
   assert.equal((await client.get('k'))?.version, 67);
 });
 
-test('the window of the member is respected, and the bytes of a resent operation are the same', async (context) => {
+test('the client stays within the session window and resends identical operations', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   await client.put('k', '0');
-  // By request: its sequence. What is sent again, because the leader changed or the connection did, counts once.
+  // Maps request IDs to sequence numbers, so that a resend counts only once.
   const sequences = new Map<number, number>();
-  const unanswered = new Set<number>();
-  let most = 0;
+  const inFlight = new Set<number>();
+  let maxInFlight = 0;
   network.filters.toMember = (message) => {
     if (message.type !== 'mutate' || message.identity.by !== 'session') return true;
     sequences.set(message.id, message.identity.sequence);
-    most = Math.max(most, unanswered.add(message.identity.sequence).size);
+    maxInFlight = Math.max(maxInFlight, inFlight.add(message.identity.sequence).size);
     return true;
   };
   network.filters.toClient = (message) => {
-    if (message.type === 'result') unanswered.delete(sequences.get(message.id) ?? 0);
+    if (message.type === 'result') inFlight.delete(sequences.get(message.id) ?? 0);
     return true;
   };
   await Promise.all(Array.from({ length: 3_000 }, (_, n) => client.put(`k${n % 7}`, `${n}`)));
   // The window of a session is smaller than that of the connection.
-  assert.ok(most <= 1_024, `${most} at a time`);
+  assert.ok(maxInFlight <= 1_024, `${maxInFlight} at a time`);
   const bySequence = new Map<number, string>();
   for (const message of network.framesSent.flat()) {
     if (message.type !== 'mutate' || message.identity.by !== 'session') continue;
-    const shown = JSON.stringify(decodeOperation(message.operation));
-    assert.equal(bySequence.get(message.identity.sequence) ?? shown, shown);
-    bySequence.set(message.identity.sequence, shown);
+    const json = JSON.stringify(decodeOperation(message.operation));
+    assert.equal(bySequence.get(message.identity.sequence) ?? json, json);
+    bySequence.set(message.identity.sequence, json);
   }
 });
 
-test('what was refused in passing does not wait behind others that wait for its sequence', {
+test('a retry is not blocked by new mutations that wait for its place in the window', {
   timeout: 20_000,
 }, async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   await client.put('k', '0');
-  let refusals = 1;
+  let rejections = 1;
   network.filters.replace = (message) => {
-    if (message.type !== 'result' || refusals-- <= 0) return message;
+    if (message.type !== 'result' || rejections-- <= 0) return message;
     const error = { code: 'OVERLOADED', message: 'not now', outcome: 'not-applied', details: {} } as const;
     return { type: 'error', id: message.id, error };
   };
@@ -224,7 +224,7 @@ test('what was refused in passing does not wait behind others that wait for its 
   await Promise.all(Array.from({ length: 2 * limits.maxSessionWindow }, (_, n) => client.put(`k${n % 7}`, `${n}`)));
 });
 
-test('without a quorum a mutation is given up with the word of the member that nothing was applied', async (context) => {
+test('without a quorum, a mutation times out with the outcome not-applied', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client({ identity: 'idempotency-key', endpoints: ['ws://m1:1'] });
   await client.put('k', '1');

@@ -1,69 +1,69 @@
+import { decodeClientFrame } from '../../../protocol/testing/frames.ts';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ClientMessage, joinFrame, type Welcome } from '@conclave/protocol';
-import { decodeClientFrame } from '../../../protocol/testing/frames.ts';
+import { fillQueue } from '../../testing/full-queue.ts';
 import { Harness } from '../../testing/harness.ts';
-import { realEnvironment } from '../connect.ts';
+import { noDeadline } from '../call.ts';
+import { realEnvironment } from '../environment.ts';
 import type { Link } from '../link/link.ts';
 import { Exchange } from './exchange.ts';
 
 const welcome = { incarnation: 1, windowRequests: 4_096, windowBytes: 2 ** 24 } as Welcome;
 
-/** An exchange, and what it sent; whoever it talks to is the test. */
-function exchanging(): {
+/** Creates an exchange whose member is played by the test. */
+function createExchange(): {
   readonly exchange: Exchange;
   readonly sent: ClientMessage[];
-  readonly ask: (to: number) => Promise<number>;
+  readonly request: (to: number) => Promise<number>;
 } {
   const sent: ClientMessage[] = [];
   const sendEncoded = (message: Uint8Array): void => void sent.push(...decodeClientFrame(joinFrame([message])));
-  const exchange = new Exchange(realEnvironment, { isReady: true, has: () => false, sendEncoded } as unknown as Link);
+  const exchange = new Exchange(realEnvironment, { isReady: true, sendEncoded } as unknown as Link);
   exchange.connected(welcome);
-  const ask = async (to: number): Promise<number> => {
-    const message = (id: number) => ({ type: 'transferLeader', id, to }) as const;
-    const spec = { what: `${to}`, lane: exchange.common, changes: false, repeatable: true, bytes: 0, message };
-    const answered = await exchange.ask(spec, { deadlineMs: performance.now() + 10_000 });
-    return answered.message.type === 'transferred' ? answered.message.leaderId : 0;
+  const request = async (to: number): Promise<number> => {
+    const { result } = await exchange.control('transferLeader', { to }, { label: `${to}`, deadline: noDeadline });
+    return result.leaderId;
   };
-  return { exchange, sent, ask };
+  return { exchange, sent, request };
 }
 
-/** As a member that does what it is asked: the answer names the question. */
-function answer(exchange: Exchange, message: ClientMessage | undefined): void {
+/** Echoes the request's argument, so that the test can match responses to requests. */
+function respond(exchange: Exchange, message: ClientMessage | undefined): void {
   assert.ok(message?.type === 'transferLeader');
-  exchange.message({ type: 'transferred', id: message.id, leaderId: message.to ?? 0 });
+  exchange.handleMessage({ type: 'transferred', id: message.id, leaderId: message.to ?? 0 });
 }
 
-test('each answer reaches the one who asked, also one that comes thousands of others later', async () => {
-  const { ask, exchange, sent } = exchanging();
-  const slow = ask(1);
+test('each response reaches its request, even after thousands of later ones', async () => {
+  const { request, exchange, sent } = createExchange();
+  const slow = request(1);
   const [first] = sent.splice(0);
   for (let round = 0; round < 100; round++) {
-    const wanted = Array.from({ length: 40 }, (_, at) => round + at + 2);
-    const asked = Promise.all(wanted.map(ask));
-    for (const message of sent.splice(0).toReversed()) answer(exchange, message);
-    assert.deepEqual(await asked, wanted);
+    const expected = Array.from({ length: 40 }, (_, at) => round + at + 2);
+    const results = Promise.all(expected.map(request));
+    for (const message of sent.splice(0).toReversed()) respond(exchange, message);
+    assert.deepEqual(await results, expected);
   }
-  answer(exchange, first);
+  respond(exchange, first);
   assert.equal(await slow, 1);
 });
 
-test('what was not answered leaves again over the next connection, in the order in which it left', async () => {
-  const { ask, exchange, sent } = exchanging();
-  const wanted = Array.from({ length: 100 }, (_, at) => at + 1);
-  const asked = Promise.all(wanted.map(ask));
+test('requests in flight are resent in order on the next connection', async () => {
+  const { request, exchange, sent } = createExchange();
+  const expected = Array.from({ length: 100 }, (_, at) => at + 1);
+  const results = Promise.all(expected.map(request));
   const order = sent.splice(0);
   exchange.disconnected();
   exchange.connected(welcome);
-  exchange.pump();
+  exchange.flush();
   const again = sent.splice(0);
   const namesOf = (messages: readonly ClientMessage[]): unknown[] => messages.map((one) => 'to' in one && one.to);
   assert.deepEqual(namesOf(again), namesOf(order));
-  for (const message of again) answer(exchange, message);
-  assert.deepEqual(await asked, wanted);
+  for (const message of again) respond(exchange, message);
+  assert.deepEqual(await results, expected);
 });
 
-test('an error of the tracer is reported, and the request goes on', async (context) => {
+test('an exception in the tracer is reported and does not fail the request', async (context) => {
   const harness = await Harness.start(context);
   const startSpan = (): never => {
     throw new Error('no spans today');
@@ -77,4 +77,18 @@ test('an error of the tracer is reported, and the request goes on', async (conte
     assert.equal((await client.put('k', 'v')).ok, true);
     assert.equal(network.errors.length, 1);
   }
+});
+
+test('opening a session bypasses a full queue', async (context) => {
+  const harness = await Harness.start(context);
+  const { client, network } = await harness.client();
+  const reads = await fillQueue(harness, client, network);
+  const before = network.framesSent.length;
+  const opening = client.session({ ttlMs: 60_000 });
+  network.down.clear();
+  await opening;
+  await reads.settled;
+  const sent = network.framesSent.slice(before).flatMap((frame) => frame.map(({ type }) => type));
+  const first = sent.find((type) => type !== 'hello');
+  assert.equal(first, 'sessionOpen');
 });

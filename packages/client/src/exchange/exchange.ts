@@ -1,328 +1,427 @@
 import {
   type ClientMessage,
+  type ClientMutation,
+  type Consistency,
+  decodeResult,
   type ErrorBody,
   encodeClientMessage,
+  encodeOperation,
+  limits,
   type MemberMessage,
+  ProtocolError,
+  type Query,
+  type Result,
+  type Revision,
+  type Txn,
   type Welcome,
   wireLimits,
 } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
+import type { Deadline } from '../call.ts';
 import type { Environment } from '../environment.ts';
-import { asConclaveError, ConclaveError, cancelled, clientClosed } from '../error.ts';
+import { asConclaveError, ConclaveError, cancelledError, clientClosedError } from '../error.ts';
 import { backoffMs } from '../link/endpoints.ts';
-import type { Link, LinkUser } from '../link/link.ts';
-import { onAbort } from '../on-abort.ts';
-import { Deadlines } from './deadlines.ts';
-import { Lane } from './lane.ts';
-import { type Answered, isReply, Request, type RequestSpec } from './request.ts';
+import { Link, type LinkListener } from '../link/link.ts';
+import {
+  DeadlineTimer,
+  InFlightRequests,
+  type MutationSession,
+  type Reply,
+  Request,
+  RequestQueue,
+  type RequestSpec,
+  type SequenceSlot,
+} from './request.ts';
 import { RequestTrace } from './trace.ts';
 
-export interface Waiting {
-  /** Monotonic. Infinite: until it is answered or the client is closed. */
-  readonly deadlineMs: number;
-  readonly signal?: AbortSignal | undefined;
+/** The result of the operation whose `type` is `T`. */
+export type ResultOf<T extends string> = Extract<
+  Result,
+  { readonly type: T extends 'sessionClose' ? 'leaseRevoke' : T }
+>;
+
+/** The control requests, each with the type of its result. */
+const controlResultTypes = {
+  backupRead: 'backupChunk',
+  keepalive: 'keepaliveResponse',
+  leaseTimes: 'leaseTimesResponse',
+  sessionOpen: 'sessionOpen',
+  sessionResume: 'sessionsResumed',
+  statsRequest: 'statsResponse',
+  statusRequest: 'status',
+  transferLeader: 'transferred',
+} as const;
+
+export type ControlType = keyof typeof controlResultTypes;
+export type ControlFields<T extends ControlType> = Omit<Extract<ClientMessage, { type: T }>, 'id' | 'type'>;
+export type ControlResult<T extends ControlType> = Extract<
+  MemberMessage | Result,
+  { type: (typeof controlResultTypes)[T] }
+>;
+
+export interface RequestOptions {
+  /** Names the request in error messages and traces, such as `put orders/42`. */
+  readonly label: string;
+  readonly deadline: Deadline;
 }
 
-/** The largest id stays free for probes. */
-const maxRequestId = 0xffff_fffe;
+interface QueryOptions extends RequestOptions {
+  readonly consistency?: Consistency | undefined;
+  /** Whether to use the urgent queue. */
+  readonly urgent?: boolean;
+}
+
+export interface MutateOptions extends RequestOptions {
+  readonly reason?: string | undefined;
+  /**
+   * Marks a cleanup mutation, such as a lock release. It is exempt from the queue limit, and it is retried after any
+   * error that did not come from the log for as long as this returns true.
+   */
+  readonly retryWhile?: () => boolean;
+}
+
+export interface ControlOptions extends RequestOptions {
+  /** Whether to use the urgent queue. */
+  readonly urgent?: boolean;
+  /** Whether to resend after a transient error or a lost connection. Default: true. */
+  readonly retry?: boolean;
+  /** A queue that waits for this request. Timeouts in that queue report this request's last error. */
+  readonly blocks?: RequestQueue;
+}
+
+/** A validated operation. Mutations are encoded up front, so that an invalid one does not open a session. */
+export interface Encoded<T extends string> {
+  readonly type: T;
+  readonly bytes: Uint8Array;
+}
+
+export function encode<O extends ClientMutation | Query>(operation: O): Encoded<O['type']> {
+  try {
+    return { type: operation.type, bytes: encodeOperation(operation) };
+  } catch (cause) {
+    if (cause instanceof ProtocolError) throw asConclaveError(cause);
+    // The codec reads some properties before it validates them.
+    throw new ConclaveError('INVALID_ARGUMENT', `operation ${operation.type} is malformed`, { cause });
+  }
+}
+
+const idempotencyKeyBytes = 16;
 
 /**
- * Refusals that pass: the request is asked again, after a pause, for as long as its caller waits. A member gives up by itself, too, what has
- * no deadline on the wire.
+ * Sends requests and matches their responses. Keeps within the member's window and retries across connections until the
+ * deadline. Every promise rejects with a ConclaveError.
+ *
+ * A caller resumes only after the whole frame that carried its response has been handled. It must therefore register
+ * for pushes, such as lock grants, before its request is sent.
  */
-const passing: ReadonlySet<string> = new Set<ErrorBody['code']>([
-  'NOT_LEADER',
-  'UNAVAILABLE',
-  'OVERLOADED',
-  'NO_SPACE',
-  'DEADLINE_EXCEEDED',
-]);
-
-/**
- * Requests and their answers: within the window of the member, again after a lost connection, each until its deadline. Whether sending again
- * does harm is not decided here: a mutation has an identity, and everything else changes nothing.
- */
-export class Exchange implements LinkUser {
+export class Exchange implements LinkListener {
   readonly #environment: Environment;
   readonly #link: Link;
+  readonly #timer: DeadlineTimer;
   /**
-   * What keeps sessions and holds alive: in front of everything else, and never refused for want of room in the queue. There are no more of these
-   * than sessions, and one for so many holds as a transaction may name.
+   * Requests that keep sessions and holds alive. They go first, are not traced, and are exempt from the queue limit.
+   * The number of sessions and holds bounds them.
    */
-  readonly vital: Lane = new Lane();
-  /** What belongs to no session. */
-  readonly common: Lane = new Lane();
-  readonly #lanes = new Set<Lane>([this.vital, this.common]);
-  /**
-   * Of this connection, each at the place that the lower bits of its id say. Also what was given up meanwhile: it takes room in the window until it
-   * is answered. Not a `Map`, which would keep what went (docs/decisions/id-map.md).
-   */
-  #sent: (Request | undefined)[] = [];
-  #sentCount = 0;
-  /** Refused in passing, and waiting for the next attempt. */
-  readonly #resting = new Set<Request>();
-  readonly #deadlines: Deadlines;
-  #sentBytes = 0;
-  #windowRequests = 0;
-  #windowBytes = 0;
-  #lastId = 0;
+  readonly #urgentQueue = new RequestQueue();
+  readonly #defaultQueue = new RequestQueue();
+  /** In order of priority. Sessions add their own. */
+  readonly #queues = new Set([this.#urgentQueue, this.#defaultQueue]);
+  readonly #inFlight = new InFlightRequests();
+  readonly #backingOff = new Set<Request>();
+  /** `null` while disconnected. */
+  #welcome: Welcome | null = null;
   #incarnation = 0;
+  #revision: Revision = 0;
+  #isFlushScheduled = false;
   #isClosed = false;
-  #pumpScheduled = false;
 
   constructor(environment: Environment, link: Link) {
     this.#environment = environment;
     this.#link = link;
-    this.#deadlines = new Deadlines(environment);
+    this.#timer = new DeadlineTimer(environment);
   }
 
-  /** Something waits to leave, or has waited for its answer for `sentForMs`. */
-  isWaiting(sentForMs: number): boolean {
-    if (this.#resting.size > 0 || this.#queued > 0) return true;
-    const [oldest] = this.#inOrder;
-    return oldest !== undefined && this.#environment.clock.nowMs() - oldest.sentMs >= sentForMs;
+  /** Reads replicated state. */
+  query<Q extends Query | Txn>(query: Q, options: QueryOptions): Promise<Reply<ResultOf<Q['type']>>> {
+    const { consistency = 'linearizable', deadline, label, urgent = false } = options;
+    const operation = encode(query).bytes;
+    return this.#submit(deadline, {
+      label,
+      queue: urgent ? this.#urgentQueue : this.#defaultQueue,
+      bytes: operation.length,
+      mutates: false,
+      retry: true,
+      resultType: query.type,
+      toMessage: (id, deadlineMs) => {
+        const minRevision = this.#revision;
+        return { type: 'query', id, consistency, minRevision, deadlineMs, operation };
+      },
+      isHistorical: query.type === 'range' && query.revision !== null,
+    });
   }
 
-  /** What is asked now leaves at once. */
+  /**
+   * Changes replicated state at most once (P4). The cluster recognizes a retry by the session and sequence number or,
+   * without a session, by a random idempotency key.
+   */
+  mutate<T extends string>(
+    { bytes: operation, type }: Encoded<T>,
+    { deadline, label, reason, retryWhile }: MutateOptions,
+    session?: MutationSession,
+    slot: SequenceSlot = { sequence: null },
+  ): Promise<Reply<ResultOf<T>>> {
+    const { clock, random } = this.#environment;
+    if (session === undefined) {
+      // Stop retrying well before the cluster forgets the key, or the mutation could apply twice.
+      deadline = { ...deadline, atMs: Math.min(deadline.atMs, clock.nowMs() + limits.idempotencyTtlMs / 2) };
+    }
+    let key: Uint8Array | undefined;
+    return this.#submit(deadline, {
+      label,
+      queue: session?.queue ?? this.#defaultQueue,
+      bytes: operation.length,
+      mutates: true,
+      retry: true,
+      resultType: type === 'sessionClose' ? 'leaseRevoke' : type,
+      toMessage: (id, deadlineMs) => {
+        const identity = session?.identify(slot) ?? { by: 'key', key: (key ??= random.bytes(idempotencyKeyBytes)) };
+        return { type: 'mutate', id, identity, reason: reason ?? null, deadlineMs, operation };
+      },
+      hasSequence: slot.sequence !== null,
+      session,
+      retryWhile,
+    });
+  }
+
+  /** Sends a request that carries no operation. Pass a function if the fields differ between attempts. */
+  control<T extends ControlType>(
+    type: T,
+    fields: ControlFields<T> | (() => ControlFields<T>),
+    { blocks, deadline, label, retry = true, urgent = false }: ControlOptions,
+  ): Promise<Reply<ControlResult<T>>> {
+    return this.#submit(deadline, {
+      label,
+      queue: urgent ? this.#urgentQueue : this.#defaultQueue,
+      bytes: 0,
+      mutates: type === 'transferLeader',
+      retry,
+      resultType: controlResultTypes[type],
+      toMessage: (id) => {
+        const current: object = typeof fields === 'function' ? fields() : fields;
+        return { type, id, ...current } as ClientMessage;
+      },
+      blocks,
+    });
+  }
+
+  /** The newest revision that this client has seen. Queries carry it, so reads never go backward. */
+  get revision(): Revision {
+    return this.#revision;
+  }
+
+  observeRevision(revision: Revision): void {
+    if (revision > this.#revision) this.#revision = revision;
+  }
+
   get isConnected(): boolean {
     return this.#link.isReady;
   }
 
-  openLane(lane: Lane): void {
-    this.#lanes.add(lane);
+  /** Whether any request is waiting to be sent, or has been in flight for at least `thresholdMs`. */
+  hasDelayedRequests(thresholdMs: number): boolean {
+    if (this.#unsentCount > 0) return true;
+    const [oldest] = this.#inFlight.toArray();
+    return oldest !== undefined && this.#environment.clock.nowMs() - oldest.sentMs >= thresholdMs;
   }
 
-  closeLane(lane: Lane): void {
-    this.#lanes.delete(lane);
+  addQueue(queue: RequestQueue): void {
+    this.#queues.add(queue);
   }
 
-  /** Rejects with ConclaveError only. */
-  async ask(spec: RequestSpec, waiting: Waiting): Promise<Answered> {
-    return new Promise<Answered>((resolve, reject) => this.submit(spec, waiting, resolve, reject));
+  /** Removes a queue and fails its requests, including those already sent. */
+  removeQueue(queue: RequestQueue, toError: (request: Request) => ConclaveError): void {
+    for (const request of this.#listPending()) if (request.spec.queue === queue) request.fail(toError(request));
+    this.#queues.delete(queue);
   }
 
-  /** The same without a promise of its own. Calls one of the two, once, with ConclaveError only. */
-  submit(
-    spec: RequestSpec,
-    { deadlineMs, signal }: Waiting,
-    resolve: (answered: Answered) => void,
-    reject: (error: unknown) => void,
-  ): void {
-    if (this.#isClosed) return reject(clientClosed());
-    if (signal?.aborted === true) return reject(cancelled(signal, spec.what));
-    const full = spec.insists === undefined && spec.lane !== this.vital ? this.#full(spec) : null;
-    if (full !== null) return reject(full);
-    const { report, tracer } = this.#environment;
-    // Keepalives are internal, so they get no trace span.
-    const trace = tracer === undefined || spec.lane === this.vital ? null : new RequestTrace(tracer, spec.what, report);
-    const request = new Request(spec, deadlineMs, resolve, reject, this.#deadlines, trace);
-    this.#deadlines.add(request);
-    if (signal !== undefined) this.#obey(request, signal);
-    const leavesAtOnce = this.#isOpen && spec.lane.isNext(request) && this.#hasRoom(request);
-    if (leavesAtOnce) return this.#send(request);
-    spec.lane.add(request);
-    this.pump();
-  }
-
-  /** Sends what may leave. Called whenever that may have changed. */
-  pump(): void {
-    if (!this.#isOpen) return;
-    for (const lane of this.#lanes) {
-      for (let request = lane.first; request !== null && this.#hasRoom(request); request = lane.first) {
-        lane.remove(request);
+  /** Sends as many queued requests as the window allows. */
+  flush(): void {
+    for (const queue of this.#queues) {
+      for (let request = queue.next; request !== null && this.#hasRoom(request); request = queue.next) {
+        queue.remove(request);
         this.#send(request);
       }
     }
   }
 
-  /** All of a lane, and what of it is on its way, fail: `failure` says how, by whether it had left. */
-  failLane(lane: Lane, failure: (request: Request) => ConclaveError): void {
-    const onTheWay = [...this.#inOrder, ...this.#resting].filter(({ spec }) => spec.lane === lane);
-    for (const request of [...lane.all(), ...onTheWay]) if (!request.isSettled) request.fail(failure(request));
+  /** Flushes once at the end of this event loop turn. */
+  scheduleFlush(): void {
+    if (this.#isFlushScheduled) return;
+    this.#isFlushScheduled = true;
+    this.#environment.timers.soon(() => {
+      this.#isFlushScheduled = false;
+      this.flush();
+    });
   }
 
   connected(welcome: Welcome): void {
-    if (this.#incarnation !== 0 && this.#incarnation !== welcome.incarnation) this.#restored();
+    if (this.#incarnation !== 0 && this.#incarnation !== welcome.incarnation) this.#handleRestore();
     this.#incarnation = welcome.incarnation;
-    this.#windowRequests = welcome.windowRequests;
-    this.#windowBytes = welcome.windowBytes;
-    // Not at once: others learn of the connection first, and sessions open their lanes.
-    this.pumpSoon();
-  }
-
-  /** A restored cluster remembers no answers: what was sent to the one before, and sent again to this one, could apply twice. */
-  #restored(): void {
-    for (const request of [...[...this.#lanes].flatMap((lane) => lane.all()), ...this.#resting]) {
-      if (request.outcome !== 'unknown') continue;
-      const message = `${request.spec.what}: the cluster was restored from a backup`;
-      request.fail(new ConclaveError('OUTCOME_UNKNOWN', message, { outcome: 'unknown' }));
-    }
+    this.#welcome = welcome;
+    // Let the other link listeners handle the new connection first.
+    this.scheduleFlush();
   }
 
   disconnected(): void {
-    const lost = this.#inOrder.filter(({ isSettled }) => !isSettled);
-    this.#sent = [];
-    this.#sentCount = 0;
-    this.#sentBytes = 0;
-    this.#windowRequests = 0;
-    const again = new Map<Lane, Request[]>();
+    const lost = this.#inFlight.toArray().filter(({ isSettled }) => !isSettled);
+    this.#inFlight.clear();
+    this.#welcome = null;
     for (const request of lost) {
-      if (!request.spec.repeatable) {
-        request.fail(new ConclaveError('UNAVAILABLE', `${request.spec.what}: the connection was lost`));
-        continue;
-      }
-      const together = again.get(request.spec.lane);
-      if (together === undefined) again.set(request.spec.lane, [request]);
-      else together.push(request);
+      const { label, retry } = request.spec;
+      if (!retry) request.fail(new ConclaveError('UNAVAILABLE', `${label}: the connection was lost`));
     }
-    for (const [lane, requests] of again) lane.addInFront(requests);
+    for (const queue of this.#queues) queue.prepend(lost.filter(({ spec }) => spec.retry && spec.queue === queue));
   }
 
-  message(message: MemberMessage): boolean {
-    if (!isReply(message)) return false;
-    const place = this.#placeOf(message.id);
-    const request = this.#sent[place];
-    if (request?.id !== message.id) return false;
-    this.#sent[place] = undefined;
-    this.#sentCount--;
-    this.#sentBytes -= weight(request);
-    if (message.type === 'error') this.#refused(request, message.error);
-    else request.answer(message);
-    this.pumpSoon();
+  handleMessage(message: MemberMessage): boolean {
+    const request = 'id' in message ? this.#inFlight.take(message.id) : null;
+    if (request === null) return false;
+    if (!request.isSettled) {
+      if (message.type === 'error') this.#handleError(request, message.error);
+      else this.#handleResult(request, message);
+    }
+    this.scheduleFlush();
     return true;
   }
 
   close(): void {
     this.#isClosed = true;
-    const all = [...this.#lanes].flatMap((lane) => lane.all());
-    for (const request of [...all, ...this.#inOrder, ...this.#resting]) {
-      if (!request.isSettled) request.fail(clientClosed(request.outcome));
-    }
-    this.#resting.clear();
+    for (const request of this.#listPending()) request.fail(clientClosedError(request.outcome));
   }
 
-  /** What was sent, in the order in which it left. Ids begin anew once in days: then some leave in another order again, which a session bears. */
-  get #inOrder(): readonly Request[] {
-    return this.#sent.filter((one) => one !== undefined).toSorted((a, b) => a.id - b.id);
+  #submit<R>(deadline: Deadline, spec: RequestSpec): Promise<Reply<R>> {
+    const { label, queue } = spec;
+    if (this.#isClosed) return Promise.reject(clientClosedError());
+    if (deadline.signal?.aborted === true) return Promise.reject(cancelledError(deadline.signal, label));
+    const isUrgent = queue === this.#urgentQueue;
+    const overload = isUrgent || spec.retryWhile !== undefined ? null : this.#checkQueueLimits(spec);
+    if (overload !== null) return Promise.reject(overload);
+
+    const { report, tracer } = this.#environment;
+    const trace = tracer === undefined || isUrgent ? null : new RequestTrace(tracer, label, report);
+    const request = new Request(spec, deadline, this.#timer, trace);
+    if (this.#hasRoom(request) && queue.canBypass(request)) this.#send(request);
+    else this.#enqueue(request);
+    // #handleResult checks the type of the result.
+    return request.promise as Promise<Reply<R>>;
   }
 
-  /** One whose place is free. */
-  #takeId(): number {
-    const all = this.#sent;
-    if (this.#sentCount * 2 >= all.length) {
-      this.#sent = Array.from({ length: all.length * 2 || 16 }, () => undefined);
-      for (const one of all) if (one !== undefined) this.#sent[this.#placeOf(one.id)] = one;
-    }
-    do this.#lastId = (this.#lastId % maxRequestId) + 1;
-    while (this.#sent[this.#placeOf(this.#lastId)] !== undefined);
-    return this.#lastId;
-  }
-
-  #placeOf(id: number): number {
-    return id & (this.#sent.length - 1);
-  }
-
-  /** There is a member that takes requests. */
-  get #isOpen(): boolean {
-    return this.#link.isReady && this.#windowRequests > 0;
-  }
-
-  get #queued(): number {
-    let queued = 0;
-    for (const lane of this.#lanes) queued += lane.length;
-    return queued;
-  }
-
-  #full(spec: RequestSpec): ConclaveError | null {
-    const queued = this.#queued + this.#resting.size;
-    let bytes = spec.bytes;
-    for (const lane of this.#lanes) bytes += lane.bytes;
-    const [name, limit, is] =
-      queued >= bounds.maxQueuedRequests
-        ? (['requests', bounds.maxQueuedRequests, queued] as const)
-        : (['bytes', bounds.maxQueuedBytes, bytes] as const);
-    if (is < limit || (name === 'bytes' && is <= limit)) return null;
-    const message = `${spec.what}: ${is} ${name} wait to be sent, the limit is ${limit}`;
+  #checkQueueLimits({ bytes, label }: RequestSpec): ConclaveError | null {
+    for (const queue of this.#queues) bytes += queue.bytes;
+    const hasTooMany = this.#unsentCount >= bounds.maxQueuedRequests;
+    if (!hasTooMany && bytes <= bounds.maxQueuedBytes) return null;
+    const [limit, unit] = hasTooMany ? [bounds.maxQueuedRequests, 'requests'] : [bounds.maxQueuedBytes, 'bytes'];
+    const message = `${label}: the send queue is full, the limit is ${limit} ${unit}`;
     return new ConclaveError('OVERLOADED', message, { details: { limit } });
   }
 
-  #obey(request: Request, signal: AbortSignal): void {
-    request.cancels = [onAbort(signal, () => request.fail(cancelled(signal, request.spec.what, request.outcome)))];
+  #enqueue(request: Request): void {
+    request.spec.queue.add(request);
+    this.flush();
   }
 
   #hasRoom(request: Request): boolean {
-    if (this.#sentCount === 0) return true;
-    return this.#sentCount < this.#windowRequests && this.#sentBytes + weight(request) <= this.#windowBytes;
+    return this.#link.isReady && this.#welcome !== null && this.#inFlight.fits(request, this.#welcome);
   }
 
   #send(request: Request): void {
     const nowMs = this.#environment.clock.nowMs();
-    // The member gives up a little earlier, so that what it says of the outcome still arrives in time.
-    const leftMs = Math.max(0, request.deadlineMs - nowMs);
-    const memberMs = Math.ceil(leftMs - Math.min(bounds.answerMarginMs, leftMs / 4));
-    const deadlineMs = memberMs > wireLimits.maxDeadlineMs ? null : memberMs;
-    const id = this.#takeId();
+    // The member's deadline is a little earlier, so that its report of the outcome arrives in time.
+    const remainingMs = Math.max(0, request.deadlineMs - nowMs);
+    const memberMs = Math.ceil(remainingMs - Math.min(bounds.responseMarginMs, remainingMs / 4));
+    const id = this.#inFlight.nextId();
     let encoded: Uint8Array;
     try {
-      const message = request.spec.message(id, deadlineMs);
+      const message = request.spec.toMessage(id, memberMs > wireLimits.maxDeadlineMs ? null : memberMs);
       encoded = encodeClientMessage(message);
-      if (request.trace !== null) this.#trace(request.trace, message, id);
+      if (request.trace !== null) this.#traceAttempt(request.trace, message, id);
     } catch (error) {
       return request.fail(asConclaveError(error));
     }
-    request.left(nowMs);
-    request.id = id;
-    this.#sent[this.#placeOf(id)] = request;
-    this.#sentCount++;
-    this.#sentBytes += weight(request);
+    request.markSent(id, nowMs);
+    this.#inFlight.add(request);
     this.#link.sendEncoded(encoded);
   }
 
-  #trace(trace: RequestTrace, message: ClientMessage, id: number): void {
+  #traceAttempt(trace: RequestTrace, message: ClientMessage, id: number): void {
     trace.sent(message);
     const traceparent = this.#link.isTracing ? trace.parent : null;
     if (traceparent !== null) this.#link.send({ type: 'traced', id, traceparent });
   }
 
-  #refused(request: Request, error: ErrorBody): void {
-    if (request.isSettled) return;
-    const fenced = error.code === 'FENCED' && request.spec.fenced !== undefined;
-    if (fenced) request.spec.fenced?.();
-    const again = passing.has(error.code) || fenced || request.insistsAfter(error);
-    // Less time than a member was told to take: its word about the outcome is the last one, and better than none.
-    const leftMs = request.deadlineMs - this.#environment.clock.nowMs();
-    const restMs = again ? backoffMs(request.refusals++, this.#environment.random) : 0;
-    const last =
-      (error.code === 'DEADLINE_EXCEEDED' && leftMs <= bounds.answerMarginMs) ||
-      // The caller learns why, and not only that its time is over.
-      (error.code === 'NO_SPACE' && leftMs - restMs <= bounds.answerMarginMs);
-    if (!again || last || !request.spec.repeatable) return request.refuse(error);
-    request.refused(error);
-    this.#resting.add(request);
-    const rest = this.#environment.timers.after(restMs, () => {
-      this.#resting.delete(request);
-      if (request.isSettled) return;
-      request.spec.lane.add(request);
-      this.pump();
+  #handleResult(request: Request, message: MemberMessage): void {
+    const { isHistorical = false, label, resultType } = request.spec;
+    try {
+      const result = message.type === 'result' ? decodeResult(message.result) : message;
+      if (result.type !== resultType) throw new Error(`expected ${resultType}, got ${result.type}`);
+      if ('revision' in result && !isHistorical) this.observeRevision(result.revision);
+      request.complete(result, message.type === 'result' ? message.stalenessMs : null);
+    } catch (cause) {
+      request.fail(new ConclaveError('PROTOCOL', `${label}: invalid response`, { outcome: request.outcome, cause }));
+    }
+  }
+
+  #handleError(request: Request, error: ErrorBody): void {
+    const delayMs = this.#retryDelayMs(request, error);
+    if (delayMs === null) request.reject(error);
+    else this.#retryLater(request, error, delayMs);
+    // Notify the session synchronously. Its holds must abort before any caller resumes from this frame.
+    if (error.code === 'SESSION_EXPIRED') request.spec.session?.ended('expired');
+    if (error.code === 'FENCED') void request.spec.session?.resume();
+  }
+
+  /** Returns the backoff before the next attempt, or `null` if the request should fail. */
+  #retryDelayMs(request: Request, error: ErrorBody): number | null {
+    if (!request.canRetryAfter(error)) return null;
+    const delayMs = backoffMs(request.rejections, this.#environment.random);
+    const spareMs = request.deadlineMs - this.#environment.clock.nowMs() - bounds.responseMarginMs;
+    // Close to the deadline, another attempt would only replace an informative error with an unknown outcome.
+    if (error.code === 'DEADLINE_EXCEEDED' && spareMs <= 0) return null;
+    if (error.code === 'NO_SPACE' && spareMs <= delayMs) return null;
+    return delayMs;
+  }
+
+  #retryLater(request: Request, error: ErrorBody, delayMs: number): void {
+    request.markRejected(error);
+    this.#backingOff.add(request);
+    const cancelTimer = this.#environment.timers.after(delayMs, () => {
+      this.#backingOff.delete(request);
+      if (!request.isSettled) this.#enqueue(request);
     });
-    request.cancels ??= [];
-    request.cancels.push(() => {
-      rest();
-      this.#resting.delete(request);
+    request.onSettled(() => {
+      cancelTimer();
+      this.#backingOff.delete(request);
     });
   }
 
-  /** As `pump`, with the next turn: whoever calls is in the middle of something. */
-  pumpSoon(): void {
-    if (this.#pumpScheduled) return;
-    this.#pumpScheduled = true;
-    this.#environment.timers.soon(() => {
-      this.#pumpScheduled = false;
-      this.pump();
-    });
+  /** A cluster restored from a backup cannot recognize retries, so resending a mutation could apply it twice. */
+  #handleRestore(): void {
+    this.#revision = 0;
+    for (const request of this.#listPending()) {
+      if (request.outcome !== 'unknown') continue;
+      const message = `${request.spec.label}: the cluster was restored from a backup`;
+      request.fail(new ConclaveError('OUTCOME_UNKNOWN', message, { outcome: 'unknown' }));
+    }
   }
-}
 
-function weight({ spec }: Request): number {
-  return spec.bytes + wireLimits.maxRequestOverheadBytes;
+  get #unsentCount(): number {
+    let count = this.#backingOff.size;
+    for (const queue of this.#queues) count += queue.length;
+    return count;
+  }
+
+  #listPending(): readonly Request[] {
+    const queued = [...this.#queues].flatMap((queue) => queue.toArray());
+    return [...queued, ...this.#inFlight.toArray(), ...this.#backingOff].filter(({ isSettled }) => !isSettled);
+  }
 }

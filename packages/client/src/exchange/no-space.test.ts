@@ -3,24 +3,24 @@ import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
 import { ConclaveError } from '../error.ts';
 
-/** Shorter than the margin that is left for an answer: one refusal is the last. */
+/** Shorter than `responseMarginMs`, so a rejected write is not retried. */
 const onceMs = 400;
 
 function setLow(harness: Harness, low: boolean): void {
   for (const id of harness.cluster.ids) harness.cluster.setDiskLow(id, low);
 }
 
-test('a write that a low disk refuses is asked again until its time is over, and then the error says why, and that nothing was done', async (context) => {
+test('a write is retried while disk space is low, and fails with NO_SPACE at its deadline', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   await client.put('k', 'before');
   setLow(harness, true);
-  const refusal = async (): Promise<unknown> =>
+  const tryPut = async (): Promise<unknown> =>
     client.put('k', 'during', { timeoutMs: onceMs }).then(
       () => null,
       (reason: unknown) => reason,
     );
-  await until(async () => (await refusal()) !== null);
+  await until(async () => (await tryPut()) !== null);
 
   const error = await client.put('k', 'again', { timeoutMs: 1_500 }).catch((reason: unknown) => reason);
   assert.ok(ConclaveError.is(error, 'NO_SPACE'), String(error));
@@ -35,7 +35,7 @@ test('a write that a low disk refuses is asked again until its time is over, and
   assert.equal((await client.get('k'))?.text(), 'after');
 });
 
-test('who waits for a session that a low disk refuses hears why', async (context) => {
+test('a call that waits for a session reports NO_SPACE if the session cannot be opened', async (context) => {
   const harness = await Harness.start(context);
   const { client: operator } = await harness.client({ identity: 'idempotency-key' });
   setLow(harness, true);
@@ -43,7 +43,7 @@ test('who waits for a session that a low disk refuses hears why', async (context
     const put = operator.put('k', 'v', { timeoutMs: onceMs });
     return put.then(
       () => false,
-      // Not when it merely took too long.
+      // A plain timeout does not count.
       (reason: unknown) => ConclaveError.is(reason, 'NO_SPACE'),
     );
   });
@@ -54,7 +54,7 @@ test('who waits for a session that a low disk refuses hears why', async (context
   }
 });
 
-test('of a write whose answer was lost, and which a low disk then refuses, the outcome is unknown', async (context) => {
+test('a write whose response was lost and whose retry gets NO_SPACE has an unknown outcome', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client({ identity: 'idempotency-key' });
   let lost = false;
@@ -62,7 +62,7 @@ test('of a write whose answer was lost, and which a low disk then refuses, the o
     if (message.type !== 'result' || lost) return true;
     lost = true;
     setLow(harness, true);
-    // Back when the cluster takes no more writes.
+    // Stay disconnected until the cluster rejects writes.
     for (const id of harness.cluster.ids) network.down.add(id);
     return false;
   };

@@ -1,24 +1,39 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ErrorBody } from '@conclave/protocol';
-import type { Environment } from '../environment.ts';
+import { realEnvironment } from '../environment.ts';
 import { ConclaveError } from '../error.ts';
-import { Deadlines } from './deadlines.ts';
-import { Lane } from './lane.ts';
-import { Request, type RequestSpec } from './request.ts';
+import { DeadlineTimer, Request, RequestQueue, type RequestSpec } from './request.ts';
 
-/** The error of a write that left `copies` times, of which only the last one was answered. */
-async function errorAfter(copies: number, code: ErrorBody['code']): Promise<unknown> {
-  const message = (id: number): ReturnType<RequestSpec['message']> => ({ type: 'statusRequest', id });
-  const spec: RequestSpec = { what: 'put', lane: new Lane(), changes: true, repeatable: true, bytes: 1, message };
-  return new Promise((resolve) => {
-    const request = new Request(spec, Number.POSITIVE_INFINITY, resolve, resolve, new Deadlines({} as Environment));
-    for (let copy = 0; copy < copies; copy++) request.left(0);
-    request.refuse({ code, message: 'refused', outcome: 'not-applied', details: {} });
-  });
+function createRequest(
+  overrides: Partial<RequestSpec>,
+  atMs = Number.POSITIVE_INFINITY,
+  timer = new DeadlineTimer(realEnvironment),
+): Request {
+  const spec: RequestSpec = {
+    label: 'put',
+    queue: new RequestQueue(),
+    bytes: 1,
+    mutates: true,
+    retry: true,
+    resultType: 'put',
+    toMessage: () => assert.fail('these tests send nothing'),
+    ...overrides,
+  };
+  const request = new Request(spec, { atMs }, timer);
+  request.promise.catch(() => {});
+  return request;
 }
 
-test('a write refused for a limit may still be applied if an earlier copy of it was not answered', async () => {
+/** Returns the error of a write that was sent `attempts` times and got a response only to the last attempt. */
+async function errorAfter(attempts: number, code: ErrorBody['code']): Promise<unknown> {
+  const request = createRequest({});
+  for (let id = 1; id <= attempts; id++) request.markSent(id, 0);
+  request.reject({ code, message: 'rejected', outcome: 'not-applied', details: {} });
+  return request.promise.catch((error: unknown) => error);
+}
+
+test('LIMIT_EXCEEDED has an unknown outcome if an earlier attempt got no response', async () => {
   const once = await errorAfter(1, 'LIMIT_EXCEEDED');
   assert.ok(ConclaveError.is(once, 'LIMIT_EXCEEDED'), String(once));
   assert.equal(once.outcome, 'not-applied');
@@ -27,8 +42,114 @@ test('a write refused for a limit may still be applied if an earlier copy of it 
   assert.equal(twice.outcome, 'unknown');
 });
 
-test('an error that the log remembers is the answer to every copy', async () => {
+test('an error recorded by the state machine covers all attempts', async () => {
   const error = await errorAfter(2, 'NOT_FOUND');
   assert.ok(ConclaveError.is(error, 'NOT_FOUND'), String(error));
   assert.equal(error.outcome, 'not-applied');
+});
+
+test('resends go first and are not blocked by a full session window', () => {
+  const queue = new RequestQueue(({ isResend }) => isResend);
+  const fresh = createRequest({ queue, label: 'fresh' });
+  const rejected = createRequest({ queue, label: 'rejected' });
+  const repeated = createRequest({ queue, label: 'repeated', hasSequence: true });
+  const lost = createRequest({ queue, label: 'lost' });
+  rejected.markSent(1, 0);
+  lost.markSent(2, 0);
+  for (const request of [fresh, rejected, repeated]) queue.add(request);
+  queue.prepend([lost]);
+  assert.deepEqual([queue.length, queue.bytes], [4, 4]);
+  assert.deepEqual(
+    queue.toArray().map(({ spec }) => spec.label),
+    ['lost', 'rejected', 'repeated', 'fresh'],
+  );
+  for (const expected of [lost, rejected, repeated]) {
+    assert.equal(queue.next, expected);
+    queue.remove(expected);
+  }
+  assert.equal(queue.next, null);
+  queue.remove(fresh);
+  assert.deepEqual([queue.length, queue.bytes], [0, 0]);
+});
+
+/** A manual clock that allows one timer at a time. */
+class ManualClock {
+  nowMs = 0;
+  timersStarted = 0;
+  timer: { readonly atMs: number; readonly run: () => void } | null = null;
+  readonly deadlines = new DeadlineTimer({
+    ...realEnvironment,
+    clock: { nowMs: () => this.nowMs, wallMs: () => 0 },
+    timers: {
+      after: (delayMs, run) => {
+        assert.equal(this.timer, null, 'one timer is enough');
+        this.timersStarted++;
+        this.timer = { atMs: this.nowMs + delayMs, run };
+        return () => {
+          this.timer = null;
+        };
+      },
+      soon: (run) => run(),
+    },
+  });
+
+  add(label: string, atMs: number, settled: string[] = []): Request {
+    const request = createRequest({ label }, atMs, this.deadlines);
+    request.onSettled(() => settled.push(label));
+    return request;
+  }
+
+  /** Advances the clock to the timer and runs it. */
+  fire(): void {
+    const { timer } = this;
+    assert.ok(timer !== null);
+    this.timer = null;
+    this.nowMs = timer.atMs;
+    timer.run();
+  }
+}
+
+test('each request times out at its own deadline, regardless of submission order', () => {
+  const clock = new ManualClock();
+  const failed: string[] = [];
+  for (const [label, deadlineMs] of Object.entries({ late: 300, soon: 100, same: 100, between: 200 })) {
+    clock.add(label, deadlineMs, failed);
+  }
+  clock.add('unlimited', Number.POSITIVE_INFINITY, failed);
+  const seen: [number, string][] = [];
+  while (clock.timer !== null) {
+    clock.fire();
+    seen.push([clock.nowMs, failed.splice(0).join()]);
+  }
+  assert.deepEqual(seen, [
+    [100, 'soon,same'],
+    [200, 'between'],
+    [300, 'late'],
+  ]);
+});
+
+test('1,000 concurrent requests share one timer, which stops when all have settled', () => {
+  const clock = new ManualClock();
+  const requests = Array.from({ length: 1_000 }, (_, at) => clock.add('one', 30_000 + at));
+  assert.equal(clock.timersStarted, 1);
+  for (const request of requests) request.fail(new Error('done'));
+  assert.equal(clock.timer, null);
+});
+
+test('settling a request does not affect the deadlines of the others', () => {
+  const clock = new ManualClock();
+  const failed: string[] = [];
+  const [first, , third] = ['first', 'second', 'third', 'fourth'].map((label) => clock.add(label, 100, failed));
+  first?.fail(new Error('done'));
+  third?.fail(new Error('done'));
+  clock.fire();
+  assert.deepEqual(failed.toSorted(), ['first', 'fourth', 'second', 'third']);
+  assert.equal(clock.timer, null);
+});
+
+test('the timer stops when requests settle out of order', () => {
+  const clock = new ManualClock();
+  const [first, second, third] = ['first', 'second', 'third'].map((label) => clock.add(label, 100));
+  for (const one of [first, third, second]) one?.fail(new Error('done'));
+  assert.equal(clock.timer, null);
 });

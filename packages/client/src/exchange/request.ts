@@ -1,171 +1,187 @@
-import type {
-  BackupChunk,
-  ClientMessage,
-  ErrorBody,
-  ErrorMessage,
-  KeepaliveResponse,
-  LeaseTimesResponse,
-  MemberMessage,
-  Outcome,
-  ResultMessage,
-  SessionsResumed,
-  StatsResponse,
-  StatusMessage,
-  Transferred,
+// The state of a pending request, and the queue and timer that it waits in.
+
+import {
+  type ClientMessage,
+  type ErrorBody,
+  type ErrorCode,
+  type Identity,
+  type Outcome,
+  type Welcome,
+  wireLimits,
 } from '@conclave/protocol';
-import type { Cancel } from '../environment.ts';
-import { type ConclaveError, fromBody, outOfTime } from '../error.ts';
-import type { Deadlines } from './deadlines.ts';
-import type { Lane } from './lane.ts';
-import type { RequestTrace } from './trace.ts';
+import { type Deadline, onAbort } from '../call.ts';
+import type { Cancel, Environment } from '../environment.ts';
+import { ConclaveError, cancelledError, fromBody, timeoutError } from '../error.ts';
+import { RequestTrace } from './trace.ts';
 
-export type AnswerMessage =
-  | ResultMessage
-  | KeepaliveResponse
-  | LeaseTimesResponse
-  | SessionsResumed
-  | StatusMessage
-  | Transferred
-  | BackupChunk
-  | StatsResponse;
-
-/** `sentMs`: when the sending that was answered left. `firstSentMs`: when the request left first, perhaps on another connection. */
-export interface Answered<M extends AnswerMessage = AnswerMessage> {
-  readonly message: M;
+/** A successful response. Times are monotonic milliseconds. */
+export interface Reply<R> {
+  readonly result: R;
+  /** How stale a local read may be. `null` for every other request. */
+  readonly stalenessMs: number | null;
+  /** When the successful attempt was sent. */
   readonly sentMs: number;
+  /** When the first attempt was sent, possibly on an earlier connection. */
   readonly firstSentMs: number;
 }
 
-export interface RequestSpec {
-  /** For people: what the caller asked for. */
-  readonly what: string;
-  readonly lane: Lane;
-  /** Its outcome matters: it may change something. */
-  readonly changes: boolean;
-  /** After the connection is lost it is sent again. Otherwise it fails with UNAVAILABLE. */
-  readonly repeatable: boolean;
-  /** It has its sequence already, and needs no room for one. */
-  readonly numbered?: boolean;
-  /** Bytes of its operation, for the bounds of queue and window. */
-  readonly bytes: number;
-  /**
-   * While it says so it is asked until the log has answered it, and it is never refused for want of room in the queue: it gives back what would
-   * stay held otherwise. It names that, and does no harm when it comes twice. There are no more of these than sessions, holds and requests for locks.
-   */
-  insists?(): boolean;
-  /** Made anew at each sending, with the time that is left. */
-  message(id: number, deadlineMs: number | null): ClientMessage;
-  /** Once, whatever became of it. */
-  settled?(): void;
-  /** It was refused in passing, and is asked again. */
-  refused?(why: ConclaveError): void;
-  /** The member says that the session of the lane is not on this connection. It is asked again when the lane opens. */
-  fenced?(): void;
+/**
+ * Holds the sequence number of a mutation. The number is assigned on the first send, so that mutations that time out in
+ * the queue do not use up the session's window.
+ */
+export interface SequenceSlot {
+  sequence: number | null;
+  /** Called before the mutation is sent, and therefore before any push can refer to the number. */
+  assigned?(sequence: number): void;
 }
 
-/** What a member says without asking the log. After a resend the copy before may have been applied all the same. */
-const saidByMembers: ReadonlySet<string> = new Set<ErrorBody['code']>([
+/** The part of a session that the exchange uses to send its mutations. */
+export interface MutationSession {
+  readonly queue: RequestQueue;
+  /** Returns the identity for one attempt. The sequence number stays the same, but the epoch may change. */
+  identify(slot: SequenceSlot): Identity;
+  /** Attaches the session to the current connection. */
+  resume(): Promise<void>;
+  ended(cause: 'expired'): void;
+}
+
+/** The common form of queries, mutations and control requests. Only the exchange creates these. */
+export interface RequestSpec {
+  readonly label: string;
+  readonly queue: RequestQueue;
+  /** Size of the operation, charged against the queue limit and the member's window. */
+  readonly bytes: number;
+  /** Whether an attempt without a response leaves the outcome unknown. */
+  readonly mutates: boolean;
+  readonly retry: boolean;
+  /** The expected `type` of the result. */
+  readonly resultType: string;
+  /** Builds the message for one attempt. */
+  readonly toMessage: (id: number, deadlineMs: number | null) => ClientMessage;
+  /** Whether the request reads a past revision. */
+  readonly isHistorical?: boolean;
+  /** Whether the mutation reuses the sequence number of an earlier request. */
+  readonly hasSequence?: boolean;
+  readonly session?: MutationSession | undefined;
+  readonly retryWhile?: (() => boolean) | undefined;
+  readonly blocks?: RequestQueue | undefined;
+}
+
+/**
+ * Errors that are retried with backoff until the caller's deadline. DEADLINE_EXCEEDED is among them because a member
+ * applies its own time limit to requests that carry none.
+ */
+const transientErrors: ReadonlySet<ErrorCode> = new Set([
   'NOT_LEADER',
   'UNAVAILABLE',
   'OVERLOADED',
   'NO_SPACE',
   'DEADLINE_EXCEEDED',
+] as const);
+
+/** Errors that are not a recorded result from the log. They say nothing about earlier attempts. */
+const memberErrors: ReadonlySet<ErrorCode> = new Set([
+  ...transientErrors,
   'OUTCOME_UNKNOWN',
   'FENCED',
   'PROTOCOL',
   'INTERNAL',
-]);
+] as const);
 
-/** One request, from the call to its answer, over as many connections as it takes. */
+/** One request from the call until it settles, across all attempts and connections. */
 export class Request {
   readonly spec: RequestSpec;
-  /** Monotonic; infinite for what must be done some time. */
   readonly deadlineMs: number;
-  /** Of its last sending. */
-  id = 0;
-  /** Among those whose time may run out. Below zero: it is none of them. */
-  place = -1;
-  /** Times it left. */
-  sends = 0;
-  /** How many of these nobody has said of that they came to nothing. */
-  #open = 0;
-  sentMs = 0;
-  firstSentMs = 0;
-  /** Refusals in a row, for the backoff. */
-  refusals = 0;
-  /** The last refusal that passed: why it took so long. */
-  refusal: ConclaveError | null = null;
-  isSettled = false;
-  /** What to take back when it is settled. Null: nothing, as for most. */
-  cancels: Cancel[] | null = null;
   readonly trace: RequestTrace | null;
-  readonly #resolve: (answer: Answered) => void;
-  readonly #reject: (error: unknown) => void;
-  readonly #deadlines: Deadlines;
+  readonly promise: Promise<Reply<unknown>>;
+  readonly #timer: DeadlineTimer;
+  /** Wire ID of the latest attempt. */
+  id = 0;
+  /** Position in the `DeadlineTimer`, or -1 if the request is not in it. */
+  timerIndex = -1;
+  attempts = 0;
+  rejections = 0;
+  sentMs = 0;
+  isSettled = false;
+  #firstSentMs = 0;
+  /** Attempts that may have been applied. */
+  #attemptsInDoubt = 0;
+  #lastError: ConclaveError | null = null;
+  /** Allocated on first use, because most requests need none. */
+  #cleanups: Cancel[] | null = null;
+  #resolve!: (reply: Reply<unknown>) => void;
+  #reject!: (error: unknown) => void;
 
-  constructor(
-    spec: RequestSpec,
-    deadlineMs: number,
-    resolve: (answer: Answered) => void,
-    reject: (error: unknown) => void,
-    deadlines: Deadlines,
-    trace: RequestTrace | null = null,
-  ) {
-    this.#deadlines = deadlines;
-    this.trace = trace;
+  constructor(spec: RequestSpec, { atMs, signal }: Deadline, timer: DeadlineTimer, trace: RequestTrace | null = null) {
     this.spec = spec;
-    this.deadlineMs = deadlineMs;
-    this.#resolve = resolve;
-    this.#reject = reject;
+    this.deadlineMs = atMs;
+    this.trace = trace;
+    this.#timer = timer;
+    this.promise = new Promise((resolve, reject) => {
+      this.#resolve = resolve;
+      this.#reject = reject;
+    });
+    timer.add(this);
+    if (signal === undefined) return;
+    this.onSettled(onAbort(signal, () => this.fail(cancelledError(signal, spec.label, this.outcome))));
   }
 
-  /** Of a mutation that left, and of which nobody has said what came of it, nobody knows. */
+  /** The outcome to report if the request failed now. */
   get outcome(): Outcome {
-    return this.spec.changes && this.#open > 0 ? 'unknown' : 'not-applied';
+    return this.spec.mutates && this.#attemptsInDoubt > 0 ? 'unknown' : 'not-applied';
   }
 
-  left(nowMs: number): void {
-    if (this.sends === 0) this.firstSentMs = nowMs;
-    this.sends++;
-    this.#open++;
+  /** Whether the request was sent before, in which case it needs no new sequence number. */
+  get isResend(): boolean {
+    return this.attempts > 0 || this.spec.hasSequence === true;
+  }
+
+  onSettled(cleanup: Cancel): void {
+    this.#cleanups ??= [];
+    this.#cleanups.push(cleanup);
+  }
+
+  markSent(id: number, nowMs: number): void {
+    if (this.attempts++ === 0) this.#firstSentMs = nowMs;
+    this.#attemptsInDoubt++;
+    this.id = id;
     this.sentMs = nowMs;
   }
 
-  /** In passing: it is sent again. */
-  refused(body: ErrorBody): void {
-    this.#close(body);
-    this.trace?.refused(body.code);
-    this.refusal = fromBody(body);
-    this.spec.refused?.(this.refusal);
+  canRetryAfter({ code }: ErrorBody): boolean {
+    const { retry, retryWhile, session } = this.spec;
+    if (transientErrors.has(code)) return retry;
+    if (code === 'FENCED' && session !== undefined) return true;
+    return memberErrors.has(code) && retryWhile?.() === true;
   }
 
-  #close({ outcome }: ErrorBody): void {
-    if (outcome === 'not-applied') this.#open--;
+  /** Records a rejection that will be retried. */
+  markRejected(error: ErrorBody): void {
+    if (error.outcome === 'not-applied') this.#attemptsInDoubt--;
+    this.rejections++;
+    this.trace?.rejected(error.code);
+    this.#lastError = fromBody(error);
+    if (this.spec.blocks !== undefined) this.spec.blocks.lastError = this.#lastError;
   }
 
-  /** What has left has its sequence, too. */
-  get isNumbered(): boolean {
-    return this.sends > 0 || this.spec.numbered === true;
-  }
-
-  answer(message: AnswerMessage): void {
+  complete(result: unknown, stalenessMs: number | null): void {
     if (!this.#settle()) return;
     this.trace?.ended(null);
-    this.#resolve({ message, sentMs: this.sentMs, firstSentMs: this.firstSentMs });
+    this.#resolve({ result, stalenessMs, sentMs: this.sentMs, firstSentMs: this.#firstSentMs });
   }
 
-  refuse(body: ErrorBody): void {
-    const { changes } = this.spec;
-    this.#close(body);
-    // The log does not remember a refusal for want of room, so another copy may find room later.
-    const isFinal = !saidByMembers.has(body.code) && body.code !== 'LIMIT_EXCEEDED';
-    const doubtful = changes && this.#open > 0 && !isFinal;
-    this.fail(fromBody(body, doubtful ? 'unknown' : changes ? body.outcome : 'not-applied'));
+  /** Fails the request with the member's error. The reported outcome covers all attempts (P4). */
+  reject(error: ErrorBody): void {
+    if (error.outcome === 'not-applied') this.#attemptsInDoubt--;
+    // The state machine does not record LIMIT_EXCEEDED, so another attempt may still succeed.
+    const coversAllAttempts = this.spec.mutates && !memberErrors.has(error.code) && error.code !== 'LIMIT_EXCEEDED';
+    this.fail(fromBody(error, coversAllAttempts ? error.outcome : this.outcome));
   }
 
-  /** Nothing but the log has the last word. */
-  insistsAfter({ code }: ErrorBody): boolean {
-    return saidByMembers.has(code) && this.spec.insists?.() === true;
+  timeOut(): void {
+    const { label, queue } = this.spec;
+    const phase = this.attempts === 0 ? 'before the request could be sent' : 'waiting for a response';
+    this.fail(timeoutError(`${label}: timed out ${phase}`, this.#lastError ?? queue.lastError, this.outcome));
   }
 
   fail(error: unknown): void {
@@ -174,41 +190,183 @@ export class Request {
     this.#reject(error);
   }
 
-  timedOut(): void {
-    const message =
-      this.sends === 0
-        ? `${this.spec.what}: it could not be sent within its time`
-        : `${this.spec.what}: it was not answered within its time`;
-    this.fail(outOfTime(message, this.refusal ?? this.spec.lane.obstacle, this.outcome));
-  }
-
   #settle(): boolean {
     if (this.isSettled) return false;
     this.isSettled = true;
-    this.#deadlines.remove(this);
-    if (this.cancels !== null) for (const cancel of this.cancels) cancel();
-    this.cancels = null;
-    this.spec.lane.remove(this);
-    this.spec.settled?.();
+    this.#timer.remove(this);
+    this.spec.queue.remove(this);
+    if (this.#cleanups !== null) for (const cleanup of this.#cleanups) cleanup();
+    this.#cleanups = null;
     return true;
   }
 }
 
-/** Messages that answer a request, and carry its id. */
-export type Reply = AnswerMessage | ErrorMessage;
+/**
+ * Requests waiting to be sent, in FIFO order. Each session has its own queue, so a session that is not attached to the
+ * connection blocks no other requests.
+ */
+export class RequestQueue {
+  bytes = 0;
+  /** Why the queue is blocked, if known. Reported when one of its requests times out. */
+  lastError: ConclaveError | null = null;
+  /** Resends go first. A new request may be waiting for one of them to free the session's window. */
+  #resends = new Set<Request>();
+  readonly #fresh = new Set<Request>();
+  readonly #canSend: (request: Request) => boolean;
 
-const replies: ReadonlySet<string> = new Set<Reply['type']>([
-  'result',
-  'error',
-  'keepaliveResponse',
-  'leaseTimesResponse',
-  'sessionsResumed',
-  'status',
-  'transferred',
-  'backupChunk',
-  'statsResponse',
-]);
+  constructor(canSend: (request: Request) => boolean = () => true) {
+    this.#canSend = canSend;
+  }
 
-export function isReply(message: MemberMessage): message is Reply {
-  return replies.has(message.type);
+  get length(): number {
+    return this.#resends.size + this.#fresh.size;
+  }
+
+  /** The next request to send, or `null` if the queue is empty or blocked. */
+  get next(): Request | null {
+    for (const request of this.#resends) return this.#canSend(request) ? request : null;
+    for (const request of this.#fresh) return this.#canSend(request) ? request : null;
+    return null;
+  }
+
+  canBypass(request: Request): boolean {
+    return this.length === 0 && this.#canSend(request);
+  }
+
+  add(request: Request): void {
+    (request.isResend ? this.#resends : this.#fresh).add(request);
+    this.bytes += request.spec.bytes;
+  }
+
+  prepend(requests: readonly Request[]): void {
+    this.#resends = new Set([...requests, ...this.#resends]);
+    for (const request of requests) this.bytes += request.spec.bytes;
+  }
+
+  remove(request: Request): void {
+    if (this.#resends.delete(request) || this.#fresh.delete(request)) this.bytes -= request.spec.bytes;
+  }
+
+  toArray(): readonly Request[] {
+    return [...this.#resends, ...this.#fresh];
+  }
+}
+
+/** Times out all requests of a client with one timer. A timer per request would cost more than sending it. */
+export class DeadlineTimer {
+  readonly #environment: Environment;
+  /** Unordered. Each request knows its index, so removal takes constant time. */
+  readonly #requests: Request[] = [];
+  #cancel: Cancel | null = null;
+  #firesAtMs = Number.POSITIVE_INFINITY;
+
+  constructor(environment: Environment) {
+    this.#environment = environment;
+  }
+
+  add(request: Request): void {
+    if (request.deadlineMs === Number.POSITIVE_INFINITY) return;
+    request.timerIndex = this.#requests.push(request) - 1;
+    this.#fireBy(request.deadlineMs);
+  }
+
+  remove(request: Request): void {
+    if (request.timerIndex < 0) return;
+    const last = this.#requests.pop() as Request;
+    if (last !== request) {
+      this.#requests[request.timerIndex] = last;
+      last.timerIndex = request.timerIndex;
+    }
+    request.timerIndex = -1;
+    // An idle timer must not keep the process alive.
+    if (this.#requests.length === 0) this.#stop();
+  }
+
+  #fireBy(atMs: number): void {
+    if (atMs >= this.#firesAtMs) return;
+    this.#stop();
+    const { clock, timers } = this.#environment;
+    this.#firesAtMs = atMs;
+    this.#cancel = timers.after(Math.max(0, atMs - clock.nowMs()), () => this.#fire());
+  }
+
+  #stop(): void {
+    this.#cancel?.();
+    this.#cancel = null;
+    this.#firesAtMs = Number.POSITIVE_INFINITY;
+  }
+
+  #fire(): void {
+    this.#stop();
+    const nowMs = this.#environment.clock.nowMs();
+    for (const request of this.#requests.filter(({ deadlineMs }) => deadlineMs <= nowMs)) request.timeOut();
+    this.#fireBy(this.#requests.reduce((min, { deadlineMs }) => Math.min(min, deadlineMs), Number.POSITIVE_INFINITY));
+  }
+}
+
+/** The largest 32-bit ID is reserved for the liveness probe. */
+const maxRequestId = 0xffff_fffe;
+
+/**
+ * The requests in flight on one connection. A request that timed out stays until its response arrives, because it still
+ * occupies the member's window.
+ */
+export class InFlightRequests {
+  #count = 0;
+  #bytes = 0;
+  /** Indexed by the low bits of the ID. A `Map` would retain deleted entries (docs/decisions/id-map.md). */
+  #slots: (Request | undefined)[] = [];
+  #lastId = 0;
+
+  /** Returns the next ID whose slot is free. */
+  nextId(): number {
+    const old = this.#slots;
+    if (this.#count * 2 >= old.length) {
+      this.#slots = Array.from({ length: old.length * 2 || 16 }, () => undefined);
+      for (const request of old) if (request !== undefined) this.#slots[this.#indexOf(request.id)] = request;
+    }
+    do this.#lastId = (this.#lastId % maxRequestId) + 1;
+    while (this.#slots[this.#indexOf(this.#lastId)] !== undefined);
+    return this.#lastId;
+  }
+
+  /** Whether the window has room for the request. A single request always fits. */
+  fits(request: Request, { windowBytes, windowRequests }: Welcome): boolean {
+    return this.#count === 0 || (this.#count < windowRequests && this.#bytes + windowCost(request) <= windowBytes);
+  }
+
+  add(request: Request): void {
+    this.#slots[this.#indexOf(request.id)] = request;
+    this.#count++;
+    this.#bytes += windowCost(request);
+  }
+
+  take(id: number): Request | null {
+    const index = this.#indexOf(id);
+    const request = this.#slots[index];
+    if (request?.id !== id) return null;
+    this.#slots[index] = undefined;
+    this.#count--;
+    this.#bytes -= windowCost(request);
+    return request;
+  }
+
+  clear(): void {
+    this.#slots = [];
+    this.#count = 0;
+    this.#bytes = 0;
+  }
+
+  /** Returns the requests in send order. The order is wrong when IDs wrap around, which sessions tolerate. */
+  toArray(): readonly Request[] {
+    return this.#slots.filter((request) => request !== undefined).toSorted((a, b) => a.id - b.id);
+  }
+
+  #indexOf(id: number): number {
+    return id & (this.#slots.length - 1);
+  }
+}
+
+function windowCost({ spec }: Request): number {
+  return spec.bytes + wireLimits.maxRequestOverheadBytes;
 }

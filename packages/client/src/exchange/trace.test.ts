@@ -4,7 +4,7 @@ import { trace } from '@opentelemetry/api';
 import { Harness } from '../../testing/harness.ts';
 import type { Span, Tracer } from './trace.ts';
 
-interface Seen {
+interface RecordedSpan {
   readonly name: string;
   readonly attributes: Record<string, unknown>;
   readonly events: string[];
@@ -12,20 +12,20 @@ interface Seen {
   ends: number;
 }
 
-function recorder(): { readonly tracer: Tracer; readonly spans: Seen[] } {
-  const spans: Seen[] = [];
+function createRecorder(): { readonly tracer: Tracer; readonly spans: RecordedSpan[] } {
+  const spans: RecordedSpan[] = [];
   const startSpan: Tracer['startSpan'] = (name, { attributes = {} } = {}) => {
-    const seen: Seen = { name, attributes: { ...attributes }, events: [], status: null, ends: 0 };
-    spans.push(seen);
+    const recorded: RecordedSpan = { name, attributes: { ...attributes }, events: [], status: null, ends: 0 };
+    spans.push(recorded);
     const span: Span = {
       spanContext: () => ({ traceId: 'a'.repeat(32), spanId: 'b'.repeat(16), traceFlags: 1 }),
-      setAttributes: (more) => Object.assign(seen.attributes, more),
-      addEvent: (event) => seen.events.push(event),
+      setAttributes: (more) => Object.assign(recorded.attributes, more),
+      addEvent: (event) => recorded.events.push(event),
       setStatus: ({ code }) => {
-        seen.status = code;
+        recorded.status = code;
       },
       end: () => {
-        seen.ends++;
+        recorded.ends++;
       },
     };
     return span;
@@ -33,9 +33,9 @@ function recorder(): { readonly tracer: Tracer; readonly spans: Seen[] } {
   return { tracer: { startSpan }, spans };
 }
 
-test('a request is one span, named by its kind, with the identity that the cluster knows it by, and ended once', async (context) => {
+test('each request is one span with its kind, session and sequence number, and ends once', async (context) => {
   const harness = await Harness.start(context);
-  const { spans, tracer } = recorder();
+  const { spans, tracer } = createRecorder();
   const { client } = await harness.client({ tracer });
   await client.put('orders/42', '1');
   await assert.rejects(client.get('x'.repeat(5_000)), { code: 'TOO_LARGE' });
@@ -60,7 +60,7 @@ test('a request is one span, named by its kind, with the identity that the clust
   );
 });
 
-test("OpenTelemetry's own tracer is one", async (context) => {
+test('a real OpenTelemetry tracer is accepted', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client({ tracer: trace.getTracer('test') });
   assert.equal((await client.put('k', 'v')).ok, true);

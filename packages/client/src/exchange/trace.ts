@@ -1,7 +1,7 @@
 import type { ClientMessage } from '@conclave/protocol';
 import type { Environment } from '../environment.ts';
 
-/** As much of OpenTelemetry's `Span` as is used here. */
+/** The subset of OpenTelemetry's `Span` that the client uses. */
 export interface Span {
   spanContext(): { readonly traceId: string; readonly spanId: string; readonly traceFlags: number };
   setAttributes(attributes: Record<string, string | number | boolean>): unknown;
@@ -10,31 +10,28 @@ export interface Span {
   end(): void;
 }
 
-/** As much of OpenTelemetry's `Tracer`: `trace.getTracer('…')` of `@opentelemetry/api` is one. */
+/** The subset of OpenTelemetry's `Tracer` that the client uses. */
 export interface Tracer {
   startSpan(name: string, options?: { kind?: number; attributes?: Record<string, string | number | boolean> }): Span;
 }
 
-/** Of OpenTelemetry: SpanKind.CLIENT and SpanStatusCode.ERROR. */
+/** OpenTelemetry's SpanKind.CLIENT and SpanStatusCode.ERROR. */
 const clientKind = 2;
 const errorStatus = 2;
-/** Of W3C Trace Context: somebody keeps what is recorded. */
+/** The sampled flag of W3C Trace Context. */
 const sampled = 1;
 
-/**
- * One request as a span: from the call until the answer is here, which of a mutation is after its commit. Each sending and each refusal in passing is an event. The
- * identity is the one that stands in the member's log.
- */
+/** The span of one request, from the call to the response. Each attempt and each transient error is an event. */
 export class RequestTrace {
   readonly #report: Environment['report'];
   #span: Span | null = null;
 
-  constructor(tracer: Tracer, what: string, report: Environment['report']) {
+  constructor(tracer: Tracer, label: string, report: Environment['report']) {
     this.#report = report;
-    // The name says what kind of request it is: with a key in it, there would be as many names as keys.
-    const attributes = { 'conclave.request': what };
+    // Use only the first word of the label. Keys in span names would make their cardinality unbounded.
+    const attributes = { 'conclave.request': label };
     this.#safely(() => {
-      this.#span = tracer.startSpan(`conclave ${what.split(' ', 1)[0]}`, { kind: clientKind, attributes });
+      this.#span = tracer.startSpan(`conclave ${label.split(' ', 1)[0]}`, { kind: clientKind, attributes });
     });
   }
 
@@ -59,11 +56,11 @@ export class RequestTrace {
     });
   }
 
-  refused(code: string): void {
+  rejected(code: string): void {
     this.#safely(() => this.#span?.addEvent('refused', { code }));
   }
 
-  /** `failure` is null if the request was answered. */
+  /** `failure` is `null` on success. */
   ended(failure: unknown): void {
     this.#safely(() => {
       if (failure !== null) {
@@ -75,10 +72,10 @@ export class RequestTrace {
     });
   }
 
-  /** An error of the application's tracer ends the trace. The request goes on. */
-  #safely(act: () => void): void {
+  /** An exception from the application's tracer ends the trace, but not the request. */
+  #safely(run: () => void): void {
     try {
-      act();
+      run();
     } catch (error) {
       this.#span = null;
       this.#report(error, 'the tracer');

@@ -1,8 +1,9 @@
 import type { Revision } from '@conclave/protocol';
 import { check, checkOptions, needsValue, object, type Rules, revisionNumber } from '../argument.ts';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
-import { type Client, checkClient } from '../client.ts';
-import { documentKey, explained, readDocument, standardSchema } from '../config/document.ts';
+import type { Client } from '../client.ts';
+import { checkClient } from '../client-handle.ts';
+import { documentKey, formatIssues, readDocument, standardSchema } from '../config/document.ts';
 import type { Validates } from '../config/standard-schema.ts';
 import { ConclaveError } from '../error.ts';
 import type { Entry } from '../keys/entry.ts';
@@ -11,15 +12,15 @@ import { toExactText } from '../text.ts';
 import { type Difference, differences } from './difference.ts';
 import { type HistoryOptions, type KeyHistory, keyHistory } from './key-history.ts';
 
-/** Of the document that `client.config(name)` follows. */
+/** Returns the history of the document that `client.config(name)` loads, newest first. */
 export async function configHistory(client: Client, name: string, options: HistoryOptions = {}): Promise<KeyHistory> {
   return keyHistory(client, documentKey(name), options);
 }
 
 export interface ConfigDiffOptions extends CallOptions {
-  /** As it was at this revision; if not given, as it was before it became what it is at `to`. */
+  /** The older revision. Default: the revision just before the version at `to` was written. */
   readonly from?: Revision;
-  /** As it was at this revision; as it is now, if not given. */
+  /** The newer revision. Default: the current one. */
   readonly to?: Revision;
 }
 
@@ -30,7 +31,7 @@ const diffRules: Rules<ConfigDiffOptions> = {
 };
 
 export interface ConfigDiff {
-  /** Revisions at which the compared documents were written. Null if there was none. */
+  /** The revisions that wrote the two versions. `null` where the document did not exist. */
   readonly from: Revision | null;
   readonly to: Revision | null;
   /** Empty if both have the same content. See `differences`. */
@@ -38,8 +39,9 @@ export interface ConfigDiff {
 }
 
 /**
- * Compares a document at two revisions. Rejects with COMPACTED if the cluster no longer keeps one of them, and with
- * NOT_FOUND if there was no document at either.
+ * Compares a document at two revisions.
+ * @throws `COMPACTED` if one of the revisions is no longer available.
+ * @throws `NOT_FOUND` if the document existed at neither.
  */
 export async function configDiff(client: Client, name: string, options: ConfigDiffOptions = {}): Promise<ConfigDiff> {
   checkClient(client);
@@ -55,21 +57,21 @@ export async function configDiff(client: Client, name: string, options: ConfigDi
     throw new ConclaveError('NOT_FOUND', `config ${name}: there is no document`);
   const before = await at(from ?? (after?.modRevision ?? 1) - 1);
   if (after === null && before === null) throw new ConclaveError('NOT_FOUND', `config ${name}: there was no document`);
-  const found = differences(contentOf(before), contentOf(after));
+  const found = differences(toComparableText(before), toComparableText(after));
   return { from: before?.modRevision ?? null, to: after?.modRevision ?? null, differences: found };
 }
 
-/** Bytes that are no text are compared as a `data:` URL (RFC 2397). */
-function contentOf(entry: Entry | null): string | null {
+/** Values that are not valid UTF-8 are compared as `data:` URLs (RFC 2397). */
+function toComparableText(entry: Entry | null): string | null {
   if (entry === null) return null;
   const { value } = entry;
   return toExactText(value) ?? `data:;base64,${btoa(Array.from(value, (byte) => String.fromCharCode(byte)).join(''))}`;
 }
 
 export interface RollbackOptions extends WriteOptions {
-  /** The document is to be again what it was at this revision. */
+  /** The revision whose version to restore. */
   readonly to: Revision;
-  /** What it was must be valid by it, too: schemas change. */
+  /** If set, the old version must be valid under this schema. */
   readonly schema?: Validates<unknown>;
 }
 
@@ -81,18 +83,19 @@ const rollbackRules: Rules<RollbackOptions> = {
 
 export interface RolledBack {
   readonly ok: true;
-  /** Of the document as it is now. */
+  /** The document's current revision. */
   readonly revision: Revision;
-  /** Where it was written first. */
+  /** The revision that originally wrote the restored version. */
   readonly restored: Revision;
-  /** False: it was that already, and nothing was written. */
+  /** `false` if the document already had that content, so nothing was written. */
   readonly changed: boolean;
 }
 
 /**
- * Writes the bytes that a document had at an earlier revision as a new revision. History only grows. If another client
- * writes at the same time, its change stays and `ok` is false. Rejects with NOT_FOUND if there was no document at that
- * revision, and with COMPACTED if the cluster no longer keeps it.
+ * Writes an earlier version of a document as a new revision. Returns `{ ok: false }` if a concurrent write wins.
+ * @throws `NOT_FOUND` if the document did not exist at that revision.
+ * @throws `COMPACTED` if the revision is no longer available.
+ * @throws `INVALID_ARGUMENT` if the old version does not match `schema`.
  */
 export async function rollbackConfig(
   client: Client,
@@ -101,25 +104,31 @@ export async function rollbackConfig(
 ): Promise<RolledBack | CompareLost> {
   checkClient(client);
   check('options', options, object);
-  // Without a revision this would restore the present document, and say that it has succeeded.
+  // Without a revision, the call would restore the current version and report success.
   check('to', options.to, revisionNumber);
   checkOptions(options, rollbackRules);
   const { schema, to, ...write } = options;
   const { reason: _reason, ...call } = write;
   const key = documentKey(name);
-  const [then, now] = await Promise.all([client.get(key, { ...call, revision: to }), client.get(key, call)]);
-  if (then === null) throw new ConclaveError('NOT_FOUND', `config ${name}: there was no document at revision ${to}`);
-  const restored = then.modRevision;
+  const [old, current] = await Promise.all([client.get(key, { ...call, revision: to }), client.get(key, call)]);
+  if (old === null) throw new ConclaveError('NOT_FOUND', `config ${name}: there was no document at revision ${to}`);
+  const restored = old.modRevision;
   if (schema !== undefined) {
-    const { issues } = await readDocument(then.value, { name, key, schema, fallback: null });
-    if (issues !== null) throw new ConclaveError('INVALID_ARGUMENT', `config ${name} of ${to}: ${explained(issues)}`);
+    const { issues } = await readDocument(old.value, { name, key, schema, fallback: null });
+    if (issues !== null)
+      throw new ConclaveError('INVALID_ARGUMENT', `config ${name} at revision ${to}: ${formatIssues(issues)}`);
   }
-  if (now !== null && isEqual(now.value, then.value))
-    return { ok: true, revision: now.modRevision, restored, changed: false };
+  if (current !== null && isEqual(current.value, old.value))
+    return { ok: true, revision: current.modRevision, restored, changed: false };
   const reason = write.reason ?? `rollback to revision ${restored}`;
-  // A document that ends with a lease or a session still does afterwards.
-  const lease = now === null || now.lease === null ? {} : { lease: now.lease };
-  const written = await client.put(key, then.value, { ...call, ...lease, reason, ifRevision: now?.modRevision ?? 0 });
+  // Keep the document attached to its lease or session.
+  const lease = current === null || current.lease === null ? {} : { lease: current.lease };
+  const written = await client.put(key, old.value, {
+    ...call,
+    ...lease,
+    reason,
+    ifRevision: current?.modRevision ?? 0,
+  });
   return written.ok ? { ok: true, revision: written.revision, restored, changed: true } : written;
 }
 

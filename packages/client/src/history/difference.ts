@@ -12,11 +12,11 @@ import {
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 
 /**
- * One step from one document to another, at a JSON Pointer (RFC 6901). '' is the whole document. `op`, `path` and
- * `value` are a JSON Patch (RFC 6902).
+ * One change between two documents, usable as a JSON Patch operation (RFC 6902). `path` is a JSON Pointer (RFC 6901),
+ * where `''` is the whole document.
  *
- * `value` and `previous` are what JavaScript makes of the JSON, which rounds long numbers. `valueText` and
- * `previousText` are the stored JSON, exact to the last digit and without white space between tokens.
+ * `value` and `previous` are parsed, so long numbers are rounded. `valueText` and `previousText` are the exact stored
+ * JSON without white space.
  */
 export type Difference =
   | { readonly op: 'add'; readonly path: string; readonly value: Json; readonly valueText: string }
@@ -36,9 +36,8 @@ const jsonText: Rule = orNull({ expected: 'the text of a document', accepts: (va
 const maxDepth = 100;
 
 /**
- * Compares two documents. Null means that there is none. Text that is not JSON is compared as a whole. Formatting, the
- * order of fields and the notation of numbers make no difference. Elements of arrays are compared by index. Applied in
- * order, the steps turn `before` into `after`.
+ * Returns the changes that turn `before` into `after`, where `null` is a missing document. Ignores formatting, field
+ * order and number notation. Compares arrays by index, and text that is not JSON as a whole.
  */
 export function differences(before: string | null, after: string | null): Difference[] {
   check('before', before, jsonText);

@@ -7,7 +7,7 @@ import { configDiff, configHistory, rollbackConfig } from './config-history.ts';
 import { type Difference, differences, type Json } from './difference.ts';
 import { keyHistory } from './key-history.ts';
 
-interface Told {
+interface Change {
   readonly revision: number;
   readonly text: string | null;
   readonly reason: string | null;
@@ -20,7 +20,7 @@ const action = fc.oneof(
   { arbitrary: fc.constant('compact' as const), weight: 1 },
 );
 
-test('the history of a key is what was done to it, page by page, as far back as a compaction left it', async (context) => {
+test('keyHistory returns every change that was not compacted, across pages', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client({ author: 'ann' });
   const { client: reader, network } = await harness.client();
@@ -31,32 +31,32 @@ test('the history of a key is what was done to it, page by page, as far back as 
       fc.integer({ min: 1, max: 5 }),
       async (actions, limit) => {
         const key = `k/${nth++}`;
-        const told: Told[] = [];
+        const changes: Change[] = [];
         let compacted = 0;
-        for (const [at, what] of actions.entries()) {
-          const reason = `${what} ${at}`;
-          if (what === 'put')
-            told.unshift({ revision: (await client.put(key, reason, { reason })).revision, text: reason, reason });
-          else if (what === 'delete') {
+        for (const [at, kind] of actions.entries()) {
+          const reason = `${kind} ${at}`;
+          if (kind === 'put')
+            changes.unshift({ revision: (await client.put(key, reason, { reason })).revision, text: reason, reason });
+          else if (kind === 'delete') {
             const { deleted, revision } = await client.delete(key, { reason });
-            if (deleted === 1) told.unshift({ revision, text: null, reason });
-          } else if (what === 'other') await client.put(`${key}/other`, reason, { reason });
-          else if (told[0] !== undefined) {
-            const revision = told[0].revision + (at % 2);
+            if (deleted === 1) changes.unshift({ revision, text: null, reason });
+          } else if (kind === 'other') await client.put(`${key}/other`, reason, { reason });
+          else if (changes[0] !== undefined) {
+            const revision = changes[0].revision + (at % 2);
             await client.put(`${key}/other`, '');
             await client.perform({ type: 'compact', revision });
-            // What is compacted stays so, also when somebody asks for less.
+            // The compaction point never moves backward.
             compacted = Math.max(compacted, revision);
           }
         }
         if (nth % 5 === 0) network.current?.cut();
-        // What is still the value at the compacted revision is left, without its origin; a deletion before it is not.
-        const left = told.flatMap((one): Told[] => {
+        // The value at the compaction point survives without its metadata. An earlier deletion does not.
+        const retained = changes.flatMap((one): Change[] => {
           if (one.revision >= compacted) return [one];
-          const isPresent = told.find(({ revision }) => revision <= compacted) === one && one.text !== null;
+          const isPresent = changes.find(({ revision }) => revision <= compacted) === one && one.text !== null;
           return isPresent ? [{ ...one, reason: null }] : [];
         });
-        const found: Told[] = [];
+        const found: Change[] = [];
         let before: number | null = Number.MAX_SAFE_INTEGER;
         let oldest: number | null = null;
         while (before !== null) {
@@ -69,15 +69,15 @@ test('the history of a key is what was done to it, page by page, as far back as 
           before = page.next;
           oldest = page.compacted;
         }
-        assert.deepEqual(found, left);
-        if (told.length > left.length) assert.ok(oldest !== null && oldest >= compacted);
+        assert.deepEqual(found, retained);
+        if (changes.length > retained.length) assert.ok(oldest !== null && oldest >= compacted);
       },
     ),
     { numRuns: 40, examples: [[['put', 'compact', 'compact', 'delete'], 1]] },
   );
 });
 
-test('the history of one key costs as much as it is long, and not as much as the history of the others', async (context) => {
+test("the size of a key's history does not depend on writes to other keys", async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
   const { client: reader, network } = await harness.client();
@@ -100,7 +100,7 @@ test('the history of one key costs as much as it is long, and not as much as the
   assert.ok(bytes < 2_000, `${bytes} bytes for five revisions`);
 });
 
-test('a page is given up at its time and by its signal, and the limit is one', async (context) => {
+test('keyHistory validates its limit and honors its timeout and signal', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client, network } = await harness.client();
   await client.put('k', '');
@@ -116,7 +116,7 @@ test('a page is given up at its time and by its signal, and the limit is one', a
   network.down.clear();
 });
 
-test('a document is compared with what it was, and rolled back by a new revision that says so', async (context) => {
+test('configDiff compares versions, and rollbackConfig writes a new revision with a reason', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client({ author: 'ann' });
   const { client: later } = await harness.client({ author: 'bob' });
@@ -157,13 +157,13 @@ test('a document is compared with what it was, and rolled back by a new revision
   await assert.rejects(rollbackConfig(later, 'limits', { to: second }), { code: 'COMPACTED' });
 });
 
-test('a rollback does not undo what somebody else writes meanwhile', async (context) => {
+test('a rollback does not overwrite a concurrent write', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client, network } = await harness.client();
   const { client: other } = await harness.client();
   const { revision } = await client.put('config/limits', '{"perSecond":5}');
   await client.put('config/limits', '{"perSecond":6}');
-  // The transaction of the rollback is cut off on its first way, and somebody is faster than its second.
+  // Drop the rollback's first attempt, and let another client write before the retry.
   let isFirst = true;
   network.filters.toMember = (message) => {
     if (message.type !== 'mutate' || !isFirst) return true;
@@ -205,7 +205,7 @@ test('a rollback restores the bytes of a document, and its differences are exact
   }
 });
 
-test('content makes a difference, and notation makes none', () => {
+test('differences compares content and ignores notation', () => {
   const paths = (before: string, after: string): string[] => differences(before, after).map(({ path }) => path);
   assert.deepEqual(paths('{"a":1.50,"b":"\\u0041"}', ' {"b": "A", "a": 15e-1}\n'), []);
   assert.deepEqual(paths('[100, 0.0, -0, 1E2]', '[1e2,0,0,100]'), []);
@@ -215,7 +215,7 @@ test('content makes a difference, and notation makes none', () => {
     '/2',
   ]);
   assert.deepEqual(paths('{"a":1,"a":2}', '{"a":2}'), []);
-  assert.deepEqual(paths('"on"', 'on'), [''], 'a JSON string and a text that is no JSON');
+  assert.deepEqual(paths('"on"', 'on'), [''], 'a JSON string and a text that is not JSON');
   assert.deepEqual(paths('{"a":"1"}', '{"a":1}'), ['/a']);
   assert.deepEqual(paths('{"a/b~":[true]}', '{"a/b~":[null]}'), ['/a~1b~0/0']);
 });
@@ -225,7 +225,7 @@ test('applied in order, differences turn one document into the other', () => {
     fc.property(fc.jsonValue(), fc.jsonValue(), (one, other) => {
       const [before, after] = [JSON.stringify(one), JSON.stringify(other)];
       const found = differences(before, after);
-      assert.deepEqual(patched(JSON.parse(before) as Json, found), JSON.parse(after));
+      assert.deepEqual(applyPatch(JSON.parse(before) as Json, found), JSON.parse(after));
       assert.equal(found.length === 0, differences(after, before).length === 0);
       assert.deepEqual(differences(before, ` ${before}`), []);
     }),
@@ -235,8 +235,8 @@ test('applied in order, differences turn one document into the other', () => {
   assert.deepEqual([differences(nested(1), nested(2)).length, differences(nested(1), ` ${nested(1)}`)], [1, []]);
 });
 
-/** As RFC 6902 does it. */
-function patched(document: Json, patch: readonly Difference[]): unknown {
+/** Applies a JSON Patch (RFC 6902). */
+function applyPatch(document: Json, patch: readonly Difference[]): unknown {
   const holder: Record<string, unknown> = { root: structuredClone(document) };
   for (const step of patch) {
     const path = ['root', ...step.path.split('/').slice(1)].map((one) =>

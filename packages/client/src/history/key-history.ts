@@ -1,66 +1,65 @@
 import { type KeyChange, limits, type Revision } from '@conclave/protocol';
 import { checkOptions, integer, needsValue, type Rules, revisionNumber } from '../argument.ts';
-import { type CallOptions, callRules, waitingFor } from '../call.ts';
-import { type Client, checkClient, partsOfClient } from '../client.ts';
-import { type Entry, entryOrNull } from '../keys/entry.ts';
-import { type Key, type KeySpace, shown } from '../keys/key-space.ts';
+import { type CallOptions, callRules, toCallOptions, toDeadline } from '../call.ts';
+import type { Client } from '../client.ts';
+import { checkClient, getInternals } from '../client-handle.ts';
+import { type Entry, toEntryOrNull } from '../keys/entry.ts';
+import { formatKey, type Key, type KeySpace } from '../keys/key-space.ts';
 
 export interface KeyRevision {
   readonly revision: Revision;
-  /** What was written. Null: it was deleted. */
+  /** The written entry, or `null` for a deletion. */
   readonly entry: Entry | null;
-  /** Who and why, by their own word, and when, by the wall clock of the leader then. Null: forgotten, only the value is left. */
+  /** The writer's `author` and `reason`, and the leader's wall-clock time. `null` if not set or already compacted. */
   readonly author: string | null;
   readonly reason: string | null;
   readonly wallTimeMs: number | null;
 }
 
 export interface KeyHistory {
-  /** The newest first. */
+  /** Newest first. */
   readonly revisions: readonly KeyRevision[];
-  /** `before` for those that come next. Null: there are none, or none any more. */
+  /** Pass this as `before` to get the next page. `null` on the last page. */
   readonly next: Revision | null;
-  /** Not null: what was before this revision was compacted, and nobody knows it any more. */
+  /** On the last page, the revision before which history was compacted, if any. Otherwise `null`. */
   readonly compacted: Revision | null;
 }
 
 export interface HistoryOptions extends CallOptions {
-  /** At most so many, 1 to 1,000; 20, if not given. */
+  /** Maximum number of revisions, 1 to 1,000. Default: 20. */
   readonly limit?: number;
-  /** Only what was written before this revision. */
+  /** Returns only revisions before this one. */
   readonly before?: Revision;
 }
 
 const defaultLimit = 20;
 
-/** Wrong keys are refused where they are converted. */
-export const historyRules: Rules<HistoryOptions> = {
+const historyRules: Rules<HistoryOptions> = {
   ...callRules,
   limit: integer(1, limits.maxListEntries),
   before: needsValue(revisionNumber),
 };
 
-/** What was written to one key, and when it was deleted, as far back as the cluster keeps it. It costs what it tells, however much was written to others. */
+/** Returns the writes and deletions of one key that have not been compacted, newest first. */
 export async function keyHistory(client: Client, key: Key, options: HistoryOptions = {}): Promise<KeyHistory> {
   checkClient(client);
   checkOptions(options, historyRules);
-  const { before, limit = defaultLimit, signal } = options;
-  const { core, space } = partsOfClient(client);
-  const { deadlineMs } = waitingFor(core, options);
+  const { before, limit = defaultLimit } = options;
+  const { core, space } = getInternals(client);
+  const deadline = toDeadline(core.environment, options);
   const revisions: KeyRevision[] = [];
   let next = before ?? null;
   for (;;) {
-    const wanted = { type: 'history', key: space.key(key), before: next, limit: limit - revisions.length } as const;
-    const timeoutMs = Math.max(0, deadlineMs - core.environment.clock.nowMs());
-    const call = signal === undefined ? { timeoutMs } : { timeoutMs, signal };
-    const { result } = await core.query(`history of ${shown(key)}`, wanted, call);
-    for (const change of result.changes) revisions.push(revisionOf(change, space));
+    const query = { type: 'history', key: space.key(key), before: next, limit: limit - revisions.length } as const;
+    const call = toCallOptions(core.environment, deadline);
+    const { result } = await core.query(`history of ${formatKey(key)}`, query, call);
+    for (const change of result.changes) revisions.push(toKeyRevision(change, space));
     next = result.more ? (result.changes.at(-1)?.revision ?? null) : null;
     if (next !== null && revisions.length < limit) continue;
     return { revisions, next, compacted: next === null && result.oldest > 0 ? result.oldest : null };
   }
 }
 
-function revisionOf({ author, entry, reason, revision, wallTimeMs }: KeyChange, space: KeySpace): KeyRevision {
-  return { revision, entry: entryOrNull(entry, space), author, reason, wallTimeMs };
+function toKeyRevision({ author, entry, reason, revision, wallTimeMs }: KeyChange, space: KeySpace): KeyRevision {
+  return { revision, entry: toEntryOrNull(entry, space), author, reason, wallTimeMs };
 }

@@ -3,24 +3,24 @@ import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
 import type { Client } from '../client.ts';
 import { type CatchUp, type CronContext, type CronOptions, type CronRun, cron, resetCron } from '../jobs.ts';
-import { scheduleOf } from './schedule.ts';
+import { parseSchedule } from './schedule.ts';
 
 const everySecond = '* * * * * *';
 const ttlMs = 1_000;
 const hourMs = 3_600_000;
 
-/** Far from the present moment, so that nothing fires by itself while the test runs. */
+/** Returns an hourly schedule whose next firing is half an hour away, so that none occurs during the test. */
 function hourly(): { readonly schedule: string; readonly last: Date } {
   const at = new Date();
   const minute = (at.getUTCMinutes() + 30) % 60;
   const schedule = `${minute} * * * *`;
-  const latest = scheduleOf(schedule, 'UTC').latest(at);
+  const latest = parseSchedule(schedule, 'UTC').latest(at);
   assert.ok(latest !== null);
   return { schedule, last: latest };
 }
 
-/** As if the job had last been decided on so many firings ago. */
-async function missed(client: Client, name: string, last: Date, firings: number): Promise<void> {
+/** Writes the state of a job that has missed the given number of firings. */
+async function recordMissed(client: Client, name: string, last: Date, firings: number): Promise<void> {
   const state = { last: new Date(last.getTime() - firings * hourMs), running: null };
   await client.put(`jobs/cron/${name}`, JSON.stringify(state));
 }
@@ -43,13 +43,13 @@ test('instances whose clocks differ run each firing once, in turn', async (conte
   assert.deepEqual(
     ran.map(({ firing }) => firing),
     ran.map((_, n) => (first?.firing ?? 0) + n * 1_000),
-    'each second once, none left out',
+    'every second runs exactly once',
   );
   assert.deepEqual(
     ran.map(({ fence }) => fence),
     ran.map(({ fence }) => fence).toSorted((a, b) => a - b),
   );
-  assert.equal(new Set(ran.map(({ by }) => by)).size, 3, 'each had its share');
+  assert.equal(new Set(ran.map(({ by }) => by)).size, 3, 'every instance ran the job');
   const runs = (await handles[0]?.runs()) ?? [];
   assert.deepEqual(
     runs.map(({ by, firing, state }) => [state, by, firing.getTime()]),
@@ -57,7 +57,7 @@ test('instances whose clocks differ run each firing once, in turn', async (conte
   );
 });
 
-async function caughtUp(
+async function runCatchUp(
   context: Parameters<typeof Harness.start>[0],
   catchUp: CatchUp,
   options: Partial<CronOptions> = {},
@@ -65,7 +65,7 @@ async function caughtUp(
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
   const { last, schedule } = hourly();
-  await missed(client, 'hourly', last, 5);
+  await recordMissed(client, 'hourly', last, 5);
   const firings: number[] = [];
   const handle = cron(client, 'hourly', schedule, ({ firing }) => void firings.push(firing.getTime()), {
     catchUp,
@@ -78,8 +78,8 @@ async function caughtUp(
   return { firings, last, runs: await handle.runs(), state: await lastOf() };
 }
 
-test('catch-up all: every firing that was missed is run, one behind the other', async (context) => {
-  const { firings, last, runs } = await caughtUp(context, 'all', { keep: 3 });
+test('catchUp all runs every missed firing in order', async (context) => {
+  const { firings, last, runs } = await runCatchUp(context, 'all', { keep: 3 });
   assert.deepEqual(
     firings,
     [4, 3, 2, 1, 0].map((n) => last.getTime() - n * hourMs),
@@ -87,30 +87,30 @@ test('catch-up all: every firing that was missed is run, one behind the other', 
   assert.deepEqual(
     runs.map(({ firing }) => firing.getTime()),
     [0, 1, 2].map((n) => last.getTime() - n * hourMs),
-    'the last three are remembered, the latest first',
+    'the last three runs are kept, newest first',
   );
 });
 
-test('catch-up latest: the last one is run, for all', async (context) => {
-  const { firings, last } = await caughtUp(context, 'latest');
+test('catchUp latest runs only the most recent missed firing', async (context) => {
+  const { firings, last } = await runCatchUp(context, 'latest');
   assert.deepEqual(firings, [last.getTime()]);
 });
 
-test('catch-up none: what was missed is passed over, but not what is only a little late', async (context) => {
-  const { firings, runs } = await caughtUp(context, 'none');
+test('catchUp none skips missed firings, except within the grace period', async (context) => {
+  const { firings, runs } = await runCatchUp(context, 'none');
   assert.deepEqual([firings, runs], [[], []]);
-  const late = await caughtUp(context, 'none', { graceMs: hourMs });
+  const late = await runCatchUp(context, 'none', { graceMs: hourMs });
   assert.deepEqual(late.firings, [late.last.getTime()]);
 });
 
-test('a firing whose instance is lost in the middle of it is begun anew by another one', async (context) => {
+test('another instance retries a run whose instance was partitioned', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const { client: other } = await harness.client();
   const { last, schedule } = hourly();
-  await missed(client, 'job', last, 1);
-  let begun: CronContext | null = null;
-  let goOn = (): void => {};
+  await recordMissed(client, 'job', last, 1);
+  let started: CronContext | null = null;
+  let resume = (): void => {};
   const errors: unknown[] = [];
   const options = { catchUp: 'latest', ttlMs } as const;
   const first = cron(
@@ -118,23 +118,26 @@ test('a firing whose instance is lost in the middle of it is begun anew by anoth
     'job',
     schedule,
     async (run) => {
-      begun = run;
+      started = run;
       await new Promise<void>((resolve) => {
-        goOn = resolve;
+        resume = resolve;
       });
     },
     { ...options, by: 'first', onError: (error) => errors.push(error) },
   );
-  await until(() => begun !== null);
+  await until(() => started !== null);
   const again: CronContext[] = [];
-  // Which passes over what nobody has begun.
+  // An interrupted run is retried even with catchUp none.
   const second = cron(other, 'job', schedule, (run) => void again.push(run), { ttlMs, catchUp: 'none', by: 'second' });
   network.cutOff();
   await until(() => again.length === 1);
-  const [lost, taken] = [begun as CronContext | null, again[0]];
-  assert.ok(lost !== null && taken !== undefined && lost.signal.aborted, 'the first one was told before');
-  assert.deepEqual([taken.firing, taken.attempt, taken.fence > lost.fence], [last, 2, true]);
-  goOn();
+  const [lost, retried] = [started as CronContext | null, again[0]];
+  assert.ok(
+    lost !== null && retried !== undefined && lost.signal.aborted,
+    'the first run must abort before the retry starts',
+  );
+  assert.deepEqual([retried.firing, retried.attempt, retried.fence > lost.fence], [last, 2, true]);
+  resume();
   await until(() => errors.length > 0);
   await until(async () => (await second.runs()).length === 1);
   await Promise.all([first.stop(), second.stop()]);
@@ -144,12 +147,12 @@ test('a firing whose instance is lost in the middle of it is begun anew by anoth
   );
 });
 
-test('a job that fails is recorded, and the next firing is run all the same; begun too often it is not run again', async (context) => {
+test('a run that throws or exceeds maxAttempts is recorded as failed, and the schedule continues', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
   const { last, schedule } = hourly();
   const dead = {
-    by: 'poor soul',
+    by: 'crashed',
     fence: 1,
     attempt: 2,
     startedAt: new Date(0),
@@ -157,7 +160,7 @@ test('a job that fails is recorded, and the next firing is run all the same; beg
   };
   const state = { last: new Date(last.getTime() - 2 * hourMs), running: dead };
   await client.put('jobs/cron/job', JSON.stringify(state));
-  const told: string[] = [];
+  const reported: string[] = [];
   const handle = cron(
     client,
     'job',
@@ -165,21 +168,21 @@ test('a job that fails is recorded, and the next firing is run all the same; beg
     () => {
       throw new Error('no space');
     },
-    { catchUp: 'all', maxAttempts: 2, onRun: (run, cause) => told.push(`${run.state} ${String(cause)}`) },
+    { catchUp: 'all', maxAttempts: 2, onRun: (run, cause) => reported.push(`${run.state} ${String(cause)}`) },
   );
-  await until(() => told.length === 2);
+  await until(() => reported.length === 2);
   await handle.stop();
   const errors = (await handle.runs()).map((run) => (run.state === 'failed' ? run.error : run.state));
-  assert.deepEqual(errors, ['no space', 'whoever ran it was lost, 2 times']);
-  assert.deepEqual(told, ['failed null', 'failed Error: no space']);
+  assert.deepEqual(errors, ['no space', 'the job was interrupted 2 times']);
+  assert.deepEqual(reported, ['failed null', 'failed Error: no space']);
 });
 
-test('stopping waits for the run under way, and gives the job to the next', async (context) => {
+test('stop waits for the current run, and another instance takes over', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
   const { last, schedule } = hourly();
-  await missed(client, 'job', last, 2);
+  await recordMissed(client, 'job', last, 2);
   const order: string[] = [];
   const handle = cron(
     client,
@@ -200,29 +203,29 @@ test('stopping waits for the run under way, and gives the job to the next', asyn
   assert.equal(next.name, 'job');
 });
 
-test('a schedule means the same instants everywhere, and what is none is refused', () => {
-  const winter = scheduleOf('30 9 * * 1-5', 'Europe/Berlin').next(new Date('2026-11-23T18:00:00Z'));
+test('a schedule uses its own time zone, and an invalid one is rejected', () => {
+  const winter = parseSchedule('30 9 * * 1-5', 'Europe/Berlin').next(new Date('2026-11-23T18:00:00Z'));
   assert.equal(winter?.toISOString(), '2026-11-24T08:30:00.000Z');
-  const utc = scheduleOf('30 9 * * 1-5', 'UTC');
+  const utc = parseSchedule('30 9 * * 1-5', 'UTC');
   assert.equal(utc.next(new Date('2026-11-27T18:00:00Z'))?.toISOString(), '2026-11-30T09:30:00.000Z');
   const at = new Date('2026-11-24T09:30:00Z');
-  assert.equal(utc.latest(at)?.getTime(), at.getTime(), 'at the very instant it is due');
+  assert.equal(utc.latest(at)?.getTime(), at.getTime(), 'latest includes a firing at exactly that time');
   assert.equal(utc.latest(new Date(at.getTime() - 1))?.toISOString(), '2026-11-23T09:30:00.000Z');
-  const clustered = scheduleOf('* * 9 24 11 *', 'UTC');
+  const clustered = parseSchedule('* * 9 24 11 *', 'UTC');
   assert.equal(clustered.latest(new Date('2026-11-20T00:00:00Z'))?.toISOString(), '2025-11-24T09:59:59.000Z');
   assert.equal(clustered.latest(new Date('2026-11-24T09:30:10.700Z'))?.toISOString(), '2026-11-24T09:30:10.000Z');
-  assert.equal(scheduleOf('0 0 29 2 *', 'UTC').latest(at)?.toISOString(), '2024-02-29T00:00:00.000Z');
-  assert.equal(scheduleOf('0 0 30 2 *', 'UTC').latest(at), null);
+  assert.equal(parseSchedule('0 0 29 2 *', 'UTC').latest(at)?.toISOString(), '2024-02-29T00:00:00.000Z');
+  assert.equal(parseSchedule('0 0 30 2 *', 'UTC').latest(at), null);
   for (const [expression, zone] of [
     ['every day', 'UTC'],
     ['61 * * * *', 'UTC'],
     ['* * * * *', 'Nowhere/Else'],
   ] as const) {
-    assert.throws(() => scheduleOf(expression, zone), { code: 'INVALID_ARGUMENT' });
+    assert.throws(() => parseSchedule(expression, zone), { code: 'INVALID_ARGUMENT' });
   }
 });
 
-test('options that are wrong are refused when it is called', async (context) => {
+test('cron throws on invalid options', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
   const wrong: readonly CronOptions[] = [
@@ -239,11 +242,11 @@ test('options that are wrong are refused when it is called', async (context) => 
   }
 });
 
-test('listeners that throw are no failure of the job, and stopping does not reject', async (context) => {
+test('an exception in a listener fails neither the job nor stop', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client, network } = await harness.client();
   const { last, schedule } = hourly();
-  await missed(client, 'job', last, 1);
+  await recordMissed(client, 'job', last, 1);
   const errors: unknown[] = [];
   const handle = cron(client, 'job', schedule, () => {}, {
     catchUp: 'latest',
@@ -265,15 +268,15 @@ test('listeners that throw are no failure of the job, and stopping does not reje
   await damaged.stop();
 });
 
-test('an instance whose clock was far ahead is told of, and its decisions are taken back by a reset', async (context) => {
+test('a firing recorded far in the future is reported, and resetCron repairs it', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client, network } = await harness.client();
   const ahead = new Date(Date.now() + 365 * 24 * hourMs);
-  const begun = { by: 'one ahead', fence: 1, attempt: 1, startedAt: ahead, firing: ahead };
-  await client.put('jobs/cron/job', JSON.stringify({ last: ahead, running: begun }));
-  let looks = 0;
+  const started = { by: 'one ahead', fence: 1, attempt: 1, startedAt: ahead, firing: ahead };
+  await client.put('jobs/cron/job', JSON.stringify({ last: ahead, running: started }));
+  let polls = 0;
   network.filters.refuse = ({ type }) => {
-    if (type === 'query') looks += 1;
+    if (type === 'query') polls += 1;
     return null;
   };
   const errors: string[] = [];
@@ -282,16 +285,16 @@ test('an instance whose clock was far ahead is told of, and its decisions are ta
     catchUp: 'latest',
     onError: (error) => errors.push(String(error)),
   });
-  // It is looked at again and again, and told of once.
-  await until(() => errors.length > 0 && looks > 3);
-  assert.match(errors.join(), new RegExp(`up to ${ahead.toISOString()} is decided on.*resetCron`));
+  // The instance polls the state repeatedly but reports the problem once.
+  await until(() => errors.length > 0 && polls > 3);
+  assert.match(errors.join(), new RegExp(`paused until ${ahead.toISOString()}.*resetCron`));
   assert.equal(await resetCron(client, 'job'), true);
   const reset = (await client.get('jobs/cron/job'))?.json() as { running: unknown } | undefined;
   assert.equal(reset?.running, null);
-  assert.equal(await resetCron(client, 'job'), false, 'nothing was ahead any more');
+  assert.equal(await resetCron(client, 'job'), false);
   assert.equal(await resetCron(client, 'unknown'), false);
   await until(() => firings.length > 0);
   await handle.stop();
-  assert.equal(errors.length, 1, 'told once');
+  assert.equal(errors.length, 1);
   assert.ok((firings[0]?.getTime() ?? 0) < Date.now() + hourMs);
 });

@@ -9,52 +9,61 @@ import {
   type Rules,
   shortText,
 } from '../argument.ts';
-import { type CallOptions, callRules } from '../call.ts';
-import { type Client, checkClient, coreOfClient } from '../client.ts';
+import { type CallOptions, Condition, callRules, onAbort } from '../call.ts';
+import type { Client } from '../client.ts';
+import { checkClient, getCore } from '../client-handle.ts';
 import { ConclaveError } from '../error.ts';
-import type { Lock } from '../lock/lock.ts';
-import { onAbort } from '../on-abort.ts';
+import type { Lock } from '../lock/handle.ts';
 import { ttlRule } from '../session/session.ts';
-import { type CronRun, type CronState, historyOf, outcomeSteps, readState, stateSteps, trim } from './cron-state.ts';
-import { abandoned, giveBack, type JobContext, maxByBytes, now, pathOf, perform, runner } from './run.ts';
-import { type Schedule, scheduleOf } from './schedule.ts';
+import { type CronRun, type CronState, listRuns, outcomeSteps, readState, stateSteps, trimRuns } from './cron-state.ts';
+import {
+  abandonedOutcome,
+  escapeName,
+  executeRun,
+  instanceName,
+  type JobContext,
+  maxByBytes,
+  now,
+  releaseQuietly,
+} from './run.ts';
+import { parseSchedule, type Schedule } from './schedule.ts';
 
 export type { CronRun } from './cron-state.ts';
 
-/** What becomes of firings that fell due while nobody ran the job, or while it still ran for an earlier one. */
+/** How to handle firings that were missed because no instance was up or an earlier run was still in progress. */
 export type CatchUp =
-  /** They are passed over. */
+  /** Skip them. */
   | 'none'
-  /** The last of them is run, once for all. */
+  /** Run only the most recent one. */
   | 'latest'
-  /** Each is run, one behind the other. */
+  /** Run each of them in order. */
   | 'all';
 
 export interface CronContext extends JobContext {
-  /** The instant for which it runs: the schedule's, on every instance the same. */
+  /** The scheduled time of this run. It is the same on every instance and attempt. */
   readonly firing: Date;
 }
 
 export interface CronOptions {
-  /** `none` if not given. */
+  /** Default: `none`. */
   readonly catchUp?: CatchUp;
-  /** IANA name. UTC if not given, whatever the machine's own is: instances must mean the same instants. */
+  /** IANA time zone of the schedule. Default: `UTC`, regardless of the machine's time zone. */
   readonly timezone?: string;
-  /** With `none`: so much later a firing still counts as on time. 10,000 ms if not given. */
+  /** With `catchUp: 'none'`, how many milliseconds late a run may still start. Default: 10,000. */
   readonly graceMs?: number;
-  /** So long after the instance that has the job was lost, another one takes over. 15,000 if not given; see `lock`. */
+  /** Milliseconds until another instance takes over from a crashed one. Default: 15,000. */
   readonly ttlMs?: number;
-  /** Who this is, for the record. */
+  /** A name for this instance, recorded with each run. Default: `session ID`. */
   readonly by?: string;
-  /** A firing that was begun so often and lost each time counts as failed. 5 if not given. */
+  /** A firing is recorded as failed after this many interrupted attempts. Default: 5. */
   readonly maxAttempts?: number;
-  /** Runs that are remembered. 100 if not given, at most 1,000. */
+  /** Number of runs to keep in the history, 1 to 1,000. Default: 100. */
   readonly keep?: number;
-  /** Gives everything up, the run under way included, which another instance then begins anew. */
+  /** Stops this instance and aborts its current run, which another instance then retries. */
   readonly signal?: AbortSignal;
-  /** A run ended here. */
+  /** Called when a run ends on this instance. `cause` is the job's exception, or `null`. */
   readonly onRun?: (run: CronRun, cause: unknown) => void;
-  /** This instance could not do its part for a moment: no leader, the lock lost. It goes on trying. */
+  /** Called on scheduling errors, such as a lost lock. The instance keeps trying. Default: the client's `onError`. */
   readonly onError?: (error: unknown) => void;
 }
 
@@ -63,31 +72,33 @@ export interface RunsOptions extends CallOptions {
   readonly limit?: number;
 }
 
-/** One instance's part in a job that many of them have on their schedule. */
+/** This instance's registration for a scheduled job. */
 export interface CronHandle extends AsyncDisposable {
   readonly name: string;
-  /** The last runs on any instance, the latest first. */
+  /** Returns the recent runs of all instances, newest first. */
   runs(options?: RunsOptions): Promise<CronRun[]>;
-  /** Takes part no more. A run under way here ends first. Never rejects. */
+  /** Stops scheduling on this instance, and waits for its current run to finish. Never rejects. */
   stop(): Promise<void>;
 }
 
-/** No clock is meant to be so far ahead of another: beyond it, what is decided already was decided by one that was wrong. */
+/** A recorded firing further in the future than this indicates a wrong clock. */
 const maxAheadMs = 60_000;
 const defaultGraceMs = 10_000;
 const defaultMaxAttempts = 5;
 const defaultKeep = 100;
 const maxKeep = 1_000;
 const maxScheduleBytes = 1_024;
-/** Wall clocks are set: nobody sleeps longer than this without looking at his. */
+/** The wall clock can jump, so long sleeps are split. */
 const maxSleepMs = 30_000;
 const retryMs = 1_000;
 
 /**
- * Runs the job at each instant of the schedule, on one of the instances that ask for it by this name. Which firings are over is recorded at the
- * cluster, so each is run once however the clocks of instances differ; whose clock decides when is that of the instance whose turn it is. At least
- * once: a firing whose instance was lost is begun anew by another one, with a larger fence. Throws INVALID_ARGUMENT for a schedule that is none, and for
- * options that are wrong.
+ * Runs a job on a cron schedule, on one of the instances that register the same name. `schedule` has five fields, or
+ * six with leading seconds.
+ *
+ * The cluster records completed firings, so clock differences never repeat one. If an instance crashes during a run,
+ * another one retries it with a larger fence, so the job should be idempotent.
+ * @throws `INVALID_ARGUMENT` if the schedule or an option is invalid.
  */
 export function cron(
   client: Client,
@@ -101,7 +112,7 @@ export function cron(
   check('run', run, callback);
   checkOptions(options, cronRules);
   const { keep = defaultKeep, timezone = 'UTC' } = options;
-  return new CronInstance(client, name, scheduleOf(schedule, timezone), run, { ...options, keep });
+  return new CronInstance(client, name, parseSchedule(schedule, timezone), run, { ...options, keep });
 }
 
 const cronRules: Rules<CronOptions> = {
@@ -126,8 +137,8 @@ class CronInstance implements CronHandle {
   readonly #options: CronOptions & { readonly keep: number };
   readonly #path: string;
   readonly #stopping = new AbortController();
-  readonly #over: Promise<void>;
-  #saidAhead = false;
+  readonly #stopped: Promise<void>;
+  #hasReportedAhead = false;
 
   constructor(
     client: Client,
@@ -141,21 +152,21 @@ class CronInstance implements CronHandle {
     this.#schedule = schedule;
     this.#run = run;
     this.#options = options;
-    this.#path = pathOf(name);
+    this.#path = escapeName(name);
     onAbort(options.signal, () => this.#stopping.abort(options.signal?.reason));
     if (options.signal?.aborted === true) this.#stopping.abort(options.signal.reason);
-    this.#over = this.#takePart();
+    this.#stopped = this.#runLoop();
   }
 
   async runs(options: RunsOptions = {}): Promise<CronRun[]> {
     checkOptions(options, runsRules);
     const { limit = defaultKeep, ...call } = options;
-    return historyOf(this.#client, this.#path, limit, call);
+    return listRuns(this.#client, this.#path, limit, call);
   }
 
   async stop(): Promise<void> {
     this.#stopping.abort();
-    await this.#over;
+    await this.#stopped;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -166,31 +177,31 @@ class CronInstance implements CronHandle {
     return this.#stopping.signal.aborted;
   }
 
-  async #takePart(): Promise<void> {
+  async #runLoop(): Promise<void> {
     while (!this.#isStopping) {
       try {
         await this.#takeTurn();
       } catch (error) {
         if (this.#isStopping) return;
         if (ConclaveError.is(error, 'CLIENT_CLOSED')) return;
-        this.#complain(error);
-        await this.#sleep(retryMs, undefined);
+        this.#handleError(error);
+        await this.#sleep(retryMs);
       }
     }
   }
 
-  #complain(error: unknown): void {
+  #handleError(error: unknown): void {
     const { onError } = this.#options;
-    if (onError === undefined) this.#report(error, 'its turn');
-    else this.#tell(() => onError(error), 'onError');
+    if (onError === undefined) this.#report(error, 'scheduling');
+    else this.#callListener(() => onError(error), 'onError');
   }
 
   #report(error: unknown, where: string): void {
-    coreOfClient(this.#client).environment.report(error, `cron ${this.name}: ${where}`);
+    getCore(this.#client).environment.report(error, `cron ${this.name}: ${where}`);
   }
 
-  /** What a listener of the application throws is its own matter, and no failure of the job or of this instance. */
-  #tell(listener: () => void, where: string): void {
+  /** An exception from a listener must not fail the job or this instance. */
+  #callListener(listener: () => void, where: string): void {
     try {
       listener();
     } catch (error) {
@@ -198,7 +209,7 @@ class CronInstance implements CronHandle {
     }
   }
 
-  /** One instance has the job; after each run it goes to the next in the queue, so that all of them have their share. */
+  /** Holds the job's lock for one run. Releasing it after each run rotates the work among the instances. */
   async #takeTurn(): Promise<void> {
     const { ttlMs } = this.#options;
     const lock = await this.#client.lock(`jobs/cron/${this.#path}`, {
@@ -206,50 +217,51 @@ class CronInstance implements CronHandle {
       ...(ttlMs !== undefined && { ttlMs }),
     });
     try {
-      let state = await this.#present(lock);
+      let state = await this.#loadState(lock);
       while (!this.#isStopping && !lock.signal.aborted) {
         const at = now(this.#client);
-        const due = this.#due(state, at);
+        const due = this.#findDue(state, at);
         if (this.#isAhead(state, at)) {
           await this.#sleep(retryMs, lock.signal);
-          state = await this.#present(lock);
+          state = await this.#loadState(lock);
         } else if (due === null) await this.#sleepUntil(this.#schedule.next(state.last), lock.signal);
-        else if (due.runs) return await this.#perform(lock, state, due.firing);
+        else if (due.runs) return await this.#execute(lock, state, due.firing);
         else state = await this.#record(lock, { ...state, last: due.firing });
       }
       lock.signal.throwIfAborted();
     } finally {
-      await giveBack(lock);
+      await releaseQuietly(lock);
     }
   }
 
-  /** A job that nobody knew begins now: what would have fired before is not missed. */
-  async #present(lock: Lock): Promise<CronState> {
+  /** A new job starts now, so earlier firings do not count as missed. */
+  async #loadState(lock: Lock): Promise<CronState> {
     const state = await readState(this.#client, this.#path);
     return state ?? this.#record(lock, { last: now(this.#client), running: null });
   }
 
   async #record(lock: Lock, state: CronState): Promise<CronState> {
     const { ok } = await this.#client.txn({ if: [lock.guard()], then: stateSteps(this.#path, state) });
-    if (!ok) throw new ConclaveError('LOCK_LOST', `cron ${this.name}: another instance has it by now`);
+    if (!ok) throw new ConclaveError('LOCK_LOST', `cron ${this.name}: the job's lock was lost`);
     return state;
   }
 
-  /** An instance whose clock was wrong decided on firings that are still to come. Told once; `resetCron` undoes it. */
+  /** Whether an instance with a fast clock has marked future firings as handled. Reports the problem once. */
   #isAhead({ last }: CronState, at: Date): boolean {
     const isAhead = last.getTime() - at.getTime() > maxAheadMs;
-    if (isAhead && !this.#saidAhead) {
-      const why = `everything up to ${last.toISOString()} is decided on, by an instance whose clock was ahead, and it is ${at.toISOString()}`;
-      const help = 'nothing runs until then; set that clock right, then `resetCron`';
-      this.#complain(new ConclaveError('UNAVAILABLE', `cron ${this.name}: ${why}: ${help}`));
+    if (isAhead && !this.#hasReportedAhead) {
+      const message =
+        `cron ${this.name}: paused until ${last.toISOString()} by an instance whose clock was ahead ` +
+        `(it is now ${at.toISOString()}). Fix that clock, then call resetCron()`;
+      this.#handleError(new ConclaveError('UNAVAILABLE', message));
     }
-    this.#saidAhead = isAhead;
+    this.#hasReportedAhead = isAhead;
     return isAhead;
   }
 
-  /** The next firing to decide on: run it, or pass over everything up to it. */
-  #due({ last, running }: CronState, at: Date): { readonly firing: Date; readonly runs: boolean } | null {
-    // Whoever began it was lost.
+  /** Returns the next due firing, and whether to run it or skip ahead to it. */
+  #findDue({ last, running }: CronState, at: Date): { readonly firing: Date; readonly runs: boolean } | null {
+    // The instance that started this run lost its lock before it recorded an outcome.
     if (running !== null && running.firing > last) return { firing: running.firing, runs: true };
     const { catchUp = 'none', graceMs = defaultGraceMs } = this.#options;
     const firing = catchUp === 'all' ? this.#schedule.next(last) : this.#schedule.latest(at);
@@ -257,53 +269,46 @@ class CronInstance implements CronHandle {
     return { firing, runs: catchUp !== 'none' || at.getTime() - firing.getTime() <= graceMs };
   }
 
-  async #perform(lock: Lock, state: CronState, firing: Date): Promise<void> {
+  async #execute(lock: Lock, state: CronState, firing: Date): Promise<void> {
     const { by, keep, maxAttempts = defaultMaxAttempts, onRun, signal } = this.#options;
     const before = state.running;
     if (before !== null && before.attempt >= maxAttempts) {
-      const run: CronRun = { ...abandoned(before, now(this.#client)), firing };
+      const run: CronRun = { ...abandonedOutcome(before, now(this.#client)), firing };
       const { ok } = await this.#client.txn({ if: [lock.guard()], then: outcomeSteps(this.#path, run) });
-      if (ok) this.#tell(() => onRun?.(run, null), 'onRun');
+      if (ok) this.#callListener(() => onRun?.(run, null), 'onRun');
       return;
     }
-    const begun = {
-      by: runner(lock, by),
+    const start = {
+      by: instanceName(lock, by),
       fence: lock.fence,
       attempt: (before?.attempt ?? 0) + 1,
       startedAt: now(this.#client),
     };
-    const { cause, outcome } = await perform(this.#client, {
+    const { cause, outcome } = await executeRun(this.#client, {
       name: this.name,
-      what: `cron ${this.name}`,
+      label: `cron ${this.name}`,
       lock,
-      begun,
+      start,
       signal,
-      begin: () => stateSteps(this.#path, { last: state.last, running: { ...begun, firing } }),
+      begin: () => stateSteps(this.#path, { last: state.last, running: { ...start, firing } }),
       end: (ended) => outcomeSteps(this.#path, { ...ended, firing }),
       run: (context) => this.#run({ ...context, firing }),
     });
-    await trim(this.#client, lock, this.#path, keep);
-    this.#tell(() => onRun?.({ ...outcome, firing }, cause), 'onRun');
+    await trimRuns(this.#client, lock, this.#path, keep);
+    this.#callListener(() => onRun?.({ ...outcome, firing }, cause), 'onRun');
   }
 
   async #sleepUntil(next: Date | null, lost: AbortSignal): Promise<void> {
-    const leftMs = next === null ? maxSleepMs : next.getTime() - now(this.#client).getTime();
-    await this.#sleep(Math.min(maxSleepMs, Math.max(1, leftMs)), lost);
+    const remainingMs = next === null ? maxSleepMs : next.getTime() - now(this.#client).getTime();
+    await this.#sleep(Math.min(maxSleepMs, Math.max(1, remainingMs)), lost);
   }
 
-  /** Shorter when this instance takes part no more, or has lost its turn. */
-  async #sleep(forMs: number, lost: AbortSignal | undefined): Promise<void> {
-    if (this.#isStopping || lost?.aborted === true) return;
-    await new Promise<void>((resolve) => {
-      const wake = (): void => {
-        stopTimer();
-        stopStopping();
-        stopLosing();
-        resolve();
-      };
-      const stopTimer = coreOfClient(this.#client).environment.timers.after(forMs, wake);
-      const stopStopping = onAbort(this.#stopping.signal, wake);
-      const stopLosing = onAbort(lost, wake);
-    });
+  /** Returns early if the instance stops or `signal` aborts. */
+  async #sleep(durationMs: number, signal?: AbortSignal): Promise<void> {
+    const { environment } = getCore(this.#client);
+    const deadline = { atMs: environment.clock.nowMs() + durationMs, signal };
+    const stopped = new Condition(environment, 'sleep', this.#stopping.signal);
+    // The wait ends with a rejection in all three cases, and none of them is an error here.
+    await stopped.until(() => this.#isStopping, deadline).catch(() => {});
   }
 }

@@ -6,7 +6,7 @@ import { forgetOnce, JobNotBegun, type OnceContext, once, onceOutcome } from '..
 
 const ttlMs = 1_000;
 
-test('of many that ask, on several instances, one runs the job, and all get what it came to', async (context) => {
+test('one of many concurrent callers runs the job, and all receive its outcome', async (context) => {
   const harness = await Harness.start(context);
   const clients = await Promise.all([1, 2, 3].map(async () => (await harness.client()).client));
   let runs = 0;
@@ -35,19 +35,19 @@ test('of many that ask, on several instances, one runs the job, and all get what
   assert.equal((await clients[0]?.get('migrated'))?.text(), `${first.fence}`);
 });
 
-test('a job that fails has failed for all, until that is forgotten', async (context) => {
+test('every caller sees a failure until forgetOnce is called', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
-  const why = new Error('no such table');
+  const error = new Error('no such table');
   const failed = await once(client, 'job', () => {
-    throw why;
+    throw error;
   });
   assert.deepEqual(
     [failed.state, failed.state === 'failed' && failed.error, failed.ran, failed.cause],
-    ['failed', 'no such table', true, why],
+    ['failed', 'no such table', true, error],
   );
-  const seen = await once(other, 'job', () => assert.fail('it is over'));
+  const seen = await once(other, 'job', () => assert.fail('the job ran again'));
   assert.deepEqual([seen.state, seen.state === 'failed' && seen.error, seen.ran], ['failed', 'no such table', false]);
   assert.equal(await forgetOnce(other, 'job'), true);
   assert.equal(await forgetOnce(other, 'job'), false);
@@ -55,38 +55,38 @@ test('a job that fails has failed for all, until that is forgotten', async (cont
   assert.deepEqual([again.state, again.state === 'done' && again.result, again.ran], ['done', null, true]);
 });
 
-test('what cannot be recorded has failed, and says so', async (context) => {
+test('a result that cannot be recorded fails the job, and a corrupt record is rejected', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
   const large = await once(client, 'large', () => 'x'.repeat(70_000));
   assert.match(large.state === 'failed' ? large.error : '', /at most 65536 bytes, got 70002/);
   const odd = await once(client, 'odd', () => () => 1);
-  assert.match(odd.state === 'failed' ? odd.error : '', /no JSON/);
+  assert.match(odd.state === 'failed' ? odd.error : '', /not JSON/);
   await client.put('jobs/once/damaged', '"running"');
   await assert.rejects(
     once(client, 'damaged', () => 1),
-    { code: 'INVALID_ARGUMENT', message: /no object/ },
+    { code: 'INVALID_ARGUMENT', message: /not an object/ },
   );
 });
 
-/** Begins the job on an instance that hangs in it. */
-async function begun(harness: Harness): Promise<{
+/** Starts the job on an instance where it blocks until `resume` is called. */
+async function startBlockedJob(harness: Harness): Promise<{
   readonly context: OnceContext;
-  readonly goOn: () => void;
+  readonly resume: () => void;
   readonly outcome: Promise<unknown>;
   readonly network: Awaited<ReturnType<Harness['client']>>['network'];
 }> {
   const { client, network } = await harness.client();
-  let goOn = (): void => {};
+  let resume = (): void => {};
   const hangs = new Promise<void>((resolve) => {
-    goOn = resolve;
+    resume = resolve;
   });
   return new Promise((resolve) => {
     const outcome = once(
       client,
       'job',
       async (context) => {
-        resolve({ context, goOn, outcome, network });
+        resolve({ context, resume, outcome, network });
         await hangs;
         return 'late';
       },
@@ -96,14 +96,14 @@ async function begun(harness: Harness): Promise<{
   });
 }
 
-test('when the instance that runs it is lost, another one begins anew under a larger fence, and what the first one says comes to nothing', async (context) => {
+test('another instance retries an interrupted job with a larger fence, and the late result is discarded', async (context) => {
   const harness = await Harness.start(context);
-  const first = await begun(harness);
+  const first = await startBlockedJob(harness);
   const { client } = await harness.client();
   assert.equal(await onceOutcome(client, 'job'), null);
   first.network.cutOff();
   const outcome = await once(client, 'job', ({ attempt, fence }) => {
-    assert.ok(first.context.signal.aborted, 'the first one was told before');
+    assert.ok(first.context.signal.aborted, 'the first run must abort before the retry starts');
     return { attempt, isLarger: fence > first.context.fence };
   });
   assert.deepEqual(
@@ -111,17 +111,17 @@ test('when the instance that runs it is lost, another one begins anew under a la
     ['done', { attempt: 2, isLarger: true }],
   );
   assert.throws(() => first.context.assertHeld(), { code: 'LOCK_LOST' });
-  first.goOn();
+  first.resume();
   await assert.rejects(first.outcome, { code: 'LOCK_LOST' });
   assert.deepEqual(await onceOutcome(client, 'job'), { ...outcome, ran: false });
 });
 
-test('an instance that gives it up leaves it to another one', async (context) => {
+test('another instance retries a canceled job', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
   const controller = new AbortController();
-  const given = once(
+  const canceled = once(
     client,
     'job',
     async ({ signal }) => {
@@ -130,26 +130,26 @@ test('an instance that gives it up leaves it to another one', async (context) =>
     },
     { signal: controller.signal },
   );
-  await assert.rejects(given, (error) => ConclaveError.is(error, 'CANCELLED'));
+  await assert.rejects(canceled, (error) => ConclaveError.is(error, 'CANCELLED'));
   const outcome = await once(other, 'job', ({ attempt }) => attempt);
   assert.deepEqual([outcome.state === 'done' && outcome.result, outcome.ran], [2, true]);
 });
 
-test('a job that finds that it cannot begin leaves no trace, nor an attempt of its own in the record of another', async (context) => {
+test('JobNotBegun leaves the record unchanged and does not count as an attempt', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
-  const refuse = (): never => {
+  const decline = (): never => {
     throw new JobNotBegun('no such command');
   };
-  await assert.rejects(once(client, 'job', refuse), { name: 'JobNotBegun' });
+  await assert.rejects(once(client, 'job', decline), { name: 'JobNotBegun' });
   assert.equal(await client.get('jobs/once/job'), null);
-  const running = { state: 'running', by: 'poor soul', fence: 7, attempt: 3, startedAt: new Date(0).toISOString() };
+  const running = { state: 'running', by: 'crashed', fence: 7, attempt: 3, startedAt: new Date(0).toISOString() };
   await client.put('jobs/once/job', JSON.stringify(running));
-  await assert.rejects(once(client, 'job', refuse), { name: 'JobNotBegun' });
+  await assert.rejects(once(client, 'job', decline), { name: 'JobNotBegun' });
   assert.deepEqual((await client.get('jobs/once/job'))?.json(), running);
 });
 
-test('what the job came to is not lost when the release is not answered in time', async (context) => {
+test('a release that times out does not hide the result of once or withLock', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
   const lock = client.lock.bind(client);
@@ -159,7 +159,7 @@ test('what the job came to is not lost when the release is not answered in time'
     return held;
   };
   const outcome = await once(client, 'job', ({ name }) => `ran ${name}`);
-  assert.equal(outcome.state === 'done' && outcome.result, 'ran job', 'under its own name');
+  assert.equal(outcome.state === 'done' && outcome.result, 'ran job');
   assert.equal(await client.withLock('l', async () => 7), 7);
   await assert.rejects(
     client.withLock('m', () => Promise.reject(new Error('work failed'))),
@@ -167,7 +167,7 @@ test('what the job came to is not lost when the release is not answered in time'
   );
 });
 
-test('an attempt that is none is refused, and a job may throw anything', async (context) => {
+test('maxAttempts must be positive, and a job may throw any value', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
   await assert.rejects(
@@ -184,15 +184,15 @@ test('an attempt that is none is refused, and a job may throw anything', async (
   );
 });
 
-test('what was begun and lost again and again has failed', async (context) => {
+test('a job that was interrupted maxAttempts times is recorded as failed', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
-  const running = { state: 'running', by: 'poor soul', fence: 7, attempt: 3, startedAt: new Date(0).toISOString() };
+  const running = { state: 'running', by: 'crashed', fence: 7, attempt: 3, startedAt: new Date(0).toISOString() };
   await client.put('jobs/once/job', JSON.stringify(running));
-  const outcome = await once(client, 'job', () => assert.fail('it was begun too often'), { maxAttempts: 3 });
+  const outcome = await once(client, 'job', () => assert.fail('the job ran again'), { maxAttempts: 3 });
   assert.deepEqual(
     [outcome.state === 'failed' && outcome.error, outcome.by, outcome.ran],
-    ['whoever ran it was lost, 3 times', 'poor soul', false],
+    ['the job was interrupted 3 times', 'crashed', false],
   );
   assert.deepEqual((await onceOutcome(client, 'job'))?.state, 'failed');
 });

@@ -1,22 +1,25 @@
 import { callback, check, checkOptions, integer, type Rules, shortText } from '../argument.ts';
 import { type CallOptions, callRules } from '../call.ts';
-import { type Client, checkClient } from '../client.ts';
+import type { Client } from '../client.ts';
+import { checkClient } from '../client-handle.ts';
 import { ConclaveError } from '../error.ts';
 import { type Session, sessionRule, ttlRule } from '../session/session.ts';
-import { begunOf, fieldsOf, outcomeOf } from './record.ts';
 import {
-  abandoned,
-  type Begun,
-  giveBack,
+  abandonedOutcome,
+  escapeName,
+  executeRun,
+  instanceName,
   type JobContext,
   JobNotBegun,
   type JobOutcome,
   maxByBytes,
   now,
   outcomeJson,
-  pathOf,
-  perform,
-  runner,
+  parseFields,
+  parseOutcome,
+  parseRunStart,
+  type RunStart,
+  releaseQuietly,
 } from './run.ts';
 
 const defaultMaxAttempts = 5;
@@ -24,13 +27,13 @@ const defaultMaxAttempts = 5;
 export type OnceContext = JobContext;
 
 export interface OnceOptions extends CallOptions {
-  /** So long after the instance that runs it was lost, another one begins. 15,000 if not given; see `lock`. */
+  /** Milliseconds until another instance takes over from a crashed one. Default: 15,000. */
   readonly ttlMs?: number;
-  /** The lock hangs on this session, instead of one of the client's own. */
+  /** The session that holds the job's lock. Default: a session that the client manages. */
   readonly session?: Session;
-  /** Who this is, for the record. */
+  /** A name for this instance, recorded with the outcome. Default: `session ID`. */
   readonly by?: string;
-  /** Begun so often and lost each time, it counts as failed. 5 if not given. */
+  /** The job is recorded as failed after this many interrupted attempts. Default: 5. */
   readonly maxAttempts?: number;
 }
 
@@ -43,17 +46,20 @@ const onceRules: Rules<OnceOptions> = {
 };
 
 export type OnceOutcome = JobOutcome & {
-  /** Here and now; else it was over before, or another instance ran it. */
+  /** Whether this call ran the job. */
   readonly ran: boolean;
-  /** What the job threw, where it ran. */
+  /** The job's exception if this call ran it and it failed. Otherwise `null`. */
   readonly cause: unknown;
 };
 
 /**
- * Runs the job unless it is over already, on one instance at a time; the others wait and get what became of it. A job that fails has failed for all
- * (`forgetOnce` lets it be run again). At least once: when the instance that runs it is lost, another one begins anew, with a larger fence.
- * `timeoutMs` limits the waiting for others, not the job. Rejects with LOCK_LOST when this instance was taken for lost while it ran, and with a
- * JobNotBegun that the job throws.
+ * Runs a job on one instance, unless it already has an outcome. Other callers wait and receive the same outcome, even a
+ * failure. Call `forgetOnce` to allow another run.
+ *
+ * If the instance crashes during the run, another one retries with a larger fence, so the job should be idempotent. The
+ * result must be JSON of at most 64 KiB. `timeoutMs` limits the wait for other instances, not the job.
+ * @throws `LOCK_LOST` if this instance lost the job's lock during the run.
+ * @throws `JobNotBegun` if the job throws it.
  */
 export async function once<T>(
   client: Client,
@@ -65,9 +71,9 @@ export async function once<T>(
   check('run', run, callback);
   checkOptions(options, onceRules);
   const { by, maxAttempts = defaultMaxAttempts, session, signal, timeoutMs, ttlMs } = options;
-  const key = keyOf(name);
-  const there = await onceOutcome(client, name, options);
-  if (there !== null) return there;
+  const key = recordKey(name);
+  const recorded = await onceOutcome(client, name, options);
+  if (recorded !== null) return recorded;
   const lock = await client.lock(key, {
     ...(signal !== undefined && { signal }),
     ...(timeoutMs !== undefined && { timeoutMs }),
@@ -75,45 +81,45 @@ export async function once<T>(
     ...(session !== undefined && { session }),
   });
   try {
-    // Whoever had the lock before may have ended it.
+    // The previous lock holder may have finished the job.
     const entry = await client.get(key);
-    const outcome = entry === null ? null : outcomeOf(entry);
+    const outcome = entry === null ? null : parseOutcome(entry);
     if (outcome !== null) return { ...outcome, ran: false, cause: null };
-    const before: Begun | null = entry === null ? null : begunOf(entry, fieldsOf(entry));
+    const before: RunStart | null = entry === null ? null : parseRunStart(entry, parseFields(entry));
     if (before !== null && before.attempt >= maxAttempts) {
-      const lost = abandoned(before, now(client));
+      const lost = abandonedOutcome(before, now(client));
       const { ok } = await client.txn({ if: [lock.guard()], then: [{ put: key, value: json(lost) }] });
-      if (!ok) throw new ConclaveError('LOCK_LOST', `once ${name}: another instance has it by now`);
+      if (!ok) throw new ConclaveError('LOCK_LOST', `once ${name}: the job's lock was lost`);
       return { ...lost, ran: false, cause: null };
     }
-    const begun = {
-      by: runner(lock, by),
+    const start = {
+      by: instanceName(lock, by),
       fence: lock.fence,
       attempt: (before?.attempt ?? 0) + 1,
       startedAt: now(client),
     };
-    const ended = await perform(client, {
+    const ended = await executeRun(client, {
       name,
-      what: `once ${name}`,
+      label: `once ${name}`,
       lock,
-      begun,
+      start,
       signal,
-      begin: () => [{ put: key, value: JSON.stringify({ state: 'running', ...begun }) }],
+      begin: () => [{ put: key, value: JSON.stringify({ state: 'running', ...start }) }],
       end: (result) => [{ put: key, value: json(result) }],
       run,
     }).catch(async (error: unknown) => {
-      // Not even an attempt was made of it.
+      // JobNotBegun does not count as an attempt, so restore the previous record.
       const then = entry === null ? { delete: key } : { put: key, value: entry.value };
       if (error instanceof JobNotBegun) await client.txn({ if: [lock.guard()], then: [then] }).catch(() => {});
       throw error;
     });
     return { ...ended.outcome, ran: true, cause: ended.cause };
   } finally {
-    await giveBack(lock);
+    await releaseQuietly(lock);
   }
 }
 
-/** What has become of it. Null: it is not over, or nobody has begun it. */
+/** Returns the outcome of a job, or `null` if it has not started or not finished. */
 export async function onceOutcome(
   client: Client,
   name: string,
@@ -122,24 +128,27 @@ export async function onceOutcome(
   checkClient(client);
   checkOptions(options, callRules);
   const { signal, timeoutMs } = options;
-  const entry = await client.get(keyOf(name), {
+  const entry = await client.get(recordKey(name), {
     ...(signal !== undefined && { signal }),
     ...(timeoutMs !== undefined && { timeoutMs }),
   });
-  const outcome = entry === null ? null : outcomeOf(entry);
+  const outcome = entry === null ? null : parseOutcome(entry);
   return outcome === null ? null : { ...outcome, ran: false, cause: null };
 }
 
-/** It may be run again. False: nothing was recorded of it. While it runs, its outcome is recorded all the same. */
+/**
+ * Deletes a job's record so that it can run again. A run in progress still records its outcome. Returns `false` if
+ * there was no record.
+ */
 export async function forgetOnce(client: Client, name: string, options: CallOptions = {}): Promise<boolean> {
   checkClient(client);
-  const { deleted } = await client.delete(keyOf(name), options);
+  const { deleted } = await client.delete(recordKey(name), options);
   return deleted > 0;
 }
 
-/** Of the record, and of the lock. */
-function keyOf(name: string): string {
-  return `jobs/once/${pathOf(name)}`;
+/** Returns the key of the job's record, which is also the name of its lock. */
+function recordKey(name: string): string {
+  return `jobs/once/${escapeName(name)}`;
 }
 
 function json(outcome: JobOutcome): string {

@@ -1,88 +1,85 @@
 import { limits } from '@conclave/protocol';
 import { check, checkSize, shortText } from '../argument.ts';
-import { type Client, coreOfClient } from '../client.ts';
-import { ConclaveError, cancelled } from '../error.ts';
+import { onAbort } from '../call.ts';
+import type { Client } from '../client.ts';
+import { getCore } from '../client-handle.ts';
+import { ConclaveError, cancelledError } from '../error.ts';
+import type { Entry } from '../keys/entry.ts';
 import type { TxnStep } from '../keys/txn.ts';
+import type { Lock } from '../lock/handle.ts';
 import type { Guard } from '../lock/hold.ts';
-import type { Lock } from '../lock/lock.ts';
-import { onAbort } from '../on-abort.ts';
 import { toBytes } from '../text.ts';
 
-/** What a job returns is recorded for the others. */
-export const maxResultBytes = 65_536;
+const maxResultBytes = 65_536;
 const maxErrorCharacters = 1_024;
-/** Of the name that an instance gives itself. */
+/** Size limit of the `by` option. */
 export const maxByBytes = 1_024;
 
-/** What a job gets to work with. */
+/** The argument of a job function. */
 export interface JobContext {
   readonly name: string;
-  /** Aborts before another instance can begin the same run, and when the caller's own signal does. */
+  /** Aborts before another instance can take over the run, or when the caller's signal aborts. */
   readonly signal: AbortSignal;
-  /** Until the signal aborts, if the lock is not renewed any more. 0 when it is lost. */
+  /** Returns the milliseconds until the job's lock is lost if no further keepalive succeeds. */
   readonly remainingMs: () => number;
-  /** Larger than that of every run before it: whatever the job writes elsewhere can refuse a smaller one. */
+  /** The fencing token, which is larger than that of any earlier run. Send it with writes to other systems. */
   readonly fence: number;
-  /** 1, or more: those who began it before were lost, and nobody knows how far they got. */
+  /** Starts at 1. A higher number means that earlier attempts were interrupted and may have done part of the work. */
   readonly attempt: number;
-  /** Throws LOCK_LOST when another instance may run it by now. */
+  /** Throws `LOCK_LOST` if another instance may have taken over. */
   readonly assertHeld: () => void;
-  /** For the `if` of a transaction: what it writes is written only while this run is the present one. */
+  /** Returns a condition for `txn` that is true only while this run holds the job's lock. */
   readonly guard: () => Guard;
 }
 
-/** Thrown by a job that found that it cannot begin where it is: nothing is recorded, and any instance may run it, as if this one had not asked. */
+/** Throw this from a job that cannot start on this instance. No outcome is recorded, so another instance can run it. */
 export class JobNotBegun extends Error {
   override readonly name = 'JobNotBegun';
 }
 
-/** How a run ended, as everybody sees it. */
+/** The recorded outcome of a run: the job's return value or its error message. */
 export type JobOutcome =
-  | (Ended & { readonly state: 'done'; readonly result: unknown })
-  | (Ended & { readonly state: 'failed'; readonly error: string });
+  | (RunEnd & { readonly state: 'done'; readonly result: unknown })
+  | (RunEnd & { readonly state: 'failed'; readonly error: string });
 
-interface Ended {
-  /** Who ran it, in its own words. */
+interface RunEnd {
+  /** The name of the instance that ran the job. */
   readonly by: string;
   readonly fence: number;
   readonly attempt: number;
-  /** By the clock of whoever ran it. */
+  /** Wall-clock time on that instance. */
   readonly startedAt: Date;
   readonly endedAt: Date;
 }
 
-/** Who has begun, and not ended yet as far as is recorded. */
-export interface Begun {
+/** The record of a run that has started. */
+export interface RunStart {
   readonly by: string;
   readonly fence: number;
   readonly attempt: number;
   readonly startedAt: Date;
 }
 
-/** One run of a job under a lock. What it records is written in transactions that the cluster refuses once the lock is not held any more. */
+/** One run of a job. Its records are written in transactions that the lock guards. */
 export interface RunPlan {
-  /** Of the job. */
   readonly name: string;
-  /** For messages. */
-  readonly what: string;
+  /** Names the job in error messages. */
+  readonly label: string;
   readonly lock: Lock;
-  readonly begun: Begun;
-  /** With it the caller gives up: then nothing is recorded, as if it had been lost here. */
+  readonly start: RunStart;
+  /** The caller's signal. If the job throws after it aborts, no outcome is recorded. */
   readonly signal: AbortSignal | undefined;
-  readonly begin: (begun: Begun) => readonly TxnStep[];
+  readonly begin: (start: RunStart) => readonly TxnStep[];
   readonly end: (outcome: JobOutcome) => readonly TxnStep[];
   readonly run: (context: JobContext) => unknown;
 }
 
-/**
- * Rejects with LOCK_LOST when it was lost meanwhile, which another instance makes up for; with CANCELLED when the caller's signal ended it; with the
- * job's own JobNotBegun.
- */
-export async function perform(client: Client, plan: RunPlan): Promise<{ outcome: JobOutcome; cause: unknown }> {
-  const { begun, lock, name, signal, what } = plan;
-  await writeHeld(client, plan, plan.begin(begun));
+/** Records the start, runs the job and records the outcome. Rejects with LOCK_LOST, CANCELLED or JobNotBegun. */
+export async function executeRun(client: Client, plan: RunPlan): Promise<{ outcome: JobOutcome; cause: unknown }> {
+  const { start, lock, name, signal, label } = plan;
+  await writeGuarded(client, plan, plan.begin(start));
   const controller = new AbortController();
-  const stopLosing = onAbort(lock.signal, () => controller.abort(lock.signal.reason));
+  const stopWatchingLock = onAbort(lock.signal, () => controller.abort(lock.signal.reason));
   const stopListening = onAbort(signal, () => controller.abort(signal?.reason));
   if (signal?.aborted === true) controller.abort(signal.reason);
   const context: JobContext = {
@@ -90,7 +87,7 @@ export async function perform(client: Client, plan: RunPlan): Promise<{ outcome:
     signal: controller.signal,
     remainingMs: () => lock.remainingMs(),
     fence: lock.fence,
-    attempt: begun.attempt,
+    attempt: start.attempt,
     assertHeld: () => lock.assertHeld(),
     guard: () => lock.guard(),
   };
@@ -99,46 +96,46 @@ export async function perform(client: Client, plan: RunPlan): Promise<{ outcome:
     | { readonly state: 'failed'; readonly error: string };
   let cause: unknown = null;
   try {
-    ended = { state: 'done', result: recordable(await plan.run(context)) };
+    ended = { state: 'done', result: toRecordedResult(await plan.run(context)) };
   } catch (error) {
     if (error instanceof JobNotBegun) throw error;
-    if (signal?.aborted === true) throw cancelled(signal, what);
+    if (signal?.aborted === true) throw cancelledError(signal, label);
     cause = error;
-    ended = { state: 'failed', error: messageOf(error) };
+    ended = { state: 'failed', error: describeError(error) };
   } finally {
-    stopLosing();
+    stopWatchingLock();
     stopListening();
   }
-  const outcome: JobOutcome = { ...ended, ...begun, endedAt: now(client) };
-  await writeHeld(client, plan, plan.end(outcome));
+  const outcome: JobOutcome = { ...ended, ...start, endedAt: now(client) };
+  await writeGuarded(client, plan, plan.end(outcome));
   return { outcome, cause };
 }
 
-async function writeHeld(client: Client, { lock, what }: RunPlan, steps: readonly TxnStep[]): Promise<void> {
+async function writeGuarded(client: Client, { lock, label }: RunPlan, steps: readonly TxnStep[]): Promise<void> {
   lock.assertHeld();
   const { ok } = await client.txn({ if: [lock.guard()], then: steps });
-  if (!ok) throw new ConclaveError('LOCK_LOST', `${what}: it was lost while it ran; another instance runs it again`);
+  if (!ok) throw new ConclaveError('LOCK_LOST', `${label}: the job's lock was lost, so the run will be retried`);
 }
 
 export function now(client: Client): Date {
-  return new Date(coreOfClient(client).environment.clock.wallMs());
+  return new Date(getCore(client).environment.clock.wallMs());
 }
 
-/** As others will see it. Throws INVALID_ARGUMENT for what is no JSON, or too large. */
-function recordable(result: unknown): unknown {
+/** Returns the result after a JSON round trip, as other instances will see it. */
+function toRecordedResult(result: unknown): unknown {
   if (result === undefined) return null;
   const text = JSON.stringify(result);
-  if (text === undefined) throw new ConclaveError('INVALID_ARGUMENT', 'what the job returned is no JSON');
-  checkSize('what the job returned', toBytes(text, 'result'), 0, maxResultBytes);
+  if (text === undefined) throw new ConclaveError('INVALID_ARGUMENT', "the job's result is not JSON");
+  checkSize("the job's result", toBytes(text, 'result'), 0, maxResultBytes);
   return JSON.parse(text);
 }
 
-function messageOf(error: unknown): string {
+function describeError(error: unknown): string {
   try {
     return String(error instanceof Error ? error.message : error).slice(0, maxErrorCharacters);
   } catch {
     // An object without a prototype, or one whose `toString` throws.
-    return 'it threw something that cannot be shown as text';
+    return 'the job threw a value that cannot be converted to a string';
   }
 }
 
@@ -146,23 +143,61 @@ export function outcomeJson(outcome: JobOutcome): Readonly<Record<string, unknow
   return { ...outcome, startedAt: outcome.startedAt.toISOString(), endedAt: outcome.endedAt.toISOString() };
 }
 
-/** Of a run that nobody ends: those who began it were lost, one after the other. */
-export function abandoned(begun: Begun, endedAt: Date): JobOutcome {
-  return { ...begun, state: 'failed', error: `whoever ran it was lost, ${begun.attempt} times`, endedAt };
+/** Returns the outcome of a run that has used up its attempts. */
+export function abandonedOutcome(start: RunStart, endedAt: Date): JobOutcome {
+  return { ...start, state: 'failed', error: `the job was interrupted ${start.attempt} times`, endedAt };
 }
 
-/** Names may hold any character, and still no name's keys lie among those of another. */
-export function pathOf(name: string): string {
+/** Escapes the name, so that a slash in it cannot put one job's keys under another job's prefix. */
+export function escapeName(name: string): string {
   check('name', name, shortText(limits.maxKeyBytes, 1));
   return encodeURIComponent(name);
 }
 
-/** What became of the job counts. A release that is not answered in its time is asked for until it is, or the session ends. */
-export async function giveBack(lock: Lock): Promise<void> {
+/** A release that times out continues in the background, and must not hide the job's outcome. */
+export async function releaseQuietly(lock: Lock): Promise<void> {
   await lock.release().catch(() => {});
 }
 
-/** Who runs it, unless the application says who it is. */
-export function runner(lock: Lock, by: string | undefined): string {
+export function instanceName(lock: Lock, by: string | undefined): string {
   return by ?? `session ${lock.guard().holder.session}`;
+}
+
+/** A stored job record. Any client can write these keys, so every field is validated. */
+type Fields = Readonly<Record<string, unknown>>;
+
+export function parseFields(entry: Entry): Fields {
+  const value = entry.json();
+  if (typeof value === 'object' && value !== null) return value as Fields;
+  throw invalidRecord(entry, 'the value is not an object');
+}
+
+export function parseRunStart(entry: Entry, fields: Fields): RunStart {
+  const { attempt, by, fence } = fields;
+  if (typeof by !== 'string' || typeof fence !== 'number' || typeof attempt !== 'number') {
+    throw invalidRecord(entry, 'by, fence or attempt is missing');
+  }
+  return { by, fence, attempt, startedAt: parseDate(entry, fields, 'startedAt') };
+}
+
+/** Returns `null` if the run is in progress or was interrupted. */
+export function parseOutcome(entry: Entry): JobOutcome | null {
+  const fields = parseFields(entry);
+  if (fields['state'] === 'running') return null;
+  const ended = { ...parseRunStart(entry, fields), endedAt: parseDate(entry, fields, 'endedAt') };
+  if (fields['state'] === 'done') return { ...ended, state: 'done', result: fields['result'] ?? null };
+  const { error } = fields;
+  if (fields['state'] === 'failed' && typeof error === 'string') return { ...ended, state: 'failed', error };
+  throw invalidRecord(entry, 'state must be running, done or failed');
+}
+
+export function parseDate(entry: Entry, fields: Fields, name: string): Date {
+  const text = fields[name];
+  const date = new Date(typeof text === 'string' ? text : Number.NaN);
+  if (Number.isNaN(date.getTime())) throw invalidRecord(entry, `${name} is not a date`);
+  return date;
+}
+
+export function invalidRecord({ key }: Entry, reason: string): ConclaveError {
+  return new ConclaveError('INVALID_ARGUMENT', `${key} is not a valid job record: ${reason}`);
 }

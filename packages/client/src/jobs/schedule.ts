@@ -1,36 +1,36 @@
 import { Cron } from 'croner';
 import { ConclaveError } from '../error.ts';
 
-/** When a job fires: instants that are the same on every instance, whatever its clock and its time zone. */
+/** The firing times of a job. They do not depend on the instance's time zone. */
 export interface Schedule {
-  /** The first behind `after`. Null: none, ever. */
+  /** Returns the first firing after the given time, or `null` if there is none. */
   next(after: Date): Date | null;
-  /** The last that is not later than `at`. Null: none, ever. */
+  /** Returns the last firing at or before the given time, or `null` if there is none. */
   latest(at: Date): Date | null;
 }
 
-/** No schedule has longer pauses than that of leap days. */
+/** Upper bound on the gap between two firings. Leap days can be eight years apart. */
 const longestPauseMs = 9 * 366 * 86_400_000;
 const resolutionMs = 1_000;
 
-/** Five fields, or six with seconds in front. Throws INVALID_ARGUMENT. */
-export function scheduleOf(expression: string, timezone: string): Schedule {
+/** Parses a cron expression with five fields, or six with leading seconds. */
+export function parseSchedule(expression: string, timezone: string): Schedule {
   try {
     const cron = new Cron(expression, { timezone, paused: true });
-    // An unknown zone is noticed when a time is computed.
+    // croner detects an unknown time zone only when it computes a time.
     cron.nextRun(new Date(0));
     return {
       next: (after) => cron.nextRun(after),
-      latest: (at) => latestOf((after) => cron.nextRun(after), at.getTime()),
+      latest: (at) => findLatest((after) => cron.nextRun(after), at.getTime()),
     };
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    throw new ConclaveError('INVALID_ARGUMENT', `schedule ${JSON.stringify(expression)}, ${timezone}: ${why}`);
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new ConclaveError('INVALID_ARGUMENT', `schedule ${JSON.stringify(expression)}, ${timezone}: ${reason}`);
   }
 }
 
-/** By looking forward only: how a schedule looks back differs between the hours of a day (croner 11.0.0, `previousRuns`). */
-function latestOf(next: (after: Date) => Date | null, atMs: number): Date | null {
+/** Searches with `next` only, because `previousRuns` in croner 11.0.0 is inconsistent across the hours of a day. */
+function findLatest(next: (after: Date) => Date | null, atMs: number): Date | null {
   const upTo = (fromMs: number): Date | null => {
     const found = next(new Date(fromMs));
     return found === null || found.getTime() > atMs ? null : found;
@@ -39,7 +39,7 @@ function latestOf(next: (after: Date) => Date | null, atMs: number): Date | null
   let found = upTo(atMs - backMs);
   while (found === null && backMs < longestPauseMs) found = upTo(atMs - (backMs *= 2));
   if (found === null) return null;
-  // Nothing fires in the nearer half of the way back, and in the farther one perhaps much.
+  // More firings may follow the one found. Bisect to find the last.
   let [low, high] = [found.getTime(), atMs];
   while (high - low >= resolutionMs) {
     const middleMs = Math.floor((low + high) / 2);

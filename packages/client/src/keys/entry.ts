@@ -3,27 +3,29 @@ import { ConclaveError } from '../error.ts';
 import { parseJson, toExactText, toText } from '../text.ts';
 import type { KeySpace } from './key-space.ts';
 
-/** A key as it stood at some revision, without its value. */
+/** A key and its metadata at one revision, without the value. */
 export interface KeyEntry {
-  /** The key as text. What is no UTF-8 shows replacement characters: use `keyBytes`. */
+  /** The key as text. If it is not valid UTF-8, this has replacement characters: use `keyBytes`. */
   readonly key: string;
   readonly keyBytes: Uint8Array;
-  /** At which the key came into being. */
+  /** The revision that created the key. */
   readonly createRevision: Revision;
-  /** Of the last write: what `ifRevision` compares. */
+  /** The revision of the last write. Pass it as `ifRevision` for a compare-and-set. */
   readonly modRevision: Revision;
-  /** Number of writes since it came into being. */
+  /** Number of writes since the key was created, starting at 1. */
   readonly version: number;
-  /** The session or lease that it ends with; null: it stays. */
+  /** ID of the session or lease that the key is attached to, or `null` if the key is permanent. */
   readonly lease: number | null;
 }
 
+/** A key with its value and metadata at one revision. */
 export interface Entry extends KeyEntry {
   readonly value: Uint8Array;
+  /** Decodes the value as UTF-8. */
   text(): string;
   /**
-   * Parses the value as JSON. Throws INVALID_ARGUMENT if it is not valid JSON. Integers beyond 2^53 and other numbers
-   * that JavaScript cannot represent are rounded. Use `config` to check the result with a schema.
+   * Parses the value as JSON. Numbers that JavaScript cannot represent, such as integers above 2^53, are rounded.
+   * @throws `INVALID_ARGUMENT` if the value is not valid JSON.
    */
   json(): unknown;
 }
@@ -37,12 +39,12 @@ class EntryView implements Entry {
   readonly value: Uint8Array;
 
   constructor({ createRevision, key, lease, modRevision, value, version }: KeyValue, space: KeySpace) {
-    this.keyBytes = space.own(key);
+    this.keyBytes = space.stripPrefix(key);
     this.createRevision = createRevision;
     this.modRevision = modRevision;
     this.version = version;
     this.lease = lease;
-    // Without a value it is only ever given out as a KeyEntry.
+    // An entry without a value is only exposed as a KeyEntry.
     this.value = value === null ? new Uint8Array(0) : value.slice();
   }
 
@@ -65,10 +67,10 @@ class EntryView implements Entry {
   }
 }
 
-export function entryOf(keyValue: KeyValue, space: KeySpace): Entry {
+export function toEntry(keyValue: KeyValue, space: KeySpace): Entry {
   return new EntryView(keyValue, space);
 }
 
-export function entryOrNull(keyValue: KeyValue | null | undefined, space: KeySpace): Entry | null {
-  return keyValue === null || keyValue === undefined ? null : entryOf(keyValue, space);
+export function toEntryOrNull(keyValue: KeyValue | null | undefined, space: KeySpace): Entry | null {
+  return keyValue === null || keyValue === undefined ? null : toEntry(keyValue, space);
 }

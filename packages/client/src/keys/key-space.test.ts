@@ -3,18 +3,18 @@ import { test } from 'node:test';
 import { Harness } from '../../testing/harness.ts';
 import { type Key, KeySpace, type Selector } from './key-space.ts';
 
-/** As a program gets it from JSON or from an unset variable. */
+/** Simulates an unset variable or a missing JSON field. */
 const missing = undefined as unknown as Key;
 const whole = new KeySpace();
 
-test('what is named by a Node Buffer is copied: the range behind it is right, and the buffer stays as it was', () => {
+test('a range copies a Node.js Buffer instead of sharing its memory', () => {
   const prefix = Buffer.from('config/');
   const { end, key } = whole.range({ prefix });
   prefix.fill(0x78);
   assert.deepEqual([key, end], [new TextEncoder().encode('config/'), new TextEncoder().encode('config0')]);
 });
 
-test('a selector without a value, with an unknown property or of two kinds is rejected', () => {
+test('a selector with a missing value, an unknown property or conflicting properties is rejected', () => {
   const wrong: readonly unknown[] = [
     undefined,
     null,
@@ -51,7 +51,7 @@ test('a selector without a value, with an unknown property or of two kinds is re
   assert.throws(() => whole.range({ key: 'a', prefix: 'a' }), { message: /got \{ key, prefix \}$/ });
 });
 
-test('everything is deleted by { all: true } alone, and read by an empty prefix, too', () => {
+test('an empty prefix can read all keys, but deleting them requires { all: true }', () => {
   for (const space of [whole, whole.within('app/')]) {
     const all = space.range({ all: true });
     assert.deepEqual(space.range({ prefix: '' }), all);
@@ -66,7 +66,7 @@ test('everything is deleted by { all: true } alone, and read by an empty prefix,
   }
 });
 
-test('different texts stay different: half of a surrogate pair is rejected, wherever a text becomes a name', async (context) => {
+test('a lone surrogate is rejected in keys, values and names', async (context) => {
   const { client } = await (await Harness.start(context, 1)).client();
   const half = '\ud800';
   const message = { code: 'INVALID_ARGUMENT', message: /must be well-formed Unicode, got "\\ud800"$/ };
@@ -79,7 +79,7 @@ test('different texts stay different: half of a surrogate pair is rejected, wher
   assert.equal((await client.get('pair'))?.text(), '😀');
 });
 
-test('a deletion whose selector misses its value deletes nothing, alone and in a transaction', async (context) => {
+test('a delete with an undefined selector value deletes nothing, even in a transaction', async (context) => {
   const { client } = await (await Harness.start(context, 1)).client();
   const space = client.namespace('app/');
   await client.put('other', '1');

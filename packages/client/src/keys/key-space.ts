@@ -3,12 +3,12 @@ import { checkSize, invalidArgument, isBytes } from '../argument.ts';
 import { ConclaveError } from '../error.ts';
 import { toBytes, toText } from '../text.ts';
 
-/** Text stands for its UTF-8 bytes. */
+/** A key or name. Strings are encoded as UTF-8, and keys sort by their bytes. */
 export type Key = string | Uint8Array;
 
 /**
- * Selects one key, all keys with a prefix, all keys from `from` on and before `to` (without `to`: to the last), or all
- * keys that the client or namespace sees. Deleting everything needs `{ all: true }`.
+ * Selects one key, a prefix, a range, or all keys in the namespace. A range includes `from` and excludes `to`, and is
+ * open-ended without `to`. Deleting every key requires `{ all: true }`.
  */
 export type Selector =
   | Key
@@ -17,7 +17,7 @@ export type Selector =
   | { readonly from: Key; readonly to?: Key }
   | { readonly all: true };
 
-/** The keys that one client or namespace sees: all, or those with a prefix that its user neither writes nor reads. */
+/** Translates between the application's keys and stored keys by adding and stripping a namespace prefix. */
 export class KeySpace {
   readonly #prefix: Uint8Array;
 
@@ -34,23 +34,23 @@ export class KeySpace {
     return new KeySpace(this.#bound(prefix, 'prefix'));
   }
 
-  /** Returns the whole key. `name` is the argument's name in messages. */
+  /** Returns the key with the prefix. `name` is the argument's name in error messages. */
   key(key: Key, name = 'key'): Uint8Array {
-    return this.#whole(key, name, 1, limits.maxKeyBytes);
+    return this.#addPrefix(key, name, 1, limits.maxKeyBytes);
   }
 
-  /** Returns the whole name of a lock, a semaphore or an election. */
+  /** Returns the name of a lock, semaphore or election with the prefix. */
   lockName(lock: Key, name = 'name'): Uint8Array {
-    return this.#whole(lock, name, 1, limits.maxLockNameBytes);
+    return this.#addPrefix(lock, name, 1, limits.maxLockNameBytes);
   }
 
-  /** Returns where a range begins or ends, which can be the empty key. */
+  /** Unlike a key, the bound of a range may be empty. */
   #bound(key: Key, name: string): Uint8Array {
-    return this.#whole(key, name, 0, limits.maxKeyBytes);
+    return this.#addPrefix(key, name, 0, limits.maxKeyBytes);
   }
 
-  #whole(own: Key, name: string, minBytes: number, maxBytes: number): Uint8Array {
-    let bytes = toBytes(own, name);
+  #addPrefix(key: Key, name: string, minBytes: number, maxBytes: number): Uint8Array {
+    let bytes = toBytes(key, name);
     if (this.#prefix.length > 0) {
       const joined = new Uint8Array(this.#prefix.length + bytes.length);
       joined.set(this.#prefix);
@@ -61,8 +61,8 @@ export class KeySpace {
     return bytes;
   }
 
-  /** Returns the key as the user of this space knows it. Copied, because a decoded key is a view of its whole frame. */
-  own(key: Uint8Array): Uint8Array {
+  /** Returns a copy, because a decoded key is a view that would keep its whole frame in memory. */
+  stripPrefix(key: Uint8Array): Uint8Array {
     return key.slice(this.#prefix.length);
   }
 
@@ -80,7 +80,7 @@ export class KeySpace {
     return { key: this.#bound(selector.from, 'from'), end };
   }
 
-  /** Returns the range of a deletion. Throws INVALID_ARGUMENT if it has every key and is not `{ all: true }`. */
+  /** Like `range`, but rejects a selector that covers every key unless it is `{ all: true }`. */
   deletedRange(selector: Selector): KeyRange {
     const range = this.range(selector);
     if (isKey(selector) || 'key' in selector || 'to' in selector || 'all' in selector) return range;
@@ -103,13 +103,13 @@ export class KeySpace {
   }
 }
 
-/** What a selector that is no key may consist of. */
-const fieldsOfSelectors: ReadonlySet<string> = new Set(['all', 'from', 'from,to', 'key', 'prefix']);
+/** The valid combinations of properties in a selector object, sorted and joined. */
+const selectorShapes: ReadonlySet<string> = new Set(['all', 'from', 'from,to', 'key', 'prefix']);
 
-/** A property that is present without a value counts: it would select more than the caller meant. */
+/** Counts properties that are `undefined`, because ignoring one would select more keys than intended. */
 function checkFields(selector: Exclude<Selector, Key>): void {
   const isObject = typeof selector === 'object' && selector !== null && !Array.isArray(selector);
-  if (isObject && fieldsOfSelectors.has(Object.keys(selector).toSorted().join())) return;
+  if (isObject && selectorShapes.has(Object.keys(selector).toSorted().join())) return;
   const expected = 'a key, { key }, { prefix }, { from }, { from, to } or { all: true }';
   if (!isObject) throw invalidArgument('selector', expected, selector);
   const fields = Object.keys(selector).join(', ');
@@ -129,7 +129,6 @@ function endOfPrefix(prefix: Uint8Array): Uint8Array {
   return end;
 }
 
-/** Returns the key for messages. */
-export function shown(key: Key): string {
+export function formatKey(key: Key): string {
   return typeof key === 'string' ? key : toText(key);
 }

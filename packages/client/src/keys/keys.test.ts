@@ -7,7 +7,7 @@ import { KeySpace } from './key-space.ts';
 /** Is `true` only when the two types are the same. */
 type Same<A, B> = [A] extends [B] ? ([B] extends [A] ? true : false) : false;
 
-test('a large range is listed whole at one revision, forwards and backwards, at once and one by one', async (context) => {
+test('a large range is listed at one revision, in both directions, awaited or iterated', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const value = new Uint8Array(30_000);
@@ -27,7 +27,7 @@ test('a large range is listed whole at one revision, forwards and backwards, at 
   assert.equal(some.more, true);
   const taken: string[] = [];
   for await (const { key } of client.list({ prefix: 'k/' }, { reverse: true })) {
-    // What is written while it is read does not show.
+    // A write during the iteration is not visible to it.
     if (taken.length === 1) await client.delete({ prefix: 'k/00' });
     taken.push(key);
   }
@@ -41,7 +41,7 @@ test('a large range is listed whole at one revision, forwards and backwards, at 
   await assert.rejects(client.list({ prefix: 'k/' }, { limit: -1 }), { code: 'INVALID_ARGUMENT' });
 });
 
-test('a namespace adds its prefix to everything and takes it off again', async (context) => {
+test('a namespace adds its prefix to keys and locks, and strips it from returned keys', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const space = client.namespace('app/').namespace('one/');
@@ -62,7 +62,7 @@ test('a namespace adds its prefix to everything and takes it off again', async (
   assert.equal(done.ok, true);
 });
 
-test('bytes are as good as text, and are neither shared nor changed', async (context) => {
+test('binary keys and values are copied and returned unchanged', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const key = Uint8Array.of(1, 0xff, 0);
@@ -110,11 +110,11 @@ test('the result of a transaction has the types of its steps', async (context) =
   void (true satisfies Same<typeof compared, PutDone | CompareLost>);
   const keys = await client.list('b', { keysOnly: true });
   void (true satisfies Same<typeof keys.entries, readonly KeyEntry[]>);
-  // @ts-expect-error a transaction needs something to do
+  // @ts-expect-error `then` is required
   await assert.rejects(client.txn({ if: [] }));
 });
 
-test('a read that names what the caller has is as fresh as any, and brings the value only when it is another', async (context) => {
+test('ifModifiedSince transfers the value only if it has changed', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other, network } = await harness.client();
@@ -133,7 +133,7 @@ test('a read that names what the caller has is as fresh as any, and brings the v
   assert.equal(await other.get('k', { ifModifiedSince: revision }), null);
 });
 
-test('a list that is read more slowly than history is kept says so, and one that is read slowly does not run out of time', async (context) => {
+test('a slow iteration does not time out, but fails if its revision is compacted', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client, network } = await harness.client();
   const value = new Uint8Array(400_000);
@@ -154,7 +154,7 @@ test('a list that is read more slowly than history is kept says so, and one that
   await assert.rejects(reading(), { code: 'COMPACTED', message: /list: revision 8 was compacted between two pages/ });
 });
 
-test('JSON is parsed behind a byte order mark, and invalid UTF-8 is an error instead of replacement characters', async (context) => {
+test('json() ignores a byte order mark and rejects invalid UTF-8', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
   await client.put('bom', '\ufeff{"a":1}');

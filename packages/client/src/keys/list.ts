@@ -1,21 +1,23 @@
-import { type KeyRange, type Range, type RangeResult, type Revision } from '@conclave/protocol';
+import type { KeyRange, Range, RangeResult, Revision } from '@conclave/protocol';
 import { boolean, checkOptions, integer, type Rules } from '../argument.ts';
-import { waitingFor } from '../call.ts';
+import { type Deadline, toCallOptions, toDeadline } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
-import { type Entry, entryOf, type KeyEntry } from './entry.ts';
+import { type Entry, type KeyEntry, toEntry } from './entry.ts';
 import type { KeySpace, Selector } from './key-space.ts';
 import { type ReadOptions, rangeOperation, readRules } from './read.ts';
 
-/** `timeoutMs`: for the whole list; when it is iterated over, for each page. */
+/**
+ * Options for `Client.list`. `timeoutMs` covers the whole list when it is awaited, and each page when it is iterated.
+ */
 export interface ListOptions extends ReadOptions {
-  /** At most so many entries; all, if not given. */
+  /** Maximum number of entries. Default: no limit. */
   readonly limit?: number;
-  /** From the last key to the first. */
+  /** Lists in descending key order. Default: `false`. */
   readonly reverse?: boolean;
-  /** Entries without values. */
+  /** Omits the values. Default: `false`. */
   readonly keysOnly?: boolean;
-  /** No entries, only how many there are. */
+  /** Returns only `count` and no entries. Default: `false`. */
   readonly countOnly?: boolean;
 }
 
@@ -28,23 +30,25 @@ const listRules: Rules<ListOptions> = {
 };
 
 export interface List<E extends KeyEntry = Entry> {
-  /** Of all pages: they show the same state. */
+  /** The revision at which all entries were read. */
   readonly revision: Revision;
   readonly entries: readonly E[];
-  /** The limit left some out. */
+  /** Whether `limit` cut the list short. */
   readonly more: boolean;
-  /** Of all keys in the range. */
+  /** Total number of selected keys, regardless of `limit`. */
   readonly count: number;
+  /** How stale a local read may be, in milliseconds. `null` for a linearizable read. */
   readonly stalenessMs: number | null;
 }
 
 /**
- * A promise of the whole list, or its entries one by one, read page by page as they are taken: of a range of any size, one page is in memory. The first
- * is asked for at once. All are of one revision; if history is compacted beyond it before the last one was taken, COMPACTED says so.
+ * The result of `Client.list`. Await it for the whole list, or iterate over it to fetch 1,000 entries at a time. All
+ * pages are read at one revision. If that revision is compacted before the last page, the listing fails with
+ * `COMPACTED`.
  */
 export type Listing<E extends KeyEntry = Entry> = Promise<List<E>> & AsyncIterable<E>;
 
-/** Few enough that a member is done with them in a few ms: others wait for it meanwhile. */
+/** Small enough for a member to serve in a few milliseconds. */
 const pageEntries = 1_000;
 
 interface Page {
@@ -52,79 +56,76 @@ interface Page {
   readonly stalenessMs: number | null;
 }
 
-/** Pages of one range at one revision: later ones are of the revision that the first one showed. */
+/** Reads a range page by page, at the revision of the first page. */
 class Pages {
   readonly #core: ClientCore;
   readonly #options: ListOptions;
-  #deadlineMs: number;
-  #hasBegun = false;
+  #deadline: Deadline;
+  #hasFirstPage = false;
   #range: KeyRange;
-  #left: number;
+  #remaining: number;
   #revision: Revision | null;
 
   constructor(core: ClientCore, range: KeyRange, options: ListOptions) {
     const { limit = Number.POSITIVE_INFINITY, revision = null } = options;
     this.#core = core;
     this.#options = options;
-    this.#deadlineMs = waitingFor(core, options).deadlineMs;
+    this.#deadline = toDeadline(core.environment, options);
     this.#range = range;
-    this.#left = limit;
+    this.#remaining = limit;
     this.#revision = revision;
   }
 
-  /** Whoever takes one entry after the other may take his time with each. */
-  beginPage(): void {
-    this.#deadlineMs = waitingFor(this.#core, this.#options).deadlineMs;
+  /** Restarts the timeout, so that an iterating consumer's own time does not count. */
+  resetDeadline(): void {
+    this.#deadline = toDeadline(this.#core.environment, this.#options);
   }
 
-  /** There is more behind what was asked for so far, and it is asked for. */
-  get goesOn(): boolean {
-    return this.#left > 0;
+  get hasNext(): boolean {
+    return this.#remaining > 0;
   }
 
   async next(): Promise<Page> {
-    const { consistency, countOnly = false, keysOnly = false, reverse = false, signal } = this.#options;
+    const { consistency, countOnly = false, keysOnly = false, reverse = false } = this.#options;
     const operation: Range = rangeOperation(this.#range, {
       revision: this.#revision,
-      limit: Math.min(this.#left, pageEntries),
+      limit: Math.min(this.#remaining, pageEntries),
       order: reverse ? 'descending' : 'ascending',
       keysOnly,
       countOnly,
     });
-    const timeoutMs = Math.max(0, this.#deadlineMs - this.#core.environment.clock.nowMs());
-    const waiting = signal === undefined ? { timeoutMs } : { timeoutMs, signal };
     const { result, stalenessMs } = await this.#core
-      .query('list', operation, { consistency, ...waiting })
-      .catch((error: unknown) => this.#failed(error));
-    this.#hasBegun = true;
-    this.#left -= result.entries.length;
+      .query('list', operation, { consistency, ...toCallOptions(this.#core.environment, this.#deadline) })
+      .catch((error: unknown) => this.#rethrow(error));
+    this.#hasFirstPage = true;
+    this.#remaining -= result.entries.length;
     this.#revision = result.revision;
     const last = result.entries.at(-1);
-    if (!result.more || last === undefined) this.#left = 0;
+    if (!result.more || last === undefined) this.#remaining = 0;
     else if (reverse) this.#range = { key: this.#range.key, end: last.key };
-    else this.#range = { key: behind(last.key), end: this.#range.end };
+    else this.#range = { key: keyAfter(last.key), end: this.#range.end };
     return { result, stalenessMs };
   }
 
-  #failed(error: unknown): never {
-    if (!this.#hasBegun || !ConclaveError.is(error, 'COMPACTED')) throw error;
-    const message = `list: revision ${this.#revision} was compacted between two pages: begin anew, or have history kept longer`;
+  #rethrow(error: unknown): never {
+    if (!this.#hasFirstPage || !ConclaveError.is(error, 'COMPACTED')) throw error;
+    const message = `list: revision ${this.#revision} was compacted between two pages; retry or increase retention`;
     throw new ConclaveError('COMPACTED', message, { details: error.details, cause: error });
   }
 }
 
 export function list(core: ClientCore, space: KeySpace, selector: Selector, options: ListOptions): Listing {
-  const taken = { byIterator: false };
+  const consumed = { byIterator: false };
   const first = firstPage(core, space, selector, options);
-  // Decided when the first page is there: `for await` has said by then that it takes the pages itself.
+  // By the time the first page arrives, `for await` has requested its iterator and takes over the paging.
   const whole = (async (): Promise<List> => {
     const { page, pages } = await first;
     const { count, revision } = page.result;
-    const entries = page.result.entries.map((entry) => entryOf(entry, space));
+    const entries = page.result.entries.map((entry) => toEntry(entry, space));
     let { more } = page.result;
-    while (!taken.byIterator && pages.goesOn) {
+    while (!consumed.byIterator && pages.hasNext) {
       const { result } = await pages.next();
-      for (const entry of result.entries) entries.push(entryOf(entry, space));
+      for (const entry of result.entries) entries.push(toEntry(entry, space));
       more = result.more;
     }
     return { revision, entries, more, count, stalenessMs: page.stalenessMs };
@@ -132,15 +133,15 @@ export function list(core: ClientCore, space: KeySpace, selector: Selector, opti
   const iterate = async function* (): AsyncGenerator<Entry, void, void> {
     const { page, pages } = await first;
     for (let { result } = page; ; { result } = await pages.next()) {
-      for (const entry of result.entries) yield entryOf(entry, space);
-      if (!pages.goesOn) return;
-      pages.beginPage();
+      for (const entry of result.entries) yield toEntry(entry, space);
+      if (!pages.hasNext) return;
+      pages.resetDeadline();
     }
   };
   return Object.assign(whole, {
     [Symbol.asyncIterator]: (): AsyncIterator<Entry> => {
-      taken.byIterator = true;
-      // Whoever iterates is told there what is wrong.
+      consumed.byIterator = true;
+      // The iterator reports errors instead.
       whole.catch(() => {});
       return iterate();
     },
@@ -158,8 +159,8 @@ async function firstPage(
   return { pages, page: await pages.next() };
 }
 
-/** The first key behind `key`. */
-function behind(key: Uint8Array): Uint8Array {
+/** Returns the smallest key greater than `key`. */
+function keyAfter(key: Uint8Array): Uint8Array {
   const next = new Uint8Array(key.length + 1);
   next.set(key);
   return next;

@@ -2,18 +2,21 @@ import type { Consistency, KeyRange, Range, Revision } from '@conclave/protocol'
 import { checkOptions, needsValue, oneOf, type Rules, revisionNumber } from '../argument.ts';
 import { type CallOptions, callRules } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
-import { type Entry, entryOrNull } from './entry.ts';
-import { type Key, type KeySpace, shown } from './key-space.ts';
+import { type Entry, toEntryOrNull } from './entry.ts';
+import { formatKey, type Key, type KeySpace } from './key-space.ts';
 
 export interface ReadOptions extends CallOptions {
-  /** `linearizable`, unless said otherwise. `local`: what the member has, also without a quorum; `read` and `list` say how old it is. */
+  /**
+   * `linearizable`, the default, sees every acknowledged write. `local` reads the connected member's state, which works
+   * without a quorum but may be stale. Neither returns state older than this client has already seen.
+   */
   readonly consistency?: Consistency;
-  /** The state as it was then. */
+  /** Reads at a past revision. Fails with `COMPACTED` if it is no longer available. Default: the current revision. */
   readonly revision?: Revision;
 }
 
 export interface ReadSinceOptions extends CallOptions {
-  /** The newest revision at which the caller has the key: the `modRevision` of the entry, or the `revision` of a read. */
+  /** The revision of the caller's copy: the entry's `modRevision`, or the `revision` of an earlier read. */
   readonly ifModifiedSince: Revision;
 }
 
@@ -26,27 +29,26 @@ const getRules: Rules<ReadOptions & ReadSinceOptions> = { ...readRules, ifModifi
 
 export interface ReadResult {
   readonly entry: Entry | null;
-  /** That the answer reflects. */
+  /** The revision that was read. */
   readonly revision: Revision;
-  /** How old it may be. Null: it is linearizable. */
+  /** How stale a local read may be, in milliseconds. `null` for a linearizable read. */
   readonly stalenessMs: number | null;
 }
 
-/** Field by field: two objects spread into one cost four times as much. */
-export function rangeOperation(range: KeyRange, wanted: Partial<Omit<Range, 'type' | 'range'>> = {}): Range {
+/** Copies field by field, which is four times faster than spreading defaults and overrides. */
+export function rangeOperation(range: KeyRange, overrides: Partial<Omit<Range, 'type' | 'range'>> = {}): Range {
   return {
     type: 'range',
     range,
-    revision: wanted.revision ?? null,
-    limit: wanted.limit ?? 0,
-    order: wanted.order ?? 'ascending',
-    keysOnly: wanted.keysOnly ?? false,
-    countOnly: wanted.countOnly ?? false,
-    modifiedSince: wanted.modifiedSince ?? null,
+    revision: overrides.revision ?? null,
+    limit: overrides.limit ?? 0,
+    order: overrides.order ?? 'ascending',
+    keysOnly: overrides.keysOnly ?? false,
+    countOnly: overrides.countOnly ?? false,
+    modifiedSince: overrides.modifiedSince ?? null,
   };
 }
 
-/** `unchanged`: as fresh as any other read, and without the value, because the caller has it. */
 export async function get(
   core: ClientCore,
   space: KeySpace,
@@ -57,14 +59,14 @@ export async function get(
   const since = options.ifModifiedSince ?? null;
   const range = { key: space.key(key), end: null };
   const operation = rangeOperation(range, { revision: options.revision ?? null, modifiedSince: since });
-  const { result } = await core.query(`get ${shown(key)}`, operation, options);
+  const { result } = await core.query(`get ${formatKey(key)}`, operation, options);
   const [entry] = result.entries;
-  return since !== null && entry?.value === null ? 'unchanged' : entryOrNull(entry, space);
+  return since !== null && entry?.value === null ? 'unchanged' : toEntryOrNull(entry, space);
 }
 
 export async function read(core: ClientCore, space: KeySpace, key: Key, options: ReadOptions): Promise<ReadResult> {
   checkOptions(options, readRules);
   const operation = rangeOperation({ key: space.key(key), end: null }, { revision: options.revision ?? null });
-  const { result, stalenessMs } = await core.query(`get ${shown(key)}`, operation, options);
-  return { entry: entryOrNull(result.entries[0], space), revision: result.revision, stalenessMs };
+  const { result, stalenessMs } = await core.query(`get ${formatKey(key)}`, operation, options);
+  return { entry: toEntryOrNull(result.entries[0], space), revision: result.revision, stalenessMs };
 }

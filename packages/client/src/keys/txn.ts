@@ -12,9 +12,9 @@ import {
   array,
   boolean,
   check,
+  checkedLater,
   checkOptions,
   checkPart,
-  converted,
   integer,
   needsValue,
   object,
@@ -25,13 +25,16 @@ import { type WriteOptions, writeRules } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
 import type { Guard } from '../lock/hold.ts';
-import { leaseOf, leaseRule, type Session, sessionRule } from '../session/session.ts';
+import { leaseRule, resolveLease, type Session, sessionRule } from '../session/session.ts';
 import { toValue } from '../text.ts';
-import { type Entry, entryOf, entryOrNull } from './entry.ts';
+import { type Entry, toEntry, toEntryOrNull } from './entry.ts';
 import type { Key, KeySpace, Selector } from './key-space.ts';
 import { rangeOperation } from './read.ts';
 
-/** A key that does not exist compares as version, create, mod and lease 0; of its value every compare fails but `!=`. */
+/**
+ * A condition of a transaction. For a missing key, `version`, `create`, `mod` and `lease` are 0, and every `value`
+ * comparison except `!=` is false.
+ */
 export type TxnCompare =
   | {
       readonly key: Key;
@@ -40,17 +43,20 @@ export type TxnCompare =
       readonly value: number;
     }
   | { readonly key: Key; readonly target: 'value'; readonly op: Relation; readonly value: string | Uint8Array }
-  /** `lock.guard()`: the lock is held under this very fence. */
+  /** The result of `lock.guard()`. */
   | Guard;
 
+/** A transaction step that reads one key. */
 export interface TxnGet {
   readonly get: Key;
 }
+/** A transaction step that reads a range. The options are those of `Client.list`. */
 export interface TxnList {
   readonly list: Selector;
   readonly limit?: number;
   readonly reverse?: boolean;
 }
+/** A transaction step that writes a key. The options are those of `Client.put`. */
 export interface TxnPut {
   readonly put: Key;
   readonly value: string | Uint8Array;
@@ -58,13 +64,14 @@ export interface TxnPut {
   readonly lease?: number;
   readonly previous?: boolean;
 }
+/** A transaction step that deletes keys. The options are those of `Client.delete`. */
 export interface TxnDelete {
   readonly delete: Selector;
   readonly previous?: boolean;
 }
 export type TxnStep = TxnGet | TxnList | TxnPut | TxnDelete;
 
-/** What one step answers. */
+/** The result of one transaction step. */
 export type TxnStepResult<S> = S extends TxnGet
   ? Entry | null
   : S extends TxnList
@@ -80,35 +87,38 @@ export type TxnResults<Steps extends readonly TxnStep[]> = {
 };
 
 export interface TxnRequest<Then extends readonly TxnStep[], Else extends readonly TxnStep[]> {
-  /** All must hold for `then` to run; with none, it runs. */
+  /** The conditions. If there are none, `then` runs. */
   readonly if?: readonly TxnCompare[];
+  /** The steps to run if all conditions are true. `then` and `else` together may have up to 1,024 steps. */
   readonly then: Then;
+  /** The steps to run otherwise. */
   readonly else?: Else;
 }
 
+/** The result of a transaction: the branch that ran, and one result for each of its steps. */
 export type TxnDone<Then extends readonly TxnStep[], Else extends readonly TxnStep[]> =
   | { readonly branch: 'then'; readonly ok: true; readonly revision: Revision; readonly results: TxnResults<Then> }
   | { readonly branch: 'else'; readonly ok: false; readonly revision: Revision; readonly results: TxnResults<Else> };
 
 const requestRules: Rules<TxnRequest<[], []>> = { if: needsValue(array), then: needsValue(array), else: array };
 const stepRules = {
-  get: { get: converted } satisfies Rules<TxnGet>,
-  list: { list: converted, limit: integer(1, limits.maxRangeEntries), reverse: boolean } satisfies Rules<TxnList>,
+  get: { get: checkedLater } satisfies Rules<TxnGet>,
+  list: { list: checkedLater, limit: integer(1, limits.maxRangeEntries), reverse: boolean } satisfies Rules<TxnList>,
   put: {
-    put: converted,
-    value: converted,
+    put: checkedLater,
+    value: checkedLater,
     session: sessionRule,
     lease: leaseRule,
     previous: boolean,
   } satisfies Rules<TxnPut>,
-  delete: { delete: converted, previous: boolean } satisfies Rules<TxnDelete>,
+  delete: { delete: checkedLater, previous: boolean } satisfies Rules<TxnDelete>,
 };
 const stepKinds = ['get', 'list', 'put', 'delete'] as const;
 const compareRules: Rules<Exclude<TxnCompare, Guard>> = {
-  key: converted,
+  key: checkedLater,
   target: oneOf('version', 'create', 'mod', 'lease', 'value', 'lock'),
   op: oneOf('=', '!=', '<', '>'),
-  value: converted,
+  value: checkedLater,
 };
 
 export async function txn<const Then extends readonly TxnStep[], const Else extends readonly TxnStep[]>(
@@ -120,13 +130,13 @@ export async function txn<const Then extends readonly TxnStep[], const Else exte
   checkPart('request', request, requestRules);
   check('then', request.then, array);
   checkOptions(options, writeRules);
-  const operationsOf = (steps: readonly TxnStep[], name: string): TxnOperation[] =>
-    steps.map((step, at) => operationOf(step, `${name}[${at}]`, core, space));
+  const toOperations = (steps: readonly TxnStep[], name: string): TxnOperation[] =>
+    steps.map((step, index) => toOperation(step, `${name}[${index}]`, core, space));
   const operation: Txn = {
     type: 'txn',
-    compares: (request.if ?? []).map((compare, at) => compareOf(compare, `if[${at}]`, space)),
-    then: operationsOf(request.then, 'then'),
-    else: operationsOf(request.else ?? [], 'else'),
+    compares: (request.if ?? []).map((compare, index) => toCompare(compare, `if[${index}]`, space)),
+    then: toOperations(request.then, 'then'),
+    else: toOperations(request.else ?? [], 'else'),
   };
   // The caller may reuse its arrays while it waits.
   const [then, otherwise] = [[...request.then], [...(request.else ?? [])]];
@@ -134,8 +144,8 @@ export async function txn<const Then extends readonly TxnStep[], const Else exte
     ? (await core.query('txn', operation, options)).result
     : await core.mutate('txn', operation, options);
   const steps: readonly TxnStep[] = result.succeeded ? then : otherwise;
-  const results = steps.map((step, at) => resultOf(step, result.results[at], space));
-  // The shape of the results is that of the steps, one by one; the compiler cannot follow the loop.
+  const results = steps.map((step, index) => toStepResult(step, result.results[index], space));
+  // Each result matches the type of its step, which the compiler cannot infer through `map`.
   return {
     branch: result.succeeded ? 'then' : 'else',
     ok: result.succeeded,
@@ -144,7 +154,7 @@ export async function txn<const Then extends readonly TxnStep[], const Else exte
   } as TxnDone<Then, Else>;
 }
 
-function compareOf(compare: TxnCompare, name: string, space: KeySpace): Compare {
+function toCompare(compare: TxnCompare, name: string, space: KeySpace): Compare {
   check(name, compare, object);
   if (compare.target === 'lock') return compare;
   checkPart(name, compare, compareRules);
@@ -158,9 +168,9 @@ function compareOf(compare: TxnCompare, name: string, space: KeySpace): Compare 
   return { target: compare.target, key, relation: compare.op, operand: compare.value };
 }
 
-function operationOf(step: TxnStep, name: string, core: ClientCore, space: KeySpace): TxnOperation {
+function toOperation(step: TxnStep, name: string, core: ClientCore, space: KeySpace): TxnOperation {
   check(name, step, object);
-  const kind = stepKinds.find((one) => one in step);
+  const kind = stepKinds.find((item) => item in step);
   if (kind === undefined)
     throw new ConclaveError('INVALID_ARGUMENT', `${name} must be a get, a list, a put or a delete`);
   checkPart(name, step, stepRules[kind]);
@@ -172,21 +182,21 @@ function operationOf(step: TxnStep, name: string, core: ClientCore, space: KeySp
   if ('put' in step) {
     const key = space.key(step.put, `${name}.put`);
     const value = toValue(step.value, `${name}.value`);
-    return { type: 'put', key, value, lease: leaseOf(core, step), returnPrevious: step.previous ?? false };
+    return { type: 'put', key, value, lease: resolveLease(core, step), returnPrevious: step.previous ?? false };
   }
   return { type: 'delete', range: space.deletedRange(step.delete), returnPrevious: step.previous ?? false };
 }
 
-function resultOf(
+function toStepResult(
   step: TxnStep,
   result: WireResult['results'][number] | undefined,
   space: KeySpace,
 ): TxnStepResult<TxnGet> | TxnStepResult<TxnList> | TxnStepResult<TxnPut> | TxnStepResult<TxnDelete> {
-  if (result?.type === 'put') return { previous: entryOrNull(result.previous, space) };
+  if (result?.type === 'put') return { previous: toEntryOrNull(result.previous, space) };
   if (result?.type === 'delete') {
-    return { deleted: result.deleted, previous: result.previous.map((one) => entryOf(one, space)) };
+    return { deleted: result.deleted, previous: result.previous.map((item) => toEntry(item, space)) };
   }
   if (result === undefined) throw new ConclaveError('PROTOCOL', 'txn: a step has no result', { outcome: 'unknown' });
-  if ('get' in step) return entryOrNull(result.entries[0], space);
-  return { entries: result.entries.map((one) => entryOf(one, space)), more: result.more, count: result.count };
+  if ('get' in step) return toEntryOrNull(result.entries[0], space);
+  return { entries: result.entries.map((item) => toEntry(item, space)), more: result.more, count: result.count };
 }

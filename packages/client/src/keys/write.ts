@@ -1,23 +1,23 @@
-import type { Put, Revision } from '@conclave/protocol';
+import type { KeyValue, Put, Revision } from '@conclave/protocol';
 import { boolean, checkOptions, needsValue, type Rules, revisionNumber } from '../argument.ts';
 import { type WriteOptions, writeRules } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
-import { coreOf, leaseOf, leaseRule, type Session, sessionRule } from '../session/session.ts';
-import type { SessionCore } from '../session/session-core.ts';
+import type { SessionIdentity } from '../session/identity.ts';
+import { getIdentity, leaseRule, resolveLease, type Session, sessionRule } from '../session/session.ts';
 import { toValue } from '../text.ts';
-import { type Entry, entryOrNull } from './entry.ts';
-import { type Key, type KeySpace, type Selector, shown } from './key-space.ts';
+import { type Entry, toEntry, toEntryOrNull } from './entry.ts';
+import { formatKey, type Key, type KeySpace, type Selector } from './key-space.ts';
 import { rangeOperation } from './read.ts';
 
 export interface PutOptions extends WriteOptions {
-  /** The key ends with this session. */
+  /** Deletes the key when this session ends. */
   readonly session?: Session;
-  /** The key ends with this lease. */
+  /** Deletes the key when this lease ends. Cannot be combined with `session`. */
   readonly lease?: number;
-  /** Only if the key was last written at this revision; 0: only if there is none. */
+  /** Writes only if the key's `modRevision` equals this value. Use 0 to require that the key does not exist. */
   readonly ifRevision?: Revision;
-  /** Answer with what was there before. */
+  /** Returns the replaced entry. Default: `false`. */
   readonly previous?: boolean;
 }
 
@@ -31,24 +31,25 @@ const putRules: Rules<PutOptions> = {
 
 export interface PutDone {
   readonly ok: true;
+  /** The revision of this write. */
   readonly revision: Revision;
-  /** Null: there was none, or it was not asked for. */
+  /** The replaced entry. `null` if the key is new or the `previous` option was not set. */
   readonly previous: Entry | null;
 }
 
-/** Another one was faster. */
+/** The result of a conditional write whose `ifRevision` did not match. Nothing was changed. */
 export interface CompareLost {
   readonly ok: false;
-  /** Of the cluster when it compared. */
+  /** The cluster's revision at the time of the comparison. */
   readonly revision: Revision;
-  /** What is there instead. */
+  /** The current entry, or `null` if the key does not exist. */
   readonly current: Entry | null;
 }
 
 export interface DeleteOptions extends WriteOptions {
-  /** Of one key: only if it was last written at this revision. */
+  /** Deletes only if the key's `modRevision` equals this value. Requires a single key. */
   readonly ifRevision?: Revision;
-  /** Answer with what was deleted. */
+  /** Returns the deleted entries, of which there may be up to 1,000. Default: `false`. */
   readonly previous?: boolean;
 }
 
@@ -57,8 +58,9 @@ const deleteRules: Rules<DeleteOptions> = { ...writeRules, ifRevision: needsValu
 export interface DeleteDone {
   readonly ok: true;
   readonly revision: Revision;
+  /** Number of deleted keys. */
   readonly deleted: number;
-  /** Empty unless asked for. */
+  /** The deleted entries. Empty unless the `previous` option was set. */
   readonly previous: readonly Entry[];
 }
 
@@ -70,7 +72,7 @@ export async function put(
   options: PutOptions,
 ): Promise<PutDone | CompareLost> {
   checkOptions(options, putRules);
-  // Other stores have this option. Ignoring it would keep the key for ever.
+  // Users of other stores expect this option, and ignoring it would make the key permanent.
   if ('ttlMs' in options || 'ttl' in options) {
     throw new ConclaveError(
       'INVALID_ARGUMENT',
@@ -81,39 +83,39 @@ export async function put(
     type: 'put',
     key: space.key(key),
     value: toValue(value),
-    lease: leaseOf(core, options),
+    lease: resolveLease(core, options),
     returnPrevious: options.previous ?? false,
   };
-  const what = `put ${shown(key)}`;
-  if (options.ifRevision !== undefined) return putIf(core, space, what, operation, options.ifRevision, options);
-  const { previous, revision } = await core.mutate(what, operation, options, writerOf(core, options));
-  return { ok: true, revision, previous: entryOrNull(previous, space) };
+  const label = `put ${formatKey(key)}`;
+  if (options.ifRevision !== undefined) return putIf(core, space, label, operation, options.ifRevision, options);
+  const { previous, revision } = await core.mutate(label, operation, options, writingSession(core, options));
+  return { ok: true, revision, previous: toEntryOrNull(previous, space) };
 }
 
-/** What hangs on a session is written under it: the cluster knows then that it is the session's own wish. */
-function writerOf(core: ClientCore, { session }: PutOptions): SessionCore | undefined {
-  return session === undefined ? undefined : coreOf(core, session);
+/** A key that is attached to a session is also written under that session's identity. */
+function writingSession(core: ClientCore, { session }: PutOptions): SessionIdentity | undefined {
+  return session === undefined ? undefined : getIdentity(core, session);
 }
 
 async function putIf(
   core: ClientCore,
   space: KeySpace,
-  what: string,
+  label: string,
   operation: Put,
   ifRevision: Revision,
   options: PutOptions,
 ): Promise<PutDone | CompareLost> {
   const compare = { target: 'mod', key: operation.key, relation: '=', operand: ifRevision } as const;
-  const instead = rangeOperation({ key: operation.key, end: null });
-  const txn = { type: 'txn', compares: [compare], then: [operation], else: [instead] } as const;
-  const { results, revision, succeeded } = await core.mutate(what, txn, options, writerOf(core, options));
+  const readCurrent = rangeOperation({ key: operation.key, end: null });
+  const txn = { type: 'txn', compares: [compare], then: [operation], else: [readCurrent] } as const;
+  const { results, revision, succeeded } = await core.mutate(label, txn, options, writingSession(core, options));
   const [only] = results;
   if (succeeded)
-    return { ok: true, revision, previous: entryOrNull(only?.type === 'put' ? only.previous : null, space) };
-  return { ok: false, revision, current: entryOrNull(only?.type === 'range' ? only.entries[0] : null, space) };
+    return { ok: true, revision, previous: toEntryOrNull(only?.type === 'put' ? only.previous : null, space) };
+  return { ok: false, revision, current: toEntryOrNull(only?.type === 'range' ? only.entries[0] : null, space) };
 }
 
-export async function remove(
+export async function deleteKeys(
   core: ClientCore,
   space: KeySpace,
   selector: Selector,
@@ -123,23 +125,28 @@ export async function remove(
   const { ifRevision, previous = false } = options;
   const range = space.deletedRange(selector);
   if (ifRevision !== undefined && range.end !== null) {
-    throw new ConclaveError('INVALID_ARGUMENT', 'ifRevision must come with a single key: it compares no range');
+    throw new ConclaveError('INVALID_ARGUMENT', 'ifRevision must be used with a single key, got a range');
   }
   const operation = { type: 'delete', range, returnPrevious: previous } as const;
   if (ifRevision === undefined) {
     const result = await core.mutate('delete', operation, options);
-    return { ok: true, revision: result.revision, deleted: result.deleted, previous: entries(result.previous, space) };
+    return {
+      ok: true,
+      revision: result.revision,
+      deleted: result.deleted,
+      previous: toEntries(result.previous, space),
+    };
   }
   const compare = { target: 'mod', key: range.key, relation: '=', operand: ifRevision } as const;
   const txn = { type: 'txn', compares: [compare], then: [operation], else: [rangeOperation(range)] } as const;
   const { results, revision, succeeded } = await core.mutate('delete', txn, options);
   const [only] = results;
   if (succeeded && only?.type === 'delete') {
-    return { ok: true, revision, deleted: only.deleted, previous: entries(only.previous, space) };
+    return { ok: true, revision, deleted: only.deleted, previous: toEntries(only.previous, space) };
   }
-  return { ok: false, revision, current: entryOrNull(only?.type === 'range' ? only.entries[0] : null, space) };
+  return { ok: false, revision, current: toEntryOrNull(only?.type === 'range' ? only.entries[0] : null, space) };
 }
 
-function entries(keyValues: readonly Parameters<typeof entryOrNull>[0][], space: KeySpace): Entry[] {
-  return keyValues.map((one) => entryOrNull(one, space)).filter((one) => one !== null);
+function toEntries(keyValues: readonly KeyValue[], space: KeySpace): Entry[] {
+  return keyValues.map((keyValue) => toEntry(keyValue, space));
 }

@@ -3,50 +3,50 @@ import {
   encodeClientMessage,
   fromErrorBody,
   type Hello,
+  joinFrame,
   type MemberMessage,
   ProtocolError,
   type Welcome,
+  wireLimits,
 } from '@conclave/protocol';
-import type { Environment, Socket } from '../environment.ts';
-import { FrameWriter } from './frame-writer.ts';
+import type { Environment, Socket, Timers } from '../environment.ts';
 
 /** Why a connection ended, or never opened. */
 export interface ConnectionEnd {
   /**
-   * - `broken`: the network or the member's process. A new connection to the same address may work at once.
-   * - `left`: by the client or by the member's goodbye. Other members are the better choice.
-   * - `refused`: every further attempt at this address will be refused as well.
+   * - `broken`: the network or the member's process failed. Reconnecting to the same address may work at once.
+   * - `left`: the client gave up on the member, or the member sent a goodbye. Other members are tried first.
+   * - `refused`: this address will reject every further attempt too.
    */
   readonly kind: 'broken' | 'left' | 'refused';
   readonly reason: string;
   /** The error that the member sent, or its violation of the protocol. `null` if there is none. */
   readonly error: ProtocolError | null;
-  /** How long the member asked not to be tried again. */
+  /** The retry delay that the member requested. */
   readonly retryAfterMs: number;
 }
 
-/** Returns the end of a connection that the client gives up. */
-export function leftBecause(reason: string, retryAfterMs = 0): ConnectionEnd {
+/** Describes a connection that the client gives up on. */
+export function endByClient(reason: string, retryAfterMs = 0): ConnectionEnd {
   return { kind: 'left', reason, error: null, retryAfterMs };
 }
 
-/** Errors that a member would answer to every hello of this client. */
-const lastingErrors: ReadonlySet<string> = new Set(['INVALID_ARGUMENT', 'UNSUPPORTED_VERSION']);
+/** Errors that a member would return for every hello from this client. */
+const permanentErrors: ReadonlySet<string> = new Set(['INVALID_ARGUMENT', 'UNSUPPORTED_VERSION']);
 
-function endedBy(error: ProtocolError, retryAfterMs: number): ConnectionEnd {
-  return { kind: lastingErrors.has(error.code) ? 'refused' : 'left', reason: error.message, error, retryAfterMs };
+function endByError(error: ProtocolError, retryAfterMs: number): ConnectionEnd {
+  return { kind: permanentErrors.has(error.code) ? 'refused' : 'left', reason: error.message, error, retryAfterMs };
 }
 
 export interface ConnectionListener {
   /** The connection is open. The hello follows unless the listener closes the connection. */
   opened(): void;
-  /** Made when it leaves, so that epochs and times are those of this moment. */
+  /** Builds the hello just before it is sent, so that its session epochs are current. */
   hello(): Hello;
-  /** Before each frame is looked at. */
-  arriving(): void;
+  beforeFrame(): void;
   welcomed(welcome: Welcome, helloSentMs: number): void;
   message(message: MemberMessage): void;
-  /** Once; nothing comes after it. */
+  /** The last event of the connection. */
   ended(end: ConnectionEnd): void;
 }
 
@@ -70,8 +70,8 @@ export class Connection {
     this.#socket = environment.openSocket(url, {
       opened: () => this.#opened(),
       received: (frame) => this.#received(frame),
-      closed: (reason, isRefused = false) => {
-        this.end({ kind: isRefused ? 'refused' : 'broken', reason, error: null, retryAfterMs: 0 });
+      closed: (reason, isPermanent = false) => {
+        this.end({ kind: isPermanent ? 'refused' : 'broken', reason, error: null, retryAfterMs: 0 });
       },
     });
   }
@@ -84,7 +84,7 @@ export class Connection {
     if (this.#state === 'open') this.#writer.add(message);
   }
 
-  /** What was sent leaves before it closes. */
+  /** Flushes pending messages and closes the socket without notifying the listener. */
   close(): void {
     if (this.#state === 'ended') return;
     this.#writer.flush();
@@ -111,28 +111,67 @@ export class Connection {
 
   #received(frame: Uint8Array): void {
     if (this.#state === 'ended') return;
-    this.#listener.arriving();
+    this.#listener.beforeFrame();
     try {
       for (const message of decodeMemberFrame(frame)) this.#handle(message);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
-      this.end(endedBy(error, 0));
+      this.end(endByError(error, 0));
     }
   }
 
   #handle(message: MemberMessage): void {
-    // The application may have closed the client while it was told the one before.
+    // A listener may have closed the client while it handled an earlier message of this frame.
     if (this.#state === 'ended') return;
     if (message.type === 'goodbye') {
-      return this.end(endedBy(fromErrorBody(message.error), message.retryAfterMs ?? 0));
+      return this.end(endByError(fromErrorBody(message.error), message.retryAfterMs ?? 0));
     }
     if (message.type !== 'welcome') {
       if (this.#state !== 'open') throw new ProtocolError('PROTOCOL', `${message.type} before the welcome`);
       return this.#listener.message(message);
     }
-    if (this.#state !== 'greeting') throw new ProtocolError('PROTOCOL', 'welcome: it was said before');
+    if (this.#state !== 'greeting') throw new ProtocolError('PROTOCOL', 'received a second welcome');
     this.#state = 'open';
     this.#writer.maxFrameBytes = message.maxFrameBytes;
     this.#listener.welcomed(message, this.#helloSentMs);
+  }
+}
+
+/** Size of the array header that starts a frame. */
+const frameHeaderBytes = 3;
+
+/** Batches the messages of one event loop turn into frames. One frame of 16 messages costs a fifth of 16 frames. */
+class FrameWriter {
+  readonly #send: (frame: Uint8Array) => void;
+  readonly #timers: Timers;
+  #messages: Uint8Array[] = [];
+  #bytes = frameHeaderBytes;
+  #scheduled = false;
+  maxFrameBytes: number = wireLimits.maxClientFrameBytes;
+
+  constructor(timers: Timers, send: (frame: Uint8Array) => void) {
+    this.#timers = timers;
+    this.#send = send;
+  }
+
+  add(message: Uint8Array): void {
+    const full = this.#messages.length >= wireLimits.maxFrameMessages;
+    if (full || this.#bytes + message.length > this.maxFrameBytes) this.flush();
+    this.#messages.push(message);
+    this.#bytes += message.length;
+    if (this.#scheduled) return;
+    this.#scheduled = true;
+    this.#timers.soon(() => {
+      this.#scheduled = false;
+      this.flush();
+    });
+  }
+
+  flush(): void {
+    const messages = this.#messages;
+    if (messages.length === 0) return;
+    this.#messages = [];
+    this.#bytes = frameHeaderBytes;
+    this.#send(joinFrame(messages));
   }
 }

@@ -5,10 +5,7 @@ import type { Environment, SocketEvents } from '../environment.ts';
 import type { ConclaveError } from '../error.ts';
 import { Link } from './link.ts';
 
-/**
- * How an address behaves. A number: the connection opens after so many milliseconds, and the member welcomes the client
- * at once.
- */
+/** How an address behaves. A number is the delay in milliseconds until the socket opens, followed by a welcome. */
 type Behavior = number | 'silent' | 'refused' | 'forbidden' | 'never welcomes';
 
 interface Dialed {
@@ -19,13 +16,13 @@ interface Dialed {
   isClosed: boolean;
 }
 
-/** A client in virtual time, between addresses whose behavior the test chooses. */
-class Scene {
+/** A link in virtual time, with scripted addresses. */
+class Scenario {
   readonly dialed: Dialed[] = [];
-  readonly refusals: ConclaveError[] = [];
+  readonly rejections: ConclaveError[] = [];
   readonly link: Link;
   nowMs = 0;
-  most = 0;
+  maxConcurrent = 0;
   readonly #behaviors: Readonly<Record<string, Behavior>>;
   readonly #advertised: readonly string[];
   #due: { readonly atMs: number; readonly run: () => void }[] = [];
@@ -54,35 +51,35 @@ class Scene {
     this.link = new Link(environment, {
       endpoints: configured,
       author: null,
-      patienceMs: () => 5_000,
-      claims: () => [],
-      arriving: () => {},
+      welcomeTimeoutMs: () => 5_000,
+      claimSessions: () => [],
+      beforeFrame: () => {},
       stateChanged: () => {},
-      refused: (why) => this.refusals.push(why),
+      rejected: (error) => this.rejections.push(error),
     });
     this.link.start();
   }
 
-  /** Returns how long it took. */
+  /** Runs until the condition is true, and returns the elapsed milliseconds. */
   until(condition: () => boolean): number {
-    const beganMs = this.nowMs;
+    const startedMs = this.nowMs;
     while (!condition()) {
       const next = this.#due.toSorted((a, b) => a.atMs - b.atMs)[0];
-      assert.notEqual(next, undefined, 'nothing will happen any more');
-      assert.equal(this.nowMs < 3_600_000, true, 'it does not happen');
+      assert.notEqual(next, undefined, 'no timer is pending');
+      assert.equal(this.nowMs < 3_600_000, true, 'the condition is still false after an hour');
       if (next === undefined) break;
-      this.#due = this.#due.filter((one) => one !== next);
+      this.#due = this.#due.filter((other) => other !== next);
       this.nowMs = Math.max(this.nowMs, next.atMs);
       next.run();
     }
-    return this.nowMs - beganMs;
+    return this.nowMs - startedMs;
   }
 
   connected(): number {
     return this.until(() => this.link.isReady);
   }
 
-  pass(ms: number): void {
+  advance(ms: number): void {
     const untilMs = this.nowMs + ms;
     this.#after(ms, () => {});
     this.until(() => this.nowMs >= untilMs);
@@ -103,33 +100,36 @@ class Scene {
     const timer = { atMs: this.nowMs + delayMs, run };
     this.#due.push(timer);
     return () => {
-      this.#due = this.#due.filter((one) => one !== timer);
+      this.#due = this.#due.filter((other) => other !== timer);
     };
   }
 
   #open(url: string, events: SocketEvents): ReturnType<Environment['openSocket']> {
     const dialed: Dialed = { url, atMs: this.nowMs, events, hasSent: false, isClosed: false };
     this.dialed.push(dialed);
-    this.most = Math.max(this.most, this.dialed.filter(({ hasSent, isClosed }) => !hasSent && !isClosed).length);
+    this.maxConcurrent = Math.max(
+      this.maxConcurrent,
+      this.dialed.filter(({ hasSent, isClosed }) => !hasSent && !isClosed).length,
+    );
     const behavior = this.#behaviors[url] ?? 'silent';
-    const tell = (run: () => void, delayMs: number): void => {
+    const emit = (run: () => void, delayMs: number): void => {
       this.#after(delayMs, () => {
         if (!dialed.isClosed) run();
       });
     };
-    const close = (reason: string, isRefused: boolean) => (): void => {
+    const close = (reason: string, isPermanent: boolean) => (): void => {
       dialed.isClosed = true;
-      events.closed(reason, isRefused);
+      events.closed(reason, isPermanent);
     };
-    if (behavior === 'refused') tell(close('ECONNREFUSED', false), 1);
-    if (behavior === 'forbidden') tell(close('HTTP 403 Forbidden', true), 1);
-    if (behavior === 'never welcomes') tell(() => events.opened(), 1);
-    if (typeof behavior === 'number') tell(() => events.opened(), behavior);
+    if (behavior === 'refused') emit(close('ECONNREFUSED', false), 1);
+    if (behavior === 'forbidden') emit(close('HTTP 403 Forbidden', true), 1);
+    if (behavior === 'never welcomes') emit(() => events.opened(), 1);
+    if (typeof behavior === 'number') emit(() => events.opened(), behavior);
     return {
       send: () => {
         dialed.hasSent = true;
         if (typeof behavior === 'number')
-          tell(() => events.received(joinFrame([encodeMemberMessage(this.#welcome)])), 1);
+          emit(() => events.received(joinFrame([encodeMemberMessage(this.#welcome)])), 1);
       },
       close: () => {
         dialed.isClosed = true;
@@ -157,18 +157,18 @@ class Scene {
 }
 
 const members = ['ws://m1', 'ws://m2', 'ws://m3'];
-const well = { 'ws://m1': 5, 'ws://m2': 5, 'ws://m3': 5 };
+const healthy = { 'ws://m1': 5, 'ws://m2': 5, 'ws://m3': 5 };
 const seeds = Array.from({ length: 50 }, (_, at) => at + 1);
 
 test('a client behind a tunnel reconnects through it at once, whatever addresses members advertise', () => {
   for (const seed of seeds) {
-    const scene = new Scene({ 'ws://tunnel': 5 }, { configured: ['ws://tunnel'], advertised: members, seed });
-    scene.connected();
+    const scenario = new Scenario({ 'ws://tunnel': 5 }, { configured: ['ws://tunnel'], advertised: members, seed });
+    scenario.connected();
     for (let round = 0; round < 4; round++) {
-      scene.cut();
-      const tookMs = scene.connected();
+      scenario.cut();
+      const tookMs = scenario.connected();
       assert.equal(tookMs < 100, true, `${tookMs} ms, round ${round}, seed ${seed}`);
-      scene.pass(1_500);
+      scenario.advance(1_500);
     }
   }
 });
@@ -176,64 +176,64 @@ test('a client behind a tunnel reconnects through it at once, whatever addresses
 test('a connection that breaks right after a long search for a member is replaced at once', () => {
   for (const seed of seeds) {
     const behaviors: Record<string, Behavior> = { 'ws://tunnel': 'refused' };
-    const scene = new Scene(behaviors, { configured: ['ws://tunnel'], advertised: members, seed });
-    scene.pass(20_000);
+    const scenario = new Scenario(behaviors, { configured: ['ws://tunnel'], advertised: members, seed });
+    scenario.advance(20_000);
     behaviors['ws://tunnel'] = 5;
-    scene.connected();
-    scene.cut();
-    const tookMs = scene.connected();
+    scenario.connected();
+    scenario.cut();
+    const tookMs = scenario.connected();
     assert.equal(tookMs < 100, true, `${tookMs} ms, seed ${seed}`);
   }
 });
 
-test('a second tunnel is found within a second when the first one is gone, and at once from then on', () => {
+test('failing over to a second tunnel takes under a second, and less once both have worked', () => {
   for (const seed of seeds) {
     const behaviors: Record<string, Behavior> = { 'ws://t1': 5, 'ws://t2': 'refused' };
     const advertised = [...members, 'ws://m4', 'ws://m5', 'ws://m6', 'ws://m7'];
-    const scene = new Scene(behaviors, { configured: ['ws://t1', 'ws://t2'], advertised, seed });
-    scene.connected();
-    scene.pass(2_000);
-    for (const [round, mostMs] of [1_000, 300, 300, 300].entries()) {
+    const scenario = new Scenario(behaviors, { configured: ['ws://t1', 'ws://t2'], advertised, seed });
+    scenario.connected();
+    scenario.advance(2_000);
+    for (const [round, limitMs] of [1_000, 300, 300, 300].entries()) {
       const [up, down] = round % 2 === 0 ? ['ws://t2', 'ws://t1'] : ['ws://t1', 'ws://t2'];
       Object.assign(behaviors, { [up]: 5, [down]: 'refused' });
-      scene.cut();
-      const tookMs = scene.connected();
-      assert.equal(tookMs < mostMs, true, `${tookMs} ms, round ${round}, seed ${seed}`);
-      scene.pass(2_000);
+      scenario.cut();
+      const tookMs = scenario.connected();
+      assert.equal(tookMs < limitMs, true, `${tookMs} ms, round ${round}, seed ${seed}`);
+      scenario.advance(2_000);
     }
   }
 });
 
-test('a tunnel that is down for a moment is found soon after, while silent addresses are tried alongside', () => {
+test('silent addresses do not delay reconnecting to a tunnel that was briefly down', () => {
   for (const seed of seeds) {
     const behaviors: Record<string, Behavior> = { 'ws://tunnel': 5 };
-    const scene = new Scene(behaviors, { configured: ['ws://tunnel'], advertised: members, seed });
-    scene.connected();
+    const scenario = new Scenario(behaviors, { configured: ['ws://tunnel'], advertised: members, seed });
+    scenario.connected();
     for (let round = 0; round < 3; round++) {
-      scene.pass(2_000);
+      scenario.advance(2_000);
       behaviors['ws://tunnel'] = 'refused';
-      scene.cut();
-      scene.pass(500);
+      scenario.cut();
+      scenario.advance(500);
       behaviors['ws://tunnel'] = 5;
-      const tookMs = scene.connected();
+      const tookMs = scenario.connected();
       assert.equal(tookMs < 2_000, true, `${tookMs} ms, round ${round}, seed ${seed}`);
     }
   }
 });
 
-test('the clients of a dead member spread over all others, also over those that they never used', () => {
+test('the clients of a dead member spread over all other members', () => {
   const found = new Map<string, number>();
   for (let seed = 1; seed <= 300; seed++) {
-    const behaviors: Record<string, Behavior> = { ...well };
-    const scene = new Scene(behaviors, { configured: ['ws://m1'], advertised: members, seed });
-    scene.connected();
+    const behaviors: Record<string, Behavior> = { ...healthy };
+    const scenario = new Scenario(behaviors, { configured: ['ws://m1'], advertised: members, seed });
+    scenario.connected();
     for (const dead of members) {
-      scene.pass(2_000);
-      Object.assign(behaviors, well, { [dead]: 'refused' });
-      if (scene.current?.url === dead) scene.cut();
-      scene.connected();
+      scenario.advance(2_000);
+      Object.assign(behaviors, healthy, { [dead]: 'refused' });
+      if (scenario.current?.url === dead) scenario.cut();
+      scenario.connected();
     }
-    const url = scene.current?.url ?? '';
+    const url = scenario.current?.url ?? '';
     found.set(url, (found.get(url) ?? 0) + 1);
   }
   assert.deepEqual([...found.keys()].toSorted(), ['ws://m1', 'ws://m2']);
@@ -243,96 +243,102 @@ test('the clients of a dead member spread over all others, also over those that 
 test('silent members cost a quarter of a second each, and few attempts run at a time', () => {
   const silent = Array.from({ length: 8 }, (_, at) => `ws://dead${at}`);
   for (const seed of seeds) {
-    const scene = new Scene({ 'ws://alive': 5 }, { configured: [...silent, 'ws://alive'], seed });
-    const tookMs = scene.connected();
+    const scenario = new Scenario({ 'ws://alive': 5 }, { configured: [...silent, 'ws://alive'], seed });
+    const tookMs = scenario.connected();
     assert.equal(tookMs <= 8 * 250 + 2_000, true, `${tookMs} ms, seed ${seed}`);
-    assert.equal(scene.most <= 4, true, `${scene.most} attempts at a time`);
+    assert.equal(scenario.maxConcurrent <= 4, true, `${scenario.maxConcurrent} attempts at a time`);
   }
 });
 
-test('of several members that answer only one gets a hello, and the connections to the others are closed', () => {
-  const scene = new Scene({ 'ws://m1': 600, 'ws://m2': 350, 'ws://m3': 101 }, { configured: members });
-  scene.connected();
-  scene.pass(10_000);
+test('only one of several reachable members gets a hello, and the other sockets are closed', () => {
+  const scenario = new Scenario({ 'ws://m1': 600, 'ws://m2': 350, 'ws://m3': 101 }, { configured: members });
+  scenario.connected();
+  scenario.advance(10_000);
   assert.deepEqual(
-    [scene.dialed.filter(({ hasSent }) => hasSent).length, scene.dialed.filter(({ isClosed }) => !isClosed).length],
+    [
+      scenario.dialed.filter(({ hasSent }) => hasSent).length,
+      scenario.dialed.filter(({ isClosed }) => !isClosed).length,
+    ],
     [1, 1],
   );
-  assert.equal(scene.dialed.length > 1, true, 'only one was tried');
+  assert.equal(scenario.dialed.length > 1, true, 'only one was tried');
 });
 
-test('an address that is silent once is tried again alongside, because a load balancer may choose another member', () => {
+test('a silent address that has worked before gets a second, parallel attempt', () => {
   const behaviors: Record<string, Behavior> = { 'ws://balancer': 5 };
-  const scene = new Scene(behaviors, { configured: ['ws://balancer'] });
-  scene.connected();
+  const scenario = new Scenario(behaviors, { configured: ['ws://balancer'] });
+  scenario.connected();
   behaviors['ws://balancer'] = 'silent';
-  scene.cut();
-  scene.pass(500);
+  scenario.cut();
+  scenario.advance(500);
   behaviors['ws://balancer'] = 5;
-  const tookMs = scene.connected();
+  const tookMs = scenario.connected();
   assert.equal(tookMs < 2_000, true, `${tookMs} ms`);
 });
 
 test('a tunnel that opens while the client awaits another welcome gets no hello, and is tried again', () => {
   const behaviors = { 'ws://tunnel': 400, 'ws://m1': 'never welcomes' } as const;
-  const scene = new Scene(behaviors, { configured: ['ws://tunnel'], advertised: ['ws://m1'] });
-  scene.connected();
-  scene.cut();
-  scene.pass(500);
-  assert.deepEqual([scene.dialed[1]?.hasSent, scene.dialed[1]?.isClosed], [false, true]);
-  scene.connected();
-  assert.equal(scene.current?.url, 'ws://tunnel');
+  const scenario = new Scenario(behaviors, { configured: ['ws://tunnel'], advertised: ['ws://m1'] });
+  scenario.connected();
+  scenario.cut();
+  scenario.advance(500);
+  assert.deepEqual([scenario.dialed[1]?.hasSent, scenario.dialed[1]?.isClosed], [false, true]);
+  scenario.connected();
+  assert.equal(scenario.current?.url, 'ws://tunnel');
 });
 
-test('a member that drops its clients soon after the welcome does not keep them', () => {
-  const scene = new Scene(well, { configured: members });
-  scene.connected();
-  const first = scene.current?.url;
-  for (let round = 0; round < 3 && scene.current?.url === first; round++) {
-    scene.cut();
-    scene.connected();
+test('the client avoids a member that keeps dropping it soon after the welcome', () => {
+  const scenario = new Scenario(healthy, { configured: members });
+  scenario.connected();
+  const first = scenario.current?.url;
+  for (let round = 0; round < 3 && scenario.current?.url === first; round++) {
+    scenario.cut();
+    scenario.connected();
   }
-  assert.notEqual(scene.current?.url, first);
+  assert.notEqual(scenario.current?.url, first);
 });
 
-test('attempts at a cluster that is down become rare, and each client waits for times of its own', () => {
+test('connection attempts back off with jitter while the cluster is down', () => {
   const starts = seeds.map((seed) => {
-    const scene = new Scene({}, { configured: ['ws://m1'], seed });
-    scene.until(() => scene.dialed.length > 0);
-    return scene;
+    const scenario = new Scenario({}, { configured: ['ws://m1'], seed });
+    scenario.until(() => scenario.dialed.length > 0);
+    return scenario;
   });
   assert.deepEqual(new Set(starts.map(({ dialed }) => dialed[0]?.atMs)), new Set([0]));
-  const scenes = seeds.map((seed) => {
+  const scenarios = seeds.map((seed) => {
     const down = { 'ws://m1': 'refused', 'ws://m2': 'refused', 'ws://m3': 'refused' } as const;
-    const scene = new Scene(down, { configured: members, seed });
-    scene.pass(60_000);
-    return scene;
+    const scenario = new Scenario(down, { configured: members, seed });
+    scenario.advance(60_000);
+    return scenario;
   });
-  const counts = scenes.map(({ dialed }) => dialed.length);
+  const counts = scenarios.map(({ dialed }) => dialed.length);
   assert.equal(Math.max(...counts) < 110, true, `${Math.max(...counts)} attempts in a minute`);
-  assert.equal(new Set(scenes.map(({ dialed }) => dialed.at(-1)?.atMs)).size, seeds.length);
+  assert.equal(new Set(scenarios.map(({ dialed }) => dialed.at(-1)?.atMs)).size, seeds.length);
 });
 
-test('a member that does not welcome the client is left for another one, and gets twice the time when all are so', () => {
-  const scene = new Scene(
+test('the client moves on from a member that sends no welcome', () => {
+  const scenario = new Scenario(
     { 'ws://m1': 'never welcomes', 'ws://m2': 5 },
     { configured: ['ws://m1', 'ws://m2'], seed: 4 },
   );
-  scene.connected();
-  assert.equal(scene.current?.url, 'ws://m2');
+  scenario.connected();
+  assert.equal(scenario.current?.url, 'ws://m2');
 });
 
-test('a client that every address refuses for good is told so, with the reasons; one address that may recover is waited for', () => {
-  const forbidden = new Scene(
+test('a rejection is reported only if every address rejects the client permanently', () => {
+  const forbidden = new Scenario(
     { 'ws://m1': 'forbidden', 'ws://m2': 'forbidden' },
     { configured: ['ws://m1', 'ws://m2'] },
   );
-  forbidden.until(() => forbidden.refusals.length > 0);
-  const [why] = forbidden.refusals;
-  assert.equal(why?.code, 'INVALID_ARGUMENT');
-  assert.match(why?.message ?? '', /ws:\/\/m1: HTTP 403 Forbidden/);
+  forbidden.until(() => forbidden.rejections.length > 0);
+  const [error] = forbidden.rejections;
+  assert.equal(error?.code, 'INVALID_ARGUMENT');
+  assert.match(error?.message ?? '', /ws:\/\/m1: HTTP 403 Forbidden/);
   assert.equal(forbidden.nowMs < 1_000, true, `${forbidden.nowMs} ms`);
-  const waiting = new Scene({ 'ws://m1': 'forbidden', 'ws://m2': 'refused' }, { configured: ['ws://m1', 'ws://m2'] });
-  waiting.pass(10_000);
-  assert.equal(waiting.refusals.length, 0);
+  const waiting = new Scenario(
+    { 'ws://m1': 'forbidden', 'ws://m2': 'refused' },
+    { configured: ['ws://m1', 'ws://m2'] },
+  );
+  waiting.advance(10_000);
+  assert.equal(waiting.rejections.length, 0);
 });

@@ -4,13 +4,13 @@ import type { Random } from '../environment.ts';
 import { ConclaveError } from '../error.ts';
 import type { ConnectionEnd } from './connection.ts';
 
-/** Failures that an error message names. */
+/** Maximum number of addresses listed in an error message. */
 const maxShownFailures = 3;
 
-/** What the client knows about one URL. */
+/** The connection history of one URL. */
 interface Address {
   readonly url: string;
-  /** Named by a member. What members call each other may not be reachable from here. */
+  /** Whether the cluster advertises this URL. Advertised URLs may be unreachable from this client. */
   isAdvertised: boolean;
   /** A member has welcomed this client at this URL. */
   hasWorked: boolean;
@@ -21,15 +21,15 @@ interface Address {
   failure: ConnectionEnd | null;
   /** Already tried in this round. */
   isTried: boolean;
-  /** The member asked not to be tried again before. */
+  /** The earliest retry time that the member requested. */
   notBeforeMs: number;
 }
 
-export interface Candidate {
+export interface NextAddress {
   readonly url: string;
-  /** How much longer the member at this URL asked not to be tried. */
+  /** The remainder of the retry delay that the member requested. */
   readonly waitMs: number;
-  /** Not worth waiting for, because other addresses have worked and this one probably cannot. */
+  /** Whether the address is probably unreachable: it has never worked, although others have. */
   readonly isDoubtful: boolean;
 }
 
@@ -53,7 +53,7 @@ export class Endpoints {
   constructor(configured: readonly string[], random: Random) {
     this.#configured = [...new Set(configured)];
     this.#random = random;
-    this.#addresses = shuffled(this.#configured, random).map((url) => untried(url, false));
+    this.#addresses = shuffle(this.#configured, random).map((url) => createAddress(url, false));
   }
 
   get count(): number {
@@ -66,7 +66,7 @@ export class Endpoints {
     const wanted = new Set([...advertised, ...this.#configured]);
     const kept = this.#addresses.filter(({ url }) => wanted.delete(url));
     for (const address of kept) address.isAdvertised = advertised.has(address.url);
-    const added = shuffled([...wanted], this.#random).map((url) => untried(url, true));
+    const added = shuffle([...wanted], this.#random).map((url) => createAddress(url, true));
     this.#addresses = [...kept, ...added];
   }
 
@@ -75,7 +75,7 @@ export class Endpoints {
    * again. Doubtful addresses take turns with the others, so that many of them do not delay the next attempt at one
    * that has worked.
    */
-  next(nowMs: number, isBusy: (url: string) => boolean): Candidate | null {
+  next(nowMs: number, isBusy: (url: string) => boolean): NextAddress | null {
     const free = this.#addresses.filter(({ url }) => !isBusy(url));
     const [soonest] = free.toSorted((a, b) => a.notBeforeMs - b.notBeforeMs);
     if (soonest === undefined) return null;
@@ -88,31 +88,31 @@ export class Endpoints {
     return this.#candidate(best ?? soonest, 0);
   }
 
-  #candidate(address: Address, waitMs: number): Candidate {
+  #candidate(address: Address, waitMs: number): NextAddress {
     return { url: address.url, waitMs, isDoubtful: this.#isDoubtful(address) };
   }
 
   tried(url: string): void {
-    const address = this.#at(url);
+    const address = this.#find(url);
     if (address === undefined) return;
     address.isTried = true;
     this.#wasDoubtful = this.#isDoubtful(address);
   }
 
   hasWorked(url: string): boolean {
-    return this.#at(url)?.hasWorked === true;
+    return this.#find(url)?.hasWorked === true;
   }
 
   /** Records that a member has welcomed this client. */
   worked(url: string): void {
-    const address = this.#at(url);
+    const address = this.#find(url);
     if (address === undefined) return;
     address.hasWorked = true;
     address.failure = null;
   }
 
   failed(url: string, nowMs: number, failure: ConnectionEnd): void {
-    const address = this.#at(url);
+    const address = this.#find(url);
     if (address === undefined) return;
     address.failure = failure;
     address.notBeforeMs = nowMs + Math.min(failure.retryAfterMs, bounds.backoffCapMs);
@@ -123,9 +123,9 @@ export class Endpoints {
     for (const address of this.#addresses) address.isTried = false;
     this.#shortConnections = lastedMs < bounds.stableConnectionMs ? this.#shortConnections + 1 : 0;
     // A member that accepts connections and soon drops them must not keep its clients from the others.
-    const isWorthAnother = end.kind === 'broken' && !this.isFlapping;
-    this.#preferred = isWorthAnother ? url : null;
-    if (!isWorthAnother) this.failed(url, nowMs, end);
+    const shouldRetryFirst = end.kind === 'broken' && !this.isFlapping;
+    this.#preferred = shouldRetryFirst ? url : null;
+    if (!shouldRetryFirst) this.failed(url, nowMs, end);
   }
 
   /** Whether several connections in a row have ended soon after the welcome. */
@@ -133,19 +133,19 @@ export class Endpoints {
     return this.#shortConnections > 1;
   }
 
-  /** Returns what is wrong with each address, or `null` if none has failed. */
-  get obstacle(): ConclaveError | null {
+  /** An error that lists the failure of each address, or `null` if none has failed. */
+  get lastError(): ConclaveError | null {
     const failed = this.#addresses.flatMap(({ failure, url }) => (failure === null ? [] : [{ failure, url }]));
     if (failed.length === 0) return null;
     const shown = failed.slice(0, maxShownFailures).map(({ failure, url }) => `${url}: ${failure.reason}`);
     const more = failed.length > shown.length ? [`and ${failed.length - shown.length} more`] : [];
     const error = failed.find(({ failure }) => failure.error !== null)?.failure.error;
-    const code = error?.code ?? (this.areAllRefusing ? 'INVALID_ARGUMENT' : 'UNAVAILABLE');
+    const code = error?.code ?? (this.areAllRejecting ? 'INVALID_ARGUMENT' : 'UNAVAILABLE');
     return new ConclaveError(code, [...shown, ...more].join('; '), { details: error?.details ?? {} });
   }
 
-  /** Whether every address has refused this client for a reason that time does not change. */
-  get areAllRefusing(): boolean {
+  /** Whether every address has rejected this client permanently. */
+  get areAllRejecting(): boolean {
     return this.#addresses.every(({ failure }) => failure?.kind === 'refused');
   }
 
@@ -161,29 +161,28 @@ export class Endpoints {
   }
 
   /**
-   * One silent address is enough as long as none has worked: otherwise a client behind a tunnel waits for each of them
-   * once.
+   * Generalizes from one failure. Otherwise a client behind a tunnel would wait for each advertised address in turn.
    */
   get #areAdvertisedUnreachable(): boolean {
     const advertised = this.#addresses.filter(({ isAdvertised }) => isAdvertised);
     return advertised.some(({ failure }) => failure !== null) && !advertised.some(({ hasWorked }) => hasWorked);
   }
 
-  #at(url: string): Address | undefined {
+  #find(url: string): Address | undefined {
     return this.#addresses.find((address) => address.url === url);
   }
 }
 
-function untried(url: string, isAdvertised: boolean): Address {
+function createAddress(url: string, isAdvertised: boolean): Address {
   return { url, isAdvertised, hasWorked: false, failure: null, isTried: false, notBeforeMs: 0 };
 }
 
-/** Returns a random part of a time that doubles with each attempt (full jitter). `attempt` counts from 0. */
+/** Returns an exponential backoff with full jitter. `attempt` counts from 0. */
 export function backoffMs(attempt: number, random: Random): number {
   return random.fraction() * Math.min(bounds.backoffCapMs, bounds.backoffBaseMs * 2 ** Math.min(attempt, 16));
 }
 
-function shuffled(urls: readonly string[], random: Random): string[] {
+function shuffle(urls: readonly string[], random: Random): string[] {
   const order = [...urls];
   for (let last = order.length - 1; last > 0; last--) {
     const other = Math.floor(random.fraction() * (last + 1));

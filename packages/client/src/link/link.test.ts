@@ -5,8 +5,8 @@ import { Harness, until } from '../../testing/harness.ts';
 import type { Environment, SocketEvents } from '../environment.ts';
 import { Link } from './link.ts';
 
-/** No time passes in it, and nothing happens by itself. */
-const still: Environment = {
+/** An environment with a stopped clock and no events. */
+const frozen: Environment = {
   clock: { nowMs: () => 0, wallMs: () => 0 },
   timers: { after: () => () => {}, soon: () => {} },
   random: { fraction: () => 0, bytes: () => new Uint8Array() },
@@ -14,7 +14,13 @@ const still: Environment = {
   report: assert.fail,
 };
 
-const nobody = { author: null, claims: () => [], arriving: () => {}, stateChanged: () => {}, refused: () => {} };
+const linkDefaults = {
+  author: null,
+  claimSessions: () => [],
+  beforeFrame: () => {},
+  stateChanged: () => {},
+  rejected: () => {},
+};
 
 const welcome: Welcome = {
   type: 'welcome',
@@ -32,63 +38,67 @@ const welcome: Welcome = {
   sessions: [],
 };
 
-test('what lay in the socket while this process stood still is read before a member is given up', () => {
-  for (const lay of ['the welcome', 'that it took the connection', 'both']) {
+test('after a process pause, pending socket events are handled before an attempt times out', () => {
+  for (const pending of ['welcome', 'open', 'both']) {
     const due: (() => void)[] = [];
     const soon: (() => void)[] = [];
     const sockets: SocketEvents[] = [];
     const environment: Environment = {
-      ...still,
+      ...frozen,
       timers: {
         after: (_, run) => {
           due.push(run);
-          return () => void due.splice(0, due.length, ...due.filter((one) => one !== run));
+          return () => void due.splice(0, due.length, ...due.filter((other) => other !== run));
         },
         soon: (run) => soon.push(run),
       },
       openSocket: (url, events) => {
         sockets.push(events);
-        return still.openSocket(url, events);
+        return frozen.openSocket(url, events);
       },
     };
-    const link = new Link(environment, { endpoints: ['ws://a', 'ws://b'], patienceMs: () => 5_000, ...nobody });
+    const link = new Link(environment, {
+      endpoints: ['ws://a', 'ws://b'],
+      welcomeTimeoutMs: () => 5_000,
+      ...linkDefaults,
+    });
     link.start();
     due.shift()?.();
     const [first] = sockets;
     const greet = (): void => first?.received(joinFrame([encodeMemberMessage(welcome)]));
-    if (lay === 'the welcome') first?.opened();
+    if (pending === 'welcome') first?.opened();
     // Timers run before sockets are read.
     due.shift()?.();
-    if (lay !== 'the welcome') first?.opened();
-    if (lay !== 'that it took the connection') greet();
+    if (pending !== 'welcome') first?.opened();
+    if (pending !== 'open') greet();
     while (soon.length > 0) soon.shift()?.();
-    if (lay === 'that it took the connection') greet();
-    assert.deepEqual([link.isReady, sockets.length], [true, 1], lay);
+    if (pending === 'open') greet();
+    assert.deepEqual([link.isReady, sockets.length], [true, 1], pending);
   }
 });
 
-test('an attempt that is due while the application closes the client is not made', () => {
+test('a connection attempt that is already due does not start after close', () => {
   const due: (() => void)[] = [];
   const environment: Environment = {
-    ...still,
+    ...frozen,
     timers: {
-      ...still.timers,
-      // It cannot be cancelled any more: it is being called.
+      ...frozen.timers,
+      // Simulates a timer that is already firing and cannot be canceled.
       after: (_, run) => {
         due.push(run);
         return () => {};
       },
     },
-    openSocket: () => assert.fail('it connects'),
+    openSocket: () => assert.fail('opened a socket after close'),
   };
-  const link = new Link(environment, { endpoints: ['ws://a'], patienceMs: () => 5_000, ...nobody });
+  const link = new Link(environment, { endpoints: ['ws://a'], welcomeTimeoutMs: () => 5_000, ...linkDefaults });
   link.start();
   link.close();
   due.shift()?.();
   assert.deepEqual([link.state, due.length], ['closed', 0]);
 });
 
-test('a member that stops is left for another one at once, and the others are known from the first', async (context) => {
+test('the client fails over to a member that it discovered through the first', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client({ endpoints: ['ws://m1:1'] });
   await network.kill(1);
@@ -96,7 +106,7 @@ test('a member that stops is left for another one at once, and the others are kn
   assert.notEqual(network.current?.memberId, 1);
 });
 
-test('a member that answers nothing is left in time for its sessions', async (context) => {
+test('the client leaves a silent member before its sessions expire', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const session = await client.session({ ttlMs: 3_000 });
@@ -107,7 +117,7 @@ test('a member that answers nothing is left in time for its sessions', async (co
   assert.equal(session.signal.aborted, false);
 });
 
-test('a member without a quorum is left for one that has it', async (context) => {
+test('the client leaves a member that has no quorum', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   await client.session({ ttlMs: 6_000 });

@@ -10,32 +10,31 @@ import {
 import { bounds } from '../bounds.ts';
 import type { Environment } from '../environment.ts';
 import { ConclaveError } from '../error.ts';
-import { Connection, type ConnectionEnd, leftBecause } from './connection.ts';
+import { Connection, type ConnectionEnd, endByClient } from './connection.ts';
 import { Dialer } from './dialer.ts';
 import { Endpoints } from './endpoints.ts';
 
+/** The state of a client's connection. `connecting` occurs only before the first connection, and `closed` is final. */
 export type ClientState = 'connecting' | 'ready' | 'reconnecting' | 'closed';
 
-/** The parts of the client that talk over the link, in the order in which they are told. */
-export interface LinkUser {
-  /** Another member, or the same again: everything of the old connection is gone. */
+/** A component that uses the link. Listeners are called in the order they were added. */
+export interface LinkListener {
+  /** A new connection is ready. The member has no state from the previous one. */
   connected?(welcome: Welcome, helloSentMs: number): void;
   disconnected?(): void;
-  /** True: it was for this part. */
-  message?(message: MemberMessage): boolean;
+  /** Returns true if the message was consumed, which hides it from later listeners. */
+  handleMessage?(message: MemberMessage): boolean;
 }
 
 export interface LinkOptions {
   readonly endpoints: readonly string[];
   readonly author: string | null;
-  /** How long a member may answer nothing. */
-  readonly patienceMs: () => number;
-  readonly claims: () => readonly SessionClaim[];
-  /** Before anything that arrived is looked at. */
-  readonly arriving: () => void;
-  readonly stateChanged: (state: ClientState, why: ConclaveError | null) => void;
-  /** Every address has refused this client, and will refuse it again. The link goes on trying. */
-  readonly refused: (why: ConclaveError) => void;
+  readonly welcomeTimeoutMs: () => number;
+  readonly claimSessions: () => readonly SessionClaim[];
+  readonly beforeFrame: () => void;
+  readonly stateChanged: (state: ClientState, error: ConclaveError | null) => void;
+  /** Called when every address has rejected this client permanently. The link keeps trying. */
+  readonly rejected: (error: ConclaveError) => void;
 }
 
 /** The client's connection to the cluster. Replaces it whenever it is lost, until the client is closed. */
@@ -44,7 +43,7 @@ export class Link {
   readonly #options: LinkOptions;
   readonly #endpoints: Endpoints;
   readonly #dialer: Dialer;
-  #users: readonly LinkUser[] = [];
+  #listeners: readonly LinkListener[] = [];
   #tracing = false;
   #connection: Connection | null = null;
   #state: ClientState = 'connecting';
@@ -58,8 +57,8 @@ export class Link {
     this.#environment = environment;
     this.#options = options;
     this.#endpoints = new Endpoints(options.endpoints, environment.random);
-    const { patienceMs } = options;
-    this.#dialer = new Dialer(environment, this.#endpoints, { connect: (url) => this.#connect(url), patienceMs });
+    const { welcomeTimeoutMs } = options;
+    this.#dialer = new Dialer(environment, this.#endpoints, { connect: (url) => this.#connect(url), welcomeTimeoutMs });
   }
 
   get state(): ClientState {
@@ -74,12 +73,12 @@ export class Link {
     return this.#lastReceivedMs;
   }
 
-  /** Where else it could go. */
+  /** Whether there is another address to try. */
   get hasAlternatives(): boolean {
     return this.#endpoints.count > 1;
   }
 
-  /** Of whom the connection is. Null: there is none. */
+  /** ID of the connected member, or `null` while disconnected. */
   get member(): number | null {
     return this.isReady ? this.#member : null;
   }
@@ -89,17 +88,16 @@ export class Link {
   }
 
   /** Why no member can be reached, by address. `null` if no attempt has failed. */
-  get obstacle(): ConclaveError | null {
-    return this.#endpoints.obstacle;
+  get lastError(): ConclaveError | null {
+    return this.#endpoints.lastError;
   }
 
-  use(user: LinkUser): void {
-    this.#users = [...this.#users, user];
+  addListener(listener: LinkListener): void {
+    this.#listeners = [...this.#listeners, listener];
   }
 
-  /** It is told nothing more. */
-  leaveOut(user: LinkUser): void {
-    this.#users = this.#users.filter((one) => one !== user);
+  removeListener(listener: LinkListener): void {
+    this.#listeners = this.#listeners.filter((other) => other !== listener);
   }
 
   /** Whether the member records traces. */
@@ -111,7 +109,7 @@ export class Link {
     this.#dialer.start();
   }
 
-  /** The message is in the frame of this turn. Without a connection it is dropped: whoever sends, sends again when there is one. */
+  /** Adds the message to the next frame. Drops it while disconnected, so senders must resend in `connected`. */
   send(message: ClientMessage): void {
     this.sendEncoded(encodeClientMessage(message));
   }
@@ -120,9 +118,9 @@ export class Link {
     if (this.isReady) this.#connection?.send(message);
   }
 
-  /** This member is of no use: on to another one. */
+  /** Drops the connection and reconnects, preferring another member. */
   leave(reason: string): void {
-    this.#connection?.end(leftBecause(reason));
+    this.#connection?.end(endByClient(reason));
   }
 
   close(): void {
@@ -133,10 +131,10 @@ export class Link {
     this.#setState('closed', null);
   }
 
-  #setState(state: ClientState, why: ConclaveError | null): void {
+  #setState(state: ClientState, error: ConclaveError | null): void {
     if (state === this.#state) return;
     this.#state = state;
-    this.#options.stateChanged(state, why);
+    this.#options.stateChanged(state, error);
   }
 
   #connect(url: string): Connection {
@@ -148,11 +146,11 @@ export class Link {
         maxVersion: protocolVersion,
         author: this.#options.author,
         clusterId: this.#clusterId,
-        sessions: this.#options.claims(),
+        sessions: this.#options.claimSessions(),
       }),
-      arriving: () => {
+      beforeFrame: () => {
         this.#lastReceivedMs = this.#environment.clock.nowMs();
-        this.#options.arriving();
+        this.#options.beforeFrame();
       },
       welcomed: (welcome, helloSentMs) => this.#welcomed(connection, welcome, helloSentMs),
       message: (message) => this.#message(message),
@@ -163,9 +161,9 @@ export class Link {
 
   #welcomed(connection: Connection, welcome: Welcome, helloSentMs: number): void {
     if (welcome.incarnation < this.#incarnation) {
-      // What is left of the cluster from before a restore: its revisions mean something else.
-      const reason = `it is of incarnation ${welcome.incarnation}, not ${this.#incarnation}`;
-      return connection.end(leftBecause(reason, bounds.backoffCapMs));
+      // This member predates a restore from backup, so its revisions belong to a different history.
+      const reason = `the member has incarnation ${welcome.incarnation}, expected ${this.#incarnation}`;
+      return connection.end(endByClient(reason, bounds.backoffCapMs));
     }
     this.#dialer.welcomed(connection);
     this.#connection = connection;
@@ -176,23 +174,22 @@ export class Link {
     this.#welcomedMs = this.#environment.clock.nowMs();
     this.#endpoints.learn(welcome.members);
     this.#state = 'ready';
-    for (const user of this.#users) user.connected?.(welcome, helloSentMs);
-    // Told last: a listener may ask for something at once.
+    for (const listener of this.#listeners) listener.connected?.(welcome, helloSentMs);
+    // Notify the application last, because its listener may send a request immediately.
     this.#options.stateChanged('ready', null);
   }
 
   #message(message: MemberMessage): void {
     if (message.type === 'membersChanged') return this.#endpoints.learn(message.members);
-    // What nobody wants is the answer to something given up meanwhile.
-    for (const user of this.#users) if (user.message?.(message) === true) return;
+    for (const listener of this.#listeners) if (listener.handleMessage?.(message) === true) return;
   }
 
   #ended(connection: Connection, end: ConnectionEnd): void {
     if (this.#state === 'closed') return;
     if (connection !== this.#connection) {
       this.#dialer.failed(connection, end);
-      if (this.#endpoints.areAllRefusing)
-        this.#options.refused(this.#endpoints.obstacle ?? endError(connection.url, end));
+      if (this.#endpoints.areAllRejecting)
+        this.#options.rejected(this.#endpoints.lastError ?? endError(connection.url, end));
       return;
     }
     this.#connection = null;
@@ -200,7 +197,7 @@ export class Link {
     this.#endpoints.lost(connection.url, nowMs, end, nowMs - this.#welcomedMs);
     this.#state = 'reconnecting';
     this.#dialer.start();
-    for (const user of this.#users) user.disconnected?.();
+    for (const listener of this.#listeners) listener.disconnected?.();
     this.#options.stateChanged('reconnecting', endError(connection.url, end));
   }
 }

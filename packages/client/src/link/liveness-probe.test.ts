@@ -3,15 +3,15 @@ import { test } from 'node:test';
 import type { ClientMessage } from '@conclave/protocol';
 import { LivenessProbe } from './liveness-probe.ts';
 
-function probing(silenceMs: () => number | null): {
+function startProbe(silenceMs: () => number | null): {
   readonly sent: ClientMessage[];
-  readonly left: number[];
+  readonly disconnects: number[];
   readonly check: () => void;
 } {
   let nowMs = 0;
   let fire = (): void => {};
   const sent: ClientMessage[] = [];
-  const left: number[] = [];
+  const disconnects: number[] = [];
   const timers = {
     after: (delayMs: number, run: () => void) => {
       fire = () => {
@@ -27,17 +27,17 @@ function probing(silenceMs: () => number | null): {
     hasAlternatives: true,
     isReady: true,
     lastReceivedMs: 0,
-    leave: () => void left.push(Math.round(nowMs)),
+    leave: () => void disconnects.push(Math.round(nowMs)),
     send: (message: ClientMessage) => void sent.push(message),
   };
   const clock = { nowMs: () => nowMs, wallMs: () => nowMs };
   const probe = new LivenessProbe({ clock, timers }, link, { checkEveryMs: () => 250, silenceMs });
   probe.connected();
-  return { sent, left, check: () => fire() };
+  return { sent, disconnects, check: () => fire() };
 }
 
-test('a member that is silent for half the patience after a probe is left, also if timers fire early', () => {
-  const { check, left, sent } = probing(() => 1_000);
+test('the client disconnects if a probe gets no response for half the silence limit, even if timers fire early', () => {
+  const { check, disconnects, sent } = startProbe(() => 1_000);
   check();
   assert.equal(sent.length, 0);
   check();
@@ -46,13 +46,13 @@ test('a member that is silent for half the patience after a probe is left, also 
     ['statusRequest'],
   );
   check();
-  assert.deepEqual(left, []);
+  assert.deepEqual(disconnects, []);
   check();
-  assert.deepEqual(left, [998]);
+  assert.deepEqual(disconnects, [998]);
 });
 
-test('while nothing depends on the member, it is neither probed nor left', () => {
-  const { check, left, sent } = probing(() => null);
+test('an idle client neither probes nor disconnects', () => {
+  const { check, disconnects, sent } = startProbe(() => null);
   for (let at = 0; at < 100; at++) check();
-  assert.deepEqual([sent, left], [[], []]);
+  assert.deepEqual([sent, disconnects], [[], []]);
 });

@@ -1,46 +1,46 @@
 import type { MemberMessage } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import type { Cancel, Environment } from '../environment.ts';
-import type { Link, LinkUser } from './link.ts';
+import type { Link, LinkListener } from './link.ts';
 
-/** Request id of the probes. The exchange never reaches it. */
+/** Request ID of all probes. The exchange never uses it. */
 const probeId = 0xffff_ffff;
 
-export interface Patience {
-  /** Time between two checks. Asked anew for each. */
+export interface ProbeTiming {
+  /** Returns the time until the next check. */
   readonly checkEveryMs: () => number;
   /** How long the member may be silent now, or `null` if nothing depends on it. */
   readonly silenceMs: () => number | null;
 }
 
 /**
- * Leaves a member that has stopped answering, or that has been without a quorum while others may have one.
+ * Disconnects from a member that has stopped responding, or that has no quorum while another member might.
  *
- * The probe is a status request. It is sent only while the application waits for something that a silent member would
- * keep from it, so idle clients cause no traffic.
+ * The probe is a status request. It is sent only while the application waits for a response or for events, so idle
+ * clients cause no traffic.
  */
-export class LivenessProbe implements LinkUser {
+export class LivenessProbe implements LinkListener {
   readonly #environment: Pick<Environment, 'clock' | 'timers'>;
   readonly #link: Pick<Link, 'hasAlternatives' | 'isReady' | 'lastReceivedMs' | 'leave' | 'send'>;
-  readonly #patience: Patience;
+  readonly #timing: ProbeTiming;
   #timer: Cancel | null = null;
   #probedMs: number | null = null;
-  #answeredMs = 0;
+  #respondedMs = 0;
   #withoutQuorumSinceMs: number | null = null;
 
   constructor(
     environment: Pick<Environment, 'clock' | 'timers'>,
     link: Pick<Link, 'hasAlternatives' | 'isReady' | 'lastReceivedMs' | 'leave' | 'send'>,
-    patience: Patience,
+    timing: ProbeTiming,
   ) {
     this.#environment = environment;
     this.#link = link;
-    this.#patience = patience;
+    this.#timing = timing;
   }
 
   connected(): void {
     this.#probedMs = null;
-    this.#answeredMs = this.#environment.clock.nowMs();
+    this.#respondedMs = this.#environment.clock.nowMs();
     this.#withoutQuorumSinceMs = null;
     this.#schedule();
   }
@@ -54,52 +54,53 @@ export class LivenessProbe implements LinkUser {
     this.#timer = null;
   }
 
-  /** Call when checks have become due sooner than the last one announced. */
+  /** Restarts the timer after the check interval has become shorter. */
   reschedule(): void {
     if (this.#timer !== null) this.#schedule();
   }
 
-  message(message: MemberMessage): boolean {
+  handleMessage(message: MemberMessage): boolean {
     if (message.type !== 'status' || message.id !== probeId) return false;
     this.#probedMs = null;
-    this.#answeredMs = this.#environment.clock.nowMs();
+    this.#respondedMs = this.#environment.clock.nowMs();
     if (message.status.hasQuorum) this.#withoutQuorumSinceMs = null;
-    else this.#withoutQuorumSinceMs ??= this.#answeredMs;
+    else this.#withoutQuorumSinceMs ??= this.#respondedMs;
     return true;
   }
 
   #schedule(): void {
     this.#timer?.();
-    this.#timer = this.#environment.timers.after(this.#patience.checkEveryMs(), () => {
+    this.#timer = this.#environment.timers.after(this.#timing.checkEveryMs(), () => {
       this.#schedule();
-      // If this process was paused, answers wait in the socket. Read them first.
+      // After a process pause, responses may be waiting in the socket. Let them be read first.
       this.#environment.timers.soon(() => this.#check());
     });
   }
 
   #check(): void {
-    const patienceMs = this.#link.isReady ? this.#patience.silenceMs() : null;
-    if (patienceMs === null) {
+    const limitMs = this.#link.isReady ? this.#timing.silenceMs() : null;
+    if (limitMs === null) {
       this.#probedMs = null;
       return;
     }
-    const problem = this.#problem(patienceMs / 2 - bounds.timerToleranceMs);
+    const problem = this.#probe(limitMs / 2 - bounds.timerToleranceMs);
     if (problem !== null) this.#link.leave(problem);
   }
 
-  /** Returns why the member should be left, or `null`. Sends the next probe when it is due. */
-  #problem(halfPatienceMs: number): string | null {
+  /** Returns a reason to disconnect, or `null`. Sends the next probe when it is due. */
+  #probe(halfLimitMs: number): string | null {
     const nowMs = this.#environment.clock.nowMs();
     const probedMs = this.#probedMs;
     const silentMs = nowMs - this.#link.lastReceivedMs;
-    if (probedMs !== null && Math.min(silentMs, nowMs - probedMs) >= halfPatienceMs) {
-      return `it answered nothing for ${Math.round(silentMs)} ms`;
+    if (probedMs !== null && Math.min(silentMs, nowMs - probedMs) >= halfLimitMs) {
+      return `the member was silent for ${Math.round(silentMs)} ms`;
     }
-    // A member that only sends events and never an answer is of no use either.
-    if (probedMs !== null && nowMs - probedMs >= 4 * halfPatienceMs) return 'it does not answer';
-    const alone = this.#withoutQuorumSinceMs;
-    if (alone !== null && nowMs - alone >= halfPatienceMs && this.#link.hasAlternatives) return 'it has no quorum';
-    if (probedMs === null && nowMs - this.#answeredMs >= halfPatienceMs) {
+    // A member that sends events but never responds is unusable too.
+    if (probedMs !== null && nowMs - probedMs >= 4 * halfLimitMs) return 'the member does not respond to requests';
+    const noQuorumSinceMs = this.#withoutQuorumSinceMs;
+    if (noQuorumSinceMs !== null && nowMs - noQuorumSinceMs >= halfLimitMs && this.#link.hasAlternatives)
+      return 'the member has no quorum';
+    if (probedMs === null && nowMs - this.#respondedMs >= halfLimitMs) {
       this.#probedMs = nowMs;
       this.#link.send({ type: 'statusRequest', id: probeId });
     }

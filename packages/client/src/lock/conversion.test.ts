@@ -7,18 +7,18 @@ import { ConclaveError } from '../error.ts';
 
 const name = { kind: 'lock', name: new TextEncoder().encode('l') } as const;
 
-async function described(client: Client): Promise<LockDescription> {
+async function describeLock(client: Client): Promise<LockDescription> {
   return (await client.perform({ type: 'lock', name })).lock;
 }
 
-/** `exclusive`, or `shared shared`. */
+/** Returns the modes of all holders, such as `shared shared`. */
 async function modes(client: Client): Promise<string> {
-  return (await described(client)).holders.map(({ mode }) => mode).join(' ');
+  return (await describeLock(client)).holders.map(({ mode }) => mode).join(' ');
 }
 
 const shared = { mode: 'shared' } as const;
 
-test('a lock is upgraded when nobody else shares it, and downgraded, each under a new fence that guards', async (context) => {
+test('an upgrade waits for the other holders, and each mode change gets a new fence', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
@@ -26,12 +26,12 @@ test('a lock is upgraded when nobody else shares it, and downgraded, each under 
   const reader = await other.lock('l', shared);
   assert.equal(await lock.tryUpgrade(), false);
   const [before, upgrading] = [lock.fence, lock.upgrade()];
-  await until(async () => (await described(client)).waiting === 1);
+  await until(async () => (await describeLock(client)).waiting === 1);
   assert.deepEqual([lock.mode, lock.fence], ['shared', before]);
-  // Its member may be the last to know.
+  // The reader's member may apply the entry later.
   await until(async () => reader.isContended);
   const waiting = other.lock('l', shared);
-  await until(async () => (await described(client)).waiting === 2);
+  await until(async () => (await describeLock(client)).waiting === 2);
   await reader.release();
   await upgrading;
   assert.equal(lock.mode, 'exclusive');
@@ -49,15 +49,15 @@ test('a lock is upgraded when nobody else shares it, and downgraded, each under 
   assert.equal(await modes(client), '');
 });
 
-test('an upgrade that is given up leaves the lock shared, also when the grant comes just then', async (context) => {
+test('an abandoned upgrade leaves the lock shared, even if it races with the grant', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const { client: other } = await harness.client();
   const lock = await client.lock('l', shared);
   const reader = await other.lock('l', shared);
   await assert.rejects(lock.upgrade({ timeoutMs: 50 }), { code: 'DEADLINE_EXCEEDED' });
-  await until(async () => (await described(client)).waiting === 0);
-  // It was taken back: others may share it again.
+  await until(async () => (await describeLock(client)).waiting === 0);
+  // The upgrade was undone, so new readers are admitted again.
   await (await other.lock('l', shared)).release();
 
   const late = new AbortController();
@@ -69,23 +69,23 @@ test('an upgrade that is given up leaves the lock shared, also when the grant co
     lock.upgrade({ signal: late.signal }).then(
       () => true,
       (error: unknown) => {
-        // Until the one before is taken back.
+        // The previous upgrade is still being undone.
         if (ConclaveError.is(error, 'INVALID_ARGUMENT')) return false;
         assert.ok(ConclaveError.is(error, 'CANCELLED'));
         return true;
       },
     ),
   );
-  await until(async () => (await described(client)).waiting === 1);
+  await until(async () => (await describeLock(client)).waiting === 1);
   await reader.release();
   await race;
-  await until(async () => (await modes(client)) === 'shared' && (await described(client)).waiting === 0);
-  await until(async () => (await described(client)).holders[0]?.fence === lock.fence);
+  await until(async () => (await modes(client)) === 'shared' && (await describeLock(client)).waiting === 0);
+  await until(async () => (await describeLock(client)).holders[0]?.fence === lock.fence);
   await lock.release();
   assert.equal(await modes(client), '');
 });
 
-test('what waits to be upgraded hears of its grant over another connection, and is released whatever it has become', async (context) => {
+test('a waiting upgrade survives a reconnect, and the lock can be released during the wait', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const { client: other } = await harness.client();
@@ -93,8 +93,8 @@ test('what waits to be upgraded hears of its grant over another connection, and 
     const lock = await client.lock('l', shared);
     const reader = await other.lock('l', shared);
     const upgrading = lock.upgrade().catch((error: unknown) => error);
-    await until(async () => (await described(other)).waiting === 1);
-    // The grant is told to a connection that dies of it.
+    await until(async () => (await describeLock(other)).waiting === 1);
+    // Drop the connection that carries the grant.
     let pushes = 0;
     network.filters.toClient = (message) => message.type !== 'granted' || pushes++ > 0;
     if (releases) await lock.release();
@@ -108,13 +108,13 @@ test('what waits to be upgraded hears of its grant over another connection, and 
   }
 });
 
-test('of two that want it alone the second is told that they would wait for each other, and goes on sharing', async (context) => {
+test('the second of two upgrades fails with DEADLOCK and keeps its shared lock', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
   const [one, two] = [await client.lock('l', shared), await other.lock('l', shared)];
   const upgrading = one.upgrade();
-  await until(async () => (await described(client)).waiting === 1);
+  await until(async () => (await describeLock(client)).waiting === 1);
   await assert.rejects(two.upgrade(), (error) => {
     return (
       ConclaveError.is(error, 'DEADLOCK') && error.outcome === 'not-applied' && /would deadlock/.test(error.message)
@@ -126,7 +126,7 @@ test('of two that want it alone the second is told that they would wait for each
   assert.equal(await modes(client), 'exclusive');
 });
 
-test('a hold lives on through its conversions, and a forced release ends one that waits', async (context) => {
+test('a hold stays alive during conversions, and a revocation ends a waiting upgrade', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
@@ -135,32 +135,32 @@ test('a hold lives on through its conversions, and a forced release ends one tha
   const reader = await other.lock('l', shared);
   const sinceMs = harness.cluster.world.clock.nowMs();
   const first = lock.upgrade();
-  await until(async () => (await described(other)).waiting === 1);
+  await until(async () => (await describeLock(other)).waiting === 1);
   await assert.rejects(lock.downgrade(), { code: 'INVALID_ARGUMENT' });
   await reader.release();
   await first;
   await lock.downgrade();
   const again = await other.lock('l', shared);
   const upgrading = lock.upgrade().catch((error: unknown) => error);
-  await until(async () => (await described(other)).waiting === 1);
-  // Longer than a hold lives that nobody confirms: the keepalives confirm it while it waits.
+  await until(async () => (await describeLock(other)).waiting === 1);
+  // Wait longer than the TTL, to show that keepalives confirm the hold during the upgrade.
   await until(() => harness.cluster.world.clock.nowMs() - sinceMs > 1_600);
   lock.assertHeld();
   await other.perform({ type: 'lockBreak', name, fence: lock.fence, holder: lock.guard().holder, now: true });
   assert.ok(ConclaveError.is(await upgrading, 'LOCK_LOST'));
-  assert.equal((await described(other)).waiting, 0);
+  assert.equal((await describeLock(other)).waiting, 0);
   await again.release();
 });
 
-test('a hold whose upgrade was granted unheard is not taken for broken: its fence has only grown', async (context) => {
+test('a hold whose upgrade notification was lost is not mistaken for revoked', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const { client: other } = await harness.client();
-  let deaf = true;
+  let dropsGrants = true;
   // The member lags, so holds are confirmed by guard queries. The grant notification is lost.
   network.filters.replace = (message) => {
     if (message.type === 'keepaliveResponse') return { ...message, lost: null };
-    return message.type === 'granted' && deaf ? { type: 'contended', session: 999_999, sequence: 1 } : message;
+    return message.type === 'granted' && dropsGrants ? { type: 'contended', session: 999_999, sequence: 1 } : message;
   };
   network.current?.cut();
   await until(() => client.state === 'ready');
@@ -168,13 +168,13 @@ test('a hold whose upgrade was granted unheard is not taken for broken: its fenc
   const lock = await client.lock('l', { ...shared, session });
   const reader = await other.lock('l', shared);
   const upgrading = lock.upgrade();
-  await until(async () => (await described(other)).waiting === 1);
+  await until(async () => (await describeLock(other)).waiting === 1);
   await reader.release();
-  const asked = (): number => network.framesSent.flat().filter(({ type }) => type === 'query').length;
-  const before = asked();
-  await until(() => asked() > before + 1);
+  const countQueries = (): number => network.framesSent.flat().filter(({ type }) => type === 'query').length;
+  const before = countQueries();
+  await until(() => countQueries() > before + 1);
   lock.assertHeld();
-  deaf = false;
+  dropsGrants = false;
   network.current?.cut();
   await upgrading;
   assert.equal(lock.mode, 'exclusive');

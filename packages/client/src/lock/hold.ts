@@ -1,13 +1,13 @@
-import type { Broken, Fence, HoldRef, LockName, LockRequestId } from '@conclave/protocol';
+import type { Fence, HoldRef, LockName, LockRequestId, MemberMessage } from '@conclave/protocol';
+import type { Deadline } from '../call.ts';
 import { Emitter } from '../emitter.ts';
+import type { Environment } from '../environment.ts';
 import { ConclaveError } from '../error.ts';
-import type { Exchange } from '../exchange/exchange.ts';
+import { Exchange } from '../exchange/exchange.ts';
+import { SessionIdentity } from '../session/identity.ts';
 import { driftMarginMs } from '../session/liveness.ts';
-import type { SessionCore } from '../session/session-core.ts';
-import { confirmHolds } from './confirm-holds.ts';
-import { takeBack } from './take-back.ts';
 
-/** A compare that holds while the lock is held by this request: in a transaction, the cluster itself turns a late writer away. */
+/** A transaction condition that is true only while a lock is held under this fence. Create one with `lock.guard()`. */
 export interface Guard {
   readonly target: 'lock';
   readonly name: LockName;
@@ -15,142 +15,145 @@ export interface Guard {
   readonly holder: LockRequestId;
 }
 
-/** `contended`: the first other one has begun to wait for it. */
-export type HoldEvents = { readonly contended: readonly [] };
+/** Events of a lock or leadership. */
+export type HoldEvents = {
+  /** Another request started waiting for the lock. Emitted at most once. */
+  readonly contended: readonly [];
+};
 
-interface HoldEnd {
-  readonly message: string;
-  readonly options: { readonly details: Readonly<Record<string, number>>; readonly cause: unknown };
-}
+/** A message about a lock request that the member sends on its own initiative. */
+export type LockPush = Extract<MemberMessage, { type: 'granted' | 'contended' | 'broken' }>;
 
 /**
- * What a session holds under one fence: a lock, or several that were granted together. It has a deadline of its own beside the session's: an operator who breaks a hold makes the next
- * grant wait for the holder's ttl, so a hold that was seen at the cluster by a question sent at t is nobody else's before t + ttl.
+ * A granted lock request: one lock, or several under the same fence.
+ *
+ * A hold has its own deadline in addition to the session's, because an operator can revoke it while the session lives
+ * on. The next grant then waits for one TTL. So if a request sent at time t confirms the hold, it is safe until t +
+ * TTL.
  */
 export class Hold {
-  readonly names: readonly LockName[];
-  readonly core: SessionCore;
+  readonly session: SessionIdentity;
   readonly events: Emitter<HoldEvents>;
-  /** Of the acquire. */
+  /** The first lock of the request. A guard on it covers the others, because they all end together. */
+  readonly name: LockName;
+  /** Sequence number of the acquire. */
   readonly sequence: number;
-  #isContended = false;
-  /** Its mode is being changed: the cluster may have it under a later fence than is known here. */
+  /** Whether a mode change is in flight. The cluster may then already have a newer fence. */
   isConverting = false;
+  readonly #onExpired: () => void;
   #fence: Fence;
-
-  /** Made when somebody asks for it: most holds are given back before. */
-  #controller: AbortController | null = null;
-  /** Null: it is held. */
-  #over: HoldEnd | null = null;
   #confirmedMs: number;
+  #isContended = false;
+  /** The controller and the error are created on demand, because most holders never read the signal. */
+  #controller: AbortController | null = null;
+  #createError: (() => ConclaveError) | null = null;
 
-  constructor(core: SessionCore, names: readonly LockName[], sequence: number, fence: Fence, confirmedMs: number) {
-    this.core = core;
-    this.sequence = sequence;
-    this.names = names;
-    this.events = new Emitter(core.report, ['contended']);
-    this.#fence = fence;
+  constructor(
+    { report }: Environment,
+    session: SessionIdentity,
+    grant: Guard,
+    confirmedMs: number,
+    onExpired: () => void,
+  ) {
+    this.session = session;
+    this.events = new Emitter(report, ['contended']);
+    this.name = grant.name;
+    this.sequence = grant.holder.sequence;
+    this.#fence = grant.fence;
     this.#confirmedMs = confirmedMs;
-    core.holds.add(this);
-    if (core.isFinal) this.end('its session has ended', core.signal.reason);
+    this.#onExpired = onExpired;
+    session.liveness.addHold(this);
   }
 
-  /** Of the last grant: a change of mode is one. */
   get fence(): Fence {
     return this.#fence;
-  }
-
-  converted(fence: Fence): void {
-    this.#fence = Math.max(this.#fence, fence);
   }
 
   get signal(): AbortSignal {
     if (this.#controller === null) {
       this.#controller = new AbortController();
-      if (this.#over !== null) this.#controller.abort(lostError(this.#over));
+      if (this.#createError !== null) this.#controller.abort(this.#createError());
     }
     return this.#controller.signal;
   }
 
-  get isOver(): boolean {
-    return this.#over !== null;
+  get hasEnded(): boolean {
+    return this.#createError !== null;
   }
 
-  confirmed(sentMs: number): void {
-    this.#confirmedMs = Math.max(this.#confirmedMs, sentMs);
-  }
-
-  get deadlineMs(): number {
-    const { ttlMs } = this.core;
-    return this.#confirmedMs + ttlMs - driftMarginMs(ttlMs);
-  }
-
-  remainingMs(nowMs: number): number {
-    return this.isOver ? 0 : Math.max(0, Math.min(this.core.liveness.deadlineMs, this.deadlineMs) - nowMs);
-  }
-
-  check(nowMs: number): void {
-    if (nowMs < this.deadlineMs) return;
-    this.end('nobody confirmed it within its time', undefined);
-    // There it is held as long as the session lives, and whoever has lost it here may never release it.
-    takeBack(this.core, this.sequence, this.name.kind);
-  }
-
-  /** Somebody broke a hold of this session: this one, if its acquire had that sequence. */
-  broken({ author, delayMs, reason, sequence }: Broken): void {
-    if (sequence !== this.sequence) return;
-    const who = author === null ? '' : ` by ${author}`;
-    const why = reason === null ? '' : `: ${reason}`;
-    const next = delayMs === 0 ? 'the next one may hold it already' : `nobody is granted for ${delayMs} ms`;
-    this.end(`it was broken${who}${why}; ${next}`, undefined, { delayMs });
-  }
-
-  /** Somebody waits for it. */
   get isContended(): boolean {
     return this.#isContended;
   }
 
-  contended(): void {
-    if (this.#isContended || this.isOver) return;
-    this.#isContended = true;
-    this.events.emit('contended');
+  get deadlineMs(): number {
+    const { ttlMs } = this.session;
+    return this.#confirmedMs + ttlMs - driftMarginMs(ttlMs);
   }
 
-  /** Asks about all `holds` of a client at once. By way of one of them, so that a page that holds nothing need not load it. */
-  confirmTogether(exchange: Exchange, holds: readonly Hold[], untilMs: number): void {
-    void confirmHolds(exchange, holds, untilMs);
+  /** Identifies the hold in a keepalive. */
+  get ref(): HoldRef {
+    return { session: this.session.id, sequence: this.sequence, fence: this.#fence };
   }
 
-  /** For a keepalive. */
-  get proof(): HoldRef {
-    return { ...this.#id, fence: this.fence };
-  }
-
-  /** This hold and no other, in a transaction or a question to the cluster. */
   get guard(): Guard {
-    return { target: 'lock', name: this.name, fence: this.fence, holder: this.#id };
+    const holder = { session: this.session.id, sequence: this.sequence };
+    return { target: 'lock', name: this.name, fence: this.#fence, holder };
   }
 
-  get name(): LockName {
-    const [first] = this.names;
-    if (first === undefined) throw new Error('a hold of nothing');
-    return first;
+  remainingMs(nowMs: number): number {
+    return this.hasEnded ? 0 : Math.max(0, Math.min(this.session.liveness.lease.deadlineMs, this.deadlineMs) - nowMs);
   }
 
-  get #id(): LockRequestId {
-    return { session: this.core.id ?? 0, sequence: this.sequence };
+  advanceFence(fence: Fence): void {
+    this.#fence = Math.max(this.#fence, fence);
   }
 
-  /** `delayMs`: from when somebody else ended it, nobody is granted for so long. */
-  end(why: string, cause: unknown, details: { readonly delayMs?: number } = {}): void {
-    if (this.isOver) return;
-    const message = `${this.name.kind} under fence ${this.fence}: ${why}`;
-    this.#over = { message, options: { details: { fence: this.fence, ...details }, cause } };
-    this.core.leave(this);
-    this.#controller?.abort(lostError(this.#over));
+  confirm(sentMs: number): void {
+    this.#confirmedMs = Math.max(this.#confirmedMs, sentMs);
+  }
+
+  checkDeadline(nowMs: number): void {
+    if (nowMs < this.deadlineMs) return;
+    this.end('not confirmed within the TTL');
+    this.#onExpired();
+  }
+
+  handlePush(push: LockPush): void {
+    if (this.hasEnded) return;
+    if (push.type === 'broken') {
+      const { author, delayMs, reason } = push;
+      const attribution = (author === null ? '' : ` by ${author}`) + (reason === null ? '' : `: ${reason}`);
+      const next = delayMs === 0 ? 'another client may already hold it' : `the next grant is delayed by ${delayMs} ms`;
+      this.end(`revoked${attribution}; ${next}`, undefined, { delayMs });
+    } else if (!this.#isContended && (push.type === 'contended' || push.contended)) {
+      this.#isContended = true;
+      this.events.emit('contended');
+    }
+  }
+
+  /** Ends the hold locally and aborts its signal. Sends nothing. */
+  end(reason: string, cause?: unknown, details?: { readonly delayMs: number }): void {
+    if (this.hasEnded) return;
+    const { fence, name } = this;
+    this.#createError = () => {
+      const message = `${name.kind} with fence ${fence} is no longer held: ${reason}`;
+      return new ConclaveError('LOCK_LOST', message, { details: { fence, ...details }, cause });
+    };
+    this.session.liveness.removeHold(this);
+    this.#controller?.abort(this.#createError());
   }
 }
 
-function lostError({ message, options }: HoldEnd): ConclaveError {
-  return new ConclaveError('LOCK_LOST', message, options);
+/**
+ * Checks the guards in a read-only transaction, which needs no log entry. Returns when the query was sent if all of
+ * them hold, and `null` otherwise.
+ */
+export async function verifyGuards(
+  exchange: Exchange,
+  guards: readonly Guard[],
+  deadline: Deadline,
+): Promise<number | null> {
+  const operation = { type: 'txn', compares: guards, then: [], else: [] } as const;
+  const { result, sentMs } = await exchange.query(operation, { label: 'lock', deadline, urgent: true });
+  return result.succeeded ? sentMs : null;
 }

@@ -36,26 +36,26 @@ test('the signal aborts before the server can grant the next one', async (contex
   await until(async () => (await holderOf(next, 'l')).waiting === 1);
   const order: string[] = [];
   lock.signal.addEventListener('abort', () => order.push('aborted'));
-  // Nothing comes through any more, and nobody is told.
+  // Partition the holder silently.
   for (const id of harness.cluster.ids) network.down.add(id);
   network.current?.silence();
   const second = await granted;
   order.push('granted');
   assert.deepEqual(order, ['aborted', 'granted']);
-  assert.ok(second.fence > lock.fence, 'it is not so');
+  assert.ok(second.fence > lock.fence);
   assert.throws(() => lock.assertHeld(), { code: 'LOCK_LOST' });
   assert.throws(() => lock.guard(), { code: 'LOCK_LOST' });
-  assert.ok(ConclaveError.is(lock.signal.reason, 'LOCK_LOST'), 'it is not so');
+  assert.ok(ConclaveError.is(lock.signal.reason, 'LOCK_LOST'));
   await lock.release();
   assert.equal((await holderOf(next, 'l')).fence, second.fence);
 });
 
-test('after a stall the hold is lost by the clock, before any timer has run', async (context) => {
+test('after a process pause, assertHeld detects the loss before any timer runs', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const session = await client.session({ ttlMs: 2_000 });
   const lock = await client.lock('l', { session });
-  assert.ok(session.remainingMs() > 1_000, 'it is not so');
+  assert.ok(session.remainingMs() > 1_000);
   network.skippedMs = 2_000;
   assert.throws(() => lock.assertHeld(), { code: 'LOCK_LOST' });
   assert.equal(session.state, 'expired');
@@ -63,21 +63,21 @@ test('after a stall the hold is lost by the clock, before any timer has run', as
   assert.equal(session.remainingMs(), 0);
 });
 
-test('a frame that arrives after a stall is not looked at before the holds are lost', async (context) => {
+test('after a process pause, holds abort before any response is delivered', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const lock = await client.lock('l', { ttlMs: 2_000 });
-  let abortedWhenAnswered: boolean | null = null;
+  let abortedAtResponse: boolean | null = null;
   const read = (async () => {
     await client.get('k');
-    abortedWhenAnswered = lock.signal.aborted;
+    abortedAtResponse = lock.signal.aborted;
   })();
   network.skippedMs = 2_000;
   await read;
-  assert.equal(abortedWhenAnswered, true);
+  assert.equal(abortedAtResponse, true);
 });
 
-test('a forced release of which the holder cannot hear aborts its signal before the next grant all the same', async (context) => {
+test('the signal of a partitioned holder aborts before a revoked lock is granted again', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const { client: next } = await harness.client();
@@ -96,7 +96,7 @@ test('a forced release of which the holder cannot hear aborts its signal before 
   assert.deepEqual(order, ['aborted', 'granted']);
 });
 
-test('a forced release is told to the holder at once, with who and why, and takes that lock only', async (context) => {
+test('a revocation is pushed to the holder with author and reason, and affects only that lock', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const { client: operator } = await harness.client({ author: 'ops' });
@@ -112,21 +112,21 @@ test('a forced release is told to the holder at once, with who and why, and take
   const { delayMs } = await operator.perform(operation, { reason: 'node 7 hangs' });
   assert.equal(delayMs, 60_000);
   await until(() => lock.signal.aborted);
-  // It did not ask: its next keepalive is many seconds away.
+  // The client sent nothing, so it learned of the revocation from the push.
   assert.deepEqual(network.framesSent, []);
-  const why: unknown = lock.signal.reason;
-  assert.ok(ConclaveError.is(why, 'LOCK_LOST'), 'it is not so');
-  assert.match(why.message, /broken by ops: node 7 hangs; nobody is granted for 60000 ms/);
+  const reason: unknown = lock.signal.reason;
+  assert.ok(ConclaveError.is(reason, 'LOCK_LOST'));
+  assert.match(reason.message, /revoked by ops: node 7 hangs; the next grant is delayed by 60000 ms/);
   assert.throws(() => lock.assertHeld(), { code: 'LOCK_LOST' });
   other.assertHeld();
   assert.equal(session.state, 'active');
-  // The next one still waits out the holder's ttl.
+  // The next grant still waits for the holder's TTL.
   assert.deepEqual(await holderOf(operator, 'l'), { fence: null, waiting: 1 });
   await lock.release();
   assert.equal((await holderOf(operator, 'other')).fence, other.fence);
 });
 
-test('a forced release with now grants the next at once, and tells the holder all the same', async (context) => {
+test('an immediate revocation grants the lock at once and still notifies the holder', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const { client: operator } = await harness.client();
@@ -137,36 +137,36 @@ test('a forced release with now grants the next at once, and tells the holder al
   const name = { kind: 'lock', name: new TextEncoder().encode('l') } as const;
   await operator.perform({ type: 'lockBreak', name, fence: lock.fence, holder: null, now: true });
   const next = await granted;
-  assert.ok(next.fence > lock.fence, 'it is not so');
+  assert.ok(next.fence > lock.fence);
   await until(() => lock.signal.aborted);
   assert.deepEqual(network.framesSent, []);
-  assert.match(String(lock.signal.reason), /the next one may hold it already/);
+  assert.match(String(lock.signal.reason), /another client may already hold it/);
 });
 
-test('a hold that is broken in the turn in which it is granted is not given out', async (context) => {
+test('a grant that arrives together with its revocation is not returned to the caller', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const { client: operator } = await harness.client();
   const session = await client.session({ ttlMs: 60_000 });
-  let told = false;
+  let isRevoked = false;
   network.filters.toClient = (message) => {
-    told ||= message.type === 'broken';
+    isRevoked ||= message.type === 'broken';
     return true;
   };
-  const readOn = network.holdBack();
+  const deliver = network.holdBack();
   const acquiring = client.lock('l', { session });
   await until(async () => (await holderOf(operator, 'l')).fence !== null);
   const fence = (await holderOf(operator, 'l')).fence ?? 0;
   const name = { kind: 'lock', name: new TextEncoder().encode('l') } as const;
   await operator.perform({ type: 'lockBreak', name, fence, holder: null, now: true });
-  await until(() => told);
-  readOn();
+  await until(() => isRevoked);
+  deliver();
   const lock = await acquiring;
-  assert.ok(lock.fence > fence, `it was given fence ${lock.fence}, and ${fence} was broken`);
+  assert.ok(lock.fence > fence, `got fence ${lock.fence}, but ${fence} was revoked`);
   lock.assertHeld();
 });
 
-test('a forced release that happened while the holder was away is found out when it is back', async (context) => {
+test('a holder that was disconnected detects a revocation when it reconnects', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const { client: operator } = await harness.client();
@@ -178,10 +178,10 @@ test('a forced release that happened while the holder was away is found out when
   await operator.perform({ type: 'lockBreak', name, fence: lock.fence, holder: null, now: false });
   network.down.clear();
   await until(() => lock.signal.aborted);
-  assert.ok(ConclaveError.is(lock.signal.reason, 'LOCK_LOST'), 'it is not so');
+  assert.ok(ConclaveError.is(lock.signal.reason, 'LOCK_LOST'));
 });
 
-test('a wait that is cancelled or times out leaves no grant behind', async (context) => {
+test('a wait that is canceled or times out leaves no grant behind', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: waiter, network } = await harness.client();
@@ -193,11 +193,11 @@ test('a wait that is cancelled or times out leaves no grant behind', async (cont
   controller.abort('never mind');
   const first = await cancelled;
   const second = await timedOut;
-  assert.ok(ConclaveError.is(first, 'CANCELLED') && first.outcome === 'not-applied', 'it is not so');
-  assert.ok(ConclaveError.is(second, 'DEADLINE_EXCEEDED') && second.outcome === 'not-applied', 'it is not so');
+  assert.ok(ConclaveError.is(first, 'CANCELLED') && first.outcome === 'not-applied');
+  assert.ok(ConclaveError.is(second, 'DEADLINE_EXCEEDED') && second.outcome === 'not-applied');
   await until(async () => (await holderOf(client, 'l')).waiting === 0);
 
-  // The grant comes just as the wait ends: it is given back.
+  // A grant that races with the cancellation is released.
   const late = new AbortController();
   network.filters.toClient = (message) => {
     if (message.type === 'granted') late.abort();
@@ -206,11 +206,11 @@ test('a wait that is cancelled or times out leaves no grant behind', async (cont
   const race = waiter.lock('l', { signal: late.signal }).catch((error: unknown) => error);
   await until(async () => (await holderOf(client, 'l')).waiting === 1);
   await lock.release();
-  assert.ok(ConclaveError.is(await race, 'CANCELLED'), 'it is not so');
+  assert.ok(ConclaveError.is(await race, 'CANCELLED'));
   await until(async () => (await holderOf(client, 'l')).fence === null);
 });
 
-test('a wait goes on over a lost connection, also when the grant was told to the old one', async (context) => {
+test('a wait survives a reconnect, even if the grant was pushed to the old connection', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: waiter, network } = await harness.client();
@@ -225,11 +225,11 @@ test('a wait goes on over a lost connection, also when the grant was told to the
   assert.equal((await holderOf(client, 'l')).fence, second.fence);
 });
 
-test('a grant that is told soon is believed, and counts from the acquire; after a long wait the cluster is asked once more', async (context) => {
+test('a prompt grant counts its TTL from the acquire, and a late one is confirmed by a query', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: waiter, network } = await harness.client();
-  const questions = (): number => network.framesSent.flat().filter(({ type }) => type === 'query').length;
+  const countQueries = (): number => network.framesSent.flat().filter(({ type }) => type === 'query').length;
   const waitFor = async (ttlMs: number, enough: (sinceMs: number) => boolean): Promise<readonly [number, number]> => {
     const session = await waiter.session({ ttlMs });
     const lock = await client.lock('l', { ttlMs: 60_000 });
@@ -237,23 +237,23 @@ test('a grant that is told soon is believed, and counts from the acquire; after 
     const waiting = waiter.lock('l', { session });
     await until(async () => (await holderOf(client, 'l')).waiting === 1);
     await until(() => enough(harness.cluster.world.clock.nowMs() - sinceMs));
-    // The session counts from here, the hold must not.
+    // This write renews the session, but it must not extend the hold.
     await waiter.put('k', 'v', { session });
     network.framesSent.length = 0;
     await lock.release();
     const next = await waiting;
-    const asked = questions();
+    const polls = countQueries();
     const left = next.remainingMs() + (harness.cluster.world.clock.nowMs() - sinceMs);
     await next.release();
     await session.close();
-    return [asked, left];
+    return [polls, left];
   };
   const ttlMs = 9_000;
-  const [asked, counted] = await waitFor(ttlMs, (sinceMs) => sinceMs > 400);
-  assert.equal(asked, 0);
-  assert.ok(counted <= ttlMs, `it counts on ${counted} ms from when it asked, of ${ttlMs}`);
-  const [askedLate] = await waitFor(1_000, (sinceMs) => sinceMs > 400);
-  assert.ok(askedLate > 0, 'it was not asked');
+  const [polls, counted] = await waitFor(ttlMs, (sinceMs) => sinceMs > 400);
+  assert.equal(polls, 0);
+  assert.ok(counted <= ttlMs, `the hold lasts ${counted} ms from the acquire, but the TTL is ${ttlMs}`);
+  const [latePolls] = await waitFor(1_000, (sinceMs) => sinceMs > 400);
+  assert.ok(latePolls > 0, 'the late grant was not confirmed');
 });
 
 test('a long wait does not hold up the other mutations of its session', async (context) => {
@@ -270,7 +270,7 @@ test('a long wait does not hold up the other mutations of its session', async (c
   await (await waiting).release();
 });
 
-test('more requests for locks than the window of their session all wait on over a new connection', async (context) => {
+test('lock requests survive a reconnect even if they outnumber the session window', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: busy, network } = await harness.client();
@@ -280,24 +280,24 @@ test('more requests for locks than the window of their session all wait on over 
   waiting.catch(() => {});
   await until(async () => (await holderOf(client, 'l')).waiting === count);
   network.framesSent.length = 0;
-  // Where each stands is asked once more: by the acquire itself, or by a query where its sequence was given up.
-  const isAsking = (message: ClientMessage): boolean => {
+  // Each request polls its state by repeating the acquire, or by a query if its sequence number was evicted.
+  const isPoll = (message: ClientMessage): boolean => {
     if (message.type !== 'mutate' && message.type !== 'query') return false;
     return ['lockAcquire', 'lockRequest'].includes(decodeOperation(message.operation).type);
   };
-  const asked = (): number => network.framesSent.flat().filter(isAsking).length;
-  let readOn: (() => void) | null = null;
+  const polls = (): number => network.framesSent.flat().filter(isPoll).length;
+  let deliver: (() => void) | null = null;
   network.filters.toMember = (message) => {
-    if (readOn === null && isAsking(message)) readOn = network.holdBack();
+    if (deliver === null && isPoll(message)) deliver = network.holdBack();
     return true;
   };
   network.current?.cut();
-  await until(() => asked() === count);
-  // None of them is answered yet, so none gives way to this; and all are sent once more over the next connection.
+  await until(() => polls() === count);
+  // The polls are in flight, so this put must not evict their sequence numbers before they are resent.
   const put = busy.put('k', 'v');
   network.current?.cut();
-  (readOn as (() => void) | null)?.();
-  await until(() => asked() === 2 * count);
+  (deliver as (() => void) | null)?.();
+  await until(() => polls() === 2 * count);
   await put;
   await lock.release();
   assert.equal((await waiting).length, count);
@@ -320,7 +320,7 @@ test('a retried release never frees a newer hold', async (context) => {
   newer.assertHeld();
 });
 
-test('withLock releases when the work fails, and one lock after the other is granted in turn', async (context) => {
+test('withLock releases the lock if the work throws, and concurrent calls run one at a time', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   await assert.rejects(
@@ -346,7 +346,7 @@ test('withLock releases when the work fails, and one lock after the other is gra
   assert.equal(new Set(fences).size, 10);
 });
 
-test('wrong arguments are refused with a ConclaveError that says which, and nothing is sent', async (context) => {
+test('invalid lock arguments are rejected with the right error code', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
   const tooMany = Array.from({ length: 65 }, (_, n) => `n${n}`);

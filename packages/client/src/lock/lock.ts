@@ -1,165 +1,225 @@
-import { encodeOperation, type Fence, type LockReleaseResult, type LockRequestId } from '@conclave/protocol';
-import { checkOptions, type Rule } from '../argument.ts';
-import { type CallOptions, callRules, waitingFor } from '../call.ts';
-import type { Unsubscribe } from '../emitter.ts';
-import type { Environment } from '../environment.ts';
+// The entry points for locks and semaphores. They validate the options, choose a session and wrap the hold in a handle.
+
+import { type LockAcquire, type LockClaim, type LockName, limits } from '@conclave/protocol';
+import {
+  array,
+  check,
+  checkedLater,
+  checkOptions,
+  checkPart,
+  integer,
+  isBytes,
+  object,
+  oneOf,
+  type Rule,
+  type Rules,
+} from '../argument.ts';
+import { bounds } from '../bounds.ts';
+import { type CallOptions, callRules, toDeadline } from '../call.ts';
+import { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
-import type { SessionCore } from '../session/session-core.ts';
-import { within } from '../within.ts';
-import type { Guard, Hold, HoldEvents } from './hold.ts';
+import { encode } from '../exchange/exchange.ts';
+import { type Key, KeySpace } from '../keys/key-space.ts';
+import { getIdentity, type Session, sessionRule, ttlRule } from '../session/session.ts';
+import { toLatin1, toText } from '../text.ts';
+import {
+  type Held,
+  keepingRule,
+  type Lock,
+  LockHandle,
+  type LockMode,
+  type SingleLock,
+  SingleLockHandle,
+  toHeldLocks,
+} from './handle.ts';
+import { Hold } from './hold.ts';
+import { acquireReentrant } from './reentrant.ts';
+import { requestLock } from './request.ts';
 
-/** What is held, and for as long as `signal` has not aborted. */
-export interface Held extends AsyncDisposable {
-  readonly name: string;
-  /** Larger than that of every grant before, for ever. What is written under it can refuse a smaller one. */
-  readonly fence: Fence;
-  /** Aborts before anybody else can hold it. Its reason is a ConclaveError. */
-  readonly signal: AbortSignal;
-  /** Until its signal aborts, if nothing more is confirmed. 0 when it is over. */
-  remainingMs(): number;
-  /** Throws LOCK_LOST if it is not held any more, by the clock of this moment. */
-  assertHeld(): void;
-  /** Throws as `assertHeld`. */
-  guard(): Guard;
-  /** Somebody waits for it, so that whoever can do with less may give it back early. */
-  readonly isContended: boolean;
-  /** `contended`: the first other one has begun to wait. */
-  on<E extends keyof HoldEvents>(event: E, listener: (...values: HoldEvents[E]) => void): Unsubscribe;
-}
-
-export interface Lock extends Held {
-  /** Resolves when the cluster has released it. Once is enough; again does nothing, and never ends a later hold. */
-  release(options?: CallOptions): Promise<void>;
-}
-
-const holds = new WeakMap<Held, Hold>();
-
-/** Of a handle that this client gave out. */
-function holdOf(held: Held): Hold | null {
-  return holds.get(held) ?? null;
-}
-
-export const keepingRule: Rule = {
-  expected: 'an array of locks',
-  accepts: (value) => Array.isArray(value) && value.every((one: Held) => holds.has(one)),
-};
-
-/** This handle stands for the same hold as that one. */
-export function holdsAs(handle: Held, of: Held): void {
-  const hold = holdOf(of);
-  if (hold !== null) holds.set(handle, hold);
-}
-
-/** Their sequences. Throws INVALID_ARGUMENT for what hangs on another session, LOCK_LOST for what is not held. */
-export function keptBy(owner: SessionCore, keeping: readonly Held[]): readonly number[] {
-  return keeping.map((held) => {
-    held.assertHeld();
-    const hold = holdOf(held);
-    if (hold?.core === owner) return hold.sequence;
-    throw new ConclaveError(
-      'INVALID_ARGUMENT',
-      `keeping must name holds of the same session, got ${held.name} of another`,
-    );
-  });
-}
-
-/** What lock and leadership have in common. */
-export class HeldHandle implements Lock {
-  readonly name: string;
-  protected readonly hold: Hold;
-  protected readonly environment: Environment;
-  readonly #check: () => void;
-  #released: Promise<LockReleaseResult['outcome']> | null = null;
-
-  constructor(environment: Environment, hold: Hold, name: string, check: () => void) {
-    this.environment = environment;
-    this.hold = hold;
-    holds.set(this, hold);
-    this.name = name;
-    this.#check = check;
-  }
-
-  get fence(): Fence {
-    return this.hold.fence;
-  }
-
-  get signal(): AbortSignal {
-    return this.hold.signal;
-  }
-
-  remainingMs(): number {
-    this.#check();
-    return this.hold.remainingMs(this.environment.clock.nowMs());
-  }
-
-  assertHeld(): void {
-    // Timers may be late; the clock is not.
-    this.#check();
-    if (this.hold.isOver) throw this.hold.signal.reason;
-  }
-
-  guard(): Guard {
-    this.assertHeld();
-    return this.hold.guard;
-  }
-
-  get isContended(): boolean {
-    return this.hold.isContended;
-  }
-
-  on<E extends keyof HoldEvents>(event: E, listener: (...values: HoldEvents[E]) => void): Unsubscribe {
-    return this.hold.events.on(event, listener);
-  }
-
-  async release(options: CallOptions = {}): Promise<void> {
-    checkOptions(options, callRules);
-    // It is asked for until it is answered, whether anybody waits or not.
-    await within(
-      this.environment,
-      `release of ${this.name}`,
-      this.giveBack(null),
-      waitingFor({ environment: this.environment }, options),
-      {
-        outcome: 'unknown',
-      },
-    );
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.release();
-  }
-
+/** Options for acquiring a lock, a permit or a leadership. */
+export interface HoldOptions extends CallOptions {
+  /** The session that holds the lock. Default: a session that the client manages. */
+  readonly session?: Session;
   /**
-   * To the successor; if that one does not wait any more (`kept`), to the next in turn. Once: later calls get the same promise. It never rejects:
-   * asked until it is answered, or the session ends, which releases it too.
+   * How long the lock outlives a crashed holder, in milliseconds, 1,000 to 300,000. Cannot be combined with `session`.
+   * Default: 15,000.
    */
-  protected async giveBack(successor: LockRequestId | null): Promise<LockReleaseResult['outcome']> {
-    this.#released ??= this.#giveBack(successor);
-    return this.#released;
-  }
+  readonly ttlMs?: number;
+  /**
+   * Queue priority, 0 to 255. Higher priorities are granted first, so low ones can starve. Equal priorities are granted
+   * in arrival order. Default: 0.
+   */
+  readonly priority?: number;
+  /** Delay in milliseconds before the next grant if the lock is lost rather than released. Default: 0. */
+  readonly lockDelayMs?: number;
+  /**
+   * Locks of the same session that the caller keeps while it waits. The cluster rejects a request that would complete a
+   * cycle of such waits with `DEADLOCK`. Cycles through semaphores are not detected: set `timeoutMs` for those.
+   */
+  readonly keeping?: readonly Held[];
+}
 
-  async #giveBack(successor: LockRequestId | null): Promise<LockReleaseResult['outcome']> {
-    // Ours ends here before it ends there.
-    this.hold.end('it was released', undefined);
-    const outcome = await this.#askRelease(successor);
-    if (outcome === 'kept') await this.#askRelease(null);
-    return outcome;
-  }
+/** Options for acquiring a single lock. */
+export interface LockOptions extends HoldOptions {
+  /** Default: `exclusive`. */
+  readonly mode?: LockMode;
+  /**
+   * Makes the lock reentrant. Calls with the same object, client and session share one grant and fence, which is
+   * released with the last handle. Without an owner, two calls in one process exclude each other.
+   */
+  readonly owner?: object;
+}
 
-  async #askRelease(successor: LockRequestId | null): Promise<LockReleaseResult['outcome']> {
-    const { core, fence, isConverting, sequence } = this.hold;
-    if (core.isFinal) return 'ended';
-    // Whatever its fence is there by now.
-    const ending = { type: 'lockCancel', sequence } as const;
-    const operation = encodeOperation(isConverting ? ending : { type: 'lockRelease', sequence, fence, successor });
-    const mutation = { what: `release of ${this.name}`, operation, reason: null, givesBack: true } as const;
+/** One lock in a call to `lockAll`: a name, or a name and a mode. The default mode is `exclusive`. */
+export type LockChoice = Key | { readonly name: Key; readonly mode?: LockMode };
+
+/** Options for `Client.semaphore`. */
+export interface SemaphoreOptions {
+  /** Total number of permits. While the semaphore is in use, acquiring with another total is `INVALID_ARGUMENT`. */
+  readonly permits: number;
+}
+
+/** Options for acquiring permits. */
+export interface PermitOptions extends HoldOptions {
+  /** Number of permits to acquire together. Default: 1. */
+  readonly count?: number;
+}
+
+/** A fair counting semaphore. Small requests do not overtake a large one unless they have a higher `priority`. */
+export interface Semaphore {
+  readonly name: string;
+  readonly permits: number;
+  /** Waits for the permits and acquires them. There is no default timeout. */
+  acquire(options?: PermitOptions): Promise<Lock>;
+  /** Acquires the permits without waiting. Returns `null` if too few are free or other requests are ahead. */
+  tryAcquire(options?: PermitOptions): Promise<Lock | null>;
+}
+
+export const holdRules: Rules<HoldOptions> = {
+  ...callRules,
+  session: sessionRule,
+  ttlMs: ttlRule,
+  priority: integer(0, limits.maxLockPriority),
+  lockDelayMs: integer(0, limits.maxLockDelayMs),
+  keeping: keepingRule,
+};
+const ownerRule: Rule = {
+  expected: 'an object',
+  accepts: (value) => (typeof value === 'object' && value !== null) || typeof value === 'function',
+};
+const lockRules: Rules<LockOptions> = { ...holdRules, mode: oneOf('exclusive', 'shared'), owner: ownerRule };
+const choiceRules: Rules<Exclude<LockChoice, Key>> = { name: checkedLater, mode: lockRules.mode };
+const permitRules: Rules<PermitOptions> = { ...holdRules, count: integer(1, limits.maxPermits) };
+
+/** Repeats the request until it yields a usable hold. Returns `null` if the lock is busy and `wait` is false. */
+export async function acquireHold(
+  core: ClientCore,
+  label: string,
+  { claims, value, wait }: Pick<LockAcquire, 'claims' | 'value' | 'wait'>,
+  options: HoldOptions,
+): Promise<Hold | null> {
+  const { keeping, lockDelayMs = 0, priority = 0, session, ttlMs } = options;
+  if (session !== undefined && ttlMs !== undefined) {
+    throw new ConclaveError('INVALID_ARGUMENT', 'ttlMs must not be combined with session, which has its own TTL');
+  }
+  const operation: LockAcquire = { type: 'lockAcquire', claims, wait, value, lockDelayMs, heldLocks: [], priority };
+  // Encoding validates the claims. Do it first, so that an invalid request opens no session.
+  encode(operation);
+  const deadline = toDeadline(core.environment, options, wait ? Number.POSITIVE_INFINITY : undefined);
+  for (;;) {
+    core.checkDeadlines();
+    const identity = session === undefined ? core.sessions.getImplicit(ttlMs) : getIdentity(core, session);
+    const heldLocks = wait ? toHeldLocks(identity, keeping) : [];
     try {
-      const result = await core.mutate(mutation, { deadlineMs: Number.POSITIVE_INFINITY });
-      if (result.type === 'lockCancel') return 'released';
-      return result.type === 'lockRelease' ? result.outcome : 'ended';
-    } catch {
-      // Its session has ended, or the client is closed.
-      return 'ended';
+      const result = await requestLock(core, identity, { ...operation, heldLocks }, { label, deadline });
+      if (result !== 'retry') return result === 'busy' ? null : result;
+    } catch (error) {
+      // If an implicit session expires during the wait, a new one joins the end of the queue.
+      const hasExpired = identity.liveness.hasEnded && ConclaveError.is(error, 'SESSION_EXPIRED');
+      if (session !== undefined || !hasExpired) throw error;
     }
+  }
+}
+
+/** Narrows the result of a waiting request, which the cluster never reports as busy. */
+export function expectGranted<T>(granted: T | null): T {
+  if (granted === null) throw new ConclaveError('PROTOCOL', 'a waiting lock request was neither queued nor granted');
+  return granted;
+}
+
+export async function acquireLock(
+  core: ClientCore,
+  name: Uint8Array,
+  wait: boolean,
+  options: LockOptions,
+): Promise<SingleLock | null> {
+  checkOptions(options, lockRules);
+  const { mode = 'exclusive', owner, session, ttlMs = bounds.defaultSessionTtlMs } = options;
+  const text = toText(name);
+  const label = `lock ${text}`;
+  const acquire = async (): Promise<SingleLock | null> => {
+    const claims = [{ mode, name: { kind: 'lock', name } }] as const;
+    const hold = await acquireHold(core, label, { claims, wait, value: null }, options);
+    return hold && new SingleLockHandle(core, hold, text, mode);
+  };
+  if (owner === undefined) return acquire();
+  // Names are arbitrary bytes, and different names can decode to the same text.
+  const key = `${session === undefined ? `ttl ${ttlMs}` : `session ${session.id}`} ${toLatin1(name)}`;
+  const deadline = toDeadline(core.environment, options, Number.POSITIVE_INFINITY);
+  return acquireReentrant(core, { owner, key, mode, wait, label, deadline, acquire });
+}
+
+export async function acquireLocks(
+  core: ClientCore,
+  space: KeySpace,
+  names: readonly LockChoice[],
+  wait: boolean,
+  options: HoldOptions,
+): Promise<Lock | null> {
+  check('names', names, array);
+  const claims = names.map((choice, index) => toClaim(space, choice, `names[${index}]`));
+  checkOptions(options, holdRules);
+  const text = claims.map(({ name }) => toText(name.name)).join(', ');
+  const hold = await acquireHold(core, `lock ${text}`, { claims, wait, value: null }, options);
+  return hold && new LockHandle(core, hold, text);
+}
+
+function toClaim(space: KeySpace, choice: LockChoice, path: string): LockClaim {
+  if (typeof choice === 'string' || isBytes(choice)) {
+    return { mode: 'exclusive', name: { kind: 'lock', name: space.lockName(choice, path) } };
+  }
+  checkPart(path, choice, choiceRules);
+  const name = space.lockName(choice.name, `${path}.name`);
+  return { mode: choice.mode ?? 'exclusive', name: { kind: 'lock', name } };
+}
+
+export class SemaphoreHandle implements Semaphore {
+  readonly name: string;
+  readonly permits: number;
+  readonly #core: ClientCore;
+  readonly #lock: LockName;
+
+  constructor(core: ClientCore, name: Uint8Array, options: SemaphoreOptions) {
+    check('options', options, object);
+    check('permits', options.permits, integer(1, limits.maxPermits));
+    this.name = toText(name);
+    this.permits = options.permits;
+    this.#core = core;
+    this.#lock = { kind: 'semaphore', name };
+  }
+
+  async acquire(options: PermitOptions = {}): Promise<Lock> {
+    return expectGranted(await this.#acquire(true, options));
+  }
+
+  async tryAcquire(options: PermitOptions = {}): Promise<Lock | null> {
+    return this.#acquire(false, options);
+  }
+
+  async #acquire(wait: boolean, options: PermitOptions): Promise<Lock | null> {
+    checkOptions(options, permitRules);
+    const claims = [{ mode: 'permits', name: this.#lock, limit: this.permits, count: options.count ?? 1 }] as const;
+    const hold = await acquireHold(this.#core, `semaphore ${this.name}`, { claims, wait, value: null }, options);
+    return hold && new LockHandle(this.#core, hold, this.name);
   }
 }

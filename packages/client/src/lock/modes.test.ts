@@ -9,7 +9,7 @@ async function waiting(client: Client, name: string, kind: 'lock' | 'semaphore' 
   return (await client.perform(operation)).lock.waiting;
 }
 
-test('readers share a lock, and a writer gets it when the last of them has let go', async (context) => {
+test('readers share a lock, and a writer gets it after the last one releases', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
@@ -19,7 +19,7 @@ test('readers share a lock, and a writer gets it when the last of them has let g
   const writing = other.lock('l');
   await until(async () => (await waiting(client, 'l')) === 1);
   await one.release();
-  // A guard is of this reader, although the lock is still shared.
+  // A guard belongs to one reader, even while others still hold the lock.
   assert.throws(() => one.guard(), { code: 'LOCK_LOST' });
   const { ok } = await client.txn({ if: [two.guard()], then: [{ put: 'k', value: 'v' }] });
   assert.equal(ok, true);
@@ -28,7 +28,7 @@ test('readers share a lock, and a writer gets it when the last of them has let g
   assert.ok(writer.fence > two.fence);
 });
 
-test('so many hold permits at a time, and a request for many is not overtaken', async (context) => {
+test('a semaphore limits its permits, and a large request is not overtaken', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
@@ -45,14 +45,14 @@ test('so many hold permits at a time, and a request for many is not overtaken', 
   await granted.release();
 });
 
-test('several locks are had together or not at all', async (context) => {
+test('lockAll acquires all locks or none', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
   const b = await client.lock('b');
   const both = other.lockAll(['a', { name: 'b', mode: 'shared' }]);
   await until(async () => (await waiting(client, 'b')) === 1);
-  // `a` is free, and yet nobody who comes later gets it first.
+  // `a` is free, but a later request cannot overtake the queued one.
   assert.equal(await client.tryLock('a'), null);
   await b.release();
   const held = await both;
@@ -65,16 +65,16 @@ test('several locks are had together or not at all', async (context) => {
   await assert.rejects(client.lockAll(['x', 'x']), { code: 'INVALID_ARGUMENT' });
 });
 
-test('the holder hears that somebody waits', async (context) => {
+test('the holder is notified when another request waits', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
   const lock = await client.lock('l');
-  const heard = new Promise<void>((resolve) => {
+  const contended = new Promise<void>((resolve) => {
     lock.on('contended', resolve);
   });
   const next = other.lock('l');
-  await heard;
+  await contended;
   assert.equal(lock.isContended, true);
   const third = client.lock('l');
   await until(async () => (await waiting(client, 'l')) === 2);
@@ -85,7 +85,7 @@ test('the holder hears that somebody waits', async (context) => {
   assert.equal((await third).isContended, false);
 });
 
-test('callers who wait for each other in a circle are told, if they say what they keep', async (context) => {
+test('a request that completes a cycle through keeping fails with DEADLOCK', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
@@ -104,37 +104,37 @@ test('callers who wait for each other in a circle are told, if they say what the
   await assert.rejects(client.lock('b', { keeping: [a] }), { code: 'LOCK_LOST' });
 });
 
-test('what is kept hangs on the session of the one who waits', async (context) => {
+test('keeping accepts only locks of the same session', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const session = await client.session();
   const a = await client.lock('a', { session });
   await assert.rejects(
     client.lock('b', { keeping: [a] }),
-    /keeping must name holds of the same session, got a of another/,
+    /keeping must list locks of the same session, but a belongs to another/,
   );
   assert.ok(await client.lock('b', { session, keeping: [a] }));
 });
 
-test('whoever has a higher priority comes before those who wait, and operators see it', async (context) => {
+test('higher priorities are granted first and appear in inspectLock', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
   const held = await client.lock('l');
   const order: string[] = [];
-  const turn = async (who: string, priority: number): Promise<void> => {
+  const enqueue = async (label: string, priority: number): Promise<void> => {
     const before = (await inspectLock(client, 'l')).waiting;
     const granted = other.lock('l', { priority }).then(async (lock) => {
-      order.push(who);
+      order.push(label);
       await lock.release();
     });
     turns.push(granted);
     await until(async () => (await inspectLock(client, 'l')).waiting === before + 1);
   };
   const turns: Promise<void>[] = [];
-  await turn('plain', 0);
-  await turn('urgent', 200);
-  await turn('soon', 7);
+  await enqueue('plain', 0);
+  await enqueue('urgent', 200);
+  await enqueue('soon', 7);
   const { queue } = await inspectLock(client, 'l');
   assert.deepEqual(
     queue.map(({ priority }) => priority),

@@ -5,13 +5,13 @@ import { bounds } from '../bounds.ts';
 import type { Client } from '../client.ts';
 import { ConclaveError } from '../error.ts';
 
-async function standing(client: Client): Promise<string> {
+async function describeLock(client: Client): Promise<string> {
   const name = { kind: 'lock', name: new TextEncoder().encode('l') } as const;
   const { lock } = await client.perform({ type: 'lock', name });
   return `${lock.holding} hold, ${lock.waiting} wait`;
 }
 
-test('an owner enters a lock again at once, and it is released with the last of its handles', async (context) => {
+test('an owner can reacquire its lock, which stays held until the last handle is released', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const owner = {};
@@ -20,10 +20,10 @@ test('an owner enters a lock again at once, and it is released with the last of 
   assert.equal(
     (await client.tryLock('l', { owner, mode: 'shared' }))?.mode,
     'exclusive',
-    'to have it alone is to share it, too',
+    'an exclusive hold satisfies a shared request',
   );
   assert.equal(inner.fence, outer.fence);
-  // Neither another owner nor nobody is that owner.
+  // Calls with another owner or none are excluded.
   assert.equal(await client.tryLock('l', { owner: {} }), null);
   assert.equal(await client.tryLock('l'), null);
   await inner.release();
@@ -31,12 +31,12 @@ test('an owner enters a lock again at once, and it is released with the last of 
   assert.equal(inner.signal.aborted, true);
   assert.throws(() => inner.guard(), { code: 'LOCK_LOST' });
   outer.assertHeld();
-  assert.equal(await standing(client), '1 hold, 0 wait');
+  assert.equal(await describeLock(client), '1 hold, 0 wait');
   await outer.release();
-  assert.equal(await standing(client), '1 hold, 0 wait', 'the third handle is still there');
+  assert.equal(await describeLock(client), '1 hold, 0 wait', 'the third handle is still there');
 });
 
-test('who asks while its owner waits for the lock waits with it, and asks itself when that gave up', async (context) => {
+test('calls with the same owner share one request, and take it over if it is canceled', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
@@ -44,22 +44,22 @@ test('who asks while its owner waits for the lock waits with it, and asks itself
   const held = await other.lock('l');
   const controller = new AbortController();
   const first = client.lock('l', { owner, signal: controller.signal });
-  await until(async () => (await standing(client)) === '1 hold, 1 wait');
+  await until(async () => (await describeLock(client)) === '1 hold, 1 wait');
   const second = client.lock('l', { owner });
   const third = client.lock('l', { owner });
   await assert.rejects(client.lock('l', { owner, timeoutMs: 20 }), { code: 'DEADLINE_EXCEEDED' });
   assert.equal(await client.tryLock('l', { owner }), null);
   controller.abort();
   await assert.rejects(first, { code: 'CANCELLED' });
-  await until(async () => (await standing(client)) === '1 hold, 1 wait');
+  await until(async () => (await describeLock(client)) === '1 hold, 1 wait');
   await held.release();
   const both = await Promise.all([second, third]);
   assert.equal(both[0].fence, both[1].fence);
   await Promise.all(both.map((one) => one.release()));
-  assert.equal(await standing(client), '0 hold, 0 wait');
+  assert.equal(await describeLock(client), '0 hold, 0 wait');
 });
 
-test('what is lost is lost for all handles of the owner, and entered anew afterwards', async (context) => {
+test('losing the lock aborts all handles of the owner, who can then acquire it again', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const owner = {};
@@ -76,10 +76,10 @@ test('what is lost is lost for all handles of the owner, and entered anew afterw
   const again = await client.lock('l', { owner });
   for (const handle of handles) await handle.release();
   again.assertHeld();
-  assert.equal(await standing(client), '1 hold, 0 wait');
+  assert.equal(await describeLock(client), '1 hold, 0 wait');
 });
 
-test('an owner that shares a lock upgrades it, and downgrades it only where no other handle relies on it', async (context) => {
+test('an owner can upgrade its lock, and can downgrade it only with a single handle', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const owner = {};
@@ -94,7 +94,7 @@ test('an owner that shares a lock upgrades it, and downgrades it only where no o
   assert.equal(outer.mode, 'shared');
 });
 
-test('how often an owner enters a lock is bounded', async (context) => {
+test('the number of handles per owner is bounded', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const owner = {};
@@ -102,7 +102,7 @@ test('how often an owner enters a lock is bounded', async (context) => {
   await assert.rejects(client.lock('l', { owner }), { code: 'LIMIT_EXCEEDED' });
 });
 
-test('an owner does not hold the lock of a rival whose name shows as the same text', async (context) => {
+test('reentrancy distinguishes binary names that decode to the same text', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: rival } = await harness.client();

@@ -1,137 +1,111 @@
 import { checkOptions } from '../argument.ts';
 import { bounds } from '../bounds.ts';
-import { type CallOptions, callRules, waitingFor } from '../call.ts';
+import { type CallOptions, Condition, callRules, type Deadline, onAbort } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import type { Unsubscribe } from '../emitter.ts';
 import { ConclaveError } from '../error.ts';
-import { onAbort } from '../on-abort.ts';
-import { latin1Of, toText } from '../text.ts';
+import { type LockMode, registerAlias, type SingleLock, type UpgradeOptions } from './handle.ts';
 import type { Guard, HoldEvents } from './hold.ts';
-import { holdsAs } from './lock.ts';
-import type { LockMode, SingleLock, UpgradeOptions } from './single-lock.ts';
-import { awaken } from './waiting.ts';
 
-type Obtain = () => Promise<SingleLock | null>;
+interface ReentrantRequest {
+  readonly owner: object;
+  /** Identifies the lock and its session among the owner's locks. */
+  readonly key: string;
+  readonly mode: LockMode;
+  readonly wait: boolean;
+  readonly label: string;
+  readonly deadline: Deadline;
+  /** Requests the lock from the cluster. */
+  readonly acquire: () => Promise<SingleLock | null>;
+}
 
-/** One hold of an owner, and how many of its handles have not been released. */
-interface Entered {
+/** A granted lock and the number of its unreleased handles. */
+interface CountedLock {
   readonly lock: SingleLock;
   count: number;
 }
 
-/** An owner's locks, by `keyOf`. While one is being acquired, the owner's other callers wait in `waiting`. */
-type Owned = Map<string, Entered | { readonly waiting: Set<() => void> }>;
+/** The locks of one owner. While a lock is being acquired, its entry is a condition that other callers wait on. */
+type OwnedLocks = Map<string, CountedLock | Condition>;
 
-const owners = new WeakMap<ClientCore, WeakMap<object, Owned>>();
+const ownersByClient = new WeakMap<ClientCore, WeakMap<object, OwnedLocks>>();
 
-/** A lock, and the session that holds it: by its id, or by the TTL of the client's own session. */
-export interface OwnedLock {
-  readonly name: Uint8Array;
-  readonly under: string;
-}
-
-/** Names are any bytes, so their text would make different locks equal. */
-function keyOf({ name, under }: OwnedLock): string {
-  return `${under} ${latin1Of(name)}`;
-}
-
-/**
- * Acquires a lock for an owner, which is any object of the application. A lock that the owner holds already is granted
- * again at once, under the same fence, and is released with the last of its handles. The handles are counted here: the
- * cluster knows one hold.
- */
-export async function enter(
-  core: ClientCore,
-  owner: object,
-  wanted: OwnedLock,
-  mode: LockMode,
-  wait: boolean,
-  options: CallOptions,
-  obtain: Obtain,
-): Promise<SingleLock | null> {
-  const owned = ownedBy(core, owner);
-  const key = keyOf(wanted);
-  const waiting = waitingFor(core, options, Number.POSITIVE_INFINITY);
+/** Acquires a lock, or returns another handle if the owner already holds it. The cluster sees only one hold. */
+export async function acquireReentrant(core: ClientCore, request: ReentrantRequest): Promise<SingleLock | null> {
+  const { deadline, key, mode, owner, wait } = request;
+  const owned = getOwnedLocks(core, owner);
   for (;;) {
-    const known = owned.get(key);
-    if (known === undefined) return first(owned, key, obtain);
-    if ('lock' in known) {
-      core.check();
-      if (!known.lock.signal.aborted) return again(owned, key, known, mode);
+    const entry = owned.get(key);
+    if (entry === undefined) return acquireFirst(core, owned, request);
+    if (entry instanceof Condition) {
+      if (!wait) return null;
+      await entry.until(() => owned.get(key) !== entry, deadline);
+    } else {
+      core.checkDeadlines();
+      if (!entry.lock.signal.aborted) return reenter(owned, key, entry, mode);
       owned.delete(key);
-    } else if (wait) {
-      const what = `lock ${toText(wanted.name)}`;
-      const ends = {
-        what,
-        lost: new AbortController().signal,
-        lostError: () => undefined,
-        timedOut: () => new ConclaveError('DEADLINE_EXCEEDED', `${what}: its owner did not get it within its time`),
-      };
-      let wake: (() => void) | null = null;
-      await awaken(core.environment, waiting, ends, (armed) => {
-        if (wake !== null) known.waiting.delete(wake);
-        wake = armed;
-        if (wake !== null) known.waiting.add(wake);
-      });
-    } else return null;
+    }
   }
 }
 
-function ownedBy(core: ClientCore, owner: object): Owned {
-  const ofCore = owners.get(core) ?? new WeakMap<object, Owned>();
-  owners.set(core, ofCore);
-  const owned: Owned = ofCore.get(owner) ?? new Map();
-  ofCore.set(owner, owned);
+function getOwnedLocks(core: ClientCore, owner: object): OwnedLocks {
+  const owners = ownersByClient.get(core) ?? new WeakMap<object, OwnedLocks>();
+  ownersByClient.set(core, owners);
+  const owned: OwnedLocks = owners.get(owner) ?? new Map();
+  owners.set(owner, owned);
   return owned;
 }
 
-async function first(owned: Owned, key: string, obtain: Obtain): Promise<SingleLock | null> {
-  const asking = { waiting: new Set<() => void>() };
-  owned.set(key, asking);
-  let entered: Entered | null = null;
+async function acquireFirst(
+  core: ClientCore,
+  owned: OwnedLocks,
+  { acquire, key, label }: ReentrantRequest,
+): Promise<SingleLock | null> {
+  const pending = new Condition(core.environment, label);
+  owned.set(key, pending);
   try {
-    const lock = await obtain();
-    if (lock !== null) entered = { lock, count: 1 };
+    const lock = await acquire();
+    if (lock === null) return null;
+    const counted = { lock, count: 1 };
+    owned.set(key, counted);
+    return new ReentrantHandle(owned, key, counted);
   } finally {
-    if (entered === null) owned.delete(key);
-    else owned.set(key, entered);
-    for (const wake of asking.waiting) wake();
+    if (owned.get(key) === pending) owned.delete(key);
+    pending.notify();
   }
-  return entered && new Handle(owned, key, entered);
 }
 
-function again(owned: Owned, key: string, entered: Entered, mode: LockMode): SingleLock {
-  const { lock } = entered;
+function reenter(owned: OwnedLocks, key: string, counted: CountedLock, mode: LockMode): SingleLock {
+  const { lock } = counted;
   if (mode === 'exclusive' && lock.mode === 'shared') {
-    throw new ConclaveError(
-      'INVALID_ARGUMENT',
-      `mode: the owner shares ${lock.name}, and upgrades it to have it alone`,
-    );
+    const message = `lock ${lock.name}: the owner holds it in shared mode; call upgrade() to make it exclusive`;
+    throw new ConclaveError('INVALID_ARGUMENT', message);
   }
-  if (entered.count >= bounds.maxReentries) {
-    const message = `the owner has entered ${lock.name} ${entered.count} times, the limit is ${bounds.maxReentries}`;
-    throw new ConclaveError('LIMIT_EXCEEDED', message, { details: { limit: bounds.maxReentries } });
+  const limit = bounds.maxReentries;
+  if (counted.count >= limit) {
+    const message = `lock ${lock.name}: an owner can have at most ${limit} handles`;
+    throw new ConclaveError('LIMIT_EXCEEDED', message, { details: { limit } });
   }
-  entered.count++;
-  return new Handle(owned, key, entered);
+  counted.count++;
+  return new ReentrantHandle(owned, key, counted);
 }
 
-class Handle implements SingleLock {
-  readonly #owned: Owned;
+class ReentrantHandle implements SingleLock {
+  readonly #owned: OwnedLocks;
   readonly #key: string;
-  readonly #entered: Entered;
+  readonly #counted: CountedLock;
   readonly #lock: SingleLock;
   readonly #controller = new AbortController();
-  readonly #stopFollowing: () => void;
+  readonly #stopListening: () => void;
   #released: Promise<void> | null = null;
 
-  constructor(owned: Owned, key: string, entered: Entered) {
+  constructor(owned: OwnedLocks, key: string, counted: CountedLock) {
     this.#owned = owned;
     this.#key = key;
-    this.#entered = entered;
-    this.#lock = entered.lock;
-    holdsAs(this, entered.lock);
-    this.#stopFollowing = onAbort(this.#lock.signal, () => this.#controller.abort(this.#lock.signal.reason));
+    this.#counted = counted;
+    this.#lock = counted.lock;
+    registerAlias(this, counted.lock);
+    this.#stopListening = onAbort(this.#lock.signal, () => this.#controller.abort(this.#lock.signal.reason));
   }
 
   get name(): string {
@@ -184,10 +158,10 @@ class Handle implements SingleLock {
 
   async downgrade(options?: CallOptions): Promise<void> {
     this.assertHeld();
-    if (this.#entered.count > 1) {
+    if (this.#counted.count > 1) {
       throw new ConclaveError(
         'INVALID_ARGUMENT',
-        `${this.name}: its owner has entered it more than once, and may rely on having it alone`,
+        `lock ${this.name}: cannot downgrade while the owner has other handles to it`,
       );
     }
     await this.#lock.downgrade(options);
@@ -195,7 +169,7 @@ class Handle implements SingleLock {
 
   async release(options: CallOptions = {}): Promise<void> {
     checkOptions(options, callRules);
-    this.#released ??= this.#leave(options);
+    this.#released ??= this.#release(options);
     await this.#released;
   }
 
@@ -203,15 +177,17 @@ class Handle implements SingleLock {
     await this.release();
   }
 
-  async #leave(options: CallOptions): Promise<void> {
+  async #release(options: CallOptions): Promise<void> {
     const { fence, name } = this;
-    this.#stopFollowing();
+    this.#stopListening();
     this.#controller.abort(
-      new ConclaveError('LOCK_LOST', `lock under fence ${fence}: it was released`, { details: { fence, name } }),
+      new ConclaveError('LOCK_LOST', `lock with fence ${fence} is no longer held: released`, {
+        details: { fence, name },
+      }),
     );
-    this.#entered.count--;
-    if (this.#entered.count > 0) return;
-    if (this.#owned.get(this.#key) === this.#entered) this.#owned.delete(this.#key);
+    this.#counted.count--;
+    if (this.#counted.count > 0) return;
+    if (this.#owned.get(this.#key) === this.#counted) this.#owned.delete(this.#key);
     await this.#lock.release(options);
   }
 }

@@ -1,39 +1,38 @@
 import type { Revision } from '@conclave/protocol';
 import type { Entry } from '../keys/entry.ts';
-import { latin1Of } from '../text.ts';
+import { toLatin1 } from '../text.ts';
 import type { EventsBatch } from '../watch/batch.ts';
 import type { Draft, SortedEntries } from './sorted-entries.ts';
 
-/** What became of one key. `previous` is what the mirror held; null: it was not there. */
+/** A change to one key. `previous` is the mirror's earlier entry, or `null` if the key is new. */
 export type MirrorEvent =
   | { readonly type: 'put'; readonly key: string; readonly entry: Entry; readonly previous: Entry | null }
   | { readonly type: 'delete'; readonly key: string; readonly previous: Entry };
 
-/**
- * What led from one state to the next. `synthetic` null: the events of one revision, as the cluster made them. Otherwise the difference between two states,
- * in the order of the keys: what lay between could not be told any more (`compacted`), never was in this cluster (`restored`: from a
- * backup), or was left out for a reader that did not keep up (`slow`).
- */
+/** The step from one state of a mirror to the next. */
 export interface MirrorChange {
   readonly revision: Revision;
   readonly events: readonly MirrorEvent[];
+  /**
+   * `null` if `events` are those of a single revision. Otherwise they are the net difference between two states, in key
+   * order, because history was `compacted`, the cluster was `restored`, or the consumer was too `slow`.
+   */
   readonly synthetic: 'compacted' | 'restored' | 'slow' | null;
-  /** Who and why, as the writer said. Null where it is synthetic. */
+  /** The writer's `author` and `reason`, and the leader's wall-clock time. `null` for a synthetic change. */
   readonly author: string | null;
   readonly reason: string | null;
   readonly wallTimeMs: number | null;
 }
 
-/** One revision, done to a draft. */
-export function applied(batch: EventsBatch, draft: Draft): MirrorChange {
+export function applyEvents(batch: EventsBatch, draft: Draft): MirrorChange {
   const events: MirrorEvent[] = [];
   for (const event of batch.events) {
     if (event.type === 'put') {
       const { entry, key } = event;
-      const previous = draft.put({ name: latin1Of(entry.keyBytes), entry });
+      const previous = draft.put({ name: toLatin1(entry.keyBytes), entry });
       events.push({ type: 'put', key, entry, previous });
     } else {
-      const previous = draft.delete(latin1Of(event.keyBytes));
+      const previous = draft.delete(toLatin1(event.keyBytes));
       if (previous !== null) events.push({ type: 'delete', key: event.key, previous });
     }
   }
@@ -41,28 +40,29 @@ export function applied(batch: EventsBatch, draft: Draft): MirrorChange {
   return { revision, events, synthetic: null, author, reason, wallTimeMs };
 }
 
-export function difference(
+export function diffEntries(
   before: SortedEntries,
   after: SortedEntries,
   revision: Revision,
   synthetic: MirrorChange['synthetic'],
 ): MirrorChange {
   const events: MirrorEvent[] = [];
-  const [old, now] = [before.range('', null, false), after.range('', null, false)];
-  let [was, is] = [old.next(), now.next()];
-  while (was.done !== true || is.done !== true) {
-    const order = was.done === true ? 1 : is.done === true ? -1 : compare(was.value.name, is.value.name);
-    if (order < 0 && was.done !== true) {
-      const { entry: previous } = was.value;
+  const [old, current] = [before.range('', null, false), after.range('', null, false)];
+  let [oldItem, newItem] = [old.next(), current.next()];
+  while (oldItem.done !== true || newItem.done !== true) {
+    const order =
+      oldItem.done === true ? 1 : newItem.done === true ? -1 : compare(oldItem.value.name, newItem.value.name);
+    if (order < 0 && oldItem.done !== true) {
+      const { entry: previous } = oldItem.value;
       events.push({ type: 'delete', key: previous.key, previous });
-    } else if (is.done !== true) {
-      const { entry } = is.value;
-      const previous = order === 0 && was.done !== true ? was.value.entry : null;
-      // A revision wrote a key once: of equal revision is of equal value, also in a cluster that was restored, for it begins with the same history.
+    } else if (newItem.done !== true) {
+      const { entry } = newItem.value;
+      const previous = order === 0 && oldItem.done !== true ? oldItem.value.entry : null;
+      // Equal revisions imply equal values, even after a restore, because the backup shares the earlier history.
       if (previous?.modRevision !== entry.modRevision) events.push({ type: 'put', key: entry.key, entry, previous });
     }
-    if (order <= 0) was = old.next();
-    if (order >= 0) is = now.next();
+    if (order <= 0) oldItem = old.next();
+    if (order >= 0) newItem = current.next();
   }
   return { revision, events, synthetic, author: null, reason: null, wallTimeMs: null };
 }

@@ -5,12 +5,12 @@ import { Harness, until } from '../../testing/harness.ts';
 import { ConclaveError } from '../error.ts';
 import type { MirrorChange } from './change.ts';
 
-test('a mirror is whole when it is there, in the order of the keys, also of an empty selection', async (context) => {
+test('a mirror resolves with all selected keys in byte order, even if there are none', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   await using nothing = await client.mirror({ prefix: 'nothing/' });
   assert.deepEqual([nothing.size, nothing.list(), nothing.get('nothing/k')], [0, [], null]);
-  // In UTF-16 the second would come behind the third.
+  // In UTF-16 order, the second key would sort after the third.
   const keys = ['k/a', 'k/\u{FFFD}', 'k/\u{1F600}', 'other', 'one'];
   for (const key of keys) await client.put(key, key);
   await using mirror = await client.mirror([{ prefix: 'k/' }, 'one']);
@@ -45,7 +45,7 @@ test('a mirror of a namespace has every key below its prefix, whatever its bytes
   assert.throws(() => whole.get(Uint8Array.of(0)), { code: 'INVALID_ARGUMENT' }, 'reserved keys are not mirrored');
 });
 
-test('what was written is there when its revision has been waited for, also when it was another key', async (context) => {
+test('waitFor makes a write visible, and also resolves for revisions of other keys', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   await using mirror = await client.mirror({ prefix: 'k/' });
@@ -62,19 +62,19 @@ test('what was written is there when its revision has been waited for, also when
   await assert.rejects(mirror.waitFor(revision + 1, { signal }), { code: 'CANCELLED' });
 });
 
-test('a change is told when all of its revision is there, with what was there before, who and why', async (context) => {
+test('a change event covers a whole revision, with previous entries, author and reason', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client({ author: 'ann' });
   await client.put('k/a', '1');
   await using mirror = await client.mirror({ prefix: 'k/' });
   const kept = mirror.view();
-  const told: (readonly [MirrorChange, string])[] = [];
+  const emitted: (readonly [MirrorChange, string])[] = [];
   const dump = (): string =>
     mirror
       .list()
       .map((entry) => `${entry.key}=${entry.text()}`)
       .join();
-  mirror.on('change', (change) => told.push([change, dump()]));
+  mirror.on('change', (change) => emitted.push([change, dump()]));
   const { revision } = await client.txn(
     {
       then: [
@@ -86,8 +86,8 @@ test('a change is told when all of its revision is there, with what was there be
     { reason: 'why not' },
   );
   await client.delete('k/a');
-  await until(() => told.length === 2);
-  const [[put, afterPut], [gone, afterDelete]] = told as [[MirrorChange, string], [MirrorChange, string]];
+  await until(() => emitted.length === 2);
+  const [[put, afterPut], [gone, afterDelete]] = emitted as [[MirrorChange, string], [MirrorChange, string]];
   assert.deepEqual([put.revision, put.author, put.reason, put.synthetic], [revision, 'ann', 'why not', null]);
   assert.deepEqual(
     put.events.map((event) => [event.type, event.key, event.previous?.text() ?? null]),
@@ -107,14 +107,14 @@ test('a change is told when all of its revision is there, with what was there be
   );
 });
 
-test('what a compaction or a restore made of the keys is told as the difference', async (context) => {
+test('after a compaction or restore, the mirror reports the net difference', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const { client: writer } = await harness.client();
   for (const key of ['k/a', 'k/b', 'k/c']) await writer.put(key, '1');
   await using mirror = await client.mirror({ prefix: 'k/' });
-  const told: MirrorChange[] = [];
-  mirror.on('change', (change) => told.push(change));
+  const emitted: MirrorChange[] = [];
+  mirror.on('change', (change) => emitted.push(change));
   network.cutOff();
   await writer.delete('k/a');
   await writer.put('k/b', '2');
@@ -125,11 +125,11 @@ test('what a compaction or a restore made of the keys is told as the difference'
   network.down.clear();
   network.current?.cut();
   await mirror.waitFor(revision);
-  const shown = ({ events, synthetic }: MirrorChange): unknown => [
+  const summarize = ({ events, synthetic }: MirrorChange): unknown => [
     synthetic,
     ...events.map((event) => `${event.type} ${event.key} ${event.type === 'put' ? event.entry.text() : ''}`),
   ];
-  assert.deepEqual(told.map(shown), [['compacted', 'delete k/a ', 'put k/b 2', 'put k/d 2']]);
+  assert.deepEqual(emitted.map(summarize), [['compacted', 'delete k/a ', 'put k/b 2', 'put k/d 2']]);
 
   const waits = assert.rejects(mirror.waitFor(Number.MAX_SAFE_INTEGER), { code: 'COMPACTED' });
   const view = mirror.view();
@@ -139,14 +139,14 @@ test('what a compaction or a restore made of the keys is told as the difference'
   for (const id of harness.cluster.ids) network.incarnations.set(id, 2);
   network.down.clear();
   network.current?.cut();
-  await until(() => told.length === 2);
+  await until(() => emitted.length === 2);
   await waits;
-  assert.deepEqual(told.slice(1).map(shown), [['restored', 'delete k/c ']]);
-  // What is the same is the same object: a state that comes again costs no memory for what did not change.
+  assert.deepEqual(emitted.slice(1).map(summarize), [['restored', 'delete k/c ']]);
+  // A resync reuses the objects of unchanged entries.
   assert.equal(mirror.get('k/b'), view.get('k/b'));
 });
 
-test('a slow reader of changes gets the difference, one that keeps up each revision', async (context) => {
+test('a fast consumer gets each revision, and a slow one gets the net difference', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   await client.put('k/gone', '');
@@ -170,7 +170,7 @@ test('a slow reader of changes gets the difference, one that keeps up each revis
   );
 });
 
-test('a mirror that outgrows its bound ends and says so, at the beginning and later, and shows nothing stale', async (context) => {
+test('a mirror that exceeds maxBytes ends with LIMIT_EXCEEDED and serves no stale data', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const maxBytes = 50_000;
@@ -191,7 +191,7 @@ test('a mirror that outgrows its bound ends and says so, at the beginning and la
   await until(() => harness.cluster.ids.every((id) => harness.cluster.member(id)?.stats.counts.watches === 0));
 });
 
-test('closing ends it here and at the member; nobody who waits is forgotten', async (context) => {
+test('closing a mirror cancels its watch and rejects all waiters', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const watches = (): number =>
@@ -213,7 +213,7 @@ test('closing ends it here and at the member; nobody who waits is forgotten', as
   await until(() => network.timersRunning === 0);
 });
 
-test('opening gives up at its time and by its signal, and leaves no watch', async (context) => {
+test('opening a mirror honors its timeout and signal', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   network.cutOff();
@@ -226,21 +226,21 @@ test('opening gives up at its time and by its signal, and leaves no watch', asyn
   assert.equal(network.timersRunning, 0);
 });
 
-test('at a member that is behind, a mirror and a document begin with what their client has seen', async (context) => {
+test('on a lagging member, mirror and config wait for the revision that the client has seen', async (context) => {
   const harness = await Harness.start(context);
   const { cluster } = harness;
   const { client, network } = await harness.client({ identity: 'idempotency-key' });
-  const behind = cluster.ids.find((id) => id !== cluster.leader) ?? 0;
+  const lagging = cluster.ids.find((id) => id !== cluster.leader) ?? 0;
   await client.put('config/limits', '{"perSecond":1}');
-  await until(() => cluster.ids.every((id) => cluster.member(id)?.applied === cluster.member(behind)?.applied));
-  cluster.isolate(behind);
+  await until(() => cluster.ids.every((id) => cluster.member(id)?.applied === cluster.member(lagging)?.applied));
+  cluster.isolate(lagging);
   await client.put('config/limits', '{"perSecond":2}');
-  for (const id of cluster.ids) if (id !== behind) network.down.add(id);
+  for (const id of cluster.ids) if (id !== lagging) network.down.add(id);
   network.current?.cut();
-  await until(() => client.state === 'ready' && network.current?.memberId === behind);
+  await until(() => client.state === 'ready' && network.current?.memberId === lagging);
   await assert.rejects(client.mirror({ prefix: 'config/' }, { timeoutMs: 300 }), { code: 'DEADLINE_EXCEEDED' });
   const opening = Promise.all([client.mirror({ prefix: 'config/' }), client.config('limits', limitsSchema)]);
-  cluster.rejoin(behind);
+  cluster.rejoin(lagging);
   const [mirror, limits] = await opening;
   assert.deepEqual([mirror.get('config/limits')?.text(), limits.value.perSecond], ['{"perSecond":2}', 2]);
   network.down.clear();

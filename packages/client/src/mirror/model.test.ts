@@ -1,4 +1,4 @@
-// Mirrors and documents against the plain history: what one writer did, in order, beside connections that break, compactions and restores.
+// Checks mirrors and documents against a model of the history, under disconnects, compactions and restores.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import * as fc from 'fast-check';
@@ -8,16 +8,16 @@ import type { TestNetwork } from '../../testing/network.ts';
 import type { Client } from '../client.ts';
 import type { MirrorChange } from './change.ts';
 
-type Disturbance = 'cut' | 'away' | 'back' | 'compact' | 'restore';
+type Fault = 'cut' | 'partition' | 'heal' | 'compact' | 'restore';
 
-const disturbance: fc.Arbitrary<Disturbance> = fc.constantFrom('cut', 'away', 'back', 'back', 'compact', 'restore');
+const fault: fc.Arbitrary<Fault> = fc.constantFrom('cut', 'partition', 'heal', 'heal', 'compact', 'restore');
 
-/** The connections of whoever mirrors, and what the cluster forgets meanwhile. */
-class Troubles {
+/** Injects connection faults, compactions and restores. */
+class FaultInjector {
   readonly #harness: Harness;
   readonly #writer: Client;
   readonly #network: TestNetwork;
-  /** What lay between two states may not be told. */
+  /** Whether the reader may have missed revisions. */
   mayHaveGaps = false;
 
   constructor(harness: Harness, writer: Client, network: TestNetwork) {
@@ -26,11 +26,11 @@ class Troubles {
     this.#network = network;
   }
 
-  async make(what: Disturbance, revision: number): Promise<void> {
-    if (what === 'cut') this.#network.current?.cut();
-    else if (what === 'away') this.#network.cutOff();
-    else if (what === 'back') this.back();
-    else if (what === 'compact') {
+  async inject(kind: Fault, revision: number): Promise<void> {
+    if (kind === 'cut') this.#network.current?.cut();
+    else if (kind === 'partition') this.#network.cutOff();
+    else if (kind === 'heal') this.heal();
+    else if (kind === 'compact') {
       if (revision === 0) return;
       this.mayHaveGaps = true;
       await this.#writer.perform({ type: 'compact', revision });
@@ -42,7 +42,7 @@ class Troubles {
     }
   }
 
-  back(): void {
+  heal(): void {
     this.#network.current?.cut();
     this.#network.down.clear();
   }
@@ -57,25 +57,25 @@ async function start(
   return { writer, reader, network, harness };
 }
 
-/** Some outside of what is mirrored, some selected twice. */
+/** Includes keys outside the mirror and keys that match two selectors. */
 const names = ['a', 'a1', 'a2', 'b', 'b\u{FFFD}', 'b\u{1F600}', 'c', 'd', 'z'];
 const keyAction = fc.oneof(
   fc.record({ put: fc.uniqueArray(fc.constantFrom(...names), { minLength: 1, maxLength: 4 }) }),
   fc.record({ delete: fc.constantFrom(...names) }),
   fc.record({ clear: fc.constantFrom('a', 'b') }),
-  fc.record({ disturb: disturbance }),
+  fc.record({ disturb: fault }),
 );
 
-test('a mirror is at every moment what the history was at its revision, and tells how it came there', async (context) => {
+test('a mirror always matches the history at its revision, and its events reproduce its state', async (context) => {
   const { harness, network, reader, writer } = await start(context);
   let run = 0;
   const property = fc.asyncProperty(fc.array(keyAction, { minLength: 1, maxLength: 60 }), async (actions) => {
     const base = `${run++}/`;
     const isMirrored = (key: string): boolean => /^\d+\/([ab]|d$)/.test(key);
     const model = new Map<string, string>();
-    /** What there was from each revision on; and which of them changed it. */
-    const states: { readonly revision: number; readonly shown: string }[] = [{ revision: 0, shown: '' }];
-    const shown = (): string =>
+    /** The expected contents from each revision on. */
+    const states: { readonly revision: number; readonly contents: string }[] = [{ revision: 0, contents: '' }];
+    const contents = (): string =>
       [...model]
         .filter(([key]) => isMirrored(key))
         .map(([key, value]) => `${key}=${value}`)
@@ -88,11 +88,11 @@ test('a mirror is at every moment what the history was at its revision, and tell
       Array.from(mirror, (entry) => `${entry.key}=${entry.text()}`)
         .toSorted()
         .join();
-    const told: { readonly change: MirrorChange; readonly shown: string }[] = [];
+    const emitted: { readonly change: MirrorChange; readonly contents: string }[] = [];
     const replayed = new Map<string, string>();
     mirror.on('change', (change) => {
       assert.ok(change.synthetic !== null || change.revision === mirror.revision);
-      told.push({ change, shown: dump() });
+      emitted.push({ change, contents: dump() });
       for (const event of change.events) {
         assert.equal(event.previous?.text(), replayed.get(event.key));
         if (event.type === 'put') replayed.set(event.key, event.entry.text());
@@ -106,10 +106,10 @@ test('a mirror is at every moment what the history was at its revision, and tell
         dump(),
       );
     });
-    const troubles = new Troubles(harness, writer, network);
+    const faults = new FaultInjector(harness, writer, network);
     let revision = mirror.revision;
     for (const [nth, action] of actions.entries()) {
-      if ('disturb' in action) await troubles.make(action.disturb, revision);
+      if ('disturb' in action) await faults.inject(action.disturb, revision);
       else if ('put' in action) {
         const then = action.put.map((name) => ({ put: `${base}${name}`, value: `${nth}` }));
         ({ revision } = await writer.txn({ then: [then[0]!, ...then.slice(1)] }));
@@ -121,25 +121,25 @@ test('a mirror is at every moment what the history was at its revision, and tell
           typeof selector === 'string' ? key === selector : key.startsWith(selector.prefix);
         for (const key of [...model.keys()].filter(hit)) model.delete(key);
       }
-      if (states.at(-1)?.shown !== shown() || 'put' in action) states.push({ revision, shown: shown() });
+      if (states.at(-1)?.contents !== contents() || 'put' in action) states.push({ revision, contents: contents() });
     }
-    troubles.back();
-    // A restore makes those who wait begin anew.
+    faults.heal();
+    // A restore rejects pending waits, so retry.
     while (mirror.revision < revision)
       await mirror.waitFor(revision).catch((error: unknown) => assert.match(String(error), /restored/));
-    assert.equal(dump(), shown());
+    assert.equal(dump(), contents());
     let before = 0;
-    for (const { change, shown: seen } of told) {
+    for (const { change, contents: seen } of emitted) {
       const now = at(change.revision);
-      assert.equal(seen, states[now]?.shown);
+      assert.equal(seen, states[now]?.contents);
       if (change.synthetic === null) {
         const skipped = states
           .slice(before + 1, now)
-          .filter((state, step, all) => state.shown !== (all[step - 1] ?? states[before])?.shown);
-        // Behind a gap it may have begun anew from what it had: of keys that came and went in between nothing is told.
-        const isSame = troubles.mayHaveGaps && skipped.at(-1)?.shown === states[before]?.shown;
+          .filter((state, step, all) => state.contents !== (all[step - 1] ?? states[before])?.contents);
+        // A resync emits nothing if the changes in the gap cancel out.
+        const isSame = faults.mayHaveGaps && skipped.at(-1)?.contents === states[before]?.contents;
         if (!isSame) assert.deepEqual(skipped, []);
-      } else assert.ok(troubles.mayHaveGaps);
+      } else assert.ok(faults.mayHaveGaps);
       before = now;
     }
     await mirror.close();
@@ -150,15 +150,15 @@ test('a mirror is at every moment what the history was at its revision, and tell
 const fields = ['one', 'two'] as const;
 const text = fc.oneof(
   { arbitrary: fc.nat(9).map((perSecond) => JSON.stringify({ perSecond })), weight: 5 },
-  { arbitrary: fc.constantFrom('{}', '"many"', 'no JSON', ''), weight: 1 },
+  { arbitrary: fc.constantFrom('{}', '"many"', 'not JSON', ''), weight: 1 },
   { arbitrary: fc.constant(null), weight: 1 },
 );
 const documentAction = fc.oneof(
   { arbitrary: fc.record({ write: fc.record({ one: text, two: text }, { requiredKeys: [] }) }), weight: 8 },
-  { arbitrary: fc.record({ disturb: disturbance }), weight: 3 },
+  { arbitrary: fc.record({ disturb: fault }), weight: 3 },
 );
 
-test('documents are at every moment the last that were valid together, each seen in order, whoever reads slowly or is cut off', async (context) => {
+test('a config always has the last jointly valid documents, in order, despite slow validation and disconnects', async (context) => {
   const { harness, network, reader, writer } = await start(context);
   let run = 0;
   const actionList = fc.array(documentAction, { minLength: 1, maxLength: 40 });
@@ -173,7 +173,7 @@ test('documents are at every moment the last that were valid together, each seen
           { put: `config/${two}`, value },
         ],
       });
-      // A document begins with what its client has seen, and this one has seen nothing of it.
+      // The reader has not seen this write, so its member could otherwise serve an older state.
       await harness.settled();
     }
     const otherwise = hasDefault ? { default: fallback } : {};
@@ -181,12 +181,12 @@ test('documents are at every moment the last that were valid together, each seen
       one: { name: one, schema: slowLimitsSchema, ...otherwise },
       two: { name: two, schema: limitsSchema, ...otherwise },
     });
-    const told: string[] = [];
-    config.on('change', ({ value }) => told.push(JSON.stringify(value)));
+    const emitted: string[] = [];
+    config.on('change', ({ value }) => emitted.push(JSON.stringify(value)));
     let invalid = 0;
     config.on('invalid', () => invalid++);
 
-    // The plain history: what each document is, what it was when it was valid, and what both were when both were.
+    // The model tracks each document's stored text, its last valid value, and the jointly valid states.
     const text0 = hasDefault ? null : JSON.stringify(fallback);
     const now: Record<string, string | null> = { one: text0, two: text0 };
     const valid0 = hasDefault ? null : fallback;
@@ -194,13 +194,13 @@ test('documents are at every moment the last that were valid together, each seen
     const expected: string[] = [];
     let expectedInvalid = 0;
     const isValid = (written: string | null): boolean => /^\{"perSecond":-?\d\}$/.test(written ?? '');
-    const troubles = new Troubles(harness, writer, network);
+    const faults = new FaultInjector(harness, writer, network);
     let revision = 0;
     for (const action of actions) {
       if ('disturb' in action) {
-        // Whether something was ever valid depends on what was seen of it.
-        const isTold = action.disturb !== 'compact' && action.disturb !== 'restore';
-        if (isTold || !hasDefault) await troubles.make(action.disturb, revision);
+        // With defaults, the value depends on which versions the reader saw, so gaps would make it unpredictable.
+        const leavesNoGap = action.disturb !== 'compact' && action.disturb !== 'restore';
+        if (leavesNoGap || !hasDefault) await faults.inject(action.disturb, revision);
         continue;
       }
       const written = fields.flatMap((field) => {
@@ -223,25 +223,25 @@ test('documents are at every moment the last that were valid together, each seen
         expected.push(JSON.stringify({ one: valid['one'] ?? fallback, two: valid['two'] ?? fallback }));
       }
     }
-    troubles.back();
-    // An update is seen here when it is answered, and with it everything before it.
+    faults.heal();
+    // When an update resolves, it and all earlier writes are visible.
     const both = await config.update((before) => ({
       one: { perSecond: 7 },
       two: { perSecond: before.two.perSecond + 10 },
     }));
     assert.ok(both >= revision);
-    // What was valid last may not have been seen here yet, or never.
+    // The reader may not have seen the last valid version.
     const base = isValid(now['two'] ?? null) ? (valid['two'] ?? fallback).perSecond : config.value.two.perSecond - 10;
     const last = { one: { perSecond: 7 }, two: { perSecond: base + 10 } };
     assert.deepEqual(config.value, last);
     if (JSON.stringify(last) !== expected.at(-1) || both > revision) expected.push(JSON.stringify(last));
-    if (!troubles.mayHaveGaps) {
-      assert.deepEqual(told, expected);
+    if (!faults.mayHaveGaps) {
+      assert.deepEqual(emitted, expected);
       assert.equal(invalid, expectedInvalid);
     } else {
-      // Some are left out, and none comes that never was.
+      // With gaps, the observed values must be a subsequence of the expected ones.
       let from = 0;
-      for (const seen of told) {
+      for (const seen of emitted) {
         const found = expected.indexOf(seen, from);
         assert.ok(found >= from, `${seen} is not in ${expected.slice(from).join()}`);
         from = found;

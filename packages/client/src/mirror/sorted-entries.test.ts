@@ -1,26 +1,26 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { type Entry, entryOf } from '../keys/entry.ts';
+import { type Entry, toEntry } from '../keys/entry.ts';
 import { KeySpace } from '../keys/key-space.ts';
-import { latin1Of } from '../text.ts';
+import { toLatin1 } from '../text.ts';
 import { SortedEntries } from './sorted-entries.ts';
 
 const space = new KeySpace();
 const value = new Uint8Array(10);
 
 function entry(key: Uint8Array, modRevision: number): Entry {
-  return entryOf({ key, value, createRevision: 1, modRevision, version: 1, lease: null }, space);
+  return toEntry({ key, value, createRevision: 1, modRevision, version: 1, lease: null }, space);
 }
 
-/** More keys than stand in one chunk, so that chunks split and vanish; some beyond ASCII, where bytes and text order differently. */
+/** Enough keys to split and remove chunks, including non-ASCII ones whose byte order differs from string order. */
 const key = fc.oneof(
   { arbitrary: fc.nat(2_000).map((n) => Buffer.from(`k/${n}`)), weight: 20 },
   { arbitrary: fc.uint8Array({ minLength: 1, maxLength: 3 }), weight: 1 },
 );
 const step = fc.record({ key, isPut: fc.boolean() });
 
-test('sorted entries are a map in the order of the bytes of its keys, and none that was given out ever changes', () => {
+test('SortedEntries behaves like a map in byte order, and old versions never change', () => {
   fc.assert(
     fc.property(
       fc.array(fc.array(step, { minLength: 1, maxLength: 900 }), { maxLength: 8 }),
@@ -29,12 +29,12 @@ test('sorted entries are a map in the order of the bytes of its keys, and none t
       (batches, low, high) => {
         const model = new Map<string, Entry>();
         let entries = SortedEntries.empty;
-        const given: { readonly entries: SortedEntries; readonly names: readonly string[] }[] = [];
+        const versions: { readonly entries: SortedEntries; readonly names: readonly string[] }[] = [];
         let revision = 0;
         for (const batch of batches) {
           const draft = entries.draft();
           for (const { isPut, key: bytes } of batch) {
-            const name = latin1Of(bytes);
+            const name = toLatin1(bytes);
             const known = model.get(name) ?? null;
             const next = entry(bytes, ++revision);
             if (isPut) model.set(name, next);
@@ -42,10 +42,10 @@ test('sorted entries are a map in the order of the bytes of its keys, and none t
             assert.equal(isPut ? draft.put({ name, entry: next }) : draft.delete(name), known);
           }
           entries = draft.finish();
-          given.push({ entries, names: [...model.keys()].toSorted() });
+          versions.push({ entries, names: [...model.keys()].toSorted() });
         }
-        const [from, to] = [latin1Of(low), latin1Of(high)];
-        for (const { entries: old, names } of given) {
+        const [from, to] = [toLatin1(low), toLatin1(high)];
+        for (const { entries: old, names } of versions) {
           assert.deepEqual(namesOf(old, '', null), names);
           const inside = names.filter((name) => name >= from && name < to);
           assert.deepEqual(namesOf(old, from, to), inside);

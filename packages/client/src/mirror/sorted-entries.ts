@@ -1,7 +1,7 @@
 import { bounds } from '../bounds.ts';
 import type { Entry } from '../keys/entry.ts';
 
-/** An entry under a text that orders as the bytes of its key do: one character a byte. */
+/** An entry with its key as a Latin-1 string, which sorts like the key's bytes. */
 export interface Item {
   readonly name: string;
   readonly entry: Entry;
@@ -9,19 +9,19 @@ export interface Item {
 
 type Chunk = readonly Item[];
 
-/** What one entry takes of the memory, about: its key twice, its value, and what JavaScript adds. */
-function weightOf({ entry, name }: Item): number {
+/** Estimates the memory use of an item. The key is stored twice, as bytes and as a string. */
+function estimateBytes({ entry, name }: Item): number {
   return 2 * name.length + entry.value.length + bounds.mirrorEntryBytes;
 }
 
-/** So many at most stand in one chunk; a draft copies the chunks that it touches. */
-const maxChunk = 512;
+/** Maximum items per chunk. A draft copies each chunk that it modifies. */
+const maxChunkItems = 512;
 
-/** Entries in the order of their keys. Never changed: a draft of it makes another one, which shares every chunk that was not touched. */
+/** An immutable sorted map. A draft produces a new version that shares all unmodified chunks. */
 export class SortedEntries {
   static readonly empty: SortedEntries = new SortedEntries([], 0, 0);
 
-  /** None is empty. */
+  /** No chunk is empty. */
   readonly chunks: readonly Chunk[];
   readonly size: number;
   readonly bytes: number;
@@ -33,20 +33,20 @@ export class SortedEntries {
   }
 
   get(name: string): Entry | null {
-    const chunk = this.chunks[chunkFor(this.chunks, name)];
-    const item = chunk?.[placeIn(chunk, name)];
+    const chunk = this.chunks[findChunk(this.chunks, name)];
+    const item = chunk?.[findPosition(chunk, name)];
     return item?.name === name ? item.entry : null;
   }
 
-  /** Those from `low` on and before `high`; null: to the last. */
+  /** Yields the items in [low, high). The range is open-ended if `high` is `null`. */
   *range(low: string, high: string | null, reverse: boolean): Generator<Item, void, void> {
     const step = reverse ? -1 : 1;
     const { chunks } = this;
-    const first = reverse && high === null ? chunks.length - 1 : chunkFor(chunks, reverse ? (high ?? '') : low);
-    for (let at = first; at >= 0 && at < chunks.length; at += step) {
-      const chunk = chunks[at] as Chunk;
-      for (let place = reverse ? chunk.length - 1 : 0; place >= 0 && place < chunk.length; place += step) {
-        const item = chunk[place] as Item;
+    const first = reverse && high === null ? chunks.length - 1 : findChunk(chunks, reverse ? (high ?? '') : low);
+    for (let index = first; index >= 0 && index < chunks.length; index += step) {
+      const chunk = chunks[index] as Chunk;
+      for (let position = reverse ? chunk.length - 1 : 0; position >= 0 && position < chunk.length; position += step) {
+        const item = chunk[position] as Item;
         const [isAbove, isBelow] = [high !== null && item.name >= high, item.name < low];
         if (reverse ? isBelow : isAbove) return;
         if (!isAbove && !isBelow) yield item;
@@ -59,10 +59,10 @@ export class SortedEntries {
   }
 }
 
-/** Changes that become visible all at once, by `finish`. */
+/** Collects changes for the next version of a `SortedEntries`. */
 export class Draft {
   readonly #chunks: Chunk[];
-  /** Made here, and so may be changed. */
+  /** The chunks that this draft created and may modify in place. */
   readonly #own = new Set<Chunk>();
   #size: number;
   #bytes: number;
@@ -77,7 +77,7 @@ export class Draft {
     return this.#bytes;
   }
 
-  /** What stood there before. */
+  /** Returns the replaced entry, if any. */
   put(item: Item): Entry | null {
     return this.#replace(item.name, item);
   }
@@ -87,52 +87,52 @@ export class Draft {
   }
 
   #replace(name: string, item: Item | null): Entry | null {
-    const at = chunkFor(this.#chunks, name);
-    const place = placeIn(this.#chunks[at] ?? [], name);
-    const found = this.#chunks[at]?.[place];
-    const there = found?.name === name ? found : null;
-    if (there === null && item === null) return null;
-    const chunk = this.#ownChunk(at);
-    chunk.splice(place, there === null ? 0 : 1, ...(item === null ? [] : [item]));
-    this.#size += (item === null ? 0 : 1) - (there === null ? 0 : 1);
-    this.#bytes += (item === null ? 0 : weightOf(item)) - (there === null ? 0 : weightOf(there));
-    if (chunk.length === 0) this.#chunks.splice(at, 1);
-    if (chunk.length > maxChunk) this.#split(at, chunk);
-    return there?.entry ?? null;
+    const index = findChunk(this.#chunks, name);
+    const position = findPosition(this.#chunks[index] ?? [], name);
+    const found = this.#chunks[index]?.[position];
+    const existing = found?.name === name ? found : null;
+    if (existing === null && item === null) return null;
+    const chunk = this.#ownChunk(index);
+    chunk.splice(position, existing === null ? 0 : 1, ...(item === null ? [] : [item]));
+    this.#size += (item === null ? 0 : 1) - (existing === null ? 0 : 1);
+    this.#bytes += (item === null ? 0 : estimateBytes(item)) - (existing === null ? 0 : estimateBytes(existing));
+    if (chunk.length === 0) this.#chunks.splice(index, 1);
+    if (chunk.length > maxChunkItems) this.#split(index, chunk);
+    return existing?.entry ?? null;
   }
 
-  #ownChunk(at: number): Item[] {
-    const there = this.#chunks[at] ?? [];
-    if (this.#own.has(there)) return there as Item[];
-    const copy = [...there];
+  #ownChunk(index: number): Item[] {
+    const existing = this.#chunks[index] ?? [];
+    if (this.#own.has(existing)) return existing as Item[];
+    const copy = [...existing];
     this.#own.add(copy);
-    this.#chunks[at] = copy;
+    this.#chunks[index] = copy;
     return copy;
   }
 
-  #split(at: number, chunk: Item[]): void {
-    const behind = chunk.splice(chunk.length / 2);
-    this.#own.add(behind);
-    this.#chunks.splice(at + 1, 0, behind);
+  #split(index: number, chunk: Item[]): void {
+    const upperHalf = chunk.splice(chunk.length / 2);
+    this.#own.add(upperHalf);
+    this.#chunks.splice(index + 1, 0, upperHalf);
   }
 
-  /** The draft is not used any more after this. */
+  /** The draft must not be used afterward. */
   finish(): SortedEntries {
     return new SortedEntries(this.#chunks, this.#size, this.#bytes);
   }
 }
 
-/** Where `name` stands or would stand: in the last chunk that does not begin behind it, or the first. */
-function chunkFor(chunks: readonly Chunk[], name: string): number {
-  return Math.max(0, firstWhere(chunks.length, (at) => ((chunks[at] as Chunk)[0] as Item).name > name) - 1);
+/** Returns the index of the chunk that contains `name`, or would contain it. */
+function findChunk(chunks: readonly Chunk[], name: string): number {
+  return Math.max(0, bisect(chunks.length, (index) => ((chunks[index] as Chunk)[0] as Item).name > name) - 1);
 }
 
-function placeIn(chunk: Chunk, name: string): number {
-  return firstWhere(chunk.length, (at) => (chunk[at] as Item).name >= name);
+function findPosition(chunk: Chunk, name: string): number {
+  return bisect(chunk.length, (index) => (chunk[index] as Item).name >= name);
 }
 
-/** The first of so many places of which it is true; it is of all behind that, too. */
-function firstWhere(count: number, isTrue: (at: number) => boolean): number {
+/** Returns the first index below `count` for which a monotonic predicate is true, or `count`. */
+function bisect(count: number, isTrue: (index: number) => boolean): number {
   let [low, high] = [0, count];
   while (low < high) {
     const middle = (low + high) >>> 1;

@@ -2,30 +2,34 @@ import type { KeyRange, Revision } from '@conclave/protocol';
 import { boolean, checkOptions, integer, type Rules } from '../argument.ts';
 import { ConclaveError } from '../error.ts';
 import type { Entry } from '../keys/entry.ts';
-import { type Key, KeySpace, type Selector, shown } from '../keys/key-space.ts';
-import { latin1Of, toBytes } from '../text.ts';
+import { formatKey, type Key, KeySpace, type Selector } from '../keys/key-space.ts';
+import { toBytes, toLatin1 } from '../text.ts';
 import type { SortedEntries } from './sorted-entries.ts';
 
-/** What a mirror held at one revision, for as long as you keep it. Iterates in the order of the keys' bytes. */
+/** The contents of a mirror at one revision. Iterates in key order. */
 export interface MirrorView extends Iterable<Entry> {
   readonly revision: Revision;
   /** Number of keys. */
   readonly size: number;
-  /** Null: there is no such key. Throws INVALID_ARGUMENT for a key that is not mirrored: whether that exists nobody here knows. */
+  /**
+   * Returns the entry for a key, or `null` if the key does not exist.
+   * @throws `INVALID_ARGUMENT` if the key is outside the mirror's selectors.
+   */
   get(key: Key): Entry | null;
-  /** Those of the mirrored keys that `selector` names, in the order of their keys; all of them, if not given. */
+  /** Returns the mirrored entries that match `selector`, in key order. Default: all of them. */
   list(selector?: Selector, options?: MirrorListOptions): Entry[];
 }
 
 export interface MirrorListOptions {
+  /** Maximum number of entries. Default: no limit. */
   readonly limit?: number;
-  /** From the last key to the first. */
+  /** Lists in descending key order. Default: `false`. */
   readonly reverse?: boolean;
 }
 
 const listRules: Rules<MirrorListOptions> = { limit: integer(1), reverse: boolean };
 
-/** Keys as names. `high` null: to the last. */
+/** The key range [low, high) as Latin-1 strings. Open-ended if `high` is `null`. */
 export interface NameRange {
   readonly low: string;
   readonly high: string | null;
@@ -33,18 +37,17 @@ export interface NameRange {
 
 const everything: NameRange = { low: '', high: null };
 
-/** A mirror holds keys as its user knows them, without the prefix of the namespace. */
-const ownKeys = new KeySpace();
+/** A mirror stores keys without the namespace prefix. */
+const rootSpace = new KeySpace();
 
 /**
- * `first` is the first name that a range can have: without a namespace the keys before it are reserved, and only
- * mirrored when they are named.
+ * `first` replaces an empty lower bound. This excludes reserved keys, which are mirrored only if selected explicitly.
  */
 export function nameRange(selector: Selector, first: string): NameRange {
-  const { end, key }: KeyRange = ownKeys.range(selector);
-  const low = latin1Of(key);
+  const { end, key }: KeyRange = rootSpace.range(selector);
+  const low = toLatin1(key);
   if (end === null) return { low, high: `${low}\0` };
-  return { low: low === '' ? first : low, high: end.length === 0 ? null : latin1Of(end) };
+  return { low: low === '' ? first : low, high: end.length === 0 ? null : toLatin1(end) };
 }
 
 export class View implements MirrorView {
@@ -65,9 +68,9 @@ export class View implements MirrorView {
   }
 
   get(key: Key): Entry | null {
-    const name = latin1Of(toBytes(key, 'key'));
+    const name = toLatin1(toBytes(key, 'key'));
     if (!this.#mirrored.some(({ high, low }) => name >= low && (high === null || name < high))) {
-      throw new ConclaveError('INVALID_ARGUMENT', `mirror: ${shown(key)} is none of the keys that it mirrors`);
+      throw new ConclaveError('INVALID_ARGUMENT', `key ${formatKey(key)} is not mirrored`);
     }
     return this.entries.get(name);
   }

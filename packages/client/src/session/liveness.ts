@@ -1,15 +1,35 @@
 import { bounds } from '../bounds.ts';
+import { Emitter } from '../emitter.ts';
+import type { Clock, Environment } from '../environment.ts';
+import { ConclaveError } from '../error.ts';
+import { Hold } from '../lock/hold.ts';
 
-/** What is taken off a ttl: clocks of both sides that run at different rates, and what both round. */
+/**
+ * The state of a session. The last three states are final.
+ *
+ * - `active`: the cluster confirmed the session within the last half TTL.
+ * - `jeopardy`: no confirmation for half the TTL, or the machine was suspended. Nothing is lost yet.
+ * - `expired`: the TTL ran out, or an operator revoked the session.
+ * - `closed`: the application closed the session or its client.
+ * - `fenced`: another connection took over the session.
+ */
+export type SessionState = 'active' | 'jeopardy' | 'expired' | 'closed' | 'fenced';
+
+export type SessionEvents = {
+  /** The state changed. Receives the new state and the error that caused it, if any. */
+  readonly state: readonly [SessionState, ConclaveError | null];
+};
+
+/** Returns the safety margin to subtract from a TTL. It covers 1% of clock drift, plus rounding. */
 export function driftMarginMs(ttlMs: number): number {
   return ttlMs / 100 + bounds.driftConstantMs;
 }
 
 /**
- * How long a session certainly lives. The cluster counts from when a confirmed request *arrived*, this side from when it was *sent*, minus a
- * margin: so the deadline here is always the earlier one, without synchronised clocks.
+ * A conservative estimate of a session's lease (Chubby §2.8). The cluster counts the TTL from when a request arrived,
+ * and the client from when it was sent. The local deadline therefore comes first, without synchronized clocks.
  */
-export class Liveness {
+export class LocalLease {
   readonly ttlMs: number;
   #confirmedMs: number | null = null;
   #suspectSinceMs: number | null = null;
@@ -18,24 +38,23 @@ export class Liveness {
     this.ttlMs = ttlMs;
   }
 
-  /** The cluster has answered a request that was sent at `sentMs`. Answers may come in another order than requests left. */
+  /** Records that a request sent at `sentMs` renewed the lease. Responses may arrive out of order. */
   confirm(sentMs: number): void {
     if (this.#confirmedMs === null || sentMs > this.#confirmedMs) this.#confirmedMs = sentMs;
     if (this.#suspectSinceMs !== null && sentMs >= this.#suspectSinceMs) this.#suspectSinceMs = null;
   }
 
-  /** The machine seems to have slept: the monotonic clock may have stood still while the cluster's went on. */
+  /** Puts the lease in jeopardy until a later request confirms it. Used when the monotonic clock may have stopped. */
   suspect(nowMs: number): void {
     this.#suspectSinceMs = nowMs;
   }
 
-  /** Before anything was confirmed there is nothing that could be lost. */
+  /** Infinite until the first confirmation, because the session holds nothing before that. */
   get deadlineMs(): number {
-    if (this.#confirmedMs === null) return Number.POSITIVE_INFINITY;
-    return this.#confirmedMs + this.ttlMs - driftMarginMs(this.ttlMs);
+    return (this.#confirmedMs ?? Number.POSITIVE_INFINITY) + this.ttlMs - driftMarginMs(this.ttlMs);
   }
 
-  isOver(nowMs: number): boolean {
+  isExpired(nowMs: number): boolean {
     return nowMs >= this.deadlineMs;
   }
 
@@ -43,12 +62,114 @@ export class Liveness {
     return this.#suspectSinceMs !== null || nowMs >= this.#jeopardyMs;
   }
 
-  /** When it comes into jeopardy, or when it is over: whichever is next. */
-  changesAtMs(nowMs: number): number {
+  /** Returns when the lease enters jeopardy or, if it already has, when it expires. */
+  nextChangeMs(nowMs: number): number {
     return this.isInJeopardy(nowMs) ? this.deadlineMs : this.#jeopardyMs;
   }
 
   get #jeopardyMs(): number {
-    return this.#confirmedMs === null ? Number.POSITIVE_INFINITY : this.#confirmedMs + this.ttlMs / 2;
+    return (this.#confirmedMs ?? Number.POSITIVE_INFINITY) + this.ttlMs / 2;
+  }
+}
+
+/**
+ * Decides by the local clock whether the application may still rely on a session and its holds. Aborts their signals
+ * before the cluster can grant the locks to another client (P3).
+ */
+export class SessionLiveness {
+  readonly lease: LocalLease;
+  readonly events: Emitter<SessionEvents>;
+  /** Names the session in error messages. Includes the ID once the session is open. */
+  label = 'session';
+  readonly #clock: Clock;
+  readonly #onExpired: () => void;
+  readonly #controller = new AbortController();
+  #holds = new Set<Hold>();
+  #state: SessionState = 'active';
+
+  /** `onExpired` is called at the local deadline, after all signals have aborted. */
+  constructor({ clock, report }: Environment, ttlMs: number, onExpired: () => void) {
+    this.lease = new LocalLease(ttlMs);
+    this.events = new Emitter(report, ['state']);
+    this.#clock = clock;
+    this.#onExpired = onExpired;
+  }
+
+  get state(): SessionState {
+    return this.#state;
+  }
+
+  get signal(): AbortSignal {
+    return this.#controller.signal;
+  }
+
+  get hasEnded(): boolean {
+    return this.#state !== 'active' && this.#state !== 'jeopardy';
+  }
+
+  get holds(): ReadonlySet<Hold> {
+    return this.#holds;
+  }
+
+  addHold(hold: Hold): void {
+    this.#holds.add(hold);
+    if (this.hasEnded) hold.end('the session has ended', this.signal.reason);
+  }
+
+  removeHold(hold: Hold): void {
+    this.#holds.delete(hold);
+    // A long-lived Set retains deleted entries (docs/decisions/id-map.md).
+    if (this.#holds.size === 0) this.#holds = new Set();
+  }
+
+  remainingMs(): number {
+    return this.hasEnded ? 0 : Math.max(0, this.lease.deadlineMs - this.#clock.nowMs());
+  }
+
+  confirm(sentMs: number): void {
+    this.lease.confirm(sentMs);
+    this.checkDeadlines();
+  }
+
+  /** Updates the state, and ends the session or any hold whose deadline has passed. */
+  checkDeadlines(nowMs: number = this.#clock.nowMs()): void {
+    if (this.hasEnded) return;
+    if (this.lease.isExpired(nowMs)) return this.#expire();
+    this.#setState(this.lease.isInJeopardy(nowMs) ? 'jeopardy' : 'active', null);
+    for (const hold of this.#holds) hold.checkDeadline(nowMs);
+  }
+
+  /** Returns when `checkDeadlines` must run next. */
+  nextCheckMs(nowMs: number): number {
+    if (this.hasEnded) return Number.POSITIVE_INFINITY;
+    let atMs = this.lease.nextChangeMs(nowMs);
+    for (const hold of this.#holds) atMs = Math.min(atMs, hold.deadlineMs);
+    return atMs;
+  }
+
+  end(state: 'expired' | 'closed' | 'fenced', error: ConclaveError | null): void {
+    if (this.hasEnded) return;
+    const reason = error ?? new ConclaveError('SESSION_EXPIRED', `${this.label} was closed`);
+    // Abort the signals first, so that state listeners never see a live hold.
+    this.#controller.abort(reason);
+    for (const hold of this.#holds) hold.end(reason.message, reason);
+    this.#setState(state, error);
+  }
+
+  /** Returns the error for a call that fails because the session has ended. */
+  endedError(): ConclaveError {
+    const cause = this.signal.reason as ConclaveError;
+    return new ConclaveError(cause.code, cause.message, { details: cause.details, cause });
+  }
+
+  #expire(): void {
+    this.end('expired', new ConclaveError('SESSION_EXPIRED', `${this.label} expired: not renewed within its TTL`));
+    this.#onExpired();
+  }
+
+  #setState(state: SessionState, error: ConclaveError | null): void {
+    if (state === this.#state) return;
+    this.#state = state;
+    this.events.emit('state', state, error);
   }
 }

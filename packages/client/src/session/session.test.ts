@@ -3,53 +3,53 @@ import { test } from 'node:test';
 import type { ErrorBody } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
 import { ConclaveError } from '../error.ts';
-import { driftMarginMs, Liveness } from './liveness.ts';
-import { SequenceLedger } from './sequence-ledger.ts';
+import { SequenceLedger } from './identity.ts';
+import { driftMarginMs, LocalLease } from './liveness.ts';
 
 test('the deadline counts from when a confirmed request was sent, less a margin', () => {
-  const liveness = new Liveness(10_000);
-  assert.equal(liveness.isOver(1e12), false);
-  liveness.confirm(1_000);
-  assert.equal(liveness.deadlineMs, 11_000 - driftMarginMs(10_000));
-  // The answer to an earlier request comes later.
-  liveness.confirm(500);
-  assert.equal(liveness.deadlineMs, 11_000 - driftMarginMs(10_000));
-  assert.equal(liveness.isInJeopardy(5_999), false);
-  assert.equal(liveness.isInJeopardy(6_000), true);
-  assert.equal(liveness.isOver(10_880), true);
-  liveness.confirm(2_000);
-  liveness.suspect(3_000);
-  assert.equal(liveness.isInJeopardy(3_001), true);
-  liveness.confirm(2_900);
-  assert.equal(liveness.isInJeopardy(3_001), true);
-  liveness.confirm(3_000);
-  assert.equal(liveness.isInJeopardy(3_001), false);
+  const lease = new LocalLease(10_000);
+  assert.equal(lease.isExpired(1e12), false);
+  lease.confirm(1_000);
+  assert.equal(lease.deadlineMs, 11_000 - driftMarginMs(10_000));
+  // A response to an earlier request arrives late.
+  lease.confirm(500);
+  assert.equal(lease.deadlineMs, 11_000 - driftMarginMs(10_000));
+  assert.equal(lease.isInJeopardy(5_999), false);
+  assert.equal(lease.isInJeopardy(6_000), true);
+  assert.equal(lease.isExpired(10_880), true);
+  lease.confirm(2_000);
+  lease.suspect(3_000);
+  assert.equal(lease.isInJeopardy(3_001), true);
+  lease.confirm(2_900);
+  assert.equal(lease.isInJeopardy(3_001), true);
+  lease.confirm(3_000);
+  assert.equal(lease.isInJeopardy(3_001), false);
 });
 
-test('what is only kept gives way when the window of the session is full', () => {
+test('a full session window evicts retained sequence numbers, but not pinned ones', () => {
   const ledger = new SequenceLedger();
   const acquire = ledger.take();
-  ledger.keep(acquire);
+  ledger.retain(acquire);
   for (let n = 0; n < 1_023; n++) ledger.settle(ledger.take());
   assert.equal(ledger.acknowledgedBelow, acquire);
-  assert.equal(ledger.hasRoom(), true);
+  assert.equal(ledger.makeRoom(), true);
   assert.equal(ledger.isOpen(acquire), false);
   assert.equal(ledger.acknowledgedBelow, 1_025);
   const again = ledger.take();
-  ledger.keep(again);
-  ledger.unkeep(again);
+  ledger.retain(again);
+  ledger.pin(again);
   for (let n = 0; n < 1_023; n++) ledger.settle(ledger.take());
-  assert.equal(ledger.hasRoom(), false, 'it gave up what is asked again');
-  ledger.keep(again);
-  assert.equal(ledger.hasRoom(), true);
-  const unanswered = ledger.take();
+  assert.equal(ledger.makeRoom(), false, 'a pinned number was evicted');
+  ledger.retain(again);
+  assert.equal(ledger.makeRoom(), true);
+  const inFlight = ledger.take();
   for (let n = 0; n < 1_023; n++) ledger.take();
-  assert.equal(ledger.hasRoom(), false);
-  ledger.settle(unanswered);
-  assert.equal(ledger.hasRoom(), true);
+  assert.equal(ledger.makeRoom(), false);
+  ledger.settle(inFlight);
+  assert.equal(ledger.makeRoom(), true);
 });
 
-test('a session lives on while it is kept alive, over members, and its states are told', async (context) => {
+test('a session survives reconnects, and closing it deletes its keys', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const session = await client.session({ ttlMs: 1_000, metadata: { app: 'test' } });
@@ -57,7 +57,6 @@ test('a session lives on while it is kept alive, over members, and its states ar
   session.on('state', (state) => states.push(state));
   await client.put('mine', 'x', { session });
   const keepalives = (): number => network.framesSent.flat().filter(({ type }) => type === 'keepalive').length;
-  // Eight thirds of its ttl.
   for (let n = 0; n < 8; n++) {
     network.current?.cut();
     await until(() => client.state === 'ready');
@@ -75,7 +74,7 @@ test('a session lives on while it is kept alive, over members, and its states ar
   await assert.rejects(client.lock('l', { session }), { code: 'SESSION_EXPIRED', outcome: 'not-applied' });
 });
 
-test('a call under a session that the cluster ended says why it ended', async (context) => {
+test('a call under a revoked session reports the cause', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const session = await client.session();
@@ -86,12 +85,12 @@ test('a call under a session that the cluster ended says why it ended', async (c
   await assert.rejects(client.lock('l', { session }), ended);
 });
 
-test('a session that nothing confirms is first in jeopardy, then expired, by the local clock', async (context) => {
+test('an unconfirmed session enters jeopardy and then expires by the local clock', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const session = await client.session({ ttlMs: 1_000 });
   const states: string[] = [];
-  session.on('state', (state, why) => states.push(why === null ? state : `${state} ${why.code}`));
+  session.on('state', (state, error) => states.push(error === null ? state : `${state} ${error.code}`));
   for (const id of harness.cluster.ids) network.down.add(id);
   network.current?.silence();
   await until(() => session.signal.aborted);
@@ -99,7 +98,7 @@ test('a session that nothing confirms is first in jeopardy, then expired, by the
   assert.equal(ConclaveError.is(session.signal.reason, 'SESSION_EXPIRED'), true);
 });
 
-test('a machine that slept puts a session in jeopardy until it is confirmed', async (context) => {
+test('a suspend puts the session in jeopardy until it is confirmed', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const session = await client.session({ ttlMs: 10_000 });
@@ -129,24 +128,24 @@ test('a committed write confirms the session, from when it was sent; a read does
   network.skippedMs += 12_000;
   release();
   await slow;
-  assert.ok(session.remainingMs() <= 48_000, `${session.remainingMs()} ms: it counted from the answer`);
+  assert.ok(session.remainingMs() <= 48_000, `${session.remainingMs()} ms: the TTL was counted from the response`);
   assert.ok(session.remainingMs() > 40_000, `${session.remainingMs()} ms`);
-  // Nothing else confirmed anything.
+  // Only the writes can have confirmed the session.
   const kinds = new Set(network.framesSent.flat().map(({ type }) => type));
   assert.ok(!kinds.has('keepalive') && !kinds.has('hello') && !kinds.has('sessionResume'), [...kinds].join());
 });
 
-test('a session that cannot be claimed for want of a leader is claimed again, on the same connection', async (context) => {
+test('a session claim that fails without a leader is retried on the same connection', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const session = await client.session({ ttlMs: 10_000 });
-  // The member does not have it on this connection, and then there is no leader for a moment.
-  const refusals = { mutation: 1, claim: 1 };
+  // Reject the mutation with FENCED, and then the first claim with UNAVAILABLE.
+  const rejections = { mutation: 1, claim: 1 };
   const error = (id: number, code: 'FENCED' | 'UNAVAILABLE') =>
     ({ type: 'error', id, error: { code, message: 'not now', outcome: 'not-applied', details: {} } }) as const;
   network.filters.replace = (message) => {
-    if (message.type === 'result' && refusals.mutation-- > 0) return error(message.id, 'FENCED');
-    if (message.type === 'sessionsResumed' && refusals.claim-- > 0) return error(message.id, 'UNAVAILABLE');
+    if (message.type === 'result' && rejections.mutation-- > 0) return error(message.id, 'FENCED');
+    if (message.type === 'sessionsResumed' && rejections.claim-- > 0) return error(message.id, 'UNAVAILABLE');
     return message;
   };
   network.framesSent.length = 0;
@@ -156,7 +155,7 @@ test('a session that cannot be claimed for want of a leader is claimed again, on
   assert.ok(!kinds.includes('hello'));
 });
 
-test('an answer that comes after the deadline revives nothing', async (context) => {
+test('a response after the local deadline does not revive the session', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const { client: other } = await harness.client();
@@ -172,7 +171,7 @@ test('an answer that comes after the deadline revives nothing', async (context) 
   assert.equal(lock.signal.aborted, true);
 });
 
-test('after the local deadline the fate of what was in flight is still learnt, and the session is closed', async (context) => {
+test('after the local deadline, mutations in flight still get their result before the session closes', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const { client: other } = await harness.client();
@@ -181,7 +180,7 @@ test('after the local deadline the fate of what was in flight is still learnt, a
   network.filters.toClient = (message) => message.type !== 'result';
   const inFlight = client.put('k', 'v', { session, timeoutMs: 300_000 });
   await until(async () => (await other.get('k')) !== null);
-  // The client has slept through its ttl; the cluster has not.
+  // The TTL passes on the client's clock only.
   network.skippedMs = 61_000;
   assert.throws(() => lock.assertHeld(), { code: 'LOCK_LOST' });
   network.filters = {};
@@ -191,7 +190,7 @@ test('after the local deadline the fate of what was in flight is still learnt, a
   assert.notEqual(await other.tryLock('l'), null);
 });
 
-test('what could not leave before the local deadline fails, and takes nothing with it that did', async (context) => {
+test('at the local deadline, unsent mutations fail and those in flight continue', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const { client: other } = await harness.client();
@@ -214,7 +213,7 @@ test('what could not leave before the local deadline fails, and takes nothing wi
   assert.notEqual(await other.tryLock('l'), null);
 });
 
-test('a client that never hears a welcome does not keep alive what it has given up, however often it says hello', {
+test('a client that can send but not receive does not renew an expired session with its hellos', {
   timeout: 30_000,
 }, async (context) => {
   const harness = await Harness.start(context);
@@ -233,13 +232,13 @@ test('a client that never hears a welcome does not keep alive what it has given 
   const before = hellos;
   await granted;
   await until(() => hellos > before);
-  // What was given up is closed when there is somebody to hear it.
+  // Once the network heals, close completes.
   network.filters = {};
   await session.close();
   assert.equal(session.state, 'expired');
 });
 
-test('a session that is closed by somebody else ends at once', async (context) => {
+test('a revoked session aborts its holds', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: operator } = await harness.client({ identity: 'idempotency-key' });
@@ -250,7 +249,7 @@ test('a session that is closed by somebody else ends at once', async (context) =
   assert.equal(session.state, 'expired');
 });
 
-test('a session and its ttl are checked before anything leaves', async (context) => {
+test('an invalid TTL or an aborted signal is rejected', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   await assert.rejects(client.session({ ttlMs: 10 }), { code: 'INVALID_ARGUMENT' });
@@ -258,7 +257,7 @@ test('a session and its ttl are checked before anything leaves', async (context)
   await assert.rejects(client.session({ signal: AbortSignal.abort() }), { code: 'CANCELLED' });
 });
 
-test('a session that lives shorter than the others of its client is kept alive in its own time', async (context) => {
+test('keepalives follow the shortest TTL among the sessions', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   await client.put('k', 'under the session of 15 s');
@@ -277,20 +276,20 @@ const full: ErrorBody = {
   details: { limit: 100_000 },
 };
 
-test('a session that the cluster refuses for good is asked for once a call, and the caller is told why', async (context) => {
+test('a permanent failure to open a session reaches the caller without a retry', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   network.filters = { refuse: ({ type }) => (type === 'sessionOpen' ? full : null) };
-  const refused = { code: 'LIMIT_EXCEEDED', message: full.message, outcome: 'not-applied', details: full.details };
-  await assert.rejects(client.put('k', 'v'), refused);
-  await assert.rejects(client.lock('l'), refused);
-  await assert.rejects(client.session(), refused);
+  const rejected = { code: 'LIMIT_EXCEEDED', message: full.message, outcome: 'not-applied', details: full.details };
+  await assert.rejects(client.put('k', 'v'), rejected);
+  await assert.rejects(client.lock('l'), rejected);
+  await assert.rejects(client.session(), rejected);
   assert.equal(network.framesSent.flat().filter(({ type }) => type === 'sessionOpen').length, 3);
   network.filters = {};
   assert.equal((await client.put('k', 'v')).ok, true);
 });
 
-test('what no session can bear is refused by name, when the client connects or the session is asked for', async (context) => {
+test('invalid metadata or author is rejected with the name of the option', async (context) => {
   const harness = await Harness.start(context);
   const invalid = (message: RegExp) => ({ code: 'INVALID_ARGUMENT', message, outcome: 'not-applied' });
   await assert.rejects(harness.client({ metadata: { app: 'x'.repeat(2_000) } }), invalid(/metadata/));
@@ -300,7 +299,7 @@ test('what no session can bear is refused by name, when the client connects or t
   await assert.rejects(client.session({ metadata: { app: 'x'.repeat(2_000) } }), { message: /metadata/ });
 });
 
-test('sessions that nobody waits for any more take no room while no member answers', async (context) => {
+test('sessions that time out while opening do not count against the session limit', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   network.cutOff();
@@ -313,7 +312,7 @@ test('sessions that nobody waits for any more take no room while no member answe
   assert.equal(session.state, 'active');
 });
 
-test('a session whose connection was lost between its late opening and the look whether it lives is claimed on the next one', async (context) => {
+test('a session is claimed on the new connection if the client reconnects while verifying a slow open', async (context) => {
   const harness = await Harness.start(context);
   const { cluster } = harness;
   await until(() => cluster.leader !== null);
@@ -326,12 +325,12 @@ test('a session whose connection was lost between its late opening and the look 
   onlyTo(first);
   if (network.current?.memberId === second) network.current.cut();
   await client.get('k');
-  // Where the client goes next, nobody knows of the session yet; its leader does.
+  // Keep the second member from applying the new session.
   const resumeDisk = cluster.stallDisk(second);
   let keepalives = 0;
   network.filters = {
     toClient: ({ type }) => {
-      // As if the answer had taken more than half of the ttl: whether the session lives still must be asked.
+      // Delay the response by more than half the TTL, so that the client verifies the session with a keepalive.
       if (type === 'result') network.skippedMs += 600;
       return true;
     },

@@ -1,105 +1,129 @@
 import { limits } from '@conclave/protocol';
-import { integer, needsValue, object, type Rule, shortText } from '../argument.ts';
-import type { ClientCore } from '../client-core.ts';
+import { checkOptions, integer, needsValue, object, type Rule, type Rules, shortText } from '../argument.ts';
+import { type CallOptions, callRules, toDeadline, waitFor } from '../call.ts';
+import { ClientCore } from '../client-core.ts';
 import type { Unsubscribe } from '../emitter.ts';
 import { ConclaveError } from '../error.ts';
-import type { SessionCore } from './session-core.ts';
-import type { SessionEvents, SessionState } from './session-state.ts';
+import { SessionIdentity } from './identity.ts';
+import type { SessionEvents, SessionState } from './liveness.ts';
 
-/** A life at the cluster: locks and keys hang on it, and end when it ends. Kept alive by itself, over every connection. */
+/** Options for `Client.session`. */
+export interface SessionCallOptions extends CallOptions {
+  /** Minimum time in milliseconds that the session survives without a keepalive, 1,000 to 300,000. Default: 15,000. */
+  readonly ttlMs?: number;
+  /** Labels that operators see, such as host and process ID. Merged over the `metadata` passed to `connect`. */
+  readonly metadata?: Readonly<Record<string, string>>;
+}
+
+/**
+ * A lease that the client renews automatically, across reconnects. When the session ends, the cluster releases its
+ * locks and deletes the keys attached to it.
+ */
 export interface Session extends AsyncDisposable {
+  /** The session's ID, which is also its lease ID. */
   readonly id: number;
   readonly ttlMs: number;
   readonly state: SessionState;
-  /** Aborts at the local deadline, which is before the cluster may expire it. Its reason is a ConclaveError. */
+  /** Aborts when the session ends, and always before the cluster can expire it. The reason is a `ConclaveError`. */
   readonly signal: AbortSignal;
-  /** Until the local deadline, if nothing more is confirmed. 0 when it is over. */
+  /** Returns the milliseconds until `signal` aborts if no further keepalive succeeds, or 0 if the session has ended. */
   remainingMs(): number;
+  /** Adds a listener for `state` changes. Returns a function that removes it. */
   on<E extends keyof SessionEvents>(event: E, listener: (...values: SessionEvents[E]) => void): Unsubscribe;
-  /** Releases its locks and deletes its keys, at one revision. */
+  /** Waits for pending writes, then releases the session's locks and deletes its keys in one revision. */
   close(): Promise<void>;
 }
 
-const cores = new WeakMap<Session, { readonly client: ClientCore; readonly core: SessionCore }>();
+const internals = new WeakMap<Session, { readonly core: ClientCore; readonly identity: SessionIdentity }>();
 
-/** Whether the session belongs to the client that is called is checked by `coreOf`. */
+/** Accepts a session of any client. `getIdentity` checks that it belongs to the right one. */
 export const sessionRule: Rule = needsValue({
   expected: 'a session of this client',
-  accepts: (value) => cores.has(value as Session),
+  accepts: (value) => internals.has(value as Session),
 });
-
+export const leaseRule: Rule = needsValue(integer(1));
 export const ttlRule: Rule = integer(limits.minTtlMs, limits.maxTtlMs);
 
-/** Shown to operators. Names and values share the limit. */
+/** The size limit applies to all names and values together. */
 export const metadataRule: Rule = {
   expected: `an object of well-formed strings with at most ${limits.maxSessionMetadataBytes} bytes`,
   accepts: (value) => {
     if (!object.accepts(value)) return false;
-    const texts = Object.entries(value as object).flat();
-    const isText = shortText(limits.maxSessionMetadataBytes).accepts;
-    return texts.every((one) => isText(one)) && isText(texts.join(''));
+    const strings = Object.entries(value as object).flat();
+    const { accepts } = shortText(limits.maxSessionMetadataBytes);
+    return strings.every((string) => accepts(string)) && accepts(strings.join(''));
   },
 };
 
-export const leaseRule: Rule = needsValue(integer(1));
+const openRules: Rules<SessionCallOptions> = { ...callRules, ttlMs: ttlRule, metadata: metadataRule };
 
-/** Returns what a key ends with: a session of this client, a lease, or null for nothing. */
-export function leaseOf(
-  client: ClientCore,
+export async function openSession(core: ClientCore, options: SessionCallOptions): Promise<Session> {
+  checkOptions(options, openRules);
+  core.checkDeadlines();
+  const deadline = toDeadline(core.environment, options);
+  const identity = core.sessions.create(options);
+  try {
+    const lastError = (): ConclaveError | null => identity.queue.lastError;
+    await waitFor(core.environment, identity.open(), { label: 'session', deadline, lastError });
+  } catch (error) {
+    void identity.close();
+    throw error;
+  }
+  return new SessionHandle(core, identity);
+}
+
+export function getIdentity(core: ClientCore, session: Session): SessionIdentity {
+  const found = internals.get(session);
+  if (found?.core === core) return found.identity;
+  throw new ConclaveError('INVALID_ARGUMENT', 'session must belong to this client');
+}
+
+/** Returns the ID of the lease or session that a put attaches its key to, or `null` if there is none. */
+export function resolveLease(
+  core: ClientCore,
   { lease, session }: { readonly lease?: number; readonly session?: Session },
 ): number | null {
   if (session === undefined) return lease ?? null;
-  if (lease === undefined) return coreOf(client, session).id;
-  throw new ConclaveError('INVALID_ARGUMENT', 'lease must not come with session: a key ends with one of them');
-}
-
-export async function openSession(core: ClientCore, session: SessionCore): Promise<Session> {
-  await session.open();
-  return new SessionHandle(core, session);
-}
-
-export function coreOf(client: ClientCore, session: Session): SessionCore {
-  const known = cores.get(session);
-  if (known?.client === client) return known.core;
-  throw new ConclaveError('INVALID_ARGUMENT', 'session must be a session of this client, got one of another');
+  if (lease === undefined) return getIdentity(core, session).id;
+  throw new ConclaveError('INVALID_ARGUMENT', 'lease must not be combined with session');
 }
 
 class SessionHandle implements Session {
   readonly id: number;
-  readonly #client: ClientCore;
-  readonly #core: SessionCore;
+  readonly #core: ClientCore;
+  readonly #identity: SessionIdentity;
 
-  constructor(client: ClientCore, core: SessionCore) {
-    this.#client = client;
+  constructor(core: ClientCore, identity: SessionIdentity) {
+    this.id = identity.id;
     this.#core = core;
-    this.id = core.id ?? 0;
-    cores.set(this, { client, core });
+    this.#identity = identity;
+    internals.set(this, { core, identity });
   }
 
   get ttlMs(): number {
-    return this.#core.ttlMs;
+    return this.#identity.ttlMs;
   }
 
   get state(): SessionState {
-    this.#client.check();
-    return this.#core.state;
+    this.#core.checkDeadlines();
+    return this.#identity.liveness.state;
   }
 
   get signal(): AbortSignal {
-    return this.#core.signal;
+    return this.#identity.liveness.signal;
   }
 
   remainingMs(): number {
-    this.#client.check();
-    return this.#core.remainingMs(this.#client.environment.clock.nowMs());
+    this.#core.checkDeadlines();
+    return this.#identity.liveness.remainingMs();
   }
 
   on<E extends keyof SessionEvents>(event: E, listener: (...values: SessionEvents[E]) => void): Unsubscribe {
-    return this.#core.events.on(event, listener);
+    return this.#identity.liveness.events.on(event, listener);
   }
 
   async close(): Promise<void> {
-    await this.#core.close();
+    await this.#identity.close();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

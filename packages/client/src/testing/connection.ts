@@ -3,7 +3,7 @@ import type { VirtualProcess } from '@conclave/member/testing';
 import type { Socket, SocketEvents } from '../environment.ts';
 import type { Timeline } from './timeline.ts';
 
-/** One connection of a process to a member, until one of them ends it or the network comes between. */
+/** An in-memory connection between a test process and a member. */
 export class Connection implements Socket {
   readonly memberId: number;
   readonly process: VirtualProcess;
@@ -15,10 +15,10 @@ export class Connection implements Socket {
   #memberReads = true;
   readonly #unread: Uint8Array[] = [];
   #bufferedBytes = 0;
-  /** Nothing passes any more, and nobody is told. */
+  /** Whether a partition silently drops all traffic. */
   #isLost = false;
-  #isOverHere = false;
-  #isOverThere = false;
+  #isClientClosed = false;
+  #isMemberClosed = false;
 
   constructor(
     timeline: Timeline,
@@ -42,7 +42,7 @@ export class Connection implements Socket {
   }
 
   send(frame: Uint8Array): void {
-    if (this.#isOverHere) return;
+    if (this.#isClientClosed) return;
     this.#toMember(() => {
       this.#unread.push(frame);
       this.#read();
@@ -50,7 +50,7 @@ export class Connection implements Socket {
   }
 
   #read(): void {
-    while (this.#memberReads && !this.#isOverThere) {
+    while (this.#memberReads && !this.#isMemberClosed) {
       const frame = this.#unread.shift();
       if (frame === undefined) return;
       this.#accepted?.receive(frame);
@@ -58,55 +58,55 @@ export class Connection implements Socket {
   }
 
   close(): void {
-    if (this.#isOverHere) return;
-    this.#isOverHere = true;
-    this.#toMember(() => this.#closedHere());
+    if (this.#isClientClosed) return;
+    this.#isClientClosed = true;
+    this.#toMember(() => this.#notifyMemberOfClose());
   }
 
-  /** Nothing of it will happen to the client any more. */
-  get isOver(): boolean {
-    return this.#isOverHere || this.#isLost;
+  /** Whether the client will receive no more events. */
+  get isClosed(): boolean {
+    return this.#isClientClosed || this.#isLost;
   }
 
   lose(): void {
     this.#isLost = true;
   }
 
-  /** The client's process is gone, and its machine says so. */
+  /** Closes the connection as the operating system does when the client's process dies. */
   processEnded(): void {
-    this.#isOverHere = true;
-    this.#toMember(() => this.#closedHere());
+    this.#isClientClosed = true;
+    this.#toMember(() => this.#notifyMemberOfClose());
   }
 
-  /** The member's process is gone, and its machine says so. */
+  /** Resets the connection as the operating system does when the member's process dies. */
   memberEnded(): void {
-    this.#isOverThere = true;
+    this.#isMemberClosed = true;
     this.#end('reset');
   }
 
-  #closedHere(): void {
-    this.#isOverThere = true;
+  #notifyMemberOfClose(): void {
+    this.#isMemberClosed = true;
     this.#accepted?.closed();
   }
 
   #end(reason: string): void {
     this.#toClient(() => {
-      this.#isOverHere = true;
+      this.#isClientClosed = true;
       this.#events.closed(reason);
     });
   }
 
-  #toMember(act: () => void): void {
+  #toMember(run: () => void): void {
     this.#up(() => {
-      if (!this.#isLost && !this.#isOverThere) act();
+      if (!this.#isLost && !this.#isMemberClosed) run();
     });
   }
 
-  #toClient(act: () => void): void {
+  #toClient(run: () => void): void {
     this.#down(() => {
       if (this.#isLost) return;
       this.process.enter('arrivals', () => {
-        if (!this.#isOverHere) act();
+        if (!this.#isClientClosed) run();
       });
     });
   }
@@ -132,7 +132,7 @@ export class Connection implements Socket {
         this.#timeline.scheduler.after(0, () => this.#read());
       },
       close: () => {
-        this.#isOverThere = true;
+        this.#isMemberClosed = true;
         this.#end('closed by the member');
       },
     };

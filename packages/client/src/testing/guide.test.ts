@@ -1,4 +1,4 @@
-// docs/testing-your-code.md, as printed: its test fails on the code that it begins with, and passes on that which it ends with.
+// Runs the example in docs/testing-your-code.md against its buggy and its fixed implementation.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -14,9 +14,9 @@ const files = [...guide.matchAll(/```ts\n\/\/ (?<name>\S+)\n(?<code>[^]*?)```/g)
   name: groups?.['name'] ?? '',
   code: groups?.['code'] ?? '',
 }));
-const said = /```text\n(?<said>[^]*?)\n```/.exec(guide)?.groups?.['said'] ?? '';
+const expected = /```text\n(?<expected>[^]*?)\n```/.exec(guide)?.groups?.['expected'] ?? '';
 
-test('the test of the guide finds the double leader, and passes once it is gone', async (context) => {
+test("the guide's test catches the double leader and passes after the fix", async (context) => {
   const [wrong, check, right] = files;
   assert.deepEqual([wrong?.name, check?.name, right?.name], ['reports.ts', 'reports.test.ts', 'reports.ts']);
   // Inside the package, so that it imports the package by its name.
@@ -26,7 +26,7 @@ test('the test of the guide finds the double leader, and passes once it is gone'
   writeFileSync(join(place, 'reports.test.ts'), check?.code ?? '');
   const run = async (code = ''): Promise<{ readonly code: unknown; readonly output: string }> => {
     writeFileSync(join(place, 'reports.ts'), code);
-    // A run of its own, and no part of this one.
+    // Keep the child from reporting to this test runner.
     const { NODE_TEST_CONTEXT: _, ...env } = process.env;
     const child = spawn(process.execPath, [...process.execArgv, join(place, 'reports.test.ts')], { env });
     const [output, [exitCode]] = await Promise.all([text(child.stdout), once(child, 'close')]);
@@ -36,7 +36,7 @@ test('the test of the guide finds the double leader, and passes once it is gone'
 
   const found = await run(wrong?.code);
   assert.equal(found.code, 1, found.output);
-  assert.ok(said.length > 0 && found.output.includes(said), found.output);
+  assert.ok(expected.length > 0 && found.output.includes(expected), found.output);
   const gone = await run(right?.code);
   assert.equal(gone.code, 0, gone.output);
 });

@@ -9,7 +9,7 @@ async function start(context: TestContext, options: TestClusterOptions = {}): Pr
   return cluster;
 }
 
-test('a process that stands still loses its lock after its ttl, and knows as soon as it goes on', async (context) => {
+test('a paused process loses its lock after the TTL, and finds out when it resumes', async (context) => {
   const cluster = await start(context);
   const [one, other] = [cluster.process(), await cluster.connect()];
   const lock = await (await one.connect()).lock('report', { ttlMs: 10_000 });
@@ -18,13 +18,13 @@ test('a process that stands still loses its lock after its ttl, and knows as soo
   assert.equal(await other.tryLock('report'), null);
   const next = await other.lock('report', { ttlMs: 10_000 });
   assert.ok(next.fence > lock.fence && cluster.nowMs - pausedMs >= 9_900, `after ${cluster.nowMs - pausedMs} ms`);
-  assert.equal(lock.signal.aborted, false, 'nothing of it happens while it stands still');
+  assert.equal(lock.signal.aborted, false, 'the signal aborted during the pause');
   one.resume();
   await cluster.until(() => lock.signal.aborted);
   assert.throws(() => lock.assertHeld(), { code: 'LOCK_LOST' });
 });
 
-test('a process that was killed hears nothing, and what it held goes to the next', async (context) => {
+test('a killed process settles no promises, and its lock goes to the next waiter', async (context) => {
   const cluster = await start(context);
   const [one, other] = [cluster.process(), await cluster.connect()];
   const client = await one.connect();
@@ -37,7 +37,7 @@ test('a process that was killed hears nothing, and what it held goes to the next
   assert.equal(isSettled, false);
 });
 
-test('members that are lost and come back keep what was written, and calls only take longer', async (context) => {
+test('data stays available while members are killed and restarted', async (context) => {
   const cluster = await start(context);
   const client = await cluster.connect();
   for (const member of cluster.members) {
@@ -49,7 +49,7 @@ test('members that are lost and come back keep what was written, and calls only 
   await assert.rejects(cluster.kill(4), { message: 'member must be an integer from 1 to 3, got 4' });
 });
 
-test('who is cut off with a minority can write nothing until the network is whole again', async (context) => {
+test('a client in a minority partition cannot write until the partition heals', async (context) => {
   const cluster = await start(context);
   const [one, other] = [cluster.process(), await cluster.connect()];
   const client = await one.connect();
@@ -64,7 +64,7 @@ test('who is cut off with a minority can write nothing until the network is whol
   assert.equal((await client.get('k'))?.text(), 'kept');
 });
 
-test('a seed repeats a run, and another one makes another', async () => {
+test('the same seed repeats a run, and another seed changes it', async () => {
   const run = async (seed: number): Promise<string> => {
     await using cluster = await createTestCluster({ seed });
     const clients = await Promise.all([1, 2, 3].map(() => cluster.connect()));
@@ -83,26 +83,26 @@ test('a seed repeats a run, and another one makes another', async () => {
   assert.notEqual(another, first);
 });
 
-test('timers of the code under test run on the time of the cluster', async (context) => {
+test('tick drives mock timers with cluster time', async (context) => {
   mock.timers.enable({ apis: ['setTimeout'] });
   context.after(() => mock.timers.reset());
   const cluster = await start(context, { members: 1, tick: (ms) => mock.timers.tick(ms) });
-  const beganMs = cluster.nowMs;
+  const startedMs = cluster.nowMs;
   await new Promise((resolve) => setTimeout(resolve, 60_000));
-  const passedMs = cluster.nowMs - beganMs;
+  const passedMs = cluster.nowMs - startedMs;
   assert.ok(passedMs >= 59_980 && passedMs <= 60_020, `${passedMs} ms passed`);
 });
 
-test('in real time it waits as long as it says', async (context) => {
+test('in real time, sleep takes the full duration', async (context) => {
   const cluster = await start(context, { members: 1, time: 'real' });
   const client = await cluster.connect();
-  const beganMs = performance.now();
+  const startedMs = performance.now();
   await client.put('k', 'v');
   await cluster.sleep(30);
-  assert.ok(performance.now() - beganMs >= 30, 'it was not faster');
+  assert.ok(performance.now() - startedMs >= 30, 'sleep returned early');
 });
 
-test('what a cluster cannot be made of is refused by name', async () => {
+test('createTestCluster rejects invalid options', async () => {
   await assert.rejects(createTestCluster({ members: 0 }), { message: 'members must be an integer from 1 to 7, got 0' });
   await assert.rejects(createTestCluster({ seed: 0.5 }), { message: 'seed must be an integer, got 0.5' });
 });

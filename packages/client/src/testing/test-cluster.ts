@@ -1,30 +1,30 @@
 import { clientUrls, MemberCluster, VirtualProcess } from '@conclave/member/testing';
 import { array, callback, check, checkOptions, integer, milliseconds, oneOf, type Rules } from '../argument.ts';
 import type { Client } from '../client.ts';
-import type { ConnectOptions } from '../create-client.ts';
+import type { ConnectOptions } from '../connect.ts';
 import { Connection } from './connection.ts';
 import { type TestProcess, TestProcessHandle } from './test-process.ts';
 import { Timeline } from './timeline.ts';
 
 export interface TestClusterOptions {
-  /** 3 if not given. */
+  /** Number of members, 1 to 7. Default: 3. */
   readonly members?: number;
-  /** Decides the delays on the network, who is elected and what the clients draw. The same seed and the same code make the same run. 1 if not given. */
+  /**
+   * Seeds network delays, elections and client randomness. In virtual time, the same seed repeats a run. Default: 1.
+   */
   readonly seed?: number;
   /**
-   * `virtual`: time jumps to whatever happens next as soon as there is nothing to do now, so that waiting for 15 s takes milliseconds. For code that waits for nothing
-   * but the cluster. `real`: it passes as it does; for code that also talks to something else, as a web server under test.
+   * With `virtual`, the default, time jumps to the next event, so a 15-second TTL passes in milliseconds. Use `real` if
+   * the code under test also waits for real I/O.
    */
   readonly time?: 'virtual' | 'real';
-  /**
-   * Called as virtual time passes, every 10 ms of it: puts the timers of your code on the cluster's time, as `(ms) => mock.timers.tick(ms)` does with those of `node:test`.
-   */
+  /** Called for every 10 ms of virtual time. Use it to drive mock timers: `(ms) => mock.timers.tick(ms)`. */
   readonly tick?: (ms: number) => void;
-  /** After so much virtual time it stops with an error instead of going on for ever. One hour if not given. */
+  /** Fails the test after this many milliseconds of virtual time. Default: one hour. */
   readonly limitMs?: number;
 }
 
-/** Of all clusters: so that what people read is the same in every run. */
+/** A fixed start time makes timestamps the same in every run. */
 const wallBaseMs = Date.UTC(2026, 0, 1);
 const maxMembers = 7;
 const defaultLimitMs = 3_600_000;
@@ -39,7 +39,7 @@ const clusterRules: Rules<TestClusterOptions> = {
   limitMs: milliseconds,
 };
 
-/** Resolves when its members have a leader. */
+/** Starts an in-memory cluster. Resolves once it has elected a leader. */
 export async function createTestCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
   checkOptions(options, clusterRules);
   const { limitMs = defaultLimitMs, members = 3, seed = 1, tick = null, time = 'virtual' } = options;
@@ -51,10 +51,10 @@ export async function createTestCluster(options: TestClusterOptions = {}): Promi
   return cluster;
 }
 
-/** What can be cut off from the rest: a member, by its id, or a process of the application. */
+/** One side of a network partition: member IDs and application processes. */
 export type Side = readonly (number | TestProcess)[];
 
-/** Real members and real clients in this process, on disks, a network and a clock that the test decides about. */
+/** Real members and clients in the test's process, with simulated disks, network and clock. */
 export class TestCluster implements AsyncDisposable {
   readonly #timeline: Timeline;
   readonly #members: MemberCluster;
@@ -75,7 +75,7 @@ export class TestCluster implements AsyncDisposable {
     await this.until(() => this.leader !== null);
   }
 
-  /** Milliseconds of its own time since it was created. */
+  /** Milliseconds of cluster time since the start. */
   get nowMs(): number {
     return this.#timeline.nowMs;
   }
@@ -84,22 +84,22 @@ export class TestCluster implements AsyncDisposable {
     return this.#members.endpoints;
   }
 
-  /** 1 to as many as there are, whether they run or not. */
+  /** The IDs of all members, starting at 1 and including killed ones. */
   get members(): readonly number[] {
     return this.#members.ids;
   }
 
-  /** The member that leads. Null: none does, as far as can be seen from outside of all partitions. */
+  /** The ID of the current leader, or `null` if there is none. */
   get leader(): number | null {
     return this.#members.leader;
   }
 
-  /** A client in a process of its own. */
+  /** Connects a client in a new process. */
   async connect(options: Partial<ConnectOptions> = {}): Promise<Client> {
     return this.process().connect(options);
   }
 
-  /** Another process of the application, which can be paused, killed and cut off. */
+  /** Creates a simulated application process, which can be paused, killed and partitioned. */
   process(): TestProcess {
     const { scheduler } = this.#timeline;
     const clock = { now: () => this.#timeline.nowMs, trueTime: (localMs: number) => localMs };
@@ -116,8 +116,8 @@ export class TestCluster implements AsyncDisposable {
       (url, events) => {
         const memberId = this.#members.endpoints.indexOf(url) + 1;
         const connection = new Connection(this.#timeline, virtual, events, memberId, () => this.#members.at(url));
-        if (this.#isBetween(process, memberId)) connection.lose();
-        this.#connections = [...this.#connections.filter(({ isOver }) => !isOver), connection];
+        if (this.#isSeparated(process, memberId)) connection.lose();
+        this.#connections = [...this.#connections.filter(({ isClosed }) => !isClosed), connection];
         return connection;
       },
       () => {
@@ -128,32 +128,32 @@ export class TestCluster implements AsyncDisposable {
     return process;
   }
 
-  /** So much of the cluster's time passes. */
+  /** Waits for `ms` milliseconds of cluster time. */
   async sleep(ms: number): Promise<void> {
     check('ms', ms, milliseconds);
     await this.#timeline.sleep(ms);
   }
 
-  /** Time passes until it is so. */
+  /** Lets time pass until `condition` returns true. */
   async until(condition: () => boolean | Promise<boolean>): Promise<void> {
     check('condition', condition, callback);
-    while (!(await condition())) await this.#timeline.happened();
+    while (!(await condition())) await this.#timeline.nextEvent();
   }
 
-  /** The member's process ends, as after `kill -9`. Its disk stays. */
+  /** Kills a member, like `kill -9`. Its disk is preserved. */
   async kill(member: number): Promise<void> {
     this.#check(member);
     for (const connection of this.#connections) if (connection.memberId === member) connection.memberEnded();
     await this.#members.kill(member);
   }
 
-  /** Starts a member that was killed, with what is on its disk. */
+  /** Restarts a killed member from its disk. */
   async restart(member: number): Promise<void> {
     this.#check(member);
     if (this.#members.member(member) === undefined) await this.#members.restart(member);
   }
 
-  /** The members and processes of `side` reach each other and nobody else, who is not told. Another call begins from an undivided network. */
+  /** Silently drops all traffic between `side` and the rest. Replaces any earlier partition. */
   partition(side: Side): void {
     check('side', side, array);
     for (const [at, one] of side.entries()) {
@@ -165,18 +165,19 @@ export class TestCluster implements AsyncDisposable {
     this.#members.isolate(...members);
     for (const process of this.#processes) {
       for (const connection of this.#connections) {
-        if (connection.process === process.virtual && this.#isBetween(process, connection.memberId)) connection.lose();
+        if (connection.process === process.virtual && this.#isSeparated(process, connection.memberId))
+          connection.lose();
       }
     }
   }
 
-  /** Everybody can reach everybody again. */
+  /** Removes the partition. */
   heal(): void {
     this.#cutOff = new Set();
     for (const member of this.members) this.#members.rejoin(member);
   }
 
-  #isBetween(process: TestProcess, member: number): boolean {
+  #isSeparated(process: TestProcess, member: number): boolean {
     return this.#cutOff.has(process) !== this.#cutOff.has(member);
   }
 
@@ -184,7 +185,7 @@ export class TestCluster implements AsyncDisposable {
     check(name, member, integer(1, this.members.length));
   }
 
-  /** Clients are closed, members stop, time ends. */
+  /** Closes all clients and stops the members and the clock. */
   async close(): Promise<void> {
     this.heal();
     for (const process of this.#processes) if (process.virtual.isAlive) process.resume();

@@ -1,24 +1,21 @@
 import type { VirtualProcess } from '@conclave/member/testing';
 import { check, milliseconds } from '../argument.ts';
 import type { Client } from '../client.ts';
-import { realEnvironment } from '../connect.ts';
-import { type ConnectOptions, createClient } from '../create-client.ts';
-import type { Environment, OpenSocket } from '../environment.ts';
+import { type ConnectOptions, createClient } from '../connect.ts';
+import { type Environment, type OpenSocket, realEnvironment } from '../environment.ts';
 import type { Timeline } from './timeline.ts';
 
-/** One process of your application: what befalls it befalls all its clients, and nobody else's. */
+/** A simulated process of your application. Its faults affect all of its clients and no others. */
 export interface TestProcess {
-  /** A client as the application has it. */
+  /** Connects a client that runs in this process. */
   connect(options?: Partial<ConnectOptions>): Promise<Client>;
-  /** On the cluster's time. Does not end while the process stands still. */
+  /** Waits for `ms` milliseconds of cluster time. Does not resolve while the process is paused. */
   sleep(ms: number): Promise<void>;
-  /**
-   * It stands still, as in a long garbage collection, on a machine that swaps, or after SIGSTOP: no answer and no timer reaches it. What it was doing it goes on doing on
-   * `resume`, and its timers are late.
-   */
+  /** Freezes the process, like SIGSTOP or a long garbage collection. It receives no messages and runs no timers. */
   pause(): void;
+  /** Continues after `pause`, and delivers the overdue messages and timers. */
   resume(): void;
-  /** It ends without a word, as after `kill -9`: nothing that it waits for ever comes. */
+  /** Kills the process, like `kill -9`. Its pending promises never settle. */
   kill(): void;
 }
 

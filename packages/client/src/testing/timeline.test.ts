@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Timeline } from './timeline.ts';
 
-test('time that nobody ends comes to its limit, and says so', async () => {
+test('a timeline fails when it reaches limitMs', async () => {
   const error = await new Promise<Error>((fail) => {
     const timeline = new Timeline({ seed: 1, time: 'virtual', tick: null, limitMs: 1_000, wallMs: 0, fail });
     const again = (): void => void timeline.scheduler.after(100, again);
     again();
   });
-  assert.match(error.message, /has run for 1000 ms of its time \(limitMs\)/);
+  assert.match(error.message, /has run for 1000 ms of virtual time \(limitMs\)/);
 });

@@ -1,51 +1,50 @@
 import { Random, Scheduler, type World } from '@conclave/member/testing';
-import { realEnvironment } from '../connect.ts';
+import { realEnvironment } from '../environment.ts';
 
 export interface TimelineOptions {
   readonly seed: number;
   readonly time: 'virtual' | 'real';
   readonly limitMs: number;
   readonly tick: ((ms: number) => void) | null;
-  /** What people read on the clock when it begins. */
+  /** Wall-clock time at the start. */
   readonly wallMs: number;
-  /** Its time is over. Thrown where nobody waits, so that a test runner reports it. */
+  /** Called outside any promise when `limitMs` is reached, so that an exception reaches the test runner. */
   readonly fail: (error: Error) => void;
 }
 
-/** How long something is on its way from process to process, at least and on top of it in the mean. */
+/** Network latency is this minimum plus an exponentially distributed delay with this mean. */
 const minLatencyMs = 0.05;
 const meanLatencyMs = 0.2;
-/** Timers of the code under test are on time but for this. */
+/** Resolution of the `tick` callback. */
 const tickMs = 10;
-/** Turns of the event loop that are asked for together: asking for each alone takes twice the time. */
+/** Event loop turns are scheduled in batches, which is twice as fast as one at a time. */
 const turnsAtOnce = 16;
 
-/** In order: nothing overtakes what was given to it before. */
+/** A one-way network path that delivers in FIFO order. */
 export type Path = (deliver: () => void) => void;
 
 /**
- * The time of one cluster. A virtual one jumps to whatever happens next once nothing is left to do now, and each thing that happens has a turn of the event loop
- * of its own: so code that waits for nothing but this time always does the same at the same moment, and a seed repeats a run.
+ * The clock of a test cluster. Virtual time jumps from event to event. Each event runs in its own event loop turn, so
+ * promises settle between events and a run is deterministic.
  */
 export class Timeline {
   readonly scheduler: Scheduler = new Scheduler();
   readonly random: Random;
   readonly #options: TimelineOptions;
-  readonly #beganMs = realEnvironment.clock.nowMs();
-  #watching: (() => void)[] = [];
-  #ticked = 0;
-  #isOver = false;
+  readonly #startedMs = realEnvironment.clock.nowMs();
+  #waiters: (() => void)[] = [];
+  #tickedMs = 0;
+  #isStopped = false;
 
   constructor(options: TimelineOptions) {
     this.#options = options;
     this.random = new Random(options.seed);
-    if (options.time === 'real') this.#keepUp();
-    else this.#jump();
+    if (options.time === 'real') this.#runReal();
+    else this.#runVirtual();
   }
 
-  /** A real clock goes on while JavaScript runs. */
   get nowMs(): number {
-    return this.#options.time === 'real' ? realEnvironment.clock.nowMs() - this.#beganMs : this.scheduler.now;
+    return this.#options.time === 'real' ? realEnvironment.clock.nowMs() - this.#startedMs : this.scheduler.now;
   }
 
   after(delayMs: number, run: () => void): () => void {
@@ -61,12 +60,12 @@ export class Timeline {
     };
   }
 
-  /** Whole milliseconds, as a clock on the wall shows them. */
+  /** Whole milliseconds, like `Date.now()`. */
   get wallMs(): number {
     return this.#options.wallMs + Math.floor(this.nowMs);
   }
 
-  /** For members. */
+  /** Returns the environment for members. */
   world(): World {
     const paths = new Map<string, Path>();
     return {
@@ -88,51 +87,51 @@ export class Timeline {
     return new Promise((resolve) => void this.after(ms, resolve));
   }
 
-  /** Resolves when the next thing has happened. Cheaper than to look every few milliseconds of this time, and sooner. */
-  async happened(): Promise<void> {
-    return new Promise((resolve) => void this.#watching.push(resolve));
+  /** Resolves after the next event. Cheaper and more precise than polling. */
+  async nextEvent(): Promise<void> {
+    return new Promise((resolve) => void this.#waiters.push(resolve));
   }
 
-  #tell(): void {
-    if (this.#watching.length === 0) return;
-    const watching = this.#watching;
-    this.#watching = [];
-    for (const tell of watching) tell();
+  #notifyWaiters(): void {
+    if (this.#waiters.length === 0) return;
+    const waiters = this.#waiters;
+    this.#waiters = [];
+    for (const resolve of waiters) resolve();
   }
 
   end(): void {
-    this.#isOver = true;
+    this.#isStopped = true;
   }
 
-  #jump(): void {
+  #runVirtual(): void {
     for (let turn = 1; turn < turnsAtOnce; turn++) realEnvironment.timers.soon(() => this.#next());
     realEnvironment.timers.soon(() => {
       this.#next();
-      if (!this.#isOver) this.#jump();
+      if (!this.#isStopped) this.#runVirtual();
     });
   }
 
   #next(): void {
-    if (this.#isOver) return;
+    if (this.#isStopped) return;
     const { fail, limitMs, tick } = this.#options;
-    if (tick !== null && !this.scheduler.step(this.#ticked + tickMs)) {
-      this.#ticked += tickMs;
+    if (tick !== null && !this.scheduler.step(this.#tickedMs + tickMs)) {
+      this.#tickedMs += tickMs;
       tick(tickMs);
     }
-    if (tick === null && !this.scheduler.step(limitMs)) this.#ticked = limitMs;
-    this.#tell();
-    if (this.#ticked < limitMs) return;
+    if (tick === null && !this.scheduler.step(limitMs)) this.#tickedMs = limitMs;
+    this.#notifyWaiters();
+    if (this.#tickedMs < limitMs) return;
     this.end();
-    const why = 'something waits for what never comes, or the cluster was not closed';
-    fail(new Error(`the test cluster has run for ${limitMs} ms of its time (limitMs): ${why}`));
+    const hint = 'the test is stuck, or the cluster was not closed';
+    fail(new Error(`the test cluster has run for ${limitMs} ms of virtual time (limitMs): ${hint}`));
   }
 
-  /** One thing a turn, whatever is due by the real clock; what is asked for between is noticed within a millisecond. */
-  #keepUp(): void {
-    if (this.#isOver) return;
+  /** Runs one due event per turn, and polls every millisecond when idle. */
+  #runReal(): void {
+    if (this.#isStopped) return;
     const isBusy = this.scheduler.step(this.nowMs);
-    this.#tell();
-    if (isBusy) realEnvironment.timers.soon(() => this.#keepUp());
-    else realEnvironment.timers.after(1, () => this.#keepUp());
+    this.#notifyWaiters();
+    if (isBusy) realEnvironment.timers.soon(() => this.#runReal());
+    else realEnvironment.timers.after(1, () => this.#runReal());
   }
 }

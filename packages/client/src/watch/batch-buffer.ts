@@ -10,25 +10,25 @@ interface Reader {
   readonly reject: (error: unknown) => void;
 }
 
-const nobody = { resolve: null, reject: null };
+const noReader = { resolve: null, reject: null };
 
-/** Batches between the connection and the application. Its bound is kept by credit: what is not taken is not sent. */
+/** Batches that the application has not read yet. Flow control bounds the buffer: only reading grants new credit. */
 export class BatchBuffer {
   #batches: Buffered[] = [];
-  /** Of the one who waits, as nearly always: without an object for it, because ten thousand watches of one key wait for each of its events. */
+  /** The first waiting reader, stored inline to save an allocation per watch and event. */
   #resolve: Reader['resolve'] | null = null;
   #reject: Reader['reject'] | null = null;
-  /** Who waits behind it. */
-  #later: Reader[] = [];
+  /** Further readers, if `next` is called concurrently. */
+  #queuedReaders: Reader[] = [];
   #bytes = 0;
   #end: { readonly error: unknown } | null = null;
-  /** Told when there is something to take, or the end. */
+  /** Called when a batch or the end becomes available. */
   #listener: (() => void) | null = null;
-  readonly #taken: (bytes: number) => void;
+  readonly #onConsumed: (bytes: number) => void;
 
-  /** `taken`: so many bytes were worked off. */
-  constructor(taken: (bytes: number) => void) {
-    this.#taken = taken;
+  /** `onConsumed` receives the size of each batch that the application reads. */
+  constructor(onConsumed: (bytes: number) => void) {
+    this.#onConsumed = onConsumed;
   }
 
   get bytes(): number {
@@ -39,22 +39,22 @@ export class BatchBuffer {
     if (this.#end !== null) return;
     const resolve = this.#resolve;
     if (resolve !== null) {
-      ({ resolve: this.#resolve, reject: this.#reject } = this.#later.shift() ?? nobody);
-      this.#taken(bytes);
+      ({ resolve: this.#resolve, reject: this.#reject } = this.#queuedReaders.shift() ?? noReader);
+      this.#onConsumed(bytes);
       return resolve({ done: false, value: batch });
     }
-    // Of several words of progress the last one says it all.
+    // A progress batch supersedes the one directly before it.
     if (batch.type === 'progress' && this.#batches.at(-1)?.batch.type === 'progress') this.#batches.pop();
     this.#batches.push({ batch, bytes });
     this.#bytes += bytes;
     this.#listener?.();
   }
 
-  /** No `async` function: it makes three promises of one, and ten thousand watches of one key wait here for each of its events. */
+  /** Not `async`, which would add promises for every watch and event. */
   next(): Promise<IteratorResult<WatchBatch, void>> {
     try {
-      const now = this.take();
-      if (now !== null) return Promise.resolve(now);
+      const ready = this.#poll();
+      if (ready !== null) return Promise.resolve(ready);
     } catch (error) {
       return Promise.reject(error);
     }
@@ -63,17 +63,17 @@ export class BatchBuffer {
         this.#resolve = resolve;
         this.#reject = reject;
       } else {
-        this.#later.push({ resolve, reject });
+        this.#queuedReaders.push({ resolve, reject });
       }
     });
   }
 
-  /** What there is now; null: nothing yet. Throws what ended it, once; whoever asks again is told that there is nothing more. */
-  take(): IteratorResult<WatchBatch, void> | null {
+  /** Returns the next result, or `null` if there is none yet. Throws the final error once, and then reports the end. */
+  #poll(): IteratorResult<WatchBatch, void> | null {
     const first = this.#batches.shift();
     if (first !== undefined) {
       this.#bytes -= first.bytes;
-      this.#taken(first.bytes);
+      this.#onConsumed(first.bytes);
       return { done: false, value: first.batch };
     }
     if (this.#end === null) return null;
@@ -83,26 +83,45 @@ export class BatchBuffer {
     throw error;
   }
 
-  /** Instead of `next`: without a promise for each batch, which is most of what ten thousand watches of one key cost. */
-  listen(listener: () => void): void {
-    this.#listener = listener;
+  /**
+   * Passes each batch to `handle`, one at a time, until the watch ends or `handle` throws. A synchronous handler needs
+   * no promise per batch, which is the main cost when thousands of watches share a key.
+   */
+  forEach(handle: (batch: WatchBatch) => void | Promise<void>): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const drain = (): void => {
+        // Stop listening while `handle` runs, so that calls never overlap.
+        this.#listener = null;
+        try {
+          for (let next = this.#poll(); next !== null; next = this.#poll()) {
+            if (next.done === true) return resolve();
+            const pending = handle(next.value);
+            if (pending !== undefined) return void Promise.resolve(pending).then(drain, reject);
+          }
+          this.#listener = drain;
+        } catch (error) {
+          reject(error);
+        }
+      };
+      drain();
+    });
   }
 
-  /** What was buffered can still be taken; then `error`, or the end. */
+  /** Ends the stream after the buffered batches, with `error` unless it is `undefined`. */
   finish(error: unknown): void {
     if (this.#end !== null) return;
-    const [resolve, reject, later] = [this.#resolve, this.#reject, this.#later];
+    const [resolve, reject, queued] = [this.#resolve, this.#reject, this.#queuedReaders];
     this.#resolve = null;
     this.#reject = null;
-    this.#later = [];
+    this.#queuedReaders = [];
     this.#end = { error: resolve === null ? error : undefined };
     if (error === undefined) resolve?.({ done: true, value: undefined });
     else reject?.(error);
-    for (const reader of later) reader.resolve({ done: true, value: undefined });
+    for (const reader of queued) reader.resolve({ done: true, value: undefined });
     this.#listener?.();
   }
 
-  /** What was buffered goes: nobody wants it any more. */
+  /** Drops the buffered batches and ends the stream without an error. */
   discard(): void {
     this.#batches = [];
     this.#bytes = 0;

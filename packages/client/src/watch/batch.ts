@@ -1,5 +1,5 @@
 import { type DeleteCause, decodeEvents, type KeyEvent, type Revision, type RevisionEvents } from '@conclave/protocol';
-import { type Entry, entryOf, entryOrNull, type KeyEntry } from '../keys/entry.ts';
+import { type Entry, type KeyEntry, toEntry, toEntryOrNull } from '../keys/entry.ts';
 import type { KeySpace } from '../keys/key-space.ts';
 import { toText } from '../text.ts';
 
@@ -7,7 +7,7 @@ export interface PutEvent<E extends KeyEntry = Entry> {
   readonly type: 'put';
   readonly key: string;
   readonly entry: E;
-  /** Null: not asked for, none, or compacted. */
+  /** The replaced entry. `null` if the key is new, the entry was compacted, or the `previous` option is not set. */
   readonly previous: Entry | null;
 }
 
@@ -16,36 +16,38 @@ export interface DeleteEvent {
   readonly key: string;
   readonly keyBytes: Uint8Array;
   readonly previous: Entry | null;
-  /** `lease`: what it hung on ended. `release`: the value of an election whose leader left. */
+  /** Why the key was deleted. `lease` means that its lease ended, and `release` that an election's leader left. */
   readonly cause: DeleteCause;
 }
 
 export type WatchEvent<E extends KeyEntry = Entry> = PutEvent<E> | DeleteEvent;
 
-/** What there is at one revision. A large one comes in several batches: what was known before is void with the `first`. */
+/** The selected entries at one revision. A large snapshot is split into several batches. */
 export interface SnapshotBatch<E extends KeyEntry = Entry> {
   readonly type: 'snapshot';
   readonly revision: Revision;
   readonly entries: readonly E[];
+  /** Whether this batch starts a snapshot. Discard any earlier state when it does. */
   readonly first: boolean;
-  /** Complete. Also of an empty one. */
+  /** Whether this batch completes the snapshot. An empty snapshot has one batch. */
   readonly last: boolean;
-  /** `compacted`: what happened in between cannot be told any more. `restored`: the cluster was restored from a backup. */
+  /** Why the snapshot was sent: at the start, after missed history was compacted, or after a restore from backup. */
   readonly reason: 'initial' | 'compacted' | 'restored';
 }
 
-/** Everything that one revision did to the selected keys: a transaction is never split. */
+/** All changes that one revision made to the selected keys. A transaction is never split. */
 export interface EventsBatch<E extends KeyEntry = Entry> {
   readonly type: 'events';
   readonly revision: Revision;
   readonly events: readonly WatchEvent<E>[];
-  /** Who and why, as the writer said. */
+  /** The writer's `author` and `reason`, or `null` if not set. */
   readonly author: string | null;
   readonly reason: string | null;
+  /** The leader's wall-clock time of the write, in milliseconds since the Unix epoch. */
   readonly wallTimeMs: number;
 }
 
-/** Everything up to this revision was given before. */
+/** Confirms that every change up to this revision has been delivered. */
 export interface ProgressBatch {
   readonly type: 'progress';
   readonly revision: Revision;
@@ -53,13 +55,13 @@ export interface ProgressBatch {
 
 export type WatchBatch<E extends KeyEntry = Entry> = SnapshotBatch<E> | EventsBatch<E> | ProgressBatch;
 
-/** One revision as it came, read once for all watches of a client that get it, however many there are. */
+/** The encoded events of one revision. They are decoded once for all watches that receive them. */
 export class ReceivedEvents {
-  /** Monotonic: when it came. */
+  /** Monotonic time of arrival. */
   readonly atMs: number;
   readonly #bytes: Uint8Array;
   #decoded: RevisionEvents | null = null;
-  /** Of the space that asked last: most clients have one. */
+  /** Cached for the last namespace only, because most clients have just one. */
   #batch: { readonly space: KeySpace; readonly batch: EventsBatch } | null = null;
 
   constructor(bytes: Uint8Array, atMs: number) {
@@ -72,7 +74,7 @@ export class ReceivedEvents {
   }
 
   batchFor(space: KeySpace): EventsBatch {
-    if (this.#batch?.space !== space) this.#batch = { space, batch: eventsBatch(this.#events, space) };
+    if (this.#batch?.space !== space) this.#batch = { space, batch: toEventsBatch(this.#events, space) };
     return this.#batch.batch;
   }
 
@@ -81,23 +83,23 @@ export class ReceivedEvents {
   }
 }
 
-function eventsBatch(revision: RevisionEvents, space: KeySpace): EventsBatch {
+function toEventsBatch(revision: RevisionEvents, space: KeySpace): EventsBatch {
   return {
     type: 'events',
     revision: revision.revision,
-    events: revision.events.map((event) => eventOf(event, space)),
+    events: revision.events.map((event) => toEvent(event, space)),
     author: revision.author,
     reason: revision.reason,
     wallTimeMs: revision.wallTimeMs,
   };
 }
 
-function eventOf(event: KeyEvent, space: KeySpace): WatchEvent {
-  const previous = entryOrNull(event.previous, space);
+function toEvent(event: KeyEvent, space: KeySpace): WatchEvent {
+  const previous = toEntryOrNull(event.previous, space);
   if (event.type === 'put') {
-    const entry = entryOf(event.entry, space);
+    const entry = toEntry(event.entry, space);
     return { type: 'put', key: entry.key, entry, previous };
   }
-  const keyBytes = space.own(event.key);
+  const keyBytes = space.stripPrefix(event.key);
   return { type: 'delete', key: toText(keyBytes), keyBytes, previous, cause: event.cause };
 }

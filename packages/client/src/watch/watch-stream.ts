@@ -10,9 +10,9 @@ import {
   type Welcome,
 } from '@conclave/protocol';
 import { ConclaveError, fromBody } from '../error.ts';
-import { entryOf } from '../keys/entry.ts';
+import { toEntry } from '../keys/entry.ts';
 import type { KeySpace } from '../keys/key-space.ts';
-import { ReceivedEvents, type SnapshotBatch, type WatchBatch } from './batch.ts';
+import { ReceivedEvents, type SnapshotBatch } from './batch.ts';
 import { BatchBuffer } from './batch-buffer.ts';
 
 export interface StreamOptions {
@@ -27,57 +27,56 @@ export interface StreamOptions {
   readonly maxBufferedBytes: number;
 }
 
-/** The connection side of a watch, as the stream needs it. */
+/** The operations that a stream needs from the connection. */
 export interface StreamWire {
   create(stream: WatchStream): void;
   credit(stream: WatchStream, bytes: number): void;
   cancel(stream: WatchStream): void;
   requestProgress(stream: WatchStream, revision: Revision): void;
-  saw(revision: Revision): void;
+  observeRevision(revision: Revision): void;
   nowMs(): number;
 }
 
 interface PartialSnapshot {
   readonly reason: SnapshotBatch['reason'];
-  /** Of the pieces that came; null before the first. */
+  /** `null` until the first chunk arrives. */
   readonly revision: Revision | null;
-  /** Nothing of it was given to the application yet. */
+  /** Whether no batch of this snapshot has been delivered yet. */
   first: boolean;
 }
 
 /**
- * One watch over all its connections: how far it is, what was sent and not yet taken, what it asks for when it goes on elsewhere. Nothing is
- * missed or repeated, because it goes on exactly behind the last whole revision that was put into the buffer.
+ * The state of one watch across connections. It resumes right after the last complete revision that it buffered, so no
+ * event is missed or repeated (P5).
  */
 export class WatchStream {
   readonly options: StreamOptions;
   readonly buffer: BatchBuffer;
   readonly #wire: StreamWire;
-  /** Of this connection; null while it is not created there. */
+  /** The watch's ID on the current connection, or `null` if it has not been created there. */
   wireId: number | null = null;
-  /** Everything up to it was given. Null: nothing yet, it begins as asked. */
+  /** The last delivered revision, or `null` if there is none yet. */
   #position: Revision | null = null;
   #incarnation = 0;
   #fragments: Uint8Array[] = [];
   #fragmentBytes = 0;
-  #held: KeyValue[] = [];
-  #heldBytes = 0;
-  /** A state is expected, or has begun to come: that of `revision`. */
+  #snapshotEntries: KeyValue[] = [];
+  #snapshotBytes = 0;
+  /** Set while a snapshot is expected or partly received. */
   #snapshot: PartialSnapshot | null = null;
-  /** Taken by the application and not yet granted again. */
+  /** Bytes that the application has read and that have not been returned to the member as credit. */
   #owedBytes = 0;
   #isEnded = false;
-  /** Progress was asked for as soon as it is there, and has not come yet. */
-  #wanted: Revision | null = null;
-  /** When this watch last heard that it is up to date. */
-  #heardMs: number;
+  /** The revision of a pending progress request. */
+  #requestedProgress: Revision | null = null;
+  #lastUpdateMs: number;
 
   constructor(wire: StreamWire, options: StreamOptions) {
     this.#wire = wire;
     this.options = options;
-    this.#heardMs = wire.nowMs();
+    this.#lastUpdateMs = wire.nowMs();
     if (options.start.at === 'snapshot') this.#snapshot = { reason: 'initial', revision: null, first: true };
-    this.buffer = new BatchBuffer((bytes) => this.#taken(bytes));
+    this.buffer = new BatchBuffer((bytes) => this.#returnCredit(bytes));
   }
 
   get isEnded(): boolean {
@@ -88,20 +87,19 @@ export class WatchStream {
     return this.#position;
   }
 
-  get heardMs(): number {
-    return this.#heardMs;
+  get lastUpdateMs(): number {
+    return this.#lastUpdateMs;
   }
 
   get #outstandingBytes(): number {
-    return this.buffer.bytes + this.#heldBytes;
+    return this.buffer.bytes + this.#snapshotBytes;
   }
 
-  /** False: the buffer is full; it is created when there is room again. */
-  get canBegin(): boolean {
+  /** A watch with a full buffer is not recreated until the application reads from it. */
+  get canCreate(): boolean {
     return !this.#isEnded && this.wireId === null && this.buffer.bytes < this.options.maxBufferedBytes;
   }
 
-  /** `revision` is that of the member at the other end. */
   connected({ incarnation, revision }: Pick<Welcome, 'incarnation' | 'revision'>): void {
     const restored = this.#incarnation !== 0 && this.#incarnation !== incarnation;
     this.#incarnation = incarnation;
@@ -114,13 +112,13 @@ export class WatchStream {
     this.#snapshot = { reason: 'restored', revision: null, first: true };
   }
 
-  /** What was begun and not finished is begun anew. */
+  /** Discards partly received revisions and snapshots. The next member sends them again. */
   disconnected(): void {
     this.wireId = null;
     this.#fragments = [];
     this.#fragmentBytes = 0;
-    this.#held = [];
-    this.#heldBytes = 0;
+    this.#snapshotEntries = [];
+    this.#snapshotBytes = 0;
     this.#owedBytes = 0;
     if (this.#snapshot !== null) this.#snapshot = { ...this.#snapshot, revision: null, first: true };
   }
@@ -147,13 +145,12 @@ export class WatchStream {
 
   requestProgress(revision: Revision): void {
     if (this.#isEnded) return;
-    this.#wanted = Math.max(this.#wanted ?? 0, revision);
+    this.#requestedProgress = Math.max(this.#requestedProgress ?? 0, revision);
     this.#wire.requestProgress(this, revision);
   }
 
-  /** The revision for which it still waits. */
-  get wanted(): Revision | null {
-    return this.#wanted;
+  get requestedProgress(): Revision | null {
+    return this.#requestedProgress;
   }
 
   #start(): WatchStart {
@@ -163,12 +160,12 @@ export class WatchStream {
   }
 
   created(revision: Revision): void {
-    // From now on means: behind this revision, also when it goes on elsewhere.
+    // Pin "now" to this revision, so that a reconnect resumes from here.
     if (this.#snapshot === null && this.#position === null && this.options.start.at === 'now') this.#advance(revision);
-    this.#heard();
+    this.#markUpdated();
   }
 
-  /** `whole`: the revision, if this message is all of it. */
+  /** Handles a revision or a fragment of one. `whole` is the shared decoding, valid only if there are no fragments. */
   events(bytes: Uint8Array, more: boolean, whole: ReceivedEvents): void {
     if (more || this.#fragmentBytes > 0) {
       this.#fragments.push(bytes);
@@ -177,75 +174,77 @@ export class WatchStream {
     if (more) return;
     let received = whole;
     let size = bytes.length;
-    // Most come whole, and thousands of watches may have the same: what need not be written is left alone.
+    // Most revisions are not fragmented, and that path allocates nothing per watch.
     if (this.#fragmentBytes > 0) {
       size = this.#fragmentBytes;
-      received = new ReceivedEvents(joined(this.#fragments, size), whole.atMs);
+      received = new ReceivedEvents(concatenate(this.#fragments, size), whole.atMs);
       this.#fragments = [];
       this.#fragmentBytes = 0;
     }
     const { atMs, revision } = received;
-    this.#heardMs = atMs;
-    if (this.#position !== null && revision <= this.#position) return this.#taken(size);
+    this.#lastUpdateMs = atMs;
+    if (this.#position !== null && revision <= this.#position) return this.#returnCredit(size);
     this.#advance(revision);
-    this.#add(received.batchFor(this.options.space), size);
+    this.buffer.add(received.batchFor(this.options.space), size);
   }
 
-  /** Small pieces are put together: most snapshots are one batch. Not more than half of the credit is held back for it. */
-  snapshotPiece(bytes: Uint8Array, revision: Revision): void {
+  /**
+   * Merges chunks so that most snapshots are one batch. Flushes at half the credit, so that the member never stalls.
+   */
+  snapshotChunk(bytes: Uint8Array, revision: Revision): void {
     this.#expectSnapshotOf(revision);
-    for (const entry of decodeEntries(bytes)) this.#held.push(entry);
-    this.#heldBytes += bytes.length;
-    if (this.#heldBytes >= this.options.maxBufferedBytes / 2) this.#giveSnapshot(revision, false);
+    for (const entry of decodeEntries(bytes)) this.#snapshotEntries.push(entry);
+    this.#snapshotBytes += bytes.length;
+    if (this.#snapshotBytes >= this.options.maxBufferedBytes / 2) this.#deliverSnapshot(revision, false);
   }
 
-  /** A state of another revision than that of the pieces so far: a compaction overtook it, and the member began anew. */
+  /** If the revision differs from that of earlier chunks, a compaction made the member restart the snapshot. */
   #expectSnapshotOf(revision: Revision): void {
     const snapshot = this.#snapshot;
     if (snapshot?.revision === revision) return;
     const isFirst = snapshot !== null && snapshot.revision === null;
     this.#snapshot = { reason: isFirst ? snapshot.reason : 'compacted', revision, first: true };
-    if (isFirst || this.#heldBytes === 0) return;
-    const voidBytes = this.#heldBytes;
-    this.#held = [];
-    this.#heldBytes = 0;
-    this.#taken(voidBytes);
+    if (isFirst || this.#snapshotBytes === 0) return;
+    const discardedBytes = this.#snapshotBytes;
+    this.#snapshotEntries = [];
+    this.#snapshotBytes = 0;
+    this.#returnCredit(discardedBytes);
   }
 
   synced(revision: Revision): void {
     this.#expectSnapshotOf(revision);
-    this.#heard();
-    this.#giveSnapshot(revision, true);
+    this.#markUpdated();
+    this.#deliverSnapshot(revision, true);
   }
 
-  #giveSnapshot(revision: Revision, last: boolean): void {
+  #deliverSnapshot(revision: Revision, last: boolean): void {
     const { first = true, reason = 'initial' } = this.#snapshot ?? {};
-    const entries = this.#held.map((entry) => entryOf(entry, this.options.space));
-    const bytes = this.#heldBytes;
-    this.#held = [];
-    this.#heldBytes = 0;
+    const entries = this.#snapshotEntries.map((entry) => toEntry(entry, this.options.space));
+    const bytes = this.#snapshotBytes;
+    this.#snapshotEntries = [];
+    this.#snapshotBytes = 0;
     if (last) {
       this.#snapshot = null;
       this.#advance(revision);
     } else if (this.#snapshot !== null) {
       this.#snapshot.first = false;
     }
-    // The application may be told at once, and ask how far this is.
-    this.#add({ type: 'snapshot', revision, entries, first, last, reason }, bytes);
+    // Deliver last, because a handler may run synchronously and read the position.
+    this.buffer.add({ type: 'snapshot', revision, entries, first, last, reason }, bytes);
   }
 
   progress(revision: Revision): void {
-    this.#heard();
-    if (this.#wanted !== null && this.#wanted <= revision) this.#wanted = null;
-    // Nothing is told of what lies below a start in the future: that a member may say so much means that it is there.
+    this.#markUpdated();
+    if (this.#requestedProgress !== null && this.#requestedProgress <= revision) this.#requestedProgress = null;
+    // Ignore progress below a future start revision. It would make the watch resume too early.
     const { start } = this.options;
-    const least = this.#position ?? (start.at === 'revision' ? start.revision : 0);
-    if (this.#snapshot !== null || revision < least) return;
+    const minRevision = this.#position ?? (start.at === 'revision' ? start.revision : 0);
+    if (this.#snapshot !== null || revision < minRevision) return;
     this.#advance(revision);
-    this.#add({ type: 'progress', revision }, 0);
+    this.buffer.add({ type: 'progress', revision }, 0);
   }
 
-  /** The member ended it. True: it goes on, after another attempt. */
+  /** Returns true if the error is transient and the watch should be recreated. */
   endedByMember(error: ErrorBody | null): boolean {
     this.disconnected();
     if (error === null || error.code === 'UNAVAILABLE' || error.code === 'OVERLOADED') return true;
@@ -253,7 +252,6 @@ export class WatchStream {
     return false;
   }
 
-  /** Nobody wants it any more. */
   close(): void {
     if (this.#isEnded) return;
     this.#isEnded = true;
@@ -268,21 +266,17 @@ export class WatchStream {
     this.buffer.finish(error);
   }
 
-  #add(batch: WatchBatch, bytes: number): void {
-    this.buffer.add(batch, bytes);
-  }
-
   #advance(revision: Revision): void {
     this.#position = Math.max(this.#position ?? 0, revision);
-    this.#wire.saw(revision);
+    this.#wire.observeRevision(revision);
   }
 
-  #heard(): void {
-    this.#heardMs = this.#wire.nowMs();
+  #markUpdated(): void {
+    this.#lastUpdateMs = this.#wire.nowMs();
   }
 
-  /** Granted again by the quarter: until then the member still has most of it, and a thousand quiet watches need not say a thousand times that they have read. */
-  #taken(bytes: number): void {
+  /** Returns credit a quarter of the buffer at a time, to avoid one credit message per watch and event. */
+  #returnCredit(bytes: number): void {
     if (this.#isEnded) return;
     if (this.wireId === null) {
       this.#wire.create(this);
@@ -296,7 +290,7 @@ export class WatchStream {
   }
 }
 
-function joined(fragments: readonly Uint8Array[], size: number): Uint8Array {
+function concatenate(fragments: readonly Uint8Array[], size: number): Uint8Array {
   const whole = new Uint8Array(size);
   let offset = 0;
   for (const fragment of fragments) {

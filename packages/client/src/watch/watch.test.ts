@@ -42,7 +42,7 @@ test('a watch has no gap and no repeat while members die and connections are cut
   assert.deepEqual(values, Array.from({ length: count }, (_, n) => [`${n}a`, `${n}b`]).flat());
 });
 
-test('a slow reader costs a bounded buffer, and misses nothing', async (context) => {
+test('a slow reader has a bounded buffer and misses nothing', async (context) => {
   const harness = await Harness.start(context);
   const { client: writer } = await harness.client();
   const { client: reader } = await harness.client();
@@ -52,7 +52,7 @@ test('a slow reader costs a bounded buffer, and misses nothing', async (context)
   const count = 100;
   for (let n = 0; n < count; n++) await writer.put('k', new Uint8Array(valueBytes).fill(n));
   await until(() => watcher.bufferedBytes >= maxBufferedBytes);
-  // One revision more than the credit may be on the way.
+  // The member may exceed the credit by one revision.
   const bound = maxBufferedBytes + valueBytes + 200;
   const seen: number[] = [];
   for await (const batch of watcher) {
@@ -67,7 +67,7 @@ test('a slow reader costs a bounded buffer, and misses nothing', async (context)
   );
 });
 
-test('a snapshot comes first, whole and also when it is empty, and then what happens', async (context) => {
+test('a watch delivers the complete snapshot first, even an empty one, and then events', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const empty = client.watch({ prefix: 'nothing/' }, { initial: 'snapshot' });
@@ -111,7 +111,7 @@ test('a large snapshot comes in several batches within the bound', async (contex
   assert.equal(marks.length > 1 && marks.slice(1).every((mark) => mark.startsWith('false')), true, marks.join());
 });
 
-test('a snapshot that a compaction overtakes begins anew, and no piece of the old one is taken for a part of it', async (context) => {
+test('a snapshot that is overtaken by a compaction restarts without mixing in old chunks', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const value = new Uint8Array(20_000);
@@ -119,9 +119,9 @@ test('a snapshot that a compaction overtakes begins anew, and no piece of the ol
   await Promise.all(keys.map((key) => client.put(key, value)));
   const watcher = client.watch({ prefix: 'k/' }, { initial: 'snapshot', maxBufferedBytes: 65_536 });
   const pieces: SnapshotBatch[] = [];
-  const { value: begun } = await watcher.next();
-  assert.ok(begun?.type === 'snapshot' && begun.first && !begun.last);
-  // What is in the first pieces is deleted, and what they were a state of is gone.
+  const { value: initial } = await watcher.next();
+  assert.ok(initial?.type === 'snapshot' && initial.first && !initial.last);
+  // Delete keys from the first chunks, and compact the snapshot's revision.
   for (const key of keys.slice(0, 50)) await client.delete(key);
   const { revision } = await client.put('k/last', value);
   await client.perform({ type: 'compact', revision });
@@ -139,7 +139,7 @@ test('a snapshot that a compaction overtakes begins anew, and no piece of the ol
   );
 });
 
-test('what was compacted is an error, or a resync, as asked', async (context) => {
+test('a watch from a compacted revision fails or resyncs, depending on onCompacted', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   await client.put('k', '1');
@@ -173,7 +173,7 @@ test('break, close and the signal end the watch at the member', async (context) 
   await until(() => watches() === 0);
 });
 
-test('the function of a watch is called for one batch after the other, and what it throws ends it', async (context) => {
+test('handler calls never overlap, and an exception ends the watch', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   let inside = 0;
@@ -208,16 +208,16 @@ test('reads are never older than what the client has seen, on any member', async
   }
 });
 
-test('a watch from a revision that is yet to come gives nothing below it, and no word of progress', async (context) => {
+test('a watch from a future revision delivers no earlier events or progress', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
   const { revision } = await client.put('k', '1');
   const later = client.watch('k', { from: revision + 3, progressMs: 100 });
   const now = client.watch('k', { progressMs: 100 });
-  // What the one is told, the other could have been told, too: they are looked at together.
+  // Both watches have the same interval, so progress on one shows that it was due on the other.
   for (const value of ['2', '3']) {
     await client.put('k', value);
-    for (let words = 0; words < 2; ) if ((await now.next()).value?.type === 'progress') words++;
+    for (let reports = 0; reports < 2; ) if ((await now.next()).value?.type === 'progress') reports++;
   }
   await client.put('k', '4');
   const { value: first } = await later.next();

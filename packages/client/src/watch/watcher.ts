@@ -12,31 +12,35 @@ import {
   revisionNumber,
 } from '../argument.ts';
 import { bounds } from '../bounds.ts';
+import { onAbort } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
-import { ConclaveError, cancelled } from '../error.ts';
+import { ConclaveError, cancelledError } from '../error.ts';
 import type { Entry, KeyEntry } from '../keys/entry.ts';
 import type { KeySpace, Selector } from '../keys/key-space.ts';
-import { onAbort } from '../on-abort.ts';
 import type { WatchBatch } from './batch.ts';
-import { handOver } from './hand-over.ts';
 import type { WatchStream } from './watch-stream.ts';
 
 export interface WatchOptions {
-  /** The first revision to be given: to go on, the last one seen plus one. Without it: everything from now on. */
+  /** The first revision to deliver. To resume a watch, pass the last processed revision plus one. Default: from now. */
   readonly from?: Revision;
-  /** `snapshot`: first what there is. */
+  /** With `snapshot`, the watch first delivers the current entries. Cannot be combined with `from`. Default: `none`. */
   readonly initial?: 'none' | 'snapshot';
+  /** Omits the values. Default: `false`. */
   readonly keysOnly?: boolean;
-  /** With what was there before, where history still has it. */
+  /** Includes the previous entry in each event, unless it was compacted. Default: `false`. */
   readonly previous?: boolean;
+  /** The event types to deliver. Default: `all`. */
   readonly events?: 'all' | 'put' | 'delete';
-  /** Without puts that wrote the value that was there already. */
+  /** Skips puts that did not change the value. Default: `false`. */
   readonly changedOnly?: boolean;
-  /** A quiet watch says at least this often how far it is. Null: never. */
+  /** Milliseconds between progress batches while there are no events, or `null` for none. Default: 5,000. */
   readonly progressMs?: number | null;
-  /** When it was away for longer than history lasts: an error, or a snapshot and on from there. */
+  /**
+   * Applies if history that the watch needs was compacted. `throw`, the default, fails with `COMPACTED`. `resync`
+   * delivers a snapshot and continues from there.
+   */
   readonly onCompacted?: 'throw' | 'resync';
-  /** What is sent before the application has taken it; one revision more may be. */
+  /** The member pauses the watch when this many bytes are unread. One revision may exceed it. Default: 1 MiB. */
   readonly maxBufferedBytes?: number;
   /** Ends the watch: the iteration throws CANCELLED. */
   readonly signal?: AbortSignal;
@@ -55,24 +59,27 @@ const watchRules: Rules<WatchOptions> = {
   signal: abortSignal,
 };
 
-/** Batches in the order of revisions, none missing, none twice, over every connection. `break`, `return` and `close` end it at the cluster. */
+/**
+ * A stream of batches in revision order, without gaps or duplicates, even across reconnects. Leaving the `for await`
+ * loop or calling `close` ends the watch.
+ */
 export interface Watcher<E extends KeyEntry = Entry> extends AsyncIterable<WatchBatch<E>>, AsyncDisposable {
   next(): Promise<IteratorResult<WatchBatch<E>, void>>;
-  /** Everything up to it was received. 0: nothing yet. */
+  /** The last revision received, including unread batches. 0 if there is none yet. */
   readonly lastRevision: Revision;
-  /** Bytes that wait to be taken. */
+  /** Bytes received and not yet read. */
   readonly bufferedBytes: number;
   /**
-   * Asks for a batch of progress as soon as everything up to `revision` was given, and not only when it has been quiet for `progressMs`. Without `revision`: everything
-   * that this client has seen or written by now.
+   * Requests a progress batch as soon as the watch reaches `revision`, without waiting for `progressMs`. Default: the
+   * newest revision that this client has read or written.
    */
   requestProgress(revision?: Revision): void;
   close(): Promise<void>;
 }
 
-/** A watch whose batches go to a function, one after the other: the next one waits until it has returned. */
+/** A running watch that delivers its batches to a handler. */
 export interface WatchRun extends AsyncDisposable {
-  /** Resolves when it was closed; rejects with what the function threw or what ended the watch. */
+  /** Resolves when the watch is closed. Rejects if the handler throws or the watch fails. */
   readonly done: Promise<void>;
   close(): Promise<void>;
 }
@@ -87,18 +94,15 @@ export function openWatch(
   const { from, initial = 'none', progressMs = bounds.watchProgressMs, signal } = options;
   const { maxBufferedBytes = bounds.watchBufferBytes } = options;
   if (from !== undefined && initial === 'snapshot') {
-    throw new ConclaveError(
-      'INVALID_ARGUMENT',
-      "from must not come with initial: 'snapshot': the watch begins at one of them",
-    );
+    throw new ConclaveError('INVALID_ARGUMENT', "from must not be combined with initial: 'snapshot'");
   }
   const chosen = Array.isArray(selectors) ? (selectors as readonly Selector[]) : [selectors as Selector];
   if (chosen.length === 0 || chosen.length > wireLimits.maxSelectorsPerWatch) {
     const limit = wireLimits.maxSelectorsPerWatch;
-    throw new ConclaveError('INVALID_ARGUMENT', `selectors must be 1 to ${limit}, got ${chosen.length}`);
+    throw new ConclaveError('INVALID_ARGUMENT', `selectors must have 1 to ${limit} elements, got ${chosen.length}`);
   }
-  if (signal?.aborted === true) throw cancelled(signal, 'watch');
-  core.check();
+  if (signal?.aborted === true) throw cancelledError(signal, 'watch');
+  core.checkDeadlines();
   const stream = core.watches.open({
     space,
     selectors: chosen.map((selector) => space.range(selector)),
@@ -131,7 +135,7 @@ export class WatchHandle implements Watcher {
   constructor(core: ClientCore, stream: WatchStream, signal: AbortSignal | undefined) {
     this.#core = core;
     this.#stream = stream;
-    this.#stopListening = onAbort(signal, () => stream.fail(cancelled(signal, 'watch')));
+    this.#stopListening = onAbort(signal, () => stream.fail(cancelledError(signal, 'watch')));
   }
 
   get lastRevision(): Revision {
@@ -142,24 +146,23 @@ export class WatchHandle implements Watcher {
     return this.#stream.buffer.bytes;
   }
 
-  requestProgress(upTo: Revision = this.#core.revision): void {
+  requestProgress(upTo: Revision = this.#core.exchange.revision): void {
     check('revision', upTo, revisionNumber);
     this.#stream.requestProgress(upTo);
   }
 
-  /** When the cluster was last heard to have told everything. */
-  get heardMs(): number {
-    return this.#stream.heardMs;
+  /** Monotonic time of the last event, snapshot or progress report. */
+  get lastUpdateMs(): number {
+    return this.#stream.lastUpdateMs;
   }
 
   next(): Promise<IteratorResult<WatchBatch, void>> {
     return this.#stream.buffer.next();
   }
 
-  /** Gives each batch to `handle`, one after the other. Resolves at the end. */
   async run(handle: (batch: WatchBatch) => void | Promise<void>): Promise<void> {
     try {
-      await handOver(this.#stream.buffer, handle);
+      await this.#stream.buffer.forEach(handle);
     } finally {
       await this.close();
     }
@@ -188,7 +191,7 @@ export class WatchHandle implements Watcher {
 
 export function runWatch(watcher: WatchHandle, handle: (batch: WatchBatch) => void | Promise<void>): WatchRun {
   const done = watcher.run(handle);
-  // Whoever awaits `done` is told; nobody has to.
+  // Awaiting `done` is optional, so prevent an unhandled rejection.
   done.catch(() => {});
   const close = async (): Promise<void> => {
     await watcher.close();

@@ -7,29 +7,29 @@ import {
   wireLimits,
 } from '@conclave/protocol';
 import type { Environment } from '../environment.ts';
-import { asConclaveError, ConclaveError, clientClosed } from '../error.ts';
+import { asConclaveError, ConclaveError, clientClosedError } from '../error.ts';
 import { backoffMs } from '../link/endpoints.ts';
-import type { Link, LinkUser } from '../link/link.ts';
+import type { Link, LinkListener } from '../link/link.ts';
 import { ReceivedEvents } from './batch.ts';
 import { type StreamOptions, type StreamWire, WatchStream } from './watch-stream.ts';
 
 const maxWatchId = 0xffff_ffff;
 
-/** All watches of a client: created on each new connection, each where it stopped. */
-export class Watches implements LinkUser, StreamWire {
+/** All watches of a client. Routes their messages and recreates them on each new connection. */
+export class Watches implements LinkListener, StreamWire {
   readonly #environment: Environment;
   readonly #link: Link;
-  readonly #saw: (revision: Revision) => void;
+  readonly #observeRevision: (revision: Revision) => void;
   readonly #streams = new Set<WatchStream>();
   readonly #byWireId = new Map<number, WatchStream>();
   #nextId = 1;
-  #refusals = 0;
+  #rejections = 0;
   #isClosed = false;
 
-  constructor(environment: Environment, link: Link, saw: (revision: Revision) => void) {
+  constructor(environment: Environment, link: Link, observeRevision: (revision: Revision) => void) {
     this.#environment = environment;
     this.#link = link;
-    this.#saw = saw;
+    this.#observeRevision = observeRevision;
   }
 
   get count(): number {
@@ -37,10 +37,10 @@ export class Watches implements LinkUser, StreamWire {
   }
 
   open(options: StreamOptions): WatchStream {
-    if (this.#isClosed) throw clientClosed();
+    if (this.#isClosed) throw clientClosedError();
     const limit = wireLimits.maxWatchesPerConnection;
     if (this.#streams.size >= limit) {
-      const message = `watch: the limit is ${limit} watches`;
+      const message = `a client can have at most ${limit} watches`;
       throw new ConclaveError('LIMIT_EXCEEDED', message, { details: { limit } });
     }
     const stream = new WatchStream(this, options);
@@ -51,17 +51,17 @@ export class Watches implements LinkUser, StreamWire {
   }
 
   create(stream: WatchStream): void {
-    if (!this.#link.isReady || !stream.canBegin) return;
+    if (!this.#link.isReady || !stream.canCreate) return;
     const id = this.#nextId;
     this.#nextId = id === maxWatchId ? 1 : id + 1;
     this.#byWireId.set(id, stream);
     try {
       this.#link.send(stream.createMessage(id));
     } catch (error) {
-      // Thrown on, it would end the connection of all others each time that this watch is created anew.
+      // Fail only this watch. Rethrowing would drop the connection every time the watch is recreated.
       return stream.fail(asConclaveError(error));
     }
-    if (stream.wanted !== null) this.requestProgress(stream, stream.wanted);
+    if (stream.requestedProgress !== null) this.requestProgress(stream, stream.requestedProgress);
   }
 
   requestProgress(stream: WatchStream, revision: Revision): void {
@@ -84,8 +84,8 @@ export class Watches implements LinkUser, StreamWire {
     stream.wireId = null;
   }
 
-  saw(revision: Revision): void {
-    this.#saw(revision);
+  observeRevision(revision: Revision): void {
+    this.#observeRevision(revision);
   }
 
   nowMs(): number {
@@ -104,16 +104,16 @@ export class Watches implements LinkUser, StreamWire {
     for (const stream of this.#streams) stream.disconnected();
   }
 
-  message(message: MemberMessage): boolean {
+  handleMessage(message: MemberMessage): boolean {
     if (message.type === 'watchEvents') this.#events(message);
     else if (message.type === 'watchProgress') {
       for (const id of message.watches) this.#byWireId.get(id)?.progress(message.revision);
     } else if (message.type === 'watchEnded') this.#endedByMember(message);
     else if (message.type === 'watchSnapshot') {
-      this.#byWireId.get(message.watch)?.snapshotPiece(message.entries, message.revision);
+      this.#byWireId.get(message.watch)?.snapshotChunk(message.entries, message.revision);
     } else if (message.type === 'watchSynced') this.#byWireId.get(message.watch)?.synced(message.revision);
     else if (message.type === 'watchCreated') {
-      this.#refusals = 0;
+      this.#rejections = 0;
       this.#byWireId.get(message.watch)?.created(message.revision);
     } else return false;
     return true;
@@ -132,11 +132,11 @@ export class Watches implements LinkUser, StreamWire {
 
   close(): void {
     this.#isClosed = true;
-    for (const stream of this.#streams) stream.fail(clientClosed());
+    for (const stream of this.#streams) stream.fail(clientClosedError());
   }
 
   #createLater(stream: WatchStream): void {
-    const waitMs = backoffMs(this.#refusals++, this.#environment.random);
+    const waitMs = backoffMs(this.#rejections++, this.#environment.random);
     this.#environment.timers.after(waitMs, () => this.create(stream));
   }
 }

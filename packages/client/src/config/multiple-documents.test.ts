@@ -12,7 +12,7 @@ const put = (limits: number, percent: number): { put: string; value: string }[] 
   { put: 'config/flags/rollout', value: JSON.stringify({ percent }) },
 ];
 
-test('several documents are one value: what was written together is seen together, and never one without the other', async (context) => {
+test('documents that are written together change together', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const { client: writer } = await harness.client();
@@ -36,7 +36,7 @@ test('several documents are one value: what was written together is seen togethe
   );
 });
 
-test('as long as one is invalid none of them moves, and then all at once', async (context) => {
+test('no document advances while any of them is invalid', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   await client.txn({ then: put(1, 1) });
@@ -55,13 +55,13 @@ test('as long as one is invalid none of them moves, and then all at once', async
   assert.deepEqual(values, [{ limits: { perSecond: 3 }, rollout: { percent: 3 } }]);
 });
 
-test('an update of several is one transaction on what all of them are now, and writes those that change', async (context) => {
+test('an update of several documents is atomic and writes only those that changed', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
   await client.txn({ then: put(10, 0) });
   await using config = await client.config(documents);
-  // What the one takes the other gets, whoever comes in between: the sum stays.
+  // Each update moves one unit between the documents, so their sum must stay constant.
   const move = async (of: typeof client): Promise<void> => {
     await using own = await of.config(documents);
     for (let n = 0; n < 5; n++) {
@@ -80,7 +80,7 @@ test('an update of several is one transaction on what all of them are now, and w
   assert.deepEqual(config.value, { limits: { perSecond: 7 }, rollout: { percent: 10 } });
 });
 
-test('an update behind an invalid document changes what is there, and not what was there before', async (context) => {
+test('an update starts from the stored version of each valid document, even while another is invalid', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   await client.txn({ then: put(1, 1) });
@@ -91,7 +91,7 @@ test('an update behind an invalid document changes what is there, and not what w
   assert.deepEqual(config.value, { limits: { perSecond: 5 }, rollout: { percent: 2 } });
 });
 
-test('a document that is named twice, and more than a watch can follow, are refused', async (context) => {
+test('duplicate names and too many documents are rejected', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
   const { limits } = documents;

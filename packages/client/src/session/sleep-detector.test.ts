@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Environment } from '../environment.ts';
-import { ClockWatch } from './clock-watch.ts';
+import { SleepDetector } from './sleep-detector.ts';
 
-test('a machine that slept is noticed once by every client of the process, and a clock that is set right is not a sleep', () => {
+test('every client is notified once of a suspend, and clock adjustments are ignored', () => {
   const time = { nowMs: 0, wallMs: 1_000_000 };
   const due = new Set<() => void>();
   const environment: Environment = {
@@ -19,26 +19,26 @@ test('a machine that slept is noticed once by every client of the process, and a
     openSocket: () => assert.fail('nothing is opened'),
     report: assert.fail,
   };
-  const pass = (nowMs: number, wallMs: number): void => {
+  const advance = (nowMs: number, wallMs: number): void => {
     time.nowMs += nowMs;
     time.wallMs += wallMs;
-    const rung = [...due];
+    const firing = [...due];
     due.clear();
-    for (const run of rung) run();
+    for (const run of firing) run();
   };
-  const told: string[] = [];
+  const notifications: string[] = [];
   const stops = ['a', 'b'].map((name) =>
-    ClockWatch.of({ ...environment }).watch((aheadMs) => told.push(`${name} ${aheadMs}`)),
+    SleepDetector.of({ ...environment }).subscribe((sleptMs) => notifications.push(`${name} ${sleptMs}`)),
   );
   assert.equal(due.size, 1, 'one timer for both');
-  pass(100, 100);
-  pass(100, 130);
-  pass(100, 100 - 5_000);
-  assert.deepEqual(told, []);
-  pass(100, 60_100);
-  assert.deepEqual(told, ['a 60000', 'b 60000']);
-  pass(100, 100);
-  assert.equal(told.length, 2);
+  advance(100, 100);
+  advance(100, 130);
+  advance(100, 100 - 5_000);
+  assert.deepEqual(notifications, []);
+  advance(100, 60_100);
+  assert.deepEqual(notifications, ['a 60000', 'b 60000']);
+  advance(100, 100);
+  assert.equal(notifications.length, 2);
   for (const stop of stops) stop();
   assert.equal(due.size, 0, 'nothing keeps the process alive');
 });

@@ -3,18 +3,18 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { WebSocket as NodeWebSocket, WebSocketServer } from 'ws';
-import { until } from '../../testing/harness.ts';
-import { TestNetwork } from '../../testing/network.ts';
-import { serveCluster } from '../../testing/serve.ts';
-import { createClient } from '../create-client.ts';
-import { openStandardSocket } from './standard-socket.ts';
+import { until } from '../testing/harness.ts';
+import { TestNetwork } from '../testing/network.ts';
+import { serveCluster } from '../testing/serve.ts';
+import { createClient } from './connect.ts';
+import { openStandardSocket } from './websocket.browser.ts';
 
-test('a socket as browsers have it carries the client, and says why it closes', async (context) => {
+test('the client works over a WHATWG WebSocket, and an invalid URL is reported', async (context) => {
   const { cluster, ...served } = await serveCluster();
   context.after(() => served.stop());
   await until(() => cluster.leader !== null);
   const { environment } = new TestNetwork(cluster);
-  // The same interface; its types say so less well.
+  // ws implements the WHATWG interface, but its types differ.
   const Standard = NodeWebSocket as never;
   const client = await createClient(
     { ...environment, openSocket: (url, events) => openStandardSocket(Standard, url, events) },
@@ -33,7 +33,7 @@ test('a socket as browsers have it carries the client, and says why it closes', 
   await until(() => reasons.length === 1);
 });
 
-test('a page that its member does not allow gets the reason, and does not try again', async (context) => {
+test('a disallowed origin is reported as a permanent rejection with the reason', async (context) => {
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
   context.after(() => server.close());
   await once(server, 'listening');

@@ -1,4 +1,4 @@
-// Faults that others have had, each by the name under which it is known.
+// Regression tests for lock bugs that other systems have had.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
@@ -12,7 +12,7 @@ async function holderOf(client: Client): Promise<{ readonly session: number | nu
   return { session: lock.holders.find(({ delayMs }) => delayMs === null)?.session ?? null, waiting: lock.queue.length };
 }
 
-test('a lock is not granted to a waiter whose session has ended, nor is he told so (etcd#11456)', async (context) => {
+test('a lock is not granted to a waiter whose session has ended (etcd#11456)', async (context) => {
   const harness = await Harness.start(context);
   const { client: first } = await harness.client();
   const { client: second } = await harness.client();
@@ -27,10 +27,10 @@ test('a lock is not granted to a waiter whose session has ended, nor is he told 
       (error: unknown) => (ConclaveError.is(error) ? error.code : error),
     );
     await until(async () => (await holderOf(operator)).waiting === 1);
-    const heir = await third.session({ ttlMs: 60_000 });
-    const next = third.lock('l', { session: heir });
+    const successor = await third.session({ ttlMs: 60_000 });
+    const next = third.lock('l', { session: successor });
     await until(async () => (await holderOf(operator)).waiting === 2);
-    // Its end, and then at once what would have been its turn.
+    // Release the lock right after the session ends or, in odd rounds, concurrently.
     const ended = operator.perform({ type: 'leaseRevoke', lease: dying.id });
     if (round % 2 === 0) await ended;
     const released = held.release();
@@ -38,22 +38,22 @@ test('a lock is not granted to a waiter whose session has ended, nor is he told 
     await released;
     const granted = await waiting;
     const lock = await next;
-    // It may have held between the release and the end of its session; never after that.
-    assert.equal((await holderOf(operator)).session, heir.id);
+    // If the release won the race, the waiter held the lock until its session ended.
+    assert.equal((await holderOf(operator)).session, successor.id);
     if (round % 2 === 0) assert.equal(granted, 'SESSION_EXPIRED');
     assert.equal(dying.state, 'expired');
     await lock.release();
-    await heir.close();
+    await successor.close();
   }
 });
 
-test('an unlock that comes late ends the hold that it means, and not a newer one of the same session (etcd#22082)', async (context) => {
+test('a late release does not free a newer hold of the same session (etcd#22082)', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const { client: operator } = await harness.client({ identity: 'idempotency-key' });
   const session = await client.session({ ttlMs: 60_000 });
   const old = await client.lock('l', { session });
-  // The client hears nothing of the end of its hold, and gives it back by itself.
+  // Drop the notification, so that the client releases a hold that is already revoked.
   network.filters.toClient = ({ type }) => type !== 'broken';
   await operator.perform({ type: 'lockBreak', name: lockName, fence: old.fence, holder: null, now: true });
   const newer = await client.lock('l', { session });

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../testing/harness.ts';
 import { inspectLock } from './admin.ts';
-import { onAbort } from './on-abort.ts';
+import { onAbort } from './call.ts';
 
-test('many who wait under one session, or with one signal, are no leak to Node', async (context) => {
+test('many calls that share a signal or session cause no listener leak warning', async (context) => {
   const warnings: Error[] = [];
   const note = (warning: Error): void => void warnings.push(warning);
   process.on('warning', note);
@@ -21,22 +21,22 @@ test('many who wait under one session, or with one signal, are no leak to Node',
   await Promise.all(names.map(async (name) => client.get(name, { signal })));
   await Promise.all(held.map(async (lock) => lock.release()));
   await Promise.all(waiting);
-  // Node tells its warnings in a later turn.
+  // Node.js emits warnings asynchronously.
   await new Promise((resolve) => setImmediate(resolve));
   assert.deepEqual(warnings, []);
 });
 
-test('each is called once, in the order in which they came, and not after it was taken back', () => {
+test('onAbort runs callbacks once and in order, and skips canceled ones', () => {
   const controller = new AbortController();
   const calls: string[] = [];
   onAbort(controller.signal, () => {
     calls.push('first');
-    takeThird();
+    cancelThird();
   });
-  const takeSecond = onAbort(controller.signal, () => calls.push('second'));
-  const takeThird = onAbort(controller.signal, () => calls.push('third'));
+  const cancelSecond = onAbort(controller.signal, () => calls.push('second'));
+  const cancelThird = onAbort(controller.signal, () => calls.push('third'));
   onAbort(controller.signal, () => calls.push('fourth'));
-  takeSecond();
+  cancelSecond();
   controller.abort();
   controller.abort();
   assert.deepEqual(calls, ['first', 'fourth']);

@@ -6,7 +6,7 @@ import type { Client } from './client.ts';
 import { ConclaveError } from './error.ts';
 
 for (const identity of ['session', 'idempotency-key'] as const) {
-  test(`what was sent by ${identity} and not answered before a restore is not sent again: its outcome is unknown`, async (context) => {
+  test(`a mutation in flight during a restore is not resent and has an unknown outcome (${identity})`, async (context) => {
     const harness = await Harness.start(context);
     const { client, network } = await harness.client({ identity });
     await client.put('before', '1');
@@ -15,7 +15,7 @@ for (const identity of ['session', 'idempotency-key'] as const) {
       if (message.type === 'mutate') sent++;
       return true;
     };
-    // Applied, and its answer is lost with the connection; the next connection is to a restored cluster.
+    // Drop the response and the connection, and let the client reconnect to a restored cluster.
     network.filters.toClient = (message) => {
       if (message.type !== 'result') return true;
       for (const id of harness.cluster.ids) network.incarnations.set(id, 2);
@@ -30,7 +30,7 @@ for (const identity of ['session', 'idempotency-key'] as const) {
   });
 }
 
-test('what had not been sent before a restore is asked of the new cluster', async (context) => {
+test('a mutation that was not yet sent goes to the restored cluster', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client({ identity: 'idempotency-key' });
   await client.put('before', '1');
@@ -40,7 +40,7 @@ test('what had not been sent before a restore is asked of the new cluster', asyn
   assert.equal((await client.get('during'))?.text(), '1');
 });
 
-test('a watch that cannot go on after a restore names the revision from which another one can', async (context) => {
+test('a watch that fails after a restore reports the revision to restart from', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   const watcher = client.watch('k');
@@ -53,10 +53,10 @@ test('a watch that cannot go on after a restore names the revision from which an
   assert.equal(ConclaveError.is(error, 'COMPACTED'), true);
   const from = Number((error as ConclaveError).details['oldest']);
   const { value: batch } = await client.watch('k', { from, initial: 'none', progressMs: 100 }).next();
-  assert.ok((batch?.revision ?? 0) >= from, 'it begins there');
+  assert.ok((batch?.revision ?? 0) >= from, 'the new watch started too early');
 });
 
-test('a member of an incarnation before the one that was seen is left for another', async (context) => {
+test('the client avoids members of an earlier incarnation', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   for (const id of harness.cluster.ids) network.incarnations.set(id, 2);
@@ -71,7 +71,7 @@ test('a member of an incarnation before the one that was seen is left for anothe
   }
 });
 
-/** By the event: the client may be connected again before a poll would have seen that it was not. */
+/** Cuts the connection and waits for the state event. Polling could miss a fast reconnect. */
 async function cut(client: Client, network: TestNetwork): Promise<void> {
   const noticed = new Promise<void>((resolve) => {
     client.on('state', (state) => {

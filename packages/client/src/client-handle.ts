@@ -1,0 +1,251 @@
+import { type ClientMutation, type ClusterStatus, isQuery, type Query, type Result } from '@conclave/protocol';
+import { callback, check, checkOptions, integer, object, orNull, type Rule, type Rules } from './argument.ts';
+import { type CallOptions, callRules, type WriteOptions, writeRules } from './call.ts';
+import type { Client } from './client.ts';
+import type { ClientCore, ClientEvents } from './client-core.ts';
+import {
+  type Config,
+  type ConfigDocuments,
+  type ConfigOptions,
+  type ConfigSetOptions,
+  openConfig,
+  openConfigs,
+} from './config/config.ts';
+import type { StandardSchema } from './config/standard-schema.ts';
+import { type Election, ElectionHandle } from './election/election.ts';
+import type { Unsubscribe } from './emitter.ts';
+import type { ResultOf } from './exchange/exchange.ts';
+import type { Entry } from './keys/entry.ts';
+import type { Key, KeySpace, Selector } from './keys/key-space.ts';
+import { type Listing, type ListOptions, list } from './keys/list.ts';
+import { get, type ReadOptions, type ReadResult, type ReadSinceOptions, read, readRules } from './keys/read.ts';
+import { type TxnDone, type TxnRequest, type TxnStep, txn } from './keys/txn.ts';
+import {
+  type CompareLost,
+  type DeleteDone,
+  type DeleteOptions,
+  deleteKeys,
+  type PutDone,
+  type PutOptions,
+  put,
+} from './keys/write.ts';
+import type { ClientState } from './link/link.ts';
+import type { Lock, SingleLock } from './lock/handle.ts';
+import {
+  acquireLock,
+  acquireLocks,
+  expectGranted,
+  type HoldOptions,
+  type LockChoice,
+  type LockOptions,
+  type Semaphore,
+  SemaphoreHandle,
+  type SemaphoreOptions,
+} from './lock/lock.ts';
+import { type Mirror, type MirrorOptions, openMirror } from './mirror/mirror.ts';
+import { openSession, type Session, type SessionCallOptions } from './session/session.ts';
+import type { WatchBatch } from './watch/batch.ts';
+import { openWatch, runWatch, type Watcher, type WatchOptions, type WatchRun } from './watch/watcher.ts';
+
+interface Internals {
+  readonly core: ClientCore;
+  readonly space: KeySpace;
+}
+
+const internals = new WeakMap<Client, Internals>();
+
+const clientRule: Rule = {
+  expected: 'a client created by connect()',
+  accepts: (value) => internals.has(value as Client),
+};
+const performRules: Rules<WriteOptions & ReadOptions> = { ...readRules, ...writeRules };
+
+export function checkClient(client: Client): void {
+  check('client', client, clientRule);
+}
+
+/** Gives the other entry points, such as `@conclave/client/admin`, access to a client's internals. */
+export function getInternals(client: Client): Internals {
+  checkClient(client);
+  return internals.get(client) as Internals;
+}
+
+export function getCore(client: Client): ClientCore {
+  return getInternals(client).core;
+}
+
+export class ClientHandle implements Client {
+  readonly #core: ClientCore;
+  readonly #space: KeySpace;
+
+  constructor(core: ClientCore, space: KeySpace) {
+    this.#core = core;
+    this.#space = space;
+    internals.set(this, { core, space });
+  }
+
+  get state(): ClientState {
+    return this.#core.link.state;
+  }
+
+  on<E extends keyof ClientEvents>(event: E, listener: (...values: ClientEvents[E]) => void): Unsubscribe {
+    return this.#core.events.on(event, listener);
+  }
+
+  get(key: Key, options?: ReadOptions & { readonly ifModifiedSince?: never }): Promise<Entry | null>;
+  get(key: Key, options: ReadSinceOptions): Promise<Entry | null | 'unchanged'>;
+  get(key: Key, options: ReadOptions | ReadSinceOptions = {}): Promise<Entry | null | 'unchanged'> {
+    return get(this.#core, this.#space, key, options);
+  }
+
+  read(key: Key, options: ReadOptions = {}): Promise<ReadResult> {
+    return read(this.#core, this.#space, key, options);
+  }
+
+  list(selector: Selector, options: ListOptions = {}): Listing {
+    return list(this.#core, this.#space, selector, options);
+  }
+
+  put(key: Key, value: string | Uint8Array, options?: PutOptions & { readonly ifRevision?: never }): Promise<PutDone>;
+  put(key: Key, value: string | Uint8Array, options?: PutOptions): Promise<PutDone | CompareLost>;
+  put(key: Key, value: string | Uint8Array, options: PutOptions = {}): Promise<PutDone | CompareLost> {
+    return put(this.#core, this.#space, key, value, options);
+  }
+
+  delete(selector: Selector, options?: DeleteOptions & { readonly ifRevision?: never }): Promise<DeleteDone>;
+  delete(selector: Selector, options?: DeleteOptions): Promise<DeleteDone | CompareLost>;
+  delete(selector: Selector, options: DeleteOptions = {}): Promise<DeleteDone | CompareLost> {
+    return deleteKeys(this.#core, this.#space, selector, options);
+  }
+
+  async txn<const Then extends readonly TxnStep[], const Else extends readonly TxnStep[] = []>(
+    request: TxnRequest<Then, Else>,
+    options: WriteOptions = {},
+  ): Promise<TxnDone<Then, Else>> {
+    return txn(this.#core, this.#space, request, options);
+  }
+
+  watch(selector: Selector | readonly Selector[], options?: WatchOptions): Watcher;
+  watch(
+    selector: Selector | readonly Selector[],
+    handle: (batch: WatchBatch) => void | Promise<void>,
+    options?: WatchOptions,
+  ): WatchRun;
+  watch(
+    selector: Selector | readonly Selector[],
+    second: WatchOptions | ((batch: WatchBatch) => void | Promise<void>) = {},
+    third?: WatchOptions,
+  ): Watcher | WatchRun {
+    if (third !== undefined) check('handle', second, callback);
+    if (typeof second !== 'function') return openWatch(this.#core, this.#space, selector, second);
+    return runWatch(openWatch(this.#core, this.#space, selector, third ?? {}), second);
+  }
+
+  async mirror(selectors: Selector | readonly Selector[], options: MirrorOptions = {}): Promise<Mirror> {
+    return openMirror(this.#core, this.#space, selectors, options);
+  }
+
+  async session(options: SessionCallOptions = {}): Promise<Session> {
+    return openSession(this.#core, options);
+  }
+
+  async lock(name: Key, options: LockOptions = {}): Promise<SingleLock> {
+    return expectGranted(await acquireLock(this.#core, this.#space.lockName(name), true, options));
+  }
+
+  async tryLock(name: Key, options: LockOptions = {}): Promise<SingleLock | null> {
+    return acquireLock(this.#core, this.#space.lockName(name), false, options);
+  }
+
+  async lockAll(names: readonly LockChoice[], options: HoldOptions = {}): Promise<Lock> {
+    return expectGranted(await acquireLocks(this.#core, this.#space, names, true, options));
+  }
+
+  async tryLockAll(names: readonly LockChoice[], options: HoldOptions = {}): Promise<Lock | null> {
+    return acquireLocks(this.#core, this.#space, names, false, options);
+  }
+
+  semaphore(name: Key, options: SemaphoreOptions): Semaphore {
+    return new SemaphoreHandle(this.#core, this.#space.lockName(name), options);
+  }
+
+  async withLock<T>(name: Key, work: (lock: Lock) => Promise<T>, options: LockOptions = {}): Promise<T> {
+    check('work', work, callback);
+    const lock = await this.lock(name, options);
+    try {
+      return await work(lock);
+    } finally {
+      // A release that times out continues in the background, and must not hide the result of the work.
+      await lock.release().catch(() => {});
+    }
+  }
+
+  election(name: Key): Election {
+    return new ElectionHandle(this.#core, this.#space.lockName(name));
+  }
+
+  config<Input, Output>(
+    name: string,
+    schema: StandardSchema<Input, Output>,
+    options?: ConfigOptions<Output>,
+  ): Promise<Config<Output>>;
+  config<T>(documents: ConfigDocuments<T>, options?: ConfigSetOptions): Promise<Config<T>>;
+  async config<T>(
+    first: string | ConfigDocuments<T>,
+    second: StandardSchema<unknown, T> | ConfigSetOptions = {},
+    options: ConfigOptions<T> = {},
+  ): Promise<Config<T>> {
+    if (typeof first !== 'string') return openConfigs(this.#core, this.#space, first, second as ConfigSetOptions);
+    return openConfig(this.#core, this.#space, first, second as StandardSchema<unknown, T>, options);
+  }
+
+  namespace(prefix: Key): Client {
+    return new ClientHandle(this.#core, this.#space.within(prefix));
+  }
+
+  async status(options: CallOptions = {}): Promise<ClusterStatus> {
+    checkOptions(options, callRules);
+    const { status } = await this.#core.control('status', 'statusRequest', {}, options);
+    return status;
+  }
+
+  async transferLeader(to: number | null = null, options: CallOptions = {}): Promise<{ readonly leader: number }> {
+    check('to', to, orNull(integer(1)));
+    checkOptions(options, callRules);
+    // A retry could move leadership a second time.
+    const { leaderId } = await this.#core.control('transferLeader', 'transferLeader', { to }, options, {
+      retry: false,
+    });
+    return { leader: leaderId };
+  }
+
+  async *backup(options: CallOptions = {}): AsyncGenerator<Uint8Array, void, void> {
+    checkOptions(options, callRules);
+    for (let chunk = 0; ; chunk++) {
+      // A backup cannot continue on another connection.
+      const { bytes } = await this.#core.control('backup', 'backupRead', { chunk }, options, { retry: chunk === 0 });
+      if (bytes === null) return;
+      yield bytes;
+    }
+  }
+
+  async perform<O extends ClientMutation | Query>(
+    operation: O,
+    options: WriteOptions & ReadOptions = {},
+  ): Promise<ResultOf<O['type']>> {
+    check('operation', operation, object);
+    checkOptions(options, performRules);
+    const result: Result = isQuery(operation)
+      ? (await this.#core.query<Query>(operation.type, operation, options)).result
+      : await this.#core.mutate<ClientMutation>(operation.type, operation, options);
+    return result as ResultOf<O['type']>;
+  }
+
+  async close(): Promise<void> {
+    await this.#core.close();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close();
+  }
+}

@@ -1,7 +1,0 @@
-// Loaded when it is first asked for (`part.ts`).
-// A page has the client already. Named here, it stays in one file: bundlers divide files by who needs what, and in four it would be a tenth larger.
-export { ClientHandle } from './client.ts';
-export { ClientCore } from './client-core.ts';
-export { candidates, leader, observe } from './election/leaders.ts';
-export { campaign } from './election/leadership.ts';
-export { acquireLock, acquireLocks, acquirePermits } from './lock/locks.ts';

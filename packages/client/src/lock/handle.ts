@@ -1,0 +1,205 @@
+// The objects that the application receives for a granted lock.
+
+import type { Fence, LockRequestId } from '@conclave/protocol';
+import { checkOptions, type Rule, type Rules } from '../argument.ts';
+import { type CallOptions, callRules, toDeadline, waitFor } from '../call.ts';
+import { ClientCore } from '../client-core.ts';
+import type { Unsubscribe } from '../emitter.ts';
+import { ConclaveError } from '../error.ts';
+import { SessionIdentity } from '../session/identity.ts';
+import { type Guard, Hold, type HoldEvents } from './hold.ts';
+import { type Conversion, convertLock, releaseLock } from './request.ts';
+
+/** A granted lock, permit or leadership. It is held until `signal` aborts. Disposing of it releases it. */
+export interface Held extends AsyncDisposable {
+  /** The full name, including any namespace prefix. For `lockAll`, the names joined by commas. */
+  readonly name: string;
+  /**
+   * The fencing token, which increases from one holder to the next. Send it with writes to other systems, so that they
+   * can reject a smaller one.
+   */
+  readonly fence: Fence;
+  /** Aborts on release or loss, before the cluster grants the lock again. The reason is a `LOCK_LOST` error. */
+  readonly signal: AbortSignal;
+  /** Whether another request has started waiting. A holder can use this to release early. */
+  readonly isContended: boolean;
+  /** Returns the milliseconds until `signal` aborts if no further keepalive succeeds, or 0 if it has aborted. */
+  remainingMs(): number;
+  /**
+   * Checks that the lock is still held. Reads the clock, so it is accurate even right after a process pause.
+   * @throws `LOCK_LOST` if the lock was released or lost.
+   */
+  assertHeld(): void;
+  /**
+   * Returns a condition for `txn` that is true only while the lock is held under the current fence.
+   * @throws `LOCK_LOST` if the lock was released or lost.
+   */
+  guard(): Guard;
+  /** Adds a listener for the `contended` event. Returns a function that removes it. */
+  on<E extends keyof HoldEvents>(event: E, listener: (...values: HoldEvents[E]) => void): Unsubscribe;
+}
+
+/** One or more granted locks, or permits of a semaphore. */
+export interface Lock extends Held {
+  /**
+   * Aborts `signal` and resolves once the cluster has released the lock. Safe to call more than once. If the call times
+   * out or is canceled, the release continues in the background.
+   */
+  release(options?: CallOptions): Promise<void>;
+}
+
+/** A lock has either one `exclusive` holder or any number of `shared` holders. */
+export type LockMode = 'exclusive' | 'shared';
+
+/** Options for `SingleLock.upgrade`. */
+export interface UpgradeOptions extends CallOptions {
+  /** Other locks of the same session that the caller keeps while it waits. See `HoldOptions.keeping`. */
+  readonly keeping?: readonly Held[];
+}
+
+/** A single granted lock, whose mode can change. Each change gives it a new `fence`. */
+export interface SingleLock extends Lock {
+  readonly mode: LockMode;
+  /**
+   * Makes a shared lock exclusive without releasing it. Waits, ahead of the queue, for the other holders to release.
+   * There is no default timeout. After a timeout or cancellation the lock stays shared.
+   * @throws `DEADLOCK` if another holder is already waiting to upgrade. One of the two must release.
+   * @throws `LOCK_LOST` if the lock was released or lost.
+   */
+  upgrade(options?: UpgradeOptions): Promise<void>;
+  /** Upgrades without waiting. Returns `false` if the lock has other holders. */
+  tryUpgrade(options?: CallOptions): Promise<boolean>;
+  /** Makes an exclusive lock shared without releasing it. Shared requests at the front of the queue are granted. */
+  downgrade(options?: CallOptions): Promise<void>;
+}
+
+const holds = new WeakMap<Held, Hold>();
+
+export const keepingRule: Rule = {
+  expected: 'an array of locks',
+  accepts: (value) => Array.isArray(value) && value.every((held: Held) => holds.has(held)),
+};
+const upgradeRules: Rules<UpgradeOptions> = { ...callRules, keeping: keepingRule };
+
+/** Lets `alias` stand for `original` in the `keeping` option. */
+export function registerAlias(alias: Held, original: Held): void {
+  holds.set(alias, holds.get(original) as Hold);
+}
+
+/** Converts the `keeping` option to sequence numbers. Throws unless `session` still holds every lock. */
+export function toHeldLocks(session: SessionIdentity, keeping: readonly Held[] = []): readonly number[] {
+  return keeping.map((held) => {
+    held.assertHeld();
+    const hold = holds.get(held);
+    if (hold?.session === session) return hold.sequence;
+    const message = `keeping must list locks of the same session, but ${held.name} belongs to another`;
+    throw new ConclaveError('INVALID_ARGUMENT', message);
+  });
+}
+
+export class LockHandle implements Lock {
+  readonly name: string;
+  protected readonly core: ClientCore;
+  protected readonly hold: Hold;
+  #released: Promise<boolean> | null = null;
+
+  constructor(core: ClientCore, hold: Hold, name: string) {
+    this.name = name;
+    this.core = core;
+    this.hold = hold;
+    holds.set(this, hold);
+  }
+
+  get fence(): Fence {
+    return this.hold.fence;
+  }
+
+  get signal(): AbortSignal {
+    return this.hold.signal;
+  }
+
+  get isContended(): boolean {
+    return this.hold.isContended;
+  }
+
+  remainingMs(): number {
+    this.core.checkDeadlines();
+    return this.hold.remainingMs(this.core.environment.clock.nowMs());
+  }
+
+  assertHeld(): void {
+    this.core.checkDeadlines();
+    if (this.hold.hasEnded) throw this.hold.signal.reason;
+  }
+
+  guard(): Guard {
+    this.assertHeld();
+    return this.hold.guard;
+  }
+
+  on<E extends keyof HoldEvents>(event: E, listener: (...values: HoldEvents[E]) => void): Unsubscribe {
+    return this.hold.events.on(event, listener);
+  }
+
+  async release(options: CallOptions = {}): Promise<void> {
+    checkOptions(options, callRules);
+    const { environment } = this.core;
+    const deadline = toDeadline(environment, options);
+    await waitFor(environment, this.releaseTo(null), {
+      label: `release of ${this.name}`,
+      deadline,
+      outcome: 'unknown',
+    });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.release();
+  }
+
+  /** Calls `releaseLock` once. Later calls return the same promise. */
+  protected releaseTo(successor: LockRequestId | null): Promise<boolean> {
+    this.#released ??= releaseLock(this.hold, successor, `release of ${this.name}`);
+    return this.#released;
+  }
+}
+
+export class SingleLockHandle extends LockHandle implements SingleLock {
+  #mode: LockMode;
+
+  constructor(core: ClientCore, hold: Hold, name: string, mode: LockMode) {
+    super(core, hold, name);
+    this.#mode = mode;
+  }
+
+  get mode(): LockMode {
+    return this.#mode;
+  }
+
+  async upgrade(options: UpgradeOptions = {}): Promise<void> {
+    checkOptions(options, upgradeRules);
+    const heldLocks = toHeldLocks(this.hold.session, options.keeping);
+    if (heldLocks.includes(this.hold.sequence)) {
+      throw new ConclaveError('INVALID_ARGUMENT', `keeping must not include ${this.name}, the lock being upgraded`);
+    }
+    await this.#convert({ mode: 'exclusive', wait: true, heldLocks }, options);
+  }
+
+  async tryUpgrade(options: CallOptions = {}): Promise<boolean> {
+    return this.#convert({ mode: 'exclusive', wait: false, heldLocks: [] }, options);
+  }
+
+  async downgrade(options: CallOptions = {}): Promise<void> {
+    await this.#convert({ mode: 'shared', wait: false, heldLocks: [] }, options);
+  }
+
+  async #convert(conversion: Conversion, options: CallOptions): Promise<boolean> {
+    checkOptions(options, callRules);
+    this.assertHeld();
+    const { mode, wait } = conversion;
+    const label = `${mode} lock ${this.name}`;
+    const deadline = toDeadline(this.core.environment, options, wait ? Number.POSITIVE_INFINITY : undefined);
+    const isConverted = await convertLock(this.core, this.hold, conversion, { label, deadline });
+    if (isConverted) this.#mode = mode;
+    return isConverted;
+  }
+}

@@ -1,0 +1,256 @@
+// The requests behind locks, semaphores and elections: acquire, convert, release and cancel.
+//
+// A request that fails or is abandoned must not leave a grant behind. The client undoes it, and retries the undo until
+// it commits or the session ends.
+
+import type {
+  ClientMutation,
+  Fence,
+  LockAcquire,
+  LockClaim,
+  LockConvert,
+  LockRequestId,
+  LockState,
+} from '@conclave/protocol';
+import { Condition, type Deadline, noDeadline } from '../call.ts';
+import { ClientCore } from '../client-core.ts';
+import type { Environment } from '../environment.ts';
+import { asConclaveError, ConclaveError } from '../error.ts';
+import { encode, type RequestOptions, type ResultOf } from '../exchange/exchange.ts';
+import type { SequenceSlot } from '../exchange/request.ts';
+import { SessionIdentity } from '../session/identity.ts';
+import { type Guard, Hold, type LockPush, verifyGuards } from './hold.ts';
+
+/** The state of a lock request, and when the message that observed it was sent. */
+type Status = { readonly sentMs: number } & (
+  | { readonly state: 'held'; readonly fence: Fence; readonly wasPushed?: true }
+  | { readonly state: Exclude<LockState['state'], 'held'> }
+);
+
+/** Time limit for one attempt to confirm a grant. The session is checked between attempts. */
+const confirmTimeoutMs = 5_000;
+
+/** A hold whose confirmation is younger than this share of the TTL has time for two more keepalives. */
+const freshShare = 1 / 3;
+
+/**
+ * Receives the pushes for one lock request. It is registered before the request is sent, because a push can arrive in
+ * the same frame as the response, before the code that awaits the response resumes.
+ */
+export class GrantWaiter {
+  /** The latest push of each type, to be replayed once the hold exists. */
+  readonly pushes: Partial<Record<LockPush['type'], LockPush>> = {};
+  readonly #changed: Condition;
+  readonly #deadline: Deadline;
+  #pushedFence: Fence = 0;
+  #mustPoll = false;
+
+  /** The wait fails when `lost` aborts. */
+  constructor(environment: Environment, { deadline, label }: RequestOptions, lost: AbortSignal) {
+    this.#changed = new Condition(environment, label, lost);
+    this.#deadline = deadline;
+  }
+
+  handlePush(push: LockPush): void {
+    this.pushes[push.type] = push;
+    if (push.type !== 'granted') return;
+    this.#pushedFence = push.fence;
+    this.#changed.notify();
+  }
+
+  /** Triggers a poll, because the grant may have been pushed to the previous connection. */
+  reattached(): void {
+    this.#mustPoll = true;
+    this.#changed.notify();
+  }
+
+  /**
+   * Waits until the request leaves the queue. Ignores pushed grants up to `heldFence`, which an upgrade already has.
+   */
+  async waitForGrant(status: Status, poll: () => Promise<Status>, heldFence: Fence = 0): Promise<Status> {
+    while (status.state === 'queued') {
+      await this.#changed.until(() => this.#pushedFence > heldFence || this.#mustPoll, this.#deadline);
+      if (this.#pushedFence > heldFence) {
+        // The push may have been delayed, but the grant is newer than the last message that found the request queued.
+        return { state: 'held', fence: this.#pushedFence, sentMs: status.sentMs, wasPushed: true };
+      }
+      this.#mustPoll = false;
+      status = await poll();
+    }
+    return status;
+  }
+}
+
+/**
+ * Sends one acquire and waits for its grant. Returns `busy` if the lock is taken and the request does not wait, and
+ * `retry` if the grant was lost before it could be used.
+ */
+export async function requestLock(
+  core: ClientCore,
+  session: SessionIdentity,
+  operation: LockAcquire,
+  options: RequestOptions,
+): Promise<Hold | 'busy' | 'retry'> {
+  const { environment } = core;
+  const mutation = encode(operation);
+  const waiter = new GrantWaiter(environment, options, session.liveness.signal);
+  const slot: SequenceSlot = { sequence: null, assigned: (sequence) => session.grantWaiters.set(sequence, waiter) };
+  const send = async (): Promise<Status> => {
+    const { result, sentMs } = await session.mutate(mutation, options, slot);
+    return { ...result, sentMs };
+  };
+  const cancel = (): void => {
+    if (slot.sequence !== null) void cleanUp(session, { type: 'lockCancel', sequence: slot.sequence }, options.label);
+  };
+  try {
+    const initial = await send();
+    const holder = { session: session.id, sequence: slot.sequence as number };
+    // Repeating the acquire returns its current state, as long as its sequence number is still open.
+    const poll = () => (session.ledger.isOpen(holder.sequence) ? send() : queryStatus(core, holder, options));
+    const status = await waiter.waitForGrant(initial, poll);
+    if (status.state !== 'held') return status.state === 'refused' ? 'busy' : 'retry';
+
+    const { name } = operation.claims[0] as LockClaim;
+    const grant: Guard = { target: 'lock', name, fence: status.fence, holder };
+    // After a long wait, too little of the TTL would be left without a new confirmation.
+    const isStale = status.wasPushed && environment.clock.nowMs() - status.sentMs >= session.ttlMs * freshShare;
+    const confirmedMs = isStale ? await confirmGrant(core, session, grant, options.deadline) : status.sentMs;
+    if (confirmedMs === null) return 'retry';
+
+    // A hold that expires locally must be canceled, or the cluster would keep it for the life of the session.
+    const hold = new Hold(environment, session, grant, confirmedMs, cancel);
+    for (const push of Object.values(waiter.pushes)) hold.handlePush(push);
+    hold.checkDeadline(environment.clock.nowMs());
+    return hold.hasEnded ? 'retry' : hold;
+  } catch (error) {
+    cancel();
+    throw toNotApplied(asConclaveError(error), session);
+  } finally {
+    if (slot.sequence !== null) {
+      session.grantWaiters.delete(slot.sequence);
+      session.ledger.settle(slot.sequence);
+    }
+  }
+}
+
+/** A failed acquire never has an unknown outcome: either it is canceled or its session ends. */
+function toNotApplied(error: ConclaveError, { liveness }: SessionIdentity): ConclaveError {
+  if (error.outcome === 'not-applied') return error;
+  const { code } = liveness.hasEnded ? liveness.endedError() : error;
+  return new ConclaveError(code, error.message, { details: error.details, cause: error });
+}
+
+/** Returns a time at which the grant was still held, or `null` if it is lost. */
+async function confirmGrant(
+  { environment, exchange }: ClientCore,
+  { liveness }: SessionIdentity,
+  grant: Guard,
+  deadline: Deadline,
+): Promise<number | null> {
+  for (;;) {
+    const atMs = Math.min(deadline.atMs, environment.clock.nowMs() + confirmTimeoutMs);
+    try {
+      return await verifyGuards(exchange, [grant], { ...deadline, atMs });
+    } catch (error) {
+      if (!ConclaveError.is(error, 'DEADLINE_EXCEEDED') || atMs === deadline.atMs) throw error;
+      if (liveness.hasEnded) throw liveness.endedError();
+    }
+  }
+}
+
+async function queryStatus({ exchange }: ClientCore, id: LockRequestId, options: RequestOptions): Promise<Status> {
+  const { result, sentMs } = await exchange.query({ type: 'lockRequest', ...id }, options);
+  return result.request === null ? { state: 'cancelled', sentMs } : { ...result.request, sentMs };
+}
+
+export type Conversion = Omit<LockConvert, 'sequence' | 'type'>;
+
+/** Changes the mode of a hold. Returns false if other holders prevent an upgrade that does not wait. */
+export async function convertLock(
+  core: ClientCore,
+  hold: Hold,
+  conversion: Conversion,
+  options: RequestOptions,
+): Promise<boolean> {
+  if (hold.isConverting) {
+    throw new ConclaveError('INVALID_ARGUMENT', `${options.label}: another upgrade or downgrade is in progress`);
+  }
+  const { sequence, session } = hold;
+  const waiter = new GrantWaiter(core.environment, options, hold.signal);
+  hold.isConverting = true;
+  session.grantWaiters.set(sequence, waiter);
+  try {
+    const { result, sentMs } = await session.mutate(encode({ type: 'lockConvert', sequence, ...conversion }), options);
+    const { fence, outcome } = result;
+    if (outcome === 'queued' && fence !== null) {
+      // The cluster reports a waiting upgrade as held under its old fence.
+      const poll = async (): Promise<Status> => {
+        const current = await queryStatus(core, hold.guard.holder, options);
+        return current.state === 'held' && current.fence <= fence ? { state: 'queued', sentMs } : current;
+      };
+      const status = await waiter.waitForGrant({ state: 'queued', sentMs }, poll, fence);
+      applyConversion(hold, status.state === 'held' ? status.fence : null);
+    } else if (outcome !== 'refused') {
+      applyConversion(hold, outcome === 'ended' ? null : fence);
+    }
+    hold.signal.throwIfAborted();
+    hold.isConverting = false;
+    return outcome !== 'refused';
+  } catch (error) {
+    // DEADLOCK comes from the log, so the upgrade is certainly not queued.
+    if (ConclaveError.is(error, 'DEADLOCK') || hold.hasEnded) hold.isConverting = false;
+    else void revertToShared(hold, options.label);
+    throw asConclaveError(error);
+  } finally {
+    session.grantWaiters.delete(sequence);
+  }
+}
+
+/** `fence` is `null` if the cluster no longer has the hold. */
+function applyConversion(hold: Hold, fence: Fence | null): void {
+  if (fence === null) hold.end('revoked');
+  else hold.advanceFence(fence);
+}
+
+/** Undoes an upgrade, whether it is still queued or already granted. */
+async function revertToShared(hold: Hold, label: string): Promise<void> {
+  const { sequence, session } = hold;
+  const operation = { type: 'lockConvert', sequence, mode: 'shared', wait: false, heldLocks: [] } as const;
+  const result = await cleanUp(session, operation, label);
+  if (result !== null) applyConversion(hold, result.fence);
+  hold.isConverting = false;
+}
+
+/**
+ * Releases a hold to `successor`, or to the next waiter. Returns false if the successor was no longer waiting, in which
+ * case the next waiter gets the lock. Never rejects.
+ */
+export async function releaseLock(hold: Hold, successor: LockRequestId | null, label: string): Promise<boolean> {
+  // Abort the signal before the cluster can grant the lock again.
+  hold.end('released');
+  const { fence, sequence, session } = hold;
+  if (hold.isConverting) {
+    // The current fence is unknown, and a cancel needs none.
+    await cleanUp(session, { type: 'lockCancel', sequence }, label);
+    return true;
+  }
+  const result = await cleanUp(session, { type: 'lockRelease', sequence, fence, successor }, label);
+  if (result?.outcome !== 'kept') return true;
+  await cleanUp(session, { type: 'lockRelease', sequence, fence, successor: null }, label);
+  return false;
+}
+
+/** Retries a mutation until it commits. Returns `null` if the session ends first, which releases its locks anyway. */
+async function cleanUp<M extends ClientMutation>(
+  session: SessionIdentity,
+  mutation: M,
+  label: string,
+): Promise<ResultOf<M['type']> | null> {
+  const retryWhile = (): boolean => !session.liveness.hasEnded;
+  try {
+    const { result } = await session.mutate(encode(mutation), { label, deadline: noDeadline, retryWhile });
+    return result;
+  } catch {
+    return null;
+  }
+}

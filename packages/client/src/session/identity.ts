@@ -1,0 +1,325 @@
+import { type Identity, limits, type SessionClaim, type SessionEndCause, wireLimits } from '@conclave/protocol';
+import { bounds } from '../bounds.ts';
+import { createDeferred, type Deadline, noDeadline } from '../call.ts';
+import type { Environment } from '../environment.ts';
+import { asConclaveError, ConclaveError } from '../error.ts';
+import {
+  type ControlOptions,
+  type Encoded,
+  Exchange,
+  encode,
+  type MutateOptions,
+  type ResultOf,
+} from '../exchange/exchange.ts';
+import { type MutationSession, type Reply, RequestQueue, type SequenceSlot } from '../exchange/request.ts';
+import { GrantWaiter } from '../lock/request.ts';
+import { SessionLiveness } from './liveness.ts';
+
+export interface SessionOptions {
+  readonly ttlMs: number;
+  readonly metadata: Readonly<Record<string, string>>;
+}
+
+/**
+ * A session as the cluster knows it: the ID, secret, epoch and sequence numbers that make its mutations exactly-once
+ * (Raft dissertation §6.3).
+ *
+ * The identity outlives the session's liveness. After the local deadline the holds are lost and no new mutation starts,
+ * but the client still resumes the session to learn the outcome of mutations in flight. Only then does it close it.
+ */
+export class SessionIdentity implements MutationSession {
+  readonly ttlMs: number;
+  readonly liveness: SessionLiveness;
+  readonly queue: RequestQueue;
+  readonly ledger: SequenceLedger = new SequenceLedger();
+  /** Pending lock requests, by the sequence number of their acquire. */
+  readonly grantWaiters: Map<number, GrantWaiter> = new Map();
+  readonly #environment: Environment;
+  readonly #exchange: Exchange;
+  readonly #metadata: SessionOptions['metadata'];
+  readonly #onClosed: () => void;
+  readonly #opening = new AbortController();
+  readonly #closed = createDeferred();
+  #phase: 'opening' | 'open' | 'closing' | 'closed' = 'opening';
+  #id = 0;
+  #secret: Uint8Array = new Uint8Array(0);
+  /** Grows with each claim, so that the cluster can reject requests from earlier connections. */
+  #epoch = 0;
+  #isAttached = false;
+  #isResuming = false;
+  #disconnects = 0;
+  #pendingMutations = 0;
+
+  constructor(environment: Environment, exchange: Exchange, { metadata, ttlMs }: SessionOptions, onClosed: () => void) {
+    this.#environment = environment;
+    this.#exchange = exchange;
+    this.#metadata = metadata;
+    this.#onClosed = onClosed;
+    this.ttlMs = ttlMs;
+    this.liveness = new SessionLiveness(environment, ttlMs, () => this.#handleLocalExpiry());
+    this.queue = new RequestQueue((request) => this.#isAttached && (request.isResend || this.ledger.makeRoom()));
+    exchange.addQueue(this.queue);
+  }
+
+  /** 0 until the session is open. */
+  get id(): number {
+    return this.#id;
+  }
+
+  /** Whether the current connection may send requests for this session. */
+  get isAttached(): boolean {
+    return this.#isAttached;
+  }
+
+  get #mayExistInCluster(): boolean {
+    return this.#phase === 'open' || this.#phase === 'closing';
+  }
+
+  /** Opens the session, retrying transient errors until `close`. Must be called once, right after construction. */
+  async open(): Promise<void> {
+    try {
+      while (this.#phase === 'opening') await this.#tryOpen();
+    } catch (error) {
+      this.liveness.end('closed', asConclaveError(error));
+      this.#dispose();
+      throw error;
+    }
+    this.#exchange.flush();
+  }
+
+  /** Leaves the phase at `opening` if the new session expired before the response arrived. */
+  async #tryOpen(): Promise<void> {
+    const { clock, random } = this.#environment;
+    const options = this.#controlOptions({ ...noDeadline, signal: this.#opening.signal });
+    this.#secret = random.bytes(wireLimits.sessionSecretBytes);
+    const fields = { ttlMs: this.ttlMs, secret: this.#secret, metadata: this.#metadata };
+    const opened = await this.#exchange.control('sessionOpen', fields, options);
+    const id = opened.result.session;
+    const disconnects = this.#disconnects;
+    this.queue.lastError = null;
+    // Any attempt may have opened the session, so the TTL counts from the first. If that was long ago, renew it.
+    let confirmedMs = opened.firstSentMs;
+    if (clock.nowMs() - confirmedMs >= this.ttlMs / 2) {
+      const { result, sentMs } = await this.#exchange.control('keepalive', { leases: [id], holds: [] }, options);
+      this.queue.lastError = null;
+      if ((result.leases[0]?.ttlMs ?? null) === null) return;
+      confirmedMs = sentMs;
+    }
+    this.#id = id;
+    this.#phase = 'open';
+    this.liveness.label = `session ${id}`;
+    this.liveness.lease.confirm(confirmedMs);
+    // If the client reconnected in the meantime, its hello did not claim this session.
+    this.#isAttached = disconnects === this.#disconnects;
+    if (!this.#isAttached) void this.resume();
+    this.#closeIfDrained();
+  }
+
+  #controlOptions(deadline: Deadline): ControlOptions {
+    return { label: 'session', deadline, urgent: true, blocks: this.queue };
+  }
+
+  /**
+   * Applies a mutation exactly once. A caller that passes `retainedSlot` may repeat the mutation under the same
+   * sequence number, and must settle that number in the ledger when it is done.
+   */
+  async mutate<T extends string>(
+    mutation: Encoded<T>,
+    options: MutateOptions,
+    retainedSlot?: SequenceSlot,
+  ): Promise<Reply<ResultOf<T>>> {
+    this.liveness.checkDeadlines();
+    if (this.liveness.hasEnded) throw this.liveness.endedError();
+    const slot = retainedSlot ?? { sequence: null };
+    if (slot.sequence !== null) this.ledger.pin(slot.sequence);
+    this.#pendingMutations++;
+    try {
+      const reply = await this.#exchange.mutate(mutation, options, this, slot);
+      // A committed mutation renews the session like a keepalive (docs/decisions/expiry-tolerance.md).
+      this.liveness.lease.confirm(reply.sentMs);
+      return reply;
+    } catch (error) {
+      if (!ConclaveError.is(error, 'SESSION_EXPIRED') || error.outcome === 'not-applied') throw error;
+      throw new ConclaveError('OUTCOME_UNKNOWN', error.message, { outcome: 'unknown', cause: error });
+    } finally {
+      if (slot.sequence !== null) {
+        if (slot === retainedSlot) this.ledger.retain(slot.sequence);
+        else this.ledger.settle(slot.sequence);
+      }
+      // A queued mutation may be waiting for room in the ledger.
+      if (this.queue.length > 0) this.#exchange.scheduleFlush();
+      this.#pendingMutations--;
+      this.#closeIfDrained();
+    }
+  }
+
+  identify(slot: SequenceSlot): Identity {
+    if (slot.sequence === null) {
+      slot.sequence = this.ledger.take();
+      slot.assigned?.(slot.sequence);
+    }
+    const { acknowledgedBelow } = this.ledger;
+    return { by: 'session', session: this.#id, sequence: slot.sequence, acknowledgedBelow, epoch: this.#epoch };
+  }
+
+  /** Starts a new epoch and returns the claim that attaches the session to a connection. `null` if it is not open. */
+  claim(): SessionClaim | null {
+    return this.#mayExistInCluster ? { session: this.#id, secret: this.#secret, epoch: ++this.#epoch } : null;
+  }
+
+  /** Handles the response to a claim. `ttlMs` is `null` if the session no longer exists. */
+  resumed(ttlMs: number | null, sentMs: number): void {
+    if (ttlMs === null) return this.ended('expired');
+    this.#isAttached = true;
+    this.liveness.confirm(sentMs);
+    this.#closeIfDrained();
+    this.#exchange.flush();
+    for (const waiter of this.grantWaiters.values()) waiter.reattached();
+  }
+
+  disconnected(): void {
+    this.#disconnects++;
+    this.#isAttached = false;
+  }
+
+  /** Claims the session on the current connection, if the hello did not or the member reports FENCED. */
+  async resume(): Promise<void> {
+    if (this.#isResuming || !this.#mayExistInCluster) return;
+    this.#isResuming = true;
+    this.#isAttached = false;
+    const fields = (): { sessions: SessionClaim[] } => {
+      // On a retry, a new hello may have claimed the session. A second claim would fence the requests sent since.
+      const claim = this.#isAttached ? null : this.claim();
+      return { sessions: claim === null ? [] : [claim] };
+    };
+    try {
+      const { result, sentMs } = await this.#exchange.control(
+        'sessionResume',
+        fields,
+        this.#controlOptions(noDeadline),
+      );
+      this.queue.lastError = null;
+      const [session] = result.sessions;
+      if (session !== undefined) this.resumed(session.ttlMs, sentMs);
+    } catch (error) {
+      // The session expires at its deadline unless a later connection claims it.
+      if (!(error instanceof ConclaveError)) this.#environment.report(error, `resuming session ${this.#id}`);
+    } finally {
+      this.#isResuming = false;
+    }
+  }
+
+  /** Ends the session at once, because the cluster no longer accepts it or the client has shut down. */
+  ended(cause: SessionEndCause): void {
+    if (this.#phase === 'closed') return;
+    const code = cause === 'fenced' ? 'FENCED' : 'SESSION_EXPIRED';
+    const error = new ConclaveError(code, `${this.liveness.label} has ended: ${cause}`, { details: { cause } });
+    this.liveness.end(cause === 'revoked' ? 'expired' : cause, error);
+    this.#dispose();
+  }
+
+  /** Aborts the signals, waits for pending mutations, and then closes the session in the cluster. */
+  async close(): Promise<void> {
+    if (!this.liveness.hasEnded) {
+      this.liveness.end('closed', null);
+      if (this.#phase === 'opening') this.#abandonOpening();
+      this.#closeIfDrained();
+    }
+    await this.#closed.promise;
+  }
+
+  /** Waits briefly for the response, to close the new session cleanly. Otherwise it expires after its TTL. */
+  #abandonOpening(): void {
+    if (!this.#exchange.isConnected) return this.#opening.abort();
+    const cancelTimer = this.#environment.timers.after(bounds.closeTimeoutMs, () => this.#opening.abort());
+    void this.#closed.promise.then(cancelTimer);
+  }
+
+  #handleLocalExpiry(): void {
+    for (const request of this.queue.toArray()) if (request.attempts === 0) request.fail(this.liveness.endedError());
+    this.#closeIfDrained();
+  }
+
+  #closeIfDrained(): void {
+    if (this.liveness.hasEnded && this.#phase === 'open' && this.#pendingMutations === 0) void this.#sendClose();
+  }
+
+  async #sendClose(): Promise<void> {
+    this.#phase = 'closing';
+    const mutation = encode({ type: 'sessionClose', session: this.#id });
+    const options = { label: 'session.close', deadline: noDeadline, retryWhile: () => this.#mayExistInCluster };
+    try {
+      await this.#exchange.mutate(mutation, options, this, { sequence: this.ledger.take() });
+    } catch {
+      // The session has already expired, or the client is closed and the session will expire.
+    }
+    this.#dispose();
+  }
+
+  #dispose(): void {
+    this.#phase = 'closed';
+    this.#isAttached = false;
+    this.#exchange.removeQueue(this.queue, ({ attempts, spec }) => {
+      const cause = this.liveness.endedError();
+      if (attempts === 0) return cause;
+      const message = `${spec.label}: session ${this.#id} has ended`;
+      return new ConclaveError('OUTCOME_UNKNOWN', message, { outcome: 'unknown', cause });
+    });
+    this.#onClosed();
+    this.#closed.resolve();
+  }
+}
+
+/**
+ * Tracks the sequence numbers whose results the cluster must remember. They span at most `maxSessionWindow`.
+ *
+ * A queued lock request retains its number, because repeating the acquire returns its current state. The wait can
+ * outlast thousands of other mutations, so a full window evicts retained numbers. The waiter then uses a query instead.
+ */
+export class SequenceLedger {
+  #next = 1;
+  /** In ascending order, because a Set iterates in insertion order. */
+  readonly #open = new Set<number>();
+  readonly #retained = new Set<number>();
+
+  /** The cluster may forget all results below this sequence number. Never decreases. */
+  get acknowledgedBelow(): number {
+    for (const sequence of this.#open) return sequence;
+    return this.#next;
+  }
+
+  /** Returns whether another number fits in the window, after evicting retained ones if necessary. */
+  makeRoom(): boolean {
+    while (this.#next >= this.acknowledgedBelow + limits.maxSessionWindow) {
+      const oldest = this.acknowledgedBelow;
+      if (!this.#retained.delete(oldest)) return false;
+      this.#open.delete(oldest);
+    }
+    return true;
+  }
+
+  take(): number {
+    const sequence = this.#next++;
+    this.#open.add(sequence);
+    return sequence;
+  }
+
+  /** Keeps a number open after its response, for as long as the window has room. */
+  retain(sequence: number): void {
+    if (this.#open.has(sequence)) this.#retained.add(sequence);
+  }
+
+  /** Protects a retained number from eviction while its mutation is in flight again. */
+  pin(sequence: number): void {
+    this.#retained.delete(sequence);
+  }
+
+  isOpen(sequence: number): boolean {
+    return this.#open.has(sequence);
+  }
+
+  settle(sequence: number): void {
+    this.#open.delete(sequence);
+    this.#retained.delete(sequence);
+  }
+}

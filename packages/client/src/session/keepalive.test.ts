@@ -1,0 +1,79 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ClientMessage, MemberMessage } from '@conclave/protocol';
+import { Harness, until } from '../../testing/harness.ts';
+import type { TestNetwork } from '../../testing/network.ts';
+import { ConclaveError } from '../error.ts';
+import type { Lock } from '../lock/handle.ts';
+import { createTestCluster } from '../testing/index.ts';
+
+const shortTtlMs = 1_500;
+
+/** Acquires two locks, revokes one and drops the notification. `rewrite` can alter the member's other messages. */
+async function revokeSilently(
+  harness: Harness,
+  rewrite: (message: MemberMessage) => MemberMessage,
+): Promise<{ readonly network: TestNetwork; readonly lost: Lock; readonly kept: Lock }> {
+  const { client, network } = await harness.client();
+  const { client: operator } = await harness.client();
+  network.filters.replace = (message) =>
+    message.type === 'broken' ? { type: 'contended', session: 999_999, sequence: 1 } : rewrite(message);
+  network.current?.cut();
+  await until(() => client.state === 'ready');
+  const session = await client.session({ ttlMs: shortTtlMs });
+  const lost = await client.lock('lost', { session });
+  const kept = await client.lock('kept', { session });
+  network.framesSent.length = 0;
+  const name = { kind: 'lock', name: new TextEncoder().encode('lost') } as const;
+  await operator.perform({ type: 'lockBreak', name, fence: lost.fence, holder: null, now: false });
+  await until(() => lost.signal.aborted);
+  assert.ok(ConclaveError.is(lost.signal.reason, 'LOCK_LOST'));
+  assert.match(lost.signal.reason.message, /revoked/);
+  kept.assertHeld();
+  return { network, lost, kept };
+}
+
+/** Returns the types of all sent messages except liveness probes. */
+function sentTypes(network: TestNetwork): ReadonlySet<ClientMessage['type']> {
+  const types = network.framesSent.flat().map(({ type }) => type);
+  return new Set(types.filter((type) => type !== 'statusRequest'));
+}
+
+/** Asserts that the lock is still held after more than one TTL. */
+async function assertOutlivesTtl({ cluster }: Harness, kept: Lock): Promise<void> {
+  const sinceMs = cluster.world.clock.nowMs();
+  await until(() => cluster.world.clock.nowMs() - sinceMs > 1.5 * shortTtlMs);
+  kept.assertHeld();
+}
+
+test('a keepalive detects a revoked hold without an extra query', async (context) => {
+  const harness = await Harness.start(context);
+  const { kept, network } = await revokeSilently(harness, (message) => message);
+  await assertOutlivesTtl(harness, kept);
+  assert.deepEqual([...sentTypes(network)], ['keepalive']);
+});
+
+test('holds are confirmed by a query if the member lags too far to confirm them with the keepalive', async (context) => {
+  const harness = await Harness.start(context);
+  const late = await revokeSilently(harness, (message) =>
+    message.type === 'keepaliveResponse' ? { ...message, lost: null } : message,
+  );
+  await assertOutlivesTtl(harness, late.kept);
+  assert.deepEqual([...sentTypes(late.network)].toSorted(), ['keepalive', 'query']);
+});
+
+test('clients whose keepalives are handled in one batch stay in step', async () => {
+  await using cluster = await createTestCluster({ members: 1 });
+  const ttlMs = 10_000;
+  const sessions = [];
+  for (let count = 0; count < 20; count++) {
+    const client = await cluster.connect();
+    sessions.push(await client.session({ ttlMs }));
+    await cluster.sleep(20);
+  }
+  await cluster.sleep(6 * ttlMs);
+  // Equal deadlines mean that the last keepalives were sent at the same time.
+  const deadlines = sessions.map((session) => session.remainingMs()).toSorted((a, b) => a - b);
+  const groups = 1 + deadlines.filter((deadline, at) => deadline - (deadlines[at - 1] ?? deadline) > 10).length;
+  assert.ok(groups <= 3, `the keepalives form ${groups} groups`);
+});

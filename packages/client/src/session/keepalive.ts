@@ -1,0 +1,172 @@
+import { keepaliveBatchMs, limits, wireLimits } from '@conclave/protocol';
+import type { Deadline } from '../call.ts';
+import type { Cancel, Environment } from '../environment.ts';
+import { Exchange } from '../exchange/exchange.ts';
+import { Hold, verifyGuards } from '../lock/hold.ts';
+import { SessionIdentity } from './identity.ts';
+import { SleepDetector } from './sleep-detector.ts';
+
+/** Allows one keepalive to be lost without the session expiring. */
+const keepalivesPerTtl = 3;
+
+/**
+ * Renews all sessions of a client with one keepalive, and runs the timer for their local deadlines.
+ *
+ * Keepalives also confirm holds. A forced release is pushed only once, so this is how a holder that was disconnected at
+ * the time finds out.
+ */
+export class KeepaliveLoop {
+  readonly #environment: Environment;
+  readonly #exchange: Exchange;
+  readonly #sleepDetector: SleepDetector;
+  readonly #sessions: ReadonlySet<SessionIdentity>;
+  #cancelTimer: Cancel | null = null;
+  #timerAtMs = Number.POSITIVE_INFINITY;
+  #stopSleepDetection: Cancel | null = null;
+  #dueMs = 0;
+  #isFailing = false;
+
+  constructor(
+    environment: Environment,
+    exchange: Exchange,
+    sleepDetector: SleepDetector,
+    sessions: ReadonlySet<SessionIdentity>,
+  ) {
+    this.#environment = environment;
+    this.#exchange = exchange;
+    this.#sleepDetector = sleepDetector;
+    this.#sessions = sessions;
+  }
+
+  /** Whether the last keepalive failed. */
+  get isFailing(): boolean {
+    return this.#isFailing;
+  }
+
+  /** Infinite if there are no sessions. */
+  get shortestTtlMs(): number {
+    return Math.min(...Array.from(this.#sessions, ({ ttlMs }) => ttlMs));
+  }
+
+  get #intervalMs(): number {
+    return this.shortestTtlMs / keepalivesPerTtl;
+  }
+
+  sessionAdded(): void {
+    this.#stopSleepDetection ??= this.#sleepDetector.subscribe((sleptMs) => this.#handleSleep(sleptMs));
+    // The new session may have the shortest TTL.
+    this.#renewWithin(this.#intervalMs);
+  }
+
+  connected(): void {
+    this.#isFailing = false;
+    // The welcome confirmed the sessions, but not their holds.
+    this.#renewWithin(0);
+  }
+
+  stop(): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = null;
+    this.#stopSleepDetection?.();
+    this.#stopSleepDetection = null;
+  }
+
+  checkDeadlines(): void {
+    const nowMs = this.#environment.clock.nowMs();
+    for (const { liveness } of this.#sessions) liveness.checkDeadlines(nowMs);
+  }
+
+  #renewWithin(delayMs: number): void {
+    this.#dueMs = Math.min(this.#dueMs, this.#environment.clock.nowMs() + delayMs);
+    this.#schedule();
+  }
+
+  /**
+   * Sets the timer for the next keepalive or deadline. Confirmations only postpone deadlines, so they need no reset.
+   */
+  #schedule(): void {
+    if (this.#sessions.size === 0) return;
+    const { clock, timers } = this.#environment;
+    const nowMs = clock.nowMs();
+    let atMs = this.#exchange.isConnected ? this.#dueMs : Number.POSITIVE_INFINITY;
+    for (const { liveness } of this.#sessions) atMs = Math.min(atMs, liveness.nextCheckMs(nowMs));
+    if (atMs === Number.POSITIVE_INFINITY || (this.#cancelTimer !== null && this.#timerAtMs <= atMs)) return;
+    this.#cancelTimer?.();
+    this.#timerAtMs = atMs;
+    // Round up, because timers truncate to whole milliseconds and would fire early.
+    this.#cancelTimer = timers.after(Math.max(1, Math.ceil(atMs - nowMs)), () => {
+      this.#cancelTimer = null;
+      this.checkDeadlines();
+      if (this.#exchange.isConnected && clock.nowMs() >= this.#dueMs) void this.#renew();
+      this.#schedule();
+    });
+  }
+
+  #handleSleep(sleptMs: number): void {
+    const nowMs = this.#environment.clock.nowMs();
+    for (const { liveness, ttlMs } of this.#sessions) if (sleptMs >= ttlMs / 2) liveness.lease.suspect(nowMs);
+    this.checkDeadlines();
+    this.#renewWithin(0);
+  }
+
+  async #renew(): Promise<void> {
+    const nowMs = this.#environment.clock.nowMs();
+    this.#dueMs = nowMs + this.#intervalMs;
+    const sessions = [...this.#sessions].filter(({ isAttached, liveness }) => isAttached && !liveness.hasEnded);
+    if (sessions.length === 0) return;
+    const deadline = { atMs: nowMs + this.shortestTtlMs };
+    const holds = sessions.flatMap(({ liveness }) => [...liveness.holds]);
+    const overflow = holds.splice(wireLimits.maxHoldsPerKeepalive);
+    this.#confirmByQuery(overflow, deadline);
+    try {
+      const { result, sentMs } = await this.#exchange.control(
+        'keepalive',
+        { leases: sessions.map(({ id }) => id), holds: holds.map(({ ref }) => ref) },
+        { label: 'keepalive', deadline, urgent: true, retry: false },
+      );
+      this.#isFailing = false;
+      // Members respond to keepalives in batches. Counting from the response keeps the clients of a batch in step,
+      // which makes their keepalives about 20% cheaper for the member.
+      this.#renewWithin(this.#intervalMs - keepaliveBatchMs(this.shortestTtlMs));
+      for (const { lease, ttlMs } of result.leases) {
+        const session = sessions.find(({ id }) => id === lease);
+        if (ttlMs === null) session?.ended('expired');
+        else session?.liveness.confirm(sentMs);
+      }
+      // `lost` is null if the member lags too far behind to know.
+      if (result.lost === null) return this.#confirmByQuery(holds, deadline);
+      for (const index of result.lost) holds[index]?.end('revoked');
+      for (const hold of holds) hold.confirm(sentMs);
+    } catch {
+      this.#isFailing = true;
+      this.#renewWithin(this.#intervalMs / 4);
+    }
+  }
+
+  #confirmByQuery(holds: readonly Hold[], deadline: Deadline): void {
+    for (let start = 0; start < holds.length; start += limits.maxTxnCompares) {
+      void this.#confirmBatch(holds.slice(start, start + limits.maxTxnCompares), deadline);
+    }
+  }
+
+  /** Confirms the holds with one query. If any of them is lost, bisects the batch to find it. */
+  async #confirmBatch(holds: readonly Hold[], deadline: Deadline): Promise<void> {
+    const guards = holds.map(({ guard }) => guard);
+    try {
+      const confirmedMs = await verifyGuards(this.#exchange, guards, deadline);
+      if (confirmedMs !== null) {
+        for (const hold of holds) hold.confirm(confirmedMs);
+      } else if (holds.length > 1) {
+        const half = holds.length >> 1;
+        await this.#confirmBatch(holds.slice(0, half), deadline);
+        await this.#confirmBatch(holds.slice(half), deadline);
+      } else {
+        const [hold] = holds;
+        // A mode change gives the hold a new fence, so a failed guard proves nothing if one overlapped the query.
+        if (hold?.isConverting === false && hold.fence === guards[0]?.fence) hold.end('revoked');
+      }
+    } catch {
+      // The deadlines stay as they are, and the next keepalive tries again.
+    }
+  }
+}
