@@ -55,7 +55,7 @@ for (const [call, message] of [
   [async () => client.put('k', '', untyped({ ifrevision: 1 })), 'unknown option ifrevision: did you mean ifRevision?'],
   [
     async () => client.txn(untyped({ conditions: [], then: [] })),
-    'request must consist of if, then, else, got conditions',
+    'request must have only the properties if, then, else, got conditions',
   ],
   [async () => client.election('e').campaign(untyped(5)), 'value must be a string or a Uint8Array, got 5'],
   [async () => once(client, 'job', untyped(undefined)), 'run must be a function, got undefined'],

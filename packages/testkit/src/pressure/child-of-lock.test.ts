@@ -96,7 +96,7 @@ test('release --now kills the command without a grace period', { timeout }, asyn
   await release('now', '--now');
   assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, holder.output());
   assert.doesNotMatch(readOutput(holder, 'stdout'), /TERM/);
-  assert.match(readOutput(holder, 'stderr'), /the next one may hold it already; sending SIGKILL$/m);
+  assert.match(readOutput(holder, 'stderr'), /another client may already hold it; sending SIGKILL$/m);
 });
 
 test('--kill-after-ms above half the TTL is rejected, because it could stop a healthy holder', {

@@ -280,7 +280,7 @@ test('failures print a reason and exit with 1 (negative result), 2 (usage), 3 (u
     [['watch', 'a', '--from', '0'], 2, /--from must be an integer of at least 1, got "0"/],
     [['server', '--id', '1'], 2, /data is required: set --data/],
     [['fly'], 2, /unknown command "fly"/],
-    [['get', 'a', '--endpoints', 'ws://127.0.0.1:1', '--timeout-ms', '500'], 3, /no member answered/],
+    [['get', 'a', '--endpoints', 'ws://127.0.0.1:1', '--timeout-ms', '500'], 3, /connect: timed out/],
     [['put', 'k'.repeat(5_000), 'v', ...endpoints], 5, /key must have 1 to 4096 bytes, got 5000/],
     [member, 3, new RegExp(`${cluster.directoryOf(1)}.*Stop the process that has it open`, 's')],
     [busy, 3, /EADDRINUSE: address already in use 127\.0\.0\.1:\d+: is another member running there/],

@@ -3,7 +3,7 @@ import { expandInferredType } from '../../../protocol/testing/definitions.ts';
 import { root } from '../workspace/packages.ts';
 import { type Declaration, exportsOf } from './declarations.ts';
 
-export type EntryName = 'admin' | 'eager' | 'file-cache' | 'history' | 'index' | 'jobs' | 'testing';
+export type EntryName = 'admin' | 'file-cache' | 'history' | 'index' | 'jobs' | 'testing';
 
 /** Introduction of each reference page, by entry point of `@conclave/client`. */
 export const entries: Readonly<Record<EntryName, string>> = {
@@ -12,7 +12,6 @@ export const entries: Readonly<Record<EntryName, string>> = {
   history: 'History, diffs and rollback of keys and [configuration documents](../configuration.md).',
   testing: 'An in-memory cluster for [testing your code](../testing-your-code.md).',
   'file-cache': 'A file cache for [configuration documents](../configuration.md). Node.js only.',
-  eager: 'For service workers, which may not load a part of the client later.',
   admin: 'Cluster administration and monitoring.',
 };
 

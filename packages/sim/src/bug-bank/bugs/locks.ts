@@ -228,9 +228,9 @@ const planted: readonly Bug[] = [
     patience: 4,
     edits: [
       {
-        file: 'client/src/session/session-core.ts',
-        find: '  confirmed(sentMs: number): void {\n    this.liveness.confirm(sentMs);\n',
-        replace: '  confirmed(_sentMs: number): void {\n    this.liveness.confirm(this.#environment.clock.nowMs());\n',
+        file: 'client/src/session/liveness.ts',
+        find: '  confirm(sentMs: number): void {\n    this.lease.confirm(sentMs);\n',
+        replace: '  confirm(_sentMs: number): void {\n    this.lease.confirm(this.#clock.nowMs());\n',
       },
     ],
   },

@@ -108,8 +108,8 @@ const planted: readonly Bug[] = [
     seenIn: 'HBase, ZooKeeper clients that keep working after a pause',
     edits: [
       {
-        file: 'client/src/session/session-core.ts',
-        find: "if (this.liveness.isOver(nowMs)) return this.#expire('nothing was confirmed within its time');\n",
+        file: 'client/src/session/liveness.ts',
+        find: "if (this.lease.isExpired(nowMs)) return this.#expire();\n",
         replace: '',
       },
     ],
@@ -120,7 +120,7 @@ const planted: readonly Bug[] = [
     seenIn: 'ZooKeeper, zxid seen by the client; PACELC sessions',
     edits: [
       {
-        file: 'client/src/client-core.ts',
+        file: 'client/src/exchange/exchange.ts',
         find: '        const minRevision = this.#revision;\n',
         replace: '        const minRevision = 0;\n',
       },
