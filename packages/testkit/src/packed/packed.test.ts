@@ -14,7 +14,7 @@ import { root } from '../workspace/packages.ts';
 import { installPacked, publicPackages, run } from './install.ts';
 
 const readyTimeoutMs = 60_000;
-const maxFirstBytes = 45_000;
+const maxBundleBytes = 45_000;
 
 const project = temporaryDirectory();
 before(() => installPacked(project.path));
@@ -113,19 +113,17 @@ test('the packages type-check with node16 and bundler resolution, and so do the 
   }
 });
 
-test('Vite makes a page of it that first loads less than 45,000 bytes', async (context) => {
+test('Vite bundles the whole client into less than 45,000 gzipped bytes', async (context) => {
   writeFileSync(join(project.path, 'page.js'), `export * from '@conclave/client';`);
   const built = (await build({
     root: project.path,
     logLevel: 'error',
     build: { write: false, rollupOptions: { input: 'page.js', preserveEntrySignatures: 'strict' } },
   })) as Rollup.RollupOutput;
-  const chunks = new Map(built.output.flatMap((one) => (one.type === 'chunk' ? [[one.fileName, one] as const] : [])));
-  const first = new Set([...chunks.values()].filter(({ isEntry }) => isEntry));
-  for (const { imports } of first) for (const name of imports) first.add(chunks.get(name)!);
-  const bytes = [...first].reduce((sum, { code }) => sum + gzipSync(code, { level: 9 }).length, 0);
-  context.diagnostic(`${bytes} bytes gzipped in ${first.size} of ${chunks.size} files`);
-  assert.ok(bytes > 10_000 && bytes < maxFirstBytes, `${bytes} bytes`);
+  assert.equal(built.output.length, 1);
+  const bytes = gzipSync(built.output[0].code, { level: 9 }).length;
+  context.diagnostic(`${bytes} bytes gzipped`);
+  assert.ok(bytes > 10_000 && bytes < maxBundleBytes, `${bytes} bytes`);
 });
 
 test('publint finds nothing in any package, and attw nothing in the client', async () => {

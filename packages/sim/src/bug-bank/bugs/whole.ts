@@ -109,7 +109,7 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'client/src/session/liveness.ts',
-        find: "if (this.lease.isExpired(nowMs)) return this.#expire();\n",
+        find: 'if (this.lease.isExpired(nowMs)) return this.#expire();\n',
         replace: '',
       },
     ],
