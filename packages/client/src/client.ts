@@ -118,8 +118,8 @@ export interface Client extends AsyncDisposable {
     options?: ConfigOptions<Output>,
   ): Promise<Config<Output>>;
   /**
-   * Loads several documents as one value that always reflects a single revision. For example, `client.config({ limits: {
-   * name: 'payments/limits', schema } })` provides `value.limits`.
+   * Loads several documents as one value that always reflects a single revision. For example,
+   * `client.config({ limits: { name: 'payments/limits', schema } })` provides `value.limits`.
    */
   config<T>(documents: ConfigDocuments<T>, options?: ConfigSetOptions): Promise<Config<T>>;
 

@@ -26,7 +26,7 @@ interface Filters {
   toMember?: (message: ClientMessage, connection: TestConnection) => boolean;
   toClient?: (message: MemberMessage, connection: TestConnection) => boolean;
   /** Returning an error sends it to the client and keeps the message from the member. */
-  refuse?: (message: ClientMessage) => ErrorBody | null;
+  reject?: (message: ClientMessage) => ErrorBody | null;
   /** Rewrites messages to the client. */
   replace?: (message: MemberMessage) => MemberMessage;
 }
@@ -185,10 +185,10 @@ export class TestNetwork {
         if (!open || silenced.toMember) return;
         const messages = decodeClientFrame(frame);
         this.framesSent.push(messages);
-        const { refuse, toMember: passes } = this.filters;
+        const { reject, toMember: passes } = this.filters;
         if (passes !== undefined && !messages.every((message) => passes(message, connection))) return connection.cut();
         const forwarded = messages.filter((message) => {
-          const error = refuse?.(message) ?? null;
+          const error = reject?.(message) ?? null;
           if (error !== null && 'id' in message)
             toClient(encodeMemberFrame([{ type: 'error', id: message.id, error }]));
           return error === null;

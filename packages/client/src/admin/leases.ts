@@ -19,6 +19,7 @@ export interface LeaseInfo {
   readonly holds: number;
 }
 
+/** Options for `listLeases`. */
 export interface ListLeasesOptions extends CallOptions {
   /** Lists only leases with a larger ID. */
   readonly after?: number;

@@ -33,11 +33,13 @@ export interface LockRequestInfo extends LockRequestId {
   readonly since: Date;
 }
 
+/** A queued lock request. */
 export interface LockWaiterInfo extends LockRequestInfo {
   /** Higher priorities are granted first. */
   readonly priority: number;
 }
 
+/** A granted lock request. */
 export interface LockHolderInfo extends LockRequestInfo {
   readonly fence: number;
   /**
@@ -46,6 +48,7 @@ export interface LockHolderInfo extends LockRequestInfo {
   readonly delayMs: number | null;
 }
 
+/** A hold that has ended. */
 export interface PastHoldInfo extends LockRequestId {
   readonly fence: number;
   readonly since: Date;
@@ -53,6 +56,7 @@ export interface PastHoldInfo extends LockRequestId {
   readonly end: 'released' | 'broken' | 'expired' | 'closed' | 'revoked';
 }
 
+/** The result of `inspectLock`. */
 export interface LockInfo {
   readonly kind: LockKind;
   /** The name as text. If it is not valid UTF-8, this has replacement characters: use `nameBytes`. */
@@ -72,6 +76,7 @@ export interface LockInfo {
   readonly past: readonly PastHoldInfo[];
 }
 
+/** A summary of one lock, from `listLocks`. */
 export interface LockListing {
   readonly kind: LockKind;
   /** The name as text. If it is not valid UTF-8, this has replacement characters: use `nameBytes`. */
@@ -83,16 +88,19 @@ export interface LockListing {
   readonly delayed: boolean;
 }
 
+/** Options for `inspectLock`. */
 export interface KindOptions extends CallOptions {
   /** Default: `lock`. */
   readonly kind?: LockKind;
 }
 
+/** Options for `listLocks`. */
 export interface ListLocksOptions extends KindOptions {
   /** Lists only names that sort after this one. */
   readonly after?: Key;
 }
 
+/** Options for `breakLock`. */
 export interface BreakOptions extends KindOptions, WriteOptions {
   /** The fence of the hold to revoke, from `inspectLock`. A later hold is not affected. */
   readonly fence: number;
@@ -115,6 +123,7 @@ const breakRules: Rules<BreakOptions> = {
   now: boolean,
 };
 
+/** The result of `breakLock`. */
 export interface Broken {
   /** `false` if no hold has this fence. */
   readonly broken: boolean;

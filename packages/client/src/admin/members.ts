@@ -22,12 +22,14 @@ export interface MemberRecord {
   readonly role: DesiredRole | 'removed';
 }
 
+/** The result of `listMembers`. */
 export interface ClusterRecord {
   readonly leaseReads: boolean;
   /** In ID order, including removed members. Empty until the first leader has recorded the initial members. */
   readonly members: readonly MemberRecord[];
 }
 
+/** Options for `addMember`. */
 export interface AddMemberOptions extends WriteOptions {
   /** The URL that clients connect to, such as `ws://host:port`. */
   readonly clientUrl: string;
@@ -51,6 +53,7 @@ const addRules: Rules<AddMemberOptions> = {
   role: oneOf('voter', 'learner'),
 };
 
+/** The result of `addMember`. */
 export interface AddedMember {
   readonly id: number;
   /**

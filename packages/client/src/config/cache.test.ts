@@ -78,13 +78,13 @@ test('a valid document in the cluster overrides the cache, and an invalid one do
   assert.equal(limits.fromCache, false);
 });
 
-for (const [what, text] of [
+for (const [problem, text] of [
   ['truncated', saved('{"perSecond":5}').slice(0, -3)],
   ['in an unknown format', '{"format":2}'],
   ['invalid under the current schema', saved('{"perSecond":"5"}')],
   ['missing the document', encodeCache(0, [spec], [null])],
 ] as const) {
-  test(`a cache that is ${what} is ignored and reported`, async (context) => {
+  test(`a cache that is ${problem} is ignored and reported`, async (context) => {
     const harness = await Harness.start(context, 1);
     const { client, network } = await harness.client();
     const cache = new MemoryCache();

@@ -31,6 +31,7 @@ export interface ConfigDocument<T> {
 /** Maps each field of the combined value to its document. */
 export type ConfigDocuments<T> = { readonly [Field in keyof T]: ConfigDocument<T[Field]> };
 
+/** Options for `Client.config` with several documents. */
 export interface ConfigSetOptions extends CallOptions {
   /** Saves valid documents, and provides them at startup if the cluster is unreachable or has no valid ones. */
   readonly cache?: ConfigCache;
@@ -38,6 +39,7 @@ export interface ConfigSetOptions extends CallOptions {
   readonly cacheAfterMs?: number;
 }
 
+/** Options for `Client.config` with one document. */
 export interface ConfigOptions<T> extends ConfigSetOptions {
   /** The value to use until a valid document exists. */
   readonly default?: T;
@@ -59,6 +61,7 @@ const documentRules: Rules<ConfigDocument<unknown>> = {
   default: checkedLater,
 };
 
+/** A change of a configuration value. */
 export interface ConfigChange<T> {
   readonly value: T;
   /** The value that was delivered before this one. Intermediate values may have been skipped. */
@@ -69,6 +72,7 @@ export interface ConfigChange<T> {
   readonly reason: string | null;
 }
 
+/** Events of a `Config`. */
 export type ConfigEvents<T> = {
   /** `value` changed. */
   readonly change: readonly [ConfigChange<T>];

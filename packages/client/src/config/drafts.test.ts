@@ -447,23 +447,27 @@ function containers(value: unknown, of: Model, found: Container[] = []): Contain
 }
 
 const operations = fc.array(
-  fc.record({ where: fc.nat(), which: fc.nat(), what: fc.constantFrom('set', 'add', 'remove', 'reverse', 'replace') }),
+  fc.record({
+    where: fc.nat(),
+    which: fc.nat(),
+    action: fc.constantFrom('set', 'add', 'remove', 'reverse', 'replace'),
+  }),
   {
     maxLength: 5,
   },
 );
 
 /** Makes the same change to a value and to its model. */
-function operate([value, of]: Container, which: number, what: string, nth: number): void {
+function operate([value, of]: Container, which: number, action: string, nth: number): void {
   if (Array.isArray(value) && 'items' in of) {
     const at = which % Math.max(1, value.length);
-    if (what === 'reverse') {
+    if (action === 'reverse') {
       value.reverse();
       of.items.reverse();
-    } else if (what === 'add') {
+    } else if (action === 'add') {
       value.splice(at, 0, `new ${nth}`);
       of.items.splice(at, 0, `"new ${nth}"`);
-    } else if (what === 'replace') {
+    } else if (action === 'replace') {
       value.splice(at, 1, { id: nth + 700, name: 'new' });
       of.items.splice(at, 1, {
         members: [
@@ -472,21 +476,21 @@ function operate([value, of]: Container, which: number, what: string, nth: numbe
         ],
       });
     } else if (value.length > 0) {
-      value.splice(at, 1, ...(what === 'set' ? [nth + 70] : []));
-      of.items.splice(at, 1, ...(what === 'set' ? [`${nth + 70}`] : []));
+      value.splice(at, 1, ...(action === 'set' ? [nth + 70] : []));
+      of.items.splice(at, 1, ...(action === 'set' ? [`${nth + 70}`] : []));
     }
   } else if ('members' in of) {
     const seen = of.members.filter(([name]) => !unknown.test(name));
     const member = seen[which % Math.max(1, seen.length)];
-    if (what === 'add') {
+    if (action === 'add') {
       Reflect.set(value, `new ${nth}`, [nth]);
       of.members.push([`new ${nth}`, { items: [`${nth}`] }]);
     } else if (member?.[1] === '"new"') {
       // Keep this marker, or a new element could become equal to a stored one.
-    } else if (member !== undefined && what === 'remove') {
+    } else if (member !== undefined && action === 'remove') {
       Reflect.deleteProperty(value, member[0]);
       of.members.splice(of.members.indexOf(member), 1);
-    } else if (member !== undefined && what === 'set') {
+    } else if (member !== undefined && action === 'set') {
       Object.defineProperty(value, member[0], {
         value: nth + 70,
         enumerable: true,
@@ -528,10 +532,10 @@ test('random edits either match the model or are rejected', (context) => {
         let written: string;
         try {
           written = edit(text, (now) => {
-            for (const [nth, { what, where, which }] of changes.entries()) {
+            for (const [nth, { action, where, which }] of changes.entries()) {
               const all = containers(now, expected);
               const chosen = all[where % Math.max(1, all.length)];
-              if (chosen !== undefined) operate(chosen, which, what, nth);
+              if (chosen !== undefined) operate(chosen, which, action, nth);
             }
             return isCopied ? spread(now) : now;
           });
@@ -546,6 +550,6 @@ test('random edits either match the model or are rejected', (context) => {
     ),
     { numRuns: runs },
   );
-  context.diagnostic(`refused: ${JSON.stringify(rejected)} of ${runs}`);
+  context.diagnostic(`rejected: ${JSON.stringify(rejected)} of ${runs}`);
   assert.equal(rejected.inPlace < runs / 50 && rejected.copied < runs / 10, true, JSON.stringify(rejected));
 });

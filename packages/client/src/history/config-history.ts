@@ -17,6 +17,7 @@ export async function configHistory(client: Client, name: string, options: Histo
   return keyHistory(client, documentKey(name), options);
 }
 
+/** Options for `configDiff`. */
 export interface ConfigDiffOptions extends CallOptions {
   /** The older revision. Default: the revision just before the version at `to` was written. */
   readonly from?: Revision;
@@ -30,6 +31,7 @@ const diffRules: Rules<ConfigDiffOptions> = {
   to: needsValue(revisionNumber),
 };
 
+/** The result of `configDiff`. */
 export interface ConfigDiff {
   /** The revisions that wrote the two versions. `null` where the document did not exist. */
   readonly from: Revision | null;
@@ -68,6 +70,7 @@ function toComparableText(entry: Entry | null): string | null {
   return toExactText(value) ?? `data:;base64,${btoa(Array.from(value, (byte) => String.fromCharCode(byte)).join(''))}`;
 }
 
+/** Options for `rollbackConfig`. */
 export interface RollbackOptions extends WriteOptions {
   /** The revision whose version to restore. */
   readonly to: Revision;
@@ -81,6 +84,7 @@ const rollbackRules: Rules<RollbackOptions> = {
   schema: standardSchema,
 };
 
+/** The result of a successful rollback. */
 export interface RolledBack {
   readonly ok: true;
   /** The document's current revision. */

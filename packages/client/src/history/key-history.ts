@@ -6,6 +6,7 @@ import { checkClient, getInternals } from '../client-handle.ts';
 import { type Entry, toEntryOrNull } from '../keys/entry.ts';
 import { formatKey, type Key, type KeySpace } from '../keys/key-space.ts';
 
+/** One write or deletion of a key. */
 export interface KeyRevision {
   readonly revision: Revision;
   /** The written entry, or `null` for a deletion. */
@@ -16,6 +17,7 @@ export interface KeyRevision {
   readonly wallTimeMs: number | null;
 }
 
+/** One page of a key's history. */
 export interface KeyHistory {
   /** Newest first. */
   readonly revisions: readonly KeyRevision[];
@@ -25,6 +27,7 @@ export interface KeyHistory {
   readonly compacted: Revision | null;
 }
 
+/** Options for `keyHistory` and `configHistory`. */
 export interface HistoryOptions extends CallOptions {
   /** Maximum number of revisions, 1 to 1,000. Default: 20. */
   readonly limit?: number;

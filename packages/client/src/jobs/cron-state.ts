@@ -30,6 +30,7 @@ export interface CronState {
   readonly running: (RunStart & { readonly firing: Date }) | null;
 }
 
+/** A finished run of a scheduled job. */
 export type CronRun = JobOutcome & {
   /** The scheduled time of the run. */
   readonly firing: Date;

@@ -275,7 +275,7 @@ test('a firing recorded far in the future is reported, and resetCron repairs it'
   const started = { by: 'one ahead', fence: 1, attempt: 1, startedAt: ahead, firing: ahead };
   await client.put('jobs/cron/job', JSON.stringify({ last: ahead, running: started }));
   let polls = 0;
-  network.filters.refuse = ({ type }) => {
+  network.filters.reject = ({ type }) => {
     if (type === 'query') polls += 1;
     return null;
   };

@@ -39,11 +39,13 @@ export type CatchUp =
   /** Run each of them in order. */
   | 'all';
 
+/** The argument of a scheduled job function. */
 export interface CronContext extends JobContext {
   /** The scheduled time of this run. It is the same on every instance and attempt. */
   readonly firing: Date;
 }
 
+/** Options for `cron`. */
 export interface CronOptions {
   /** Default: `none`. */
   readonly catchUp?: CatchUp;
@@ -67,6 +69,7 @@ export interface CronOptions {
   readonly onError?: (error: unknown) => void;
 }
 
+/** Options for `CronHandle.runs`. */
 export interface RunsOptions extends CallOptions {
   /** Maximum number of runs to return. Default: 100. */
   readonly limit?: number;

@@ -26,6 +26,7 @@ const defaultMaxAttempts = 5;
 
 export type OnceContext = JobContext;
 
+/** Options for `once`. */
 export interface OnceOptions extends CallOptions {
   /** Milliseconds until another instance takes over from a crashed one. Default: 15,000. */
   readonly ttlMs?: number;
@@ -45,6 +46,7 @@ const onceRules: Rules<OnceOptions> = {
   maxAttempts: integer(1),
 };
 
+/** The result of `once`. */
 export type OnceOutcome = JobOutcome & {
   /** Whether this call ran the job. */
   readonly ran: boolean;

@@ -29,6 +29,7 @@ const listRules: Rules<ListOptions> = {
   countOnly: boolean,
 };
 
+/** The result of awaiting `Client.list`. */
 export interface List<E extends KeyEntry = Entry> {
   /** The revision at which all entries were read. */
   readonly revision: Revision;

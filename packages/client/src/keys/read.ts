@@ -5,6 +5,7 @@ import type { ClientCore } from '../client-core.ts';
 import { type Entry, toEntryOrNull } from './entry.ts';
 import { formatKey, type Key, type KeySpace } from './key-space.ts';
 
+/** Options that every read accepts. */
 export interface ReadOptions extends CallOptions {
   /**
    * `linearizable`, the default, sees every acknowledged write. `local` reads the connected member's state, which works
@@ -15,6 +16,7 @@ export interface ReadOptions extends CallOptions {
   readonly revision?: Revision;
 }
 
+/** Options for a conditional `Client.get`. */
 export interface ReadSinceOptions extends CallOptions {
   /** The revision of the caller's copy: the entry's `modRevision`, or the `revision` of an earlier read. */
   readonly ifModifiedSince: Revision;
@@ -27,6 +29,7 @@ export const readRules: Rules<ReadOptions> = {
 };
 const getRules: Rules<ReadOptions & ReadSinceOptions> = { ...readRules, ifModifiedSince: revisionNumber };
 
+/** The result of `Client.read`. */
 export interface ReadResult {
   readonly entry: Entry | null;
   /** The revision that was read. */

@@ -86,6 +86,7 @@ export type TxnResults<Steps extends readonly TxnStep[]> = {
   readonly [At in keyof Steps]: TxnStepResult<Steps[At]>;
 };
 
+/** The conditions and steps of a transaction. */
 export interface TxnRequest<Then extends readonly TxnStep[], Else extends readonly TxnStep[]> {
   /** The conditions. If there are none, `then` runs. */
   readonly if?: readonly TxnCompare[];

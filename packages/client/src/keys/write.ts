@@ -10,6 +10,7 @@ import { type Entry, toEntry, toEntryOrNull } from './entry.ts';
 import { formatKey, type Key, type KeySpace, type Selector } from './key-space.ts';
 import { rangeOperation } from './read.ts';
 
+/** Options for `Client.put`. */
 export interface PutOptions extends WriteOptions {
   /** Deletes the key when this session ends. */
   readonly session?: Session;
@@ -29,6 +30,7 @@ const putRules: Rules<PutOptions> = {
   previous: boolean,
 };
 
+/** The result of a successful put. */
 export interface PutDone {
   readonly ok: true;
   /** The revision of this write. */
@@ -46,6 +48,7 @@ export interface CompareLost {
   readonly current: Entry | null;
 }
 
+/** Options for `Client.delete`. */
 export interface DeleteOptions extends WriteOptions {
   /** Deletes only if the key's `modRevision` equals this value. Requires a single key. */
   readonly ifRevision?: Revision;
@@ -55,6 +58,7 @@ export interface DeleteOptions extends WriteOptions {
 
 const deleteRules: Rules<DeleteOptions> = { ...writeRules, ifRevision: needsValue(revisionNumber), previous: boolean };
 
+/** The result of a successful delete. */
 export interface DeleteDone {
   readonly ok: true;
   readonly revision: Revision;

@@ -16,9 +16,9 @@ export interface ConnectionEnd {
   /**
    * - `broken`: the network or the member's process failed. Reconnecting to the same address may work at once.
    * - `left`: the client gave up on the member, or the member sent a goodbye. Other members are tried first.
-   * - `refused`: this address will reject every further attempt too.
+   * - `rejected`: this address will reject every further attempt too.
    */
-  readonly kind: 'broken' | 'left' | 'refused';
+  readonly kind: 'broken' | 'left' | 'rejected';
   readonly reason: string;
   /** The error that the member sent, or its violation of the protocol. `null` if there is none. */
   readonly error: ProtocolError | null;
@@ -35,7 +35,7 @@ export function endByClient(reason: string, retryAfterMs = 0): ConnectionEnd {
 const permanentErrors: ReadonlySet<string> = new Set(['INVALID_ARGUMENT', 'UNSUPPORTED_VERSION']);
 
 function endByError(error: ProtocolError, retryAfterMs: number): ConnectionEnd {
-  return { kind: permanentErrors.has(error.code) ? 'refused' : 'left', reason: error.message, error, retryAfterMs };
+  return { kind: permanentErrors.has(error.code) ? 'rejected' : 'left', reason: error.message, error, retryAfterMs };
 }
 
 export interface ConnectionListener {
@@ -71,7 +71,7 @@ export class Connection {
       opened: () => this.#opened(),
       received: (frame) => this.#received(frame),
       closed: (reason, isPermanent = false) => {
-        this.end({ kind: isPermanent ? 'refused' : 'broken', reason, error: null, retryAfterMs: 0 });
+        this.end({ kind: isPermanent ? 'rejected' : 'broken', reason, error: null, retryAfterMs: 0 });
       },
     });
   }

@@ -35,7 +35,7 @@ export interface NextAddress {
 
 /**
  * Decides which address to try next. The address of a connection that broke comes first, because only it is known to
- * work from here: behind a tunnel or a load balancer, the addresses that members advertise may never answer. All others
+ * work from here: behind a tunnel or a load balancer, the addresses that members advertise may be blocked. All others
  * follow in an order that is random for each client, so that the clients of a dead member spread over the other
  * members.
  */
@@ -146,7 +146,7 @@ export class Endpoints {
 
   /** Whether every address has rejected this client permanently. */
   get areAllRejecting(): boolean {
-    return this.#addresses.every(({ failure }) => failure?.kind === 'refused');
+    return this.#addresses.every(({ failure }) => failure?.kind === 'rejected');
   }
 
   #rank(address: Address): number {

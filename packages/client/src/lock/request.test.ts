@@ -47,7 +47,7 @@ function rejectOperations(
   times = 1,
 ): { readonly sent: number } {
   const counted = { sent: 0 };
-  network.filters.refuse = (message) => {
+  network.filters.reject = (message) => {
     if (message.type !== 'mutate' || decodeOperation(message.operation).type !== type) return null;
     return ++counted.sent <= times ? { code, message: 'not now', outcome: 'unknown', details: {} } : null;
   };
@@ -126,7 +126,7 @@ test('a hold that is not confirmed in time is canceled, although its session sta
   const session = await client.session({ ttlMs: 1_500 });
   const lock = await client.lock('held', { session });
   // Writes renew the session but do not confirm its holds.
-  network.filters.refuse = ({ type }) =>
+  network.filters.reject = ({ type }) =>
     type === 'keepalive' ? { code: 'UNAVAILABLE', message: 'not now', outcome: 'not-applied', details: {} } : null;
   await until(async () => {
     await client.put('mine', 'x', { session });

@@ -14,6 +14,7 @@ import { applyEvents, diffEntries, type MirrorChange } from './change.ts';
 import { type Draft, SortedEntries } from './sorted-entries.ts';
 import { type MirrorListOptions, type MirrorView, nameRange, View } from './view.ts';
 
+/** Options for `Client.mirror`. */
 export interface MirrorOptions extends CallOptions {
   /**
    * Memory limit in bytes, including overhead. A mirror that exceeds it ends with `LIMIT_EXCEEDED`. Default: 64 MiB.
@@ -23,6 +24,7 @@ export interface MirrorOptions extends CallOptions {
 
 const mirrorRules: Rules<MirrorOptions> = { ...callRules, maxBytes: integer(1) };
 
+/** Events of a `Mirror`. */
 export type MirrorEvents = {
   /** The mirror changed. It already shows the new state when the listener runs. */
   readonly change: readonly [MirrorChange];

@@ -20,6 +20,7 @@ export interface MirrorView extends Iterable<Entry> {
   list(selector?: Selector, options?: MirrorListOptions): Entry[];
 }
 
+/** Options for `MirrorView.list`. */
 export interface MirrorListOptions {
   /** Maximum number of entries. Default: no limit. */
   readonly limit?: number;

@@ -279,7 +279,7 @@ const full: ErrorBody = {
 test('a permanent failure to open a session reaches the caller without a retry', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
-  network.filters = { refuse: ({ type }) => (type === 'sessionOpen' ? full : null) };
+  network.filters = { reject: ({ type }) => (type === 'sessionOpen' ? full : null) };
   const rejected = { code: 'LIMIT_EXCEEDED', message: full.message, outcome: 'not-applied', details: full.details };
   await assert.rejects(client.put('k', 'v'), rejected);
   await assert.rejects(client.lock('l'), rejected);

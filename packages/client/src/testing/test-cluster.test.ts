@@ -55,8 +55,8 @@ test('a client in a minority partition cannot write until the partition heals', 
   const client = await one.connect();
   const { leader } = cluster;
   cluster.partition([leader ?? 0, one]);
-  const refused = await client.put('k', 'lost', { timeoutMs: 20_000 }).catch((error: unknown) => error);
-  assert.ok(ConclaveError.is(refused), String(refused));
+  const failure = await client.put('k', 'lost', { timeoutMs: 20_000 }).catch((error: unknown) => error);
+  assert.ok(ConclaveError.is(failure), String(failure));
   await other.put('k', 'kept');
   assert.notEqual(cluster.leader, leader);
   cluster.heal();

@@ -6,6 +6,7 @@ import { Connection } from './connection.ts';
 import { type TestProcess, TestProcessHandle } from './test-process.ts';
 import { Timeline } from './timeline.ts';
 
+/** Options for `createTestCluster`. */
 export interface TestClusterOptions {
   /** Number of members, 1 to 7. Default: 3. */
   readonly members?: number;

@@ -3,6 +3,7 @@ import { type Entry, type KeyEntry, toEntry, toEntryOrNull } from '../keys/entry
 import type { KeySpace } from '../keys/key-space.ts';
 import { toText } from '../text.ts';
 
+/** A key was created or replaced. */
 export interface PutEvent<E extends KeyEntry = Entry> {
   readonly type: 'put';
   readonly key: string;
@@ -11,6 +12,7 @@ export interface PutEvent<E extends KeyEntry = Entry> {
   readonly previous: Entry | null;
 }
 
+/** A key was deleted. */
 export interface DeleteEvent {
   readonly type: 'delete';
   readonly key: string;
@@ -53,6 +55,7 @@ export interface ProgressBatch {
   readonly revision: Revision;
 }
 
+/** One item of a watch. Use `type` to tell the kinds apart. */
 export type WatchBatch<E extends KeyEntry = Entry> = SnapshotBatch<E> | EventsBatch<E> | ProgressBatch;
 
 /** The encoded events of one revision. They are decoded once for all watches that receive them. */

@@ -20,6 +20,7 @@ import type { KeySpace, Selector } from '../keys/key-space.ts';
 import type { WatchBatch } from './batch.ts';
 import type { WatchStream } from './watch-stream.ts';
 
+/** Options for `Client.watch`. */
 export interface WatchOptions {
   /** The first revision to deliver. To resume a watch, pass the last processed revision plus one. Default: from now. */
   readonly from?: Revision;
