@@ -1,7 +1,5 @@
 // Data directories for the tests that damage them.
-
 import { cpSync, existsSync } from 'node:fs';
-// Data directories for the tests that damage them.
 import promises, { cp, mkdtemp, open, readdir, rm, stat } from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -34,11 +32,11 @@ export async function reopen(directory: string, options: Partial<OpenOptions> = 
 
 /** Copies an open directory, which gives the same files as kill -9 at this moment. */
 export async function killedCopy(directory: string): Promise<string> {
-  const copy = `${directory}-killed-${copies++}`;
+  const copy = `${directory}-killed-${killedCopies++}`;
   await cp(directory, copy, { recursive: true });
   return copy;
 }
-let copies = 0;
+let killedCopies = 0;
 
 /** Returns the newest non-empty file whose name contains `kind`, such as `.ldb`. */
 export async function newestFile(folder: string, kind: string): Promise<string> {

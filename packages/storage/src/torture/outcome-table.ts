@@ -270,10 +270,10 @@ export function readDocument(): string {
   return readFileSync(document, 'utf8');
 }
 
-export function tableIn(text: string): string {
-  return text.slice(text.indexOf(begin) + begin.length, text.indexOf(end));
+export function tableIn(markdown: string): string {
+  return markdown.slice(markdown.indexOf(begin) + begin.length, markdown.indexOf(end));
 }
 
-export function withTable(text: string, table: string): string {
-  return text.slice(0, text.indexOf(begin) + begin.length) + table + text.slice(text.indexOf(end));
+export function withTable(markdown: string, table: string): string {
+  return markdown.slice(0, markdown.indexOf(begin) + begin.length) + table + markdown.slice(markdown.indexOf(end));
 }
