@@ -37,7 +37,7 @@ catalog:
   sorted-btree: 2.1.0
   tsx: 4.23.15
   turbo: 2.11.11
-  typescript: 7.0.2
+  typescript: 7.1.2
   uplot: 1.6.32
   vite: 8.4.3
   ws: 8.23.0

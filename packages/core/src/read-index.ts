@@ -48,7 +48,7 @@ function startRound(raft: Raft): void {
 /**
  * Returns whether the leader and `member` form a quorum, as in a cluster of three. If so, the member's request confirms
  * leadership without a heartbeat round. Neither of them had voted in a later term when the reads began, so no later
- * leader could have committed anything by then. See docs/decisions/a-request-confirms.md.
+ * leader could have committed anything by then. See docs/decisions/follower-reads.md.
  */
 function isMajorityWith({ configuration, options }: Raft, member: MemberId): boolean {
   return reachedByQuorum(configuration, (voter) => (voter === options.id || voter === member ? 1 : 0)) > 0;
