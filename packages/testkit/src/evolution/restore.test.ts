@@ -67,7 +67,7 @@ test('restoring with a higher incarnation gives larger fences and a new cluster 
   assert.equal(first.incarnation, 2);
   assert.equal(again.revision, first.revision + 3 * revisionsPerIncarnation);
   assert.equal(new Set([first, again, other].map(({ clusterId }) => clusterId)).size, 3);
-  await assert.rejects(restore('low', { incarnation: 1 }), /incarnation 1: more than 1/);
+  await assert.rejects(restore('low', { incarnation: 1 }), /incarnation must be an integer from 2 /);
 });
 
 test('restoring a corrupt backup fails without initializing the directory', async () => {
