@@ -4,7 +4,7 @@ import { limits, type Outcome } from '@conclave/protocol';
 import { abortSignal, check, milliseconds, type Rules, shortText } from './argument.ts';
 import { bounds } from './bounds.ts';
 import type { Cancel, Environment } from './environment.ts';
-import { ConclaveError, cancelledError, timeoutError } from './error.ts';
+import { type ConclaveError, cancelledError, timeoutError } from './error.ts';
 
 /** Options that every call accepts as its last argument. */
 export interface CallOptions {

@@ -16,7 +16,7 @@ import {
 import type { Reply } from './exchange/request.ts';
 import { type ClientState, Link } from './link/link.ts';
 import { LivenessProbe } from './link/liveness-probe.ts';
-import { SessionIdentity } from './session/identity.ts';
+import type { SessionIdentity } from './session/identity.ts';
 import { Sessions } from './session/sessions.ts';
 import { SleepDetector } from './session/sleep-detector.ts';
 import { Watches } from './watch/watches.ts';

@@ -15,6 +15,6 @@ const ownCodes: Readonly<Record<Exclude<ConclaveErrorCode, ErrorCode>, true>> = 
 test('docs/errors.md describes every client-only error code', () => {
   const text = readFileSync(join(import.meta.dirname, '../../../docs/errors.md'), 'utf8');
   const section = text.split(/^#+ /m).find((part) => part.includes('- `CANCELLED`:')) ?? '';
-  const described = [...section.matchAll(/^- `(?<code>\w+)`:/gm)].map(({ groups }) => groups?.['code']);
+  const described = [...section.matchAll(/^- `(?<code>[A-Z_]+)`:/gm)].map(({ groups }) => groups?.['code']);
   assert.deepEqual(described, Object.keys(ownCodes));
 });

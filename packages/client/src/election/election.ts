@@ -1,7 +1,7 @@
 import { electionKey, type Fence, type LockName } from '@conclave/protocol';
 import { check, checkOptions, integer, object } from '../argument.ts';
 import { type CallOptions, callRules, signalRules, type WriteOptions, writeRules } from '../call.ts';
-import { ClientCore } from '../client-core.ts';
+import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
 import { type Entry, toEntryOrNull } from '../keys/entry.ts';
 import { KeySpace } from '../keys/key-space.ts';

@@ -21,7 +21,7 @@ import type { Deadline } from '../call.ts';
 import type { Environment } from '../environment.ts';
 import { asConclaveError, ConclaveError, cancelledError, clientClosedError } from '../error.ts';
 import { backoffMs } from '../link/endpoints.ts';
-import { Link, type LinkListener } from '../link/link.ts';
+import type { Link, LinkListener } from '../link/link.ts';
 import {
   DeadlineTimer,
   InFlightRequests,

@@ -11,8 +11,8 @@ import {
 } from '@conclave/protocol';
 import { type Deadline, onAbort } from '../call.ts';
 import type { Cancel, Environment } from '../environment.ts';
-import { ConclaveError, cancelledError, fromBody, timeoutError } from '../error.ts';
-import { RequestTrace } from './trace.ts';
+import { type ConclaveError, cancelledError, fromBody, timeoutError } from '../error.ts';
+import type { RequestTrace } from './trace.ts';
 
 /** A successful response. Times are monotonic milliseconds. */
 export interface Reply<R> {

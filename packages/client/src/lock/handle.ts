@@ -3,11 +3,11 @@
 import type { Fence, LockRequestId } from '@conclave/protocol';
 import { checkOptions, type Rule, type Rules } from '../argument.ts';
 import { type CallOptions, callRules, toDeadline, waitFor } from '../call.ts';
-import { ClientCore } from '../client-core.ts';
+import type { ClientCore } from '../client-core.ts';
 import type { Unsubscribe } from '../emitter.ts';
 import { ConclaveError } from '../error.ts';
-import { SessionIdentity } from '../session/identity.ts';
-import { type Guard, Hold, type HoldEvents } from './hold.ts';
+import type { SessionIdentity } from '../session/identity.ts';
+import type { Guard, Hold, HoldEvents } from './hold.ts';
 import { type Conversion, convertLock, releaseLock } from './request.ts';
 
 /** A granted lock, permit or leadership. It is held until `signal` aborts. Disposing of it releases it. */

@@ -3,8 +3,8 @@ import type { Deadline } from '../call.ts';
 import { Emitter } from '../emitter.ts';
 import type { Environment } from '../environment.ts';
 import { ConclaveError } from '../error.ts';
-import { Exchange } from '../exchange/exchange.ts';
-import { SessionIdentity } from '../session/identity.ts';
+import type { Exchange } from '../exchange/exchange.ts';
+import type { SessionIdentity } from '../session/identity.ts';
 import { driftMarginMs } from '../session/liveness.ts';
 
 /** A transaction condition that is true only while a lock is held under this fence. Create one with `lock.guard()`. */

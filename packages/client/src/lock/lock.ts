@@ -16,10 +16,10 @@ import {
 } from '../argument.ts';
 import { bounds } from '../bounds.ts';
 import { type CallOptions, callRules, toDeadline } from '../call.ts';
-import { ClientCore } from '../client-core.ts';
+import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
 import { encode } from '../exchange/exchange.ts';
-import { type Key, KeySpace } from '../keys/key-space.ts';
+import type { Key, KeySpace } from '../keys/key-space.ts';
 import { getIdentity, type Session, sessionRule, ttlRule } from '../session/session.ts';
 import { toLatin1, toText } from '../text.ts';
 import {
@@ -32,7 +32,7 @@ import {
   SingleLockHandle,
   toHeldLocks,
 } from './handle.ts';
-import { Hold } from './hold.ts';
+import type { Hold } from './hold.ts';
 import { acquireReentrant } from './reentrant.ts';
 import { requestLock } from './request.ts';
 

@@ -13,12 +13,12 @@ import type {
   LockState,
 } from '@conclave/protocol';
 import { Condition, type Deadline, noDeadline } from '../call.ts';
-import { ClientCore } from '../client-core.ts';
+import type { ClientCore } from '../client-core.ts';
 import type { Environment } from '../environment.ts';
 import { asConclaveError, ConclaveError } from '../error.ts';
 import { encode, type RequestOptions, type ResultOf } from '../exchange/exchange.ts';
 import type { SequenceSlot } from '../exchange/request.ts';
-import { SessionIdentity } from '../session/identity.ts';
+import type { SessionIdentity } from '../session/identity.ts';
 import { type Guard, Hold, type LockPush, verifyGuards } from './hold.ts';
 
 /** The state of a lock request, and when the message that observed it was sent. */

@@ -6,13 +6,13 @@ import { asConclaveError, ConclaveError } from '../error.ts';
 import {
   type ControlOptions,
   type Encoded,
-  Exchange,
+  type Exchange,
   encode,
   type MutateOptions,
   type ResultOf,
 } from '../exchange/exchange.ts';
 import { type MutationSession, type Reply, RequestQueue, type SequenceSlot } from '../exchange/request.ts';
-import { GrantWaiter } from '../lock/request.ts';
+import type { GrantWaiter } from '../lock/request.ts';
 import { SessionLiveness } from './liveness.ts';
 
 export interface SessionOptions {

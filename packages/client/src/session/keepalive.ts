@@ -1,10 +1,10 @@
 import { keepaliveBatchMs, limits, wireLimits } from '@conclave/protocol';
 import type { Deadline } from '../call.ts';
 import type { Cancel, Environment } from '../environment.ts';
-import { Exchange } from '../exchange/exchange.ts';
-import { Hold, verifyGuards } from '../lock/hold.ts';
-import { SessionIdentity } from './identity.ts';
-import { SleepDetector } from './sleep-detector.ts';
+import type { Exchange } from '../exchange/exchange.ts';
+import { type Hold, verifyGuards } from '../lock/hold.ts';
+import type { SessionIdentity } from './identity.ts';
+import type { SleepDetector } from './sleep-detector.ts';
 
 /** Allows one keepalive to be lost without the session expiring. */
 const keepalivesPerTtl = 3;

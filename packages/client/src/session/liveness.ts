@@ -2,7 +2,7 @@ import { bounds } from '../bounds.ts';
 import { Emitter } from '../emitter.ts';
 import type { Clock, Environment } from '../environment.ts';
 import { ConclaveError } from '../error.ts';
-import { Hold } from '../lock/hold.ts';
+import type { Hold } from '../lock/hold.ts';
 
 /**
  * The state of a session. The last three states are final.

@@ -1,10 +1,10 @@
 import { limits } from '@conclave/protocol';
 import { checkOptions, integer, needsValue, object, type Rule, type Rules, shortText } from '../argument.ts';
 import { type CallOptions, callRules, toDeadline, waitFor } from '../call.ts';
-import { ClientCore } from '../client-core.ts';
+import type { ClientCore } from '../client-core.ts';
 import type { Unsubscribe } from '../emitter.ts';
 import { ConclaveError } from '../error.ts';
-import { SessionIdentity } from './identity.ts';
+import type { SessionIdentity } from './identity.ts';
 import type { SessionEvents, SessionState } from './liveness.ts';
 
 /** Options for `Client.session`. */

@@ -2,11 +2,11 @@ import { type MemberMessage, type SessionClaim, type Welcome, wireLimits } from 
 import { bounds } from '../bounds.ts';
 import type { Environment } from '../environment.ts';
 import { ConclaveError, clientClosedError } from '../error.ts';
-import { Exchange } from '../exchange/exchange.ts';
+import type { Exchange } from '../exchange/exchange.ts';
 import type { LinkListener } from '../link/link.ts';
 import { SessionIdentity, type SessionOptions } from './identity.ts';
 import { KeepaliveLoop } from './keepalive.ts';
-import { SleepDetector } from './sleep-detector.ts';
+import type { SleepDetector } from './sleep-detector.ts';
 
 /** All sessions of a client. Claims them on each new connection and routes the member's pushes to them. */
 export class Sessions implements LinkListener {
