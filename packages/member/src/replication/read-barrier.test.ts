@@ -63,7 +63,7 @@ test('stopping fails confirmed, unconfirmed and later callers', () => {
   barrier.wait((confirmed) => done.push(`requested ${confirmed}`));
   barrier.stop();
   barrier.wait((confirmed) => done.push(`late ${confirmed}`));
-  assert.deepEqual(done.toSorted(), ['requested false', 'late false', 'parked false']);
+  assert.deepEqual(done.toSorted(), ['late false', 'parked false', 'requested false']);
 });
 
 test('confirmedMs is the start of the latest round whose read index is applied', () => {
