@@ -10,7 +10,7 @@ export interface AttackRequest {
   readonly localAddress: string;
 }
 
-/** What an attack did, such as `{ connections: 12, requests: 2400 }`. */
+/** Counters of an attack, such as `{ connections: 12, requests: 2400 }`. */
 export type Counts = Readonly<Record<string, number>>;
 
 /** Progress message from the attacker process, sent several times per second and when the attack is over. */

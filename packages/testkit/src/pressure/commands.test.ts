@@ -206,7 +206,7 @@ test('two commands under one lock run in sequence with increasing fences', { tim
   const log = file('deploy');
   const end = gate('end of deploy');
   const source = `import { appendFileSync, existsSync } from 'node:fs';
-    const record = (what) => appendFileSync(${JSON.stringify(log)}, what + ' ' + process.env.CONCLAVE_LOCK + ' ' + process.env.CONCLAVE_FENCE + '\\n');
+    const record = (phase) => appendFileSync(${JSON.stringify(log)}, phase + ' ' + process.env.CONCLAVE_LOCK + ' ' + process.env.CONCLAVE_FENCE + '\\n');
     record('begin'); await ${end.passed}; record('end');`;
   const start = (): Child => conclave(['lock', 'deploy', ...endpoints, '--', ...script(source)]);
   await using one = start();
@@ -226,7 +226,7 @@ test('two commands under one lock run in sequence with increasing fences', { tim
     .split('\n')
     .map((line) => line.split(' '));
   assert.deepEqual(
-    lines.map(([what]) => what),
+    lines.map(([phase]) => phase),
     ['begin', 'end', 'begin', 'end'],
   );
   assert.ok(lines.every(([, name]) => name === 'deploy'));

@@ -12,15 +12,15 @@ before(async () => {
 });
 after(async () => cluster[Symbol.asyncDispose]());
 
-for (const [what, directions] of [
+for (const [symptom, directions] of [
   ['requests do not arrive', ['forward']],
   ['responses do not arrive', ['backward']],
   ['connections are silent', ['forward', 'backward']],
 ] satisfies [string, Direction[]][]) {
-  test(`a holder whose ${what} is notified before the next grant and then fenced off (consul#18271)`, {
+  test(`a holder whose ${symptom} is notified before the next grant and then fenced off (consul#18271)`, {
     timeout,
   }, async () => {
-    await using contest = await Contest.start(cluster, { kind: 'lock', subject: what, ttlMs: 1_500 });
+    await using contest = await Contest.start(cluster, { kind: 'lock', subject: symptom, ttlMs: 1_500 });
     const first = contest.startWorker('first');
     const old = await first.waitForUse();
     const second = contest.startWorker('second');

@@ -94,7 +94,7 @@ test('lease commands grant, show, renew and revoke a lease with its keys', { tim
   assert.ok(remainingMs > 0 && remainingMs <= ttlMs, `${remainingMs} ms are left`);
   assert.deepEqual(shown, { id, ttlMs, remainingMs, keys: 1, attached: [{ key: 'of/lease' }] });
   const { leases } = await json('lease', 'list');
-  const listed = (leases as { id: number; remainingMs: number }[]).find((one) => one.id === id);
+  const listed = (leases as { id: number; remainingMs: number }[]).find((lease) => lease.id === id);
   assert.deepEqual(listed, { id, ttlMs, remainingMs: listed?.remainingMs, keys: 1 });
   assert.ok((listed?.remainingMs ?? 0) > 0, 'the listed lease must have time remaining');
   assert.deepEqual(await json('lease', 'keepalive', `${id}`, '--once'), { id, ttlMs });
@@ -275,7 +275,7 @@ test('control characters in names and metadata are escaped in the output', { tim
   const line = await holder.line(/is held/, waitTimeoutMs);
   for (const text of [line, ...shown.map(({ stderr, stdout }) => `${stdout}\n${stderr}`)]) {
     assert.ok(
-      ['\u001b', '\u202e'].every((one) => !text.includes(one)),
+      ['\u001b', '\u202e'].every((character) => !text.includes(character)),
       JSON.stringify(text),
     );
     // In a multiline regex, ^ also matches after U+2028 and U+2029.

@@ -167,10 +167,10 @@ test('clients see no error while a cluster grows from one to five, replaces a me
   await load.waitForProgress(cluster);
   // A graceful removal logs no warning.
   assert.doesNotMatch(cluster.output(), /"level":40.*(in this|left the) cluster/);
-  const remaining = [3, 4, 5, 6].filter((one) => one !== leader);
+  const remaining = [3, 4, 5, 6].filter((memberId) => memberId !== leader);
   await cluster.discard(leader);
   await waitForVoters(cluster, remaining);
-  await load.verify(remaining.map((one) => cluster.endpoint(one)));
+  await load.verify(remaining.map((memberId) => cluster.endpoint(memberId)));
 });
 
 test('a member that was removed while down or has a wiped disk is rejected and logs why', {

@@ -24,7 +24,7 @@ test('killing the leader during grants keeps locks exclusive and leaks no grant'
       return LockContender.connect(load.recorder, { name, lock, endpoints: cluster.endpoints });
     }),
   );
-  const loops = Promise.all(contenders.map(async (one) => one.run(stopping.signal)));
+  const loops = Promise.all(contenders.map(async (contender) => contender.run(stopping.signal)));
   loops.catch(() => {});
   const waitForAllToAcquire = async (): Promise<void> => {
     const targets = contenders.map(({ holds }) => holds + 1);

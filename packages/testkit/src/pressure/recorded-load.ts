@@ -40,7 +40,7 @@ export class RecordedLoad implements AsyncDisposable {
       throw error;
     }
     const { signal } = load.#stopping;
-    load.#loops = Promise.all([...load.#keyClients, ...load.#contenders].map(async (one) => one.run(signal)));
+    load.#loops = Promise.all([...load.#keyClients, ...load.#contenders].map(async (client) => client.run(signal)));
     load.#loops.catch(() => {});
     return load;
   }
@@ -87,7 +87,7 @@ export class RecordedLoad implements AsyncDisposable {
     const keys = identities.map((identity) => `${keyPrefix}stranded/${id}/${identity}`);
     const writes = Promise.all(clients.map(async (client, index) => client.put(keys[index] ?? '', longTimeoutMs)));
     writes.catch(() => {});
-    const other = this.#cluster.ids.find((one) => one !== id) ?? id;
+    const other = this.#cluster.ids.find((member) => member !== id) ?? id;
     await using reader = await connect({ endpoints: [this.#cluster.endpoint(other)] });
     for (const key of keys) {
       await waitFor(
@@ -134,7 +134,7 @@ export class RecordedLoad implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stopping.abort();
     const clients = [...this.#keyClients, ...this.#stranded, ...this.#contenders, ...this.#watches];
-    const results = await Promise.allSettled(clients.map(async (one) => one.close()));
+    const results = await Promise.allSettled(clients.map(async (client) => client.close()));
     for (const proxy of this.#proxies.values()) await proxy[Symbol.asyncDispose]();
     await this.#loops.catch(() => {});
     this.recorder.close();

@@ -27,7 +27,7 @@ test('an election has one leader across full cluster restarts, and observers see
     waitFor(
       async () => {
         const leader = await election.leader();
-        const worker = [one, two].find((each) => each.hasUsed && each.fences.at(-1) === leader?.fence);
+        const worker = [one, two].find((candidate) => candidate.hasUsed && candidate.fences.at(-1) === leader?.fence);
         return worker === undefined ? null : leader?.fence;
       },
       waitTimeoutMs,
@@ -42,7 +42,7 @@ test('an election has one leader across full cluster restarts, and observers see
   const afterwards = await waitForLeaderFence();
   assert.ok(afterwards >= first);
   // This time the elected worker dies together with the cluster, so the other one must succeed it.
-  const leader = [one, two].find((each) => each.fences.at(-1) === afterwards) ?? one;
+  const leader = [one, two].find((candidate) => candidate.fences.at(-1) === afterwards) ?? one;
   const other = leader === one ? two : one;
   await Promise.all([leader.kill(), cluster.kill(...cluster.ids)]);
   for (const id of cluster.ids) cluster.run(id);

@@ -258,7 +258,7 @@ export class TestCluster implements AsyncDisposable {
     const paused = ids.map((id) => this.member(id).pause());
     return {
       [Symbol.dispose]: () => {
-        for (const one of paused) one[Symbol.dispose]();
+        for (const pause of paused) pause[Symbol.dispose]();
       },
     };
   }
@@ -335,7 +335,7 @@ export class TestCluster implements AsyncDisposable {
   }
 
   #spec(id: number): MemberSpec {
-    const spec = this.#specs.find((one) => one.id === id);
+    const spec = this.#specs.find((candidate) => candidate.id === id);
     if (spec === undefined) throw new Error(`there is no member ${id}`);
     return spec;
   }

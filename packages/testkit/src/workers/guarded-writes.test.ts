@@ -17,13 +17,13 @@ test('a history with each acknowledged write once, no rejected write and increas
   assert.deepEqual(checkGuardedWrites(puts, truth('3 a 1', '3 a 2', '7 b 1')), []);
 });
 
-for (const [what, puts, values, message] of [
+for (const [bug, puts, values, message] of [
   ['a lost write', [put('3 a 1', 'ok')], [], /acknowledged, but applied 0 times/],
   ['a duplicate write', [put('3 a 1', 'unknown')], ['3 a 1', '3 a 1'], /applied 2 times/],
   ['a rejected write that was applied', [put('3 a 1', 'fail')], ['3 a 1'], /rejected, but applied/],
   ['a lower fence after a higher one', [], ['7 b 1', '3 a 1'], /under fence 3 after fence 7/],
 ] as const) {
-  test(`${what} is reported`, () => {
+  test(`${bug} is reported`, () => {
     assert.match(checkGuardedWrites(puts, truth(...values)).join('\n'), message);
   });
 }
