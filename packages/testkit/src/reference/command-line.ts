@@ -8,7 +8,7 @@ export const commandLineFile: string = join(folder, 'cli.md');
 
 const head = [
   '# The command line',
-  'Generated from `--help` by `npm run reference`. The [CLI README](../../packages/cli/README.md) describes `--json`.',
+  'Generated from `--help` by `npm run reference`. See also the [notes on scripting](../../packages/cli/README.md#scripting).',
   'To pass an argument that starts with a dash, put it after `--`.',
   '## Exit codes',
 ].join('\n\n');
