@@ -106,16 +106,15 @@ export interface TableStyle {
 export function printTable(rows: readonly (readonly string[])[], { colors = {}, hasHeader }: TableStyle = {}): void {
   const escaped = rows.map((row) => row.map(escapeControls));
   const widths: number[] = [];
-  for (const row of escaped)
-    for (const [at, cell] of row.entries()) widths[at] = Math.max(widths[at] ?? 0, cell.length);
-  for (const [at, row] of escaped.entries()) {
+  for (const row of escaped) for (const [i, cell] of row.entries()) widths[i] = Math.max(widths[i] ?? 0, cell.length);
+  for (const [i, row] of escaped.entries()) {
     const line = row.map((cell, column) => {
       const padded = column === row.length - 1 ? cell : cell.padEnd(widths[column] ?? 0);
       const color = Object.hasOwn(colors, cell) ? colors[cell] : undefined;
       return color === undefined ? padded : colorize(color, padded);
     });
     const text = line.join('  ').trimEnd();
-    console.log(hasHeader === true && at === 0 ? colorize('dim', text) : text);
+    console.log(hasHeader === true && i === 0 ? colorize('dim', text) : text);
   }
 }
 

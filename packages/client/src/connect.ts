@@ -95,7 +95,7 @@ function checkEndpoints(endpoints: readonly string[]): void {
   check('endpoints', endpoints, array);
   if (endpoints.length === 0)
     throw new ConclaveError('INVALID_ARGUMENT', 'endpoints must have at least one URL, got none');
-  for (const [at, endpoint] of endpoints.entries()) check(`endpoints[${at}]`, endpoint, memberUrl);
+  for (const [i, endpoint] of endpoints.entries()) check(`endpoints[${i}]`, endpoint, memberUrl);
 }
 
 const memberUrl: Rule = {

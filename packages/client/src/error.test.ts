@@ -6,7 +6,7 @@ import type { ErrorCode } from '@conclave/protocol';
 import type { ConclaveErrorCode } from './error.ts';
 
 /** The type makes the compiler check that this list is complete. */
-const ownCodes: Readonly<Record<Exclude<ConclaveErrorCode, ErrorCode>, true>> = {
+const clientOnlyCodes: Readonly<Record<Exclude<ConclaveErrorCode, ErrorCode>, true>> = {
   LOCK_LOST: true,
   CANCELLED: true,
   CLIENT_CLOSED: true,
@@ -16,5 +16,5 @@ test('docs/errors.md describes every client-only error code', () => {
   const text = readFileSync(join(import.meta.dirname, '../../../docs/errors.md'), 'utf8');
   const section = text.split(/^#+ /m).find((part) => part.includes('- `CANCELLED`:')) ?? '';
   const described = [...section.matchAll(/^- `(?<code>[A-Z_]+)`:/gm)].map(({ groups }) => groups?.['code']);
-  assert.deepEqual(described, Object.keys(ownCodes));
+  assert.deepEqual(described, Object.keys(clientOnlyCodes));
 });

@@ -14,14 +14,14 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { fileCache } from './file-cache.ts';
 
-function file(context: TestContext): string {
-  const folder = mkdtempSync(join(tmpdir(), 'conclave-cache-'));
-  context.after(() => rmSync(folder, { recursive: true }));
-  return join(folder, 'below', 'limits.cache');
+function createCachePath(context: TestContext): string {
+  const directory = mkdtempSync(join(tmpdir(), 'conclave-cache-'));
+  context.after(() => rmSync(directory, { recursive: true }));
+  return join(directory, 'below', 'limits.cache');
 }
 
 test('the cache file holds the last save, is private to its owner, and leaves no temporary file', async (context) => {
-  const path = file(context);
+  const path = createCachePath(context);
   const cache = fileCache(path);
   assert.equal(await cache.load(), null);
   await cache.save('first');
@@ -32,22 +32,22 @@ test('the cache file holds the last save, is private to its owner, and leaves no
 });
 
 test('a truncated or corrupted cache file is rejected', async (context) => {
-  const path = file(context);
+  const path = createCachePath(context);
   const cache = fileCache(path);
   await cache.save('{"a":1}');
   const whole = readFileSync(path);
-  for (let at = 0; at < whole.length; at++) {
+  for (let i = 0; i < whole.length; i++) {
     const changed = Buffer.from(whole);
-    changed[at] = (changed[at] ?? 0) ^ 1;
-    for (const damaged of [changed, whole.subarray(0, at)]) {
+    changed[i] = (changed[i] ?? 0) ^ 1;
+    for (const damaged of [changed, whole.subarray(0, i)]) {
       writeFileSync(path, damaged);
-      await assert.rejects(cache.load(), { code: 'INVALID_ARGUMENT' }, `byte ${at}`);
+      await assert.rejects(cache.load(), { code: 'INVALID_ARGUMENT' }, `byte ${i}`);
     }
   }
 });
 
 test('a failed save keeps the old file', async (context) => {
-  const path = file(context);
+  const path = createCachePath(context);
   const cache = fileCache(path);
   await cache.save('first');
   // This cache's path is a directory.
@@ -58,7 +58,7 @@ test('a failed save keeps the old file', async (context) => {
 });
 
 test('saving through a symbolic link replaces its target and keeps the link', async (context) => {
-  const path = file(context);
+  const path = createCachePath(context);
   await fileCache(path).save('first');
   const link = join(path, '..', 'link.cache');
   symlinkSync(path, link);

@@ -137,7 +137,7 @@ export class TestNetwork {
       if (!open || silenced.toClient) return;
       const { replace, toClient: passes } = this.filters;
       const frame =
-        replace === undefined ? sent : encodeMemberFrame(decodeMemberFrame(sent).map((one) => replace(one)));
+        replace === undefined ? sent : encodeMemberFrame(decodeMemberFrame(sent).map((message) => replace(message)));
       if (passes !== undefined && !decodeMemberFrame(frame).every((message) => passes(message, connection))) {
         return connection.cut();
       }
@@ -213,6 +213,8 @@ export class TestNetwork {
     const incarnation = this.incarnations.get(memberId);
     if (incarnation === undefined) return frame;
     const messages = decodeMemberFrame(frame);
-    return encodeMemberFrame(messages.map((one) => (one.type === 'welcome' ? { ...one, incarnation } : one)));
+    return encodeMemberFrame(
+      messages.map((message) => (message.type === 'welcome' ? { ...message, incarnation } : message)),
+    );
   }
 }

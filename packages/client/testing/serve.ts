@@ -12,8 +12,8 @@ export async function serveCluster(): Promise<{ readonly cluster: TestCluster; s
   await Promise.all(servers.map((server) => once(server, 'listening')));
   const urls = servers.map((server) => `ws://127.0.0.1:${(server.address() as AddressInfo).port}`);
   const cluster = await TestCluster.start(3, urls);
-  servers.forEach((server, at) => {
-    server.on('connection', (socket) => attach(cluster, at + 1, socket));
+  servers.forEach((server, i) => {
+    server.on('connection', (socket) => attach(cluster, i + 1, socket));
   });
   return {
     cluster,

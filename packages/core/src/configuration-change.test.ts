@@ -54,7 +54,7 @@ test('an invalid change is rejected with a specific reason', () => {
   assert.equal(errorOf({ remove: ids(1, 2, 3) }), 'invalid-change: the change would leave no voters');
   const ten = { ...three, learners: ids(4, 5, 6, 7, 8, 9, 10) };
   assert.match(errorOf({ promote: ten.learners }, ten), /^invalid-change: at most 9 voters are allowed, got 10/);
-  const many = Array.from({ length: 31 }, (_, at) => (at + 20) as MemberId);
+  const many = Array.from({ length: 31 }, (_, i) => (i + 20) as MemberId);
   assert.match(errorOf({ addLearners: many }), /^invalid-change: at most 32 learners/);
   const joint = applyChange(three, { remove: ids(3) }) as Configuration;
   assert.equal(errorOf({ remove: ids(2) }, joint), 'invalid-change: the previous change is still in progress');

@@ -89,8 +89,8 @@ export class Durability {
   #invalidateAfter(index: Index): void {
     if (this.#durableIndex > index) this.#durableIndex = index;
     // `lastIndex` never decreases along the queue, so a plain append inspects only the newest job.
-    for (let at = this.#inFlight.length - 1; at >= 0; at--) {
-      const job = this.#inFlight[at];
+    for (let i = this.#inFlight.length - 1; i >= 0; i--) {
+      const job = this.#inFlight[i];
       if (job === undefined || job.lastIndex <= index) break;
       job.lastIndex = index;
     }

@@ -38,9 +38,9 @@ export class LogSize {
   /** Returns the first index of a suffix that fits in `maxBytes`. Entries not loaded at boot count as zero bytes. */
   firstWithin(maxBytes: number): Index {
     let bytes = 0;
-    for (let at = this.#spans.length - 1; at >= 0; at--) {
-      bytes += this.#spans[at]?.bytes ?? 0;
-      if (bytes > maxBytes) return this.#spans[at + 1]?.first ?? (Number.POSITIVE_INFINITY as Index);
+    for (let i = this.#spans.length - 1; i >= 0; i--) {
+      bytes += this.#spans[i]?.bytes ?? 0;
+      if (bytes > maxBytes) return this.#spans[i + 1]?.first ?? (Number.POSITIVE_INFINITY as Index);
     }
     return 1 as Index;
   }

@@ -166,7 +166,7 @@ export class RaftLog {
   commitTo(index: Index): void {
     if (index > this.lastIndex)
       fail(`commit index ${index} exceeds last index ${this.lastIndex}: the log lost entries`);
-    for (let at = this.#committed + 1; at <= index; at++) this.#backlogBytes += sizeOf(this.#inWindow(at as Index));
+    for (let i = this.#committed + 1; i <= index; i++) this.#backlogBytes += sizeOf(this.#inWindow(i as Index));
     if (index > this.#committed) this.#committed = index;
   }
 
@@ -174,7 +174,7 @@ export class RaftLog {
   takeCommitted(limit: Index): Entry[] {
     const end = Math.min(this.#committed, limit);
     const taken: Entry[] = [];
-    for (let at = this.#handedOut + 1; at <= end; at++) taken.push(this.#inWindow(at as Index));
+    for (let i = this.#handedOut + 1; i <= end; i++) taken.push(this.#inWindow(i as Index));
     if (end > this.#handedOut) this.#handedOut = end as Index;
     return taken;
   }
@@ -184,8 +184,8 @@ export class RaftLog {
     if (index <= this.base.index) return;
     if (index < this.#applied || index > this.#handedOut)
       fail(`applied index ${index} is outside the range handed out, ${this.#applied}..${this.#handedOut}`);
-    for (let at = this.#applied + 1; at <= index; at++) {
-      const bytes = sizeOf(this.#inWindow(at as Index));
+    for (let i = this.#applied + 1; i <= index; i++) {
+      const bytes = sizeOf(this.#inWindow(i as Index));
       this.#unappliedBytes -= bytes;
       this.#backlogBytes -= bytes;
     }

@@ -10,8 +10,8 @@ export interface RaftOptions {
   /** Maximum size of the entries in one append. A larger entry is sent by itself. */
   readonly maxAppendBytes: number;
   /** Maximum number of unacknowledged appends per peer. */
-  readonly maxInflightAppends: number;
-  readonly maxInflightBytes: number;
+  readonly maxInFlightAppends: number;
+  readonly maxInFlightBytes: number;
   /**
    * Bounds memory use when the disk or state machine stalls. A leader rejects proposals as overloaded once its
    * unapplied entries reach this size. A follower drops appends once its committed but unapplied entries exceed it.
@@ -46,8 +46,8 @@ export const defaultOptions = {
   electionMs: 1_000,
   heartbeatMs: 100,
   maxAppendBytes: 262_144,
-  maxInflightAppends: 64,
-  maxInflightBytes: 4_194_304,
+  maxInFlightAppends: 64,
+  maxInFlightBytes: 4_194_304,
   maxUnappliedBytes: 67_108_864,
   maxUnappliedEntries: 262_144,
   maxLogWindowBytes: 33_554_432,

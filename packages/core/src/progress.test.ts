@@ -7,7 +7,7 @@ import type { Index, MemberId } from './types.ts';
 const i = (index: number): Index => index as Index;
 /** The log of the leader. */
 const log = { base: i(0), last: i(20) };
-const options = { ...defaultOptions, id: 1 as MemberId, maxInflightAppends: 2, maxInflightBytes: 100 };
+const options = { ...defaultOptions, id: 1 as MemberId, maxInFlightAppends: 2, maxInFlightBytes: 100 };
 
 /** A peer that is known to hold everything up to `match`. */
 function replicating(match: number): Progress {

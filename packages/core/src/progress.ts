@@ -78,7 +78,7 @@ export class Progress {
     if (this.loading !== null) return false;
     if (this.state === 'probe') return !this.probeSent;
     if (this.state === 'snapshot') return false;
-    return this.#inFlight.length < options.maxInflightAppends && this.#inFlightBytes < options.maxInflightBytes;
+    return this.#inFlight.length < options.maxInFlightAppends && this.#inFlightBytes < options.maxInFlightBytes;
   }
 
   /** Returns whether to resend the probe instead of an empty append: it was lost, is small, or has been compacted. */

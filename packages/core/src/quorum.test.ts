@@ -24,7 +24,7 @@ function isMoreThanHalf(subset: readonly MemberId[], half: readonly MemberId[]):
 /** Lists all quorums by brute force, as a reference for the real implementation. */
 function quorums(configuration: Configuration): MemberId[][] {
   const all = votersOf(configuration);
-  const subsets = Array.from({ length: 2 ** all.length }, (_, bits) => all.filter((_member, at) => (bits >> at) & 1));
+  const subsets = Array.from({ length: 2 ** all.length }, (_, bits) => all.filter((_member, i) => (bits >> i) & 1));
   return subsets.filter(
     (subset) => isMoreThanHalf(subset, configuration.voters) && isMoreThanHalf(subset, configuration.votersOutgoing),
   );
@@ -59,7 +59,7 @@ test('any two quorums of one configuration have a member in common', () => {
   fc.assert(
     fc.property(configurations, (configuration) => {
       const all = quorums(configuration);
-      assert.ok(all.every((one) => all.every((other) => one.some((member) => other.includes(member)))));
+      assert.ok(all.every((quorum) => all.every((other) => quorum.some((member) => other.includes(member)))));
     }),
     { numRuns: 100 },
   );

@@ -184,7 +184,7 @@ test('proposals are batched into one append', () => {
 
 test('appends are split at maxAppendBytes and limited by the window', () => {
   const bytes = sizeOf(entriesOf([1])[0] as never);
-  const member = leaderOf({ options: { maxAppendBytes: 2 * bytes, maxInflightAppends: 2 } });
+  const member = leaderOf({ options: { maxAppendBytes: 2 * bytes, maxInFlightAppends: 2 } });
   accept(member, 2, 1);
   member.step({ type: 'propose', proposals: [1, 2, 3, 4, 5].map((id) => ({ id, data: new Uint8Array(2) })) });
   assert.deepEqual(appendsOf(member), [
@@ -210,7 +210,7 @@ test('a late rejection never moves next back to match (etcd-io/raft #52, #110, #
 });
 
 test('a heartbeat response recovers a lost append even when the window is full (etcd #14633)', () => {
-  const member = leaderOf({ options: { maxInflightAppends: 1 } });
+  const member = leaderOf({ options: { maxInFlightAppends: 1 } });
   accept(member, 2, 1);
   member.propose(1);
   member.outbox = [];

@@ -17,9 +17,9 @@ const run = (term: number, first: number): TermRun => ({ term: term as Term, fir
 
 /** Reference implementation: a linear scan. */
 function lastAtMost(terms: readonly number[], base: LogPosition, index: number, term: number): LogPosition {
-  for (let at = Math.min(index, base.index + terms.length); at > base.index; at--) {
-    const found = terms[at - base.index - 1] as number;
-    if (found <= term) return { index: at as Index, term: found as Term };
+  for (let i = Math.min(index, base.index + terms.length); i > base.index; i--) {
+    const found = terms[i - base.index - 1] as number;
+    if (found <= term) return { index: i as Index, term: found as Term };
   }
   return base;
 }
@@ -44,7 +44,7 @@ test('termAt matches an array model and returns null outside the log', () => {
       assert.equal(index.termAt(base.index), base.term);
       assert.equal(index.termAt((base.index - 1) as Index), null);
       assert.equal(index.termAt((index.last + 1) as Index), null);
-      terms.forEach((term, at) => assert.equal(index.termAt((base.index + 1 + at) as Index), term));
+      terms.forEach((term, i) => assert.equal(index.termAt((base.index + 1 + i) as Index), term));
     }),
   );
 });
@@ -92,7 +92,7 @@ test('any sequence of appends and truncations matches an array model', () => {
 
 test('a million entries of one term cost one run', () => {
   const index = indexOf([]);
-  for (let at = 0; at < 1_000_000; at++) index.append(3 as Term);
+  for (let i = 0; i < 1_000_000; i++) index.append(3 as Term);
   assert.deepEqual(index.runs, [{ term: 3, first: 1 }]);
 });
 

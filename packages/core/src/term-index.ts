@@ -74,7 +74,7 @@ export class TermIndex {
     assert(term !== null, `compaction index ${index} is outside the log`);
     this.#base = { index, term };
     const first = (index + 1) as Index;
-    const kept = this.#runs.filter((_run, at) => (this.#runs[at + 1]?.first ?? this.#last + 1) > first);
+    const kept = this.#runs.filter((_run, i) => (this.#runs[i + 1]?.first ?? this.#last + 1) > first);
     this.#runs = kept.map((run) => (run.first > first ? run : { term: run.term, first }));
   }
 

@@ -95,6 +95,6 @@ function stamp(value: Uint8Array, runId: Uint8Array, sequence: number): void {
 /** Returns the stamped sequence number, or `null` if this run did not write the value. */
 function readStamp(value: Uint8Array, runId: Uint8Array): number | null {
   if (value.length < bounds.minVerifiableBytes) return null;
-  if (!runId.every((byte, at) => value[at] === byte)) return null;
+  if (!runId.every((byte, i) => value[i] === byte)) return null;
   return new DataView(value.buffer, value.byteOffset).getFloat64(runId.length);
 }

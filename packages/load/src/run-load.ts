@@ -21,7 +21,7 @@ export async function runLoad(options: LoadOptions): Promise<LoadReport> {
   const clients: Client[] = [];
   try {
     // Connect sequentially, to fail fast if the cluster is unreachable.
-    for (let at = 0; at < settings.connections; at++) clients.push(await open());
+    for (let i = 0; i < settings.connections; i++) clients.push(await open());
     return await runPhases(clients, run, open, options);
   } finally {
     await Promise.all(clients.map(async (client) => client.close()));

@@ -15,7 +15,7 @@ export type Cancel = () => void;
 export interface Timers {
   /** Must not fire early, apart from rounding. */
   after(delayMs: number, run: () => void): Cancel;
-  /** Runs after all input that has already arrived was read, like `setImmediate`. */
+  /** Runs the callback after pending I/O has been processed, like `setImmediate`. */
   soon(run: () => void): void;
 }
 
@@ -48,7 +48,7 @@ export interface Logger {
 /**
  * An independent, ordered stream to a peer. Large transfers on one channel do not delay the others.
  *
- * - `control`: heartbeats, votes and acknowledgments
+ * - `control`: heartbeats, votes and acknowledgements
  * - `bulk`: log entries and forwarded writes
  * - `snapshot`: snapshot chunks
  */
@@ -73,7 +73,7 @@ export interface PeerTransport {
   /** Returns the size of the send buffer, or 0 if the peer is not connected. */
   bufferedBytes(to: MemberId, channel: Channel): number;
   /** Sets the peers to stay connected to, and closes the links to all others. */
-  reach(peers: readonly PeerRoute[]): void;
+  setPeers(peers: readonly PeerRoute[]): void;
 }
 
 /** A message-oriented connection to one client. */
@@ -83,7 +83,7 @@ export interface ClientSocket {
   readonly bufferedBytes: number;
   /** Remote IP address. Without it the client counts as local. */
   readonly address?: string | undefined;
-  /** Remote port. Connections with the same address and port share their limits. By default each has its own. */
+  /** Remote port. Connections with the same address and port share limits. If omitted, limits are not shared. */
   readonly port?: number | undefined;
   /** Stops reading from the socket. Frames that were already read may still be delivered. */
   pause(): void;
@@ -102,16 +102,16 @@ export interface ClientSocket {
  */
 export type Phase = 'queue' | 'forward' | 'commit' | 'apply';
 
-/** A completed request that its client traces. Times come from the member's monotonic clock. */
+/** A completed request that carried a trace context. Times come from the member's monotonic clock. */
 export interface TracedRequest {
   /** W3C trace context of the caller's span. It is not validated. */
   readonly traceparent: string;
   /** Type of the operation. */
   readonly type: string;
-  readonly beganMs: number;
+  readonly startedMs: number;
   readonly endedMs: number;
   /** Each phase ends when the next one begins. Empty for reads. */
-  readonly phases: readonly { readonly phase: Phase; readonly beganMs: number }[];
+  readonly phases: readonly { readonly phase: Phase; readonly startedMs: number }[];
   /** `null` if the request succeeded. */
   readonly code: ErrorCode | null;
 }

@@ -41,5 +41,10 @@ export {
   verifySnapshot,
   writeState,
 } from './replication/restore.ts';
-export { type CheckpointPace, defaultCheckpointPace, type MemberAddress, type MemberSettings } from './settings.ts';
+export {
+  defaultLeaseCheckpointSchedule,
+  type LeaseCheckpointSchedule,
+  type MemberAddress,
+  type MemberSettings,
+} from './settings.ts';
 export type { Stats } from './stats/stats.ts';

@@ -29,8 +29,8 @@ test('a write through any member is read through any other, and a watch sees it'
     onCompaction: 'error',
     creditBytes: 100_000,
   });
-  for (const [at, client] of clients.entries()) {
-    assert.deepEqual(await client.call(put(`k${at}`, `v${at}`)), { type: 'put', revision: at + 1, previous: null });
+  for (const [i, client] of clients.entries()) {
+    assert.deepEqual(await client.call(put(`k${i}`, `v${i}`)), { type: 'put', revision: i + 1, previous: null });
   }
   for (const client of clients) {
     const result = await client.call(get('k1'));

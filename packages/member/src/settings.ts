@@ -25,7 +25,7 @@ export interface MemberSettings {
   /** How much checkpointed log to keep for lagging members. Members that are further behind get a snapshot. */
   readonly keptLog?: { readonly entries: number; readonly bytes: number };
   /** For tests. */
-  readonly leaseCheckpoints?: CheckpointPace;
+  readonly leaseCheckpoints?: LeaseCheckpointSchedule;
   /** For tests. */
   readonly commands?: Commands;
   /** Process ID to show in the status, or `null` if there is none. */
@@ -38,7 +38,7 @@ export function raftOptions({ electionMs, heartbeatMs, id, keptLog }: MemberSett
 }
 
 /** Controls how often the leader writes remaining TTLs to the log (docs/decisions/lease-checkpoints.md). */
-export interface CheckpointPace {
+export interface LeaseCheckpointSchedule {
   /** Only leases with a longer TTL are checkpointed. */
   readonly aboveTtlMs: number;
   /** Interval while leadership is unstable. Otherwise a lease is checkpointed after half a TTL without renewal. */
@@ -47,7 +47,7 @@ export interface CheckpointPace {
   readonly quietAfterMs: number;
 }
 
-export const defaultCheckpointPace: CheckpointPace = {
+export const defaultLeaseCheckpointSchedule: LeaseCheckpointSchedule = {
   aboveTtlMs: 60_000,
   everyMs: 10_000,
   quietAfterMs: limits.maxTtlMs,
@@ -206,7 +206,7 @@ export const bounds = {
 
   // Leader
 
-  /** Minimum interval between transfer attempts of a leader with a low disk. Each attempt pauses writes. */
+  /** Minimum interval between transfer attempts of a leader that is low on disk space. Each attempt pauses writes. */
   lowDiskTransferIntervalMs: 10_000,
   /** Further expiries are delayed, but never dropped. */
   maxExpiriesPerSecond: 1_000,

@@ -4,7 +4,7 @@ import { StateMachine } from '@conclave/state-machine';
 import { TermDurations } from '../src/leader/cluster-clock.ts';
 import { ExpiryAlarm } from '../src/leader/expiry-alarm.ts';
 import { Lessor } from '../src/leader/lessor.ts';
-import type { CheckpointPace } from '../src/settings.ts';
+import type { LeaseCheckpointSchedule } from '../src/settings.ts';
 import { stubContext } from './stubs.ts';
 
 interface Timer {
@@ -23,7 +23,7 @@ interface Entry {
 
 export interface LeaseClusterOptions {
   readonly heartbeatMs: number;
-  readonly pace: CheckpointPace;
+  readonly pace: LeaseCheckpointSchedule;
   /** Maximum delay for confirming leadership and for committing an entry. */
   readonly delayMs: number;
   readonly prng: Prng;

@@ -23,7 +23,7 @@ import { openOutputFile } from './output-file.ts';
 
 const isRoot = process.getuid?.() === 0;
 
-async function newFolder(context: TestContext): Promise<string> {
+async function createDirectory(context: TestContext): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'conclave-output-'));
   context.after(async () => rm(folder, { recursive: true }));
   return folder;
@@ -37,7 +37,7 @@ async function write(path: string, ...parts: readonly string[]): Promise<boolean
 }
 
 test('a new file appears only on commit, with mode 0600', async (context) => {
-  const folder = await newFolder(context);
+  const folder = await createDirectory(context);
   const path = join(folder, 'new');
   await using file = await openOutputFile(path);
   await file.write(Buffer.from('a'));
@@ -50,7 +50,7 @@ test('a new file appears only on commit, with mode 0600', async (context) => {
 });
 
 test('without a commit, the old file stays and no temporary file is left', async (context) => {
-  const folder = await newFolder(context);
+  const folder = await createDirectory(context);
   const path = join(folder, 'old');
   await writeFile(path, 'old');
   {
@@ -62,7 +62,7 @@ test('without a commit, the old file stays and no temporary file is left', async
 });
 
 test('a replaced file keeps its mode and owner, and hard links keep the old content', async (context) => {
-  const folder = await newFolder(context);
+  const folder = await createDirectory(context);
   const path = join(folder, 'file');
   await writeFile(path, 'old');
   await chmod(path, 0o640);
@@ -77,7 +77,7 @@ test('a replaced file keeps its mode and owner, and hard links keep the old cont
 });
 
 test('a symbolic link is kept and its target is written, even if the target does not exist yet', async (context) => {
-  const folder = await newFolder(context);
+  const folder = await createDirectory(context);
   await mkdir(join(folder, 'there'));
   await symlink('there', join(folder, 'folder'));
   // Resolved relative to the link's real folder.
@@ -95,7 +95,7 @@ test('a symbolic link is kept and its target is written, even if the target does
 });
 
 test('a pipe is written through, and is still a pipe', async (context) => {
-  const folder = await newFolder(context);
+  const folder = await createDirectory(context);
   const path = join(folder, 'pipe');
   execFileSync('mkfifo', [path]);
   await symlink(path, join(folder, 'link'));
@@ -112,7 +112,7 @@ test('a pipe is written through, and is still a pipe', async (context) => {
 test('a device is written through, and is still a device', {
   skip: !isRoot && 'only root can create devices',
 }, async (context) => {
-  const folder = await newFolder(context);
+  const folder = await createDirectory(context);
   const path = join(folder, 'null');
   // Use a private device node, so that a bug cannot replace the real /dev/null.
   execFileSync('mknod', [path, 'c', '1', '3']);
@@ -122,7 +122,7 @@ test('a device is written through, and is still a device', {
 });
 
 test('a file descriptor is written at its current position', async (context) => {
-  const folder = await newFolder(context);
+  const folder = await createDirectory(context);
   const path = join(folder, 'redirected');
   await writeFile(path, 'before ');
   const descriptor = openSync(path, 'a');
@@ -135,7 +135,7 @@ test('a file descriptor is written at its current position', async (context) => 
 });
 
 test('a folder, a missing folder and a write-protected file are rejected, and nothing changes', async (context) => {
-  const folder = await newFolder(context);
+  const folder = await createDirectory(context);
   await mkdir(join(folder, 'folder'));
   await assert.rejects(write(join(folder, 'folder'), ''), { code: 'EISDIR' });
   await assert.rejects(write(join(folder, 'missing', 'file'), ''), { code: 'ENOENT' });
@@ -147,7 +147,7 @@ test('a folder, a missing folder and a write-protected file are rejected, and no
 });
 
 test('a path that ends with a separator is rejected', async (context) => {
-  const folder = await newFolder(context);
+  const folder = await createDirectory(context);
   await assert.rejects(openOutputFile(join(folder, 'backups/')), { code: 'EISDIR' });
   assert.deepEqual(await readdir(folder), []);
 });
@@ -155,7 +155,7 @@ test('a path that ends with a separator is rejected', async (context) => {
 test('a file that is a mount point, as in containers, is written in place', {
   skip: isRoot ? false : 'only root can mount',
 }, async (context) => {
-  const folder = await newFolder(context);
+  const folder = await createDirectory(context);
   const [source, mounted] = [join(folder, 'source'), join(folder, 'mounted')];
   await Promise.all([source, mounted].map(async (path) => writeFile(path, 'an older and longer text')));
   execFileSync('mount', ['--bind', source, mounted]);

@@ -103,7 +103,7 @@ class Replacement implements OutputFile {
       return overwrite(path, this.#temporary);
     }
     this.#state = 'renamed';
-    await syncFolder(dirname(path));
+    await syncDirectory(dirname(path));
   }
 
   /** Best effort: only root can change a file's owner. */
@@ -135,7 +135,7 @@ async function overwrite(path: string, source: string): Promise<void> {
 }
 
 /** Makes the new name durable. Some systems cannot open folders. */
-async function syncFolder(folder: string): Promise<void> {
+async function syncDirectory(folder: string): Promise<void> {
   const handle = await open(folder, 'r').catch(() => null);
   try {
     await handle?.sync();

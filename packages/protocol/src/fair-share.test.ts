@@ -28,7 +28,7 @@ test('greedy clients that compete end up with equal shares, and a third of the t
 
 test('successive greedy clients leave slots for latecomers', () => {
   const share = new FairShare(100_000);
-  const held = Array.from({ length: 100 }, (_, at) => takeAll(share, `client ${at}`));
+  const held = Array.from({ length: 100 }, (_, i) => takeAll(share, `client ${i}`));
   assert.deepEqual([held[0], held[1], held[2]], [50_000, 19_098, 9_318]);
   assert.equal(share.limit - share.taken, 538);
 });

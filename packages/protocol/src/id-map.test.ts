@@ -35,7 +35,7 @@ test('an IdMap behaves like a Map', () => {
 test('an IdMap keeps its entries while it grows and shrinks', () => {
   const map = new IdMap<number>();
   const count = 3_000;
-  for (let at = 1; at <= count; at++) map.set(at, -at);
+  for (let i = 1; i <= count; i++) map.set(i, -i);
   // 7 and 3,000 are coprime, so this visits every ID once, out of order.
   for (let step = 1; step <= count; step++) {
     const at = ((step * 7) % count) + 1;
@@ -59,7 +59,7 @@ test('deleted entries are not promoted to the old generation', () => {
   };
   // Promote the table itself, as happens on an idle connection.
   churn(inFlight, 1);
-  for (let at = 0; at < 3_000_000; at++) sink = [at, at, at, at, at];
+  for (let i = 0; i < 3_000_000; i++) sink = [i, i, i, i, i];
   const before = oldBytes();
   churn(300_000, inFlight + 1);
   // A `Map` promotes megabytes here.

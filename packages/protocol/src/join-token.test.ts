@@ -5,7 +5,7 @@ import { decodeJoinToken, encodeJoinToken } from './join-token.ts';
 const token = {
   clusterId: 'tëst→0123456789ab',
   member: 4,
-  secret: Uint8Array.from({ length: 16 }, (_, at) => 250 - at * 13),
+  secret: Uint8Array.from({ length: 16 }, (_, i) => 250 - i * 13),
   clientUrl: 'ws://10.0.0.4:7400',
   peerUrl: 'ws://10.0.0.4:7500',
   members: [{ id: 1, clientUrl: 'ws://10.0.0.1:7400', peerUrl: 'ws://10.0.0.1:7500' }],

@@ -193,7 +193,7 @@ test('a message in too many fragments closes its connection', async () => {
   await once(socket, 'open');
   socket.on('error', () => {});
   const closed = once(socket, 'close');
-  for (let at = 0; at <= bounds.maxMessageFragments; at++) socket.send(Buffer.of(1), { binary: true, fin: false });
+  for (let i = 0; i <= bounds.maxMessageFragments; i++) socket.send(Buffer.of(1), { binary: true, fin: false });
   assert.equal((await closed)[0], 1008);
   await assertStillServing();
 });

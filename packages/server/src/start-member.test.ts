@@ -107,7 +107,7 @@ for (const [who, subprotocol] of [
     const stopped = running.stop();
     await closeFrame;
     const late = new UnresponsiveClient(port, subprotocol);
-    for (const one of [half, late]) context.after(() => one.socket.destroy());
+    for (const connection of [half, late]) context.after(() => connection.socket.destroy());
     await Promise.all([half.upgrade(), late.upgrade()]);
     await stopped;
     await Promise.all([half.closed(), late.closed()]);

@@ -114,9 +114,9 @@ async function run(
     transport: {
       send: (to, channel, frame) => links.send(to, channel, frame),
       bufferedBytes: (to, channel) => links.bufferedBytes(to, channel),
-      reach: (members) => {
-        links.reach(members);
-        peers.reach(members);
+      setPeers: (members) => {
+        links.setPeers(members);
+        peers.setPeers(members);
       },
     },
     store: storage,

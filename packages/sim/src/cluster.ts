@@ -33,10 +33,10 @@ export function createCluster(
   trace: Trace,
   observers: readonly Observer[],
 ): Cluster {
-  const ids = Array.from({ length: settings.members }, (_, at) => (at + 1) as MemberId);
+  const ids = Array.from({ length: settings.members }, (_, i) => (i + 1) as MemberId);
   const { leaseReads, spares } = settings.membership;
   const initial = { ...configurationOf(ids), leaseReads };
-  const spareIds = Array.from({ length: spares }, (_, at) => (settings.members + at + 1) as MemberId);
+  const spareIds = Array.from({ length: spares }, (_, i) => (settings.members + i + 1) as MemberId);
   const deliver = (message: Message): void => {
     trace.record(scheduler.now, kindOf(message), message.from, message.to, message.term, () => describe(message));
     hosts[message.to - 1]?.enqueue({ type: 'message', message });
@@ -64,7 +64,7 @@ export function createCluster(
       electionMs: settings.electionMs,
       heartbeatMs: settings.heartbeatMs,
       maxAppendBytes: settings.maxAppendBytes,
-      maxInflightAppends: settings.maxInflightAppends,
+      maxInFlightAppends: settings.maxInFlightAppends,
       maxLogWindowBytes: settings.maxLogWindowBytes,
       maxUnappliedBytes: settings.maxUnappliedBytes,
       keptLogEntries: settings.snapshots.keptLogEntries,

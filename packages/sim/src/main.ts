@@ -112,8 +112,8 @@ async function runAll(first: number, count: number, options: RunOptions): Promis
   const began = performance.now();
   const outcomes: Outcome[] = [];
   await Promise.all(
-    Array.from({ length: workers }, async (_, at) => {
-      const share: Share = { first: first + at, last: first + count - 1, step: workers, ...options };
+    Array.from({ length: workers }, async (_, i) => {
+      const share: Share = { first: first + i, last: first + count - 1, step: workers, ...options };
       const worker = fork(bundle, [JSON.stringify(share)], { execArgv: workerFlags });
       worker.on('message', (outcome: Outcome) => outcomes.push(outcome));
       await new Promise<void>((resolve, reject) => worker.once('exit', () => resolve()).once('error', reject));

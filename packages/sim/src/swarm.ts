@@ -9,7 +9,7 @@ export interface Settings {
   readonly electionMs: number;
   readonly heartbeatMs: number;
   readonly maxAppendBytes: number;
-  readonly maxInflightAppends: number;
+  readonly maxInFlightAppends: number;
   readonly maxLogWindowBytes: number;
   readonly maxUnappliedBytes: number;
   readonly network: NetworkSettings;
@@ -119,7 +119,7 @@ export function settingsFor(seed: number, members: number | null, faultPhaseMs: 
     heartbeatMs,
     electionMs: heartbeatMs * (churn ? 3 : random.pick([3, 5, 10])),
     maxAppendBytes: random.pick(churn ? [1, 262_144] : [1, 200, 1_000, 262_144]),
-    maxInflightAppends: random.pick([1, 2, 8, 64]),
+    maxInFlightAppends: random.pick([1, 2, 8, 64]),
     maxLogWindowBytes: random.pick([1, 1_000, 33_554_432]),
     maxUnappliedBytes: random.pick([1, 4_000, 67_108_864]),
     network: {

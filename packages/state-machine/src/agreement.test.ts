@@ -212,8 +212,8 @@ function assertCompatible(holders: LockDescription['holders'], limit: number | n
 function* generateEntries(log: readonly Intent[], model: Model): Iterable<{ entry: LogEntry; outcome: ModelOutcome }> {
   const writer = new IntentWriter(model);
   let index = 0;
-  for (const one of log) {
-    const entry = writer.entry(one);
+  for (const item of log) {
+    const entry = writer.entry(item);
     index += 1;
     yield { entry, outcome: model.apply(index, entry.term, entry.command) };
   }
@@ -285,7 +285,8 @@ function compareLists(member: Member, model: Model): void {
     isSession: session !== null,
     metadata: session?.metadata ?? {},
     keys: model.entries.filter(({ lease }) => lease === id).length,
-    holds: model.requests.filter((one) => one.session === id && one.fence > 0 && one.delayMs === 0).length,
+    holds: model.requests.filter((request) => request.session === id && request.fence > 0 && request.delayMs === 0)
+      .length,
   }));
   assert.deepEqual(leases, { type: 'leases', leases: expected, more: false });
   for (const { id } of model.leases) {

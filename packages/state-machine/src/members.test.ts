@@ -71,7 +71,7 @@ test('the numbers of voters and learners are limited', () => {
   const member = seededMember(1);
   for (let id = 2; id <= limits.maxVoters; id++) member.do(add(`v${id}`));
   assertRejected(member, add('v0'), 'LIMIT_EXCEEDED', /maximum number of voters/);
-  for (let at = 0; at < limits.maxLearners; at++) member.do(add(`l${at}`, 'learner'));
+  for (let i = 0; i < limits.maxLearners; i++) member.do(add(`l${i}`, 'learner'));
   assertRejected(member, add('l-1', 'learner'), 'LIMIT_EXCEEDED', /maximum number of learners/);
   assertRejected(member, role(limits.maxVoters + 1, 'voter'), 'LIMIT_EXCEEDED', /maximum number of voters/);
 });
@@ -83,14 +83,14 @@ test('only a bounded number of removed members is kept', () => {
     member.do(add('again'));
     member.do(role(id, 'removed'));
   }
-  const ids = member.machine.membership().members.map((one) => one.member);
+  const ids = member.machine.membership().members.map((info) => info.member);
   assert.equal(ids.length, 1 + limits.maxRemovedMembers);
   assert.deepEqual(ids.slice(0, 2), [1, 2 + 5]);
   assert.deepEqual(member.do(role(2, 'removed')).response, { type: 'memberRole', changed: false });
   member.checkpoint();
   member.restart();
   assert.deepEqual(
-    member.machine.membership().members.map((one) => one.member),
+    member.machine.membership().members.map((info) => info.member),
     ids,
   );
 });
@@ -103,7 +103,7 @@ test('only the first seed counts, and membership changes before it are rejected'
   member.do({ type: 'memberSeed', members: [founder(2)] });
   const { members, nextMember } = member.machine.membership();
   assert.deepEqual(
-    members.map((one) => one.member),
+    members.map((info) => info.member),
     [1, 3],
   );
   assert.equal(nextMember, 4);

@@ -245,9 +245,9 @@ export function listMembers(state: State): MemberListResult {
 
 export function describeMembership(state: State): Membership {
   const { changedAt, leaseReads, level, nextMember } = state.cluster;
-  const members = describeMembers(state).map((one) => ({
-    ...one,
-    joinSecretHash: state.members.get(one.member)?.joinSecretHash ?? null,
+  const members = describeMembers(state).map((info) => ({
+    ...info,
+    joinSecretHash: state.members.get(info.member)?.joinSecretHash ?? null,
   }));
   return { nextMember, changedAt, leaseReads, level, members };
 }

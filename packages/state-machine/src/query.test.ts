@@ -13,7 +13,7 @@ const keyOf = (at: number): string => `k${String(at).padStart(5, '0')}`;
 /** Returns a member with enough keys that a full range takes several steps. */
 function populatedMember(count = keys): Member {
   const member = new Member();
-  for (let at = 0; at < count; at++) member.do(put(keyOf((at * 7) % count), `${at}`));
+  for (let i = 0; i < count; i++) member.do(put(keyOf((i * 7) % count), `${i}`));
   return member;
 }
 
@@ -59,10 +59,10 @@ test('an incremental query reads one revision despite concurrent writes', () => 
       let eventCount = 0;
       const next = (): void => applyEvent(member, events[eventCount++ % events.length]!);
       const expected = reads.map((query) => plain(member.machine.query(query)));
-      for (const [at, query] of reads.entries()) {
+      for (const [i, query] of reads.entries()) {
         // `revision` gets older with each query, because the writes accumulate.
         const { result, steps } = runInSteps(member, { ...query, revision } as Query, next);
-        assert.deepEqual(result, expected[at]);
+        assert.deepEqual(result, expected[i]);
         most = Math.max(most, steps);
         const present = txn([range(everything, { limit: 5 }), range(everything, { countOnly: true })]);
         const now = plain(member.machine.query(present));

@@ -6,7 +6,7 @@ import { sessionOpen } from './operations.ts';
 
 export function withSessions(count: number): Member {
   const member = new Member();
-  for (let at = 0; at < count; at++) member.do(sessionOpen(at));
+  for (let i = 0; i < count; i++) member.do(sessionOpen(i));
   return member;
 }
 
@@ -27,7 +27,9 @@ export function stateOf({ response }: Applied): { readonly state: string } {
 
 /** Returns the granted requests as `session:sequence`, in notification order. */
 export function granted({ notifications }: Applied): string[] {
-  return notifications.flatMap((one) => (one.type === 'granted' ? `${one.session}:${one.sequence}` : []));
+  return notifications.flatMap((notification) =>
+    notification.type === 'granted' ? `${notification.session}:${notification.sequence}` : [],
+  );
 }
 
 export function codeOf({ response }: Applied): string | null {

@@ -64,10 +64,11 @@ export function runOnLocks(model: Model, operation: LockOperation): Result | nul
     }
     case 'lockDelayEnd': {
       const { session, sequence } = operation;
-      const matches = (one: ModelRequest): boolean => one.session === session && one.sequence === sequence;
-      const delayed = model.requests.find((one) => matches(one) && one.delayMs > 0);
+      const matches = (candidate: ModelRequest): boolean =>
+        candidate.session === session && candidate.sequence === sequence;
+      const delayed = model.requests.find((candidate) => matches(candidate) && candidate.delayMs > 0);
       if (delayed === undefined || operation.term !== model.term) return null;
-      model.requests = model.requests.filter((one) => one !== delayed);
+      model.requests = model.requests.filter((candidate) => candidate !== delayed);
       grantWaiting(model);
       return null;
     }
@@ -138,7 +139,7 @@ function acquire(model: Model, operation: LockAcquire): LockState {
     order,
     value,
     lockDelayMs,
-    heldLocks: heldLocks.filter((one) => (model.request(session, one)?.fence ?? 0) > 0),
+    heldLocks: heldLocks.filter((candidate) => (model.request(session, candidate)?.fence ?? 0) > 0),
     upgrading: false,
     fence: 0,
     sinceWallMs: header!.wallTimeMs,
@@ -207,7 +208,7 @@ function convert(
   }
   if (claim.mode === 'exclusive') return 'held';
   if (hold.upgrading) return 'queued';
-  const sharing = model.occupants(name).filter((one) => one !== hold);
+  const sharing = model.occupants(name).filter((candidate) => candidate !== hold);
   if (sharing.length === 0) {
     hold.claims = [{ mode, name }];
     if (hasDeadlock(model)) {
@@ -221,7 +222,7 @@ function convert(
   const before = hold.heldLocks;
   hold.upgrading = true;
   hold.heldLocks = heldLocks.filter(
-    (one) => one !== hold.sequence && (model.request(hold.session, one)?.fence ?? 0) > 0,
+    (candidate) => candidate !== hold.sequence && (model.request(hold.session, candidate)?.fence ?? 0) > 0,
   );
   if (hasDeadlock(model)) {
     Object.assign(hold, { upgrading: false, heldLocks: before });
@@ -286,16 +287,25 @@ function grant(model: Model, request: ModelRequest): void {
  */
 function hasDeadlock(model: Model): boolean {
   const { requests } = model;
-  model.requests = requests.map((one) => ({ ...one, claims: one.claims.filter(({ mode }) => mode !== 'permits') }));
+  model.requests = requests.map((candidate) => ({
+    ...candidate,
+    claims: candidate.claims.filter(({ mode }) => mode !== 'permits'),
+  }));
   for (;;) {
     const present = model.requests;
     model.requests = present.filter(
-      (one) => one.delayMs === 0 && (isWaiting(one) || keepersOf(model, [one]).length > 0),
+      (candidate) =>
+        candidate.delayMs === 0 && (isWaiting(candidate) || blockingHoldersOf(model, [candidate]).length > 0),
     );
-    const next = model.requests.find((one) =>
-      one.upgrading ? model.occupants(one.claims[0]!.name).length === 1 : one.fence === 0 && isNext(model, one),
+    const next = model.requests.find((candidate) =>
+      candidate.upgrading
+        ? model.occupants(candidate.claims[0]!.name).length === 1
+        : candidate.fence === 0 && isNext(model, candidate),
     );
-    if (next !== undefined) model.requests = model.requests.flatMap((one) => (one === next ? afterGrant(one) : [one]));
+    if (next !== undefined)
+      model.requests = model.requests.flatMap((candidate) =>
+        candidate === next ? afterGrant(candidate) : [candidate],
+      );
     if (next !== undefined || model.requests.length < present.length) continue;
     model.requests = requests;
     return present.length > 0;
@@ -313,7 +323,7 @@ function isWaiting({ fence, upgrading }: ModelRequest): boolean {
 }
 
 /** Returns the waiting requests that keep one of these holds. */
-function keepersOf(model: Model, holds: readonly ModelRequest[]): ModelRequest[] {
+function blockingHoldersOf(model: Model, holds: readonly ModelRequest[]): ModelRequest[] {
   return model.requests.filter(({ fence, heldLocks, sequence, session, upgrading }) =>
     holds.some((hold) => {
       if (session !== hold.session || !(fence === 0 || upgrading)) return false;
@@ -397,7 +407,7 @@ function cancel(model: Model, sequence: number): 'queued' | 'held' | 'ended' {
     model.notifications.push(released(request));
     return 'held';
   }
-  model.requests = model.requests.filter((one) => one !== request);
+  model.requests = model.requests.filter((candidate) => candidate !== request);
   cacheFinalState(model, request, { state: 'cancelled' });
   model.notifications.push({ type: 'cancelled', session, sequence });
   grantWaiting(model);

@@ -47,7 +47,7 @@ export function runOnMembers(model: Model, operation: OnMembers): Result | null 
     }
     case 'memberRole': {
       const { member, role } = operation;
-      const known = model.members.find((one) => one.member === member);
+      const known = model.members.find((candidate) => candidate.member === member);
       const isGone = known === undefined ? member < model.nextMember : known.role === 'removed';
       if (role === 'removed' && isGone) return { type: 'memberRole', changed: false };
       const before = requireMember(model, member);
@@ -74,7 +74,7 @@ function replace(model: Model, before: ModelMember, after: ModelMember): boolean
   if (JSON.stringify(before) === JSON.stringify(after)) return false;
   setMembers(
     model,
-    model.members.map((one) => (one === before ? after : one)),
+    model.members.map((candidate) => (candidate === before ? after : candidate)),
     model.nextMember,
   );
   return true;
@@ -83,13 +83,13 @@ function replace(model: Model, before: ModelMember, after: ModelMember): boolean
 function setMembers(model: Model, members: readonly ModelMember[], next: number): void {
   const sorted = members.toSorted((a, b) => a.member - b.member);
   const kept = new Set(sorted.filter(({ role }) => role === 'removed').slice(-maxRemoved));
-  model.members = sorted.filter((one) => one.role !== 'removed' || kept.has(one));
+  model.members = sorted.filter((candidate) => candidate.role !== 'removed' || kept.has(candidate));
   model.nextMember = next;
   model.membersChangedAt = model.index;
 }
 
 function requireMember(model: Model, member: number): ModelMember {
-  const found = model.members.find((one) => one.member === member && one.role !== 'removed');
+  const found = model.members.find((candidate) => candidate.member === member && candidate.role !== 'removed');
   if (found === undefined) throw new ProtocolError('NOT_FOUND', '');
   return found;
 }

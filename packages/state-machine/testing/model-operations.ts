@@ -39,7 +39,9 @@ export function runInModel(model: Model, operation: Operation): Result | null {
     }
     case 'sessionAttach': {
       const sessions = operation.sessions.map(({ epoch, secretHash, session: id }) => {
-        const lease = model.leases.find((one) => one.id === id && one.session?.secret === hex(secretHash));
+        const lease = model.leases.find(
+          (candidate) => candidate.id === id && candidate.session?.secret === hex(secretHash),
+        );
         if (lease === undefined || lease.session === null || epoch <= lease.session.epoch)
           return { session: id, ttlMs: null };
         lease.session.epoch = epoch;
@@ -122,10 +124,10 @@ export function evaluateCompare(model: Model, compare: Compare): boolean {
 }
 
 function endLease(model: Model, id: number, cause: 'closed' | 'revoked' | 'expired'): void {
-  const lease = model.leases.find((one) => one.id === id)!;
+  const lease = model.leases.find((candidate) => candidate.id === id)!;
   endRequests(model, lease, cause);
   for (const { key } of model.entries.filter((entry) => entry.lease === id)) model.remove(key, 'lease');
-  model.leases = model.leases.filter((one) => one !== lease);
+  model.leases = model.leases.filter((candidate) => candidate !== lease);
   if (lease.session !== null) model.notifications.push({ type: 'sessionEnded', session: id, cause });
 }
 

@@ -173,7 +173,7 @@ export class Model {
 
   /** Returns a waiting or granted request. */
   request(session: number, sequence: number): ModelRequest | null {
-    const found = this.requests.find((one) => one.session === session && one.sequence === sequence);
+    const found = this.requests.find((request) => request.session === session && request.sequence === sequence);
     return found === undefined || found.delayMs > 0 ? null : found;
   }
 

@@ -156,8 +156,8 @@ export const contention: fc.Arbitrary<Intent[]> = fc
   .map((rest) => Array.from({ length: 6 }, () => openSession).concat(rest));
 
 const nestedClaims: readonly (readonly LockClaim[])[] = [
-  ...['x', 'y', 'z'].flatMap((one) =>
-    (['shared', 'shared', 'shared', 'exclusive'] as const).map((mode) => [{ mode, name: lock(one) }]),
+  ...['x', 'y', 'z'].flatMap((lockName) =>
+    (['shared', 'shared', 'shared', 'exclusive'] as const).map((mode) => [{ mode, name: lock(lockName) }]),
   ),
   ...[1, 3].map((count) => [{ mode: 'permits' as const, name: semaphore('s'), limit: 4, count }]),
   [
@@ -183,7 +183,7 @@ function listHolds(model: Model, session: number, skipped: number): readonly num
   const holds = model.requests.filter(
     (request) => request.session === session && request.fence > 0 && request.delayMs === 0,
   );
-  return holds.filter((_, at) => at !== skipped).map(({ sequence }) => sequence);
+  return holds.filter((_, i) => i !== skipped).map(({ sequence }) => sequence);
 }
 
 /** Five sessions that request more locks while keeping their holds, which often deadlocks. */

@@ -82,7 +82,7 @@ for (const count of [1_000, longest]) {
     const all = new Sessions();
     const first = all.open(1 + Math.ceil(count / perSession));
     all.do(first, acquire(lock('a')));
-    for (let at = 0; at < count; at++) all.do(first + 1 + Math.floor(at / perSession), share(lock('a')));
+    for (let i = 0; i < count; i++) all.do(first + 1 + Math.floor(i / perSession), share(lock('a')));
     return () => all.do(first, { type: 'lockRelease', sequence: 1, fence: 1, successor: null });
   });
 }
@@ -91,7 +91,7 @@ measure('acquire behind 9,500 waiters', () => {
   const all = new Sessions();
   const first = all.open(2 + longest / perSession);
   all.do(first, acquire(lock('a')));
-  for (let at = 0; at < longest; at++) all.do(first + 1 + Math.floor(at / perSession), acquire(lock('a')));
+  for (let i = 0; i < longest; i++) all.do(first + 1 + Math.floor(i / perSession), acquire(lock('a')));
   return () => all.do(first + 1, acquire(lock('a')));
 });
 
@@ -99,7 +99,7 @@ measure('revoke 9,500 shared holds', () => {
   const all = new Sessions();
   const first = all.open(2 + longest / perSession);
   all.do(first, acquire(lock('a')));
-  for (let at = 0; at < longest; at++) all.do(first + 1 + Math.floor(at / perSession), share(lock('a')));
+  for (let i = 0; i < longest; i++) all.do(first + 1 + Math.floor(i / perSession), share(lock('a')));
   all.do(first, { type: 'lockRelease', sequence: 1, fence: 1, successor: null });
   return () => all.do(first, { type: 'lockBreak', name: lock('a'), fence: 2, holder: null, now: false });
 });
@@ -112,10 +112,10 @@ for (const [locks, waiters] of [
   measure(`end of a session with ${locks} holds, ${waiters} shared waiters for each`, () => {
     const all = new Sessions();
     const first = all.open(2 + Math.ceil((locks * waiters) / perSession));
-    for (let at = 0; at < locks; at++) all.do(first, acquire(lock(`${at}`)));
+    for (let i = 0; i < locks; i++) all.do(first, acquire(lock(`${i}`)));
     let sent = 0;
     for (let each = 0; each < waiters; each++) {
-      for (let at = 0; at < locks; at++) all.do(first + 1 + Math.floor(sent++ / perSession), share(lock(`${at}`)));
+      for (let i = 0; i < locks; i++) all.do(first + 1 + Math.floor(sent++ / perSession), share(lock(`${i}`)));
     }
     return () => all.do(first, { type: 'sessionClose', session: first });
   });
@@ -125,18 +125,18 @@ measure('end of a session with 2,200 waits for one lock', () => {
   const all = new Sessions();
   const first = all.open(3);
   all.do(first, acquire(lock('a')));
-  for (let at = 0; at < 2_200; at++) all.do(first + 1, acquire(lock('a')));
+  for (let i = 0; i < 2_200; i++) all.do(first + 1, acquire(lock('a')));
   return () => all.do(first + 1, { type: 'sessionClose', session: first + 1 });
 });
 
 measure('end of a session with 75 waits for 64 locks each, ahead of 300 waiters', () => {
   const all = new Sessions();
-  const names = Array.from({ length: 64 }, (_, at): LockClaim => ({ mode: 'exclusive', name: lock(`${at}`) }));
+  const names = Array.from({ length: 64 }, (_, i): LockClaim => ({ mode: 'exclusive', name: lock(`${i}`) }));
   const shared = names.map(({ name }): LockClaim => ({ mode: 'shared', name }));
   const first = all.open(8);
   all.do(first, acquireAll(shared));
-  for (let at = 0; at < 75; at++) all.do(first + 1, acquireAll(names));
-  for (let each = 2; each < 6; each++) for (let at = 0; at < 75; at++) all.do(first + each, acquireAll(shared));
+  for (let i = 0; i < 75; i++) all.do(first + 1, acquireAll(names));
+  for (let each = 2; each < 6; each++) for (let i = 0; i < 75; i++) all.do(first + each, acquireAll(shared));
   return () => all.do(first + 1, { type: 'sessionClose', session: first + 1 });
 });
 
@@ -145,15 +145,14 @@ measure('release of a semaphore with 9,500 waiters', () => {
   const first = all.open(2 + longest / perSession);
   const limit = limits.maxPermits;
   all.do(first, permits(semaphore('a'), limit, limit));
-  for (let at = 0; at < longest; at++)
-    all.do(first + 1 + Math.floor(at / perSession), permits(semaphore('a'), 1, limit));
+  for (let i = 0; i < longest; i++) all.do(first + 1 + Math.floor(i / perSession), permits(semaphore('a'), 1, limit));
   return () => all.do(first, { type: 'lockRelease', sequence: 1, fence: 1, successor: null });
 });
 
 measure('1,024 compares on a lock with 9,500 holders', () => {
   const all = new Sessions();
   const first = all.open(2 + longest / perSession);
-  for (let at = 0; at < longest; at++) all.do(first + Math.floor(at / perSession), share(lock('a')));
+  for (let i = 0; i < longest; i++) all.do(first + Math.floor(i / perSession), share(lock('a')));
   const compares = Array.from(
     { length: limits.maxTxnCompares },
     () => ({ target: 'lock', name: lock('a'), fence: longest, holder: null }) as const,
@@ -166,26 +165,26 @@ measure('deadlock search', () => {
   const first = all.open(2 + longest / perSession);
   all.do(first + 1, acquire(lock('kept')));
   all.do(first, acquire(lock('a')));
-  for (let at = 0; at < longest; at++) all.do(first + 1 + Math.floor(at / perSession), acquire(lock('a')));
+  for (let i = 0; i < longest; i++) all.do(first + 1 + Math.floor(i / perSession), acquire(lock('a')));
   return () => all.do(first + 1, acquire(lock('a'), { heldLocks: [1] }));
 });
 
 measure('end of a lease with 10,000 keys', () => {
   const { member } = new Sessions();
   member.do({ type: 'leaseGrant', ttlMs: 1_000 });
-  for (let at = 0; at < limits.maxChangesPerEntry; at++) member.do(put(`${at}`, 'v'.repeat(100), { lease: 1 }));
+  for (let i = 0; i < limits.maxChangesPerEntry; i++) member.do(put(`${i}`, 'v'.repeat(100), { lease: 1 }));
   return () => member.do({ type: 'leaseRevoke', lease: 1 });
 });
 
 measure('delete of 10,000 keys', () => {
   const { member } = new Sessions();
-  for (let at = 0; at < limits.maxChangesPerEntry; at++) member.do(put(`${at}`, 'v'.repeat(100)));
+  for (let i = 0; i < limits.maxChangesPerEntry; i++) member.do(put(`${i}`, 'v'.repeat(100)));
   return () => member.do(remove(everything));
 });
 
 measure('1,024 ranges over 300,000 deleted keys', () => {
   const { member } = new Sessions();
-  for (let at = 0; at < 300_000; at++) member.do(put(String(at).padStart(9, '0'), ''));
+  for (let i = 0; i < 300_000; i++) member.do(put(String(i).padStart(9, '0'), ''));
   for (let at = 0; at < 300_000; at += 10_000)
     member.do(remove({ key: bytes(String(at).padStart(9, '0')), end: bytes(String(at + 10_000).padStart(9, '0')) }));
   member.do(put('1', ''));
@@ -195,7 +194,7 @@ measure('1,024 ranges over 300,000 deleted keys', () => {
 
 measure('compares that read 8 values of 1 MiB', () => {
   const { member } = new Sessions();
-  const keys = Array.from({ length: maxComparedBytes / limits.maxValueBytes }, (_, at) => bytes(`${at}`));
+  const keys = Array.from({ length: maxComparedBytes / limits.maxValueBytes }, (_, i) => bytes(`${i}`));
   for (const key of keys) member.do({ ...put('', ''), key, value: new Uint8Array(limits.maxValueBytes).fill(9) });
   member.checkpoint();
   const compares = keys.map((key) => ({ target: 'value', key, relation: '>', operand: bytes('\u0001') }) as const);
@@ -204,10 +203,10 @@ measure('compares that read 8 values of 1 MiB', () => {
 
 measure('the first entry after 100,000 idempotency keys have expired', () => {
   const { member } = new Sessions();
-  for (let at = 0; at < 100_000; at++)
+  for (let i = 0; i < 100_000; i++)
     member.do(put('a', ''), {
-      identity: { by: 'key', key: bytes(`${at}`) },
-      client: { host: `${at % 500}`, port: 1 },
+      identity: { by: 'key', key: bytes(`${i}`) },
+      client: { host: `${i % 500}`, port: 1 },
     });
   return () => member.do(put('a', ''), { clusterTimeMs: limits.idempotencyTtlMs * 2 });
 });

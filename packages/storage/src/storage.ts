@@ -227,8 +227,8 @@ export function compareAcknowledged(a: Acknowledged, b: Acknowledged): number {
 /** Portable `Buffer.compare`. For short keys it also beats the cost of a native call. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   const length = Math.min(a.length, b.length);
-  for (let at = 0; at < length; at++) {
-    if (a[at] !== b[at]) return a[at]! - b[at]!;
+  for (let i = 0; i < length; i++) {
+    if (a[i] !== b[i]) return a[i]! - b[i]!;
   }
   return a.length - b.length;
 }

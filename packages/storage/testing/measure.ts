@@ -34,9 +34,9 @@ async function fill(count: number): Promise<void> {
   const storage = await create('source');
   await storage.log.persist([job({ term: 1, commit: 1, entries: [entry(1, 1)] })]);
   for (let from = 0; from < count; from += recordsPerCheckpoint) {
-    const changes = Array.from({ length: Math.min(recordsPerCheckpoint, count - from) }, (_, at) => {
+    const changes = Array.from({ length: Math.min(recordsPerCheckpoint, count - from) }, (_, i) => {
       // Write in scattered key order, as clients would.
-      const number = ((from + at) * 7_919) % count;
+      const number = ((from + i) * 7_919) % count;
       const value = new Uint8Array(valueBytes).map((__, byte) => (number * 31 + byte * 17) & 0xff);
       return { key: bytes(`key/${String(number).padStart(12, '0')}`), value };
     });

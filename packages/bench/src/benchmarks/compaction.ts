@@ -54,7 +54,7 @@ export async function measureCompaction(options: CompactionOptions): Promise<Com
   const filled = join(runDirectory.path, 'filled');
   const rows: CompactionRow[] = [];
 
-  const storage = await newMember(filled);
+  const storage = await createStorage(filled);
   let fillSeconds: number;
   let checkpointRecordsPerSecond: number;
   try {
@@ -102,7 +102,7 @@ export async function measureCompaction(options: CompactionOptions): Promise<Com
   };
 }
 
-async function newMember(directory: string): Promise<Storage> {
+async function createStorage(directory: string): Promise<Storage> {
   const identity = { directory, clusterId, memberId, reserveBytes: 0 };
   await initStorage({ ...identity, configuration });
   return openStorage(identity);
@@ -113,7 +113,7 @@ async function newMember(directory: string): Promise<Storage> {
  * Both still share the background thread, the disk and the event loop.
  */
 async function measureDuringCompaction(state: string, other: string, rows: CompactionRow[]): Promise<number> {
-  const storage = await newMember(other);
+  const storage = await createStorage(other);
   const level = new ClassicLevel<Uint8Array, Uint8Array>(state, { keyEncoding: 'view', ...stateOptions });
   try {
     await level.open();

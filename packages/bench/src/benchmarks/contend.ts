@@ -135,7 +135,7 @@ export interface Contender {
 async function openContenders(cluster: DevCluster, count: number): Promise<Contender[]> {
   const next = cluster.clients();
   const contenders: Contender[] = [];
-  for (let at = 0; at < count; at++) {
+  for (let i = 0; i < count; i++) {
     const client = await next();
     contenders.push({ client, session: await client.session({ ttlMs }) });
   }

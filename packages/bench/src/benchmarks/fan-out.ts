@@ -78,8 +78,8 @@ export async function measureFanOut(cluster: DevCluster, shape: FanOutShape): Pr
   const { revision } = await writer.put(key, '');
   const fanOut = new FanOut(writer, shape);
   const following = Promise.all(
-    Array.from({ length: shape.watchers }, async (_, at) =>
-      fanOut.follow(clients[at % clients.length] as Client, revision + 1),
+    Array.from({ length: shape.watchers }, async (_, i) =>
+      fanOut.follow(clients[i % clients.length] as Client, revision + 1),
     ),
   ).then(() => {
     throw new Error('the watches ended unexpectedly');

@@ -92,13 +92,13 @@ class MemoryMonitor implements Disposable {
     this.#before = pids.map((pid) => readMemory(pid).anonymousBytes);
     this.#peak = [...this.#before];
     this.#timer = setInterval(() => {
-      for (const [at, pid] of this.#pids.entries())
-        this.#peak[at] = Math.max(this.#peak[at] ?? 0, readMemory(pid).anonymousBytes);
+      for (const [i, pid] of this.#pids.entries())
+        this.#peak[i] = Math.max(this.#peak[i] ?? 0, readMemory(pid).anonymousBytes);
     }, sampleIntervalMs);
   }
 
   get grownBytes(): readonly number[] {
-    return this.#peak.map((bytes, at) => bytes - (this.#before[at] ?? 0));
+    return this.#peak.map((bytes, i) => bytes - (this.#before[i] ?? 0));
   }
 
   [Symbol.dispose](): void {

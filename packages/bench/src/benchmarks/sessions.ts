@@ -149,8 +149,8 @@ class Fleet implements Disposable {
 
   static async open(endpoints: readonly string[], { connections, sessions, ttlMs }: FleetShape): Promise<Fleet> {
     const count = Math.min(maxProcesses, connections);
-    const children = Array.from({ length: count }, (_, at) => {
-      const args = [splitEvenly(connections, count, at), splitEvenly(sessions, count, at), ttlMs].map(String);
+    const children = Array.from({ length: count }, (_, i) => {
+      const args = [splitEvenly(connections, count, i), splitEvenly(sessions, count, i), ttlMs].map(String);
       return fork(join(import.meta.dirname, 'sessions.process.ts'), [...args, ...endpoints], {
         execPath: 'nice',
         execArgv: ['-n', '19', process.execPath, `--max-semi-space-size=${semiSpaceMiB}`, ...process.execArgv],

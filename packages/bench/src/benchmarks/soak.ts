@@ -48,7 +48,7 @@ export async function measureSoak({ directory, operations, progress }: SoakOptio
     const worker = async (at: number): Promise<void> => {
       while (left-- > 0) await operate(client, at, left, signal);
     };
-    await Promise.all(Array.from({ length: outstanding }, async (_, at) => worker(at)));
+    await Promise.all(Array.from({ length: outstanding }, async (_, i) => worker(i)));
     heap.push(await measureHeap());
     progress(
       `${Math.round(((round + 1) / rounds) * operations)} operations, ${formatNumber((heap.at(-1) ?? 0) / 2 ** 20)} MiB`,
@@ -110,7 +110,7 @@ export function formatSoak(report: SoakReport): string {
     '',
     formatTable(
       ['after', 'heap MiB'],
-      heapMiB.map((mib, at) => [`${((at + 1) * 100) / rounds}%`, formatNumber(mib)]),
+      heapMiB.map((mib, i) => [`${((i + 1) * 100) / rounds}%`, formatNumber(mib)]),
     ),
     '',
     `${formatNumber(bytesPerOperation)} bytes retained per operation, at most ${maxBytesPerOperation}: ${formatVerdict(bytesPerOperation <= maxBytesPerOperation)}`,

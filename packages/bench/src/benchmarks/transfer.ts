@@ -116,14 +116,14 @@ class Writers implements AsyncDisposable {
 
   static async start(endpoints: readonly string[]): Promise<Writers> {
     const clients: Client[] = [];
-    for (let at = 0; at < connections; at++) clients.push(await connect({ endpoints }));
+    for (let i = 0; i < connections; i++) clients.push(await connect({ endpoints }));
     return new Writers(clients);
   }
 
   private constructor(clients: readonly Client[]) {
     this.#clients = clients;
-    const loops = Array.from({ length: outstanding }, async (_, at) =>
-      this.#write(clients[at % clients.length] as Client, `writer/${at}`),
+    const loops = Array.from({ length: outstanding }, async (_, i) =>
+      this.#write(clients[i % clients.length] as Client, `writer/${i}`),
     );
     this.#loops = Promise.all(loops);
     // stop() reports the error.

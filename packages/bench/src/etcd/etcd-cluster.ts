@@ -53,7 +53,7 @@ export class EtcdCluster implements AsyncDisposable {
     const ports = await freePorts(2 * memberCount);
     const client = (at: number): string => `http://${host}:${ports[at]}`;
     const peer = (at: number): string => `http://${host}:${ports[memberCount + at]}`;
-    const all = Array.from({ length: memberCount }, (_, at) => at);
+    const all = Array.from({ length: memberCount }, (_, i) => i);
     const initial = all.map((at) => `m${at}=${peer(at)}`).join(',');
     const members = all.map((at): Member => {
       const flags = {

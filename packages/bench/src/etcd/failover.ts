@@ -46,9 +46,9 @@ async function measureConclave(directory: string): Promise<number> {
   const clients = await Promise.all(Array.from({ length: writers }, async () => next()));
   const acknowledgedMs: number[] = [];
   const stopping = new AbortController();
-  const writing = clients.map(async (client, at) => {
+  const writing = clients.map(async (client, i) => {
     while (!stopping.signal.aborted) {
-      await client.put(`failover/${at}`, 'x'.repeat(256));
+      await client.put(`failover/${i}`, 'x'.repeat(256));
       acknowledgedMs.push(Date.now());
       await sleep(pauseMs);
     }

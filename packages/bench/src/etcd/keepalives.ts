@@ -30,12 +30,12 @@ export async function measureKeepalives(cluster: DevCluster, shape: KeepalivesSh
   const failed = new Promise<never>((_resolve, reject) => {
     fail = reject;
   });
-  const streams = Array.from({ length: connections }, (_, at) => {
-    const own = leases.filter((_lease, index) => index % connections === at);
+  const streams = Array.from({ length: connections }, (_, i) => {
+    const own = leases.filter((_lease, index) => index % connections === i);
     const groups = Array.from({ length: Math.ceil(own.length / batchSize) }, (_group, index) =>
       own.slice(index * batchSize, (index + 1) * batchSize),
     );
-    return new KeepaliveStream(cluster.endpoints[at % cluster.endpoints.length] as string, groups, latencies, fail);
+    return new KeepaliveStream(cluster.endpoints[i % cluster.endpoints.length] as string, groups, latencies, fail);
   });
   const measuring = (async () => {
     await sleep(warmupSeconds * 1_000);

@@ -33,12 +33,12 @@ export function atMost<M>(work: string, target: number, select: Criterion<M>['se
   return { work, better: 'lower', target, select };
 }
 
-/** Evaluates each criterion. `ours[n]` and `etcd[n]` must be a pair of adjacent runs. */
+/** Evaluates each criterion. `ours[n]` and `etcd[n]` must come from back-to-back runs. */
 export function evaluate<M>(criteria: readonly Criterion<M>[], ours: readonly M[], etcd: readonly M[]): Row[] {
   return criteria.map(({ better, isRatio = false, select, target, work }) => {
     const a = ours.map(select);
     const b = etcd.map(select);
-    const ratios = isRatio ? a : a.map((value, at) => value / (b[at] ?? Number.NaN));
+    const ratios = isRatio ? a : a.map((value, i) => value / (b[i] ?? Number.NaN));
     const ratio = isRatio ? median(a) : median(a) / median(b);
     return {
       work,

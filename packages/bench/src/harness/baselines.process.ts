@@ -22,9 +22,9 @@ function advance(): void {
   for (; acknowledged < committed; acknowledged++) upstream?.write(ack);
 }
 
-for (const [at, follower] of followers.entries()) {
+for (const [i, follower] of followers.entries()) {
   follower.on('data', (acknowledgements) => {
-    durable[at + 1] = (durable[at + 1] ?? 0) + acknowledgements.length;
+    durable[i + 1] = (durable[i + 1] ?? 0) + acknowledgements.length;
     advance();
   });
 }

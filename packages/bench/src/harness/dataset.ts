@@ -20,8 +20,8 @@ export async function fill(client: Client, keys: number): Promise<void> {
     while (next < keys) {
       const first = next;
       next = Math.min(keys, next + keysPerTransaction);
-      const puts = Array.from({ length: next - first }, (_, at) => ({
-        put: `${filledPrefix}${first + at}`,
+      const puts = Array.from({ length: next - first }, (_, i) => ({
+        put: `${filledPrefix}${first + i}`,
         value: randomBytes(valueBytes),
       }));
       await client.txn({ then: puts });

@@ -21,7 +21,7 @@ export function ticksPerSecond(): number {
 /** Returns a function that reports each process's usage since this call. */
 export function trackUsage(pids: readonly number[]): () => readonly Usage[] {
   const before = pids.map((pid) => readUsage(pid));
-  return () => pids.map((pid, at) => difference(before[at] as Usage, readUsage(pid)));
+  return () => pids.map((pid, i) => difference(before[i] as Usage, readUsage(pid)));
 }
 
 /** Like `trackUsage`, but reports CPU as a percentage of one core. */

@@ -19,7 +19,7 @@ export async function conclave(...args: readonly string[]): Promise<string> {
 
 /** Three independent `conclave server` processes that can be stopped, restarted or restored individually. */
 export class ServerCluster implements AsyncDisposable {
-  readonly ids: readonly number[] = Array.from({ length: memberCount }, (_, at) => at + 1);
+  readonly ids: readonly number[] = Array.from({ length: memberCount }, (_, i) => i + 1);
   readonly #name: string;
   readonly #directory: string;
   readonly #ports: readonly number[];

@@ -9,7 +9,7 @@ test('the median is the middle value or the mean of the middle two', () => {
 });
 
 test('percentiles interpolate between neighbors', () => {
-  const values = Array.from({ length: 101 }, (_, at) => 100 - at);
+  const values = Array.from({ length: 101 }, (_, i) => 100 - i);
   assert.equal(percentile(values, 99), 99);
   assert.equal(percentile([0, 10], 25), 2.5);
 });

@@ -53,8 +53,8 @@ export class LogBatches {
 
   #next(count: number): PersistJob {
     const first = this.#tail + 1;
-    const entries: Entry[] = Array.from({ length: count }, (_, at) => {
-      return { index: (first + at) as Index, term, kind: entryKind, data: this.#data };
+    const entries: Entry[] = Array.from({ length: count }, (_, i) => {
+      return { index: (first + i) as Index, term, kind: entryKind, data: this.#data };
     });
     this.#tail += count;
     const tail = this.#tail as Index;
@@ -112,7 +112,7 @@ export class Checkpoints {
 
   async #write(records: number): Promise<void> {
     const changes: StateChange[] = [];
-    for (let at = 0; at < records; at++) {
+    for (let i = 0; i < records; i++) {
       changes.push({ key: makeKey(permute(this.#written, this.#keys)), value: makeValue(this.#written) });
       this.#written++;
     }

@@ -35,8 +35,8 @@ function percentile(share: number): number {
 }
 
 const clients = await Promise.all(
-  Array.from({ length: Number(connections) }, async (_, at) =>
-    connect({ endpoints: [endpoints[at % endpoints.length] as string], timeoutMs: 60_000 }),
+  Array.from({ length: Number(connections) }, async (_, i) =>
+    connect({ endpoints: [endpoints[i % endpoints.length] as string], timeoutMs: 60_000 }),
   ),
 );
 for (const client of clients) {

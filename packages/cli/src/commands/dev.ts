@@ -56,10 +56,10 @@ async function planMembers(parsed: Arguments): Promise<MemberPlan[]> {
   const data = parsed.text('data') ?? '.conclave';
   const { electionMs, heartbeatMs } = parseTiming(parsed);
   const ports = port === 0 ? await freePorts(2 * count) : null;
-  const members = Array.from({ length: count }, (_, at) => ({
-    id: at + 1,
-    clientUrl: `ws://${host}:${ports?.[at] ?? port + at + 1}`,
-    peerUrl: `ws://${host}:${ports?.[count + at] ?? port + 100 + at + 1}`,
+  const members = Array.from({ length: count }, (_, i) => ({
+    id: i + 1,
+    clientUrl: `ws://${host}:${ports?.[i] ?? port + i + 1}`,
+    peerUrl: `ws://${host}:${ports?.[count + i] ?? port + 100 + i + 1}`,
   }));
   const flags = members.flatMap(({ clientUrl, id, peerUrl }) => ['--member', `${id}=${clientUrl},${peerUrl}`]);
   const allowed = Object.keys(allowOptions).flatMap((flag) =>

@@ -107,8 +107,8 @@ async function list(parsed: Arguments): Promise<number> {
     const ids = found.map(({ id }) => id);
     const left = await leaseTimesLeft(client, ids, { timeoutMs });
     // Skip leases that expired between the two requests.
-    return found.flatMap((info, at): LiveLease[] => {
-      const remainingMs = left[at] ?? null;
+    return found.flatMap((info, i): LiveLease[] => {
+      const remainingMs = left[i] ?? null;
       return remainingMs === null ? [] : [{ ...info, remainingMs }];
     });
   });

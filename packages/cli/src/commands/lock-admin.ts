@@ -88,7 +88,7 @@ async function fetchMetadata(
 ): Promise<ReadonlyMap<number, Metadata>> {
   const ids = [...new Set(requests.map(({ session }) => session))].slice(0, maxSessionLookups);
   const found = await Promise.all(ids.map(async (id) => inspectLease(client, id, { timeoutMs })));
-  return new Map(ids.map((id, at) => [id, found[at]?.metadata ?? {}]));
+  return new Map(ids.map((id, i) => [id, found[i]?.metadata ?? {}]));
 }
 
 function printInfo(

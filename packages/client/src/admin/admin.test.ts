@@ -51,7 +51,7 @@ test('listLocks lists held locks by kind', async (context) => {
   await client.election('e').campaign('me');
   const named: string[] = [];
   for (const kind of ['lock', 'semaphore', 'election'] as const) {
-    for await (const one of listLocks(client, { kind })) named.push(`${one.kind} ${one.name} ${one.holder?.mode}`);
+    for await (const lock of listLocks(client, { kind })) named.push(`${lock.kind} ${lock.name} ${lock.holder?.mode}`);
   }
   assert.deepEqual(named, ['lock a shared', 'lock b exclusive', 'semaphore s permits', 'election e exclusive']);
   const rest: string[] = [];

@@ -179,11 +179,11 @@ test('config honors its timeout and signal, and ends when the client closes', as
 test('config finds a newly written document even through a lagging member', async (context) => {
   const harness = await Harness.start(context);
   const { client: writer } = await harness.client();
-  for (const [at, endpoint] of harness.cluster.endpoints.entries()) {
+  for (const [i, endpoint] of harness.cluster.endpoints.entries()) {
     const { client } = await harness.client({ endpoints: [endpoint] });
     await client.get('config/new');
-    await writer.put(`config/new-${at}`, '{"perSecond":5}');
-    await using limits = await client.config(`new-${at}`, schema);
+    await writer.put(`config/new-${i}`, '{"perSecond":5}');
+    await using limits = await client.config(`new-${i}`, schema);
     assert.equal(limits.value.perSecond, 5);
   }
 });

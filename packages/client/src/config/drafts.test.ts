@@ -102,10 +102,10 @@ test('hidden data follows the elements that the callback keeps, moves, copies or
     [(now) => void now.hosts.push(now.hosts.shift() as Host), `${b}, ${a}`],
     [(now) => ({ hosts: now.hosts.filter(({ host }) => host !== 'a') }), b],
     [
-      (now) => ({ hosts: now.hosts.map((one) => ({ ...one, port: one.port + 7 })) }),
+      (now) => ({ hosts: now.hosts.map((host) => ({ ...host, port: host.port + 7 })) }),
       `${a.replace('1', '8')}, ${b.replace('2', '9')}`,
     ],
-    [(now) => ({ hosts: now.hosts.slice(1).map((one) => ({ ...one, host: 'c' })) }), b.replace('"b"', '"c"')],
+    [(now) => ({ hosts: now.hosts.slice(1).map((host) => ({ ...host, host: 'c' })) }), b.replace('"b"', '"c"')],
     [(now) => ({ hosts: [{ host: 'c', port: 3 }, ...now.hosts] }), `{"host":"c","port":3}, ${a}, ${b}`],
     [(now) => ({ hosts: [...now.hosts, { ...now.hosts[0], host: 'c' }] }), `${a}, ${b}, ${a.replace('"a"', '"c"')}`],
     [(now) => ({ hosts: structuredClone(now.hosts).toReversed() }), `${b}, ${a}`],
@@ -318,7 +318,7 @@ test('schemas may transform values, but a change that does not survive a round t
     '["b","a","c"]',
   );
   rejects('["b","a"]', () => ['a', 'x'], '/0', sorted);
-  const enabled: Read = (value) => (value as number[]).filter((one) => one > 0);
+  const enabled: Read = (value) => (value as number[]).filter((item) => item > 0);
   rejects('[0,1]', (now: number[]) => [...now, 2], '', enabled);
 });
 

@@ -39,13 +39,13 @@ const notation = 1;
 /** The text holds data that the callback could not see: fields unknown to the schema, digits that JavaScript rounds. */
 const hidden = 2;
 
-type Excess = typeof same | typeof notation | typeof hidden;
+type Divergence = typeof same | typeof notation | typeof hidden;
 
 /** A stored value and the callback's view of it. */
 interface Origin {
   readonly node: JsonNode;
   readonly seen: Snapshot;
-  readonly excess: Excess;
+  readonly divergence: Divergence;
 }
 
 /**
@@ -58,7 +58,7 @@ const mark: unique symbol = Symbol('conclave.origin');
 const identifyingFields = ['id', 'key', 'name'] as const;
 
 /**
- * Documents that a callback changes as plain values. Only its changes are applied to the stored JSON text: unknown
+ * Lets a callback edit documents as plain values. Only its edits are applied to the stored JSON text: unknown
  * fields, all digits of numbers, the order of fields and the formatting stay as they are.
  *
  * A value that came from a document keeps its stored text wherever the callback moves it. A value that the callback
@@ -70,32 +70,36 @@ export class Drafts {
   readonly values: readonly unknown[];
   readonly #documents: readonly Document[];
   readonly #snapshots = new Snapshots();
-  /** The values that were written last. */
+  /** The latest value passed to `write` for each document. */
   readonly #written: Snapshot[] = [];
-  /** The stored text of each value, by the object that the callback received and by the token that marks it. */
+  /** The stored text of each value, keyed by both the object that the callback received and its marker token. */
   readonly #origins = new Map<object, Origin>();
   /** The stored text of numbers that JavaScript rounds, by their rounded value. */
   readonly #rounded = new Map<number, string>();
 
   constructor(documents: readonly Stored[]) {
     this.values = documents.map(({ value }) => deepCopy(value));
-    this.#documents = documents.map((document, at) => {
+    this.#documents = documents.map((document, i) => {
       const root = document.text === null ? null : locateJson(document.text);
-      const seen = this.#snapshots.take(this.values[at]);
+      const seen = this.#snapshots.take(this.values[i]);
       if (root !== null) this.#trace(root, seen);
       return { ...document, root, seen };
     });
   }
 
   /** Returns the text of a document that the callback changed to `value`. */
-  write(at: number, value: unknown): string {
-    const { name, root, seen, text } = this.#documents[at] as Document;
+  write(documentIndex: number, value: unknown): string {
+    const { name, root, seen, text } = this.#documents[documentIndex] as Document;
     const after = this.#snapshots.take(value);
-    if (after.kind === 'scalar' && seen.kind !== 'scalar' && this.#snapshots.take(this.values[at]).id !== seen.id) {
+    if (
+      after.kind === 'scalar' &&
+      seen.kind !== 'scalar' &&
+      this.#snapshots.take(this.values[documentIndex]).id !== seen.id
+    ) {
       const returned = `returned ${describeValue(after)}`;
       throw invalid(name, '', `the callback changed its argument and ${returned}. Return the document or nothing`);
     }
-    this.#written[at] = after;
+    this.#written[documentIndex] = after;
     if (root === null || text === null) {
       return this.#put(null, after, { style: { name, unit: '', colon: ':' }, outer: null, step: '', line: '' });
     }
@@ -109,36 +113,40 @@ export class Drafts {
    * Throws unless the callback's changes appear in `reread`, the schema's output for the new text. This catches changes
    * to fields that the schema renames, computes or removes.
    */
-  verify(at: number, text: string, reread: unknown): void {
-    const { name } = this.#documents[at] as Document;
-    const found = findMismatch(locateJson(text), this.#written[at] as Snapshot, this.#snapshots.take(reread));
+  verify(documentIndex: number, text: string, reread: unknown): void {
+    const { name } = this.#documents[documentIndex] as Document;
+    const found = findMismatch(
+      locateJson(text),
+      this.#written[documentIndex] as Snapshot,
+      this.#snapshots.take(reread),
+    );
     if (found === null) return;
     const change = `would be ${describeValue(found.reread)} instead of ${describeValue(found.after)}`;
     throw invalid(name, found.path, `${change}, because the schema reads it differently. ${putHint}`);
   }
 
   /** Registers the origins of all values in `seen`. */
-  #trace(node: JsonNode, seen: Snapshot): Excess {
+  #trace(node: JsonNode, seen: Snapshot): Divergence {
     if (seen.kind === 'foreign') return hidden;
     if (seen.kind === 'scalar') return this.#traceScalar(node, seen);
-    let excess: Excess = hidden;
+    let divergence: Divergence = hidden;
     if (node.kind === 'array' && seen.kind === 'array' && node.items.length === seen.items.length) {
-      excess = maxExcess(node.items.map((item, index) => this.#trace(item, seen.items[index] as Snapshot)));
-      if (excess !== same) for (const item of seen.items) this.#mark(item);
+      divergence = maxDivergence(node.items.map((item, index) => this.#trace(item, seen.items[index] as Snapshot)));
+      if (divergence !== same) for (const item of seen.items) this.#mark(item);
     } else if (node.kind === 'object' && seen.kind === 'object') {
       const names = [...seen.fields.keys()];
-      const isSame = names.length === node.members.length && node.members.every(({ name }, at) => name === names[at]);
-      const parts = node.members.map(({ name, value }): Excess => {
+      const isSame = names.length === node.members.length && node.members.every(({ name }, i) => name === names[i]);
+      const parts = node.members.map(({ name, value }): Divergence => {
         const field = seen.fields.get(name);
         return field === undefined ? hidden : this.#trace(value, field);
       });
-      excess = maxExcess([isSame ? same : notation, ...parts]);
+      divergence = maxDivergence([isSame ? same : notation, ...parts]);
     }
-    this.#origins.set(seen.object, { node, seen, excess });
-    return excess;
+    this.#origins.set(seen.object, { node, seen, divergence });
+    return divergence;
   }
 
-  #traceScalar(node: JsonNode, { value }: ScalarSnapshot): Excess {
+  #traceScalar(node: JsonNode, { value }: ScalarSnapshot): Divergence {
     if (node.kind !== 'scalar') return hidden;
     const text = textOf(node);
     if (text === JSON.stringify(value)) return same;
@@ -174,7 +182,7 @@ export class Drafts {
     const { node, seen } = from;
     const isEqual = seen.id === after.id;
     // Elements that look equal may still have swapped positions, which matters if they have hidden data.
-    if (isEqual && this.#originOf(seen)?.excess !== hidden) return textOf(node);
+    if (isEqual && this.#originOf(seen)?.divergence !== hidden) return textOf(node);
     if (node.kind === 'object' && seen.kind === 'object' && after.kind === 'object') {
       return this.#editObject(node, seen, after, place);
     }
@@ -225,7 +233,7 @@ export class Drafts {
     const line = lineIn(node, place);
     const stored = node.items.map((item, index): Origin => {
       const element = seen.items[index] as Snapshot;
-      return this.#originOf(element) ?? { node: item, seen: element, excess: this.#trace(item, element) };
+      return this.#originOf(element) ?? { node: item, seen: element, divergence: this.#trace(item, element) };
     });
     const indices = new Map(stored.map((origin, index) => [origin, index]));
     const origins = this.#match(stored, after.items, place);
@@ -249,12 +257,13 @@ export class Drafts {
     };
     const unmatched = (): number[] => [...items.keys()].filter((index) => found[index] === undefined);
 
-    // Equal elements match in their order.
+    // Pair up equal elements in order.
     const remaining = groupBy(missing, ({ seen }) => seen.id);
     for (const [id, indices] of groupBy(unmatched(), (index) => (items[index] as Snapshot).id)) {
       const equal = remaining.get(id) ?? [];
       if (equal.length > indices.length && new Set(equal.map(({ node }) => textOf(node))).size > 1) {
-        if (equal.some(({ excess }) => excess === hidden)) throw invalidAt(place, `${ambiguity.equal}. ${putHint}`);
+        if (equal.some(({ divergence }) => divergence === hidden))
+          throw invalidAt(place, `${ambiguity.equal}. ${putHint}`);
       }
       for (const [nth, index] of indices.entries()) match(index, equal[nth]);
     }
@@ -266,7 +275,7 @@ export class Drafts {
       if (candidates.length === 1) match(index, candidates.pop());
     }
 
-    const lost = [...missing].find(({ excess, seen }) => excess === hidden && seen.kind !== 'scalar');
+    const lost = [...missing].find(({ divergence, seen }) => divergence === hidden && seen.kind !== 'scalar');
     for (const index of unmatched()) {
       const item = items[index] as Snapshot;
       if (item.kind !== 'array' && item.kind !== 'object') continue;
@@ -279,7 +288,7 @@ export class Drafts {
       }
       // A replacement inherits the notation of the old element, unless that element has hidden data.
       const replaced = stored[index];
-      if (replaced === undefined || replaced.excess === hidden || !missing.has(replaced)) continue;
+      if (replaced === undefined || replaced.divergence === hidden || !missing.has(replaced)) continue;
       if (hasFieldsOf(item, replaced.seen)) match(index, replaced);
     }
     return found;
@@ -338,7 +347,7 @@ function invalidAt(place: Place, message: string): ConclaveError {
   return invalid(place.style.name, pathTo(place), message);
 }
 
-function maxExcess(parts: readonly Excess[]): Excess {
+function maxDivergence(parts: readonly Divergence[]): Divergence {
   return parts.reduce((a, b) => (a > b ? a : b), same);
 }
 
@@ -379,7 +388,7 @@ interface Mismatch {
  * from the schema, which may compute them from others.
  */
 function findMismatch(node: JsonNode | undefined, after: Snapshot, reread: Snapshot, path = ''): Mismatch | null {
-  // Only unchanged values can be foreign here, and they may be new objects each time.
+  // A non-JSON value here was not edited, and the schema may create a new object for it on each read.
   if (after.id === reread.id || after.kind === 'foreign') return null;
   if (after.kind === 'array' && reread.kind === 'array' && after.items.length === reread.items.length) {
     const items = node?.kind === 'array' && node.items.length === after.items.length ? node.items : [];

@@ -32,7 +32,7 @@ test('documents that are written together change together', async (context) => {
   await until(() => config.value.limits.perSecond === 30);
   assert.deepEqual(
     seen,
-    Array.from({ length: 30 }, (_, at) => at + 1),
+    Array.from({ length: 30 }, (_, i) => i + 1),
   );
 });
 
@@ -96,6 +96,6 @@ test('duplicate names and too many documents are rejected', async (context) => {
   const { client } = await harness.client();
   const { limits } = documents;
   await assert.rejects(client.config({ a: limits, b: limits }), { code: 'INVALID_ARGUMENT' });
-  const many = Array.from({ length: 65 }, (_, at) => [`d${at}`, { ...limits, name: `d${at}` }] as const);
+  const many = Array.from({ length: 65 }, (_, i) => [`d${i}`, { ...limits, name: `d${i}` }] as const);
   await assert.rejects(client.config(Object.fromEntries(many)), { code: 'INVALID_ARGUMENT' });
 });

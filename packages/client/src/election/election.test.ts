@@ -82,9 +82,9 @@ test('handOver to a candidate of another election fails and keeps the leader', a
     .campaign('y')
     .catch(() => {});
   await until(async () => (await client.election('elsewhere').candidates()).length === 1);
-  const [stranger] = await client.election('elsewhere').candidates();
-  assert.ok(stranger !== undefined);
-  await assert.rejects(leadership.handOver(stranger), { code: 'NOT_FOUND' });
+  const [otherCandidate] = await client.election('elsewhere').candidates();
+  assert.ok(otherCandidate !== undefined);
+  await assert.rejects(leadership.handOver(otherCandidate), { code: 'NOT_FOUND' });
   leadership.assertHeld();
   assert.equal((await election.leader())?.fence, leadership.fence);
   elsewhere.assertHeld();

@@ -171,7 +171,7 @@ test('a request that exceeds the queue limit is rejected and not applied', async
   const value = new Uint8Array(1_000_000);
   // The generous timeout keeps the speed of these large writes out of the test.
   const waiting = Array.from({ length: 67 }, () => client.put('k', value, { timeoutMs: 60_000 }));
-  for (const one of waiting) one.catch(() => {});
+  for (const promise of waiting) promise.catch(() => {});
   await assert.rejects(client.put('k', value), { code: 'OVERLOADED', outcome: 'not-applied' });
   network.down.clear();
   await Promise.all(waiting);

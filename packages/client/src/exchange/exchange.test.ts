@@ -39,7 +39,7 @@ test('each response reaches its request, even after thousands of later ones', as
   const slow = request(1);
   const [first] = sent.splice(0);
   for (let round = 0; round < 100; round++) {
-    const expected = Array.from({ length: 40 }, (_, at) => round + at + 2);
+    const expected = Array.from({ length: 40 }, (_, i) => round + i + 2);
     const results = Promise.all(expected.map(request));
     for (const message of sent.splice(0).toReversed()) respond(exchange, message);
     assert.deepEqual(await results, expected);
@@ -50,14 +50,15 @@ test('each response reaches its request, even after thousands of later ones', as
 
 test('requests in flight are resent in order on the next connection', async () => {
   const { request, exchange, sent } = createExchange();
-  const expected = Array.from({ length: 100 }, (_, at) => at + 1);
+  const expected = Array.from({ length: 100 }, (_, i) => i + 1);
   const results = Promise.all(expected.map(request));
   const order = sent.splice(0);
   exchange.disconnected();
   exchange.connected(welcome);
   exchange.flush();
   const again = sent.splice(0);
-  const namesOf = (messages: readonly ClientMessage[]): unknown[] => messages.map((one) => 'to' in one && one.to);
+  const namesOf = (messages: readonly ClientMessage[]): unknown[] =>
+    messages.map((message) => 'to' in message && message.to);
   assert.deepEqual(namesOf(again), namesOf(order));
   for (const message of again) respond(exchange, message);
   assert.deepEqual(await results, expected);

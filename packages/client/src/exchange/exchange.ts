@@ -74,8 +74,8 @@ interface QueryOptions extends RequestOptions {
 export interface MutateOptions extends RequestOptions {
   readonly reason?: string | undefined;
   /**
-   * Marks a cleanup mutation, such as a lock release. It is exempt from the queue limit, and it is retried after any
-   * error that did not come from the log for as long as this returns true.
+   * Marks a cleanup mutation, such as a lock release. It is exempt from the queue limit, and while this returns true
+   * it is retried after any error that did not come from the log.
    */
   readonly retryWhile?: () => boolean;
 }
@@ -120,11 +120,11 @@ export class Exchange implements LinkListener {
   readonly #timer: DeadlineTimer;
   /**
    * Requests that keep sessions and holds alive. They go first, are not traced, and are exempt from the queue limit.
-   * The number of sessions and holds bounds them.
+   * The queue's length is bounded by the number of sessions and holds.
    */
   readonly #urgentQueue = new RequestQueue();
   readonly #defaultQueue = new RequestQueue();
-  /** In order of priority. Sessions add their own. */
+  /** All queues, highest priority first. Each session adds its own. */
   readonly #queues = new Set([this.#urgentQueue, this.#defaultQueue]);
   readonly #inFlight = new InFlightRequests();
   readonly #backingOff = new Set<Request>();

@@ -130,7 +130,7 @@ test('each request times out at its own deadline, regardless of submission order
 
 test('1,000 concurrent requests share one timer, which stops when all have settled', () => {
   const clock = new ManualClock();
-  const requests = Array.from({ length: 1_000 }, (_, at) => clock.add('one', 30_000 + at));
+  const requests = Array.from({ length: 1_000 }, (_, i) => clock.add('one', 30_000 + i));
   assert.equal(clock.timersStarted, 1);
   for (const request of requests) request.fail(new Error('done'));
   assert.equal(clock.timer, null);
@@ -150,6 +150,6 @@ test('settling a request does not affect the deadlines of the others', () => {
 test('the timer stops when requests settle out of order', () => {
   const clock = new ManualClock();
   const [first, second, third] = ['first', 'second', 'third'].map((label) => clock.add(label, 100));
-  for (const one of [first, third, second]) one?.fail(new Error('done'));
+  for (const pending of [first, third, second]) pending?.fail(new Error('done'));
   assert.equal(clock.timer, null);
 });

@@ -137,5 +137,5 @@ export async function rollbackConfig(
 }
 
 function isEqual(a: Uint8Array, b: Uint8Array): boolean {
-  return a.length === b.length && a.every((byte, at) => byte === b[at]);
+  return a.length === b.length && a.every((byte, i) => byte === b[i]);
 }

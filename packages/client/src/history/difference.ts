@@ -87,11 +87,10 @@ function compareItems(
   found: Difference[],
 ): void {
   const kept = Math.min(before.length, after.length);
-  for (let at = 0; at < kept; at++) compare(before[at], after[at], pointer(path, at), depth + 1, found);
+  for (let i = 0; i < kept; i++) compare(before[i], after[i], pointer(path, i), depth + 1, found);
   // From the end, so that the indices of the remaining elements do not change.
-  for (let at = before.length - 1; at >= kept; at--)
-    compare(before[at], undefined, pointer(path, at), depth + 1, found);
-  for (let at = kept; at < after.length; at++) compare(undefined, after[at], pointer(path, at), depth + 1, found);
+  for (let i = before.length - 1; i >= kept; i--) compare(before[i], undefined, pointer(path, i), depth + 1, found);
+  for (let i = kept; i < after.length; i++) compare(undefined, after[i], pointer(path, i), depth + 1, found);
 }
 
 function compareFields(before: JsonObject, after: JsonObject, path: string, depth: number, found: Difference[]): void {

@@ -33,8 +33,8 @@ test('keyHistory returns every change that was not compacted, across pages', asy
         const key = `k/${nth++}`;
         const changes: Change[] = [];
         let compacted = 0;
-        for (const [at, kind] of actions.entries()) {
-          const reason = `${kind} ${at}`;
+        for (const [i, kind] of actions.entries()) {
+          const reason = `${kind} ${i}`;
           if (kind === 'put')
             changes.unshift({ revision: (await client.put(key, reason, { reason })).revision, text: reason, reason });
           else if (kind === 'delete') {
@@ -42,7 +42,7 @@ test('keyHistory returns every change that was not compacted, across pages', asy
             if (deleted === 1) changes.unshift({ revision, text: null, reason });
           } else if (kind === 'other') await client.put(`${key}/other`, reason, { reason });
           else if (changes[0] !== undefined) {
-            const revision = changes[0].revision + (at % 2);
+            const revision = changes[0].revision + (i % 2);
             await client.put(`${key}/other`, '');
             await client.perform({ type: 'compact', revision });
             // The compaction point never moves backward.
@@ -51,10 +51,10 @@ test('keyHistory returns every change that was not compacted, across pages', asy
         }
         if (nth % 5 === 0) network.current?.cut();
         // The value at the compaction point survives without its metadata. An earlier deletion does not.
-        const retained = changes.flatMap((one): Change[] => {
-          if (one.revision >= compacted) return [one];
-          const isPresent = changes.find(({ revision }) => revision <= compacted) === one && one.text !== null;
-          return isPresent ? [{ ...one, reason: null }] : [];
+        const retained = changes.flatMap((item): Change[] => {
+          if (item.revision >= compacted) return [item];
+          const isPresent = changes.find(({ revision }) => revision <= compacted) === item && item.text !== null;
+          return isPresent ? [{ ...item, reason: null }] : [];
         });
         const found: Change[] = [];
         let before: number | null = Number.MAX_SAFE_INTEGER;
@@ -198,10 +198,10 @@ test('a rollback restores the bytes of a document, and its differences are exact
     ['', '{"n":9007199254740992}', 'data:;base64,Iv4i'],
     ['', 'data:;base64,Iv4i', 'data:;base64,Iv8i'],
   ]);
-  for (const [at, to] of revisions.entries()) {
+  for (const [i, to] of revisions.entries()) {
     const back = await rollbackConfig(client, 'd', { to });
     assert.equal(back.ok && back.changed, true, JSON.stringify(back));
-    assert.deepEqual((await client.get('config/d'))?.value, new Uint8Array(Buffer.from(contents[at] ?? '')));
+    assert.deepEqual((await client.get('config/d'))?.value, new Uint8Array(Buffer.from(contents[i] ?? '')));
   }
 });
 
@@ -239,12 +239,12 @@ test('applied in order, differences turn one document into the other', () => {
 function applyPatch(document: Json, patch: readonly Difference[]): unknown {
   const holder: Record<string, unknown> = { root: structuredClone(document) };
   for (const step of patch) {
-    const path = ['root', ...step.path.split('/').slice(1)].map((one) =>
-      one.replaceAll('~1', '/').replaceAll('~0', '~'),
+    const path = ['root', ...step.path.split('/').slice(1)].map((segment) =>
+      segment.replaceAll('~1', '/').replaceAll('~0', '~'),
     );
     const name = path.pop() ?? '';
     let parent: unknown = holder;
-    for (const one of path) parent = Reflect.get(parent as object, one);
+    for (const segment of path) parent = Reflect.get(parent as object, segment);
     if (step.op === 'remove') {
       if (Array.isArray(parent)) parent.splice(Number(name), 1);
       else Reflect.deleteProperty(parent as object, name);

@@ -146,7 +146,7 @@ class Scenario {
       incarnation: 1,
       memberId: 1,
       leaderId: 1,
-      members: this.#advertised.map((clientUrl, at) => ({ id: at + 1, name: '', clientUrl })),
+      members: this.#advertised.map((clientUrl, i) => ({ id: i + 1, name: '', clientUrl })),
       revision: 0,
       windowRequests: 1,
       windowBytes: 1_024,
@@ -158,7 +158,7 @@ class Scenario {
 
 const members = ['ws://m1', 'ws://m2', 'ws://m3'];
 const healthy = { 'ws://m1': 5, 'ws://m2': 5, 'ws://m3': 5 };
-const seeds = Array.from({ length: 50 }, (_, at) => at + 1);
+const seeds = Array.from({ length: 50 }, (_, i) => i + 1);
 
 test('a client behind a tunnel reconnects through it at once, whatever addresses members advertise', () => {
   for (const seed of seeds) {
@@ -241,7 +241,7 @@ test('the clients of a dead member spread over all other members', () => {
 });
 
 test('silent members cost a quarter of a second each, and few attempts run at a time', () => {
-  const silent = Array.from({ length: 8 }, (_, at) => `ws://dead${at}`);
+  const silent = Array.from({ length: 8 }, (_, i) => `ws://dead${i}`);
   for (const seed of seeds) {
     const scenario = new Scenario({ 'ws://alive': 5 }, { configured: [...silent, 'ws://alive'], seed });
     const tookMs = scenario.connected();

@@ -53,6 +53,6 @@ test('the client disconnects if a probe gets no response for half the silence li
 
 test('an idle client neither probes nor disconnects', () => {
   const { check, disconnects, sent } = startProbe(() => null);
-  for (let at = 0; at < 100; at++) check();
+  for (let i = 0; i < 100; i++) check();
   assert.deepEqual([sent, disconnects], [[], []]);
 });

@@ -55,7 +55,7 @@ test('calls with the same owner share one request, and take it over if it is can
   await held.release();
   const both = await Promise.all([second, third]);
   assert.equal(both[0].fence, both[1].fence);
-  await Promise.all(both.map((one) => one.release()));
+  await Promise.all(both.map((lock) => lock.release()));
   assert.equal(await describeLock(client), '0 hold, 0 wait');
 });
 

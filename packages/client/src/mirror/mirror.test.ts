@@ -31,7 +31,7 @@ test('a mirror of a namespace has every key below its prefix, whatever its bytes
   const { client } = await harness.client();
   const space = client.namespace('app/');
   const names = [new Uint8Array(0), Uint8Array.of(0), Uint8Array.of(0xfe), Uint8Array.of(0xff)];
-  for (const [at, name] of names.entries()) await space.put(name, `${at}`);
+  for (const [i, name] of names.entries()) await space.put(name, `${i}`);
   await using mirror = await space.mirror({ all: true });
   assert.deepEqual(
     mirror.list({ prefix: '' }).map((entry) => entry.text()),

@@ -74,6 +74,6 @@ test('clients whose keepalives are handled in one batch stay in step', async () 
   await cluster.sleep(6 * ttlMs);
   // Equal deadlines mean that the last keepalives were sent at the same time.
   const deadlines = sessions.map((session) => session.remainingMs()).toSorted((a, b) => a - b);
-  const groups = 1 + deadlines.filter((deadline, at) => deadline - (deadlines[at - 1] ?? deadline) > 10).length;
+  const groups = 1 + deadlines.filter((deadline, i) => deadline - (deadlines[i - 1] ?? deadline) > 10).length;
   assert.ok(groups <= 3, `the keepalives form ${groups} groups`);
 });

@@ -157,11 +157,11 @@ export class TestCluster implements AsyncDisposable {
   /** Silently drops all traffic between `side` and the rest. Replaces any earlier partition. */
   partition(side: Side): void {
     check('side', side, array);
-    for (const [at, one] of side.entries()) {
-      if (!this.#processes.some((process) => process === one)) this.#check(one as number, `side[${at}]`);
+    for (const [i, node] of side.entries()) {
+      if (!this.#processes.some((process) => process === node)) this.#check(node as number, `side[${i}]`);
     }
     this.heal();
-    const members = side.filter((one) => typeof one === 'number');
+    const members = side.filter((node) => typeof node === 'number');
     this.#cutOff = new Set(side);
     this.#members.isolate(...members);
     for (const process of this.#processes) {

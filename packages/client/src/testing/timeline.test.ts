@@ -5,8 +5,8 @@ import { Timeline } from './timeline.ts';
 test('a timeline fails when it reaches limitMs', async () => {
   const error = await new Promise<Error>((fail) => {
     const timeline = new Timeline({ seed: 1, time: 'virtual', tick: null, limitMs: 1_000, wallMs: 0, fail });
-    const again = (): void => void timeline.scheduler.after(100, again);
-    again();
+    const reschedule = (): void => void timeline.scheduler.after(100, reschedule);
+    reschedule();
   });
   assert.match(error.message, /has run for 1000 ms of virtual time \(limitMs\)/);
 });

@@ -119,7 +119,7 @@ test('removed members can be shut down once the final configuration is committed
   const leader = enterJoint(cluster, []);
   cluster.run(3 * heartbeatMs);
   assert.deepEqual([leader.configuration.voters, leader.configuration.votersOutgoing], [[1, 4, 5], []]);
-  for (const gone of [2, 3]) cluster.isolate(gone);
+  for (const removed of [2, 3]) cluster.isolate(removed);
   leader.propose(9);
   cluster.settle();
   assert.equal(leader.commitIndex, leader.lastIndex);

@@ -119,7 +119,7 @@ export class Member extends Driver {
   /** The term of each log entry, starting at index 1. */
   get log(): number[] {
     const { log } = this.node.state;
-    return Array.from({ length: log.lastIndex }, (_, at) => log.termAt((at + 1) as Index) as number);
+    return Array.from({ length: log.lastIndex }, (_, i) => log.termAt((i + 1) as Index) as number);
   }
 
   protected onOutput(output: Output): void {
@@ -245,11 +245,11 @@ export function append(
 
 /** Builds one entry per term, starting at index `first`. Each entry's data is its index and term. */
 export function entriesOf(terms: readonly number[], first: number = 1): Entry[] {
-  return terms.map((term, at) => ({
-    index: (first + at) as Index,
+  return terms.map((term, i) => ({
+    index: (first + i) as Index,
     term: term as Term,
     kind: EntryKind.Command,
-    data: Uint8Array.of(first + at, term),
+    data: Uint8Array.of(first + i, term),
   }));
 }
 
@@ -263,9 +263,9 @@ export class Cluster {
   readonly #cut = new Set<string>();
 
   constructor(setups: readonly Setup[]) {
-    const voters = setups.map((_, at) => at + 1);
+    const voters = setups.map((_, i) => i + 1);
     // Fixed, distinct election timeouts make the member with the lowest ID campaign first.
-    this.members = setups.map((setup, at) => new Member({ voters, random: () => at / 10, ...setup, id: at + 1 }));
+    this.members = setups.map((setup, i) => new Member({ voters, random: () => i / 10, ...setup, id: i + 1 }));
   }
 
   member(id: number): Member {

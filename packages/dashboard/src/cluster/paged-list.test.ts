@@ -8,7 +8,7 @@ class Store {
   read = 0;
 
   constructor(count: number) {
-    this.numbers = Array.from({ length: count }, (_, at) => 10 * (at + 1));
+    this.numbers = Array.from({ length: count }, (_, i) => 10 * (i + 1));
   }
 
   list(): PagedList<number> {

@@ -44,7 +44,7 @@ export class Budget {
   }
 
   #decay(): void {
-    const nowMs = this.#throttle.periodBeganMs;
+    const nowMs = this.#throttle.periodStartedMs;
     if (nowMs === this.#decayedAtMs) return;
     if (this.#usedMs > 0) this.#usedMs *= 0.5 ** ((nowMs - this.#decayedAtMs) / bounds.quietHalfLifeMs);
     this.#decayedAtMs = nowMs;

@@ -8,7 +8,7 @@ const all = Number.POSITIVE_INFINITY;
 
 test('a long flow does not delay other flows', () => {
   const queue = new FairQueue<string>(() => 1);
-  for (let at = 0; at < 100; at++) queue.add(a, `a${at}`);
+  for (let i = 0; i < 100; i++) queue.add(a, `a${i}`);
   queue.add(b, 'b0');
   queue.add(c, 'c0');
   assert.deepEqual(queue.take(3, all), ['a0', 'b0', 'c0']);
@@ -18,8 +18,8 @@ test('a long flow does not delay other flows', () => {
 
 test('flows get equal weight, whatever the size of their items', () => {
   const queue = new FairQueue<number>((bytes) => bytes);
-  for (let at = 0; at < 10; at++) queue.add(a, 1_000);
-  for (let at = 0; at < 1_000; at++) queue.add(b, 10);
+  for (let i = 0; i < 10; i++) queue.add(a, 1_000);
+  for (let i = 0; i < 1_000; i++) queue.add(b, 10);
   const taken = queue.take(1_000, 6_000);
   assert.equal(taken.filter((bytes) => bytes === 1_000).length, 3);
   assert.equal(taken.filter((bytes) => bytes === 10).length, 300);
@@ -61,7 +61,7 @@ test('flows keep their order, no item is lost or duplicated, and no flow misses 
           const matches = (item: number): boolean => item % action.remove === 0;
           const expected = model.flat().filter(matches);
           assert.deepEqual(new Set(queue.remove(matches)), new Set(expected));
-          for (const [at, flow] of model.entries()) model[at] = flow.filter((item) => !matches(item));
+          for (const [i, flow] of model.entries()) model[i] = flow.filter((item) => !matches(item));
         } else {
           const waiting = model.filter((flow) => flow.length > 0);
           const taken = queue.take(action.take, action.bytes);
@@ -74,7 +74,7 @@ test('flows keep their order, no item is lost or duplicated, and no flow misses 
             assert.deepEqual(mine, flow.slice(0, mine.length));
             if (!isFull && action.take >= waiting.length) assert.ok(mine.length > 0);
           }
-          for (const [at, flow] of model.entries()) model[at] = flow.filter((item) => !taken.includes(item));
+          for (const [i, flow] of model.entries()) model[i] = flow.filter((item) => !taken.includes(item));
         }
         assert.equal(queue.length, model.flat().length);
       }

@@ -84,10 +84,10 @@ export class FrameQueue {
     const { budget, clock, socket } = this.#options;
     try {
       for (let nowMs = fromMs; nowMs < untilMs && !this.isEmpty && !this.isBlocked; ) {
-        const beganMs = nowMs;
+        const startedMs = nowMs;
         this.#handleNext();
         nowMs = clock.nowMs();
-        budget.charge(nowMs - beganMs);
+        budget.charge(nowMs - startedMs);
       }
     } catch (error) {
       this.#fail(error);

@@ -75,19 +75,19 @@ interface Connected {
 }
 
 function frame(count: number, from = 1): Uint8Array {
-  return encodeClientFrame(Array.from({ length: count }, (_, at) => ({ type: 'statusRequest', id: from + at })));
+  return encodeClientFrame(Array.from({ length: count }, (_, i) => ({ type: 'statusRequest', id: from + i })));
 }
 
 test('frames are handled in order, and a socket is not read while its frames wait', () => {
   const world = new World();
   const { handled, queue, calls } = world.connection();
-  for (let at = 0; at < 3; at++) queue.receive(frame(1_000, 1 + at * 1_000));
+  for (let i = 0; i < 3; i++) queue.receive(frame(1_000, 1 + i * 1_000));
   assert.deepEqual(calls, ['pause']);
   assert.equal(handled.length < 1_000, true);
   world.settle();
   assert.deepEqual(
     handled,
-    Array.from({ length: 3_000 }, (_, at) => at + 1),
+    Array.from({ length: 3_000 }, (_, i) => i + 1),
   );
   assert.deepEqual(calls, ['pause', 'resume']);
 });
@@ -101,10 +101,10 @@ test('flooding connections share a time slice, and a small frame from another is
   for (let turn = 0; turn < 10; turn++) {
     const other = world.connection();
     other.queue.receive(frame(1));
-    const beganMs = world.nowMs;
+    const startedMs = world.nowMs;
     world.turn();
     assert.deepEqual(other.handled, [1]);
-    assert.equal(world.nowMs - beganMs < 2 * bounds.frameSliceMs, true, `${world.nowMs - beganMs} ms`);
+    assert.equal(world.nowMs - startedMs < 2 * bounds.frameSliceMs, true, `${world.nowMs - startedMs} ms`);
     for (const { queue } of flooding) queue.receive(frame(1_000));
   }
   const counts = flooding.map(({ handled }) => handled.length);
@@ -139,7 +139,7 @@ test('a malformed frame fails its connection', () => {
 
 test('a client with a thousand flooding connections gets no more turns than a client with one', () => {
   const world = new World();
-  for (let at = 0; at < 1_000; at++) world.connection().queue.receive(frame(500));
+  for (let i = 0; i < 1_000; i++) world.connection().queue.receive(frame(500));
   const other = world.connection('b');
   other.queue.receive(frame(500));
   for (let turn = 0; turn < 12; turn++) world.turn();

@@ -52,7 +52,7 @@ test('flooding connections get smaller windows, and a quiet connection is still 
 
 test('a connection has room again when its requests complete, however much others use', () => {
   const tables = new RequestTables();
-  for (let at = 0; at < 200; at++) flood(createWindow(tables));
+  for (let i = 0; i < 200; i++) flood(createWindow(tables));
   const window = createWindow(tables);
   for (const complete of flood(window)) complete();
   assert.equal(window.hasRoom(1), true);
@@ -60,7 +60,7 @@ test('a connection has room again when its requests complete, however much other
 
 test('ten thousand connections of one host with a few requests each have room', () => {
   const tables = new RequestTables();
-  for (let at = 0; at < 10_000; at++) {
+  for (let i = 0; i < 10_000; i++) {
     const window = createWindow(tables);
     for (let request = 0; request < 10; request++) window.enter(1_000);
     assert.equal(window.hasRoom(1_000), true);

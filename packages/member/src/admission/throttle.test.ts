@@ -61,7 +61,7 @@ class Cluster {
   /** Returns the part of each demand that was admitted. */
   run(forMs: number, ...demands: readonly Demand[]): number[] {
     const tallies = demands.map((demand) => ({ ...demand, admitted: 0 }));
-    for (let at = 0; at < forMs; at++) {
+    for (let i = 0; i < forMs; i++) {
       for (const tally of tallies.filter(({ budget }) => budget.allows(largeFrameBytes))) {
         tally.throttle.requested(tally.budget.client);
         tally.budget.charge(tally.rate);
@@ -119,7 +119,7 @@ test('a throttled client keeps twice what all others use', () => {
 test('a client that is alone is not throttled, and neither are clients with similar loads', () => {
   for (const hosts of ['aaa', 'abc', 'ab']) {
     const cluster = new Cluster();
-    const demands = hosts.split('').map((host, at) => cluster.connect(at + 1, host, 1 + at / 10));
+    const demands = hosts.split('').map((host, i) => cluster.connect(i + 1, host, 1 + i / 10));
     assert.deepEqual(new Set(cluster.steady(...demands)), new Set([1]), hosts);
   }
 });

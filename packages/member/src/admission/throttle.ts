@@ -42,7 +42,7 @@ export class Throttle {
   #quota: Quota | null = null;
   /** Runs while clients cause work. */
   #timer: Cancel | null = null;
-  #periodBeganMs = 0;
+  #periodStartedMs = 0;
   #hasLagged = false;
   #warnedMs = Number.NEGATIVE_INFINITY;
 
@@ -54,8 +54,8 @@ export class Throttle {
   }
 
   /** Monotonic time at which the current period began: a coarse clock that costs nothing to read. */
-  get periodBeganMs(): number {
-    return this.#periodBeganMs;
+  get periodStartedMs(): number {
+    return this.#periodStartedMs;
   }
 
   /** Returns whether `client` has used up its quota for now. */
@@ -72,7 +72,7 @@ export class Throttle {
   record(client: string, costMs: number): void {
     if (!this.#isEnabled) return;
     if (this.#timer === null) {
-      this.#periodBeganMs = this.#context.clock.nowMs();
+      this.#periodStartedMs = this.#context.clock.nowMs();
       this.#scheduleTick();
     }
     // A flood could fill all queues before the period ends.
@@ -109,7 +109,7 @@ export class Throttle {
       this.#hasLagged ||= nowMs - sinceMs - delayMs > bounds.maxLoopLagMs;
       const wereWritesHeld = this.#quota !== null && this.#quota.balanceMs.writes <= 0;
       this.#refill(nowMs - sinceMs);
-      if (this.#quota === null || nowMs - this.#periodBeganMs >= bounds.throttlePeriodMs) this.#endPeriod(nowMs);
+      if (this.#quota === null || nowMs - this.#periodStartedMs >= bounds.throttlePeriodMs) this.#endPeriod(nowMs);
       // Waiting writes need a turn of the driver. The other stages poll.
       if (wereWritesHeld) this.#driver.wake();
       if (this.#usage.isIdle && this.#quota === null) this.#timer = null;
@@ -136,7 +136,7 @@ export class Throttle {
     if (report !== null) this.#peers.broadcast(report);
     if (this.#quota !== null) this.#adjust(this.#quota, nowMs);
     this.#limitIfDominant(this.#usage.top);
-    this.#periodBeganMs = nowMs;
+    this.#periodStartedMs = nowMs;
     this.#hasLagged = false;
   }
 
@@ -166,8 +166,8 @@ export class Throttle {
   }
 
   #warn(client: string): void {
-    if (this.#periodBeganMs - this.#warnedMs < bounds.throttleWarningIntervalMs) return;
-    this.#warnedMs = this.#periodBeganMs;
+    if (this.#periodStartedMs - this.#warnedMs < bounds.throttleWarningIntervalMs) return;
+    this.#warnedMs = this.#periodStartedMs;
     this.#context.log.warn({ client }, 'throttling a client that causes most of the load');
   }
 }

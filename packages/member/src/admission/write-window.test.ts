@@ -27,7 +27,7 @@ test('the window holds many small writes, but few large values and few long tran
 test('a small write of another connection does not wait for a flood, and a large one waits for one turn', () => {
   const [window, flooding, other] = [new WriteWindow(disabledThrottle()), new Writer('a'), new Writer('a')];
   const inFlight = flood(window, flooding, 1_000_000);
-  for (let at = 0; at < 2 * bounds.maxExpressWrites; at++) {
+  for (let i = 0; i < 2 * bounds.maxExpressWrites; i++) {
     const small = write(other, 100);
     assert.equal(window.enter(other, small), true);
     window.leave(other, small);

@@ -15,7 +15,7 @@ interface Backup {
   /** Number of the next chunk. */
   next: number;
   isReading: boolean;
-  readonly beganMs: Millis;
+  readonly startedMs: Millis;
   /** Earliest time for the next chunk. Pacing protects the latency of other requests. */
   chunkAtMs: Millis;
   cancelTimeout: Cancel | null;
@@ -77,13 +77,13 @@ export class Backups {
     this.stop();
     const nowMs = this.#context.clock.nowMs();
     const initial = { export: null, chunks: null, next: 0, isReading: false, cancelTimeout: null };
-    this.#backup = { reader, ...initial, beganMs: nowMs, chunkAtMs: nowMs };
+    this.#backup = { reader, ...initial, startedMs: nowMs, chunkAtMs: nowMs };
     return this.#backup;
   }
 
   /** A slow reader can be preempted. Otherwise it could block all other backups indefinitely. */
-  #isSlow({ beganMs, next }: Backup): boolean {
-    const seconds = (this.#context.clock.nowMs() - beganMs - bounds.snapshotTimeoutMs) / 1_000;
+  #isSlow({ startedMs, next }: Backup): boolean {
+    const seconds = (this.#context.clock.nowMs() - startedMs - bounds.snapshotTimeoutMs) / 1_000;
     return next * wireLimits.maxBackupChunkBytes < seconds * bounds.minBackupBytesPerSecond;
   }
 

@@ -198,11 +198,11 @@ export class ClientConnection {
       return this.responder.reject(id, error, identity);
     }
     const leaveWindow = this.window.enter(bytes);
-    const beganMs = clock.nowMs();
+    const startedMs = clock.nowMs();
     // This closure must not capture `operation` or `identity`. They are views that keep the whole frame in memory.
     const respond = (result: MutationResult): void => {
       leaveWindow();
-      const tookMs = clock.nowMs() - beganMs;
+      const tookMs = clock.nowMs() - startedMs;
       if (!('error' in result)) meters.writes.record(tookMs);
       const { intent, trace } = mutation;
       if (tookMs >= bounds.slowRequestMs) {
@@ -239,7 +239,7 @@ export class ClientConnection {
     }
     const { context, reads, throttle } = this.#gateway;
     const leaveWindow = this.window.enter(bytes);
-    const beganMs = context.clock.nowMs();
+    const startedMs = context.clock.nowMs();
     const { type } = query;
     throttle.requested(this.address.host);
     this.charge(costMs.read);
@@ -254,7 +254,7 @@ export class ClientConnection {
       // This closure must not capture `query` or `operation`. They keep the whole frame in memory.
       respond: (result) => {
         leaveWindow();
-        const tookMs = context.clock.nowMs() - beganMs;
+        const tookMs = context.clock.nowMs() - startedMs;
         if (!('error' in result)) context.meters.reads.record(tookMs);
         if (tookMs >= bounds.slowRequestMs) this.responder.logSlow(id, type, tookMs);
         trace?.end(result);

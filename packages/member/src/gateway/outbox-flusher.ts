@@ -80,11 +80,11 @@ export class OutboxFlusher implements Corkable {
     const waiting = this.#waiting;
     this.#waiting = [];
     const untilMs = waiting.length > flushesPerClockCheck ? this.#clock.nowMs() + bounds.flushSliceMs : 0;
-    for (const [at, outbox] of waiting.entries()) {
+    for (const [i, outbox] of waiting.entries()) {
       outbox.flush();
       // An event may go to ten thousand connections, each of which takes a system call.
-      if ((at + 1) % flushesPerClockCheck !== 0 || this.#clock.nowMs() < untilMs) continue;
-      for (const later of waiting.slice(at + 1)) this.add(later);
+      if ((i + 1) % flushesPerClockCheck !== 0 || this.#clock.nowMs() < untilMs) continue;
+      for (const later of waiting.slice(i + 1)) this.add(later);
       return;
     }
   }

@@ -47,8 +47,8 @@ const keepalive = (id: number): MemberMessage => ({
   type: 'keepaliveResponse',
   lost: [],
   id,
-  leases: Array.from({ length: wireLimits.maxLeasesPerKeepalive }, (_, at) => ({
-    lease: 2 ** 40 + at,
+  leases: Array.from({ length: wireLimits.maxLeasesPerKeepalive }, (_, i) => ({
+    lease: 2 ** 40 + i,
     ttlMs: 300_000,
   })),
 });

@@ -2,7 +2,7 @@ import type { ErrorCode, Identity } from '@conclave/protocol';
 import type { Clock, Logger } from '../environment.ts';
 import { bounds } from '../settings.ts';
 
-/** Identifies a request in terms that its client also has, so that both logs can be correlated. */
+/** Request identifiers that the client also knows, so that client and member logs can be correlated. */
 export interface RequestInfo {
   /** The request's ID on its connection. */
   readonly request: number;
@@ -25,18 +25,18 @@ export class RequestLog {
   }
 
   slow(info: RequestInfo, operation: string, tookMs: number): void {
-    const leftOut = this.#takeLine(this.#slow);
+    const leftOut = this.#checkRateLimit(this.#slow);
     const timing = { operation, tookMs: Math.round(tookMs) };
     if (leftOut !== null) this.#log.warn({ ...logFields(info), ...timing, ...leftOut }, 'slow request');
   }
 
   rejected(info: RequestInfo, code: ErrorCode): void {
-    const leftOut = this.#takeLine(this.#rejected);
+    const leftOut = this.#checkRateLimit(this.#rejected);
     if (leftOut !== null) this.#log.warn({ ...logFields(info), code, ...leftOut }, 'rejected a request');
   }
 
-  /** Returns `null` if this second's lines are used up. The next line that is logged reports how many were left out. */
-  #takeLine(lines: { second: number; count: number }): { readonly leftOut?: number } | null {
+  /** Returns `null` if the per-second limit is reached. The next logged line reports how many were suppressed. */
+  #checkRateLimit(lines: { second: number; count: number }): { readonly leftOut?: number } | null {
     const second = Math.floor(this.#clock.nowMs() / 1_000);
     const leftOut = lines.second === second ? 0 : lines.count - bounds.maxRequestsLogged;
     if (lines.second !== second) Object.assign(lines, { second, count: 0 });

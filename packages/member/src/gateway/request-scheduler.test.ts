@@ -127,7 +127,7 @@ test('a turn ends after its slice, and a small request of another client is in t
 test('clients take turns: one with a hundred large requests does not delay another with one', () => {
   const world = new World();
   const greedy = world.outbox();
-  for (let at = 0; at < 100; at++) world.scheduler.submit(new Work(world, greedy, 40, 1), 'large');
+  for (let i = 0; i < 100; i++) world.scheduler.submit(new Work(world, greedy, 40, 1), 'large');
   const other = new Work(world, world.outbox(), 40);
   world.scheduler.submit(other, 'large');
   world.settle();
@@ -140,8 +140,8 @@ test('a stream of small requests does not starve a large one', () => {
   const large = new Work(world, world.outbox(), 5);
   world.scheduler.submit(large, 'large');
   const busy = world.outbox();
-  for (let at = 0; at < 1_000; at++) world.scheduler.submit(new Work(world, busy, 1, 1), 'small');
-  for (let at = 0; at < 5; at++) world.turn();
+  for (let i = 0; i < 1_000; i++) world.scheduler.submit(new Work(world, busy, 1, 1), 'small');
+  for (let i = 0; i < 5; i++) world.turn();
   assert.equal(large.doneInTurn, 5);
 });
 

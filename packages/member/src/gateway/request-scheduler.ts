@@ -17,7 +17,7 @@ export interface ScheduledRequest {
   /** Fails the request. `run` is not called afterward. */
   reject(error: ProtocolError): void;
   /** Called on each sweep, so that a request that waits long can release the frame it arrived in. */
-  age?(): void;
+  onSweep?(): void;
 }
 
 /**
@@ -104,7 +104,7 @@ export class RequestScheduler {
     for (const rotation of Object.values(this.#classes)) {
       for (const request of rotation.takeOverdue(nowMs))
         request.reject(new ProtocolError('DEADLINE_EXCEEDED', message));
-      rotation.forEach((request) => request.age?.());
+      rotation.forEach((request) => request.onSweep?.());
     }
   }
 
@@ -155,9 +155,9 @@ class RoundRobin {
   /** Works on the next request of the client whose turn it is. */
   runOne(hasTime: () => boolean): Progress | null {
     for (const [outbox, queue] of this.#ready) {
-      const beganMs = this.#clock.nowMs();
+      const startedMs = this.#clock.nowMs();
       const progress = queue[0]?.run(hasTime) ?? 'done';
-      if (progress !== 'blocked') outbox.budget.charge(this.#clock.nowMs() - beganMs);
+      if (progress !== 'blocked') outbox.budget.charge(this.#clock.nowMs() - startedMs);
       // The response may have overflowed the outbox and closed the connection.
       if (this.#ready.get(outbox) !== queue) return progress;
       if (progress === 'done') queue.shift();

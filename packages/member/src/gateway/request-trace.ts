@@ -11,18 +11,18 @@ export class RequestTrace {
   readonly #traceparent: string;
   readonly #type: string;
   readonly #context: MemberContext;
-  readonly #beganMs: number;
-  readonly #phases: { readonly phase: Phase; readonly beganMs: number }[] = [];
+  readonly #startedMs: number;
+  readonly #phases: { readonly phase: Phase; readonly startedMs: number }[] = [];
 
   constructor(context: MemberContext, { traceparent }: Traced, type: string) {
     this.#traceparent = traceparent;
     this.#type = type;
     this.#context = context;
-    this.#beganMs = context.clock.nowMs();
+    this.#startedMs = context.clock.nowMs();
   }
 
   enter(phase: Phase): void {
-    if (this.#phases.length < maxPhases) this.#phases.push({ phase, beganMs: this.#context.clock.nowMs() });
+    if (this.#phases.length < maxPhases) this.#phases.push({ phase, startedMs: this.#context.clock.nowMs() });
   }
 
   end(result: RequestResult): void {
@@ -30,7 +30,7 @@ export class RequestTrace {
     this.#context.traced?.({
       traceparent: this.#traceparent,
       type: this.#type,
-      beganMs: this.#beganMs,
+      startedMs: this.#startedMs,
       endedMs: this.#context.clock.nowMs(),
       phases: [...this.#phases],
       code: error?.code ?? null,

@@ -19,18 +19,17 @@ async function ready(): Promise<{
   assert.ok(member !== undefined, 'member 1 runs');
   const [greedy, other] = [new RawClient(member), new RawClient(member)];
   for (const client of [greedy, other]) await client.wait('welcome');
-  for (let at = 0; at < values; at++)
-    await other.call(put(`large/${at}`, 'x'.repeat(limits.maxRangeBytes / (values + 1))));
+  for (let i = 0; i < values; i++) await other.call(put(`large/${i}`, 'x'.repeat(limits.maxRangeBytes / (values + 1))));
   return { cluster, greedy, other };
 }
 
 const idOf = (at: number): number => 1_000 + at;
 
 function queries(operation: Operation): ClientMessage[] {
-  return Array.from({ length: requests }, (_, at) => ({
+  return Array.from({ length: requests }, (_, i) => ({
     type: 'query',
-    id: idOf(at),
-    consistency: at % 2 === 0 ? 'linearizable' : 'local',
+    id: idOf(i),
+    consistency: i % 2 === 0 ? 'linearizable' : 'local',
     minRevision: 0,
     deadlineMs: null,
     operation: encodeOperation(operation),
@@ -39,10 +38,10 @@ function queries(operation: Operation): ClientMessage[] {
 
 /** Commands that change a key and read everything. */
 function commands(): ClientMessage[] {
-  return Array.from({ length: requests }, (_, at) => {
-    const then = [put('changed', `${at}`), everything] as Extract<Operation, { type: 'txn' }>['then'];
+  return Array.from({ length: requests }, (_, i) => {
+    const then = [put('changed', `${i}`), everything] as Extract<Operation, { type: 'txn' }>['then'];
     const operation = encodeOperation({ type: 'txn', compares: [], then, else: [] });
-    return { type: 'mutate', id: idOf(at), identity: { by: 'none' }, reason: null, deadlineMs: null, operation };
+    return { type: 'mutate', id: idOf(i), identity: { by: 'none' }, reason: null, deadlineMs: null, operation };
   });
 }
 
@@ -55,13 +54,13 @@ for (const [name, messages] of [
     const { cluster, greedy, other } = await ready();
     greedy.stopReading();
     greedy.send(...messages);
-    for (let at = 0; at < 20; at++) await other.call(put('k', `${at}`));
+    for (let i = 0; i < 20; i++) await other.call(put('k', `${i}`));
     await other.call(everything);
     const max =
       bounds.maxUnsentResponseBytes + bounds.maxLargeCommands * limits.maxRangeBytes + bounds.maxResponseBytesPerTurn;
     assert.equal(greedy.unreadBytes <= max, true, `${greedy.unreadBytes} bytes`);
     greedy.readAgain();
-    for (let at = 0; at < requests; at++) await greedy.response('result', idOf(at));
+    for (let i = 0; i < requests; i++) await greedy.response('result', idOf(i));
     await cluster.stop();
   });
 }
@@ -71,16 +70,16 @@ test('a client that disconnects with large requests pending does not block other
   const member = cluster.member(1);
   assert.ok(member !== undefined, 'member 1 runs');
   for (const messages of [commands(), queries(everything)]) {
-    for (let at = 0; at < 10; at++) {
+    for (let i = 0; i < 10; i++) {
       const leaving = new RawClient(member);
       await leaving.wait('welcome');
       leaving.stopReading();
       leaving.send(...messages);
-      if (at % 2 === 0) await other.call(put('k', `${at}`));
+      if (i % 2 === 0) await other.call(put('k', `${i}`));
       leaving.close();
     }
   }
   other.send(...commands());
-  for (let at = 0; at < requests; at++) await other.response('result', idOf(at));
+  for (let i = 0; i < requests; i++) await other.response('result', idOf(i));
   await cluster.stop();
 });

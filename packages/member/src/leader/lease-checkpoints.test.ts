@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Prng } from '@conclave/core';
 import type { LeaseId } from '@conclave/protocol';
 import { LeaseCluster } from '../../testing/lease-cluster.ts';
-import { defaultCheckpointPace } from '../settings.ts';
+import { defaultLeaseCheckpointSchedule } from '../settings.ts';
 
 const ttlMs = 300_000;
 const seeds = Number(process.env['CONCLAVE_PROPERTY_RUNS'] ?? 200);
@@ -22,7 +22,12 @@ function prngOf(seed: number): Prng {
 }
 
 function startCluster(seed = 1): LeaseCluster {
-  const cluster = new LeaseCluster({ heartbeatMs: 1_000, pace: defaultCheckpointPace, delayMs: 5, prng: prngOf(seed) });
+  const cluster = new LeaseCluster({
+    heartbeatMs: 1_000,
+    pace: defaultLeaseCheckpointSchedule,
+    delayMs: 5,
+    prng: prngOf(seed),
+  });
   cluster.elect();
   cluster.runFor(100);
   assert.ok(cluster.isLeaderReady);
@@ -165,13 +170,13 @@ test('a renewal is confirmed only after the checkpoint of its lease is cleared',
 });
 
 /** Frequent checkpoints and a short TTL, to provoke races. */
-const fastPace = { aboveTtlMs: 1_000, everyMs: 250, quietAfterMs: 20_000 };
+const fastSchedule = { aboveTtlMs: 1_000, everyMs: 250, quietAfterMs: 20_000 };
 const shortTtlMs = 6_000;
 const maxDelayMs = 2_400;
 
 /** Returns a session whose checkpoint says that one second remains. */
 function sessionWithASecondLeft(): { readonly cluster: LeaseCluster; readonly client: Client } {
-  const cluster = new LeaseCluster({ heartbeatMs: 50, pace: fastPace, delayMs: 1, prng: prngOf(1) });
+  const cluster = new LeaseCluster({ heartbeatMs: 50, pace: fastSchedule, delayMs: 1, prng: prngOf(1) });
   cluster.elect();
   cluster.runFor(20);
   cluster.mutate({ type: 'sessionOpen', ttlMs: shortTtlMs, secretHash, metadata: {} }, { by: 'none' }, () => {});
@@ -209,7 +214,7 @@ test('no session expires before its client considers it lost, under random renew
     const prng = prngOf(seed);
     const cluster = new LeaseCluster({
       heartbeatMs: 50,
-      pace: fastPace,
+      pace: fastSchedule,
       delayMs: 20 + maxDelayMs * prng.next() ** 2,
       prng,
     });

@@ -2,7 +2,7 @@ import { type LeaseId, type LeaseRemaining, limits, type Operation } from '@conc
 import type { LeaseDeadline } from '@conclave/state-machine';
 import type { MemberContext } from '../component.ts';
 import type { Clock } from '../environment.ts';
-import { bounds, type CheckpointPace, defaultCheckpointPace } from '../settings.ts';
+import { bounds, defaultLeaseCheckpointSchedule, type LeaseCheckpointSchedule } from '../settings.ts';
 import { DeadlineHeap } from './deadline-heap.ts';
 import type { InternalProposer } from './leader.ts';
 
@@ -24,7 +24,7 @@ interface LeaseTimeSource {
  * than the client was promised. See docs/decisions/lease-checkpoints.md.
  */
 export class LeaseCheckpoints {
-  readonly #pace: CheckpointPace;
+  readonly #pace: LeaseCheckpointSchedule;
   readonly #clock: Clock;
   readonly #term: number;
   readonly #lessor: LeaseTimeSource;
@@ -47,7 +47,7 @@ export class LeaseCheckpoints {
   #stableFromMs = 0;
 
   constructor({ clock, settings }: MemberContext, term: number, lessor: LeaseTimeSource, proposer: InternalProposer) {
-    this.#pace = settings.leaseCheckpoints ?? defaultCheckpointPace;
+    this.#pace = settings.leaseCheckpoints ?? defaultLeaseCheckpointSchedule;
     this.#clock = clock;
     this.#term = term;
     this.#lessor = lessor;

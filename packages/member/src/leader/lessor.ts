@@ -230,12 +230,12 @@ export class Lessor {
   }
 
   /** Proposes the expiry of overdue leases, if a quorum confirms in time that their clients could have renewed. */
-  #expire(leases: readonly LeaseId[], beganMs: number): void {
+  #expire(leases: readonly LeaseId[], startedMs: number): void {
     for (const lease of leases) this.#confirming.add(lease);
     this.#barrier.wait((confirmed) => {
       if (!this.#isRunning) return;
       const nowMs = this.#context.clock.nowMs();
-      const tookMs = nowMs - beganMs;
+      const tookMs = nowMs - startedMs;
       for (const lease of leases) {
         const tracked = this.#leases.get(lease);
         if (!this.#confirming.delete(lease) || tracked === undefined) continue;

@@ -11,7 +11,7 @@ import { limits } from '@conclave/protocol';
 import * as fc from 'fast-check';
 import { type DesiredMembers, type MemberHealth, planChange } from './membership-plan.ts';
 
-const ids = Array.from({ length: 12 }, (_, at) => (at + 1) as MemberId);
+const ids = Array.from({ length: 12 }, (_, i) => (i + 1) as MemberId);
 
 function members(...of: readonly number[]): MemberId[] {
   return of as MemberId[];

@@ -16,12 +16,12 @@ async function setUp(context: TestContext, count = 3): Promise<{ cluster: TestCl
   return { cluster, clients };
 }
 
-function isRefused(error: unknown): boolean {
+function isNoSpaceError(error: unknown): boolean {
   return error instanceof Error && error.message.startsWith('NO_SPACE disk space is low');
 }
 
 /** Far more attempts than members need to measure their disks and exchange reports. */
-const maxTries = 1_000;
+const maxAttempts = 1_000;
 
 async function pause(): Promise<void> {
   await new Promise((resolve) => setTimeout(resolve, 10));
@@ -29,12 +29,12 @@ async function pause(): Promise<void> {
 
 /** Writes until the cluster responds with `NO_SPACE`. */
 async function untilOutOfSpace(client: RawClient): Promise<void> {
-  for (let tries = 0; tries < maxTries; tries++) {
+  for (let attempt = 0; attempt < maxAttempts; attempt++) {
     try {
       await client.call(put('until', 'refused'));
       await pause();
     } catch (error) {
-      assert.ok(isRefused(error), String(error));
+      assert.ok(isNoSpaceError(error), String(error));
       return;
     }
   }
@@ -46,7 +46,7 @@ async function untilAccepted(client: RawClient, operation: Operation): Promise<R
     try {
       return await client.call(operation);
     } catch (error) {
-      assert.ok(isRefused(error), String(error));
+      assert.ok(isNoSpaceError(error), String(error));
       await pause();
     }
   }
@@ -75,7 +75,7 @@ test('a leader with a low disk transfers leadership, and no write is rejected', 
     return members.every(({ diskLow, id: member }) => diskLow === (member === low));
   };
   while (!cluster.ids.every(isKnown)) await pause();
-  // One follower with a low disk causes neither rejections nor another transfer.
+  // One follower that is low on disk space causes neither rejections nor another transfer.
   const untilMs = performance.now() + 1_500;
   while (performance.now() < untilMs) {
     await clients[0]?.call(put('k', 'still'));
@@ -104,8 +104,8 @@ test('while no majority has space, only operations that grow the state are rejec
     { type: 'leaseGrant', ttlMs: 60_000 },
   ];
   for (const client of clients)
-    for (const operation of growing) await assert.rejects(client.call(operation), isRefused, operation.type);
-  await assert.rejects(first.call(acquire, { session, sequence: 2 }), isRefused);
+    for (const operation of growing) await assert.rejects(client.call(operation), isNoSpaceError, operation.type);
+  await assert.rejects(first.call(acquire, { session, sequence: 2 }), isNoSpaceError);
   for (const client of clients) assert.equal((await client.call(get('before'))).type, 'range');
 
   assert.equal((await first.call(remove('before'))).type, 'delete');
@@ -131,9 +131,9 @@ test('with one of three voters down, writes are rejected only if the disk of ano
   await cluster.kill(down);
   const client = new RawClient(cluster.member(leader) as Member);
   await client.wait('welcome');
-  const isGone = (): boolean =>
+  const isReportedDown = (): boolean =>
     cluster.member(leader)?.status.members.some(({ id, diskLow }) => id === down && diskLow === null) ?? false;
-  while (!isGone()) await pause();
+  while (!isReportedDown()) await pause();
   const untilMs = performance.now() + 1_500;
   while (performance.now() < untilMs) {
     await client.call(put('k', 'one is down'));
@@ -151,7 +151,7 @@ test('a single member with a low disk rejects growth until it has space again', 
   cluster.setDiskLow(1, true);
   await untilOutOfSpace(client);
   assert.equal((await client.call(remove('before'))).type, 'delete');
-  await assert.rejects(client.call(put('k', 'v')), isRefused);
+  await assert.rejects(client.call(put('k', 'v')), isNoSpaceError);
   cluster.setDiskLow(1, false);
   assert.equal((await untilAccepted(client, put('k', 'v'))).type, 'put');
 });

@@ -88,7 +88,7 @@ test('a restarted peer that recovered less than it had acknowledged is rejected'
 test('a later hello of the same process may be older than its acknowledgments', async () => {
   const handshake = await createHandshake();
   await handshake.admit(hello());
-  // This acknowledgment overtakes the hello on another channel.
+  // This acknowledgement overtakes the hello on another channel.
   handshake.witness(peer, pair(3, 12));
   await handshake.admit(hello({ acknowledged: pair(3, 11) }));
 });

@@ -120,7 +120,7 @@ export class PeerHandshake {
     this.#directory = directory;
   }
 
-  /** Records an acknowledgment from `peer`. */
+  /** Records an acknowledgement from `peer`. */
   witness(peer: MemberId, acknowledged: Acknowledged): void {
     const known = this.#witnessed.get(peer);
     if (known === undefined || isLess(known, acknowledged)) this.#witnessed.set(peer, acknowledged);
@@ -149,7 +149,7 @@ export class PeerHandshake {
     }
     const witnessed = this.#witnessed.get(memberId);
     // Only the first hello of a process shows what its disk recovered. A later hello can be overtaken by newer
-    // acknowledgments on another channel.
+    // acknowledgements on another channel.
     const isNew = this.#boots.get(memberId)?.includes(bootId) !== true;
     if (isNew && witnessed !== undefined && isLess(acknowledged, witnessed)) {
       const problem = `its disk has ${formatPosition(acknowledged)}, expected ${formatPosition(witnessed)}`;

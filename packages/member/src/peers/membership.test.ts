@@ -33,8 +33,8 @@ class Fixture {
   /** Writes through the current leader until `verify` is called. */
   write(): void {
     const write = async (): Promise<void> => {
-      for (let at = 0; !this.#stopping.signal.aborted; at++) {
-        const key = `k${at}`;
+      for (let i = 0; !this.#stopping.signal.aborted; i++) {
+        const key = `k${i}`;
         await this.call({ type: 'put', key: bytes(key), value: bytes(key), lease: null, returnPrevious: false });
         this.#acknowledged.push(key);
       }

@@ -105,7 +105,7 @@ export class Membership {
     const json = JSON.stringify(routes);
     if (json === this.#routes) return;
     this.#routes = json;
-    this.#context.transport.reach(routes);
+    this.#context.transport.setPeers(routes);
   }
 
   #logAddressMismatches(): void {

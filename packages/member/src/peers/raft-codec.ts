@@ -135,11 +135,11 @@ export function readRaft(reader: FrameReader, from: MemberId, to: MemberId): Mes
 function readEntries(reader: FrameReader, prevIndex: Index): Entry[] {
   const count = reader.count(minEntryBytes);
   const entries: Entry[] = [];
-  for (let at = 1; at <= count; at++) {
+  for (let i = 1; i <= count; i++) {
     const kind = reader.byte();
     if (kind > maxEntryKind) throw new PeerProtocolError(`unknown entry kind ${kind}`);
     const term = reader.number() as Term;
-    entries.push({ index: (prevIndex + at) as Index, term, kind: kind as EntryKind, data: reader.bytes() });
+    entries.push({ index: (prevIndex + i) as Index, term, kind: kind as EntryKind, data: reader.bytes() });
   }
   return entries;
 }

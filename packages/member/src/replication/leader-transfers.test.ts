@@ -26,10 +26,10 @@ test('leadership is transferred under load without failing a write', async (cont
   for (const client of clients) await client.wait('welcome');
   await clients[0]?.call(put('warm', 'up'));
   const load = { isOver: false };
-  const loads = clients.map(async (client, at) => {
+  const loads = clients.map(async (client, i) => {
     let revision = 0;
     while (!load.isOver) {
-      const result = await client.call(put(`k/${at}`, 'v'));
+      const result = await client.call(put(`k/${i}`, 'v'));
       assert.ok(result.type === 'put' && result.revision > revision);
       revision = result.revision;
     }

@@ -6,14 +6,14 @@ import type { RaftInbox } from './raft-driver.ts';
  * Writes Raft's log entries and voting state to disk, with group commit.
  *
  * One synced write is in flight at a time, and all jobs that arrive meanwhile form the next one. Raft holds back its
- * acknowledgments until this class reports `persisted` (see durability.ts in the core package).
+ * acknowledgements until this class reports `persisted` (see durability.ts in the core package).
  */
 export class Persister {
   readonly #context: MemberContext;
   readonly #driver: RaftInbox;
   #waiting: PersistJob[] = [];
   #isWriting = false;
-  #beganMs = 0;
+  #startedMs = 0;
   #isPaused = false;
   #isStopped = false;
 
@@ -51,7 +51,7 @@ export class Persister {
     if (last === undefined || this.#isStopped || this.#isPaused) return;
     this.#waiting = [];
     this.#isWriting = true;
-    this.#beganMs = this.#context.clock.nowMs();
+    this.#startedMs = this.#context.clock.nowMs();
     this.#context.store.log.persist(jobs).then(
       () => this.#written(last.sequence),
       (error: unknown) => this.#fail(error),
@@ -60,7 +60,7 @@ export class Persister {
 
   #written(sequence: PersistSequence): void {
     this.#isWriting = false;
-    this.#context.meters.syncs.record(this.#context.clock.nowMs() - this.#beganMs);
+    this.#context.meters.syncs.record(this.#context.clock.nowMs() - this.#startedMs);
     // Start the next write first, so that the disk is never idle.
     this.#write();
     if (!this.#isStopped) this.#driver.push({ type: 'persisted', sequence });

@@ -7,7 +7,7 @@ import type { RaftInbox } from './raft-driver.ts';
 type Done = (confirmed: boolean) => void;
 
 interface Round {
-  readonly beganMs: number;
+  readonly startedMs: number;
   readonly waiters: Done[];
 }
 
@@ -51,7 +51,7 @@ export class ReadBarrier {
     if (this.#isStopped) return done(false);
     if (this.#open === null) {
       this.#lastRoundMs = this.#clock.nowMs();
-      this.#open = { beganMs: this.#lastRoundMs, waiters: [] };
+      this.#open = { startedMs: this.#lastRoundMs, waiters: [] };
       const id = this.#nextId++;
       this.#inFlight.set(id, this.#open);
       this.#driver.push({ type: 'readIndex', id });
@@ -85,7 +85,7 @@ export class ReadBarrier {
   }
 
   #release(round: Round): void {
-    this.#confirmedMs = Math.max(this.#confirmedMs, round.beganMs);
+    this.#confirmedMs = Math.max(this.#confirmedMs, round.startedMs);
     settle(round, true);
   }
 

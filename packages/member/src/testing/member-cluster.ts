@@ -63,7 +63,7 @@ export class MemberCluster {
   constructor(world: World, { urls, ...settings }: MemberClusterOptions) {
     this.world = world;
     this.#settings = settings;
-    const ids = urls.map((_, at) => (at + 1) as MemberId);
+    const ids = urls.map((_, i) => (i + 1) as MemberId);
     const configuration = configurationOf(ids);
     for (const id of ids) this.#format(id, urls[id - 1] ?? '', configuration);
   }
@@ -155,7 +155,7 @@ export class MemberCluster {
       transport: {
         send: (to, _channel, frame) => this.#send(memberId, to, frame),
         bufferedBytes: () => 0,
-        reach: (peers) => this.#reach(memberId, peers),
+        setPeers: (peers) => this.#setPeers(memberId, peers),
       },
       store: storage,
       host: {
@@ -197,7 +197,7 @@ export class MemberCluster {
     return true;
   }
 
-  #reach(from: MemberId, peers: readonly PeerRoute[]): void {
+  #setPeers(from: MemberId, peers: readonly PeerRoute[]): void {
     const wanted = new Set(peers.map(({ id }) => id));
     this.#routes.set(from, wanted);
     for (const other of this.ids) {
@@ -305,5 +305,5 @@ export function peerUrlOf(id: number): string {
 }
 
 export function clientUrls(count: number): string[] {
-  return Array.from({ length: count }, (_, at) => clientUrlOf(at + 1));
+  return Array.from({ length: count }, (_, i) => clientUrlOf(i + 1));
 }

@@ -28,7 +28,7 @@ export class Random implements Prng {
   /** Returns an independent stream that depends on `name` and on this stream's position. */
   fork(name: string): Random {
     let hash = 0x811c9dc5;
-    for (let at = 0; at < name.length; at++) hash = Math.imul(hash ^ name.charCodeAt(at), 0x01000193);
+    for (let i = 0; i < name.length; i++) hash = Math.imul(hash ^ name.charCodeAt(i), 0x01000193);
     return new Random((hash ^ this.uint32()) >>> 0);
   }
 
@@ -75,9 +75,9 @@ export class Random implements Prng {
 
   shuffle<T>(items: readonly T[]): T[] {
     const shuffled = [...items];
-    for (let at = shuffled.length - 1; at > 0; at--) {
-      const other = this.integer(0, at + 1);
-      [shuffled[at], shuffled[other]] = [shuffled[other] as T, shuffled[at] as T];
+    for (let i = shuffled.length - 1; i > 0; i--) {
+      const other = this.integer(0, i + 1);
+      [shuffled[i], shuffled[other]] = [shuffled[other] as T, shuffled[i] as T];
     }
     return shuffled;
   }

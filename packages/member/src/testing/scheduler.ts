@@ -59,7 +59,7 @@ export class Scheduler {
     for (const event of heap) if (event.run !== null) heap[kept++] = event;
     heap.length = kept;
     this.#cancelled = 0;
-    for (let at = (kept >>> 1) - 1; at >= 0; at--) this.#sink(at, heap[at] as ScheduledEvent);
+    for (let i = (kept >>> 1) - 1; i >= 0; i--) this.#sink(i, heap[i] as ScheduledEvent);
   }
 
   /** Runs everything that is due up to and including `time`. */

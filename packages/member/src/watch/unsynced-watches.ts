@@ -102,13 +102,13 @@ export class UnsyncedWatches {
       bytes += bounds.catchUpStepBytes;
       const { client, isReplaying } = watch;
       const earlierMs = this.#unfinished?.tookMs ?? 0;
-      const beganMs = this.#clock.nowMs();
+      const startedMs = this.#clock.nowMs();
       try {
         bytes += watch.phase === 'snapshot' ? this.#sendSnapshotPage(watch) : this.#readHistory(watch, ready);
       } catch (error) {
         this.#handleReadError(watch, error);
       }
-      const tookMs = earlierMs + this.#clock.nowMs() - beganMs;
+      const tookMs = earlierMs + this.#clock.nowMs() - startedMs;
       if (this.#unfinished !== null) {
         this.#unfinished.tookMs = tookMs;
         break;

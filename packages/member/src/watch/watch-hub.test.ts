@@ -74,9 +74,9 @@ test('unsynced watches at different revisions share one read of history', () => 
     for (let id = 1; id <= 5; id++) client.watch(id, { from: { at: 'revision', revision: at + 1 } });
   }
   world.settle();
-  for (const [at, client] of clients.entries()) {
-    assert.equal(client.transcript(5).length, revisions - at);
-    assert.equal(client.transcript(5)[0], `${at + 1}: a=${at + 1}`);
+  for (const [i, client] of clients.entries()) {
+    assert.equal(client.transcript(5).length, revisions - i);
+    assert.equal(client.transcript(5)[0], `${i + 1}: a=${i + 1}`);
   }
   assert.equal(store.reads, revisions);
 });
@@ -154,14 +154,14 @@ test('a revision that exceeds the budget of one turn reaches all watches over se
 
 test('watch memory is bounded across connections, and is freed when they close', () => {
   const world = new WatchWorld();
-  const selectors = Array.from({ length: 64 }, (_, at) => ({ key: key(`${'k'.repeat(4_000)}${at}`), end: null }));
-  const isRefused = (client: WatchConnection, id: number): boolean => {
+  const selectors = Array.from({ length: 64 }, (_, i) => ({ key: key(`${'k'.repeat(4_000)}${i}`), end: null }));
+  const isRejected = (client: WatchConnection, id: number): boolean => {
     client.watch(id, { selectors });
     world.settle();
     return client.transcript(id).includes('ended OVERLOADED');
   };
   const greedy = Array.from({ length: 40 }, () => world.client());
-  for (const client of greedy) for (let id = 1; !isRefused(client, id); id++);
+  for (const client of greedy) for (let id = 1; !isRejected(client, id); id++);
   const { limit, taken } = world.hub.memory;
   assert.equal(taken <= limit, true, `${taken} of ${limit} blocks`);
   const other = world.client();
@@ -170,7 +170,7 @@ test('watch memory is bounded across connections, and is freed when they close',
   assert.deepEqual(other.transcript(50), []);
   for (const { client } of greedy) client.close();
   assert.equal(world.hub.memory.taken, 0);
-  assert.equal(isRefused(other, 51), false);
+  assert.equal(isRejected(other, 51), false);
 });
 
 test('a throttled client gets live events at once, and its snapshots and old history when it has quota', (context) => {
@@ -208,7 +208,7 @@ test('history that piled up because a client withheld credit is throttled', (con
   const client = world.client();
   client.watch(1, { creditBytes: 1 });
   const revisions = bounds.maxUnthrottledRevisions + 10;
-  for (let at = 0; at < revisions; at++) world.do(put('a', `${at}`));
+  for (let i = 0; i < revisions; i++) world.do(put('a', `${i}`));
   const throttled = context.mock.method(client.client.outbox.budget, 'allows', () => false);
   client.client.credit({ type: 'watchCredit', watch: 1, bytes: 1_000_000 });
   world.advance(1_000);

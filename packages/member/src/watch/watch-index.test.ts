@@ -11,8 +11,8 @@ test('a key matches exactly the watches that select it, also after removals', ()
   fc.assert(
     fc.property(fc.array(fc.tuple(range, fc.boolean()), { maxLength: 12 }), key, (ranges, wanted) => {
       const index = new WatchIndex<number>();
-      for (const [at, [item]] of ranges.entries()) index.add(item, at);
-      for (const [at, [item, isRemoved]] of ranges.entries()) if (isRemoved) index.remove(item, at);
+      for (const [i, [item]] of ranges.entries()) index.add(item, i);
+      for (const [i, [item, isRemoved]] of ranges.entries()) if (isRemoved) index.remove(item, i);
       const found = new Set<number>();
       index.match(wanted, (watch) => found.add(watch));
       const expected = ranges.flatMap(([item, isRemoved], at) => (!isRemoved && selects(item, wanted) ? [at] : []));

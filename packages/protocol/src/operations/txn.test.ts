@@ -22,13 +22,13 @@ test('a branch is rejected if and only if two of its writes overlap', () => {
   fc.assert(
     fc.property(
       fc.array(
-        range.filter((one) => !isEmpty(one)),
+        range.filter((keyRange) => !isEmpty(keyRange)),
         { maxLength: 5 },
       ),
       (ranges) => {
         // Two ranges overlap if and only if one contains the first key of the other.
         const overlaps = ranges.some((a, i) => ranges.some((b, j) => i !== j && contains(a, b.key)));
-        const then = ranges.map((one): Delete => ({ type: 'delete', range: one, returnPrevious: false }));
+        const then = ranges.map((keyRange): Delete => ({ type: 'delete', range: keyRange, returnPrevious: false }));
         const check = (): unknown => encodeOperation({ type: 'txn', compares: [], then, else: [] });
         if (overlaps) assert.throws(check, /written only once/);
         else check();

@@ -149,8 +149,8 @@ export class Reader {
   /** Returns null if the bytes are not ASCII. */
   #ascii(start: number): string | null {
     let text = '';
-    for (let at = start; at < this.#at; at++) {
-      const unit = this.#bytes[at]!;
+    for (let i = start; i < this.#at; i++) {
+      const unit = this.#bytes[i]!;
       if (unit >= 0x80) return null;
       text += String.fromCharCode(unit);
     }

@@ -20,7 +20,7 @@ import {
   webSocketServerOptions,
 } from '../net/web-socket.ts';
 import { MetricsPage } from '../telemetry/metrics.ts';
-import { answerPings, LargeMessages, SocketReader } from './input.ts';
+import { LargeMessages, respondToPings, SocketReader } from './input.ts';
 
 export interface ClientListenerOptions {
   /** Files of the dashboard by path, or `null` to serve a status page instead. */
@@ -103,7 +103,7 @@ export class ClientListener {
   }
 
   #refusal(request: IncomingMessage, transport: Socket): { readonly status: number; readonly reason: string } | null {
-    const offered = (request.headers['sec-websocket-protocol'] ?? '').split(',').map((one) => one.trim());
+    const offered = (request.headers['sec-websocket-protocol'] ?? '').split(',').map((protocol) => protocol.trim());
     if (!offered.includes(subprotocol))
       return { status: 400, reason: `the WebSocket subprotocol must be ${subprotocol}` };
     const { connections } = this.#port;
@@ -119,10 +119,10 @@ export class ClientListener {
     let handledMs = 0;
     // This listener must run first: `LargeMessages` keeps the slot of a message if the member pauses the socket here.
     client.on('message', (data: Buffer, isBinary) => {
-      const beganMs = performance.now();
+      const startedMs = performance.now();
       if (isBinary) connection.receive(data);
       else client.close(1003, 'binary frames only');
-      handledMs += performance.now() - beganMs;
+      handledMs += performance.now() - startedMs;
     });
     const input = this.#reader.attach(client, transport, (tookMs) => {
       // The member has already charged for handling the messages, so charge only for parsing them.
@@ -141,7 +141,7 @@ export class ClientListener {
       close: () => client.close(),
     });
     this.#liveness.watch(client, transport);
-    answerPings(client, () => {
+    respondToPings(client, () => {
       const fields = { address: transport.remoteAddress, limitPerSecond: bounds.maxControlFramesPerSecond };
       this.#log.warn(fields, 'closed a client connection that sent too many pings or pongs');
     });

@@ -6,7 +6,7 @@ import { type TestContext, test } from 'node:test';
 import { WebSocket, WebSocketServer } from 'ws';
 import { bounds } from '../bounds.ts';
 import { webSocketServerOptions } from '../net/web-socket.ts';
-import { answerPings, type FlowControl, LargeMessages, SocketReader } from './input.ts';
+import { type FlowControl, LargeMessages, respondToPings, SocketReader } from './input.ts';
 
 /** A masked binary message without payload. */
 const emptyMessage = Buffer.of(0x82, 0x80, 0, 0, 0, 0);
@@ -29,7 +29,7 @@ async function flooded(context: TestContext): Promise<Flooded> {
   const [socket, request] = accepted as [WebSocket, IncomingMessage];
   const [response] = upgraded as [{ socket: Socket }];
   context.after(() => {
-    for (const one of [client, socket]) one.terminate();
+    for (const end of [client, socket]) end.terminate();
     server.close();
   });
   let received = 0;
@@ -94,7 +94,7 @@ const large = bounds.smallMessageBytes + 1;
 test('a client with many unfinished large messages is paused without blocking other clients', async () => {
   const messages = new LargeMessages();
   const greedy = Array.from({ length: bounds.maxLargeMessages }, () => new FakeConnection(messages, '10.0.0.1'));
-  for (const one of greedy) one.receive(large);
+  for (const connection of greedy) connection.receive(large);
   await settled();
   const read = greedy.filter(({ isPaused }) => !isPaused);
   assert.equal(read.length, bounds.maxLargeMessages / 2);
@@ -108,7 +108,7 @@ test('a client with many unfinished large messages is paused without blocking ot
   read[1]?.close();
   await settled();
   assert.equal(greedy.filter(({ isOpen, isPaused }) => isOpen && !isPaused).length, read.length + 1);
-  for (const one of greedy) one.close();
+  for (const connection of greedy) connection.close();
 });
 
 test('a large message that does not arrive in time ends its connection, and a small one does not', async (context) => {
@@ -136,10 +136,10 @@ test('control frames are not part of a message, however many a client sends', as
 test('a large message keeps its slot until the member has handled it', async () => {
   const messages = new LargeMessages();
   const held = Array.from({ length: bounds.maxLargeMessages / 2 }, () => new FakeConnection(messages, '10.0.0.1'));
-  for (const one of held) {
-    one.receive(large);
-    one.flow.pause();
-    one.socket.emit('message');
+  for (const connection of held) {
+    connection.receive(large);
+    connection.flow.pause();
+    connection.socket.emit('message');
   }
   const next = new FakeConnection(messages, '10.0.0.1');
   next.receive(large);
@@ -156,14 +156,14 @@ for (const frame of ['ping', 'pong'] as const) {
     const server = new WebSocketServer({ host: '127.0.0.1', port: 0, autoPong: false });
     context.after(() => server.close());
     let exceeded = 0;
-    server.on('connection', (socket) => answerPings(socket, () => exceeded++));
+    server.on('connection', (socket) => respondToPings(socket, () => exceeded++));
     await once(server, 'listening');
     const client = new WebSocket(`ws://127.0.0.1:${(server.address() as AddressInfo).port}`);
     context.after(() => client.terminate());
     await once(client, 'open');
     client.ping('hello');
     assert.deepEqual(await once(client, 'pong'), [Buffer.from('hello')]);
-    for (let at = 0; at < 10 * bounds.maxControlFramesPerSecond; at++) client[frame]();
+    for (let i = 0; i < 10 * bounds.maxControlFramesPerSecond; i++) client[frame]();
     await once(client, 'close');
     assert.equal(exceeded, 1);
   });

@@ -71,12 +71,12 @@ export class SocketReader {
   #parsePiece(input: Input): boolean {
     const { socket, transport } = input;
     if (socket.isPaused || transport.destroyed || input.closingBytes > bounds.maxClosingBytes) return false;
-    const beganMs = performance.now();
+    const startedMs = performance.now();
     const size = transport.readableLength > bounds.inputPieceBytes ? bounds.inputPieceBytes : undefined;
     const piece = transport.read(size) as Buffer | null;
     if (piece === null) return false;
     if (socket.readyState !== socket.OPEN) input.closingBytes += piece.length;
-    const tookMs = performance.now() - beganMs;
+    const tookMs = performance.now() - startedMs;
     if (this.#usedMs === null) setImmediate(() => (this.#usedMs = null));
     this.#usedMs = (this.#usedMs ?? 0) + tookMs;
     input.onParsed(tookMs);
@@ -158,16 +158,16 @@ const secondMs = 1_000;
  * Answers a client's pings. Control frames bypass the request limits, so a flood of pings or pongs terminates the
  * connection and calls `onFlood`.
  */
-export function answerPings(socket: WebSocket, onFlood: () => void): void {
+export function respondToPings(socket: WebSocket, onFlood: () => void): void {
   let sinceMs = Number.NEGATIVE_INFINITY;
   let frames = 0;
-  const answer = (data: Buffer): void => socket.pong(data);
+  const sendPong = (data: Buffer): void => socket.pong(data);
   const count = (): void => {
     const nowMs = performance.now();
     if (nowMs - sinceMs >= secondMs) [sinceMs, frames] = [nowMs, 0];
     if (++frames <= bounds.maxControlFramesPerSecond) return;
-    socket.off('ping', answer).off('ping', count).off('pong', count).terminate();
+    socket.off('ping', sendPong).off('ping', count).off('pong', count).terminate();
     onFlood();
   };
-  socket.on('ping', answer).on('ping', count).on('pong', count);
+  socket.on('ping', sendPong).on('ping', count).on('pong', count);
 }

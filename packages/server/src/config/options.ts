@@ -113,7 +113,7 @@ export function foundingConfiguration({ joinSecret, members }: MemberIdentity): 
 
 function joiningIdentity({ join, members = [] }: JoiningOptions): MemberIdentity {
   const { clientUrl, clusterId, member, members: others, peerUrl, secret } = parseToken(join);
-  const given = new Map([...others, { id: member, clientUrl, peerUrl }, ...members].map((one) => [one.id, one]));
+  const given = new Map([...others, { id: member, clientUrl, peerUrl }, ...members].map((spec) => [spec.id, spec]));
   const own = members.find(({ id }) => id === member)?.peerUrl ?? null;
   const all = parseAddresses([...given.values()]);
   return { clusterId, id: member as MemberId, members: all, peerUrl: own, joinSecret: secret };

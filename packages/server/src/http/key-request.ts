@@ -10,7 +10,7 @@ export function parseParameters(url: string, known: readonly string[]): Paramete
   const parameters = new Map<string, string>();
   const start = url.indexOf('?');
   const pairs = start === -1 ? [] : url.slice(start + 1).split('&');
-  for (const pair of pairs.filter((one) => one !== '')) {
+  for (const pair of pairs.filter((part) => part !== '')) {
     const [, encodedName = '', encodedValue = ''] = /^([^=]*)=?(.*)$/s.exec(pair.replaceAll('+', ' ')) ?? [];
     const name = percentDecode('a parameter name', encodedName);
     if (!known.includes(name)) throw invalid(`unknown parameter ${JSON.stringify(name)}: expected ${known.join(', ')}`);

@@ -26,7 +26,7 @@ const types: Readonly<Record<string, string>> = {
 const maxFiles = 100;
 const maxBytes = 8_388_608;
 /** Where the bundler puts files with content hashes in their names. */
-const hashedFolder = '/assets/';
+const hashedDirectory = '/assets/';
 
 const compress = promisify(gzip);
 
@@ -46,7 +46,7 @@ export async function readWebFiles(folder: string): Promise<ReadonlyMap<string, 
     const path = `/${name.replaceAll(sep, '/')}`;
     const digest = createHash('sha256').update(bytes).digest('base64url').slice(0, 22);
     const gzipped = await compress(bytes, { level: 9 });
-    const isImmutable = path.startsWith(hashedFolder);
+    const isImmutable = path.startsWith(hashedDirectory);
     files.set(path, { type, bytes, gzipped, etag: `"${digest}"`, isImmutable });
   }
   const index = files.get('/index.html');

@@ -53,7 +53,7 @@ function establish(table: ConnectionTable, socket: FakeSocket): boolean {
 test('one client can fill the port, and loses connections as other clients arrive', () => {
   const { sockets, table } = filled(16, '10.0.0.1');
   const others = ['10.0.0.2', '10.0.0.2', '10.0.0.3', '2001:db8::1'].map((address) => new FakeSocket(address));
-  for (const [at, other] of others.entries()) assert.equal(add(table, other), sockets[at]);
+  for (const [i, other] of others.entries()) assert.equal(add(table, other), sockets[i]);
   assert.equal(table.sockets.length, 16);
   assert.equal(
     others.some(({ destroyed }) => destroyed),
@@ -98,15 +98,15 @@ test('a closed connection is removed exactly once', () => {
 
 test('a client that reconnects in a loop waits after a burst, for a limited time, and delays no other client', () => {
   const delays = new ReconnectDelay();
-  for (let at = 0; at < bounds.shortConnectionBurst; at++) delays.closed('loop', 1, 0);
+  for (let i = 0; i < bounds.shortConnectionBurst; i++) delays.closed('loop', 1, 0);
   assert.equal(delays.delayMs('loop', 0), 0);
-  for (let at = 0; at < 10_000; at++) delays.closed('loop', 1, 0);
+  for (let i = 0; i < 10_000; i++) delays.closed('loop', 1, 0);
   assert.deepEqual([delays.delayMs('loop', 0), delays.delayMs('other', 0)], [bounds.maxReconnectDelayMs, 0]);
   assert.equal(delays.delayMs('loop', bounds.maxReconnectDelayMs), 0);
 });
 
 test('ten thousand long-lived connections of one proxy can all come back at once', () => {
   const delays = new ReconnectDelay();
-  for (let at = 0; at < 10_000; at++) delays.closed('proxy', bounds.shortConnectionMs, 0);
+  for (let i = 0; i < 10_000; i++) delays.closed('proxy', bounds.shortConnectionMs, 0);
   assert.equal(delays.delayMs('proxy', 0), 0);
 });

@@ -40,11 +40,11 @@ test('pipelined requests are handled one at a time, in order', async (context) =
     response.end(`<${request.url}>`);
   });
   const socket = dial();
-  const paths = Array.from({ length: 100 }, (_, at) => `/${at}`);
+  const paths = Array.from({ length: 100 }, (_, i) => `/${i}`);
   socket.write(paths.map((path) => get(path)).join('') + get('/end', 'Connection: close\r\n'));
-  const answers = await text(socket);
+  const responses = await text(socket);
   assert.deepEqual(
-    [...answers.matchAll(/<(.+?)>/g)].map(([, path]) => path),
+    [...responses.matchAll(/<(.+?)>/g)].map(([, path]) => path),
     [...paths, '/end'],
   );
   assert.equal(most, 1);
@@ -86,8 +86,8 @@ test('large bodies arrive whole, in chunks or not', async (context) => {
   ]) {
     const socket = dial();
     socket.write(`PUT / HTTP/1.1\r\nHost: a\r\n${header}\r\n\r\n${sent}${next}`);
-    const answers = [...(await text(socket)).matchAll(/<(\d+)>/g)].map(([, length]) => Number(length));
-    assert.deepEqual(answers, [body.length, 0]);
+    const responses = [...(await text(socket)).matchAll(/<(\d+)>/g)].map(([, length]) => Number(length));
+    assert.deepEqual(responses, [body.length, 0]);
   }
 });
 

@@ -100,8 +100,8 @@ class SlowLink {
     context.after(() => {
       clearInterval(drip);
       watch.close();
-      for (const one of [far, ...sockets.clients]) one.terminate();
-      for (const one of [out, back]) one.destroy();
+      for (const socket of [far, ...sockets.clients]) socket.terminate();
+      for (const socket of [out, back]) socket.destroy();
       sockets.close();
       proxy.close();
     });

@@ -45,7 +45,7 @@ test('frames of any length arrive intact and in order in both directions, interl
       });
     });
     to.socket.on('ping', () => pings.push(received.length));
-    const payloads = lengths.map((length, at) => Buffer.alloc(length, at + 1));
+    const payloads = lengths.map((length, i) => Buffer.alloc(length, i + 1));
     for (const payload of payloads) {
       sendFrame(from.socket, from.transport, payload, dialed);
       from.socket.ping();

@@ -114,9 +114,9 @@ test('a returning peer is dialed at once, without waiting for the backoff', {
   // The peer now drops our links but keeps dialing. Its attempts must not each trigger one of ours.
   server.on('connection', (socket) => socket.terminate());
   for (const socket of dialed) socket.terminate();
-  const beganMs = performance.now();
+  const startedMs = performance.now();
   for (let attempt = 0; attempt < 30; attempt++) await connectAsPeer();
-  const most = channels.length * (1 + Math.ceil((performance.now() - beganMs) / bounds.maxReconnectMs));
+  const most = channels.length * (1 + Math.ceil((performance.now() - startedMs) / bounds.maxReconnectMs));
   assert.ok(dialed.length <= most, `${dialed.length} attempts, ${most} at most`);
   context.mock.timers.reset();
   for (const socket of server.clients) socket.terminate();

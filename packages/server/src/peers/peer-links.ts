@@ -34,7 +34,7 @@ export class PeerLinks {
   }
 
   /** Opens and closes links to match the given peers. */
-  reach(peers: readonly PeerRoute[]): void {
+  setPeers(peers: readonly PeerRoute[]): void {
     if (this.#isClosed) return;
     const wanted = new Set(peers.map(({ id }) => id));
     for (const [id, links] of this.#links) {

@@ -80,7 +80,7 @@ export class PeerListener {
   }
 
   /** Closes the links from members that are not in `peers`. */
-  reach(peers: readonly PeerRoute[]): void {
+  setPeers(peers: readonly PeerRoute[]): void {
     const wanted = new Set(peers.map(({ id }) => id));
     for (const [socket, peer] of this.#admitted) {
       if (wanted.has(peer)) continue;
@@ -172,7 +172,7 @@ class DuplicateDetector {
   /** Rejects with PeerRefusedError if another process with the same store is alive. */
   async rejectDuplicate({ bootId, memberId, storeUuid }: PeerHello): Promise<void> {
     const others = [...this.#links].filter(([, known]) => known.storeUuid === storeUuid && known.bootId !== bootId);
-    const answers = await Promise.all(others.map(async ([link]) => answersPing(link)));
+    const answers = await Promise.all(others.map(async ([link]) => respondsToPing(link)));
     if (answers.includes(true)) throw new PeerRefusedError(duplicateProblem(memberId));
   }
 
@@ -193,7 +193,7 @@ function duplicateProblem(memberId: MemberId): string {
 const probe = Buffer.from('are you still there?');
 
 /** Resolves to false if the link closes first, or stays silent for `bounds.duplicatePingMs`. */
-async function answersPing(link: WebSocket): Promise<boolean> {
+async function respondsToPing(link: WebSocket): Promise<boolean> {
   return new Promise((resolve) => {
     const settle = (isAlive: boolean): void => {
       clearTimeout(timer);

@@ -50,7 +50,7 @@ export class HostProcess implements Host {
 
 async function diskUsage(directory: string): Promise<Pick<ProcessUsage, 'logBytes' | 'stateBytes'>> {
   const sizes = { logBytes: 0, stateBytes: 0 };
-  for (const { name } of (await readdir(directory, { withFileTypes: true })).filter((one) => one.isDirectory())) {
+  for (const { name } of (await readdir(directory, { withFileTypes: true })).filter((entry) => entry.isDirectory())) {
     sizes[name === 'log' ? 'logBytes' : 'stateBytes'] += await bytesIn(join(directory, name));
   }
   return sizes;

@@ -47,17 +47,17 @@ function record(
   const tracer = trace.getTracer('@conclave/server');
   // The member reports monotonic times, but spans need wall-clock times.
   const epochMs = Date.now() - performance.now();
-  const { beganMs, code, endedMs, phases, type } = request;
+  const { startedMs, code, endedMs, phases, type } = request;
   const caller = { traceId, spanId, traceFlags: TraceFlags.SAMPLED, isRemote: true };
   const span = tracer.startSpan(
     `conclave member ${type}`,
-    { kind: SpanKind.SERVER, startTime: epochMs + beganMs, attributes: { 'conclave.member': member } },
+    { kind: SpanKind.SERVER, startTime: epochMs + startedMs, attributes: { 'conclave.member': member } },
     trace.setSpanContext(ROOT_CONTEXT, caller),
   );
   if (code !== null) span.setAttribute('conclave.code', code).setStatus({ code: SpanStatusCode.ERROR });
   const within = trace.setSpan(ROOT_CONTEXT, span);
-  for (const [at, { beganMs: fromMs, phase }] of phases.entries()) {
-    const untilMs = phases[at + 1]?.beganMs ?? endedMs;
+  for (const [i, { startedMs: fromMs, phase }] of phases.entries()) {
+    const untilMs = phases[i + 1]?.startedMs ?? endedMs;
     tracer.startSpan(phase, { startTime: epochMs + fromMs }, within).end(epochMs + untilMs);
   }
   span.end(epochMs + endedMs);

@@ -64,8 +64,8 @@ test('three bugs are caught, broken and harmless patches count as missed, and th
   assert.match(byName.get('gone')?.missed ?? '', /PatchDoesNotApply/);
   assert.deepEqual([report.control.failure, report.control.seeds], [null, 15]);
 
-  const unfound = await runBank({ ...options, maxSeeds: 2, bugs: [harmless] }, () => {});
-  assert.equal(unfound.verdicts[0]?.missed, 'found from 0 of 3 starting seeds');
+  const undetected = await runBank({ ...options, maxSeeds: 2, bugs: [harmless] }, () => {});
+  assert.equal(undetected.verdicts[0]?.missed, 'found from 0 of 3 starting seeds');
 });
 
 test('a starting seed that never finds the bug counts as infinity in the median', () => {

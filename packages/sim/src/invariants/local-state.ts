@@ -49,7 +49,7 @@ export class LocalState implements Observer {
           (progress.state === 'snapshot') === (progress.snapshot !== null),
           `snapshot state of ${peer} is consistent`,
         );
-        check(progress.inFlight <= raft.options.maxInflightAppends, `in-flight appends to ${peer} <= limit`);
+        check(progress.inFlight <= raft.options.maxInFlightAppends, `in-flight appends to ${peer} <= limit`);
       }
     } else {
       check(raft.progress.size === 0, 'only a leader tracks progress');

@@ -77,7 +77,7 @@ export class Configurations implements Observer {
     const raft = host.node?.state;
     const last = steps.at(-1);
     if (raft === undefined || last === undefined) return;
-    const [expected, found] = [last.configuration, raft.configuration].map((one) => JSON.stringify(one));
+    const [expected, found] = [last.configuration, raft.configuration].map((value) => JSON.stringify(value));
     assertInvariant(expected === found, this.name, () => `${host.id} uses ${found}, but its log has ${expected}`);
     if (raft.role !== 'leader') return;
     const open = steps.filter((step) => step.index > raft.log.committed).length;

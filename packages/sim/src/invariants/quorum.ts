@@ -13,8 +13,8 @@ function isMoreThanHalf(voters: readonly MemberId[], members: ReadonlySet<Member
 export function disjointQuorums(one: Configuration, other: Configuration): [MemberId[], MemberId[]] | null {
   const all = [...new Set([...one.voters, ...one.votersOutgoing, ...other.voters, ...other.votersOutgoing])];
   for (let bits = 0; bits < 2 ** all.length; bits++) {
-    const inside = all.filter((_member, at) => (bits >> at) & 1);
-    const outside = all.filter((_member, at) => !((bits >> at) & 1));
+    const inside = all.filter((_member, i) => (bits >> i) & 1);
+    const outside = all.filter((_member, i) => !((bits >> i) & 1));
     if (isQuorum(one, new Set(inside)) && isQuorum(other, new Set(outside))) return [inside, outside];
   }
   return null;

@@ -8,7 +8,7 @@ import type { MemberHost } from './host.ts';
 import type { Microtasks } from './microtasks.ts';
 import type { Claim } from './observer.ts';
 
-/** Client pauses timed to hit the moments when a client is most likely to overestimate its session's TTL. */
+/** Settings for pauses at the moments when a client is most likely to overestimate its session's TTL. */
 export interface TargetedPauses {
   /** Fraction of sent frames that are followed by a short pause and then a long one. */
   readonly afterSendShare: number;
@@ -31,8 +31,8 @@ const wallBaseMs = 1_700_000_000_000;
 const maxStallMs = 4_000;
 /** Mean delay between a trigger and its pause. */
 const meanPauseDelayMs = 2;
-/** How long a refused connection takes. */
-const refusedMs = 2;
+/** Delay before a connection to a stopped member fails. */
+const refusalDelayMs = 2;
 
 /** A simulated process that runs the real SDK. It can pause, lose its connections, and be killed. */
 export class ClientProcess {
@@ -105,7 +105,7 @@ export class ClientProcess {
         const host = this.#world.hosts.find(({ clientUrl }) => clientUrl === url);
         for (const old of this.#sockets) if (!old.isOpen) this.#sockets.delete(old);
         if (host?.isUp !== true) {
-          const cancel = this.process.after(refusedMs, () => events.closed('refused'));
+          const cancel = this.process.after(refusalDelayMs, () => events.closed('refused'));
           return { send: () => {}, close: cancel };
         }
         let isNew = true;
@@ -130,8 +130,8 @@ export class ClientProcess {
     };
   }
 
-  #fail(what: string): void {
-    this.#world.fail(new Violation('no unexpected errors', `${this.name}: ${what}`));
+  #fail(message: string): void {
+    this.#world.fail(new Violation('no unexpected errors', `${this.name}: ${message}`));
   }
 
   /** Resolves once the client has connected for the first time. */
@@ -184,7 +184,7 @@ export class ClientProcess {
   }
 
   /** Yields the session of each claim whose signal has not aborted. */
-  *sessionsClaimed(): Iterable<number> {
+  *claimedSessions(): Iterable<number> {
     for (const { session } of this.#claims.keys()) yield session;
   }
 

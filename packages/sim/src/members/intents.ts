@@ -35,8 +35,8 @@ export function randomIntent(random: Random, { locks, permits, intentKinds }: Cl
     case 'several': {
       const choices = Array.from(
         { length: locks },
-        (_, at): LockChoice => ({
-          name: `l${at}`,
+        (_, i): LockChoice => ({
+          name: `l${i}`,
           mode: random.chance(sharedShare) ? 'shared' : 'exclusive',
         }),
       );

@@ -85,7 +85,7 @@ export class PeerNetwork {
 
   /** Creates a link between each pair of hosts. */
   connect(hosts: readonly MemberHost[]): void {
-    for (const [at, host] of hosts.entries()) this.join(host, hosts.slice(0, at));
+    for (const [i, host] of hosts.entries()) this.join(host, hosts.slice(0, i));
   }
 
   /** Links a new host to the existing ones. */
@@ -100,11 +100,11 @@ export class PeerNetwork {
   }
 
   transport(from: MemberId): PeerTransport {
-    // All hosts are linked and only the handshake excludes one, so `reach` has nothing to do.
+    // All hosts are linked and only the handshake excludes one, so `setPeers` has nothing to do.
     return {
       send: (to, channel, frame) => this.#send(from, to, channel, frame),
       bufferedBytes: () => 0,
-      reach: () => {},
+      setPeers: () => {},
     };
   }
 
@@ -167,8 +167,8 @@ export class PeerNetwork {
 
   #scheduleClog(link: Link): void {
     const { random, scheduler, settings } = this.#world;
-    if (settings.clogEveryMs === Number.POSITIVE_INFINITY) return;
-    scheduler.after(random.exponential(settings.clogEveryMs), () => {
+    if (settings.bulkStallEveryMs === Number.POSITIVE_INFINITY) return;
+    scheduler.after(random.exponential(settings.bulkStallEveryMs), () => {
       if (this.#isReliable || isDead(link)) return;
       this.counts.clogged++;
       const { arrivesAt } = random.pick(link.sides);

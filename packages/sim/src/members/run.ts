@@ -184,7 +184,7 @@ class MemberRun {
   }
 
   #createFounders(): void {
-    const ids = Array.from({ length: this.#settings.members }, (_, at) => (at + 1) as MemberId);
+    const ids = Array.from({ length: this.#settings.members }, (_, i) => (i + 1) as MemberId);
     const founders = ids.map((id) => ({ id, name: `m${id}`, clientUrl: `ws://m${id}:1`, peerUrl: `ws://p${id}:1` }));
     for (const id of ids) this.#hosts.push(this.#makeHost(id, founders, configurationOf(ids), null));
   }
@@ -452,5 +452,5 @@ class MemberRun {
 
 /** Returns the election names that `randomIntent` uses. */
 function electionNames(count: number): string[] {
-  return Array.from({ length: count }, (_, at) => `l${at}`);
+  return Array.from({ length: count }, (_, i) => `l${i}`);
 }

@@ -1,4 +1,4 @@
-import { type CheckpointPace, defaultCheckpointPace } from '@conclave/member';
+import { defaultLeaseCheckpointSchedule, type LeaseCheckpointSchedule } from '@conclave/member';
 import { Random } from '@conclave/member/testing';
 import { type DiskSettings, type FaultSettings, leaderFaults } from '../swarm.ts';
 import type { TargetedPauses } from './client-process.ts';
@@ -15,7 +15,7 @@ export interface MemberRunSettings {
   /** The log tail retained for lagging members. A short one forces snapshots. */
   readonly keptLog: { readonly entries: number; readonly bytes: number };
   /** Much faster than in production, because simulated sessions and terms are short. */
-  readonly leaseCheckpoints: CheckpointPace;
+  readonly leaseCheckpoints: LeaseCheckpointSchedule;
   /** Maximum delay before a member's next event loop turn. */
   readonly maxTurnMs: number;
   readonly minDelayMs: number;
@@ -25,7 +25,7 @@ export interface MemberRunSettings {
   /** Interval between breaks of each peer connection. */
   readonly linkBreakEveryMs: number;
   /** Interval between stalls of each link's bulk channel. */
-  readonly clogEveryMs: number;
+  readonly bulkStallEveryMs: number;
   readonly clientBreakEveryMs: number;
   readonly disk: DiskSettings;
   /** Interval between write errors on each disk. An error stops the process. */
@@ -63,7 +63,7 @@ export interface ClientSettings {
   readonly intentKinds: readonly IntentKind[];
   /** Controls how often a holder acquires a nested hold. */
   readonly nestedShare: number;
-  /** Controls how often the holder of a single lock upgrades or downgrades it. */
+  /** Probability that the holder of a single lock upgrades or downgrades it. */
   readonly convertShare: number;
   /** Fraction of acquires that are aborted at a random time, which may race with the grant. */
   readonly cancelShare: number;
@@ -73,9 +73,9 @@ export interface ClientSettings {
   readonly pauseEveryMs: number;
   readonly maxPauseMs: number;
   /** Mean lifetime of a client. A killed client is replaced. */
-  readonly deathEveryMs: number;
+  readonly killEveryMs: number;
   /** Fraction of clients that pause after an election, and so keep relying on the old leader's renewals. */
-  readonly pauseAtElection: number;
+  readonly pauseAfterElectionShare: number;
   readonly targetedPauses: TargetedPauses;
   readonly maxValueBytes: number;
   readonly compactShare: number;
@@ -107,13 +107,13 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
     heartbeatMs,
     electionMs: heartbeatMs * random.pick([4, 8, 10]),
     keptLog: { entries: random.fork('log').pick([1, 20, 200, 65_536]), bytes: 67_108_864 },
-    leaseCheckpoints: checkpointPace(random.fork('checkpoints')),
+    leaseCheckpoints: checkpointSchedule(random.fork('checkpoints')),
     maxTurnMs: random.fork('turns').pick([0.2, 1, 3]),
     minDelayMs: random.between(0.05, 1),
     meanDelayMs: random.pick([0.2, 1, 4]),
     dropRate: !calm && random.chance(0.3) ? random.between(0, 0.02) : 0,
     linkBreakEveryMs: sometimes(0.5, 300, 5_000),
-    clogEveryMs: calm ? never : random.fork('clogs').pick([1_000, 5_000, never, never]),
+    bulkStallEveryMs: calm ? never : random.fork('clogs').pick([1_000, 5_000, never, never]),
     clientBreakEveryMs: sometimes(0.7, 500, 10_000),
     disk: {
       minWriteMs: random.between(0.05, 1),
@@ -149,13 +149,13 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
       maxHoldMs: random.pick([20, 300, 1_500, 4_000]),
       pauseEveryMs: sometimes(0.6, 1_500, 10_000),
       maxPauseMs: random.pick([500, 4_000]),
-      pauseAtElection: calm ? 0 : random.pick([0, 0.5]),
+      pauseAfterElectionShare: calm ? 0 : random.pick([0, 0.5]),
       targetedPauses: targetedPauseSettings(random.fork('pauses'), calm),
       maxValueBytes: random.pick([24, 300, 3_000, 30_000]),
       compactShare: random.pick([0, 0, 0.01, 0.05]),
       adminShare: random.fork('breaks').pick([0, 0.02, 0.08]),
       watchBufferBytes: random.pick([4_096, 20_000, 1_048_576]),
-      deathEveryMs: sometimes(0.4, 2_000, 15_000),
+      killEveryMs: sometimes(0.4, 2_000, 15_000),
     },
     rogues: rogueSettings(random.fork('rogues')),
     faultPhaseMs,
@@ -200,13 +200,13 @@ export function steadySettings(faultPhaseMs: number): MemberRunSettings {
     heartbeatMs: 100,
     electionMs: 1_000,
     keptLog: { entries: 65_536, bytes: 67_108_864 },
-    leaseCheckpoints: defaultCheckpointPace,
+    leaseCheckpoints: defaultLeaseCheckpointSchedule,
     maxTurnMs: 1,
     minDelayMs: 0.1,
     meanDelayMs: 0.5,
     dropRate: 0,
     linkBreakEveryMs: never,
-    clogEveryMs: never,
+    bulkStallEveryMs: never,
     clientBreakEveryMs: never,
     disk: {
       minWriteMs: 0.3,
@@ -246,8 +246,8 @@ export function steadySettings(faultPhaseMs: number): MemberRunSettings {
       maxHoldMs: 20,
       pauseEveryMs: never,
       maxPauseMs: 0,
-      deathEveryMs: never,
-      pauseAtElection: 0,
+      killEveryMs: never,
+      pauseAfterElectionShare: 0,
       targetedPauses: { afterSendShare: 0, afterWelcomeShare: 0 },
       maxValueBytes: 300,
       compactShare: 0,
@@ -259,7 +259,7 @@ export function steadySettings(faultPhaseMs: number): MemberRunSettings {
   };
 }
 
-function checkpointPace(random: Random): CheckpointPace {
+function checkpointSchedule(random: Random): LeaseCheckpointSchedule {
   const often = { aboveTtlMs: 1_000, everyMs: random.between(50, 500), quietAfterMs: random.pick([1_000, 60_000]) };
   return random.chance(0.7) ? often : { ...often, aboveTtlMs: Number.POSITIVE_INFINITY };
 }

@@ -53,7 +53,7 @@ export class Workload implements MemberObserver {
       this.counts.clientPauses++;
       client.pause(this.#world.random.between(0, settings.maxPauseMs));
     });
-    this.#every(client, settings.deathEveryMs, () => {
+    this.#every(client, settings.killEveryMs, () => {
       this.counts.clientDeaths++;
       this.#world.replace(client);
     });
@@ -68,7 +68,7 @@ export class Workload implements MemberObserver {
     if (entry.kind !== EntryKind.Noop || this.#isStopped) return;
     const { clients, random, scheduler, settings } = this.#world;
     for (const client of clients) {
-      if (!random.chance(settings.pauseAtElection)) continue;
+      if (!random.chance(settings.pauseAfterElectionShare)) continue;
       const pauseMs = random.between(0.5, 1.5) * client.ttlMs;
       scheduler.after(random.exponential(meanElectionPauseDelayMs), () => {
         if (!this.#isStopped) client.pause(pauseMs);

@@ -144,7 +144,7 @@ function addNodes(world: World, line: CommandLine): void {
   const log = line.list('log') ?? [];
   const configuration = { ...configurationOf(voters), learners, leaseReads };
   const initialState = {
-    entries: log.map((term, at) => createEntry(at + 1, term)),
+    entries: log.map((term, i) => createEntry(i + 1, term)),
     term: line.number('term') ?? log.at(-1) ?? 0,
     vote: line.number('vote'),
     commit: line.number('commit') ?? 0,

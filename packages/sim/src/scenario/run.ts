@@ -30,11 +30,11 @@ export function runScenario(text: string): ScenarioResult {
 
 function runStep(world: World, { commands: lines, line }: Step): string {
   const printed: string[] = [];
-  for (const [at, text] of lines.entries()) {
+  for (const [i, text] of lines.entries()) {
     try {
       printed.push(...runCommand(world, text));
     } catch (error) {
-      throw new Error(`line ${line + at}: ${text}`, { cause: error });
+      throw new Error(`line ${line + i}: ${text}`, { cause: error });
     }
   }
   return printed.length === 0 ? 'ok' : printed.join('\n');

@@ -26,7 +26,7 @@ test('the README lists every scenario, and every lesson has a scenario or a reas
   const rows = readme.split('\n').filter((line) => /^\| \d+ \|/.test(line));
   assert.deepEqual(
     rows.map((row) => Number(/^\| (\d+) \|/.exec(row)?.[1])),
-    Array.from({ length: lessonCount }, (_, at) => at + 1),
+    Array.from({ length: lessonCount }, (_, i) => i + 1),
   );
   const named = (row: string): string[] => [...row.matchAll(/\]\(([a-z-]+)\.txt\)/g)].map((match) => match[1] ?? '');
   const uncovered = rows.filter((row) => named(row).length === 0 && !row.includes('| not in core: '));

@@ -36,10 +36,10 @@ export function parseScript(text: string): Part[] {
   const lines = text.split('\n');
   let block: string[] = [];
   let start = 1;
-  for (let at = 0; at <= lines.length; at++) {
-    const line = lines[at] ?? '';
+  for (let i = 0; i <= lines.length; i++) {
+    const line = lines[i] ?? '';
     if (line !== '') {
-      if (block.length === 0) start = at + 1;
+      if (block.length === 0) start = i + 1;
       block.push(line);
     } else if (block.length > 0) {
       parts.push(parseBlock(block, start));

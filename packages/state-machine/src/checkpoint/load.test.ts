@@ -32,17 +32,17 @@ test('loading detects flipped bits and missing, truncated or misplaced records',
     loader.finish();
   };
   loads(records);
-  for (const [at, record] of records.entries()) {
+  for (const [i, record] of records.entries()) {
     for (let bit = 0; bit < record.value.length * 8; bit += 5) {
       const value = record.value.slice();
       value[bit >> 3]! ^= 1 << (bit & 7);
-      assert.throws(() => loads(records.with(at, { key: record.key, value })), DamagedStateError);
+      assert.throws(() => loads(records.with(i, { key: record.key, value })), DamagedStateError);
     }
-    assert.throws(() => loads(records.toSpliced(at, 1)), DamagedStateError, `without ${hex(record.key)}`);
+    assert.throws(() => loads(records.toSpliced(i, 1)), DamagedStateError, `without ${hex(record.key)}`);
     const cut = { key: record.key, value: record.value.subarray(0, -1) };
-    assert.throws(() => loads(records.with(at, cut)), DamagedStateError);
-    const other = records[(at + 1) % records.length]!;
-    assert.throws(() => loads(records.with(at, { key: record.key, value: other.value })), DamagedStateError);
+    assert.throws(() => loads(records.with(i, cut)), DamagedStateError);
+    const other = records[(i + 1) % records.length]!;
+    assert.throws(() => loads(records.with(i, { key: record.key, value: other.value })), DamagedStateError);
   }
 });
 
@@ -53,11 +53,11 @@ test('loading detects missing history, which the digest does not cover', () => {
   member.checkpoint();
   const { applied, digest } = member.saved!;
   const records = member.store.sorted();
-  for (const [at, { key }] of records.entries()) {
+  for (const [i, { key }] of records.entries()) {
     const revision = key[8];
     const loader = new StateLoader({ values: member.store, applied, digest });
     const load = (): unknown => {
-      loader.add(records.toSpliced(at, 1));
+      loader.add(records.toSpliced(i, 1));
       return loader.finish();
     };
     // Revision 1 was compacted: whether its record was swept or not must not matter.

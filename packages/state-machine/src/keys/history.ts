@@ -177,13 +177,13 @@ function collectPage(
 function* retainedVersions(node: KeyNode, oldest: number, before: number): Generator<KeyVersion> {
   const older = node.older ?? [];
   const first = node.latest.revision < before ? older.length : countUpTo(node, before - 1) - 1;
-  for (let at = first; at >= 0; at--) {
-    const version = older[at] ?? node.latest;
+  for (let i = first; i >= 0; i--) {
+    const version = older[i] ?? node.latest;
     if (version.revision > oldest) {
       yield version;
       continue;
     }
-    const next = at === older.length ? null : (older[at + 1] ?? node.latest);
+    const next = i === older.length ? null : (older[i + 1] ?? node.latest);
     const wasCurrent = next === null || next.revision > oldest;
     if (wasCurrent && (version.revision === oldest || version.kind === VersionKind.Put)) yield version;
     return;

@@ -58,7 +58,7 @@ test('a writing command reads at most maxReadsPerEntry entries', () => {
 test('the compares of a transaction read a bounded number of bytes', () => {
   const member = new Member();
   const large = 'v'.repeat(limits.maxValueBytes);
-  const keys = Array.from({ length: 12 }, (_, at) => `large ${at}`);
+  const keys = Array.from({ length: 12 }, (_, i) => `large ${i}`);
   for (const key of keys) member.do(put(key, large));
   member.checkpoint();
   const runCompares = (relation: '=' | '<' | '>', count: number): string | null => {

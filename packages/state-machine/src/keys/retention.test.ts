@@ -169,8 +169,8 @@ test('historical reads are correct on members that sweep and restart at differen
       run(rules({ ageMs: 0, revisions: 8, longerAgeMs: 0, longerChanges: 12, longerPrefixes: [bytes('l/')] }));
       const past = new Map<string, string>();
       const now = new Map<string, string>();
-      for (const [at, what] of steps.entries()) {
-        if (what.do === 'put') run(put(what.key, `${at}`));
+      for (const [i, what] of steps.entries()) {
+        if (what.do === 'put') run(put(what.key, `${i}`));
         else if (what.do === 'remove') run(remove(one(what.key)));
         else if (what.do === 'compact') run(compact(Math.max(1, idle.machine.revision - 3)));
         else if (what.do === 'checkpoint') busy.checkpoint();
@@ -180,7 +180,7 @@ test('historical reads are correct on members that sweep and restart at differen
           for (const operation of log.slice(from)) busy.do(operation);
         } else run(rules({ longerPrefixes: what.do === 'none' ? [] : what.do.split(' ').map(bytes) }));
         if (idle.machine.isRetentionDue(0)) run(apply);
-        if (what.do === 'put') now.set(what.key, `${at}`);
+        if (what.do === 'put') now.set(what.key, `${i}`);
         if (what.do === 'remove') now.delete(what.key);
         for (const key of keys) past.set(`${key} ${idle.machine.revision}`, now.get(key) ?? 'none');
       }

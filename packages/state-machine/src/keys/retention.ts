@@ -175,7 +175,7 @@ export function advanceWindow(
   if (lastExpired < 0 && !isDue) return null;
   const left = samples.slice(lastExpired + 1);
   if (isDue) left.push(now);
-  const kept = left.length > maxSamples ? left.filter((_, at) => at % 2 === 1) : left;
+  const kept = left.length > maxSamples ? left.filter((_, i) => i % 2 === 1) : left;
   return { samples: kept, floor: Math.max(floor, samples[lastExpired]?.revision ?? 0) };
 }
 

@@ -56,7 +56,7 @@ function createRequest(
   const ownValue = value === null ? null : value.slice();
   const { sequence, index, wallTimeMs } = context;
   // Ignore sequence numbers that are not holds now. They must not add wait-for edges if they are granted later.
-  const held = heldLocks.filter((one) => session.session.requests.get(one)?.isWaiting === false);
+  const held = heldLocks.filter((heldSequence) => session.session.requests.get(heldSequence)?.isWaiting === false);
   return new LockRequest(
     claims,
     session.id,

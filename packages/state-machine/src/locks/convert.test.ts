@@ -63,16 +63,16 @@ test('a pending upgrade keeps its shared hold, and abandoning it unblocks the qu
     // The delayed hold blocks writers but not readers.
     (member) => member.do({ type: 'lockBreak', name: a, fence: 1, holder: null, now: false }),
   ];
-  for (const [at, way] of ways.entries()) {
+  for (const [i, way] of ways.entries()) {
     const member = withSessions(4);
     member.do(share(a, { lockDelayMs: 500 }), session(1, 1));
     member.do(share(a), session(2, 1));
     member.do(upgrade(1), session(1, 2));
     member.do(share(a), session(3, 1));
     assert.equal(isGuarded(member, 1), true);
-    assert.deepEqual(granted(way(member)), ['3:1 under 3'], `way ${at}`);
+    assert.deepEqual(granted(way(member)), ['3:1 under 3'], `way ${i}`);
     // The abandoned upgrade does not block a new one.
-    assert.equal(resultOf(member.do(upgrade(1), session(2, 2)))?.outcome, 'queued', `way ${at}`);
+    assert.equal(resultOf(member.do(upgrade(1), session(2, 2)))?.outcome, 'queued', `way ${i}`);
   }
 });
 
@@ -83,7 +83,7 @@ test('revoking all holders does not grant a pending upgrade midway', () => {
     // Only a delayed hold blocks the upgrade, and the final revocation removes it too.
     (member) => member.do({ ...everything, holder: { session: 1, sequence: 1 }, now: false }),
   ];
-  for (const [at, other] of others.entries()) {
+  for (const [i, other] of others.entries()) {
     const member = withSessions(3);
     member.do(acquire(a), session(3, 1));
     for (const id of [1, 2]) member.do(share(a), session(id, 1));
@@ -92,7 +92,7 @@ test('revoking all holders does not grant a pending upgrade midway', () => {
     other(member);
     member.do(acquire(a), session(3, 3));
     const broken = member.do({ ...everything, now: true });
-    assert.deepEqual(granted(broken), ['3:3 under 3'], `way ${at}`);
+    assert.deepEqual(granted(broken), ['3:3 under 3'], `way ${i}`);
   }
 });
 
@@ -153,8 +153,8 @@ test('an upgrade deadlocks if it overtakes a waiter that keeps a hold on the sam
 test('two upgrades deadlock however many readers the lock has', () => {
   const member = withSessions(9);
   for (const id of [1, 2]) member.do(share(a), session(id, 1));
-  for (let at = 0; at < 7_000; at++) {
-    member.do(share(a), session(3 + (at % 7), Math.floor(at / 7) + 1));
+  for (let i = 0; i < 7_000; i++) {
+    member.do(share(a), session(3 + (i % 7), Math.floor(i / 7) + 1));
   }
   assert.equal(resultOf(member.do(upgrade(1), session(1, 2)))?.outcome, 'queued');
   assert.equal(codeOf(member.do(upgrade(1), session(2, 2))), 'DEADLOCK');
@@ -261,11 +261,15 @@ function stateOf({ response }: Applied): string | null {
 }
 
 function granted({ notifications }: Applied): string[] {
-  return notifications.flatMap((one) => {
-    return one.type === 'granted' ? `${one.session}:${one.sequence} under ${one.fence}` : [];
+  return notifications.flatMap((notification) => {
+    return notification.type === 'granted'
+      ? `${notification.session}:${notification.sequence} under ${notification.fence}`
+      : [];
   });
 }
 
 function notifiedRequests({ notifications }: Applied, type: 'contended'): string[] {
-  return notifications.flatMap((one) => (one.type === type ? `${one.session}:${one.sequence}` : []));
+  return notifications.flatMap((notification) =>
+    notification.type === type ? `${notification.session}:${notification.sequence}` : [],
+  );
 }

@@ -58,20 +58,20 @@ class DeadlockDetector {
   /** Yields the requests that `request` waits for at one lock. */
   *#blockers(request: LockRequest, { lock, mode }: Claim, scans: Map<Lock, LockScan>): Generator<LockRequest, void> {
     if (mode === 'permits') return;
-    if (request.isUpgrading) return yield* this.#keepers(lock, request);
+    if (request.isUpgrading) return yield* this.#blockingHolders(lock, request);
     const scan = scans.get(lock) ?? new LockScan(lock);
     scans.set(lock, scan);
     // A pending upgrade makes the lock exclusive before any queued request is granted.
     const conflicts = mode === 'exclusive' || lock.isExclusive || lock.upgrading !== null;
     if (conflicts && !scan.visitedHolders) {
       scan.visitedHolders = true;
-      yield* this.#keepers(lock, request);
+      yield* this.#blockingHolders(lock, request);
     }
     yield* scan.advanceTo(request);
   }
 
   /** Yields the requests that keep a hold on `lock`. An upgrading `waiter` does not conflict with its own hold. */
-  *#keepers(lock: Lock, waiter: LockRequest): Generator<LockRequest, void> {
+  *#blockingHolders(lock: Lock, waiter: LockRequest): Generator<LockRequest, void> {
     this.#stepsLeft -= lock.holders.size;
     for (const hold of inGrantOrder(lock.holders)) {
       if (hold !== waiter) yield* inGrantOrder(hold.keptBy);

@@ -167,10 +167,10 @@ test('a release can pass an exclusive lock to a chosen successor', () => {
   for (const id of [1, 2, 3]) member.do(acquire(name, { value: bytes(`${id}`) }), session(id, 1));
   const absent = member.do(release(1, 1, { session: 4, sequence: 1 }), session(1, 2));
   assert.deepEqual(absent.response, { type: 'lockRelease', revision: 1, outcome: 'kept' });
-  const handed = member.do(release(1, 1, { session: 3, sequence: 1 }), session(1, 3));
-  assert.deepEqual(handed.response, { type: 'lockRelease', revision: 2, outcome: 'released' });
-  assert.deepEqual(granted(handed), ['3:1']);
-  assert.equal(handed.events?.events.length, 1);
+  const transferred = member.do(release(1, 1, { session: 3, sequence: 1 }), session(1, 3));
+  assert.deepEqual(transferred.response, { type: 'lockRelease', revision: 2, outcome: 'released' });
+  assert.deepEqual(granted(transferred), ['3:1']);
+  assert.equal(transferred.events?.events.length, 1);
   assert.deepEqual(
     describeLock(member, name).queue.map((waiter) => waiter.session),
     [2],
@@ -196,7 +196,7 @@ test('a lock with more than 64 holders sends no contended notifications', () => 
     [65, 0],
   ] as const) {
     const member = withSessions(2);
-    for (let at = 1; at <= readers; at++) member.do(share(a), session(1, at));
+    for (let i = 1; i <= readers; i++) member.do(share(a), session(1, i));
     assert.equal(member.do(acquire(a), session(2, 1)).notifications.length, notifications);
   }
 });
@@ -239,11 +239,11 @@ test('a host that uses many locks evicts only its own past holds', () => {
     member.do(release(1, revision), session(id, 2));
   }
   let sequence = 1;
-  for (let at = 0; at < limits.maxPastLocks; at++) {
+  for (let i = 0; i < limits.maxPastLocks; i++) {
     sequence += 2;
-    const { revision } = member.do(acquire(lock(`${at}`)), session(1, sequence, sequence - 1));
+    const { revision } = member.do(acquire(lock(`${i}`)), session(1, sequence, sequence - 1));
     member.do(release(sequence, revision), session(1, sequence + 1, sequence - 1));
-    if (at % 500 !== 0) continue;
+    if (i % 500 !== 0) continue;
     member.checkpoint();
     member.restart();
   }

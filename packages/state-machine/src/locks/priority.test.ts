@@ -33,8 +33,8 @@ test('waiters are granted by priority and then in arrival order, even after a re
     assert.deepEqual(found.type === 'lock' && found.lock.queue.map((waiter) => waiter.session), order);
     assert.deepEqual(found.type === 'lock' && found.lock.queue.map((waiter) => waiter.priority), [255, 9, 5, 5, 0, 0]);
     const turns: string[] = [];
-    for (const [at, holder] of [1, ...order.slice(0, -1)].entries()) {
-      turns.push(...granted(member.do(release(1, at + 1), session(holder, 2))));
+    for (const [i, holder] of [1, ...order.slice(0, -1)].entries()) {
+      turns.push(...granted(member.do(release(1, i + 1), session(holder, 2))));
     }
     assert.deepEqual(
       turns,

@@ -58,8 +58,8 @@ export class WaitQueue {
       }
       // Fast path for a request that was just added.
       if (newest === request) return count + requests.size - 1;
-      for (const one of requests) {
-        if (one === request) return count;
+      for (const queued of requests) {
+        if (queued === request) return count;
         count += 1;
       }
     }

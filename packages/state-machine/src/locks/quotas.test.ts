@@ -20,7 +20,7 @@ class Waiters {
 
   constructor() {
     const holder = this.open({ host: '10.0.0.9', port: 1 });
-    for (let at = 0; at < 20; at++) this.send(holder, acquire(lock(`${at}`)));
+    for (let i = 0; i < 20; i++) this.send(holder, acquire(lock(`${i}`)));
   }
 
   open(client: ClientAddress): number {

@@ -57,15 +57,15 @@ export class KeyIndex {
 
   /**
    * Visits the keys of `span` in ascending order until `visit` returns false, and returns whether it reached the end.
-   * `existing` leaves out keys that do not exist now. `visit` must not insert or remove keys.
+   * `liveOnly` skips deleted keys. `visit` must not insert or remove keys.
    */
-  forEach(span: Span, visit: (node: KeyNode) => boolean, existing = false): boolean {
-    return this.#ordered.forEach(span, visit, existing);
+  forEach(span: Span, visit: (node: KeyNode) => boolean, liveOnly = false): boolean {
+    return this.#ordered.forEach(span, visit, liveOnly);
   }
 
   /** Like `forEach`, in descending order. */
-  forEachDescending(span: Span, visit: (node: KeyNode) => boolean, existing = false): boolean {
-    return this.#ordered.forEachDescending(span, visit, existing);
+  forEachDescending(span: Span, visit: (node: KeyNode) => boolean, liveOnly = false): boolean {
+    return this.#ordered.forEachDescending(span, visit, liveOnly);
   }
 }
 
@@ -93,8 +93,8 @@ export class OrderedKeys {
   /** Replaces the contents. `sorted` must be ascending and free of duplicates. */
   fill(sorted: readonly KeyNode[]): void {
     this.#buckets = [];
-    for (let at = 0; at < sorted.length; at += loadedBucketSize) {
-      this.#buckets.push(createBucket(sorted.slice(at, at + loadedBucketSize)));
+    for (let index = 0; index < sorted.length; index += loadedBucketSize) {
+      this.#buckets.push(createBucket(sorted.slice(index, index + loadedBucketSize)));
     }
   }
 
@@ -105,8 +105,8 @@ export class OrderedKeys {
       buckets.push(createBucket([node]));
       return;
     }
-    const at = this.#find(node.key);
-    const bucket = buckets[at]!;
+    const index = this.#find(node.key);
+    const bucket = buckets[index]!;
     const { nodes } = bucket;
     const position = lowerBound(nodes, node.key);
     nodes.splice(position, 0, node);
@@ -116,15 +116,15 @@ export class OrderedKeys {
     const cut = position === nodes.length - 1 ? position : nodes.length >>> 1;
     const upper = createBucket(nodes.splice(cut));
     bucket.liveCount -= upper.liveCount;
-    buckets.splice(at + 1, 0, upper);
+    buckets.splice(index + 1, 0, upper);
   }
 
   /** The key must be in the index and already counted as deleted. */
   remove(key: string): void {
-    const at = this.#find(key);
-    const { nodes } = this.#buckets[at]!;
+    const index = this.#find(key);
+    const { nodes } = this.#buckets[index]!;
     nodes.splice(lowerBound(nodes, key), 1);
-    if (nodes.length === 0) this.#buckets.splice(at, 1);
+    if (nodes.length === 0) this.#buckets.splice(index, 1);
   }
 
   adjustLiveCount(key: string, change: 1 | -1): void {
@@ -137,39 +137,39 @@ export class OrderedKeys {
     const first = this.#find(low);
     const last = this.#find(high);
     let count = countLiveBelow(this.#buckets[last]!, high) - countLiveBelow(this.#buckets[first]!, low);
-    for (let at = first; at < last; at++) count += this.#buckets[at]!.liveCount;
+    for (let i = first; i < last; i++) count += this.#buckets[i]!.liveCount;
     return count;
   }
 
-  /** See `KeyIndex.forEach`. With `existing`, buckets that contain only deleted keys are skipped. */
-  forEach({ high, low }: Span, visit: (node: KeyNode) => boolean, existing = false): boolean {
+  /** See `KeyIndex.forEach`. With `liveOnly`, buckets that contain only deleted keys are skipped. */
+  forEach({ high, low }: Span, visit: (node: KeyNode) => boolean, liveOnly = false): boolean {
     if (low >= high || this.#buckets.length === 0) return true;
     const last = this.#find(high);
-    for (let at = this.#find(low); at <= last; at++) {
-      const bucket = this.#buckets[at]!;
-      if (existing && bucket.liveCount === 0) continue;
+    for (let i = this.#find(low); i <= last; i++) {
+      const bucket = this.#buckets[i]!;
+      if (liveOnly && bucket.liveCount === 0) continue;
       const { nodes } = bucket;
-      const end = at === last ? lowerBound(nodes, high) : nodes.length;
+      const end = i === last ? lowerBound(nodes, high) : nodes.length;
       for (let position = lowerBound(nodes, low); position < end; position++) {
         const node = nodes[position]!;
-        if (existing && liveVersion(node) === null) continue;
+        if (liveOnly && liveVersion(node) === null) continue;
         if (!visit(node)) return false;
       }
     }
     return true;
   }
 
-  forEachDescending({ high, low }: Span, visit: (node: KeyNode) => boolean, existing = false): boolean {
+  forEachDescending({ high, low }: Span, visit: (node: KeyNode) => boolean, liveOnly = false): boolean {
     if (low >= high || this.#buckets.length === 0) return true;
     const first = this.#find(low);
-    for (let at = this.#find(high); at >= first; at--) {
-      const bucket = this.#buckets[at]!;
-      if (existing && bucket.liveCount === 0) continue;
+    for (let i = this.#find(high); i >= first; i--) {
+      const bucket = this.#buckets[i]!;
+      if (liveOnly && bucket.liveCount === 0) continue;
       const { nodes } = bucket;
-      const end = at === first ? lowerBound(nodes, low) : 0;
+      const end = i === first ? lowerBound(nodes, low) : 0;
       for (let position = lowerBound(nodes, high) - 1; position >= end; position--) {
         const node = nodes[position]!;
-        if (existing && liveVersion(node) === null) continue;
+        if (liveOnly && liveVersion(node) === null) continue;
         if (!visit(node)) return false;
       }
     }
@@ -203,7 +203,7 @@ function countLiveBelow({ liveCount: all, nodes }: Bucket, key: string): number 
 
 function countLive(nodes: readonly KeyNode[], from: number, to: number): number {
   let count = 0;
-  for (let at = from; at < to; at++) if (liveVersion(nodes[at]!) !== null) count += 1;
+  for (let i = from; i < to; i++) if (liveVersion(nodes[i]!) !== null) count += 1;
   return count;
 }
 
@@ -232,17 +232,17 @@ export class SortedRuns {
 
   /** Keys must be unique. */
   add(node: KeyNode): void {
-    if (this.#unsorted.push(node) === runLength) this.#close();
+    if (this.#unsorted.push(node) === runLength) this.#finishRun();
   }
 
   /** Returns all keys in ascending order. */
   take(): readonly KeyNode[] {
-    this.#close();
+    this.#finishRun();
     while (this.#runs.length > 1) this.#mergeLast();
     return this.#runs.pop() ?? [];
   }
 
-  #close(): void {
+  #finishRun(): void {
     const run = this.#unsorted;
     this.#unsorted = [];
     if (run.length === 0) return;

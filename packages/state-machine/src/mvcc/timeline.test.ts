@@ -4,8 +4,8 @@ import * as fc from 'fast-check';
 import { KeyNode, KeyVersion, VersionKind } from './key-version.ts';
 import { Timeline } from './timeline.ts';
 
-const nodes = Array.from({ length: 7 }, (_, at) => {
-  return new KeyNode(`k${at}`, new KeyVersion(1, 0, VersionKind.Put, 1, 1, 0, 0, null));
+const nodes = Array.from({ length: 7 }, (_, i) => {
+  return new KeyNode(`k${i}`, new KeyVersion(1, 0, VersionKind.Put, 1, 1, 0, 0, null));
 });
 
 interface Change {
@@ -15,8 +15,8 @@ interface Change {
 
 /** Each revision has one to three changes. */
 function changesFrom(first: number, count: number): Change[] {
-  return Array.from({ length: count }, (_, at) => {
-    return { revision: first + Math.floor(at / 2) + (at % 3 === 0 ? 1 : 0), node: nodes[at % nodes.length]! };
+  return Array.from({ length: count }, (_, i) => {
+    return { revision: first + Math.floor(i / 2) + (i % 3 === 0 ? 1 : 0), node: nodes[i % nodes.length]! };
   }).toSorted((a, b) => a.revision - b.revision);
 }
 
@@ -28,7 +28,7 @@ function assertMatches(timeline: Timeline, model: readonly Change[]): void {
     assert.equal(timeline.revision(at), change.revision);
     assert.equal(timeline.node(at), change.node);
     for (const revision of [change.revision - 1, change.revision, change.revision + 1]) {
-      const first = model.findIndex((one) => one.revision >= revision);
+      const first = model.findIndex((change) => change.revision >= revision);
       assert.equal(timeline.find(revision), first < 0 ? model.length : first);
     }
   }

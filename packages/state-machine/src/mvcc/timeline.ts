@@ -4,7 +4,7 @@ import type { KeyNode } from './key-version.ts';
 /** The segment length is a power of two, so that indexing is a shift and a mask. */
 const segmentBits = 12;
 const segmentLength = 2 ** segmentBits;
-const withinSegment = segmentLength - 1;
+const segmentMask = segmentLength - 1;
 
 /** Up to `segmentLength` changes. */
 interface Segment {
@@ -39,14 +39,14 @@ export class Timeline {
     this.#length += 1;
   }
 
-  revision(at: number): Revision {
-    const position = this.#start + at;
-    return this.#segments[position >>> segmentBits]!.revisions[position & withinSegment]!;
+  revision(index: number): Revision {
+    const position = this.#start + index;
+    return this.#segments[position >>> segmentBits]!.revisions[position & segmentMask]!;
   }
 
-  node(at: number): KeyNode {
-    const position = this.#start + at;
-    return this.#segments[position >>> segmentBits]!.nodes[position & withinSegment]!;
+  node(index: number): KeyNode {
+    const position = this.#start + index;
+    return this.#segments[position >>> segmentBits]!.nodes[position & segmentMask]!;
   }
 
   /** Position of the first change at or after `revision`. */
@@ -64,12 +64,12 @@ export class Timeline {
   /** Moves all changes from `earlier` to the front. They must precede this timeline's changes. */
   prepend(earlier: Timeline): void {
     if (earlier.length === 0) return;
-    const own = new Timeline();
-    for (const one of [earlier, this])
-      for (let at = 0; at < one.length; at++) own.append(one.revision(at), one.node(at));
-    this.#segments = own.#segments;
+    const merged = new Timeline();
+    for (const source of [earlier, this])
+      for (let i = 0; i < source.length; i++) merged.append(source.revision(i), source.node(i));
+    this.#segments = merged.#segments;
     this.#start = 0;
-    this.#length = own.#length;
+    this.#length = merged.#length;
     earlier.drop(earlier.length);
   }
 
@@ -77,10 +77,10 @@ export class Timeline {
   drop(count: number): void {
     this.#start += count;
     this.#length -= count;
-    const gone = this.#start >>> segmentBits;
-    if (gone === 0) return;
-    this.#segments.splice(0, gone);
-    this.#start &= withinSegment;
+    const emptySegments = this.#start >>> segmentBits;
+    if (emptySegments === 0) return;
+    this.#segments.splice(0, emptySegments);
+    this.#start &= segmentMask;
   }
 }
 

@@ -8,19 +8,19 @@ import { isReserved } from './key-bytes.ts';
 import { KeyNode, KeyVersion, kindOfCause, liveVersion, pushVersion, VersionKind } from './key-version.ts';
 
 /**
- * Adds a version to a key. `known` is the key's index node, if it has one. `recreate` resets the create revision and
- * the version counter.
+ * Adds a version to a key. `existingNode` is the key's index node, if it has one. `recreate` resets the create
+ * revision and the version counter.
  */
 export function writeKey(
   state: State,
   context: ApplyContext,
   key: string,
-  known: KeyNode | undefined,
+  existingNode: KeyNode | undefined,
   value: Uint8Array,
   lease: LeaseId,
   recreate: boolean,
 ): void {
-  const previous = known === undefined ? null : liveVersion(known);
+  const previous = existingNode === undefined ? null : liveVersion(existingNode);
   const isUpdate = previous !== null && !recreate;
   const version = new KeyVersion(
     context.revision,
@@ -32,18 +32,18 @@ export function writeKey(
     value.length,
     value,
   );
-  const node = known ?? new KeyNode(key, version);
-  if (known === undefined) {
+  const node = existingNode ?? new KeyNode(key, version);
+  if (existingNode === undefined) {
     state.keys.insert(node);
   } else {
     if (previous !== null) detachFromLease(state, node, previous);
-    pushNext(node, version);
+    appendVersion(node, version);
     if (previous === null) state.keys.markLive(key);
   }
   attachToLease(state, node, version);
   state.timeline.append(context.revision, node);
   context.addChange({ node, version, previous });
-  assertBound(context);
+  assertChangeLimit(context);
 }
 
 export function deleteKey(state: State, context: ApplyContext, node: KeyNode, cause: DeleteCause): void {
@@ -51,11 +51,11 @@ export function deleteKey(state: State, context: ApplyContext, node: KeyNode, ca
   invariant(previous !== null, 'cannot delete a key that does not exist');
   const version = new KeyVersion(context.revision, context.changes.length, kindOfCause(cause), 0, 0, 0, 0, null);
   detachFromLease(state, node, previous);
-  pushNext(node, version);
+  appendVersion(node, version);
   state.keys.markDeleted(node.key);
   state.timeline.append(context.revision, node);
   context.addChange({ node, version, previous });
-  assertBound(context);
+  assertChangeLimit(context);
 }
 
 /** Returns the size of an event, as counted against `limits.maxEventBytesPerEntry`. */
@@ -84,11 +84,11 @@ export function detachFromLease(state: State, node: KeyNode, version: KeyVersion
   lease.keyEventBytes -= deletionBytes(node, version);
 }
 
-function pushNext(node: KeyNode, version: KeyVersion): void {
+function appendVersion(node: KeyNode, version: KeyVersion): void {
   invariant(node.latest.revision < version.revision, 'key was written twice in one revision');
   pushVersion(node, version);
 }
 
-function assertBound(context: ApplyContext): void {
+function assertChangeLimit(context: ApplyContext): void {
   invariant(context.changes.length <= limits.maxChangesPerEntry, 'entry exceeded maxChangesPerEntry');
 }

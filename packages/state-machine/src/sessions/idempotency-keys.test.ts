@@ -22,11 +22,11 @@ test('an idempotency key can be reused after its TTL', () => {
 test('an expired key can be reused before it is evicted', () => {
   const member = new Member();
   const count = maxEvictionsPerEntry * 3;
-  for (let at = 0; at < count; at++) member.do(write, withKey(`${at}`));
+  for (let i = 0; i < count; i++) member.do(write, withKey(`${i}`));
   const later = { clusterTimeMs: limits.idempotencyTtlMs };
   assert.equal(member.do(write, withKey(`${count - 1}`, later)).repeated, false);
   assert.equal(member.do(write, withKey(`${count - 1}`, later)).repeated, true);
-  for (let at = 0; at < 3; at++) member.do(write, later);
+  for (let i = 0; i < 3; i++) member.do(write, later);
   assert.equal(member.do(write, withKey(`${count - 1}`, later)).repeated, true, 'eviction keeps the new record');
 });
 
@@ -86,7 +86,7 @@ test('a flood of keys leaves room for other connections and hosts and evicts no 
 test('operator commands use a reserved quota when the client has used up its share', () => {
   const member = new Member();
   const client = flood;
-  for (let at = 0; isAccepted(member.do(write, withKey(`${at}`, { client }))); at++);
+  for (let i = 0; isAccepted(member.do(write, withKey(`${i}`, { client }))); i++);
   const commands: readonly Operation[] = [
     { type: 'leaseRevoke', lease: 1 },
     { type: 'sessionClose', session: 1 },
@@ -107,7 +107,7 @@ test('operator commands use a reserved quota when the client has used up its sha
 
 test('one entry removes a bounded number of expired keys', () => {
   const member = new Member();
-  for (let at = 0; at < maxEvictionsPerEntry * 2; at++) member.do(write, withKey(`${at}`));
+  for (let i = 0; i < maxEvictionsPerEntry * 2; i++) member.do(write, withKey(`${i}`));
   member.checkpoint();
   member.do(write, { clusterTimeMs: limits.idempotencyTtlMs });
   const { changes } = member.machine.takeCheckpoint();

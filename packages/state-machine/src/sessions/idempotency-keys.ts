@@ -161,10 +161,10 @@ function fingerprintOf({ author }: Sender, operation: Uint8Array): Hash64 {
   hashInto(hash, operation, 0, operation.length);
   if (author === null) return hash;
   const units = new Uint8Array(author.length * 2);
-  for (let at = 0; at < author.length; at++) {
-    const unit = author.charCodeAt(at);
-    units[at * 2] = unit >>> 8;
-    units[at * 2 + 1] = unit;
+  for (let i = 0; i < author.length; i++) {
+    const unit = author.charCodeAt(i);
+    units[i * 2] = unit >>> 8;
+    units[i * 2 + 1] = unit;
   }
   hashInto(hash, units, 0, units.length);
   return hash;

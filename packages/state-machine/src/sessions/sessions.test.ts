@@ -64,7 +64,9 @@ test('resuming requires a live session, its secret, and a higher epoch', () => {
   const claim = (epoch: number, more: { session?: number; secret?: number } = {}): unknown => {
     const { notifications, response } = member.do(sessionAttach({ session: 1, epoch, ...more }));
     assert.ok(response?.type === 'sessionAttach');
-    const moved = notifications.map((one) => (one.type === 'sessionMoved' ? one.epoch : one.type));
+    const moved = notifications.map((notification) =>
+      notification.type === 'sessionMoved' ? notification.epoch : notification.type,
+    );
     return [response.sessions.map(({ ttlMs }) => ttlMs), moved];
   };
   assert.deepEqual(claim(2, { secret: 9 }), [[null], []]);

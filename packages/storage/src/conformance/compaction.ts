@@ -62,8 +62,8 @@ export function compactionTests(harness: () => Harness): void {
 
   test('repeated compactions and reopens keep every entry after the base', async () => {
     const count = 3 * sweptRecordsPerBatch;
-    for (let at = 1; at <= count; at++) {
-      await log().persist([job({ term: 1, commit: at, entries: [entry(at, 1)] })]);
+    for (let i = 1; i <= count; i++) {
+      await log().persist([job({ term: 1, commit: i, entries: [entry(i, 1)] })]);
     }
     await checkpoint(count);
     for (const at of [1, sweptRecordsPerBatch * 2, sweptRecordsPerBatch * 2 + 1, count - 1]) {
@@ -113,7 +113,7 @@ export function compactionTests(harness: () => Harness): void {
   });
 
   test('a read overtaken by compaction returns entries or nothing, and never reports corruption', async () => {
-    for (let at = 1; at <= 60; at++) await log().persist([job({ term: 1, commit: at, entries: [entry(at, 1)] })]);
+    for (let i = 1; i <= 60; i++) await log().persist([job({ term: 1, commit: i, entries: [entry(i, 1)] })]);
     await checkpoint(60);
     for (let at = 2; at < 60; at += 3) {
       const first = at - 1;

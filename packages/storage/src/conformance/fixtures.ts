@@ -34,7 +34,7 @@ export function entry(at: number, term: number, bytes = 16): Entry {
 
 /** Builds entries `from` to `to`, inclusive. */
 export function entries(from: number, to: number, term: number, bytes?: number): Entry[] {
-  return Array.from({ length: to - from + 1 }, (_, at) => entry(from + at, term, bytes));
+  return Array.from({ length: to - from + 1 }, (_, i) => entry(from + i, term, bytes));
 }
 
 export interface JobShape {

@@ -151,11 +151,8 @@ export function historyTests(implementation: Implementation): void {
 /** Applies a write to the storage and the model. Returns the number of the next record. */
 async function apply(step: Write, harness: Harness, model: Map<number, Uint8Array>, next: number): Promise<number> {
   const existing = [...model.keys()];
-  const removed = existing.filter((_, at) => step.removed.some((each) => Math.floor(each * existing.length) === at));
-  const added = step.added.map((length, at): [number, Uint8Array] => [
-    next + at,
-    new Uint8Array(length).fill(next + at),
-  ]);
+  const removed = existing.filter((_, i) => step.removed.some((each) => Math.floor(each * existing.length) === i));
+  const added = step.added.map((length, i): [number, Uint8Array] => [next + i, new Uint8Array(length).fill(next + i)]);
   await write(harness, [
     ...removed.map((number) => ({ key: historyKey(number), value: null })),
     ...added.map(([number, value]) => ({ key: historyKey(number), value })),

@@ -224,7 +224,7 @@ export function logTests(implementation: Implementation, harness: () => Harness)
       for (const found of await Promise.all(reads)) {
         assert.deepEqual(
           found.map((each) => each.index),
-          Array.from({ length: found.length }, (_, at) => at + 1),
+          Array.from({ length: found.length }, (_, i) => i + 1),
         );
       }
       await write;

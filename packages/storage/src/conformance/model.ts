@@ -88,7 +88,7 @@ class Model {
     }
     if (plan.vote) this.vote ??= 2;
     const keep = this.log.length - back;
-    const added = Array.from({ length: plan.count }, (_, at) => entry(keep + at + 1, this.term, plan.bytes));
+    const added = Array.from({ length: plan.count }, (_, i) => entry(keep + i + 1, this.term, plan.bytes));
     this.log = [...this.log.slice(0, keep), ...added];
     this.commit = Math.max(this.commit, Math.floor(plan.commit * this.log.length));
     this.acknowledged = { term: this.term, index: this.log.length };
@@ -208,7 +208,7 @@ async function compare(harness: Harness, model: Model): Promise<void> {
   const first = index(model.base.index + 1);
   const found = retained.length === 0 ? [] : await log.read(first, recovered.tail, Number.MAX_SAFE_INTEGER);
   assert.deepEqual(plain(found), retained);
-  const terms = retained.filter((each, at) => each.term !== retained[at - 1]?.term);
+  const terms = retained.filter((each, i) => each.term !== retained[i - 1]?.term);
   assert.deepEqual(
     recovered.terms,
     terms.map((each) => ({ term: each.term, first: each.index })),

@@ -11,14 +11,14 @@ const configuration = { ...founders, learners: [member(7)] };
 /** Builds records of awkward sizes: empty, one byte, about one chunk, several chunks, and many small ones. */
 function records(seed: number): [string, Uint8Array][] {
   const sizes = [0, 1, 100_000, maxSnapshotChunkBytes - 60, maxSnapshotChunkBytes, maxSnapshotChunkBytes * 3 + 17];
-  const made = sizes.map((size, at): [string, Uint8Array] => [`a${at}`, filled(size, seed + at)]);
-  for (let at = 0; at < 3000; at++) made.push([`b${String(at).padStart(5, '0')}`, filled(at % 300, seed + at)]);
+  const made = sizes.map((size, i): [string, Uint8Array] => [`a${i}`, filled(size, seed + i)]);
+  for (let i = 0; i < 3000; i++) made.push([`b${String(i).padStart(5, '0')}`, filled(i % 300, seed + i)]);
   made.push(['c'.repeat(60_000), filled(250_000, seed)], ['d', filled(0, 0)]);
   return made;
 }
 
 function filled(size: number, seed: number): Uint8Array {
-  return Uint8Array.from({ length: size }, (_, at) => (at * 7 + seed) % 253);
+  return Uint8Array.from({ length: size }, (_, i) => (i * 7 + seed) % 253);
 }
 
 async function checkpoint(storage: Storage, at: number, term: number, content: readonly [string, Uint8Array][]) {
@@ -152,10 +152,10 @@ export function snapshotTests(implementation: Implementation, harness: () => Har
 
   test('an export resumes from any chunk and supports concurrent readers', async () => {
     const { source, exported, chunks } = await createSource();
-    for (let at = 0; at < chunks.length; at++) {
-      assert.deepEqual(await chunksOf(exported, at), chunks.slice(at));
-      for await (const chunk of exported.chunks(at)) {
-        assert.deepEqual(chunk, chunks[at]);
+    for (let i = 0; i < chunks.length; i++) {
+      assert.deepEqual(await chunksOf(exported, i), chunks.slice(i));
+      for await (const chunk of exported.chunks(i)) {
+        assert.deepEqual(chunk, chunks[i]);
         break;
       }
     }

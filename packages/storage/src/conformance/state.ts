@@ -71,9 +71,9 @@ export function stateTests(implementation: Implementation, harness: () => Harnes
   });
 
   test('a scan comes in bounded batches', async () => {
-    const many = Array.from({ length: scanBatchRecords + 1 }, (_, at) => ({ key: bytes(`k${at}`), value: bytes('v') }));
-    const large = Array.from({ length: 5 }, (_, at) => ({
-      key: bytes(`large${at}`),
+    const many = Array.from({ length: scanBatchRecords + 1 }, (_, i) => ({ key: bytes(`k${i}`), value: bytes('v') }));
+    const large = Array.from({ length: 5 }, (_, i) => ({
+      key: bytes(`large${i}`),
       value: new Uint8Array(scanBatchBytes / 2),
     }));
     await checkpoint(0, [...many, ...large]);
@@ -87,7 +87,7 @@ export function stateTests(implementation: Implementation, harness: () => Harnes
   });
 
   test('a scan is isolated from concurrent writes', async () => {
-    const keys = Array.from({ length: scanBatchRecords * 3 }, (_, at) => `k${String(at).padStart(6, '0')}`);
+    const keys = Array.from({ length: scanBatchRecords * 3 }, (_, i) => `k${String(i).padStart(6, '0')}`);
     await checkpoint(
       0,
       keys.map((key) => ({ key: bytes(key), value: bytes('old') })),
@@ -96,7 +96,7 @@ export function stateTests(implementation: Implementation, harness: () => Harnes
     for await (const batch of state().scan()) {
       await checkpoint(
         0,
-        keys.map((key, at) => ({ key: bytes(key), value: at % 2 === 0 ? null : bytes('new') })),
+        keys.map((key, i) => ({ key: bytes(key), value: i % 2 === 0 ? null : bytes('new') })),
       );
       seen.push(...batch.map(({ key, value }) => `${text(key)}=${text(value)}`));
     }

@@ -41,10 +41,10 @@ function physical(type: number, payload: Buffer): Buffer {
 
 const record = (size: number, fill: number): Buffer => Buffer.concat([marker, Buffer.alloc(size, fill)]);
 
-const mixed = [100, 40_000, 1, 32_700, 0, 100_000, 700, 700].map((size, at) => record(size, at + 0x41));
+const mixed = [100, 40_000, 1, 32_700, 0, 100_000, 700, 700].map((size, i) => record(size, i + 0x41));
 
 test('records round-trip across blocks and block trailers', () => {
-  for (const records of [[], mixed, Array.from({ length: 3000 }, (_, at) => record(at % 37, at))]) {
+  for (const records of [[], mixed, Array.from({ length: 3000 }, (_, i) => record(i % 37, i))]) {
     const { records: found, end } = readBlockLog(blockLog(records), marker);
     assert.deepEqual(end, { kind: 'clean' });
     assert.deepEqual(found, records);
@@ -95,10 +95,10 @@ test('a last batch with any subset of its pages missing is a torn end', () => {
   const pages = Math.ceil(file.length / page) - firstPage;
   for (let mask = 1; mask < 400; mask++) {
     const damaged = Buffer.from(file);
-    for (let at = 0; at < pages; at++) {
+    for (let i = 0; i < pages; i++) {
       // A hash of `mask` selects the lost pages.
-      if ((mask * 2_654_435_761) & (1 << (at % 31)))
-        damaged.fill(0, (firstPage + at) * page, Math.min(file.length, (firstPage + at + 1) * page));
+      if ((mask * 2_654_435_761) & (1 << (i % 31)))
+        damaged.fill(0, (firstPage + i) * page, Math.min(file.length, (firstPage + i + 1) * page));
     }
     const { records, end } = readBlockLog(damaged, marker);
     assert.notEqual(end.kind, 'damaged', `mask ${mask}`);

@@ -109,12 +109,12 @@ function findNextRecord(file: Buffer, position: number, marker: Buffer | null): 
 function findRecordInBlock(file: Buffer, position: number, marker: Buffer): number | null {
   const end = Math.min(blockEnd(position), file.length);
   const lastMarker = file.subarray(position, end).lastIndexOf(marker) + position;
-  for (let at = position + 1; at + headerBytes <= lastMarker; at++) {
-    if (!isFirstFragment(file[at + 6]!)) continue;
+  for (let i = position + 1; i + headerBytes <= lastMarker; i++) {
+    if (!isFirstFragment(file[i + 6]!)) continue;
     // Many offsets look like a header, so do the cheap checks before the checksum.
-    const next = at + headerBytes + file.readUInt16LE(at + 4);
-    if (next > end || !file.subarray(at + headerBytes, next).includes(marker)) continue;
-    if (readPhysical(file, at).kind === 'record') return at;
+    const next = i + headerBytes + file.readUInt16LE(i + 4);
+    if (next > end || !file.subarray(i + headerBytes, next).includes(marker)) continue;
+    if (readPhysical(file, i).kind === 'record') return i;
   }
   return null;
 }

@@ -40,9 +40,9 @@ function makeTable(): Int32Array {
     for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ polynomial : crc >>> 1;
     tables[byte] = crc;
   }
-  for (let at = 256; at < tables.length; at++) {
-    const crc = tables[at - 256]!;
-    tables[at] = (crc >>> 8) ^ tables[crc & 0xff]!;
+  for (let i = 256; i < tables.length; i++) {
+    const crc = tables[i - 256]!;
+    tables[i] = (crc >>> 8) ^ tables[crc & 0xff]!;
   }
   return tables;
 }

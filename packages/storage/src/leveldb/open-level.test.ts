@@ -36,18 +36,18 @@ async function fillsAt(context: TestContext, id: number): Promise<Record<'log' |
       .at(-1);
   const begun = { log: await logOf('log'), state: await logOf('state') };
   const full = { log: 0, state: 0 };
-  for (let at = 1; full.log === 0 || full.state === 0; at++) {
-    assert.ok(at <= 40, `a memtable takes more than ${at} MiB`);
-    await storage.log.persist([job({ term: 1, commit: at - 1, entries: entries(at, at, 1, mebibyte) })]);
-    const changes = [{ key: bytes(`key ${at}`), value: new Uint8Array(mebibyte) }];
+  for (let i = 1; full.log === 0 || full.state === 0; i++) {
+    assert.ok(i <= 40, `a memtable takes more than ${i} MiB`);
+    await storage.log.persist([job({ term: 1, commit: i - 1, entries: entries(i, i, 1, mebibyte) })]);
+    const changes = [{ key: bytes(`key ${i}`), value: new Uint8Array(mebibyte) }];
     await storage.state.checkpoint({
-      position: position(at - 1, 1),
+      position: position(i - 1, 1),
       configuration: founders,
       digest: bytes(''),
       changes,
     });
     for (const name of ['log', 'state'] as const) {
-      if (full[name] === 0 && (await logOf(name)) !== begun[name]) full[name] = at;
+      if (full[name] === 0 && (await logOf(name)) !== begun[name]) full[name] = i;
     }
   }
   await storage.close();

@@ -11,7 +11,7 @@ async function realTable(): Promise<Buffer> {
   const directory = await mkdtemp(join(tmpdir(), 'conclave-table-'));
   try {
     const level = new ClassicLevel(directory, { compression: false });
-    for (let at = 0; at < 200; at++) await level.put(`key ${at}`, `value ${at} `.repeat(10));
+    for (let i = 0; i < 200; i++) await level.put(`key ${i}`, `value ${i} `.repeat(10));
     await level.compactRange('', '~');
     await level.close();
     const name = (await readdir(directory)).find((each) => each.endsWith('.ldb'))!;
@@ -25,12 +25,12 @@ test('a real table verifies, and any flipped byte, truncation or gap is detected
   const table = await realTable();
   assert.ok(table.length > 3 * 4096, `${table.length} bytes`);
   assert.equal(await findTableDamage(table), null);
-  for (let at = 0; at < table.length; at++) {
+  for (let i = 0; i < table.length; i++) {
     const damaged = Buffer.from(table);
-    damaged[at]! ^= 1 << (at % 8);
+    damaged[i]! ^= 1 << (i % 8);
     // The footer has unused padding between the handles and the magic number.
-    const padding = at >= table.length - 44 && at < table.length - 8;
-    if (!padding) assert.notEqual(await findTableDamage(damaged), null, `byte ${at}`);
+    const padding = i >= table.length - 44 && i < table.length - 8;
+    if (!padding) assert.notEqual(await findTableDamage(damaged), null, `byte ${i}`);
   }
   for (let length = 0; length < table.length; length += 11)
     assert.notEqual(await findTableDamage(table.subarray(0, length)), null);

@@ -39,7 +39,7 @@ async function newAnchor(
 test('reopening returns the last write', async (context) => {
   const { open } = await newAnchor(context);
   const anchor = await open();
-  for (let at = 1; at <= 5; at++) await anchor.write(votingState(1, at, 3));
+  for (let i = 1; i <= 5; i++) await anchor.write(votingState(1, i, 3));
   const { newest } = await open();
   assert.deepEqual(newest.votingState, votingState(1, 5, 3));
   assert.deepEqual([newest.clusterId, newest.memberId, newest.storeUuid], Object.values(owner));
@@ -68,7 +68,7 @@ test('writes without a sync never touch the slot that was synced last', async (c
   for (let term = 1; term < 6; term++) {
     await anchor.write(votingState(term, term));
     const synced = slots(await readFile(path));
-    for (let at = 1; at < 4; at++) await anchor.write(votingState(term, term + at));
+    for (let i = 1; i < 4; i++) await anchor.write(votingState(term, term + i));
     const now = slots(await readFile(path));
     const kept = now.filter((slot, which) => slot?.sequence === synced[which]?.sequence);
     assert.deepEqual(

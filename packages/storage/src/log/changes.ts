@@ -146,8 +146,8 @@ function assertContiguous(head: LogHead, terms: readonly TermRun[], first: Index
 /** Returns the term of an entry from `base` to the end of the log. */
 export function termAt(runs: readonly TermRun[], base: LogPosition, index: Index): Term {
   if (index === base.index) return base.term;
-  for (let at = runs.length - 1; at >= 0; at--) {
-    if (runs[at]!.first <= index) return runs[at]!.term;
+  for (let i = runs.length - 1; i >= 0; i--) {
+    if (runs[i]!.first <= index) return runs[i]!.term;
   }
   throw new RangeError(`no term is known for index ${index}`);
 }

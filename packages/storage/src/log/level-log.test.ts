@@ -78,7 +78,7 @@ test('a read during a compaction waits for the new base', async (context) => {
     await log.close();
     await rm(directory, { recursive: true });
   });
-  for (let at = 1; at <= 9; at++) await log.persist([job({ term: 1, commit: at, entries: [entry(at, 1)] })]);
+  for (let i = 1; i <= 9; i++) await log.persist([job({ term: 1, commit: i, entries: [entry(i, 1)] })]);
   const reached = new Promise<void>((resolve) => (gate.seen = resolve));
   const closed = new EventEmitter();
   gate.closed = once(closed, 'open').then(() => undefined);

@@ -58,8 +58,8 @@ function packRecord(entries: readonly Entry[], from: number, to: number, bytes: 
   const writer = new FieldWriter(bytes).u8(format).u32(chainBefore);
   const { buffer } = writer;
   let chain = chainBefore;
-  for (let at = from; at < to; at++) {
-    const { index, term, kind, data } = entries[at]!;
+  for (let i = from; i < to; i++) {
+    const { index, term, kind, data } = entries[i]!;
     const begin = writer.offset;
     writer.u32(0).u32(data.length).u64(index).u64(term).u8(kind).bytes(data);
     chain = crc32(buffer.subarray(begin + crcBytes, writer.offset), chain);

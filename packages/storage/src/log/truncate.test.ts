@@ -30,9 +30,9 @@ test('the record index matches a sorted list under appends and removals at both 
           model = model.filter((first) => first < from);
         } else if (kind === 'takeBefore') {
           const end = (model[0] ?? 0) + by;
-          const gone = model.filter((first) => first < end).slice(0, by % 5);
-          assert.deepEqual(records.takeBefore(index(end), by % 5), gone);
-          model = model.slice(gone.length);
+          const deleted = model.filter((first) => first < end).slice(0, by % 5);
+          assert.deepEqual(records.takeBefore(index(end), by % 5), deleted);
+          model = model.slice(deleted.length);
         } else {
           const at = (model[0] ?? 0) + by - 5;
           assert.equal(records.atOrBefore(index(at)), model.findLast((first) => first <= at) ?? null);
@@ -44,7 +44,7 @@ test('the record index matches a sorted list under appends and removals at both 
 });
 
 test('the record index stays correct when its array is compacted', () => {
-  const firstIndexes = Array.from({ length: 20_000 }, (_, at) => index(at + 1));
+  const firstIndexes = Array.from({ length: 20_000 }, (_, i) => index(i + 1));
   const records = new RecordIndex(firstIndexes);
   for (let left = 20_000; left > 0; left -= 100) {
     assert.equal(records.size, left);

@@ -179,6 +179,6 @@ export function toBinaryString(bytes: Uint8Array): string {
 
 export function fromBinaryString(text: string): Uint8Array {
   const bytes = new Uint8Array(text.length);
-  for (let at = 0; at < text.length; at++) bytes[at] = text.charCodeAt(at);
+  for (let i = 0; i < text.length; i++) bytes[i] = text.charCodeAt(i);
   return bytes;
 }

@@ -132,7 +132,7 @@ export class ChunkedExport implements SnapshotExport {
     for (;;) {
       const batch = await this.#read(next);
       if (batch.length === 0) return chunk.empty ? null : chunkOf(chunk, { from: next, sent: 0, records, bytes });
-      for (const [at, { key, value }] of batch.entries()) {
+      for (const [i, { key, value }] of batch.entries()) {
         const reached = chunk.add(key, value, valueOffset);
         // A split record is counted in the chunk where it starts.
         if (reached !== null && valueOffset === 0) {
@@ -144,8 +144,8 @@ export class ChunkedExport implements SnapshotExport {
           continue;
         }
         if (reached !== null) next = key;
-        else if (at > 0) next = keyAfter(batch[at - 1]!.key);
-        this.#ahead = { from: next, records: at === 0 ? batch : batch.slice(at) };
+        else if (i > 0) next = keyAfter(batch[i - 1]!.key);
+        this.#ahead = { from: next, records: i === 0 ? batch : batch.slice(i) };
         return chunkOf(chunk, { from: next, sent: reached ?? valueOffset, records, bytes });
       }
       next = keyAfter(batch.at(-1)!.key);

@@ -8,7 +8,7 @@ import { openSnapshotFile, type SnapshotSummary, writeSnapshotFile } from './sna
 
 /** Fills several chunks and includes a split value. */
 const changes = [
-  ...Array.from({ length: 40 }, (_, at) => ({ key: bytes(`key-${at + 10}`), value: Buffer.alloc(5_000, at) })),
+  ...Array.from({ length: 40 }, (_, i) => ({ key: bytes(`key-${i + 10}`), value: Buffer.alloc(5_000, i) })),
   { key: bytes('long'), value: Buffer.alloc(300_000, 7) },
 ];
 
@@ -57,9 +57,9 @@ test('a file with any truncation, flipped byte or trailing data is rejected', as
   const headBytes = whole.indexOf('CCLS', 4, 'latin1');
   const step = Math.floor(whole.length / 60);
   const places = [
-    ...Array.from({ length: headBytes + 20 }, (_, at) => at),
-    ...Array.from({ length: 60 }, (_, at) => headBytes + at * step),
-    ...Array.from({ length: 60 }, (_, at) => whole.length - 1 - at),
+    ...Array.from({ length: headBytes + 20 }, (_, i) => i),
+    ...Array.from({ length: 60 }, (_, i) => headBytes + i * step),
+    ...Array.from({ length: 60 }, (_, i) => whole.length - 1 - i),
   ].filter((at) => at < whole.length);
   const rejected = (error: unknown): boolean => {
     const { code } = error as { readonly code?: string };

@@ -16,7 +16,7 @@ const storeUuid = '01234567-89ab-4cde-8f01-23456789abcd';
 const seed = frameSeed(storeUuid, 0);
 const key = (number: number): Uint8Array => historyKey(Math.floor(number / 3), number % 3);
 const added = (from: number, to: number): StateChange[] =>
-  Array.from({ length: to - from }, (_, at) => ({ key: key(from + at), value: bytes(`${from + at}`) }));
+  Array.from({ length: to - from }, (_, i) => ({ key: key(from + i), value: bytes(`${from + i}`) }));
 const removed = (...numbers: number[]): StateChange[] => numbers.map((number) => ({ key: key(number), value: null }));
 
 let root: string;

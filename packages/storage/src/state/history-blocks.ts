@@ -265,7 +265,7 @@ export class HistoryBlocks {
       this.#loadList(storedKey, list),
     );
     // Tombstones of deleted blocks pile up on the preceding block and slow its lookups. Loading it discards them.
-    for (let at = 0; at < index.length; at++) if (index.tombstoneCount(at) > maxBlockRecords) this.#loadBlock(at);
+    for (let i = 0; i < index.length; i++) if (index.tombstoneCount(i) > maxBlockRecords) this.#loadBlock(i);
   }
 
   #loadList(storedKey: Uint8Array, list: Uint8Array): void {

@@ -126,9 +126,9 @@ export class LevelState implements StateStore {
     try {
       // This goes first because it contains the store UUID, which `readBlockLog` looks for at the start of a batch.
       batch.put(checkpointKey, head);
-      for (let at = 0; at < changes.length; at++) {
-        this.#change(batch, changes[at]!);
-        if (at % checkpointSliceRecords === checkpointSliceRecords - 1) await setImmediate();
+      for (let i = 0; i < changes.length; i++) {
+        this.#change(batch, changes[i]!);
+        if (i % checkpointSliceRecords === checkpointSliceRecords - 1) await setImmediate();
       }
       await this.#history.finishBatch(batch);
       await batch.write({ sync: true });

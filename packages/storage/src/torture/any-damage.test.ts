@@ -35,19 +35,19 @@ async function killedMember(context: TestContext): Promise<Written> {
   let killed = directory;
   for (let run = 1; run <= runs; run++) {
     const storage = await reopen(directory);
-    for (let at = 0; at < jobsPerRun; at++) {
-      const added = entries(log.length + 1, log.length + 1 + (at % 4), run, 100 + at * 20);
+    for (let i = 0; i < jobsPerRun; i++) {
+      const added = entries(log.length + 1, log.length + 1 + (i % 4), run, 100 + i * 20);
       await storage.log.persist([job({ term: run, commit: log.length, entries: added })]);
       log.push(...added);
     }
-    const changes = Array.from({ length: 30 }, (_, at) => ({
-      key: bytes(`${run}/${at}`),
-      value: randomBytes(100 + at * 10),
+    const changes = Array.from({ length: 30 }, (_, i) => ({
+      key: bytes(`${run}/${i}`),
+      value: randomBytes(100 + i * 10),
     }));
     // Cover history blocks and tombstone lists too.
-    const history = Array.from({ length: 40 }, (_, at) => ({
-      key: historyKey(run * 256 + at, 0),
-      value: randomBytes(at),
+    const history = Array.from({ length: 40 }, (_, i) => ({
+      key: historyKey(run * 256 + i, 0),
+      value: randomBytes(i),
     }));
     const removed =
       run === 1 ? [] : [1, 2, 30].map((at) => ({ key: historyKey((run - 1) * 256 + at, 0), value: null }));

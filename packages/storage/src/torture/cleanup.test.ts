@@ -44,19 +44,18 @@ test('later batches delete compacted records a few at a time, even after a crash
   const directory = await newDirectory(context);
   let storage = await reopen(directory);
   const count = 3 * sweptRecordsPerBatch;
-  for (let at = 1; at <= count; at++)
-    await storage.log.persist([job({ term: 1, commit: at, entries: [entry(at, 1)] })]);
+  for (let i = 1; i <= count; i++) await storage.log.persist([job({ term: 1, commit: i, entries: [entry(i, 1)] })]);
   await checkpoint(storage, count, '');
   const base = position(count - 2, 1);
   await storage.log.persist([job({ term: 1, commit: count, tail: count, base })]);
   const killed = await killedCopy(directory);
   await storage.close();
-  const remains = Array.from({ length: count - sweptRecordsPerBatch }, (_, at) => sweptRecordsPerBatch + 1 + at);
+  const remains = Array.from({ length: count - sweptRecordsPerBatch }, (_, i) => sweptRecordsPerBatch + 1 + i);
   assert.deepEqual(await storedRecords(directory), remains);
 
   storage = await reopen(killed);
-  for (let at = count + 1; at <= count + 2; at++) {
-    await storage.log.persist([job({ term: 1, commit: count, entries: [entry(at, 1)], base })]);
+  for (let i = count + 1; i <= count + 2; i++) {
+    await storage.log.persist([job({ term: 1, commit: count, entries: [entry(i, 1)], base })]);
   }
   await storage.close();
   assert.deepEqual(await storedRecords(killed), [count - 1, count, count + 1, count + 2]);
@@ -65,7 +64,7 @@ test('later batches delete compacted records a few at a time, even after a crash
 test('damage before the base is harmless, but a missing record after it is corruption', async (context) => {
   const directory = await newDirectory(context);
   let storage = await reopen(directory);
-  for (let at = 1; at <= 200; at++) await storage.log.persist([job({ term: 1, commit: at, entries: [entry(at, 1)] })]);
+  for (let i = 1; i <= 200; i++) await storage.log.persist([job({ term: 1, commit: i, entries: [entry(i, 1)] })]);
   await checkpoint(storage, 200, '');
   await storage.log.persist([job({ term: 1, commit: 200, tail: 200, base: position(198, 1) })]);
   await storage.close();

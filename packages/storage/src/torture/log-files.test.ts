@@ -23,12 +23,12 @@ before(async () => {
   const directory = join(root, 'member');
   await initStorage({ directory, ...identity, reserveBytes: 0, configuration: founders });
   const storage = await reopen(directory);
-  for (let at = 1; at <= written; at++) {
-    await storage.log.persist([job({ term: 1, commit: at - 1, entries: entries(at, at, 1, 1000) })]);
-    if (at % 10 > 0) continue;
-    const changes = [{ key: bytes(`key ${at}`), value: new Uint8Array(5000).fill(at) }];
+  for (let i = 1; i <= written; i++) {
+    await storage.log.persist([job({ term: 1, commit: i - 1, entries: entries(i, i, 1, 1000) })]);
+    if (i % 10 > 0) continue;
+    const changes = [{ key: bytes(`key ${i}`), value: new Uint8Array(5000).fill(i) }];
     await storage.state.checkpoint({
-      position: position(at - 1, 1),
+      position: position(i - 1, 1),
       configuration: founders,
       digest: bytes(''),
       changes,

@@ -117,9 +117,9 @@ async function memberAt(directory: string, id: number): Promise<Storage> {
 
 /** Appends entries one by one, with a checkpoint after every tenth. */
 async function write(storage: Storage, id: number, from: number, to: number, base: LogPosition): Promise<void> {
-  for (let at = from; at <= to; at++) {
-    await storage.log.persist([job({ term: 1, commit: at - 1, entries: [entry(at, 1, 700)], base })]);
-    if (at % 10 === 0) await checkpoint(storage, at - 1, id, at);
+  for (let i = from; i <= to; i++) {
+    await storage.log.persist([job({ term: 1, commit: i - 1, entries: [entry(i, 1, 700)], base })]);
+    if (i % 10 === 0) await checkpoint(storage, i - 1, id, i);
   }
 }
 

@@ -11,15 +11,15 @@ try {
   const storage = await reopen(directory);
   stdout.write('open\n');
   const end = Number(jobs) === 0 ? Number.POSITIVE_INFINITY : storage.log.tail + Number(jobs);
-  for (let at = storage.log.tail + 1; at <= end; at++) {
-    await storage.log.persist([job({ term: 1, commit: at - 1, entries: entries(at, at, 1, Number(size)) })]);
-    stdout.write(`${at}\n`);
-    if (at % 20 > 0) continue;
-    const changes = [{ key: bytes(`key ${at % 100}`), value: new Uint8Array(Number(size)).fill(at) }];
+  for (let i = storage.log.tail + 1; i <= end; i++) {
+    await storage.log.persist([job({ term: 1, commit: i - 1, entries: entries(i, i, 1, Number(size)) })]);
+    stdout.write(`${i}\n`);
+    if (i % 20 > 0) continue;
+    const changes = [{ key: bytes(`key ${i % 100}`), value: new Uint8Array(Number(size)).fill(i) }];
     await storage.state.checkpoint({
-      position: position(index(at), 1),
+      position: position(index(i), 1),
       configuration: founders,
-      digest: bytes(`${at}`),
+      digest: bytes(`${i}`),
       changes,
     });
   }

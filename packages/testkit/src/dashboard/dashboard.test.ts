@@ -212,7 +212,7 @@ test('Keys: an edit preserves long numbers, line endings, binary data and the le
   assert.equal(Buffer.from(changed ?? []).toString(), document.replace('1.50', '2'));
   assert.equal((await client.get('exact/document'))?.lease, lease);
 
-  const binary = Uint8Array.from({ length: 256 }, (_, at) => at);
+  const binary = Uint8Array.from({ length: 256 }, (_, i) => i);
   await client.put('exact/binary', binary);
   const expected = binary.with(255, 0);
   assert.deepEqual(await edit('exact/binary', (shown) => shown.replace('ff', '00')), expected);
@@ -257,7 +257,7 @@ test('Locks: shows holders and waiters, and forces a release', options, async ()
 
 test('Locks: scrolls, refreshes and searches multi-page lists of locks and sessions', options, async () => {
   await using holder = await cluster.connect();
-  const names = Array.from({ length: 2_200 }, (_, at) => `many/${at + 1_000}`);
+  const names = Array.from({ length: 2_200 }, (_, i) => `many/${i + 1_000}`);
   const locks = await Promise.all(names.map(async (name) => holder.lock(name)));
   await open('#/locks');
   const inUse = page.getByRole('table', { name: 'In use' });

@@ -19,7 +19,7 @@ after(async () => cluster?.close());
 
 test('a mirror distinguishes keys that decode to the same string', async () => {
   const keys = [first, second, replacement];
-  for (const [at, key] of keys.entries()) await client.put(key, `${at}`);
+  for (const [i, key] of keys.entries()) await client.put(key, `${i}`);
   await using mirror = await client.mirror(keys);
   const values = (): unknown[] => keys.map((key) => mirror.get(key)?.text());
   assert.deepEqual(values(), ['0', '1', '2']);
@@ -55,10 +55,10 @@ test('reentrant locks distinguish namespaces that decode to the same string', as
 });
 
 test('a lone surrogate is rejected in keys, names and values', async () => {
-  const half = 'a\ud83d';
+  const loneSurrogate = 'a\ud83d';
   const rejected = { code: 'INVALID_ARGUMENT', message: /well-formed Unicode/ };
-  await assert.rejects(client.put(half, ''), rejected);
-  await assert.rejects(client.put('a', half), rejected);
-  await assert.rejects(client.lock(half), rejected);
-  assert.throws(() => client.namespace(half), rejected);
+  await assert.rejects(client.put(loneSurrogate, ''), rejected);
+  await assert.rejects(client.put('a', loneSurrogate), rejected);
+  await assert.rejects(client.lock(loneSurrogate), rejected);
+  assert.throws(() => client.namespace(loneSurrogate), rejected);
 });

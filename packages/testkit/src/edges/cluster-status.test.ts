@@ -35,9 +35,9 @@ test('one follower as the only endpoint is enough to see the leader and all memb
 
 test('status reports a dead endpoint and still finds the leader', async () => {
   const [port] = await stablePorts(1);
-  const gone = `ws://127.0.0.1:${port}`;
-  const { leader: seen, unanswered } = await fetchStatus(gone, cluster.endpoint(leader));
-  assert.deepEqual([seen, unanswered.map(({ url }) => url)], [leader, [gone]]);
+  const deadEndpoint = `ws://127.0.0.1:${port}`;
+  const { leader: seen, unanswered } = await fetchStatus(deadEndpoint, cluster.endpoint(leader));
+  assert.deepEqual([seen, unanswered.map(({ url }) => url)], [leader, [deadEndpoint]]);
 });
 
 test('status reports a frozen first endpoint and still finds the leader', async () => {

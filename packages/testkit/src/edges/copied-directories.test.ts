@@ -18,7 +18,9 @@ after(async () => cluster?.[Symbol.asyncDispose]());
 async function startDuplicate(id: number, directory: string): Promise<Child> {
   const [clientPort, peerPort] = await stablePorts(2);
   const ports = ['--listen', `127.0.0.1:${clientPort}`, '--listen-peer', `127.0.0.1:${peerPort}`];
-  const command = cluster.commandOf(id).map((one) => (one === cluster.directoryOf(id) ? directory : one));
+  const command = cluster
+    .commandOf(id)
+    .map((argument) => (argument === cluster.directoryOf(id) ? directory : argument));
   return conclave([...command, ...ports]);
 }
 
@@ -46,7 +48,7 @@ test('a member detects that its directory was replaced by an old copy', async ()
   cpSync(directory, copy, { recursive: true });
   cluster.run(member);
   await cluster.ready(member);
-  for (let at = 0; at < 10; at++) await client.put('k', `${at}`);
+  for (let i = 0; i < 10; i++) await client.put('k', `${i}`);
   await cluster.kill(member);
   rmSync(directory, { recursive: true });
   renameSync(copy, directory);

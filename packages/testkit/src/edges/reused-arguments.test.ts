@@ -34,7 +34,7 @@ test('put, txn and campaign are unaffected when the caller reuses its buffer', a
   const leadership = await reused(async (value) => client.election('leader').campaign(value));
   const leader = await client.election('leader').leader();
   await leadership.resign();
-  const written = [await client.get('put'), await client.get('txn'), leader].map((one) => one?.text());
+  const written = [await client.get('put'), await client.get('txn'), leader].map((entry) => entry?.text());
   assert.deepEqual(written, ['before', 'before', 'before']);
 });
 

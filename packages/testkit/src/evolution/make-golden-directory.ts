@@ -50,7 +50,7 @@ console.error(`wrote ${path}: ${readFileSync(path).length} bytes`);
 async function populate(name: string): Promise<void> {
   await using client = await connect({ endpoints: cluster.endpoints, author: 'ann' });
   await using keyed = await connect({ endpoints: cluster.endpoints, identity: 'idempotency-key' });
-  for (let at = 0; at < 5; at++) await client.put(`${name}/${at}`, `value ${at}`, { reason: 'because' });
+  for (let i = 0; i < 5; i++) await client.put(`${name}/${i}`, `value ${i}`, { reason: 'because' });
   await client.delete(`${name}/0`);
   await keyed.put(`${name}/keyed`, Uint8Array.of(0, 255));
   const { revision } = await client.txn({

@@ -24,7 +24,7 @@ test('a page mirrors and edits keys, and misses no change when it is frozen or l
   using profile = temporaryDirectory();
   await using browser = await openFreezableBrowser(profile.path);
   const page = await browser.context.newPage();
-  const complaints = await collectPageErrors(page);
+  const pageErrors = await collectPageErrors(page);
   let socketUrl = '';
   page.on('websocket', (socket) => {
     socketUrl = socket.url();
@@ -68,14 +68,14 @@ test('a page mirrors and edits keys, and misses no change when it is frozen or l
   await edit('1');
   await waitForText(page, 'keys', 'flags/dark on flags/page 1');
   await waitForText(page, 'changes', changes.join(' '));
-  assert.equal(complaints.join('\n'), '');
+  assert.equal(pageErrors.join('\n'), '');
 
   // Open another tab first, because Chromium freezes only hidden pages.
   await browser.context.newPage();
   const developer = await browser.context.newCDPSession(page);
   await developer.send('Page.setWebLifecycleState', { state: 'frozen' });
   const before = changes.join(' ');
-  for (let at = 1; at <= 20; at++) await put('flags/dark', `while it is frozen ${at}`);
+  for (let i = 1; i <= 20; i++) await put('flags/dark', `while it is frozen ${i}`);
   assert.equal(await textOf(page, 'changes'), before, 'it is not frozen');
   await developer.send('Page.setWebLifecycleState', { state: 'active' });
   await page.bringToFront();
@@ -84,14 +84,14 @@ test('a page mirrors and edits keys, and misses no change when it is frozen or l
 
   const lost = member();
   await cluster.kill(lost);
-  for (let at = 1; at <= 5; at++) await put('flags/dark', `without its member ${at}`);
+  for (let i = 1; i <= 5; i++) await put('flags/dark', `without its member ${i}`);
   await edit('3');
   await waitForText(page, 'changes', changes.join(' '));
   await waitForText(page, 'keys', 'flags/dark without its member 5 flags/page 3');
   await waitForText(page, 'state', 'ready');
   assert.notEqual(member(), lost);
   // Freezing the page and killing its member both close a WebSocket. No other error is expected.
-  const others = complaints.filter((text) => !/^WebSocket connection to '\S+' failed/.test(text));
+  const others = pageErrors.filter((text) => !/^WebSocket connection to '\S+' failed/.test(text));
   assert.deepEqual(others, []);
 });
 

@@ -161,7 +161,7 @@ test('each lock has its own bounded queue', async () => {
     gate(request, response);
     arrived += 1;
   });
-  const waiting = Array.from({ length: 100 }, async (_, at) => put(`${service.url}/a`, 5, `a${at}`));
+  const waiting = Array.from({ length: 100 }, async (_, i) => put(`${service.url}/a`, 5, `a${i}`));
   await waitFor(
     () => arrived === 100,
     waitTimeoutMs,

@@ -29,7 +29,7 @@ for (const before of [0, 1]) {
   test(`a late put conflicts, and its retry finds the newer fence (${before} earlier writes)`, async () => {
     await using bucket = await Bucket.start();
     const store = objectStoreAt(bucket.url);
-    for (let at = 0; at < before; at++) await updateFenced(store, earlier, key, count);
+    for (let i = 0; i < before; i++) await updateFenced(store, earlier, key, count);
     const late = withInterruption(store, async () => updateFenced(store, later, key, count));
     await assert.rejects(updateFenced(late, earlier, key, count), StaleFence);
     assert.equal(bucket.contentOf(key), JSON.stringify({ fence: 6, value: before + 1 }));

@@ -24,10 +24,10 @@ for (const kind of kinds) {
   }, async () => {
     await using store = await startStore(kind);
     await using account = await openAccount(kind, store.location);
-    for (const [at, fence] of edges.entries()) {
+    for (const [i, fence] of edges.entries()) {
       assert.equal(await isAccepted(account, fence, `first under ${fence}`), true, `${fence}`);
       assert.equal(await isAccepted(account, fence, `second under ${fence}`), true, `${fence} again`);
-      for (const smaller of [fence - 1, ...edges.slice(0, at)]) {
+      for (const smaller of [fence - 1, ...edges.slice(0, i)]) {
         assert.equal(await isAccepted(account, smaller, 'late'), false, `${smaller} after ${fence}`);
       }
       assert.equal(await account.read(), `second under ${fence}`);

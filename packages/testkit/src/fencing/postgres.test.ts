@@ -160,7 +160,7 @@ test('concurrent holders never write in decreasing fence order', {
 }, async () => {
   const name = 'concurrent';
   // Fences 1 to 200, twice each, in scrambled order.
-  const holders = Array.from({ length: 400 }, (_, at) => 1 + ((at * 149) % 200));
+  const holders = Array.from({ length: 400 }, (_, i) => 1 + ((i * 149) % 200));
   const outcomes = await Promise.all(
     holders.map(async (fence) =>
       withFence(pool, { name, fence }, async (client) => client.query(append, [name, fence])).then(

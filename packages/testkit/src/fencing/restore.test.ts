@@ -23,7 +23,7 @@ async function openAll(): Promise<AsyncDisposable & { readonly accounts: readonl
   const accounts: Account[] = [];
   const opened: AsyncDisposable[] = [];
   const dispose = async (): Promise<void> => {
-    for (const one of opened.toReversed()) await one[Symbol.asyncDispose]();
+    for (const resource of opened.toReversed()) await resource[Symbol.asyncDispose]();
   };
   try {
     for (const kind of kinds) {

@@ -48,9 +48,9 @@ const faults: readonly {
     name: 'an acknowledged deletion that the final history lacks',
     rule: 'acknowledged-missing',
     inject: (records) => {
-      const gone = records.find((r) => r.op === 'delete' && r.status === 'ok' && r.out.existed === true);
-      if (gone?.op !== 'delete' || gone.status !== 'ok') return undefined;
-      return records.filter((r) => r.op !== 'event' || r.type !== 'delete' || r.rev !== gone.out.rev);
+      const deletion = records.find((r) => r.op === 'delete' && r.status === 'ok' && r.out.existed === true);
+      if (deletion?.op !== 'delete' || deletion.status !== 'ok') return undefined;
+      return records.filter((r) => r.op !== 'event' || r.type !== 'delete' || r.rev !== deletion.out.rev);
     },
   },
   {

@@ -34,10 +34,10 @@ export class OrdinaryClient implements AsyncDisposable {
     const latenciesMs: number[] = [];
     const failures: string[] = [];
     const measure = async <T>(label: string, request: () => Promise<T>): Promise<T | null> => {
-      const beganMs = performance.now();
+      const startedMs = performance.now();
       try {
         const result = await request();
-        latenciesMs.push(performance.now() - beganMs);
+        latenciesMs.push(performance.now() - startedMs);
         return result;
       } catch (error) {
         failures.push(formatError(label, error));

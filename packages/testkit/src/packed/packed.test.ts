@@ -60,12 +60,12 @@ test('every entry point of every package can be imported', () => {
 function writeSamples(): string[] {
   symlinkSync(join(root, 'node_modules/zod'), join(project.path, 'node_modules/zod'));
   const pages = readdirSync(join(root, 'docs')).filter((name) => name.endsWith('.md'));
-  return ['README.md', 'packages/client/README.md', ...pages.map((name) => `docs/${name}`)].flatMap((page, at) => {
+  return ['README.md', 'packages/client/README.md', ...pages.map((name) => `docs/${name}`)].flatMap((page, i) => {
     const blocks = [
       ...readFileSync(join(root, page), 'utf8').matchAll(/```ts\n(?:\/\/ (?<file>\S+\.ts)\n)?(?<code>[^]*?)```/g),
     ];
     return blocks.flatMap(({ groups }, block) => {
-      const { code = '', file = `example-${at}-${block}.ts` } = groups ?? {};
+      const { code = '', file = `example-${i}-${block}.ts` } = groups ?? {};
       if (!code.includes("from '@conclave/client")) return [];
       writeFileSync(join(project.path, file), code);
       return [file];
@@ -84,8 +84,8 @@ test('the packages type-check with node16 and bundler resolution, and so do the 
       const limits = await client.config('limits', schema);
       return limits.value.perSecond + (found?.length ?? 0);
     }`;
-  const imports = entries.map((entry, at) => `import * as entry${at} from '${entry}';`);
-  const all = `${imports.join('\n')}\nexport const entries = [${entries.map((_, at) => `entry${at}`).join()}];`;
+  const imports = entries.map((entry, i) => `import * as entry${i} from '${entry}';`);
+  const all = `${imports.join('\n')}\nexport const entries = [${entries.map((_, i) => `entry${i}`).join()}];`;
   writeFileSync(join(project.path, 'uses.ts'), uses);
   writeFileSync(join(project.path, 'all.ts'), all);
   const common = {
@@ -140,7 +140,7 @@ test('publint finds nothing in any package, and attw nothing in the client', asy
   // The client is ESM only, so ignore problems with CommonJS and node10 resolution.
   const legacyResolutions = new Set(['node10', 'node16-cjs']);
   const problems = checked.problems.filter(
-    (one) => !('resolutionKind' in one && legacyResolutions.has(one.resolutionKind)),
+    (problem) => !('resolutionKind' in problem && legacyResolutions.has(problem.resolutionKind)),
   );
   assert.deepEqual(problems, []);
 });

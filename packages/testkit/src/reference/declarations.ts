@@ -20,7 +20,7 @@ export function exportsOf(entry: string): readonly Declaration[] {
   const statements = [...text.matchAll(/^export (?:type )?\{(?<names>[^}]*)\} from '(?<from>[^']+)';/gm)];
   const named = statements.flatMap(({ groups }) => {
     const file = fileOf(groups?.['from'] ?? '', entry);
-    const found = new Map(exportsOf(file).map((one) => [one.name, one]));
+    const found = new Map(exportsOf(file).map((declaration) => [declaration.name, declaration]));
     const names = (groups?.['names'] ?? '').split(',').map((name) => name.replace(/^\s*type /, '').trim());
     return names.filter(Boolean).map((name) => {
       const declaration = found.get(name);
@@ -45,24 +45,24 @@ function declarationsOf(text: string): readonly Declaration[] {
   const found: Declaration[] = [];
   const lines = text.split('\n');
   let comment: string[] = [];
-  for (let at = 0; at < lines.length; at++) {
-    const line = lines[at] ?? '';
+  for (let i = 0; i < lines.length; i++) {
+    const line = lines[i] ?? '';
     if (line.startsWith('/**')) {
       comment = [];
-      while (!(lines[at] ?? '').endsWith('*/')) comment.push(lines[at++] ?? '');
-      comment.push(lines[at] ?? '');
+      while (!(lines[i] ?? '').endsWith('*/')) comment.push(lines[i++] ?? '');
+      comment.push(lines[i] ?? '');
       continue;
     }
     const { kind = '', name = '' } = head.exec(line)?.groups ?? {};
     if (name !== '') {
-      const end = endOf(lines, at, kind);
-      const body = lines.slice(at, end + 1).filter((one) => one.trim() !== '#private;');
+      const end = endOf(lines, i, kind);
+      const body = lines.slice(i, end + 1).filter((line) => line.trim() !== '#private;');
       const isValue = kind !== 'interface' && kind !== 'type';
       const code = body.map(reindent).join('\n');
       // A protocol type is followed by its schema, a constant of the same name that is not public.
       const isSchema = kind === 'const' && found.at(-1)?.name === name;
       if (!isSchema) found.push({ name, isValue, comment: stripDelimiters(comment), text: code });
-      at = end;
+      i = end;
     }
     comment = [];
   }
@@ -72,10 +72,10 @@ function declarationsOf(text: string): readonly Declaration[] {
 /** Returns the index of the last line of the declaration that begins at `start`. */
 function endOf(lines: readonly string[], start: number, kind: string): number {
   let depth = 0;
-  for (let at = start; at < lines.length; at++) {
-    const line = (lines[at] ?? '').replace(/^\s*(?:\/\*\*|\*).*$/, '');
+  for (let i = start; i < lines.length; i++) {
+    const line = (lines[i] ?? '').replace(/^\s*(?:\/\*\*|\*).*$/, '');
     for (const character of line) depth += '{(['.includes(character) ? 1 : '})]'.includes(character) ? -1 : 0;
-    if (depth === 0 && (line.endsWith(';') || (line.endsWith('}') && kind !== 'type'))) return at;
+    if (depth === 0 && (line.endsWith(';') || (line.endsWith('}') && kind !== 'type'))) return i;
   }
   throw new Error(`no end of ${lines[start]}`);
 }

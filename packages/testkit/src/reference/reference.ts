@@ -28,7 +28,7 @@ export function pageOf(entry: EntryName): string {
   const name = entry === 'index' ? '@conclave/client' : `@conclave/client/${entry}`;
   const note = 'Generated from the type declarations by `npm run reference`.';
   // Functions and classes come first, then `Client`, then the other types.
-  const rank = (one: Declaration): number => (one.isValue ? 0 : one.name === 'Client' ? 1 : 2);
+  const rank = (declaration: Declaration): number => (declaration.isValue ? 0 : declaration.name === 'Client' ? 1 : 2);
   const sections = found.toSorted((a, b) => rank(a) - rank(b)).map(sectionOf);
   return `${[`# ${name}`, entries[entry], note, ...sections].join('\n\n')}\n`;
 }

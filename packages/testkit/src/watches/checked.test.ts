@@ -50,9 +50,9 @@ test('watches deliver every event once, in order and in whole revisions, with co
       const streams: RecordedStream[] = [];
       const write = (operation: Operation): number => world.do(operation);
       let compactedTo = 0;
-      for (const [at, [action, target, number]] of steps.entries()) {
+      for (const [i, [action, target, number]] of steps.entries()) {
         const { machine } = world.state;
-        const stream = streams[at % Math.max(1, streams.length)];
+        const stream = streams[i % Math.max(1, streams.length)];
         if (action === 'put') write(put(target, `${number}`));
         else if (action === 'remove') write(remove(one(target)));
         else if (action === 'txn')
@@ -75,7 +75,7 @@ test('watches deliver every event once, in order and in whole revisions, with co
           const start = Math.max(1, compactedTo, machine.revision + 4 - (number % 12));
           const options = { selectors, events: types, previous: true, progressMs, creditBytes: 1 + number * 3 };
           streams.push(
-            new RecordedStream(clients[at % 2]!, streams.length + 1, { ...watch, start_rev: start }, options),
+            new RecordedStream(clients[i % 2]!, streams.length + 1, { ...watch, start_rev: start }, options),
           );
         }
         for (const each of streams) each.read();

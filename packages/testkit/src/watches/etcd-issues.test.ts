@@ -21,9 +21,9 @@ test('etcd #13766: a crash during a checkpoint does not change the revision or t
   const expected = plainEvents(steady.machine.history(1, 1e9).revisions);
   for (let crash = 1; crash < log.length; crash++) {
     const member = new Member();
-    for (const [at, entry] of log.slice(0, crash).entries()) {
+    for (const [i, entry] of log.slice(0, crash).entries()) {
       member.apply(entry);
-      if (at % 5 === 0) member.checkpoint();
+      if (i % 5 === 0) member.checkpoint();
     }
     // This checkpoint never becomes durable.
     member.beginCheckpoint();
@@ -125,7 +125,7 @@ test('etcd #17529: hundreds of watches on a slow connection neither starve nor s
   const world = new WatchWorld();
   const client = world.client();
   const count = 800;
-  const ids = Array.from({ length: count }, (_, at) => at + 1);
+  const ids = Array.from({ length: count }, (_, i) => i + 1);
   for (const id of ids) client.watch(id, { previous: true, creditBytes: 1 });
   const revisions = 30;
   for (let n = 1; n <= revisions; n++) {
@@ -161,7 +161,7 @@ test('etcd #17529: watches that always lag do not starve one that is further beh
   const write = (): number => world.do(put('a', 'value'));
   for (let n = 1; n <= history; n++) write();
   // Each watch starts at a different revision and needs its own read. One turn cannot serve them all.
-  const busy = Array.from({ length: 150 }, (_, at) => at + 1);
+  const busy = Array.from({ length: 150 }, (_, i) => i + 1);
   for (const id of busy) client.watch(id, { ...from(history - id), creditBytes: 1 });
   world.settle();
   const eventBytes =

@@ -21,8 +21,8 @@ export class RecordedWorld extends WatchWorld {
     const before = this.state.machine.revision;
     const revision = super.do(operation);
     if (revision === before) return revision;
-    for (const one of this.state.machine.history(revision, 1).revisions) {
-      for (const event of one.events) this.truth.push({ op: 'event', rev: one.revision, ...changeOf(event) });
+    for (const item of this.state.machine.history(revision, 1).revisions) {
+      for (const event of item.events) this.truth.push({ op: 'event', rev: item.revision, ...changeOf(event) });
     }
     return revision;
   }

@@ -8,13 +8,13 @@ function put(value: string, status: 'ok' | 'fail' | 'unknown'): OperationRecord<
   return status === 'ok' ? { ...call, status, out: {} } : { ...call, status };
 }
 
-function truth(...values: readonly string[]): HistoryRecord[] {
+function appliedEvents(...values: readonly string[]): HistoryRecord[] {
   return values.map((value, index) => ({ op: 'event', rev: index + 1, key: 'k', type: 'put', value }));
 }
 
 test('a history with each acknowledged write once, no rejected write and increasing fences passes', () => {
   const puts = [put('3 a 1', 'ok'), put('3 a 2', 'unknown'), put('3 a 3', 'fail')];
-  assert.deepEqual(checkGuardedWrites(puts, truth('3 a 1', '3 a 2', '7 b 1')), []);
+  assert.deepEqual(checkGuardedWrites(puts, appliedEvents('3 a 1', '3 a 2', '7 b 1')), []);
 });
 
 for (const [bug, puts, values, message] of [
@@ -24,6 +24,6 @@ for (const [bug, puts, values, message] of [
   ['a lower fence after a higher one', [], ['7 b 1', '3 a 1'], /under fence 3 after fence 7/],
 ] as const) {
   test(`${bug} is reported`, () => {
-    assert.match(checkGuardedWrites(puts, truth(...values)).join('\n'), message);
+    assert.match(checkGuardedWrites(puts, appliedEvents(...values)).join('\n'), message);
   });
 }

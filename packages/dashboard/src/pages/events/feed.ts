@@ -16,9 +16,9 @@ export interface Change {
 const maxChangesPerRevision = 100;
 
 export function toChanges({ author, events, reason, revision, wallTimeMs }: EventsBatch): Change[] {
-  return events.slice(0, maxChangesPerRevision).map((event, at) => {
+  return events.slice(0, maxChangesPerRevision).map((event, i) => {
     const key = formatKey(event.type === 'put' ? event.entry.keyBytes : event.keyBytes);
-    return { id: `${revision} ${at}`, revision, atMs: wallTimeMs, author, reason, key, kind: classify(event) };
+    return { id: `${revision} ${i}`, revision, atMs: wallTimeMs, author, reason, key, kind: classify(event) };
   });
 }
 

@@ -25,7 +25,7 @@ test('an edit preserves the byte order mark, line endings and trailing newline',
 });
 
 test('a binary value round-trips through the hex editor', () => {
-  const binary = Uint8Array.from({ length: 256 }, (_, at) => at);
+  const binary = Uint8Array.from({ length: 256 }, (_, i) => i);
   const editable = toEditable(binary);
   assert.equal(editable.notation, 'hex');
   assert.deepEqual(toBytes(editable), binary);

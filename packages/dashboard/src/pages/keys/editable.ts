@@ -43,7 +43,7 @@ function hexLines(value: Uint8Array): string {
 export function toBytes({ notation, original, text }: Editable): Uint8Array<ArrayBuffer> {
   if (notation === 'hex') return fromHex(text);
   const body = encoder.encode(withEndings(text, decodeText(original) ?? ''));
-  if (!byteOrderMark.every((byte, at) => original[at] === byte)) return body;
+  if (!byteOrderMark.every((byte, i) => original[i] === byte)) return body;
   return Uint8Array.from([...byteOrderMark, ...body]);
 }
 
@@ -66,9 +66,9 @@ function withEndings(text: string, original: string): string {
   let [before, after] = [0, 0];
   for (const { added, count, removed } of changes) {
     const unchanged = added || removed ? 0 : count;
-    for (let at = 0; at < unchanged; at++) ends[after + at] = endings[before + at] ?? usual;
+    for (let i = 0; i < unchanged; i++) ends[after + i] = endings[before + i] ?? usual;
     if (!added) before += count;
     if (!removed) after += count;
   }
-  return lines.map((line, at) => (at === lines.length - 1 ? line : `${line}${ends[at]}`)).join('');
+  return lines.map((line, i) => (i === lines.length - 1 ? line : `${line}${ends[i]}`)).join('');
 }

@@ -29,7 +29,7 @@ function names(items: readonly Item[]): string[] {
 }
 
 function numbered(prefix: string, count: number): string[] {
-  return Array.from({ length: count }, (_, at) => `${prefix}${String(at).padStart(6, '0')}`);
+  return Array.from({ length: count }, (_, i) => `${prefix}${String(i).padStart(6, '0')}`);
 }
 
 test('a listing has keys and folders in order, and skips the contents of folders', async () => {

@@ -17,21 +17,21 @@ interface HistoryPage {
   readonly compacted: number | null;
 }
 
-const page = 20;
+const pageSize = 20;
 
 /** Lists the revisions of a key. Each one expands to a diff and can be restored. */
 export function KeyHistory({ entry, name }: { readonly name: string; readonly entry: Entry | null }): JSX.Element {
-  const [past, setPast] = useState<HistoryPage | null>(null);
+  const [loaded, setLoaded] = useState<HistoryPage | null>(null);
   const [problem, setProblem] = useState<string | null>(null);
   const [open, setOpen] = useState<number | null>(null);
   const [restoring, setRestoring] = useState<KeyRevision | null>(null);
   const newest = entry?.modRevision ?? null;
   const read = async (before: HistoryPage | null, signal?: AbortSignal): Promise<void> => {
     const from = before?.next ?? undefined;
-    const options = { limit: page, ...(from === undefined ? {} : { before: from }), ...(signal ? { signal } : {}) };
+    const options = { limit: pageSize, ...(from === undefined ? {} : { before: from }), ...(signal ? { signal } : {}) };
     try {
       const { compacted, next, revisions } = await keyHistory(client, parseKey(name), options);
-      setPast({ revisions: [...(before?.revisions ?? []), ...revisions], next, compacted });
+      setLoaded({ revisions: [...(before?.revisions ?? []), ...revisions], next, compacted });
       setProblem(null);
     } catch (error) {
       if (signal?.aborted !== true) setProblem(formatError(error));
@@ -43,11 +43,11 @@ export function KeyHistory({ entry, name }: { readonly name: string; readonly en
     return () => abort.abort();
   }, [name, newest]);
   if (problem !== null) return <Callout tone="bad">{problem}</Callout>;
-  if (past === null) return <p class="muted">Loading…</p>;
+  if (loaded === null) return <p class="muted">Loading…</p>;
   return (
     <div class="stack">
       <ol class="history">
-        {past.revisions.map((item, at) => (
+        {loaded.revisions.map((item, at) => (
           <li key={item.revision}>
             <button
               type="button"
@@ -68,7 +68,7 @@ export function KeyHistory({ entry, name }: { readonly name: string; readonly en
             {open === item.revision ? (
               <div class="stack history-detail">
                 <Diff
-                  before={past.revisions[at + 1]?.entry?.value ?? null}
+                  before={loaded.revisions[at + 1]?.entry?.value ?? null}
                   after={item.entry === null ? null : item.entry.value}
                 />
                 {item.entry === null || item.revision === newest ? null : (
@@ -81,13 +81,13 @@ export function KeyHistory({ entry, name }: { readonly name: string; readonly en
           </li>
         ))}
       </ol>
-      {past.next === null ? null : (
-        <button type="button" class="button" onClick={() => void read(past)}>
+      {loaded.next === null ? null : (
+        <button type="button" class="button" onClick={() => void read(loaded)}>
           Load more
         </button>
       )}
-      {past.compacted === null ? null : (
-        <p class="muted">History before revision {formatCount(past.compacted)} has been compacted.</p>
+      {loaded.compacted === null ? null : (
+        <p class="muted">History before revision {formatCount(loaded.compacted)} has been compacted.</p>
       )}
       {restoring === null ? null : (
         <Restore name={name} entry={entry} to={restoring} onClose={() => setRestoring(null)} />

@@ -28,8 +28,8 @@ export function prettyJson(value: Uint8Array): string | null {
   const tokens = text.match(/"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{},:]|[^\s[\]{},:"]+/g) ?? [];
   const parts: string[] = [];
   let line = '\n';
-  for (const [at, token] of tokens.entries()) {
-    const isEmpty = /^[[{]$/.test(tokens[at - 1] ?? '');
+  for (const [i, token] of tokens.entries()) {
+    const isEmpty = /^[[{]$/.test(tokens[i - 1] ?? '');
     if (token === ']' || token === '}') {
       line = line.slice(0, -2);
       parts.push(isEmpty ? '' : line, token);

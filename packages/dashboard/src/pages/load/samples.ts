@@ -75,12 +75,12 @@ export interface PlotRow {
 /** Converts a plot to one table row per period, newest first. */
 export function toTableRows({ rows, times }: Plot, periodSeconds: number): PlotRow[] {
   const found = new Map<number, (number | null | undefined)[]>();
-  for (const [at, time] of times.entries()) {
+  for (const [i, time] of times.entries()) {
     const period = Math.round(time / periodSeconds) * periodSeconds;
     const values = found.get(period) ?? rows.map(() => undefined);
     found.set(period, values);
     for (const [member, row] of rows.entries()) {
-      const value = row[at];
+      const value = row[i];
       // A value takes precedence over a gap in the same period.
       if (value !== undefined && (value !== null || values[member] === undefined)) values[member] = value;
     }

@@ -42,7 +42,7 @@ export function useTimesLeft(sessions: readonly LeaseInfo[]): ReadonlyMap<number
   useQuery(`time left ${ids.current[0] ?? ''} ${ids.current.length}`, async (signal) => {
     const requested = ids.current;
     const left = await leaseTimesLeft(client, requested, { signal });
-    known.current = new Map(requested.map((id, at) => [id, left[at] ?? null]));
+    known.current = new Map(requested.map((id, i) => [id, left[i] ?? null]));
     return left;
   });
   return known.current;

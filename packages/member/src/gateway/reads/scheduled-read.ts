@@ -78,8 +78,8 @@ export class ScheduledRead implements ScheduledRequest {
     this.#request.respond({ error });
   }
 
-  age(): void {
-    // Copying on the first sweep would mostly hit reads that are about to complete.
+  onSweep(): void {
+    // Copy the query so that it does not keep its frame in memory. Most reads complete before their second sweep.
     if (++this.#sweeps === 2) this.#query = copyViews(this.#query);
   }
 }

@@ -122,8 +122,8 @@ export class ConnectionSessions implements SessionOwner {
       if ('error' in result || result.response.type !== 'sessionAttach') return done(null);
       const outcomes = result.response.sessions;
       const granted: LeaseId[] = [];
-      for (const [at, { epoch, session }] of claims.entries()) {
-        if ((outcomes[at]?.ttlMs ?? null) !== null && attachments.attach(session, epoch, this)) granted.push(session);
+      for (const [i, { epoch, session }] of claims.entries()) {
+        if ((outcomes[i]?.ttlMs ?? null) !== null && attachments.attach(session, epoch, this)) granted.push(session);
       }
       this.#renewClaimed(claims, granted, done);
     };
@@ -150,7 +150,7 @@ export class ConnectionSessions implements SessionOwner {
         return done(null);
       }
       for (const { session } of claims) if (attachments.isAttached(session, this)) this.#attached.add(session);
-      const ttlBySession = new Map(granted.map((session, at) => [session, ttlsMs[at]]));
+      const ttlBySession = new Map(granted.map((session, i) => [session, ttlsMs[i]]));
       done(claims.map(({ session }) => ({ session, ttlMs: ttlBySession.get(session) ?? null })));
     });
   }
@@ -166,7 +166,7 @@ export class ConnectionSessions implements SessionOwner {
     const done = (result: KeepaliveResult | null): void => {
       leaveWindow();
       if (result === null) return responder.reject(id, unconfirmedError('keepalive'));
-      const ttls = renewable.map((lease, at) => ({ lease, ttlMs: result.ttlsMs[at] ?? null }));
+      const ttls = renewable.map((lease, i) => ({ lease, ttlMs: result.ttlsMs[i] ?? null }));
       outbox.add({ type: 'keepaliveResponse', id, leases: ttls, lost: result.lost });
     };
     this.#gateway.keepalives.submit({ leases: renewable, holds, done });
@@ -184,7 +184,7 @@ export class ConnectionSessions implements SessionOwner {
     this.#gateway.renewals.timeToLive(leases, (remainingMs) => {
       leaveWindow();
       if (remainingMs === null) return responder.reject(id, unconfirmedError('read'));
-      const times = leases.map((lease, at) => ({ lease, remainingMs: remainingMs[at] ?? null }));
+      const times = leases.map((lease, i) => ({ lease, remainingMs: remainingMs[i] ?? null }));
       outbox.add({ type: 'leaseTimesResponse', id, leases: times });
     });
   }

@@ -172,7 +172,7 @@ test('a keepalive through any member reports a lost hold once the revocation is 
   for (const holder of clients) {
     const session = await holder.openSession(60_000);
     const refs: HoldRef[] = [];
-    for (const [at, text] of ['a', 'b', 'c'].entries()) {
+    for (const [i, text] of ['a', 'b', 'c'].entries()) {
       const name = { kind: 'lock', name: bytes(text) } as const;
       const claims = [{ mode: 'exclusive', name }] as const;
       const acquire = {
@@ -184,7 +184,7 @@ test('a keepalive through any member reports a lost hold once the revocation is 
         heldLocks: [],
         priority: 0,
       } as const;
-      const sequence = at + 1;
+      const sequence = i + 1;
       const held = await holder.call(acquire, { session, sequence });
       assert.ok(held.type === 'lockAcquire' && held.state === 'held');
       refs.push({ session, sequence, fence: held.fence });

@@ -27,7 +27,7 @@ function startFollower(): Follower {
       return true;
     },
     bufferedBytes: () => 0,
-    reach: () => {},
+    setPeers: () => {},
   };
   const context = stubContext({ timers, transport, settings: { id: member } });
   const links = new PeerLinks(context);

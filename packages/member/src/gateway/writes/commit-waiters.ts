@@ -68,7 +68,7 @@ export class CommitWaiters {
 
   /** Fails the writes up to `index`, which a snapshot covers. Their clients can retry to learn the outcome. */
   skipTo(index: Index): void {
-    for (const mutation of this.#removeWhere((_, at) => at <= index)) {
+    for (const mutation of this.#removeWhere((_, i) => i <= index)) {
       const message = 'this member installed a snapshot before it saw the result of the write';
       this.#listener.complete(mutation, mutation.failure('OUTCOME_UNKNOWN', message));
     }

@@ -50,7 +50,7 @@ class World {
     const transport: PeerTransport = {
       send: (_to, channel, frame) => this.#send(channel, frame),
       bufferedBytes: () => this.#bufferedBytes,
-      reach: () => {},
+      setPeers: () => {},
     };
     const context = stubContext({
       timers,
@@ -196,8 +196,8 @@ function writers(count: number): Writer[] {
 
 test('a backlog of 70 MB is forwarded once, in bounded frames, and a small write overtakes most of it', () => {
   const world = new World(125 * megabyte);
-  for (const [at, writer] of writers(10).entries())
-    for (let n = 0; n < 7; n++) world.write(`${at}/${n}`, writer, megabyte);
+  for (const [i, writer] of writers(10).entries())
+    for (let n = 0; n < 7; n++) world.write(`${i}/${n}`, writer, megabyte);
   world.writes.leadershipChanged(leadership(leader));
   world.write('small', new Writer('a'), 100);
   world.run(30_000, () => world.applied === 71);
@@ -210,8 +210,8 @@ test('a backlog of 70 MB is forwarded once, in bounded frames, and a small write
 
 test('a backlog of 35 MB and a trickle of small writes cause no duplicates and no dropped frames', () => {
   const world = new World(125 * megabyte);
-  for (const [at, writer] of writers(5).entries())
-    for (let n = 0; n < 7; n++) world.write(`${at}/${n}`, writer, megabyte);
+  for (const [i, writer] of writers(5).entries())
+    for (let n = 0; n < 7; n++) world.write(`${i}/${n}`, writer, megabyte);
   world.writes.leadershipChanged(leadership(leader));
   const writer = new Writer('a');
   let submitted = 0;
@@ -268,7 +268,7 @@ test('a write whose response is lost is retried, whether or not other responses 
     const world = new World(125 * megabyte);
     world.losesResponse = isLost;
     world.writes.leadershipChanged(leadership(leader));
-    for (const [at, writer] of writers(10).entries()) world.write(`${at}`, writer, 100);
+    for (const [i, writer] of writers(10).entries()) world.write(`${i}`, writer, 100);
     world.run(2 * bounds.forwardTimeoutMs, () => world.applied === 10);
     assert.equal(world.applied, 10);
     assert.equal(world.duplicates, isLost(1) ? 10 : 1);

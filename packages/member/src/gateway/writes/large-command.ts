@@ -45,7 +45,7 @@ export class LargeCommand implements ScheduledRequest {
     this.#mutation.settle({ error });
   }
 
-  age(): void {
-    this.#mutation.age();
+  onSweep(): void {
+    this.#mutation.onSweep();
   }
 }

@@ -67,7 +67,7 @@ export class Mutation implements Write {
    * Called on each sweep. The second call copies the intent, so that it no longer pins the frame it arrived in. Copying
    * on the first call would mostly hit writes that are about to complete, and once stalled a busy member for 0.4 s.
    */
-  age(): void {
+  onSweep(): void {
     if (++this.#sweeps === 2) this.intent = copyViews(this.intent);
   }
 

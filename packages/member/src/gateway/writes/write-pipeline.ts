@@ -302,7 +302,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
     for (const stage of this.#stages) {
       const overdue = stage.remove(({ deadlineMs }) => deadlineMs <= nowMs);
       for (const mutation of overdue) this.#reject(mutation, 'DEADLINE_EXCEEDED');
-      for (const mutation of stage.items()) mutation.age();
+      for (const mutation of stage.items()) mutation.onSweep();
     }
     for (const mutation of this.#forwarder.takeTimedOut(nowMs)) this.#retry(mutation);
     this.#wakeIfQueued();

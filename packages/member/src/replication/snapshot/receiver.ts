@@ -9,7 +9,7 @@ import { installingSnapshot } from './installer.ts';
 
 type SenderMessage = SnapshotOffer | SnapshotChunk | SnapshotEnd;
 
-interface Waiting {
+interface QueuedMessage {
   readonly from: MemberId;
   readonly message: SenderMessage;
 }
@@ -30,9 +30,9 @@ export class SnapshotReceiver {
   #term: Term = 0 as Term;
   /** Index of the offered snapshot, or 0 if this member needs none. */
   #offeredIndex = 0;
-  #isWorking = false;
-  /** Bounded. Excess messages are dropped, and the sender repeats them. */
-  #waiting: Waiting[] = [];
+  #isProcessing = false;
+  /** Unprocessed messages. If the queue is full, new messages are dropped and the sender retransmits them. */
+  #waiting: QueuedMessage[] = [];
   #isStopped = false;
 
   constructor(context: MemberContext, driver: RaftInbox, links: PeerLinks) {
@@ -52,7 +52,7 @@ export class SnapshotReceiver {
   receive(from: MemberId, message: SenderMessage): void {
     if (this.#isStopped || this.#waiting.length > 2 * bounds.snapshotWindowChunks) return;
     this.#waiting.push({ from, message });
-    if (!this.#isWorking) void this.#processQueue();
+    if (!this.#isProcessing) void this.#processQueue();
   }
 
   /** Deletes a staged snapshot that is no longer needed. */
@@ -87,7 +87,7 @@ export class SnapshotReceiver {
   }
 
   async #processQueue(): Promise<void> {
-    this.#isWorking = true;
+    this.#isProcessing = true;
     for (let item = this.#waiting.shift(); item !== undefined; item = this.#waiting.shift()) {
       const { from, message } = item;
       try {
@@ -96,7 +96,7 @@ export class SnapshotReceiver {
         if (!this.#isStopped) this.#handleError(from, message, error);
       }
     }
-    this.#isWorking = false;
+    this.#isProcessing = false;
   }
 
   async #handle(from: MemberId, message: SenderMessage): Promise<void> {

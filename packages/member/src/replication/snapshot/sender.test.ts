@@ -55,7 +55,7 @@ class Fixture {
     return {
       meta: { id, position: { index: 10 as Index, term }, configuration },
       async *chunks(from = 0) {
-        for (let at = from; at < 10; at++) yield Uint8Array.of(at);
+        for (let i = from; i < 10; i++) yield Uint8Array.of(i);
       },
       extent: async (next: number) => ({ bytes: 100 * next, share: next / 10 }),
       release: async () => {

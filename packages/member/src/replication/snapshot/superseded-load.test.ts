@@ -18,7 +18,7 @@ function snapshotAt(index: number): SnapshotMeta {
 function stateAt(index: number): Checkpoint {
   const machine = new StateMachine({ values: { read: () => undefined } });
   machine.reincarnate(1, 2);
-  for (let at = 1; at <= index; at++) machine.apply(at, 1, null);
+  for (let i = 1; i <= index; i++) machine.apply(i, 1, null);
   return machine.takeCheckpoint();
 }
 

@@ -49,12 +49,12 @@ export class GrantOrder implements MemberObserver {
 
   #checkNoPendingUpgrade(request: LoggedRequest, index: number): void {
     for (const { lock } of request.claims) {
-      const [before] = lock.upgrading;
-      if (before === undefined) continue;
+      const [upgrade] = lock.upgrading;
+      if (upgrade === undefined) continue;
       assertInvariant(
         false,
         this.name,
-        () => `${describeRequest(request)} was granted at ${index} before ${describeRequest(before)}`,
+        () => `${describeRequest(request)} was granted at ${index} before ${describeRequest(upgrade)}`,
       );
     }
   }
@@ -70,8 +70,8 @@ export class GrantOrder implements MemberObserver {
     }
     const [next] = [...queue].toSorted(byQueueOrder);
     if (next === undefined) return;
-    const isNext = next.claims.every((claim) => isGrantable(comesFirst(next, claim.lock), claim));
-    assertInvariant(!isNext, this.name, () => `${describeRequest(next)} is grantable but still waits at ${index}`);
+    const canGrant = next.claims.every((claim) => isGrantable(comesFirst(next, claim.lock), claim));
+    assertInvariant(!canGrant, this.name, () => `${describeRequest(next)} is grantable but still waits at ${index}`);
   }
 }
 

@@ -19,7 +19,7 @@ export class LinearizableKeys implements MemberObserver {
   readonly #changes = new Map<number, readonly Change[]>();
   checked = 0;
 
-  /** Returns a revision to compare against: the key's current one, or else one that is almost certainly wrong. */
+  /** Returns a revision to compare against: the key's current one if `isCurrent`, otherwise a likely mismatch. */
   revisionOf(key: string, isCurrent: boolean): number {
     const last = this.#versions.get(key)?.at(-1);
     if (!isCurrent) return 1;
@@ -59,12 +59,12 @@ export class LinearizableKeys implements MemberObserver {
     revision: number,
     ok: boolean,
   ): void {
-    const at = ok ? revision - 1 : revision;
-    const mod = this.#versionAt(action.key, at)?.revision ?? 0;
+    const comparedAt = ok ? revision - 1 : revision;
+    const modRevision = this.#versionAt(action.key, comparedAt)?.revision ?? 0;
     assertInvariant(
-      (mod === action.ifRevision) === ok,
+      (modRevision === action.ifRevision) === ok,
       this.name,
-      () => `${describe(call)}: ${mod} at ${at}, compared with ${action.ifRevision}, succeeded ${ok}`,
+      () => `${describe(call)}: ${modRevision} at ${comparedAt}, compared with ${action.ifRevision}, succeeded ${ok}`,
     );
   }
 
@@ -95,8 +95,8 @@ export class LinearizableKeys implements MemberObserver {
     const expected = this.#stateAt(revision, selects);
     const matches =
       expected.length === items.length &&
-      expected.every((candidate, at) => {
-        const item = items[at];
+      expected.every((candidate, i) => {
+        const item = items[i];
         return item?.key === candidate.key && item.revision === candidate.revision && item.value === candidate.value;
       });
     assertInvariant(

@@ -102,8 +102,8 @@ export class Watches implements MemberObserver {
   #checkNoGap(watch: WatchRecord, upTo: number): void {
     const maySkip = watch.resyncsByDiff && watch.next <= this.#compacted;
     const created = new Map<string, number>();
-    for (let at = this.#positionOf(watch.next); at < this.#history.length; at++) {
-      const past = this.#history[at];
+    for (let i = this.#positionOf(watch.next); i < this.#history.length; i++) {
+      const past = this.#history[i];
       if (past === undefined || past.revision > upTo) break;
       for (const { key, previous, value } of past.changes) {
         if (!watch.selects(key)) continue;
@@ -125,8 +125,8 @@ export class Watches implements MemberObserver {
   }
 
   #isUpToDate(watch: WatchRecord): boolean {
-    for (let at = this.#positionOf(watch.next); at < this.#history.length; at++) {
-      if (this.#history[at]?.changes.some(({ key }) => watch.selects(key)) === true) return false;
+    for (let i = this.#positionOf(watch.next); i < this.#history.length; i++) {
+      if (this.#history[i]?.changes.some(({ key }) => watch.selects(key)) === true) return false;
     }
     return true;
   }

@@ -56,7 +56,7 @@ export class Network {
     return { detail: `member ${id}` };
   }
 
-  /** Resets and refuses client connections to every other member. Returns null if no client has to move. */
+  /** Resets and refuses client connections to all members but `destination`. Returns null if there are none. */
   moveClients(destination: number): Injection | null {
     const proxies = [...this.#cluster.clientProxies].flatMap(([id, proxy]) => (id === destination ? [] : [proxy]));
     if (proxies.every(({ connections }) => connections === 0)) return null;
