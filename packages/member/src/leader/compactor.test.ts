@@ -3,7 +3,10 @@ import { test } from 'node:test';
 import { limits } from '@conclave/protocol';
 import { TestCluster, until } from '../../testing/cluster.ts';
 import { bytes, put, RawClient } from '../../testing/raw-client.ts';
+import { stubContext } from '../../testing/stubs.ts';
 import type { Member } from '../member.ts';
+import { ClusterClock } from './cluster-clock.ts';
+import { Compactor } from './compactor.ts';
 
 test('history is compacted on the disks of all members, even if a slow watcher still needs it', async (context) => {
   const cluster = await TestCluster.start();
@@ -40,4 +43,15 @@ test('history is compacted on the disks of all members, even if a slow watcher s
   client.send({ type: 'watchCredit', watch: 1, bytes: limits.maxKeyBytes });
   const ended = await client.wait('watchEnded');
   assert.equal(ended.error?.code, 'COMPACTED');
+});
+
+test('a leader proposes a due compaction even if its term is shorter than the check interval', () => {
+  const context = stubContext({ machine: { isRetentionDue: () => true } });
+  const proposed: unknown[] = [];
+  const compactor = new Compactor(context, new ClusterClock(context.clock, 0), {
+    proposeInternal: (build) => proposed.push(build()),
+  });
+  compactor.start();
+  compactor.stop();
+  assert.deepEqual(proposed, [{ type: 'retentionApply' }]);
 });

@@ -19,11 +19,10 @@ export class Compactor {
     this.#proposer = proposer;
   }
 
+  /** The first check is immediate. Otherwise a series of short terms would never compact. */
   start(): void {
-    this.#timer = this.#context.timers.after(bounds.retentionCheckMs, () => {
-      this.#compactIfDue();
-      this.start();
-    });
+    this.#compactIfDue();
+    this.#timer = this.#context.timers.after(bounds.retentionCheckMs, () => this.start());
   }
 
   stop(): void {
