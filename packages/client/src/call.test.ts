@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../testing/harness.ts';
 import { inspectLock } from './admin.ts';
-import { onAbort } from './call.ts';
+import { Condition, onAbort } from './call.ts';
+import { realEnvironment } from './environment.ts';
 
 test('many calls that share a signal or session cause no listener leak warning', async (context) => {
   const warnings: Error[] = [];
@@ -40,4 +41,18 @@ test('onAbort runs callbacks once and in order, and skips canceled ones', () => 
   controller.abort();
   controller.abort();
   assert.deepEqual(calls, ['first', 'fourth']);
+});
+
+test('a wait times out even if notifications always arrive before its timer fires', async () => {
+  let nowMs = 0;
+  const clock = { nowMs: () => nowMs, wallMs: () => nowMs };
+  const timers = { ...realEnvironment.timers, after: () => () => {} };
+  const condition = new Condition({ ...realEnvironment, clock, timers }, 'mirror');
+  const waiting = condition.until(() => nowMs === 10, { atMs: 5 });
+  const notifying = until(() => {
+    condition.notify();
+    return ++nowMs === 10;
+  });
+  await assert.rejects(waiting, { code: 'DEADLINE_EXCEEDED' });
+  await notifying;
 });

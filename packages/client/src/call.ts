@@ -112,6 +112,8 @@ export class Condition {
       this.#closed?.throwIfAborted();
       if (deadline.signal?.aborted === true) throw cancelledError(deadline.signal, this.#label);
       if (predicate()) return;
+      // Each notification restarts the timer, so frequent ones could keep it from firing.
+      if (this.#environment.clock.nowMs() >= deadline.atMs) throw timeoutError(`${this.#label}: timed out`, null);
       const { promise, resolve: wake } = createDeferred();
       const stopListening = onAbort(this.#closed, wake);
       this.#waiters.add(wake);

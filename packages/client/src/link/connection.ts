@@ -76,10 +76,6 @@ export class Connection {
     });
   }
 
-  get isOpen(): boolean {
-    return this.#state === 'open';
-  }
-
   send(message: Uint8Array): void {
     if (this.#state === 'open') this.#writer.add(message);
   }

@@ -179,3 +179,26 @@ test('a hold whose upgrade notification was lost is not mistaken for revoked', a
   await upgrading;
   assert.equal(lock.mode, 'exclusive');
 });
+
+test('a canceled mode change never leaves a handle exclusive while the lock is shared', async (context) => {
+  const harness = await Harness.start(context);
+  const { client } = await harness.client();
+  const lock = await client.lock('l');
+  const signal = AbortSignal.abort();
+  await lock.upgrade({ signal }).catch(() => {});
+  // This write commits after any conversion that the session sent in the background.
+  await client.put('k', 'v');
+  assert.deepEqual([lock.mode, await modes(client)], ['exclusive', 'exclusive']);
+
+  await assert.rejects(lock.downgrade({ signal }), { code: 'CANCELLED', outcome: 'unknown' });
+  await client.put('k', 'v');
+  assert.deepEqual([lock.mode, await modes(client)], ['shared', 'shared']);
+});
+
+test('an owner cannot reenter exclusively once a downgrade has started', async (context) => {
+  const harness = await Harness.start(context);
+  const { client } = await harness.client();
+  const owner = {};
+  const lock = await client.lock('l', { owner });
+  await Promise.all([lock.downgrade(), assert.rejects(client.lock('l', { owner }), { code: 'INVALID_ARGUMENT' })]);
+});

@@ -19,7 +19,10 @@ export interface Held extends AsyncDisposable {
    * can reject a smaller one.
    */
   readonly fence: Fence;
-  /** Aborts on release or loss, before the cluster grants the lock again. The reason is a `LOCK_LOST` error. */
+  /**
+   * Aborts on release or loss, with a `LOCK_LOST` error. This happens before the cluster grants the lock again, unless
+   * the process is paused or an operator revokes the lock without a delay.
+   */
   readonly signal: AbortSignal;
   /** Whether another request has started waiting. A holder can use this to release early. */
   readonly isContended: boolean;
@@ -69,7 +72,10 @@ export interface SingleLock extends Lock {
   upgrade(options?: UpgradeOptions): Promise<void>;
   /** Upgrades without waiting. Returns `false` if the lock has other holders. */
   tryUpgrade(options?: CallOptions): Promise<boolean>;
-  /** Makes an exclusive lock shared without releasing it. Shared requests at the front of the queue are granted. */
+  /**
+   * Makes an exclusive lock shared without releasing it. Shared requests at the front of the queue are granted. `mode`
+   * changes immediately. If the call times out or is canceled, the downgrade continues in the background.
+   */
   downgrade(options?: CallOptions): Promise<void>;
 }
 
@@ -197,6 +203,13 @@ export class SingleLockHandle extends LockHandle implements SingleLock {
     this.assertHeld();
     const { mode, wait } = conversion;
     const label = `${mode} lock ${this.name}`;
+  if (this.hold.isConverting) {
+    throw new ConclaveError('INVALID_ARGUMENT', `${label}: another upgrade or downgrade is in progress`);
+  }
+    // A failed conversion reverts to shared, which must not happen to a lock that was already exclusive.
+    if (mode === this.#mode) return true;
+    // The cluster may admit other holders before the response to a downgrade arrives.
+    this.#mode = 'shared';
     const deadline = toDeadline(this.core.environment, options, wait ? Number.POSITIVE_INFINITY : undefined);
     const isConverted = await convertLock(this.core, this.hold, conversion, { label, deadline });
     if (isConverted) this.#mode = mode;

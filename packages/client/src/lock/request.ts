@@ -172,9 +172,6 @@ export async function convertLock(
   conversion: Conversion,
   options: RequestOptions,
 ): Promise<boolean> {
-  if (hold.isConverting) {
-    throw new ConclaveError('INVALID_ARGUMENT', `${options.label}: another upgrade or downgrade is in progress`);
-  }
   const { sequence, session } = hold;
   const waiter = new GrantWaiter(core.environment, options, hold.signal);
   hold.isConverting = true;
@@ -198,9 +195,15 @@ export async function convertLock(
     return outcome !== 'refused';
   } catch (error) {
     // DEADLOCK comes from the log, so the upgrade is certainly not queued.
-    if (ConclaveError.is(error, 'DEADLOCK') || hold.hasEnded) hold.isConverting = false;
-    else void revertToShared(hold, options.label);
-    throw asConclaveError(error);
+    if (ConclaveError.is(error, 'DEADLOCK') || hold.hasEnded) {
+      hold.isConverting = false;
+      throw asConclaveError(error);
+    }
+    void revertToShared(hold, options.label);
+    const cause = asConclaveError(error);
+    if (conversion.mode === 'exclusive') throw cause;
+    // The downgrade continues in the background, even if this request was never sent.
+    throw new ConclaveError(cause.code, cause.message, { outcome: 'unknown', details: cause.details, cause });
   } finally {
     session.grantWaiters.delete(sequence);
   }
@@ -212,7 +215,7 @@ function applyConversion(hold: Hold, fence: Fence | null): void {
   else hold.advanceFence(fence);
 }
 
-/** Undoes an upgrade, whether it is still queued or already granted. */
+/** Undoes an upgrade, whether queued or already granted, or completes a failed downgrade. */
 async function revertToShared(hold: Hold, label: string): Promise<void> {
   const { sequence, session } = hold;
   const operation = { type: 'lockConvert', sequence, mode: 'shared', wait: false, heldLocks: [] } as const;

@@ -24,7 +24,10 @@ export interface Session extends AsyncDisposable {
   readonly id: number;
   readonly ttlMs: number;
   readonly state: SessionState;
-  /** Aborts when the session ends, and always before the cluster can expire it. The reason is a `ConclaveError`. */
+  /**
+   * Aborts when the session ends, with a `ConclaveError`. Unless the process is paused, this happens before the cluster
+   * can expire the session.
+   */
   readonly signal: AbortSignal;
   /** Returns the milliseconds until `signal` aborts if no further keepalive succeeds, or 0 if the session has ended. */
   remainingMs(): number;

@@ -115,6 +115,8 @@ export class Sessions implements LinkListener {
     if (message.type !== 'granted' && message.type !== 'contended' && message.type !== 'broken') return false;
     const session = this.#find(message.session);
     session?.grantWaiters.get(message.sequence)?.handlePush(message);
+    // A plain grant concerns only its waiter, so skip the search through all holds.
+    if (message.type === 'granted' && !message.contended) return true;
     for (const hold of session?.liveness.holds ?? []) if (hold.sequence === message.sequence) hold.handlePush(message);
     return true;
   }

@@ -79,10 +79,6 @@ export class WatchStream {
     this.buffer = new BatchBuffer((bytes) => this.#returnCredit(bytes));
   }
 
-  get isEnded(): boolean {
-    return this.#isEnded;
-  }
-
   get position(): Revision | null {
     return this.#position;
   }
