@@ -1,11 +1,12 @@
 // A command is the payload of a log entry: a header written by the leader, followed by the operation exactly as the
 // client encoded it.
 
-import { author, LeaseId, reason, sequence, wallTimeMs } from './fields.ts';
+import { author, reason, wallTimeMs } from './fields.ts';
 import { limits } from './limits.ts';
+import { Identity } from './messages/requests.ts';
 import type { Mutation } from './operations/operation.ts';
-import { nullable, struct, union, variantBy } from './schema/composites.ts';
-import { bytes, integer, string } from './schema/primitives.ts';
+import { nullable, struct } from './schema/composites.ts';
+import { integer, string } from './schema/primitives.ts';
 import type { Infer } from './schema/schema.ts';
 
 /**
@@ -23,25 +24,6 @@ const introducedIn: Readonly<Partial<Record<Mutation['type'], number>>> = {};
 export function levelOf(type: Mutation['type']): number {
   return introducedIn[type] ?? 1;
 }
-
-/** Identifies a mutation so that the cluster can recognize a retry. */
-export type Identity = Infer<typeof Identity>;
-export const Identity = union('identity', [
-  /** No deduplication. A retry may be applied again. */
-  variantBy('by', 'none', 0, {}),
-  variantBy('by', 'session', 1, {
-    /** A session that this connection opened or resumed. */
-    session: LeaseId,
-    /** Numbers the session's mutations, starting at 1. */
-    sequence,
-    /** The lowest sequence still awaiting a response. The cluster may drop cached responses below it. */
-    acknowledgedBelow: sequence,
-    /** The epoch with which this connection resumed the session, or 0 if it opened the session. */
-    epoch: integer(0),
-  }),
-  /** An idempotency key, for callers without a session. */
-  variantBy('by', 'key', 2, { key: bytes(1, limits.maxIdempotencyKeyBytes) }),
-]);
 
 /** Internal. The connection that a command came from. Quotas are counted per host and, within a host, per port. */
 export interface ClientAddress extends Infer<typeof ClientAddress> {}

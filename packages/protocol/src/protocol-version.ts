@@ -3,7 +3,7 @@
 // with its own golden files.
 //
 // History (version, schema hash, changes):
-// 1 a2410a0e67714cdb Initial version.
+// 1 22f69bb604274097 Initial version.
 
 export const protocolVersion = 1;
 

@@ -45,7 +45,7 @@ function formatDefinition({ comment, name, schema, source }: Definition): string
   const paragraphs = [`#### ${name}`];
   if (shape.kind === 'struct') {
     const tag = shape.tag === null ? '' : `Tag ${shape.tag.number}, \`${shape.tag.name}\`.`;
-    paragraphs.push(wrap(`${tag} ${comment} ${shape.rule ?? ''}`), formatFields(shape, source, ''));
+    paragraphs.push(wrap(`${tag} ${comment}`), formatFields(shape, source, ''));
   } else if (shape.kind === 'union') {
     const variants = shape.variants.map((variant) => formatVariant(variant, source));
     paragraphs.push(wrap(`${comment} One of:`), variants.join('\n'));

@@ -203,9 +203,9 @@ export class SingleLockHandle extends LockHandle implements SingleLock {
     this.assertHeld();
     const { mode, wait } = conversion;
     const label = `${mode} lock ${this.name}`;
-  if (this.hold.isConverting) {
-    throw new ConclaveError('INVALID_ARGUMENT', `${label}: another upgrade or downgrade is in progress`);
-  }
+    if (this.hold.isConverting) {
+      throw new ConclaveError('INVALID_ARGUMENT', `${label}: another upgrade or downgrade is in progress`);
+    }
     // A failed conversion reverts to shared, which must not happen to a lock that was already exclusive.
     if (mode === this.#mode) return true;
     // The cluster may admit other holders before the response to a downgrade arrives.

@@ -3,9 +3,10 @@
 // Each returns null for anything unusual, and the caller falls back to the schema, which also reports errors. Whatever
 // a direct decoder accepts, the schema must decode to the same value. decoders.test.ts checks this.
 
-import { type CommandHeader, commandVersion, type Identity } from '../command.ts';
+import { type CommandHeader, commandVersion } from '../command.ts';
 import { limits, wireLimits } from '../limits.ts';
 import type { ClientMessage } from '../messages/message.ts';
+import type { Identity } from '../messages/requests.ts';
 import { isReservedKey, type Put, type Range } from '../operations/keys.ts';
 import type { Operation } from '../operations/operation.ts';
 import { type Cursor, cursor } from './cursor.ts';

@@ -1,17 +1,35 @@
 // Messages that carry operations, results and errors. Operations and results stay encoded, so members can forward them
 // without encoding them again.
 
-import { Identity } from '../command.ts';
 import { type ErrorCode, errorCodes, type Outcome, ProtocolError } from '../error.ts';
-import { Revision, reason, requestId } from '../fields.ts';
+import { LeaseId, Revision, reason, requestId, sequence } from '../fields.ts';
 import { limits, wireLimits } from '../limits.ts';
-import { nullable, struct, variant } from '../schema/composites.ts';
+import { nullable, struct, union, variant, variantBy } from '../schema/composites.ts';
 import { bytes, choice, integer, record, recordIntegerBytes, string } from '../schema/primitives.ts';
 import type { Infer } from '../schema/schema.ts';
 import { truncateUtf8, utf8Length } from '../schema/utf8.ts';
 
 const deadlineMs = nullable(integer(0, wireLimits.maxDeadlineMs));
 const encodedOperation = bytes(1, limits.maxOperationBytes);
+
+/** Identifies a mutation so that the cluster can recognize a retry. */
+export type Identity = Infer<typeof Identity>;
+export const Identity = union('identity', [
+  /** No deduplication. A retry may be applied again. */
+  variantBy('by', 'none', 0, {}),
+  variantBy('by', 'session', 1, {
+    /** A session that this connection opened or resumed. */
+    session: LeaseId,
+    /** Numbers the session's mutations, starting at 1. */
+    sequence,
+    /** The lowest sequence still awaiting a response. The cluster may drop cached responses below it. */
+    acknowledgedBelow: sequence,
+    /** The epoch with which this connection resumed the session, or 0 if it opened the session. */
+    epoch: integer(0),
+  }),
+  /** An idempotency key, for callers without a session. */
+  variantBy('by', 'key', 2, { key: bytes(1, limits.maxIdempotencyKeyBytes) }),
+]);
 
 /** Submits a mutation. The `result` arrives once it is durable on a majority and applied. */
 export interface Mutate extends Infer<typeof Mutate> {}

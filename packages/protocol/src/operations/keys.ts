@@ -14,14 +14,18 @@ export const Key = bytes(1, limits.maxKeyBytes);
 /** One byte longer than a key, so that a page can start right after the longest key. */
 const rangeBound = bytes(0, limits.maxKeyBytes + 1);
 
-/** A single key, or the half-open interval from `key` to `end`. */
+/**
+ * A single key, or the half-open interval from `key` to `end`.
+ *
+ * If `end` is null, `key` must be a valid key.
+ */
 export interface KeyRange extends Infer<typeof KeyRange> {}
 export const KeyRange = struct({
   /** The first key. An empty key starts the range after the reserved keys. */
   key: rangeBound,
   /** Exclusive upper bound. Empty for no bound, or `null` to select only `key`. */
   end: nullable(rangeBound),
-}).where('If `end` is null, `key` must be a valid key.', ({ end, key }) => {
+}).where(({ end, key }) => {
   const max = limits.maxKeyBytes;
   if (end !== null || (key.length >= 1 && key.length <= max)) return;
   throw new SchemaViolation(`must have 1 to ${max} bytes, got ${key.length}`, key.length > max ? max : null, 'key');

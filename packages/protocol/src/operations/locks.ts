@@ -43,15 +43,14 @@ export const LockClaim = union('lock mode', [
   variantBy('mode', 'permits', 3, { name: LockName, limit: permits, count: permits }),
 ]);
 
-const acquireRule =
-  '`claims` must be non-empty and name distinct locks. An election must be the only claim. ' +
-  '`heldLocks` must be distinct and requires `wait`.';
-
 /**
  * Acquires one or more locks atomically. Requires a session identity.
  *
  * Waiters are served by priority, then in log order. A request is granted when it is first in all of its queues and all
  * of its locks have room. Until then it blocks the waiters behind it, so readers cannot starve a writer.
+ *
+ * `claims` must be non-empty and name distinct locks. An election must be the only claim. `heldLocks` must be distinct
+ * and requires `wait`.
  */
 export interface LockAcquire extends Infer<typeof LockAcquire> {}
 export const LockAcquire = variant('lockAcquire', 7, {
@@ -66,7 +65,7 @@ export const LockAcquire = variant('lockAcquire', 7, {
   lockDelayMs: integer(0, limits.maxLockDelayMs),
   /** Sequences of this session's holds that the caller keeps while it waits. Used for deadlock detection. */
   heldLocks: list(sequence, limits.maxKeptHolds),
-}).where(acquireRule, ({ claims, heldLocks, value, wait }) => {
+}).where(({ claims, heldLocks, value, wait }) => {
   checkClaims(claims);
   const isElection = claims[0]?.name.kind === 'election';
   if (isElection && value === null) throw invalidField('value', 'required for an election');
@@ -130,14 +129,13 @@ export const LockCancelResult = variant('lockCancel', 9, {
   was: choice({ queued: 0, held: 1, ended: 2 }),
 });
 
-const convertRule =
-  'Only an upgrade may wait. `heldLocks` must be distinct, must not include `sequence`, and requires `wait`.';
-
 /**
  * Upgrades or downgrades a hold of a single lock. A change of mode issues a new fence.
  *
  * A downgrade is immediate, and cancels a pending upgrade. An upgrade waits ahead of the whole queue until the other
  * holders release, and is then reported by `granted`. A second concurrent upgrade fails with `DEADLOCK`.
+ *
+ * Only an upgrade may wait. `heldLocks` must be distinct, must not include `sequence`, and requires `wait`.
  */
 export interface LockConvert extends Infer<typeof LockConvert> {}
 export const LockConvert = variant('lockConvert', 17, {
@@ -148,7 +146,7 @@ export const LockConvert = variant('lockConvert', 17, {
   wait: boolean,
   /** As in `lockAcquire`. */
   heldLocks: list(sequence, limits.maxKeptHolds),
-}).where(convertRule, ({ heldLocks, mode, sequence: converted, wait }) => {
+}).where(({ heldLocks, mode, sequence: converted, wait }) => {
   if (wait && mode === 'shared') throw invalidField('wait', 'must be false for a downgrade');
   checkHeldLocks(heldLocks, wait);
   if (heldLocks.includes(converted)) throw invalidField('heldLocks', 'must not include the hold being converted');

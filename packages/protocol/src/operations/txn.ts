@@ -38,20 +38,19 @@ export const Compare = union('compare', [
 export type TxnOperation = Infer<typeof TxnOperation>;
 export const TxnOperation = union('transaction operation', [Put, Delete, Range]);
 
-const txnRule =
-  'Both branches together have at most `maxTxnOperations` operations. ' +
-  'Writes within a branch must not overlap. Ranges must not set `revision`.';
-
 /**
  * Runs `then` if all compares are true, otherwise `else`, atomically and at one revision. Reads see the earlier writes
  * of their branch.
+ *
+ * Both branches together have at most `maxTxnOperations` operations. Writes within a branch must not overlap. Ranges
+ * must not set `revision`.
  */
 export interface Txn extends Infer<typeof Txn> {}
 export const Txn = variant('txn', 3, {
   compares: list(Compare, limits.maxTxnCompares),
   then: list(TxnOperation, limits.maxTxnOperations),
   else: list(TxnOperation, limits.maxTxnOperations),
-}).where(txnRule, (txn) => {
+}).where((txn) => {
   const total = txn.then.length + txn.else.length;
   if (total > limits.maxTxnOperations) throw tooLarge(total, 'operations', limits.maxTxnOperations);
   checkBranch(txn.then, 'then');

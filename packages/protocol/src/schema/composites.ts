@@ -66,7 +66,7 @@ export type Values<F extends Fields> = { readonly [Name in keyof F]: Infer<F[Nam
 
 /** An object, encoded as `[field, field, …]` in declaration order. */
 export function struct<F extends Fields>(fields: F): Struct<Values<F>> {
-  return new Struct({ kind: 'struct', tag: null, fields, reserved: 0, rule: null });
+  return new Struct({ kind: 'struct', tag: null, fields, reserved: 0 });
 }
 
 /** A variant of a `union`: `{ type: name, …fields }` in memory, `[tag, …fields]` on the wire. */
@@ -85,7 +85,7 @@ export function variantBy<Property extends string, Name extends string, F extend
   tag: number,
   fields: F,
 ): Struct<{ readonly [P in Property]: Name } & Values<F>> {
-  return new Struct({ kind: 'struct', tag: { property, name, number: tag }, fields, reserved: 0, rule: null });
+  return new Struct({ kind: 'struct', tag: { property, name, number: tag }, fields, reserved: 0 });
 }
 
 /** The schema that `struct` and `variant` return. */
@@ -109,9 +109,9 @@ export class Struct<T = unknown> implements Schema<T> {
     for (const name of this.#names) this.#template[name] = null;
   }
 
-  /** Sets a constraint across fields. `check` throws `SchemaViolation`, and `rule` describes it for the docs. */
-  where(rule: string, check: (value: T) => void): Struct<T> {
-    return new Struct({ ...this.shape, rule }, check);
+  /** Sets a constraint across fields. `check` throws `SchemaViolation`. Describe it in the type's doc comment. */
+  where(check: (value: T) => void): Struct<T> {
+    return new Struct(this.shape, check);
   }
 
   /** Appends elements that must be null. They exist only on the wire. */

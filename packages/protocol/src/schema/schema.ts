@@ -39,8 +39,6 @@ export interface StructShape {
   readonly fields: Fields;
   /** Number of trailing elements that must be null. */
   readonly reserved: number;
-  /** Description of a constraint that spans several fields. */
-  readonly rule: string | null;
 }
 
 // Encoding and decoding are synchronous and not reentrant, so one instance of each is enough.
