@@ -101,7 +101,7 @@ for (const [members, needed] of [
   [7, 3],
 ] as const) {
   test(`a candidate in a cluster of ${members} needs votes from ${needed} distinct peers (Raft §5.2)`, () => {
-    const voters = Array.from({ length: members }, (_, i) => i + 1);
+    const voters = Array.from({ length: members }, (_, n) => n + 1);
     const member = new Member({ voters });
     member.campaign();
     for (const from of voters.slice(1))

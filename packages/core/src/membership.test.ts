@@ -10,7 +10,7 @@ const ids = (...members: readonly number[]): MemberId[] => members as MemberId[]
 
 /** Returns a cluster of initial voters plus joiners that have an empty configuration. */
 function clusterOf(founders: number, joiners: number = 0): Cluster {
-  const ofAll = Array.from({ length: founders }, (_, i) => i + 1);
+  const ofAll = Array.from({ length: founders }, (_, n) => n + 1);
   const founding = ofAll.map(() => ({ voters: ofAll }));
   return new Cluster([...founding, ...Array.from({ length: joiners }, () => ({ voters: [] }))]);
 }

@@ -91,7 +91,7 @@ test('a failed or unreported snapshot is resent after a heartbeat response (etcd
     [1, 2],
   );
   member.step({ type: 'snapshotFailed', token: 1 });
-  for (let i = 0; i < 6; i++) {
+  for (let n = 0; n < 6; n++) {
     member.receive('heartbeatResponse', { from: m(2), term: t(2), readSequence: 0 });
     member.advance(heartbeatMs);
     respond();

@@ -58,7 +58,7 @@ for (const { type } of everyMessage(5)) {
   const learns = type !== 'preVote';
   test(`${type} from a higher term ${learns ? 'advances' : 'does not advance'} the term (§5.1)`, () => {
     const member = new Member({ term: 1 });
-    const message = everyMessage(5).find((candidate) => candidate.type === type);
+    const message = everyMessage(5).find((sample) => sample.type === type);
     assert.ok(message !== undefined);
     member.deliver(message);
     assert.equal(member.term, learns ? 5 : 1);
@@ -67,7 +67,7 @@ for (const { type } of everyMessage(5)) {
   test(`${type} from a lower term changes nothing (§5.1)`, () => {
     const member = new Member({ term: 7, vote: 3, log: [1, 7] });
     const before = JSON.stringify(member.node.status());
-    const message = everyMessage(5).find((candidate) => candidate.type === type);
+    const message = everyMessage(5).find((sample) => sample.type === type);
     assert.ok(message !== undefined);
     member.deliver(message);
     assert.equal(JSON.stringify(member.node.status()), before);
@@ -102,10 +102,10 @@ test('the term never decreases, even across a restart (§5.1)', () => {
 
 test('each election increments the term by one (§5.1)', () => {
   const cluster = new Cluster([{}, {}, {}]);
-  for (const [i, id] of [1, 2, 3, 1, 2].entries()) {
-    if (i === 0) cluster.elect(id);
-    else cluster.members.find((member) => member.role === 'leader')?.transfer(i, id);
+  for (const [n, id] of [1, 2, 3, 1, 2].entries()) {
+    if (n === 0) cluster.elect(id);
+    else cluster.members.find((member) => member.role === 'leader')?.transfer(n, id);
     cluster.settle();
-    assert.deepEqual([cluster.member(id).role, cluster.member(id).term], ['leader', i + 1]);
+    assert.deepEqual([cluster.member(id).role, cluster.member(id).term], ['leader', n + 1]);
   }
 });

@@ -93,14 +93,14 @@ test('appends carry the commit index, and heartbeats cap it at the match index (
 
 test('all members apply the same entries once, in log order (§5.3)', () => {
   const cluster = new Cluster([{}, {}, {}]);
-  for (const [i, id] of [1, 2, 3].entries()) {
-    if (i === 0) cluster.elect(id);
-    else cluster.member(i).transfer(i, id);
+  for (const [n, id] of [1, 2, 3].entries()) {
+    if (n === 0) cluster.elect(id);
+    else cluster.member(n).transfer(n, id);
     cluster.settle();
-    cluster.member(id).propose(10 + i, 20 + i);
+    cluster.member(id).propose(10 + n, 20 + n);
     cluster.settle();
   }
-  const expected = Array.from({ length: 9 }, (_, i) => i + 1);
+  const expected = Array.from({ length: 9 }, (_, n) => n + 1);
   for (const member of cluster.members) {
     assert.deepEqual(
       member.committed.map(({ index }) => index),

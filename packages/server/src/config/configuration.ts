@@ -94,10 +94,10 @@ const identitySettings = ['id', 'cluster', 'join'] as const;
 
 /** Merges and validates the layers. Earlier layers take precedence. Throws OptionError. */
 export function mergeConfiguration(layers: readonly ConfigurationLayer[]): MemberConfiguration {
-  const identityLayer = layers.find((layer) => identitySettings.some((name) => layer[name] !== undefined)) ?? {};
+  const identityLayer = layers.find((source) => identitySettings.some((name) => source[name] !== undefined)) ?? {};
   const merged: Record<string, unknown> = { ...defaults };
-  for (const layer of layers.toReversed()) {
-    for (const [name, value] of Object.entries(layer)) if (value !== undefined) merged[name] = value;
+  for (const source of layers.toReversed()) {
+    for (const [name, value] of Object.entries(source)) if (value !== undefined) merged[name] = value;
   }
   if (identityLayer.join !== undefined && identityLayer.id === undefined && identityLayer.cluster === undefined) {
     delete merged['id'];

@@ -28,7 +28,7 @@ function assertMatches(timeline: Timeline, model: readonly Change[]): void {
     assert.equal(timeline.revision(at), change.revision);
     assert.equal(timeline.node(at), change.node);
     for (const revision of [change.revision - 1, change.revision, change.revision + 1]) {
-      const first = model.findIndex((change) => change.revision >= revision);
+      const first = model.findIndex((item) => item.revision >= revision);
       assert.equal(timeline.find(revision), first < 0 ? model.length : first);
     }
   }

@@ -56,7 +56,7 @@ function declarationsOf(text: string): readonly Declaration[] {
     const { kind = '', name = '' } = head.exec(line)?.groups ?? {};
     if (name !== '') {
       const end = endOf(lines, i, kind);
-      const body = lines.slice(i, end + 1).filter((line) => line.trim() !== '#private;');
+      const body = lines.slice(i, end + 1).filter((bodyLine) => bodyLine.trim() !== '#private;');
       const isValue = kind !== 'interface' && kind !== 'type';
       const code = body.map(reindent).join('\n');
       // A protocol type is followed by its schema, a constant of the same name that is not public.
