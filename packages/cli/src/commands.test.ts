@@ -30,7 +30,7 @@ test('an unset shell variable is a usage error, not a wildcard or a default', as
     ['once', '', '--forget'],
     ['config', 'history', ''],
     ['config', 'rollback', 'x', '--to', ''],
-    ['cluster', 'set', '--longer-prefix', ''],
+    ['cluster', 'set', '--extended-prefix', ''],
     ['cluster', 'set', '--history-ms', ''],
     ['compact', ''],
     ['compact', '--keep', ''],

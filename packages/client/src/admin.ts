@@ -14,9 +14,6 @@ export {
   revokeLease,
 } from './admin/leases.ts';
 export {
-  type BreakOptions,
-  type Broken,
-  breakLock,
   inspectLock,
   type KindOptions,
   type ListLocksOptions,
@@ -27,6 +24,9 @@ export {
   type LockWaiterInfo,
   listLocks,
   type PastHoldInfo,
+  type RevokeLockOptions,
+  type RevokeLockResult,
+  revokeLock,
 } from './admin/locks.ts';
 export {
   type AddedMember,
@@ -40,9 +40,9 @@ export {
 } from './admin/members.ts';
 export {
   type Alarm,
+  type AlarmDescription,
   type AlarmKind,
-  type AlarmMeaning,
-  alarmMeanings,
+  alarmDescriptions,
   type ClientDetails,
   type ClusterHealth,
   clusterHealth,

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { runInNewContext } from 'node:vm';
 import { limitsSchema as anySchema } from '../testing/documents.ts';
 import { Harness } from '../testing/harness.ts';
-import { addMember, breakLock, grantLease, inspectMember, listLeases, listLocks, revokeLease } from './admin.ts';
+import { addMember, grantLease, inspectMember, listLeases, listLocks, revokeLease, revokeLock } from './admin.ts';
 import { checkOptions, integer, needsValue } from './argument.ts';
 import type { Client } from './client.ts';
 import { fileCache } from './file-cache.ts';
@@ -125,7 +125,7 @@ const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknow
   [(client) => client.lock(undefined), 'name must be a string or a Uint8Array, got undefined'],
   [(client) => client.tryLock('n', { mode: 'read' }), 'mode must be one of "exclusive", "shared", got "read"'],
   [(client) => client.tryLock('n', { owner: 'me' }), 'owner must be an object, got "me"'],
-  [(client) => client.lock('n', { keeping: ['m'] }), 'keeping must be an array of locks, got an array'],
+  [(client) => client.lock('n', { heldLocks: ['m'] }), 'heldLocks must be an array of locks, got an array'],
   [(client) => client.withLock('n'), 'work must be a function, got undefined'],
   [(client) => client.lockAll('n'), 'names must be an array, got "n"'],
   [(client) => client.lockAll(['n', undefined]), 'names[1] must be an object, got undefined'],
@@ -170,7 +170,7 @@ const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknow
     (_, client) => listLocks(client, { kind: 'mutex' as never }).next(),
     'kind must be one of "lock", "election", "semaphore", got "mutex"',
   ],
-  [(_, client) => breakLock(client, 'n', {} as never), 'fence must be an integer of at least 1, got undefined'],
+  [(_, client) => revokeLock(client, 'n', {} as never), 'fence must be an integer of at least 1, got undefined'],
   [(_, client) => inspectMember(client, { member: 'a' as never }), 'member must be an integer of at least 1, got "a"'],
   [
     (_, client) => addMember(client, {} as never),

@@ -21,7 +21,7 @@ import { type Listing, type ListOptions, list } from './keys/list.ts';
 import { get, type ReadOptions, type ReadResult, type ReadSinceOptions, read, readRules } from './keys/read.ts';
 import { type TxnDone, type TxnRequest, type TxnStep, txn } from './keys/txn.ts';
 import {
-  type CompareLost,
+  type CompareFailed,
   type DeleteDone,
   type DeleteOptions,
   deleteKeys,
@@ -107,14 +107,14 @@ export class ClientHandle implements Client {
   }
 
   put(key: Key, value: string | Uint8Array, options?: PutOptions & { readonly ifRevision?: never }): Promise<PutDone>;
-  put(key: Key, value: string | Uint8Array, options?: PutOptions): Promise<PutDone | CompareLost>;
-  put(key: Key, value: string | Uint8Array, options: PutOptions = {}): Promise<PutDone | CompareLost> {
+  put(key: Key, value: string | Uint8Array, options?: PutOptions): Promise<PutDone | CompareFailed>;
+  put(key: Key, value: string | Uint8Array, options: PutOptions = {}): Promise<PutDone | CompareFailed> {
     return put(this.#core, this.#space, key, value, options);
   }
 
   delete(selector: Selector, options?: DeleteOptions & { readonly ifRevision?: never }): Promise<DeleteDone>;
-  delete(selector: Selector, options?: DeleteOptions): Promise<DeleteDone | CompareLost>;
-  delete(selector: Selector, options: DeleteOptions = {}): Promise<DeleteDone | CompareLost> {
+  delete(selector: Selector, options?: DeleteOptions): Promise<DeleteDone | CompareFailed>;
+  delete(selector: Selector, options: DeleteOptions = {}): Promise<DeleteDone | CompareFailed> {
     return deleteKeys(this.#core, this.#space, selector, options);
   }
 

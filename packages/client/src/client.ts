@@ -11,7 +11,7 @@ import type { Key, Selector } from './keys/key-space.ts';
 import type { Listing, ListOptions } from './keys/list.ts';
 import type { ReadOptions, ReadResult, ReadSinceOptions } from './keys/read.ts';
 import type { TxnDone, TxnRequest, TxnStep } from './keys/txn.ts';
-import type { CompareLost, DeleteDone, DeleteOptions, PutDone, PutOptions } from './keys/write.ts';
+import type { CompareFailed, DeleteDone, DeleteOptions, PutDone, PutOptions } from './keys/write.ts';
 import type { ClientState } from './link/link.ts';
 import type { Lock, SingleLock } from './lock/handle.ts';
 import type { HoldOptions, LockChoice, LockOptions, Semaphore, SemaphoreOptions } from './lock/lock.ts';
@@ -47,21 +47,21 @@ export interface Client extends AsyncDisposable {
     key: Key,
     value: string | Uint8Array,
     options: PutOptions & { readonly ifRevision: number },
-  ): Promise<PutDone | CompareLost>;
+  ): Promise<PutDone | CompareFailed>;
   /**
    * Creates or replaces a key. Resolves once the write is durable on a majority of members.
    * @throws `TOO_LARGE` if the key exceeds 4 KiB or the value exceeds 1 MiB.
    */
   put(key: Key, value: string | Uint8Array, options?: PutOptions & { readonly ifRevision?: never }): Promise<PutDone>;
-  put(key: Key, value: string | Uint8Array, options?: PutOptions): Promise<PutDone | CompareLost>;
+  put(key: Key, value: string | Uint8Array, options?: PutOptions): Promise<PutDone | CompareFailed>;
   /** Deletes one key only if its `modRevision` equals `ifRevision`. Otherwise returns `{ ok: false, current }`. */
   delete(
     selector: Selector,
     options: DeleteOptions & { readonly ifRevision: number },
-  ): Promise<DeleteDone | CompareLost>;
+  ): Promise<DeleteDone | CompareFailed>;
   /** Deletes the selected keys atomically, up to 10,000 of them. Deleting a missing key is not an error. */
   delete(selector: Selector, options?: DeleteOptions & { readonly ifRevision?: never }): Promise<DeleteDone>;
-  delete(selector: Selector, options?: DeleteOptions): Promise<DeleteDone | CompareLost>;
+  delete(selector: Selector, options?: DeleteOptions): Promise<DeleteDone | CompareFailed>;
   /** Atomically runs the `then` steps if every condition in `if` is true, and the `else` steps otherwise. */
   txn<const Then extends readonly TxnStep[], const Else extends readonly TxnStep[] = []>(
     request: TxnRequest<Then, Else>,
@@ -89,7 +89,7 @@ export interface Client extends AsyncDisposable {
   /**
    * Acquires a lock, waiting in a fair queue if it is taken. There is no default timeout. A call that times out or is
    * canceled withdraws its request.
-   * @throws `DEADLOCK` if the wait would complete a cycle through the locks in `keeping`.
+   * @throws `DEADLOCK` if the wait would complete a cycle through the locks in `heldLocks`.
    * @throws `SESSION_EXPIRED` if the `session` in the options ends during the wait.
    */
   lock(name: Key, options?: LockOptions): Promise<SingleLock>;

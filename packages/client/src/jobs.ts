@@ -10,4 +10,4 @@ export {
 } from './jobs/cron.ts';
 export { resetCron } from './jobs/cron-state.ts';
 export { forgetOnce, type OnceContext, type OnceOptions, type OnceOutcome, once, onceOutcome } from './jobs/once.ts';
-export { type JobContext, JobNotBegun, type JobOutcome } from './jobs/run.ts';
+export { type JobContext, JobNotStartedError, type JobOutcome } from './jobs/run.ts';

@@ -58,7 +58,7 @@ export class ProtocolError extends Error {
 }
 
 /** Descriptions of the error codes. The table in docs/errors.md is generated from them. */
-export const errorMeanings: Readonly<Record<ErrorCode, string>> = {
+export const errorDescriptions: Readonly<Record<ErrorCode, string>> = {
   INVALID_ARGUMENT: 'The request is malformed or a value is out of range. The message names the field.',
   TOO_LARGE: 'The request or its effect exceeds a size limit.',
   NOT_FOUND: 'The lease, session or member does not exist.',

@@ -49,4 +49,4 @@ export type * from './operations/txn.ts';
 export * from './protocol-version.ts';
 export { utf8Length } from './schema/utf8.ts';
 export type * from './stats.ts';
-export { alarmMeanings, statsLimits, statsSpans } from './stats.ts';
+export { alarmDescriptions, statsLimits, statsSpans } from './stats.ts';

@@ -31,12 +31,12 @@ export const limits = {
   maxWaitingRequests: 50_000,
   maxWaitingRequestsPerSession: 4_096,
   maxLockPriority: 255,
-  /** Holds in a lock delay. A break or revoke that would exceed this is rejected. */
+  /** Holds in a lock delay. A revocation that would exceed this is rejected. */
   maxDelayedHolds: 100_000,
   /** Locks in one acquire. */
   maxLockClaims: 64,
   /** Length of `heldLocks`. */
-  maxKeptHolds: 64,
+  maxHeldLocks: 64,
   maxPermits: 1_000_000,
   /** Ended holds remembered per lock. */
   maxPastHolds: 8,
@@ -47,7 +47,7 @@ export const limits = {
   /** Unacknowledged mutations per session. */
   maxSessionWindow: 1_024,
   /** Size of the largest response that is cached for retries. */
-  maxRememberedResponseBytes: 65_536,
+  maxCachedResponseBytes: 65_536,
   maxSessions: 200_000,
   maxLeasesPerCheckpoint: 4_096,
   sessionSecretHashBytes: 32,

@@ -3,7 +3,7 @@
 // with its own golden files.
 //
 // History (version, schema hash, changes):
-// 1 22f69bb604274097 Initial version.
+// 1 41410a34d189b469 Initial version.
 
 export const protocolVersion = 1;
 

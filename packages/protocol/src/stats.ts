@@ -37,7 +37,7 @@ export const MemberSample = struct({
   atMs: wallTimeMs,
   periodMs: integer(1),
   /** Whether the member was the leader. */
-  leads: boolean,
+  isLeader: boolean,
   /** Applied mutations from this member's clients, timed from arrival to response. */
   writes: Timings,
   reads: Timings,
@@ -190,54 +190,54 @@ export const StatsResult = union('stats result', [
 ]);
 
 /** Explanation of an alarm for operators. */
-export interface AlarmMeaning {
-  readonly means: string;
+export interface AlarmDescription {
+  readonly summary: string;
   /** The first thing to do about it. */
-  readonly todo: string;
+  readonly remedy: string;
   /** Name of the page in docs/runbooks. */
   readonly runbook: string;
 }
 
 /** Explanations of all alarms, as shown by the CLI and the dashboard. */
-export const alarmMeanings: Readonly<Record<AlarmKind, AlarmMeaning>> = {
+export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = {
   diskLow: {
-    means: "A member's disk is nearly full.",
-    todo: 'Free or add disk space. Deleting keys and compacting history also helps, after a delay.',
+    summary: "A member's disk is nearly full.",
+    remedy: 'Free or add disk space. Deleting keys and compacting history also helps, after a delay.',
     runbook: 'disk-low',
   },
   writesRefused: {
-    means: 'Too many disks are nearly full. The cluster accepts only reads and writes that free space.',
-    todo: 'Free or add disk space on the members that report diskLow. Writes then resume automatically.',
+    summary: 'Too many disks are nearly full. The cluster accepts only reads and writes that free space.',
+    remedy: 'Free or add disk space on the members that report diskLow. Writes then resume automatically.',
     runbook: 'writes-refused',
   },
   noLeader: {
-    means: 'A member has no leader and can serve only local reads.',
-    todo: 'Start the members that are down, and check that a majority can reach each other.',
+    summary: 'A member has no leader and can serve only local reads.',
+    remedy: 'Start the members that are down, and check that a majority can reach each other.',
     runbook: 'no-leader',
   },
   memberDown: {
-    means: 'The leader cannot reach a member.',
-    todo: 'Restart it with the same command. If its machine is lost, run conclave member replace.',
+    summary: 'The leader cannot reach a member.',
+    remedy: 'Restart it with the same command. If its machine is lost, run conclave member replace.',
     runbook: 'member-down',
   },
   massExpiry: {
-    means: 'Many sessions or leases expired at once. Their clients were disconnected or stopped renewing.',
-    todo: 'Check the network between clients and members, and any recent deployment.',
+    summary: 'Many sessions or leases expired at once. Their clients were disconnected or stopped renewing.',
+    remedy: 'Check the network between clients and members, and any recent deployment.',
     runbook: 'mass-expiry',
   },
   clockSkew: {
-    means: "A member's wall clock is wrong. This affects timestamps and schedules, but not locks.",
-    todo: 'Synchronize the clock with chrony or systemd-timesyncd.',
+    summary: "A member's wall clock is wrong. This affects timestamps and schedules, but not locks.",
+    remedy: 'Synchronize the clock with chrony or systemd-timesyncd.',
     runbook: 'clock-skew',
   },
   diskSlow: {
-    means: "A member's disk is slow to sync. If that member is the leader, all writes are slow.",
-    todo: 'Check what else uses the disk. Meanwhile, move leadership with conclave leader transfer.',
+    summary: "A member's disk is slow to sync. If that member is the leader, all writes are slow.",
+    remedy: 'Check what else uses the disk. Meanwhile, move leadership with conclave leader transfer.',
     runbook: 'disk-slow',
   },
   dataLost: {
-    means: 'A member lost data that it had acknowledged, so the other members reject it.',
-    todo: 'Do not restart it on this directory. Run conclave member replace.',
+    summary: 'A member lost data that it had acknowledged, so the other members reject it.',
+    remedy: 'Do not restart it on this directory. Run conclave member replace.',
     runbook: 'data-lost',
   },
 };

@@ -1,6 +1,6 @@
 // Generates the reference sections of docs/protocol.md and docs/errors.md from the schemas and their doc comments.
 import { join } from 'node:path';
-import { type ErrorCode, errorCodes, errorMeanings } from '../src/error.ts';
+import { type ErrorCode, errorCodes, errorDescriptions } from '../src/error.ts';
 import { limits, wireLimits } from '../src/limits.ts';
 import type { Schema, StructShape } from '../src/schema/schema.ts';
 import { type Definition, definitions, findComment, findName, readSource } from './definitions.ts';
@@ -28,7 +28,7 @@ function formatFile(file: string): string {
 function formatErrors(): string {
   const rows = Object.entries(errorCodes).map(
     ([code, { number, retryable }]) =>
-      `| ${number} | \`${code}\` | ${retryable ? 'yes' : 'no'} | ${errorMeanings[code as ErrorCode]} |`,
+      `| ${number} | \`${code}\` | ${retryable ? 'yes' : 'no'} | ${errorDescriptions[code as ErrorCode]} |`,
   );
   return ['| Number | Code | Retryable | Meaning |', '|---|---|---|---|', ...rows].join('\n');
 }

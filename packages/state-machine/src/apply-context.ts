@@ -25,7 +25,7 @@ export type Notification =
   | { readonly type: 'released'; readonly session: LeaseId; readonly sequence: number; readonly fence: Fence }
   /** The hold was revoked. The lock stays occupied for `delayMs`. */
   | {
-      readonly type: 'broken';
+      readonly type: 'revoked';
       readonly session: LeaseId;
       readonly sequence: number;
       readonly fence: Fence;

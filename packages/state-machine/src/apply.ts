@@ -16,10 +16,10 @@ import { DamagedStateError, invariant, type Response, toErrorResponse, UnknownCo
 import { compact } from './keys/compaction.ts';
 import { pinnedEvents } from './keys/events.ts';
 import { deleteKeys, put, txn } from './keys/operations.ts';
-import { hasLongRetention, retentionApply, retentionSet } from './keys/retention.ts';
+import { hasExtendedRetention, retentionApply, retentionSet } from './keys/retention.ts';
 import { lockAcquire, lockConvert } from './locks/acquire.ts';
 import { proclaim } from './locks/election.ts';
-import { lockBreak, lockCancel, lockDelayEnd, lockRelease } from './locks/release.ts';
+import { lockCancel, lockDelayEnd, lockRelease, lockRevoke } from './locks/release.ts';
 import { clusterLevel, clusterSet, memberAdd, memberRole, memberSeed, memberUpdate } from './members.ts';
 import type { PinnedChange, PinnedRevision } from './mvcc/pinned-history.ts';
 import { cacheResponse, checkEpoch, findDuplicate, resolveSession } from './sessions/deduplication.ts';
@@ -171,8 +171,8 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
       return lockAcquire(state, context, operation);
     case 'lockRelease':
       return lockRelease(state, context, operation);
-    case 'lockBreak':
-      return lockBreak(state, context, operation);
+    case 'lockRevoke':
+      return lockRevoke(state, context, operation);
     case 'lockCancel':
       return lockCancel(state, context, operation);
     case 'lockConvert':
@@ -245,10 +245,10 @@ export function commitRevision(state: State, context: ApplyContext): RevisionEve
   return pinnedEvents(state.values, pinned, counters.compacted);
 }
 
-/** Counts changes to long-retention keys toward the `longerChanges` limit. */
+/** Counts changes to long-retention keys toward the `extendedChanges` limit. */
 function countLongRetentionChanges({ tracker, retention }: State, changes: readonly PinnedChange[]): void {
   if (retention.prefixes.length === 0) return;
-  const counted = changes.filter(({ node }) => hasLongRetention(retention, node.key)).length;
+  const counted = changes.filter(({ node }) => hasExtendedRetention(retention, node.key)).length;
   if (counted === 0) return;
   retention.counted += counted;
   tracker.markDirty(retention);

@@ -50,10 +50,10 @@ export function oldestRead({ counters }: State, query: Query | Txn): Revision {
 /** Returns a function that reports whether a later compaction may have removed versions from `oldest` on. */
 export function createCompactionCheck({ counters, retention }: State, oldest: Revision): () => boolean {
   const { compacted } = counters;
-  const { longerFrom, prefixes } = retention;
+  const { extendedFrom, prefixes } = retention;
   const passed = (floor: Revision, before: Revision): boolean => floor !== before && floor > oldest;
   return () =>
     passed(counters.compacted, compacted) ||
-    passed(retention.longerFrom, longerFrom) ||
+    passed(retention.extendedFrom, extendedFrom) ||
     retention.prefixes !== prefixes;
 }

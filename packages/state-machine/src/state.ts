@@ -23,8 +23,8 @@ export interface State {
   readonly sweepCursor: SweepCursor;
   readonly retention: RetentionRecord;
   /** Changes to long-retention keys that the sweep moved out of `timeline`. */
-  readonly longerTimeline: Timeline;
-  readonly longerCursor: SweepCursor;
+  readonly extendedTimeline: Timeline;
+  readonly extendedCursor: SweepCursor;
   readonly pinned: PinnedHistory;
   /** In ID order. */
   readonly leases: Map<LeaseId, Lease>;
@@ -50,8 +50,8 @@ export function emptyState(source: ValueSource): State {
     timeline: new Timeline(),
     sweepCursor: new SweepCursor(),
     retention: new RetentionRecord(),
-    longerTimeline: new Timeline(),
-    longerCursor: new SweepCursor(),
+    extendedTimeline: new Timeline(),
+    extendedCursor: new SweepCursor(),
     pinned: new PinnedHistory(),
     leases: new Map(),
     secrets: new Map(),

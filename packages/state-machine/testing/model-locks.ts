@@ -18,7 +18,7 @@ import type { Model, ModelLease, ModelRequest, ModelSession } from './model.ts';
 type LockOperation = Extract<
   Operation,
   {
-    type: 'lockAcquire' | 'lockRelease' | 'lockBreak' | 'lockCancel' | 'lockConvert' | 'lockDelayEnd' | 'proclaim';
+    type: 'lockAcquire' | 'lockRelease' | 'lockRevoke' | 'lockCancel' | 'lockConvert' | 'lockDelayEnd' | 'proclaim';
   }
 >;
 
@@ -39,18 +39,18 @@ export function runOnLocks(model: Model, operation: LockOperation): Result | nul
       model.notifications.push(released(hold));
       return { type: 'lockRelease', revision: model.currentRevision, outcome: 'released' };
     }
-    case 'lockBreak': {
+    case 'lockRevoke': {
       const holds = findHolds(model, operation.name, operation.fence, operation.holder);
       const kept = operation.now ? findDelayedHolds(model, operation.name, operation.fence, operation.holder) : [];
       // Revoke an upgrading hold first. Otherwise, ending the other holds would grant its upgrade.
       const ordered = holds.toSorted((a, b) => Number(b.upgrading) - Number(a.upgrading));
-      const delays = ordered.map((hold) => breakHold(model, hold, operation.now));
+      const delays = ordered.map((hold) => revokeHold(model, hold, operation.now));
       for (const delayed of kept) {
         model.requests = model.requests.filter((request) => request !== delayed);
         grantWaiting(model);
       }
-      const broken = holds.length + kept.length > 0;
-      return { type: 'lockBreak', revision: model.currentRevision, broken, delayMs: Math.max(0, ...delays) };
+      const revoked = holds.length + kept.length > 0;
+      return { type: 'lockRevoke', revision: model.currentRevision, revoked, delayMs: Math.max(0, ...delays) };
     }
     case 'lockCancel':
       return { type: 'lockCancel', was: cancel(model, operation.sequence), revision: model.currentRevision };
@@ -106,7 +106,7 @@ export function endRequests(model: Model, { id, ttlMs }: ModelLease, cause: 'clo
   const held = model.requests.filter((request) => request.session === id && request.delayMs === 0);
   for (const hold of held.toSorted((a, b) => a.fence - b.fence || a.order - b.order)) {
     const delays = { closed: 0, expired: hold.lockDelayMs, revoked: Math.max(hold.lockDelayMs, ttlMs) };
-    endHold(model, hold, delays[cause], 'lease', cause, null);
+    endHold(model, hold, delays[cause], 'lease', cause === 'revoked' ? 'sessionRevoked' : cause, null);
   }
 }
 
@@ -372,13 +372,13 @@ function recordPastHold(
   }
 }
 
-function breakHold(model: Model, hold: ModelRequest, now: boolean): number {
+function revokeHold(model: Model, hold: ModelRequest, now: boolean): number {
   const { ttlMs } = model.leases.find(({ id }) => id === hold.session)!;
   const delayMs = now ? 0 : Math.max(ttlMs, hold.lockDelayMs);
   const { session, sequence, fence } = hold;
   const { author, reason } = model.header!;
-  model.notifications.push({ type: 'broken', session, sequence, fence, delayMs, author, reason });
-  endHold(model, hold, delayMs, 'release', 'broken', null);
+  model.notifications.push({ type: 'revoked', session, sequence, fence, delayMs, author, reason });
+  endHold(model, hold, delayMs, 'release', 'revoked', null);
   return delayMs;
 }
 

@@ -75,7 +75,7 @@ export function runInModel(model: Model, operation: Operation): Result | null {
       return null;
     case 'lockAcquire':
     case 'lockRelease':
-    case 'lockBreak':
+    case 'lockRevoke':
     case 'lockCancel':
     case 'lockConvert':
     case 'lockDelayEnd':

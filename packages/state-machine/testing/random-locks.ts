@@ -90,7 +90,7 @@ export const lockOperations: readonly { weight: number; arbitrary: fc.Arbitrary<
       .tuple(name, rarely, fc.boolean(), fc.boolean())
       .map(([drawn, miss, now, all]) => (model: Model): Operation => {
         const { fence, sequence, session } = pickHold(model, drawn, miss);
-        return { type: 'lockBreak', name: drawn, fence, holder: all ? null : { session, sequence }, now };
+        return { type: 'lockRevoke', name: drawn, fence, holder: all ? null : { session, sequence }, now };
       }),
   },
   {

@@ -101,7 +101,7 @@ measure('revoke 9,500 shared holds', () => {
   all.do(first, acquire(lock('a')));
   for (let i = 0; i < longest; i++) all.do(first + 1 + Math.floor(i / perSession), share(lock('a')));
   all.do(first, { type: 'lockRelease', sequence: 1, fence: 1, successor: null });
-  return () => all.do(first, { type: 'lockBreak', name: lock('a'), fence: 2, holder: null, now: false });
+  return () => all.do(first, { type: 'lockRevoke', name: lock('a'), fence: 2, holder: null, now: false });
 });
 
 for (const [locks, waiters] of [

@@ -51,7 +51,7 @@ export interface RestoredState {
  * The last step renames a marker file to `member.json`. A crash before that leaves the marker, and the next call starts
  * over. An interrupted restore can only be followed by another restore, so that an empty member never takes its place.
  *
- * Rejects with `already-initialised`, `foreign-directory`, `half-restored`, `locked`, `corrupt` or `no-space`.
+ * Rejects with `already-initialized`, `foreign-directory`, `half-restored`, `locked`, `corrupt` or `no-space`.
  */
 export async function initStorage(options: InitOptions): Promise<void> {
   assertIdentity(options);
@@ -87,7 +87,7 @@ async function prepareDirectory(layout: Layout, isRestore: boolean): Promise<voi
   const found = await classifyDirectory(layout);
   switch (found.kind) {
     case 'initialized':
-      throw new StorageError('already-initialised', `${layout.directory} already belongs to a member`);
+      throw new StorageError('already-initialized', `${layout.directory} already belongs to a member`);
     case 'no-member-file':
       throw new StorageError('corrupt', `${layout.directory} holds ${found.found.join(', ')} but no member.json`);
     case 'foreign':

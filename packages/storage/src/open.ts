@@ -46,7 +46,7 @@ export interface OpenOptions extends Identity {
 const openSlackBytes = 8 * 1024 * 1024;
 
 /**
- * Verifies and opens the data directory of an existing member. Rejects with `not-initialised`, `half-restored`,
+ * Verifies and opens the data directory of an existing member. Rejects with `not-initialized`, `half-restored`,
  * `wrong-member`, `unknown-format`, `locked`, `corrupt`, `lost-acknowledged` or `no-space`.
  */
 export async function openStorage(options: OpenOptions): Promise<Storage> {
@@ -134,7 +134,7 @@ async function open(
 }
 
 /**
- * Reads the identity from member.json without opening the databases. Rejects with `not-initialised`, `half-restored`,
+ * Reads the identity from member.json without opening the databases. Rejects with `not-initialized`, `half-restored`,
  * `unknown-format` or `corrupt`.
  */
 export async function readIdentity(directory: string): Promise<Identity & { readonly storeUuid: string }> {
@@ -162,12 +162,12 @@ async function readMember(layout: Layout): Promise<StoreIdentity> {
   const found = await classifyDirectory(layout);
   switch (found.kind) {
     case 'absent':
-      throw new StorageError('not-initialised', `There is no directory ${layout.directory}`);
+      throw new StorageError('not-initialized', `There is no directory ${layout.directory}`);
     case 'empty':
     case 'foreign':
-      throw new StorageError('not-initialised', `${layout.directory} contains no member data`);
+      throw new StorageError('not-initialized', `${layout.directory} contains no member data`);
     case 'interrupted':
-      throw new StorageError('not-initialised', `The initialization of ${layout.directory} was interrupted`);
+      throw new StorageError('not-initialized', `The initialization of ${layout.directory} was interrupted`);
     case 'half-restored':
       throw new StorageError('half-restored', `The restore of ${layout.directory} was interrupted`);
     case 'no-member-file':

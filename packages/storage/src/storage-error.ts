@@ -1,6 +1,6 @@
 export type StorageErrorCode =
-  | 'not-initialised'
-  | 'already-initialised'
+  | 'not-initialized'
+  | 'already-initialized'
   | 'foreign-directory'
   | 'half-restored'
   | 'wrong-member'
@@ -20,8 +20,8 @@ export type StorageErrorCode =
 
 /** Advice for the operator, appended to each message. The codes are public and listed in docs/durability.md. */
 const nextStep: Readonly<Record<StorageErrorCode, string>> = {
-  'not-initialised': 'Check the path, or initialize the directory. Nothing was changed.',
-  'already-initialised': 'Start the member on it, or move the directory away to start over.',
+  'not-initialized': 'Check the path, or initialize the directory. Nothing was changed.',
+  'already-initialized': 'Start the member on it, or move the directory away to start over.',
   'foreign-directory': "Use an empty directory or this member's own data directory.",
   'half-restored': 'Run the same `conclave snapshot restore` again.',
   'wrong-member': 'Start this member with its own data directory. Never edit member.json.',

@@ -1,6 +1,6 @@
 import { type Client, ConclaveError } from '@conclave/client';
 import {
-  alarmMeanings,
+  alarmDescriptions,
   clusterHealth,
   inspectMember,
   type MemberDetails,
@@ -15,8 +15,8 @@ import { colorize, escapeControls, formatCount, printJson, printLine } from '../
 interface Finding {
   /** A `problem` makes the check fail. A `note` is informational. */
   readonly severity: 'problem' | 'note';
-  readonly what: string;
-  readonly todo: string;
+  readonly message: string;
+  readonly remedy: string;
   /** File name in docs/runbooks, without the extension. */
   readonly runbook?: string;
 }
@@ -30,7 +30,7 @@ export const check: Command = {
   name: 'check',
   usage: '',
   summary:
-    'Diagnose cluster problems and suggest fixes.\n\nExits with 1 if it finds a problem.\nJSON: {ok,findings:[{severity:"problem"|"note",what,todo,runbook?}]}',
+    'Diagnose cluster problems and suggest fixes.\n\nExits with 1 if it finds a problem.\nJSON: {ok,findings:[{severity:"problem"|"note",message,remedy,runbook?}]}',
   options: { ...clientOptions },
   run: async (parsed) => {
     const timeoutMs = parseTimeout(parsed);
@@ -55,17 +55,17 @@ async function diagnose(endpoints: readonly string[], timeoutMs: number, areExpl
 
 function print(findings: readonly Finding[]): void {
   if (findings.length === 0) console.log(colorize('green', 'No problems found.'));
-  for (const { runbook, severity, todo, what } of findings) {
-    console.log(`${colorize(severity === 'problem' ? 'red' : 'yellow', severity)}  ${escapeControls(what)}`);
-    printLine(`         ${todo}${runbook === undefined ? '' : ` (docs/runbooks/${runbook}.md)`}`);
+  for (const { runbook, severity, remedy, message } of findings) {
+    console.log(`${colorize(severity === 'problem' ? 'red' : 'yellow', severity)}  ${escapeControls(message)}`);
+    printLine(`         ${remedy}${runbook === undefined ? '' : ` (docs/runbooks/${runbook}.md)`}`);
   }
 }
 
 function describeOutage(endpoints: readonly string[], { message }: ConclaveError): Finding {
   return {
     severity: 'problem',
-    what: `No member is reachable at ${endpoints.join(', ')}: ${message}`,
-    todo: 'Check --endpoints and that the members are running. A member that stopped logs the reason.',
+    message: `No member is reachable at ${endpoints.join(', ')}: ${message}`,
+    remedy: 'Check --endpoints and that the members are running. A member that stopped logs the reason.',
     runbook: 'member-down',
   };
 }
@@ -76,32 +76,37 @@ async function examine(survey: Survey, timeoutMs: number, given: readonly string
   const { leader, members } = status;
   const { alarms, terms } = await clusterHealth(client, { timeoutMs });
   const findings: Finding[] = alarms.map(({ detail, kind, member, sinceMs }) => {
-    const { means, runbook, todo } = alarmMeanings[kind];
+    const { summary, runbook, remedy } = alarmDescriptions[kind];
     const since = new Date(sinceMs).toISOString();
-    return { severity: 'problem', what: `${means} Member ${member}, since ${since}: ${detail}.`, todo, runbook };
+    return { severity: 'problem', message: `${summary} Member ${member}, since ${since}: ${detail}.`, remedy, runbook };
   });
   const known = new Set(alarms.map(({ kind, member }) => `${kind} ${member}`));
   if (leader === null && !alarms.some(({ kind }) => kind === 'noLeader')) {
     findings.push({
       severity: 'problem',
-      what: `There is no leader, according to ${formatMembers(survey.views)}.`,
-      todo: alarmMeanings.noLeader.todo,
+      message: `There is no leader, according to ${formatMembers(survey.views)}.`,
+      remedy: alarmDescriptions.noLeader.remedy,
       runbook: 'no-leader',
     });
   }
   findings.push(...checkAgreement(survey), ...checkEndpoints(survey, given));
   for (const { clientUrl, id, role } of members) {
     if (role !== 'unreachable' || known.has(`memberDown ${id}`)) continue;
-    const what = `Member ${id} (${clientUrl}) is unreachable.`;
-    findings.push({ severity: 'problem', what, todo: alarmMeanings.memberDown.todo, runbook: 'member-down' });
+    const message = `Member ${id} (${clientUrl}) is unreachable.`;
+    findings.push({
+      severity: 'problem',
+      message,
+      remedy: alarmDescriptions.memberDown.remedy,
+      runbook: 'member-down',
+    });
   }
-  const voters = members.filter(({ standing }) => standing === 'voter').length;
+  const voters = members.filter(({ membership }) => membership === 'voter').length;
   if (voters < 3 || voters % 2 === 0) {
     const tolerated = Math.floor((voters - 1) / 2);
     findings.push({
       severity: 'note',
-      what: `The cluster has ${formatCount(voters, 'voter')} and tolerates ${formatCount(tolerated, 'failure')}.`,
-      todo: 'Use three voters to tolerate one failure, or five to tolerate two.',
+      message: `The cluster has ${formatCount(voters, 'voter')} and tolerates ${formatCount(tolerated, 'failure')}.`,
+      remedy: 'Use three voters to tolerate one failure, or five to tolerate two.',
     });
   }
   const present = members.filter(({ role }) => role !== 'unreachable');
@@ -124,8 +129,8 @@ function checkAgreement({ views, status }: Survey): Finding[] {
     .filter((view) => !agree(view.status, status))
     .map((view) => ({
       severity: 'problem',
-      what: `${capitalize(describeDisagreement(view, status))}. Most members report that ${describeLeader(status)}.`,
-      todo: 'If it just started, check again shortly. Otherwise verify that it can reach its peers.',
+      message: `${capitalize(describeDisagreement(view, status))}. Most members report that ${describeLeader(status)}.`,
+      remedy: 'If it just started, check again shortly. Otherwise verify that it can reach its peers.',
       runbook: 'member-down',
     }));
 }
@@ -144,11 +149,11 @@ function checkEndpoints({ status, unreachable }: Survey, given: readonly string[
     const member = status.members.find(({ clientUrl }) => clientUrl === url);
     if (member === undefined ? !given.includes(url) : member.role === 'unreachable') return [];
     const subject = member === undefined ? 'No member is reachable' : `Member ${member.id} is unreachable`;
-    const todo =
+    const remedy =
       member === undefined
         ? 'Correct --endpoints.'
         : 'Its peers can reach it. If clients must use this address, correct it with `conclave member update`.';
-    return [{ severity: 'note', what: `${subject} at ${url} from here: ${reason}.`, todo }];
+    return [{ severity: 'note', message: `${subject} at ${url} from here: ${reason}.`, remedy }];
   });
 }
 
@@ -176,8 +181,8 @@ function checkElections(terms: readonly TermRecord[]): Finding[] {
   return [
     {
       severity: 'problem',
-      what: `${recent.length} elections in the last 15 minutes: ${shown.join('; ')}.`,
-      todo: 'For "disconnected", look for a crash or network failure. For "silent", check the disk and CPU.',
+      message: `${recent.length} elections in the last 15 minutes: ${shown.join('; ')}.`,
+      remedy: 'For "disconnected", look for a crash or network failure. For "silent", check the disk and CPU.',
       runbook: 'leader-changes',
     },
   ];
@@ -188,8 +193,8 @@ function checkWatchLag({ clients, member }: MemberDetails): Finding[] {
     .filter(({ revisionsBehind }) => revisionsBehind >= slowWatchLagRevisions)
     .map(({ address, author, revisionsBehind }) => ({
       severity: 'note',
-      what: `A client of member ${member} (${author ?? 'unnamed'}, ${address ?? 'unknown'}) is ${revisionsBehind} revisions behind on a watch.`,
-      todo: 'Other clients are not affected. Speed up its event handling, or watch fewer keys.',
+      message: `A client of member ${member} (${author ?? 'unnamed'}, ${address ?? 'unknown'}) is ${revisionsBehind} revisions behind on a watch.`,
+      remedy: 'Other clients are not affected. Speed up its event handling, or watch fewer keys.',
       runbook: 'slow-requests',
     }));
 }
@@ -197,6 +202,6 @@ function checkWatchLag({ clients, member }: MemberDetails): Finding[] {
 function checkVersions(details: readonly (MemberDetails | null)[]): Finding[] {
   const versions = new Set(details.flatMap((member) => member?.version ?? []));
   if (versions.size < 2) return [];
-  const what = `Members run different versions: ${[...versions].toSorted().join(', ')}.`;
-  return [{ severity: 'note', what, todo: 'This is expected during an upgrade. See docs/upgrading.md.' }];
+  const message = `Members run different versions: ${[...versions].toSorted().join(', ')}.`;
+  return [{ severity: 'note', message, remedy: 'This is expected during an upgrade. See docs/upgrading.md.' }];
 }

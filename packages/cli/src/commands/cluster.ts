@@ -25,15 +25,15 @@ const historyOptions: Readonly<Record<string, Option>> = {
     value: 'N',
     help: 'set: maximum number of revisions in history, 0 for no limit',
   },
-  'longer-prefix': {
+  'extended-prefix': {
     type: 'string',
     multiple: true,
     value: 'PREFIX',
     help: 'set: prefix with extended retention, replacing the current list',
   },
-  'no-longer-prefix': { type: 'boolean', help: 'set: clear the prefixes with extended retention' },
-  'longer-ms': { type: 'string', value: 'MS', help: 'set: maximum age of extended history' },
-  'longer-changes': { type: 'string', value: 'N', help: 'set: maximum number of changes in extended history' },
+  'no-extended-prefix': { type: 'boolean', help: 'set: clear the prefixes with extended retention' },
+  'extended-ms': { type: 'string', value: 'MS', help: 'set: maximum age of extended history' },
+  'extended-changes': { type: 'string', value: 'N', help: 'set: maximum number of changes in extended history' },
 };
 
 export const cluster: Command = {
@@ -90,18 +90,18 @@ async function show(parsed: Arguments): Promise<number> {
         'history',
         `starts at revision ${oldest}, ${formatRetention(retention.ageMs, retention.revisions, 'revisions')}`,
       ],
-      ...retention.longerPrefixes.map((prefix) => [
+      ...retention.extendedPrefixes.map((prefix) => [
         `  ${formatKey(prefix)}`,
-        formatRetention(retention.longerAgeMs, retention.longerChanges, 'changes'),
+        formatRetention(retention.extendedAgeMs, retention.extendedChanges, 'changes'),
       ]),
     ]);
   }
   return exitCode.ok;
 }
 
-function jsonRetention({ ageMs, longerAgeMs, longerChanges, longerPrefixes, revisions }: Retention): object {
-  const prefixes = longerPrefixes.map((prefix) => jsonBytes('prefix', prefix));
-  return { ms: ageMs, revisions, longer: { prefixes, ms: longerAgeMs, changes: longerChanges } };
+function jsonRetention({ ageMs, extendedAgeMs, extendedChanges, extendedPrefixes, revisions }: Retention): object {
+  const prefixes = extendedPrefixes.map((prefix) => jsonBytes('prefix', prefix));
+  return { ms: ageMs, revisions, extended: { prefixes, ms: extendedAgeMs, changes: extendedChanges } };
 }
 
 function formatRetention(ms: number, count: number, unit: string): string {
@@ -113,17 +113,17 @@ async function set(parsed: Arguments, given: readonly string[]): Promise<number>
   if (given.length === 0) throw new UsageError('set requires at least one setting, such as --lease-reads on');
   const leaseReads = parsed.has('lease-reads') ? parsed.choice('lease-reads', ['on', 'off']) === 'on' : null;
   const count = (name: string): number | null => parsed.number(name, 0, Number.MAX_SAFE_INTEGER) ?? null;
-  const prefixes = parsed.texts('longer-prefix').map((prefix) => toBytes(parseKey(parsed, prefix)));
-  const clearPrefixes = parsed.flag('no-longer-prefix');
+  const prefixes = parsed.texts('extended-prefix').map((prefix) => toBytes(parseKey(parsed, prefix)));
+  const clearPrefixes = parsed.flag('no-extended-prefix');
   if (clearPrefixes && prefixes.length > 0)
-    throw new UsageError('--longer-prefix cannot be combined with --no-longer-prefix');
+    throw new UsageError('--extended-prefix cannot be combined with --no-extended-prefix');
   const rules = {
     type: 'retentionSet',
     ageMs: count('history-ms'),
     revisions: count('history-revisions'),
-    longerPrefixes: clearPrefixes || prefixes.length > 0 ? prefixes : null,
-    longerAgeMs: count('longer-ms'),
-    longerChanges: count('longer-changes'),
+    extendedPrefixes: clearPrefixes || prefixes.length > 0 ? prefixes : null,
+    extendedAgeMs: count('extended-ms'),
+    extendedChanges: count('extended-changes'),
   } as const;
   const options = { timeoutMs: parseTimeout(parsed), ...parseReason(parsed) };
   return withClient(parsed, async (client) => {

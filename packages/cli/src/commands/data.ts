@@ -47,7 +47,7 @@ async function verify(parsed: Arguments, directory: string): Promise<number> {
     );
     if (parsed.flag('json')) {
       const identity = { clusterId, id: memberId, storeUuid };
-      printJson({ data: directory, whole: true, ...identity, log, checkpointed, voters, ...contents, records, notes });
+      printJson({ data: directory, intact: true, ...identity, log, checkpointed, voters, ...contents, records, notes });
       return exitCode.ok;
     }
     printTable([
@@ -64,7 +64,7 @@ async function verify(parsed: Arguments, directory: string): Promise<number> {
     return exitCode.ok;
   } catch (error) {
     if (!(error instanceof StorageError) || !damageCodes.has(error.code)) throw error;
-    if (parsed.flag('json')) printJson({ data: directory, whole: false, code: error.code, message: error.found });
+    if (parsed.flag('json')) printJson({ data: directory, intact: false, code: error.code, message: error.found });
     console.error(`conclave data: ${error.message}`);
     return exitCode.negative;
   }

@@ -1,7 +1,6 @@
 // The operator subcommands of `conclave lock`: list, inspect and release.
 import type { Client } from '@conclave/client';
 import {
-  breakLock,
   inspectLease,
   inspectLock,
   type LockHolderInfo,
@@ -9,6 +8,7 @@ import {
   type LockListing,
   type LockRequestInfo,
   listLocks,
+  revokeLock,
 } from '@conclave/client/admin';
 import { jsonArgument, parseKey, parseReason, parseTimeout, withClient } from '../client.ts';
 import { type Arguments, expectArgument, expectNoArguments } from '../command.ts';
@@ -67,8 +67,8 @@ export async function inspect(parsed: Arguments): Promise<number> {
       sessions: await fetchMetadata(client, [...found.holders, ...found.queue, ...found.past], options.timeoutMs),
     };
   });
-  const withMetadata = <T extends SessionRef>(request: T): T & { readonly who: Metadata } => {
-    return { ...request, who: sessions.get(request.session) ?? {} };
+  const withMetadata = <T extends SessionRef>(request: T): T & { readonly metadata: Metadata } => {
+    return { ...request, metadata: sessions.get(request.session) ?? {} };
   };
   if (parsed.flag('json')) {
     const { holders, holding, kind, nameBytes, past, permits, queue, waiting } = info;
@@ -77,7 +77,7 @@ export async function inspect(parsed: Arguments): Promise<number> {
     printJson({ ...lock, holding, holders: held, waiting, queue: waits, past: before });
     return exitCode.ok;
   }
-  printInfo(info, (request) => formatMetadata(withMetadata(request).who));
+  printInfo(info, (request) => formatMetadata(withMetadata(request).metadata));
   return exitCode.ok;
 }
 
@@ -152,9 +152,9 @@ export async function forceRelease(parsed: Arguments): Promise<number> {
       const all = fences.join(', ');
       throw new UsageError(`${name} has several holders (fences ${all}): use --fence F or --all`);
     }
-    const { broken, delayMs } = await revokeOne(parsed, client, name, fence, options);
-    if (!broken) return reportNotHeld(parsed, name, fence);
-    if (parsed.flag('json')) printJson({ ...jsonArgument(parsed, name), fence, broken, delayMs });
+    const { revoked, delayMs } = await revokeOne(parsed, client, name, fence, options);
+    if (!revoked) return reportNotHeld(parsed, name, fence);
+    if (parsed.flag('json')) printJson({ ...jsonArgument(parsed, name), fence, revoked, delayMs });
     else printReleased(name, fence, delayMs);
     return exitCode.ok;
   });
@@ -168,8 +168,8 @@ async function revokeOne(
   name: string,
   fence: number,
   options: RevokeOptions,
-): ReturnType<typeof breakLock> {
-  return breakLock(client, parseKey(parsed, name), {
+): ReturnType<typeof revokeLock> {
+  return revokeLock(client, parseKey(parsed, name), {
     ...options,
     fence,
     now: parsed.flag('now'),
@@ -187,8 +187,8 @@ async function revokeAll(
 ): Promise<number> {
   const released: { readonly fence: number; readonly delayMs: number }[] = [];
   for (const fence of fences) {
-    const { broken, delayMs } = await revokeOne(parsed, client, name, fence, options);
-    if (broken) released.push({ fence, delayMs });
+    const { revoked, delayMs } = await revokeOne(parsed, client, name, fence, options);
+    if (revoked) released.push({ fence, delayMs });
   }
   if (parsed.flag('json')) printJson({ ...jsonArgument(parsed, name), released });
   else for (const { delayMs, fence } of released) printReleased(name, fence, delayMs);
@@ -207,7 +207,7 @@ function activeFences({ holders }: LockInfo): number[] {
 }
 
 function reportNotHeld(parsed: Arguments, name: string, fence: number | null): number {
-  if (parsed.flag('json')) printJson({ ...jsonArgument(parsed, name), fence, broken: false, delayMs: 0 });
+  if (parsed.flag('json')) printJson({ ...jsonArgument(parsed, name), fence, revoked: false, delayMs: 0 });
   printError(`conclave lock: ${name} is not held${fence === null ? '' : ` with fence ${fence}`}`);
   return exitCode.negative;
 }

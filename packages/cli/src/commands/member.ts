@@ -72,8 +72,16 @@ export async function list(parsed: Arguments): Promise<number> {
     .map((record) => ({ ...record, found: status.members.find(({ id }) => id === record.id) }))
     // Keep showing a removed member until it has left the Raft configuration.
     .filter(({ found, role }) => role !== 'removed' || found !== undefined)
-    .map(({ clientUrl, found, id, name, peerUrl, role: wanted }) => {
-      return { id, name, wanted, standing: found?.standing ?? null, role: found?.role ?? null, clientUrl, peerUrl };
+    .map(({ clientUrl, found, id, name, peerUrl, role: desiredRole }) => {
+      return {
+        id,
+        name,
+        desiredRole,
+        membership: found?.membership ?? null,
+        role: found?.role ?? null,
+        clientUrl,
+        peerUrl,
+      };
     });
   if (parsed.flag('json')) {
     printJson({ leaseReads: recorded.leaseReads, members });
@@ -81,11 +89,11 @@ export async function list(parsed: Arguments): Promise<number> {
   }
   printTable([
     ['ID', 'NAME', 'DESIRED', 'CURRENT', 'ROLE', 'CLIENT URL', 'PEER URL', 'CATCH-UP'],
-    ...members.map(({ clientUrl, id, name, peerUrl, role, standing, wanted }) => [
+    ...members.map(({ clientUrl, id, name, peerUrl, role, membership, desiredRole }) => [
       `${id}`,
       name,
-      wanted,
-      standing ?? '-',
+      desiredRole,
+      membership ?? '-',
       role ?? '-',
       clientUrl,
       peerUrl,
@@ -204,7 +212,7 @@ async function waitForRole(client: Client, parsed: Arguments, memberId: number, 
       if (leftMs <= 0) return false;
       const { leader, members } = await client.status({ timeoutMs: leftMs });
       const found = members.find(({ id }) => id === memberId);
-      if (role === 'removed' ? found === undefined : found?.standing === role) return true;
+      if (role === 'removed' ? found === undefined : found?.membership === role) return true;
       const total = members.find(({ id }) => id === leader)?.commit ?? null;
       onProgress?.(role === 'removed' ? removalProgress(memberId) : catchUpProgress(memberId, found, total));
       await sleep(Math.min(pollMs, leftMs));

@@ -1,6 +1,12 @@
 import { hostname } from 'node:os';
 import type { Client } from '@conclave/client';
-import { forgetOnce, JobNotBegun, type OnceContext, type OnceOutcome, once as runOnce } from '@conclave/client/jobs';
+import {
+  forgetOnce,
+  JobNotStartedError,
+  type OnceContext,
+  type OnceOutcome,
+  once as runOnce,
+} from '@conclave/client/jobs';
 import { ConclaveError, parseTimeout, withClient } from '../client.ts';
 import type { Arguments, Command } from '../command.ts';
 import { CommandNotStarted, exitCode, onTerminationSignal, UsageError } from '../exit.ts';
@@ -68,7 +74,7 @@ async function runJob(parsed: Arguments, client: Client, name: string): Promise<
   const run = async (context: OnceContext): Promise<{ exitCode: number }> => {
     running = true;
     const end = await runChild(parsed.childCommand, name, context, settings).catch((error: unknown) => {
-      throw error instanceof CommandNotStarted ? new JobNotBegun(error.message, { cause: error }) : error;
+      throw error instanceof CommandNotStarted ? new JobNotStartedError(error.message, { cause: error }) : error;
     });
     code = end.code;
     // An interrupted run must not be recorded as an outcome.
@@ -88,7 +94,7 @@ async function runJob(parsed: Arguments, client: Client, name: string): Promise<
     if (outcome.ran) return code;
     return outcome.state === 'done' ? exitCode.ok : exitCode.negative;
   } catch (error) {
-    if (error instanceof JobNotBegun) throw error.cause;
+    if (error instanceof JobNotStartedError) throw error.cause;
     if (!ConclaveError.is(error)) throw error;
     const gaveUp =
       interrupted.signal.aborted || (error.code === 'DEADLINE_EXCEEDED' && waitMs !== undefined && !running);

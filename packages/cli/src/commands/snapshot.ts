@@ -122,7 +122,7 @@ async function inspect(parsed: Arguments, file: string): Promise<number> {
     return report(parsed, file, await withProgress(parsed, async (onProgress) => inspectSnapshot(file, onProgress)));
   } catch (error) {
     if (!(error instanceof StorageError) || error.code !== 'bad-snapshot') throw error;
-    if (parsed.flag('json')) printJson({ file, whole: false, message: error.found });
+    if (parsed.flag('json')) printJson({ file, intact: false, message: error.found });
     console.error(`conclave snapshot: ${error.message}`);
     return exitCode.negative;
   }
@@ -141,7 +141,7 @@ function report(
   if (parsed.flag('json')) {
     const state = { incarnation, revision, compacted, keys, leases, sessions, holds, records };
     const source = { clusterId, snapshot: id, savedAt, index: position.index, term: position.term };
-    printJson({ file, whole: true, fileBytes, chunks, ...source, digest: digestHex, ...state });
+    printJson({ file, intact: true, fileBytes, chunks, ...source, digest: digestHex, ...state });
     return exitCode.ok;
   }
   printTable([

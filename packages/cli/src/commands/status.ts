@@ -16,7 +16,7 @@ export const status: Command = {
     'Show the members, the leader and replication progress.',
     '',
     'Queries every member, prints the majority view and flags members that disagree. Works without a quorum.',
-    'JSON: {clusterId,term,leader,revision,members:[…],answers:[{member,url,leader,term}],unanswered:[{url,reason}]}',
+    'JSON: {clusterId,term,leader,revision,members:[…],views:[{member,url,leader,term}],unreachable:[{url,reason}]}',
   ].join('\n'),
   options: {
     ...clientOptions,
@@ -40,7 +40,7 @@ function printStatusJson({ views, status: found, unreachable }: Survey): void {
     return { id, name, role, clientUrl, peerUrl, applied, commit, durable, pid };
   });
   const perMember = views.map(({ member, status: own, url }) => ({ member, url, leader: own.leader, term: own.term }));
-  printJson({ clusterId, term, leader, revision, members: shown, answers: perMember, unanswered: unreachable });
+  printJson({ clusterId, term, leader, revision, members: shown, views: perMember, unreachable });
 }
 
 async function printStatus({ views, client, status: found }: Survey, timeoutMs: number, clear: boolean): Promise<void> {

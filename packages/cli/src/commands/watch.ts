@@ -54,7 +54,7 @@ function printBatch(batch: WatchBatch): void {
   if (batch.type === 'progress') return;
   if (batch.type === 'snapshot') {
     for (const entry of batch.entries) {
-      printCells([`${entry.modRevision}`, 'have', formatKey(entry.keyBytes), formatValue(entry.value)]);
+      printCells([`${entry.modRevision}`, 'snapshot', formatKey(entry.keyBytes), formatValue(entry.value)]);
     }
     return;
   }

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
 import {
-  breakLock,
   grantLease,
   inspectLease,
   inspectLock,
@@ -12,6 +11,7 @@ import {
   listLocks,
   renewLease,
   revokeLease,
+  revokeLock,
 } from '../admin.ts';
 
 test('inspectLock shows the holders, waiters and past holds', async (context) => {
@@ -29,16 +29,16 @@ test('inspectLock shows the holders, waiters and past holds', async (context) =>
   );
   const holder = await inspectLease(operator, info.holders[0]?.session ?? 0);
   assert.deepEqual([holder?.isSession, holder?.holds, holder?.metadata['host']], [true, 1, 'a']);
-  const broken = await breakLock(operator, 'orders/42', { fence: lock.fence, now: true, reason: 'stuck' });
-  assert.deepEqual(broken, { broken: true, delayMs: 0 });
+  const revoked = await revokeLock(operator, 'orders/42', { fence: lock.fence, now: true, reason: 'stuck' });
+  assert.deepEqual(revoked, { revoked: true, delayMs: 0 });
   const granted = await next;
   const after = await inspectLock(operator, 'orders/42');
   assert.deepEqual(
     after.past.map(({ end, fence, session }) => [end, fence, session]),
-    [['broken', lock.fence, info.holders[0]?.session]],
+    [['revoked', lock.fence, info.holders[0]?.session]],
   );
   assert.ok(after.holders[0] !== undefined && after.holders[0].since >= (after.past[0]?.since ?? new Date(0)));
-  assert.deepEqual(await breakLock(operator, 'orders/42', { fence: lock.fence }), { broken: false, delayMs: 0 });
+  assert.deepEqual(await revokeLock(operator, 'orders/42', { fence: lock.fence }), { revoked: false, delayMs: 0 });
   granted.assertHeld();
 });
 

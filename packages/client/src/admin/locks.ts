@@ -53,7 +53,8 @@ export interface PastHoldInfo extends LockRequestId {
   readonly fence: number;
   readonly since: Date;
   readonly until: Date;
-  readonly end: 'released' | 'broken' | 'expired' | 'closed' | 'revoked';
+  /** Why the hold ended. `revoked` refers to the hold itself. `expired` and `closed` refer to its session. */
+  readonly end: 'released' | 'revoked' | 'expired' | 'closed' | 'sessionRevoked';
 }
 
 /** The result of `inspectLock`. */
@@ -100,8 +101,8 @@ export interface ListLocksOptions extends KindOptions {
   readonly after?: Key;
 }
 
-/** Options for `breakLock`. */
-export interface BreakOptions extends KindOptions, WriteOptions {
+/** Options for `revokeLock`. */
+export interface RevokeLockOptions extends KindOptions, WriteOptions {
   /** The fence of the hold to revoke, from `inspectLock`. A later hold is not affected. */
   readonly fence: number;
   /** Selects one holder if several have the same fence. */
@@ -115,7 +116,7 @@ export interface BreakOptions extends KindOptions, WriteOptions {
 
 const kindRules: Rules<KindOptions> = { ...callRules, kind: oneOf('lock', 'election', 'semaphore') };
 const listRules: Rules<ListLocksOptions> = { ...kindRules, after: textOrBytes };
-const breakRules: Rules<BreakOptions> = {
+const revokeRules: Rules<RevokeLockOptions> = {
   ...kindRules,
   ...writeRules,
   fence: needsValue(integer(1)),
@@ -123,10 +124,10 @@ const breakRules: Rules<BreakOptions> = {
   now: boolean,
 };
 
-/** The result of `breakLock`. */
-export interface Broken {
+/** The result of `revokeLock`. */
+export interface RevokeLockResult {
   /** `false` if no hold has this fence. */
-  readonly broken: boolean;
+  readonly revoked: boolean;
   /** Milliseconds until the lock can be granted again. */
   readonly delayMs: number;
 }
@@ -163,14 +164,14 @@ export async function* listLocks(
 }
 
 /** Revokes a hold. The holder's signal aborts with an error that includes `reason`. */
-export async function breakLock(client: Client, name: Key, options: BreakOptions): Promise<Broken> {
+export async function revokeLock(client: Client, name: Key, options: RevokeLockOptions): Promise<RevokeLockResult> {
   checkClient(client);
-  checkOptions(options, breakRules);
+  checkOptions(options, revokeRules);
   const { fence, holder = null, kind = 'lock', now = false, ...call } = options;
-  check('fence', fence, breakRules.fence);
+  check('fence', fence, revokeRules.fence);
   const lock = { kind, name: toBytes(name, 'name') };
-  const { broken, delayMs } = await client.perform({ type: 'lockBreak', name: lock, fence, holder, now }, call);
-  return { broken, delayMs };
+  const { revoked, delayMs } = await client.perform({ type: 'lockRevoke', name: lock, fence, holder, now }, call);
+  return { revoked, delayMs };
 }
 
 function toLockInfo({ holders, holding, limit, name, past, queue, waiting }: LockDescription): LockInfo {

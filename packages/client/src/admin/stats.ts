@@ -22,9 +22,9 @@ import type { LinkListener } from '../link/link.ts';
 
 export {
   type Alarm,
+  type AlarmDescription,
   type AlarmKind,
-  type AlarmMeaning,
-  alarmMeanings,
+  alarmDescriptions,
   type ClientDetails,
   type ClusterHealth,
   type MemberDetails,

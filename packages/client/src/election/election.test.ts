@@ -39,14 +39,14 @@ test('a former leader cannot proclaim', async (context) => {
   const { client: operator } = await harness.client({ identity: 'idempotency-key' });
   const leadership = await a.election('e').campaign('a');
   const name = { kind: 'election', name: new TextEncoder().encode('e') } as const;
-  await operator.perform({ type: 'lockBreak', name, fence: leadership.fence, holder: null, now: true });
+  await operator.perform({ type: 'lockRevoke', name, fence: leadership.fence, holder: null, now: true });
   await assert.rejects(leadership.proclaim('still me'), { code: 'LOCK_LOST' });
   assert.equal(leadership.signal.aborted, true);
   const leader: LeaderInfo | null = await operator.election('e').leader();
   assert.equal(leader, null);
 });
 
-test('handOver transfers leadership out of turn, but only to a waiting candidate', async (context) => {
+test('transfer passes leadership out of turn, but only to a waiting candidate', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: second } = await harness.client();
@@ -57,11 +57,11 @@ test('handOver transfers leadership out of turn, but only to a waiting candidate
   await until(async () => (await election.candidates()).length === 1);
   const chosen = third.election('e').campaign('third');
   await until(async () => (await election.candidates()).length === 2);
-  await assert.rejects(leadership.handOver({ session: 999, sequence: 1 }), { code: 'NOT_FOUND' });
+  await assert.rejects(leadership.transfer({ session: 999, sequence: 1 }), { code: 'NOT_FOUND' });
   leadership.assertHeld();
   const [, candidate] = await election.candidates();
   assert.ok(candidate !== undefined);
-  await leadership.handOver(candidate);
+  await leadership.transfer(candidate);
   assert.equal(leadership.signal.aborted, true);
   const successor = await chosen;
   assert.equal((await election.leader())?.text(), 'third');
@@ -70,7 +70,7 @@ test('handOver transfers leadership out of turn, but only to a waiting candidate
   assert.ok((await waiting).fence > successor.fence);
 });
 
-test('handOver to a candidate of another election fails and keeps the leader', async (context) => {
+test('transfer to a candidate of another election fails and keeps the leader', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
@@ -84,7 +84,7 @@ test('handOver to a candidate of another election fails and keeps the leader', a
   await until(async () => (await client.election('elsewhere').candidates()).length === 1);
   const [otherCandidate] = await client.election('elsewhere').candidates();
   assert.ok(otherCandidate !== undefined);
-  await assert.rejects(leadership.handOver(otherCandidate), { code: 'NOT_FOUND' });
+  await assert.rejects(leadership.transfer(otherCandidate), { code: 'NOT_FOUND' });
   leadership.assertHeld();
   assert.equal((await election.leader())?.fence, leadership.fence);
   elsewhere.assertHeld();

@@ -70,7 +70,7 @@ export interface Leadership extends Held {
    * @throws `NOT_FOUND` if the candidate is not waiting. The term then continues, unless the candidate withdrew during
    * the transfer. In that case `signal` has aborted and the next candidate leads.
    */
-  handOver(to: Candidate, options?: CallOptions): Promise<void>;
+  transfer(to: Candidate, options?: CallOptions): Promise<void>;
 }
 
 /** The leader's value is stored under a reserved key, outside any namespace. */
@@ -144,7 +144,7 @@ class LeadershipHandle extends LockHandle implements Leadership {
     await this.release(options);
   }
 
-  async handOver(to: Candidate, options: CallOptions = {}): Promise<void> {
+  async transfer(to: Candidate, options: CallOptions = {}): Promise<void> {
     check('to', to, object);
     const { sequence, session } = to;
     check('to.session', session, integer(1));

@@ -7,7 +7,7 @@ import { documentKey, formatIssues, readDocument, standardSchema } from '../conf
 import type { Validates } from '../config/standard-schema.ts';
 import { ConclaveError } from '../error.ts';
 import type { Entry } from '../keys/entry.ts';
-import type { CompareLost } from '../keys/write.ts';
+import type { CompareFailed } from '../keys/write.ts';
 import { toExactText } from '../text.ts';
 import { type Difference, differences } from './difference.ts';
 import { type HistoryOptions, type KeyHistory, keyHistory } from './key-history.ts';
@@ -105,7 +105,7 @@ export async function rollbackConfig(
   client: Client,
   name: string,
   options: RollbackOptions,
-): Promise<RolledBack | CompareLost> {
+): Promise<RolledBack | CompareFailed> {
   checkClient(client);
   check('options', options, object);
   // Without a revision, the call would restore the current version and report success.

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness } from '../../testing/harness.ts';
 import { ConclaveError } from '../error.ts';
-import { forgetOnce, JobNotBegun, type OnceContext, once, onceOutcome } from '../jobs.ts';
+import { forgetOnce, JobNotStartedError, type OnceContext, once, onceOutcome } from '../jobs.ts';
 
 const ttlMs = 1_000;
 
@@ -135,17 +135,17 @@ test('another instance retries a canceled job', async (context) => {
   assert.deepEqual([outcome.state === 'done' && outcome.result, outcome.ran], [2, true]);
 });
 
-test('JobNotBegun leaves the record unchanged and does not count as an attempt', async (context) => {
+test('JobNotStartedError leaves the record unchanged and does not count as an attempt', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
   const decline = (): never => {
-    throw new JobNotBegun('no such command');
+    throw new JobNotStartedError('no such command');
   };
-  await assert.rejects(once(client, 'job', decline), { name: 'JobNotBegun' });
+  await assert.rejects(once(client, 'job', decline), { name: 'JobNotStartedError' });
   assert.equal(await client.get('jobs/once/job'), null);
   const running = { state: 'running', by: 'crashed', fence: 7, attempt: 3, startedAt: new Date(0).toISOString() };
   await client.put('jobs/once/job', JSON.stringify(running));
-  await assert.rejects(once(client, 'job', decline), { name: 'JobNotBegun' });
+  await assert.rejects(once(client, 'job', decline), { name: 'JobNotStartedError' });
   assert.deepEqual((await client.get('jobs/once/job'))?.json(), running);
 });
 

@@ -10,7 +10,7 @@ import {
   executeRun,
   instanceName,
   type JobContext,
-  JobNotBegun,
+  JobNotStartedError,
   type JobOutcome,
   maxByBytes,
   now,
@@ -61,7 +61,7 @@ export type OnceOutcome = JobOutcome & {
  * If the instance crashes during the run, another one retries with a larger fence, so the job should be idempotent. The
  * result must be JSON of at most 64 KiB. `timeoutMs` limits the wait for other instances, not the job.
  * @throws `LOCK_LOST` if this instance lost the job's lock during the run.
- * @throws `JobNotBegun` if the job throws it.
+ * @throws `JobNotStartedError` if the job throws it.
  */
 export async function once<T>(
   client: Client,
@@ -110,9 +110,9 @@ export async function once<T>(
       end: (result) => [{ put: key, value: json(result) }],
       run,
     }).catch(async (error: unknown) => {
-      // JobNotBegun does not count as an attempt, so restore the previous record.
+      // JobNotStartedError does not count as an attempt, so restore the previous record.
       const then = entry === null ? { delete: key } : { put: key, value: entry.value };
-      if (error instanceof JobNotBegun) await client.txn({ if: [lock.guard()], then: [then] }).catch(() => {});
+      if (error instanceof JobNotStartedError) await client.txn({ if: [lock.guard()], then: [then] }).catch(() => {});
       throw error;
     });
     return { ...ended.outcome, ran: true, cause: ended.cause };

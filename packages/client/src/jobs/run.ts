@@ -33,8 +33,8 @@ export interface JobContext {
 }
 
 /** Throw this from a job that cannot start on this instance. No outcome is recorded, so another instance can run it. */
-export class JobNotBegun extends Error {
-  override readonly name = 'JobNotBegun';
+export class JobNotStartedError extends Error {
+  override readonly name = 'JobNotStartedError';
 }
 
 /** The recorded outcome of a run: the job's return value or its error message. */
@@ -74,7 +74,7 @@ export interface RunPlan {
   readonly run: (context: JobContext) => unknown;
 }
 
-/** Records the start, runs the job and records the outcome. Rejects with LOCK_LOST, CANCELLED or JobNotBegun. */
+/** Records the start, runs the job and records the outcome. Rejects with LOCK_LOST, CANCELLED or JobNotStartedError. */
 export async function executeRun(client: Client, plan: RunPlan): Promise<{ outcome: JobOutcome; cause: unknown }> {
   const { start, lock, name, signal, label } = plan;
   await writeGuarded(client, plan, plan.begin(start));
@@ -98,7 +98,7 @@ export async function executeRun(client: Client, plan: RunPlan): Promise<{ outco
   try {
     ended = { state: 'done', result: toRecordedResult(await plan.run(context)) };
   } catch (error) {
-    if (error instanceof JobNotBegun) throw error;
+    if (error instanceof JobNotStartedError) throw error;
     if (signal?.aborted === true) throw cancelledError(signal, label);
     cause = error;
     ended = { state: 'failed', error: describeError(error) };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness } from '../../testing/harness.ts';
-import type { CompareLost, Entry, KeyEntry, PutDone } from '../index.ts';
+import type { CompareFailed, Entry, KeyEntry, PutDone } from '../index.ts';
 import { KeySpace } from './key-space.ts';
 
 /** Is `true` only when the two types are the same. */
@@ -107,7 +107,7 @@ test('the result of a transaction has the types of its steps', async (context) =
   const plain = await client.put('b', 'x');
   void (true satisfies Same<typeof plain, PutDone>);
   const compared = await client.put('b', 'y', { ifRevision: plain.revision });
-  void (true satisfies Same<typeof compared, PutDone | CompareLost>);
+  void (true satisfies Same<typeof compared, PutDone | CompareFailed>);
   const keys = await client.list('b', { keysOnly: true });
   void (true satisfies Same<typeof keys.entries, readonly KeyEntry[]>);
   // @ts-expect-error `then` is required

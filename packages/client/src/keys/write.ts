@@ -40,7 +40,7 @@ export interface PutDone {
 }
 
 /** The result of a conditional write whose `ifRevision` did not match. Nothing was changed. */
-export interface CompareLost {
+export interface CompareFailed {
   readonly ok: false;
   /** The cluster's revision at the time of the comparison. */
   readonly revision: Revision;
@@ -74,7 +74,7 @@ export async function put(
   key: Key,
   value: string | Uint8Array,
   options: PutOptions,
-): Promise<PutDone | CompareLost> {
+): Promise<PutDone | CompareFailed> {
   checkOptions(options, putRules);
   // Users of other stores expect this option, and ignoring it would make the key permanent.
   if ('ttlMs' in options || 'ttl' in options) {
@@ -108,7 +108,7 @@ async function putIf(
   operation: Put,
   ifRevision: Revision,
   options: PutOptions,
-): Promise<PutDone | CompareLost> {
+): Promise<PutDone | CompareFailed> {
   const compare = { target: 'mod', key: operation.key, relation: '=', operand: ifRevision } as const;
   const readCurrent = rangeOperation({ key: operation.key, end: null });
   const txn = { type: 'txn', compares: [compare], then: [operation], else: [readCurrent] } as const;
@@ -124,7 +124,7 @@ export async function deleteKeys(
   space: KeySpace,
   selector: Selector,
   options: DeleteOptions,
-): Promise<DeleteDone | CompareLost> {
+): Promise<DeleteDone | CompareFailed> {
   checkOptions(options, deleteRules);
   const { ifRevision, previous = false } = options;
   const range = space.deletedRange(selector);

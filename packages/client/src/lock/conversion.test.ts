@@ -146,7 +146,7 @@ test('a hold stays alive during conversions, and a revocation ends a waiting upg
   // Wait longer than the TTL, to show that keepalives confirm the hold during the upgrade.
   await until(() => harness.cluster.world.clock.nowMs() - sinceMs > 1_600);
   lock.assertHeld();
-  await other.perform({ type: 'lockBreak', name, fence: lock.fence, holder: lock.guard().holder, now: true });
+  await other.perform({ type: 'lockRevoke', name, fence: lock.fence, holder: lock.guard().holder, now: true });
   assert.ok(ConclaveError.is(await upgrading, 'LOCK_LOST'));
   assert.equal((await describeLock(other)).waiting, 0);
   await again.release();

@@ -56,8 +56,8 @@ export type LockMode = 'exclusive' | 'shared';
 
 /** Options for `SingleLock.upgrade`. */
 export interface UpgradeOptions extends CallOptions {
-  /** Other locks of the same session that the caller keeps while it waits. See `HoldOptions.keeping`. */
-  readonly keeping?: readonly Held[];
+  /** Other locks of the same session that the caller keeps while it waits. See `HoldOptions.heldLocks`. */
+  readonly heldLocks?: readonly Held[];
 }
 
 /** A single granted lock, whose mode can change. Each change gives it a new `fence`. */
@@ -81,24 +81,24 @@ export interface SingleLock extends Lock {
 
 const holds = new WeakMap<Held, Hold>();
 
-export const keepingRule: Rule = {
+export const heldLocksRule: Rule = {
   expected: 'an array of locks',
   accepts: (value) => Array.isArray(value) && value.every((held: Held) => holds.has(held)),
 };
-const upgradeRules: Rules<UpgradeOptions> = { ...callRules, keeping: keepingRule };
+const upgradeRules: Rules<UpgradeOptions> = { ...callRules, heldLocks: heldLocksRule };
 
-/** Lets `alias` stand for `original` in the `keeping` option. */
+/** Lets `alias` stand for `original` in the `heldLocks` option. */
 export function registerAlias(alias: Held, original: Held): void {
   holds.set(alias, holds.get(original) as Hold);
 }
 
-/** Converts the `keeping` option to sequence numbers. Throws unless `session` still holds every lock. */
-export function toHeldLocks(session: SessionIdentity, keeping: readonly Held[] = []): readonly number[] {
-  return keeping.map((held) => {
+/** Converts the `heldLocks` option to sequence numbers. Throws unless `session` still holds every lock. */
+export function toHeldLocks(session: SessionIdentity, heldLocks: readonly Held[] = []): readonly number[] {
+  return heldLocks.map((held) => {
     held.assertHeld();
     const hold = holds.get(held);
     if (hold?.session === session) return hold.sequence;
-    const message = `keeping must list locks of the same session, but ${held.name} belongs to another`;
+    const message = `heldLocks must list locks of the same session, but ${held.name} belongs to another`;
     throw new ConclaveError('INVALID_ARGUMENT', message);
   });
 }
@@ -183,9 +183,9 @@ export class SingleLockHandle extends LockHandle implements SingleLock {
 
   async upgrade(options: UpgradeOptions = {}): Promise<void> {
     checkOptions(options, upgradeRules);
-    const heldLocks = toHeldLocks(this.hold.session, options.keeping);
+    const heldLocks = toHeldLocks(this.hold.session, options.heldLocks);
     if (heldLocks.includes(this.hold.sequence)) {
-      throw new ConclaveError('INVALID_ARGUMENT', `keeping must not include ${this.name}, the lock being upgraded`);
+      throw new ConclaveError('INVALID_ARGUMENT', `heldLocks must not include ${this.name}, the lock being upgraded`);
     }
     await this.#convert({ mode: 'exclusive', wait: true, heldLocks }, options);
   }

@@ -22,7 +22,7 @@ export type HoldEvents = {
 };
 
 /** A message about a lock request that the member sends on its own initiative. */
-export type LockPush = Extract<MemberMessage, { type: 'granted' | 'contended' | 'broken' }>;
+export type LockPush = Extract<MemberMessage, { type: 'granted' | 'contended' | 'revoked' }>;
 
 /**
  * A granted lock request: one lock, or several under the same fence.
@@ -120,7 +120,7 @@ export class Hold {
 
   handlePush(push: LockPush): void {
     if (this.hasEnded) return;
-    if (push.type === 'broken') {
+    if (push.type === 'revoked') {
       const { author, delayMs, reason } = push;
       const attribution = (author === null ? '' : ` by ${author}`) + (reason === null ? '' : `: ${reason}`);
       const next = delayMs === 0 ? 'another client may already hold it' : `the next grant is delayed by ${delayMs} ms`;

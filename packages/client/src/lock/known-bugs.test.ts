@@ -54,8 +54,8 @@ test('a late release does not free a newer hold of the same session (etcd#22082)
   const session = await client.session({ ttlMs: 60_000 });
   const old = await client.lock('l', { session });
   // Drop the notification, so that the client releases a hold that is already revoked.
-  network.filters.toClient = ({ type }) => type !== 'broken';
-  await operator.perform({ type: 'lockBreak', name: lockName, fence: old.fence, holder: null, now: true });
+  network.filters.toClient = ({ type }) => type !== 'revoked';
+  await operator.perform({ type: 'lockRevoke', name: lockName, fence: old.fence, holder: null, now: true });
   const newer = await client.lock('l', { session });
   assert.ok(newer.fence > old.fence);
   const waiting = operator.tryLock('l');

@@ -89,8 +89,8 @@ test('the signal of a partitioned holder aborts before a revoked lock is granted
   for (const id of harness.cluster.ids) network.down.add(id);
   network.current?.silence();
   const name = { kind: 'lock', name: new TextEncoder().encode('l') } as const;
-  const { broken } = await next.perform({ type: 'lockBreak', name, fence: lock.fence, holder: null, now: false });
-  assert.equal(broken, true);
+  const { revoked } = await next.perform({ type: 'lockRevoke', name, fence: lock.fence, holder: null, now: false });
+  assert.equal(revoked, true);
   await granted;
   order.push('granted');
   assert.deepEqual(order, ['aborted', 'granted']);
@@ -108,7 +108,7 @@ test('a revocation is pushed to the holder with author and reason, and affects o
   await until(async () => (await holderOf(operator, 'l')).waiting === 1);
   network.framesSent.length = 0;
   const name = { kind: 'lock', name: new TextEncoder().encode('l') } as const;
-  const operation = { type: 'lockBreak', name, fence: lock.fence, holder: null, now: false } as const;
+  const operation = { type: 'lockRevoke', name, fence: lock.fence, holder: null, now: false } as const;
   const { delayMs } = await operator.perform(operation, { reason: 'node 7 hangs' });
   assert.equal(delayMs, 60_000);
   await until(() => lock.signal.aborted);
@@ -135,7 +135,7 @@ test('an immediate revocation grants the lock at once and still notifies the hol
   await until(async () => (await holderOf(operator, 'l')).waiting === 1);
   network.framesSent.length = 0;
   const name = { kind: 'lock', name: new TextEncoder().encode('l') } as const;
-  await operator.perform({ type: 'lockBreak', name, fence: lock.fence, holder: null, now: true });
+  await operator.perform({ type: 'lockRevoke', name, fence: lock.fence, holder: null, now: true });
   const next = await granted;
   assert.ok(next.fence > lock.fence);
   await until(() => lock.signal.aborted);
@@ -150,7 +150,7 @@ test('a grant that arrives together with its revocation is not returned to the c
   const session = await client.session({ ttlMs: 60_000 });
   let isRevoked = false;
   network.filters.toClient = (message) => {
-    isRevoked ||= message.type === 'broken';
+    isRevoked ||= message.type === 'revoked';
     return true;
   };
   const deliver = network.holdBack();
@@ -158,7 +158,7 @@ test('a grant that arrives together with its revocation is not returned to the c
   await until(async () => (await holderOf(operator, 'l')).fence !== null);
   const fence = (await holderOf(operator, 'l')).fence ?? 0;
   const name = { kind: 'lock', name: new TextEncoder().encode('l') } as const;
-  await operator.perform({ type: 'lockBreak', name, fence, holder: null, now: true });
+  await operator.perform({ type: 'lockRevoke', name, fence, holder: null, now: true });
   await until(() => isRevoked);
   deliver();
   const lock = await acquiring;
@@ -175,7 +175,7 @@ test('a holder that was disconnected detects a revocation when it reconnects', a
   network.current?.cut();
   await until(() => client.state === 'reconnecting');
   const name = { kind: 'lock', name: new TextEncoder().encode('l') } as const;
-  await operator.perform({ type: 'lockBreak', name, fence: lock.fence, holder: null, now: false });
+  await operator.perform({ type: 'lockRevoke', name, fence: lock.fence, holder: null, now: false });
   network.down.clear();
   await until(() => lock.signal.aborted);
   assert.ok(ConclaveError.is(lock.signal.reason, 'LOCK_LOST'));

@@ -24,7 +24,7 @@ import { getIdentity, type Session, sessionRule, ttlRule } from '../session/sess
 import { toLatin1, toText } from '../text.ts';
 import {
   type Held,
-  keepingRule,
+  heldLocksRule,
   type Lock,
   LockHandle,
   type LockMode,
@@ -56,7 +56,7 @@ export interface HoldOptions extends CallOptions {
    * Locks of the same session that the caller keeps while it waits. The cluster rejects a request that would complete a
    * cycle of such waits with `DEADLOCK`. Cycles through semaphores are not detected: set `timeoutMs` for those.
    */
-  readonly keeping?: readonly Held[];
+  readonly heldLocks?: readonly Held[];
 }
 
 /** Options for acquiring a single lock. */
@@ -101,7 +101,7 @@ export const holdRules: Rules<HoldOptions> = {
   ttlMs: ttlRule,
   priority: integer(0, limits.maxLockPriority),
   lockDelayMs: integer(0, limits.maxLockDelayMs),
-  keeping: keepingRule,
+  heldLocks: heldLocksRule,
 };
 const ownerRule: Rule = {
   expected: 'an object',
@@ -118,7 +118,7 @@ export async function acquireHold(
   { claims, value, wait }: Pick<LockAcquire, 'claims' | 'value' | 'wait'>,
   options: HoldOptions,
 ): Promise<Hold | null> {
-  const { keeping, lockDelayMs = 0, priority = 0, session, ttlMs } = options;
+  const { lockDelayMs = 0, priority = 0, session, ttlMs } = options;
   if (session !== undefined && ttlMs !== undefined) {
     throw new ConclaveError('INVALID_ARGUMENT', 'ttlMs must not be combined with session, which has its own TTL');
   }
@@ -129,7 +129,7 @@ export async function acquireHold(
   for (;;) {
     core.checkDeadlines();
     const identity = session === undefined ? core.sessions.getImplicit(ttlMs) : getIdentity(core, session);
-    const heldLocks = wait ? toHeldLocks(identity, keeping) : [];
+    const heldLocks = wait ? toHeldLocks(identity, options.heldLocks) : [];
     try {
       const result = await requestLock(core, identity, { ...operation, heldLocks }, { label, deadline });
       if (result !== 'retry') return result === 'busy' ? null : result;

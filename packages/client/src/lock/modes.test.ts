@@ -85,15 +85,15 @@ test('the holder is notified when another request waits', async (context) => {
   assert.equal((await third).isContended, false);
 });
 
-test('a request that completes a cycle through keeping fails with DEADLOCK', async (context) => {
+test('a request that completes a cycle through heldLocks fails with DEADLOCK', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
   const a = await client.lock('a');
   const b = await other.lock('b');
-  const first = client.lock('b', { keeping: [a] });
+  const first = client.lock('b', { heldLocks: [a] });
   await until(async () => (await waiting(client, 'b')) === 1);
-  await assert.rejects(other.lock('a', { keeping: [b] }), (error: Error & { code?: string; details?: object }) => {
+  await assert.rejects(other.lock('a', { heldLocks: [b] }), (error: Error & { code?: string; details?: object }) => {
     assert.equal(error.code, 'DEADLOCK');
     assert.match(JSON.stringify(error.details), /lock \\"a\\" .* → lock \\"b\\" .* → lock \\"a\\"/);
     return true;
@@ -101,19 +101,19 @@ test('a request that completes a cycle through keeping fails with DEADLOCK', asy
   await b.release();
   await (await first).release();
   await a.release();
-  await assert.rejects(client.lock('b', { keeping: [a] }), { code: 'LOCK_LOST' });
+  await assert.rejects(client.lock('b', { heldLocks: [a] }), { code: 'LOCK_LOST' });
 });
 
-test('keeping accepts only locks of the same session', async (context) => {
+test('heldLocks accepts only locks of the same session', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const session = await client.session();
   const a = await client.lock('a', { session });
   await assert.rejects(
-    client.lock('b', { keeping: [a] }),
-    /keeping must list locks of the same session, but a belongs to another/,
+    client.lock('b', { heldLocks: [a] }),
+    /heldLocks must list locks of the same session, but a belongs to another/,
   );
-  assert.ok(await client.lock('b', { session, keeping: [a] }));
+  assert.ok(await client.lock('b', { session, heldLocks: [a] }));
 });
 
 test('higher priorities are granted first and appear in inspectLock', async (context) => {

@@ -17,7 +17,7 @@ async function revokeSilently(
   const { client, network } = await harness.client();
   const { client: operator } = await harness.client();
   network.filters.replace = (message) =>
-    message.type === 'broken' ? { type: 'contended', session: 999_999, sequence: 1 } : rewrite(message);
+    message.type === 'revoked' ? { type: 'contended', session: 999_999, sequence: 1 } : rewrite(message);
   network.current?.cut();
   await until(() => client.state === 'ready');
   const session = await client.session({ ttlMs: shortTtlMs });
@@ -25,7 +25,7 @@ async function revokeSilently(
   const kept = await client.lock('kept', { session });
   network.framesSent.length = 0;
   const name = { kind: 'lock', name: new TextEncoder().encode('lost') } as const;
-  await operator.perform({ type: 'lockBreak', name, fence: lost.fence, holder: null, now: false });
+  await operator.perform({ type: 'lockRevoke', name, fence: lost.fence, holder: null, now: false });
   await until(() => lost.signal.aborted);
   assert.ok(ConclaveError.is(lost.signal.reason, 'LOCK_LOST'));
   assert.match(lost.signal.reason.message, /revoked/);

@@ -112,7 +112,7 @@ export class Sessions implements LinkListener {
       this.#find(message.session)?.ended(message.cause);
       return true;
     }
-    if (message.type !== 'granted' && message.type !== 'contended' && message.type !== 'broken') return false;
+    if (message.type !== 'granted' && message.type !== 'contended' && message.type !== 'revoked') return false;
     const session = this.#find(message.session);
     session?.grantWaiters.get(message.sequence)?.handlePush(message);
     // A plain grant concerns only its waiter, so skip the search through all holds.

@@ -14,7 +14,7 @@ test('history is compacted on the disks of all members, even if a slow watcher s
   await until(() => cluster.leader !== null);
   const client = new RawClient(cluster.member(1) as Member);
   await client.wait('welcome');
-  const same = { longerPrefixes: null, longerAgeMs: null, longerChanges: null };
+  const same = { extendedPrefixes: null, extendedAgeMs: null, extendedChanges: null };
   await client.call({ type: 'retentionSet', ageMs: 0, revisions: 32, ...same });
   client.send({
     type: 'watchCreate',

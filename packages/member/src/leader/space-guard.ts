@@ -93,7 +93,7 @@ const grows: Readonly<Record<Exclude<Operation['type'], 'txn'>, boolean>> = {
   sessionClose: false,
   sessionAttach: false,
   lockRelease: false,
-  lockBreak: false,
+  lockRevoke: false,
   lockCancel: false,
   lockConvert: false,
   compact: false,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { MemberId } from '@conclave/core';
 import type { Member } from '@conclave/member';
-import type { MemberStanding, Mutation, Operation } from '@conclave/protocol';
+import type { MembershipState, Mutation, Operation } from '@conclave/protocol';
 import { TestCluster, until } from '../../testing/cluster.ts';
 import { bytes, RawClient } from '../../testing/raw-client.ts';
 import { fingerprint } from '../testing/fingerprint.ts';
@@ -110,8 +110,8 @@ class Fixture {
     await until(() =>
       [...voters, ...learners].every((id) => {
         const members = this.cluster.member(id)?.status.members ?? [];
-        const of = (standing: MemberStanding): number[] =>
-          members.filter((row) => row.standing === standing).map((row) => row.id);
+        const of = (membership: MembershipState): number[] =>
+          members.filter((row) => row.membership === membership).map((row) => row.id);
         return (
           members.length === voters.length + learners.length && JSON.stringify([of('voter'), of('learner')]) === wanted
         );

@@ -1,5 +1,5 @@
 import { type Configuration, type Index, type MemberId, membersOf, votersOf } from '@conclave/core';
-import type { MemberStanding } from '@conclave/protocol';
+import type { MembershipState } from '@conclave/protocol';
 import type { Membership as MemberTable } from '@conclave/state-machine';
 import type { MemberContext } from '../component.ts';
 import type { MemberAddress } from '../settings.ts';
@@ -57,7 +57,7 @@ export class Membership {
   }
 
   /** Returns the member's position in the committed configuration. */
-  standing(member: MemberId): MemberStanding {
+  stateOf(member: MemberId): MembershipState {
     const { learners, voters, votersOutgoing } = this.#committed;
     const record = this.#table.members.find((row) => row.member === member);
     const isDeparting = this.directory.isSeeded && (record === undefined || record.role === 'removed');

@@ -1,5 +1,5 @@
 import type { MemberId, RaftStatus } from '@conclave/core';
-import type { ClusterStatus, MemberStanding, MemberStatus } from '@conclave/protocol';
+import type { ClusterStatus, MemberStatus, MembershipState } from '@conclave/protocol';
 import type { MemberContext } from '../component.ts';
 import type { Membership } from '../peers/membership.ts';
 import type { MemberReports } from '../replication/member-reports.ts';
@@ -18,21 +18,21 @@ export function describeCluster(context: MemberContext, membership: Membership, 
     level,
     leaseReads: raft.configuration.leaseReads,
     members: membership.directory.participants.map(({ clientUrl, id, name, peerUrl }) => {
-      const standing = membership.standing(id);
-      const member = { id, name, standing, clientUrl, peerUrl };
+      const state = membership.stateOf(id);
+      const member = { id, name, membership: state, clientUrl, peerUrl };
       const report = reports.get(id);
       if (report === null) {
         return { ...member, role: 'unreachable', applied: null, commit: null, durable: null, pid: null, diskLow: null };
       }
       const { applied, commit, diskLow, durable, pid } = report;
-      const role = roleOf(id, standing, raft);
+      const role = roleOf(id, state, raft);
       return { ...member, role, applied, commit, durable, pid: pid === 0 ? null : pid, diskLow };
     }),
   };
 }
 
-function roleOf(id: MemberId, standing: MemberStanding, raft: RaftStatus): MemberStatus['role'] {
+function roleOf(id: MemberId, state: MembershipState, raft: RaftStatus): MemberStatus['role'] {
   if (id === raft.leader) return 'leader';
   if (id === raft.id && raft.role !== 'follower') return 'candidate';
-  return standing === 'voter' || standing === 'leaving' ? 'follower' : 'learner';
+  return state === 'voter' || state === 'leaving' ? 'follower' : 'learner';
 }

@@ -35,7 +35,7 @@ test('a coarse sample aggregates the fine samples of its period', () => {
   const meters = new Meters();
   const [fine, coarse] = [new Sampler('minutes', meters, 0), new Sampler('hours', meters, 0)];
   const gauges = {
-    leads: true,
+    isLeader: true,
     memoryBytes: 1,
     connections: 1,
     sessions: 0,

@@ -166,7 +166,7 @@ export class Stats implements Component, StatsService {
     const { loopLagMs, ...usage } = host.usage();
     const gauges = {
       ...usage,
-      leads: this.#sources.leaderRole.current !== null,
+      isLeader: this.#sources.leaderRole.current !== null,
       ...this.counts,
       freeBytes: this.#sources.replication.disk.freeBytes,
     };

@@ -17,8 +17,8 @@ export const MemberRole = choice({ leader: 0, follower: 1, candidate: 2, learner
  * A member's place in the committed Raft configuration. A `joining` member is registered but not counted yet. A
  * `leaving` member is being demoted or removed.
  */
-export type MemberStanding = Infer<typeof MemberStanding>;
-export const MemberStanding = choice({ voter: 0, learner: 1, joining: 2, leaving: 3 });
+export type MembershipState = Infer<typeof MembershipState>;
+export const MembershipState = choice({ voter: 0, learner: 1, joining: 2, leaving: 3 });
 
 /** The last known state of a member. Unknown values are `null`. */
 export interface MemberStatus extends Infer<typeof MemberStatus> {}
@@ -26,7 +26,7 @@ export const MemberStatus = struct({
   id: memberId,
   name: shortString,
   role: MemberRole,
-  standing: MemberStanding,
+  membership: MembershipState,
   /** Empty if the responding member has no address for this member. */
   clientUrl: url,
   peerUrl: url,

@@ -43,7 +43,7 @@ export const MemberMessage = union('member message', [
   sessions.LeaseTimesResponse,
   sessions.Granted,
   sessions.Contended,
-  sessions.Broken,
+  sessions.Revoked,
   sessions.SessionEnded,
   watches.WatchCreated,
   watches.WatchEvents,

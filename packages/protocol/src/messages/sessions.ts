@@ -116,11 +116,11 @@ export interface Contended extends Infer<typeof Contended> {}
 export const Contended = variant('contended', 83, { session: LeaseId, sequence });
 
 /**
- * Pushed when `lockBreak` revokes a hold, with that mutation's author and reason. May arrive before the grant itself.
+ * Pushed when `lockRevoke` revokes a hold, with that mutation's author and reason. May arrive before the grant itself.
  * The session stays alive.
  */
-export interface Broken extends Infer<typeof Broken> {}
-export const Broken = variant('broken', 80, {
+export interface Revoked extends Infer<typeof Revoked> {}
+export const Revoked = variant('revoked', 80, {
   session: LeaseId,
   /** Sequence of the `lockAcquire`. */
   sequence,

@@ -20,11 +20,11 @@ export const Retention = struct({
   /** Number of revisions to keep. */
   revisions: count,
   /** Key prefixes with extended retention. It applies to reads, but not to watches. */
-  longerPrefixes: prefixes,
-  /** Age limit for keys under `longerPrefixes`. */
-  longerAgeMs: retentionMs,
-  /** Number of changes to keep for all keys under `longerPrefixes` together. */
-  longerChanges: count,
+  extendedPrefixes: prefixes,
+  /** Age limit for keys under `extendedPrefixes`. */
+  extendedAgeMs: retentionMs,
+  /** Number of changes to keep for all keys under `extendedPrefixes` together. */
+  extendedChanges: count,
 });
 
 /** Updates the retention policy. `null` leaves a field unchanged. */
@@ -32,9 +32,9 @@ export interface RetentionSet extends Infer<typeof RetentionSet> {}
 export const RetentionSet = variant('retentionSet', 19, {
   ageMs: nullable(retentionMs),
   revisions: nullable(count),
-  longerPrefixes: nullable(prefixes),
-  longerAgeMs: nullable(retentionMs),
-  longerChanges: nullable(count),
+  extendedPrefixes: nullable(prefixes),
+  extendedAgeMs: nullable(retentionMs),
+  extendedChanges: nullable(count),
 });
 
 export interface RetentionSetResult extends Infer<typeof RetentionSetResult> {}

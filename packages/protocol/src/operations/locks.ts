@@ -64,7 +64,7 @@ export const LockAcquire = variant('lockAcquire', 7, {
   /** How long the locks stay unavailable if the holder's session expires. */
   lockDelayMs: integer(0, limits.maxLockDelayMs),
   /** Sequences of this session's holds that the caller keeps while it waits. Used for deadlock detection. */
-  heldLocks: list(sequence, limits.maxKeptHolds),
+  heldLocks: list(sequence, limits.maxHeldLocks),
 }).where(({ claims, heldLocks, value, wait }) => {
   checkClaims(claims);
   const isElection = claims[0]?.name.kind === 'election';
@@ -145,7 +145,7 @@ export const LockConvert = variant('lockConvert', 17, {
   /** Whether to wait for other holders. The hold stays shared meanwhile. */
   wait: boolean,
   /** As in `lockAcquire`. */
-  heldLocks: list(sequence, limits.maxKeptHolds),
+  heldLocks: list(sequence, limits.maxHeldLocks),
 }).where(({ heldLocks, mode, sequence: converted, wait }) => {
   if (wait && mode === 'shared') throw invalidField('wait', 'must be false for a downgrade');
   checkHeldLocks(heldLocks, wait);
@@ -166,8 +166,8 @@ export const LockConvertResult = variant('lockConvert', 17, {
  * Revokes a hold by force, with all locks acquired together with it. The next grant waits for the holder's TTL, by
  * which time the holder has noticed.
  */
-export interface LockBreak extends Infer<typeof LockBreak> {}
-export const LockBreak = variant('lockBreak', 12, {
+export interface LockRevoke extends Infer<typeof LockRevoke> {}
+export const LockRevoke = variant('lockRevoke', 12, {
   name: LockName,
   fence: Fence,
   /** Selects one of several shared holds with the same fence. `null` revokes all of them. */
@@ -176,11 +176,11 @@ export const LockBreak = variant('lockBreak', 12, {
   now: boolean,
 });
 
-export interface LockBreakResult extends Infer<typeof LockBreakResult> {}
-export const LockBreakResult = variant('lockBreak', 12, {
+export interface LockRevokeResult extends Infer<typeof LockRevokeResult> {}
+export const LockRevokeResult = variant('lockRevoke', 12, {
   revision: Revision,
   /** False if no hold has this fence. */
-  broken: boolean,
+  revoked: boolean,
   /** Time until the next grant. */
   delayMs,
 });
@@ -236,9 +236,9 @@ export const LockHolder = struct({
   delayMs: nullable(delayMs),
 });
 
-/** Why a hold ended. `expired`, `closed` and `revoked` refer to its session. */
+/** Why a hold ended. `revoked` refers to the hold itself. `expired` and `closed` refer to its session. */
 export type HoldEnd = Infer<typeof HoldEnd>;
-export const HoldEnd = choice({ released: 0, broken: 1, expired: 2, closed: 3, revoked: 4 });
+export const HoldEnd = choice({ released: 0, revoked: 1, expired: 2, closed: 3, sessionRevoked: 4 });
 
 export interface PastHold extends Infer<typeof PastHold> {}
 export const PastHold = struct({

@@ -155,11 +155,11 @@ const metrics: Readonly<Record<string, Definition>> = {
   },
   conclave_members: {
     type: 'gauge',
-    help: 'Cluster members by standing: voter, learner, joining or leaving.',
+    help: 'Cluster members by membership state: voter, learner, joining or leaving.',
     read: ({ status: { members } }) =>
-      ['voter', 'learner', 'joining', 'leaving'].map((standing) => ({
-        labels: { standing },
-        value: members.filter((member) => member.standing === standing).length,
+      ['voter', 'learner', 'joining', 'leaving'].map((membership) => ({
+        labels: { membership },
+        value: members.filter((member) => member.membership === membership).length,
       })),
   },
   conclave_disk_free_bytes: {

@@ -40,7 +40,7 @@ export class Holders {
     | 'guarded'
     | 'nested'
     | 'deadlocks'
-    | 'handOvers'
+    | 'leadershipTransfers'
     | 'stale'
     | 'upgrades'
     | 'upgraded'
@@ -54,7 +54,7 @@ export class Holders {
     guarded: 0,
     nested: 0,
     deadlocks: 0,
-    handOvers: 0,
+    leadershipTransfers: 0,
     stale: 0,
     upgrades: 0,
     upgraded: 0,
@@ -179,17 +179,17 @@ export class Holders {
     const { session, ttlMs } = first.options;
     const owner = session === undefined ? { ...(ttlMs !== undefined && { ttlMs }) } : { session };
     const timeout = intent.detectsDeadlock ? {} : { timeoutMs: random.between(0, settings.maxHoldMs) };
-    const keeping: Held[] = [];
-    for (const { held } of kept) if (!held.signal.aborted) keeping.push(held);
+    const heldLocks: Held[] = [];
+    for (const { held } of kept) if (!held.signal.aborted) heldLocks.push(held);
     this.counts.nested++;
-    await this.#runIntent(client, intent, { ...owner, ...timeout, keeping }, kept);
+    await this.#runIntent(client, intent, { ...owner, ...timeout, heldLocks }, kept);
   }
 
   /** Upgrades or downgrades the lock up to three times. After a failure the holder continues in its current mode. */
   async #changeMode(client: ClientProcess, lock: SingleLock, kept: readonly Holding[]): Promise<void> {
     const { random, settings } = this.#world;
-    const keeping: Held[] = [];
-    for (const { held } of kept) if (!held.signal.aborted) keeping.push(held);
+    const heldLocks: Held[] = [];
+    for (const { held } of kept) if (!held.signal.aborted) heldLocks.push(held);
     const timeout = random.chance(0.5) ? { timeoutMs: random.between(0, settings.maxHoldMs) } : {};
     try {
       for (let changes = random.integer(1, 4); changes > 0 && !this.#isStopped; changes--) {
@@ -199,7 +199,7 @@ export class Holders {
         } else {
           this.counts.upgrades++;
           if (random.chance(0.2)) await lock.tryUpgrade();
-          else await lock.upgrade({ ...timeout, keeping });
+          else await lock.upgrade({ ...timeout, heldLocks });
           if (isExclusive(lock)) this.counts.upgraded++;
         }
         await this.#sleepWhileHolding(client);
@@ -215,7 +215,7 @@ export class Holders {
     const { random } = this.#world;
     const { session } = options;
     if (session !== undefined && random.chance(0.05)) return session.close();
-    if ('handOver' in held && random.chance(0.3) && (await this.#handOver(client, held))) return;
+    if ('transfer' in held && random.chance(0.3) && (await this.#transfer(client, held))) return;
     const forever = { timeoutMs: Number.MAX_SAFE_INTEGER };
     if ('resign' in held) await held.resign(forever);
     else await held.release(forever);
@@ -224,14 +224,14 @@ export class Holders {
   }
 
   /** Passes leadership to a random candidate. Returns false if there is none or the call fails. */
-  async #handOver(client: ClientProcess, leadership: Leadership): Promise<boolean> {
+  async #transfer(client: ClientProcess, leadership: Leadership): Promise<boolean> {
     const { random } = this.#world;
     try {
       const sdk = await client.client();
       const candidates: readonly Candidate[] = await sdk.election(leadership.name).candidates();
       if (candidates.length === 0) return false;
-      this.counts.handOvers++;
-      await leadership.handOver(random.pick(candidates));
+      this.counts.leadershipTransfers++;
+      await leadership.transfer(random.pick(candidates));
       return true;
     } catch (error) {
       expectedError(error, `a handover of ${client.name}`, ['NOT_FOUND']);

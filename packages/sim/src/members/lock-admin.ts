@@ -1,5 +1,5 @@
 import type { Client } from '@conclave/client';
-import { breakLock, inspectLock, revokeLease } from '@conclave/client/admin';
+import { inspectLock, revokeLease, revokeLock } from '@conclave/client/admin';
 import type { Random } from '@conclave/member/testing';
 import type { LockKind } from '@conclave/protocol';
 import type { Calls } from './calls.ts';
@@ -18,7 +18,11 @@ const nowShare = 0.3;
 
 /** An administrator who inspects locks and revokes other clients' holds and sessions. */
 export class LockAdmin {
-  readonly counts: Record<'breaks' | 'revokes' | 'inspections', number> = { breaks: 0, revokes: 0, inspections: 0 };
+  readonly counts: Record<'lockRevocations' | 'sessionRevocations' | 'inspections', number> = {
+    lockRevocations: 0,
+    sessionRevocations: 0,
+    inspections: 0,
+  };
   readonly #world: World;
 
   constructor(world: World) {
@@ -27,8 +31,8 @@ export class LockAdmin {
 
   async operate(client: ClientProcess): Promise<void> {
     const roll = this.#world.random.next();
-    if (roll < 0.5) await this.#breakOne(client);
-    else if (roll < 0.6) await this.#revoke(client);
+    if (roll < 0.5) await this.#revokeHold(client);
+    else if (roll < 0.6) await this.#revokeSession(client);
     else await this.inspect(client);
   }
 
@@ -43,27 +47,27 @@ export class LockAdmin {
     return holds.length === 0 ? null : random.pick(holds);
   }
 
-  async #breakOne(client: ClientProcess): Promise<void> {
+  async #revokeHold(client: ClientProcess): Promise<void> {
     const { calls, random } = this.#world;
     const hold = this.#pickHold();
     const [claim] = hold?.claims ?? [];
     if (hold === null || claim === undefined) return;
-    this.counts.breaks++;
+    this.counts.lockRevocations++;
     const [kind, name] = claim.lock.name.split('/') as [LockKind, string];
     const { fence, sequence, session } = hold;
     const now = random.chance(nowShare);
     const holder = random.chance(0.5) ? { holder: { session, sequence } } : {};
-    await calls.make(client, { action: { type: 'break' }, value: null }, async (sdk, options) => {
-      await breakLock(sdk, name, { ...options, ...holder, kind, fence, now });
+    await calls.make(client, { action: { type: 'revokeLock' }, value: null }, async (sdk, options) => {
+      await revokeLock(sdk, name, { ...options, ...holder, kind, fence, now });
       return { revision: null, wrote: false, items: null };
     });
   }
 
-  async #revoke(client: ClientProcess): Promise<void> {
+  async #revokeSession(client: ClientProcess): Promise<void> {
     const hold = this.#pickHold();
     if (hold === null) return;
-    this.counts.revokes++;
-    await this.#world.calls.make(client, { action: { type: 'revoke' }, value: null }, async (sdk, options) => {
+    this.counts.sessionRevocations++;
+    await this.#world.calls.make(client, { action: { type: 'revokeSession' }, value: null }, async (sdk, options) => {
       await revokeLease(sdk, hold.session, options);
       return { revision: null, wrote: false, items: null };
     });

@@ -57,7 +57,7 @@ export interface LockStep {
     | 'refused'
     | 'released'
     | 'cancelled'
-    | 'broken'
+    | 'revoked'
     | 'lost'
     | 'delayEnded';
   readonly request: LoggedRequest;
@@ -121,16 +121,16 @@ export class LockHistory implements MemberObserver {
       if (change.type !== 'delayEnded') continue;
       const request = this.request(change.session, change.sequence);
       // An operator cut the lock delay short.
-      if (request !== null && command.operation.type === 'lockBreak') request.unprotected = true;
+      if (request !== null && command.operation.type === 'lockRevoke') request.unprotected = true;
       this.#end(request, 'delayEnded', revision);
     }
     for (const notification of notifications) {
       switch (notification.type) {
         case 'released':
         case 'cancelled':
-        case 'broken': {
+        case 'revoked': {
           const request = this.request(notification.session, notification.sequence);
-          if (notification.type === 'broken' && notification.delayMs === 0 && request !== null)
+          if (notification.type === 'revoked' && notification.delayMs === 0 && request !== null)
             request.unprotected = true;
           this.#end(request, notification.type, revision);
           break;

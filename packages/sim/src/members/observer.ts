@@ -13,7 +13,7 @@ export type Action =
   /** A query for a lock's holders and waiters. */
   | { readonly type: 'inspect'; readonly lock: string }
   | { readonly type: 'list'; readonly prefix: string }
-  | { readonly type: 'compact' | 'break' | 'revoke' | 'proclaim' | 'releaseStale' };
+  | { readonly type: 'compact' | 'revokeLock' | 'revokeSession' | 'proclaim' | 'releaseStale' };
 
 /** One SDK call and what was known when it began. */
 export interface Call {

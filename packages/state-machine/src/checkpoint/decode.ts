@@ -1,7 +1,7 @@
 // Decodes the live records that `encode.ts` writes. See docs/state-format.md.
 import type { ClientAddress, LeaseId, PastHold } from '@conclave/protocol';
 import { DamagedStateError } from '../errors.ts';
-import type { LongerPrefix, RetentionRecord, RevisionSample } from '../keys/retention.ts';
+import type { ExtendedPrefix, RetentionRecord, RevisionSample } from '../keys/retention.ts';
 import { type Claim, Lock, LockRequest, lockKey, parseLockKey } from '../locks/lock.ts';
 import { PastHolds } from '../locks/past-holds.ts';
 import { type ClusterRecord, MemberRecord } from '../members.ts';
@@ -176,15 +176,15 @@ export function loadRetention(record: RetentionRecord, key: Uint8Array, value: U
   record.isActive = true;
   record.ageMs = reader.u64();
   record.revisions = reader.u64();
-  record.longerAgeMs = reader.u64();
-  record.longerChanges = reader.u64();
+  record.extendedAgeMs = reader.u64();
+  record.extendedChanges = reader.u64();
   record.counted = reader.u64();
-  record.longerFrom = reader.u64();
-  const prefixes: LongerPrefix[] = [];
+  record.extendedFrom = reader.u64();
+  const prefixes: ExtendedPrefix[] = [];
   for (let left = reader.u16(); left > 0; left--) prefixes.push({ text: reader.latin1(), from: reader.u64() });
   record.prefixes = prefixes;
   record.samples = readSamples(reader);
-  record.longerSamples = readSamples(reader);
+  record.extendedSamples = readSamples(reader);
   close(reader, record);
 }
 

@@ -140,10 +140,10 @@ function writeCluster(writer: RecordWriter, { changedAt, leaseReads, level, next
 }
 
 function writeRetention(writer: RecordWriter, record: RetentionRecord): void {
-  writer.u64(record.ageMs).u64(record.revisions).u64(record.longerAgeMs).u64(record.longerChanges);
-  writer.u64(record.counted).u64(record.longerFrom).u16(record.prefixes.length);
+  writer.u64(record.ageMs).u64(record.revisions).u64(record.extendedAgeMs).u64(record.extendedChanges);
+  writer.u64(record.counted).u64(record.extendedFrom).u16(record.prefixes.length);
   for (const { from, text } of record.prefixes) writer.latin1(text).u64(from);
-  for (const samples of [record.samples, record.longerSamples]) {
+  for (const samples of [record.samples, record.extendedSamples]) {
     writer.u16(samples.length);
     for (const { atMs, changes, revision } of samples) writer.u64(atMs).u64(revision).u64(changes);
   }

@@ -61,14 +61,14 @@ function populatedMember(): Member {
   member.do(acquire(election('e'), { lockDelayMs: 50 }), { ...at, ...session(1, 2) });
   member.do(acquire(lock('l')), { ...at, ...session(1, 3) });
   member.do(
-    { type: 'lockBreak', name: lock('l'), fence: 3, holder: null, now: false },
+    { type: 'lockRevoke', name: lock('l'), fence: 3, holder: null, now: false },
     { ...at, identity: { by: 'key', key: bytes('once') }, client },
   );
   member.do(remove(one('k')), at);
   member.do(Uint8Array.of(0xc1), { ...at, ...session(1, 4) });
   member.do({ type: 'memberSeed', members: [{ member: 1, name: 'a', clientUrl, peerUrl, role: 'voter' }] }, at);
   member.do({ type: 'memberAdd', ...second, joinSecretHash: new Uint8Array(32).fill(6), role: 'learner' }, at);
-  const rules = { ageMs: 1_000, revisions: null, longerPrefixes: null, longerAgeMs: null, longerChanges: 0 };
+  const rules = { ageMs: 1_000, revisions: null, extendedPrefixes: null, extendedAgeMs: null, extendedChanges: 0 };
   member.do({ type: 'retentionSet', ...rules }, at);
   member.do({ type: 'retentionApply' }, at);
   member.checkpoint();

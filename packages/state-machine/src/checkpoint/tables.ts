@@ -126,14 +126,16 @@ export function decodeMode(number: number): Mode | undefined {
 /** Stored on disk. Never renumber. */
 export const endNumbers: Readonly<Record<HoldEnd, number>> = {
   released: 0,
-  broken: 1,
+  revoked: 1,
   expired: 2,
   closed: 3,
-  revoked: 4,
+  sessionRevoked: 4,
 };
 
 export function decodeHoldEnd(number: number): HoldEnd | undefined {
-  return (['released', 'broken', 'expired', 'closed', 'revoked'] as const).find((end) => endNumbers[end] === number);
+  return (['released', 'revoked', 'expired', 'closed', 'sessionRevoked'] as const).find(
+    (end) => endNumbers[end] === number,
+  );
 }
 
 type Role = MemberDescription['role'];

@@ -6,7 +6,7 @@ import { countUpTo, type KeyNode, VersionKind, versionAt } from '../mvcc/key-ver
 import type { SweepCursor, Timeline } from '../mvcc/timeline.ts';
 import type { State } from '../state.ts';
 import { checkReadable } from './range.ts';
-import { hasLongRetention } from './retention.ts';
+import { hasExtendedRetention } from './retention.ts';
 
 /** Compacts all keys, including long-retention keys. An already compacted revision is not an error. */
 export function compact(state: State, operation: Compact): CompactResult {
@@ -15,8 +15,8 @@ export function compact(state: State, operation: Compact): CompactResult {
     checkReadable(state, operation.revision);
     counters.compacted = operation.revision;
   }
-  if (retention.isActive && operation.revision > retention.longerFrom) {
-    retention.longerFrom = operation.revision;
+  if (retention.isActive && operation.revision > retention.extendedFrom) {
+    retention.extendedFrom = operation.revision;
     tracker.markDirty(retention);
   }
   return { type: 'compact', revision: counters.revision };
@@ -37,22 +37,22 @@ export interface Sweep {
  * keys move to a second timeline, which is swept up to its own floor.
  */
 export function sweep(state: State, maxRecords: number): Sweep {
-  const { counters, longerCursor, longerTimeline, retention, sweepCursor, timeline } = state;
+  const { counters, extendedCursor, extendedTimeline, retention, sweepCursor, timeline } = state;
   const { compacted } = counters;
-  const longer = Math.min(compacted, retention.longerFrom);
+  const extended = Math.min(compacted, retention.extendedFrom);
   // Long-retention changes at the compacted revision were skipped. Revisit them when their floor moves.
-  if (longerCursor.revision !== longer) sweepCursor.revision = -1;
+  if (extendedCursor.revision !== extended) sweepCursor.revision = -1;
   sweepCursor.moveTo(compacted);
-  longerCursor.moveTo(longer);
+  extendedCursor.moveTo(extended);
   const all = sweepChanges(state, timeline, sweepCursor, maxRecords);
   if (!all.done) return all;
-  const others = sweepChanges(state, longerTimeline, longerCursor, maxRecords - all.removed);
+  const others = sweepChanges(state, extendedTimeline, extendedCursor, maxRecords - all.removed);
   return { removed: all.removed + others.removed, done: others.done };
 }
 
 /** Sweeps `timeline` up to the cursor's revision. */
 function sweepChanges(state: State, timeline: Timeline, cursor: SweepCursor, maxRecords: number): Sweep {
-  const { longerTimeline, retention } = state;
+  const { extendedTimeline, retention } = state;
   const floor = cursor.revision;
   const limit = Math.min(floor, state.pinned.durableBefore(state.counters.revision));
   let removed = 0;
@@ -66,13 +66,13 @@ function sweepChanges(state: State, timeline: Timeline, cursor: SweepCursor, max
     }
     const node = timeline.node(at);
     const changedAt = timeline.revision(at);
-    if (timeline !== longerTimeline && hasLongRetention(retention, node.key)) {
+    if (timeline !== extendedTimeline && hasExtendedRetention(retention, node.key)) {
       if (changedAt < floor) {
-        longerTimeline.append(changedAt, node);
+        extendedTimeline.append(changedAt, node);
         finished += 1;
         continue;
       }
-      if (retention.longerFrom < floor) {
+      if (retention.extendedFrom < floor) {
         cursor.handled += 1;
         continue;
       }

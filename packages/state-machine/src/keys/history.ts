@@ -26,7 +26,7 @@ import type { State } from '../state.ts';
 import { runToCompletion, type Steps } from '../steps.ts';
 import { keyEvent, pinnedEvents } from './events.ts';
 import { checkReadable } from './range.ts';
-import { describeRetention, hasLongRetention, oldestReadable } from './retention.ts';
+import { describeRetention, hasExtendedRetention, oldestReadable } from './retention.ts';
 
 /** Records that one step reads from the store. */
 const recordsPerStep = 16;
@@ -206,5 +206,5 @@ function readOrigin({ counters, pinned, retention, values }: State, { revision }
   if (record === null) return null;
   const { key, origin } = record;
   // The result must not depend on whether this member has swept the record.
-  return revision >= counters.compacted || hasLongRetention(retention, key) ? origin : null;
+  return revision >= counters.compacted || hasExtendedRetention(retention, key) ? origin : null;
 }

@@ -195,7 +195,7 @@ export function* countAt(state: State, span: Span, at: Revision): Steps<number> 
   const { counters, keys, timeline } = state;
   const changes = timeline.length - timeline.find(at + 1);
   if (changes === 0) return keys.count(span);
-  // Below the compacted revision, only keys with a longer retention can be read, and the timeline has gaps.
+  // Below the compacted revision, only keys with extended retention can be read, and the timeline has gaps.
   if (at < counters.compacted || changes > keys.size) return yield* countByScan(state, span, at);
   return yield* countBack(state, span, at);
 }

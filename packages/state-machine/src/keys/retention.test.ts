@@ -10,7 +10,7 @@ const apply = { type: 'retentionApply' } as const;
 const hourMs = 3_600_000;
 
 function rules(changes: Partial<RetentionSet>): RetentionSet {
-  const same = { ageMs: null, revisions: null, longerPrefixes: null, longerAgeMs: null, longerChanges: null };
+  const same = { ageMs: null, revisions: null, extendedPrefixes: null, extendedAgeMs: null, extendedChanges: null };
   return { type: 'retentionSet', ...same, ...changes };
 }
 
@@ -72,19 +72,19 @@ test('nothing is compacted before the first retention command, and the defaults 
   for (let n = 1; n <= 10; n++) member.do(put('k', `${n}`), { clusterTimeMs: n * 1e12 });
   assert.equal(member.machine.compacted, 0);
   const { retention } = historyOf(member, null);
-  const { longerPrefixes, ...numbers } = retention;
-  assert.deepEqual(longerPrefixes.map(text), ['config/']);
+  const { extendedPrefixes, ...numbers } = retention;
+  assert.deepEqual(extendedPrefixes.map(text), ['config/']);
   assert.deepEqual(numbers, {
     ageMs: 86_400_000,
     revisions: 500_000,
-    longerAgeMs: 7_776_000_000,
-    longerChanges: 50_000,
+    extendedAgeMs: 7_776_000_000,
+    extendedChanges: 50_000,
   });
 });
 
 test('long-retention keys keep their values and authors after other keys are compacted', () => {
   const member = new Member();
-  member.do(rules({ ageMs: 0, revisions: 16, longerAgeMs: 0, longerChanges: 16 }));
+  member.do(rules({ ageMs: 0, revisions: 16, extendedAgeMs: 0, extendedChanges: 16 }));
   const by = { author: 'ann', reason: 'why', wallTimeMs: 7 };
   member.do(txn([put('other', '1'), put('config/a', '1')]), by);
   member.do(put('config/a', '2'), by);
@@ -130,7 +130,7 @@ test('long-retention keys keep their values and authors after other keys are com
 
 test('manual compaction sweeps a long-retention key that was written at the compacted revision', () => {
   const member = new Member();
-  member.do(rules({ longerPrefixes: [bytes('l/')] }));
+  member.do(rules({ extendedPrefixes: [bytes('l/')] }));
   const sweep = (): void => {
     member.checkpoint();
     while (!member.machine.sweep(3).done);
@@ -166,7 +166,7 @@ test('historical reads are correct on members that sweep and restart at differen
         log.push(operation);
         for (const member of members) member.do(operation);
       };
-      run(rules({ ageMs: 0, revisions: 8, longerAgeMs: 0, longerChanges: 12, longerPrefixes: [bytes('l/')] }));
+      run(rules({ ageMs: 0, revisions: 8, extendedAgeMs: 0, extendedChanges: 12, extendedPrefixes: [bytes('l/')] }));
       const past = new Map<string, string>();
       const now = new Map<string, string>();
       for (const [i, what] of steps.entries()) {
@@ -178,7 +178,7 @@ test('historical reads are correct on members that sweep and restart at differen
         else if (what.do === 'restart') {
           const from = busy.restart();
           for (const operation of log.slice(from)) busy.do(operation);
-        } else run(rules({ longerPrefixes: what.do === 'none' ? [] : what.do.split(' ').map(bytes) }));
+        } else run(rules({ extendedPrefixes: what.do === 'none' ? [] : what.do.split(' ').map(bytes) }));
         if (idle.machine.isRetentionDue(0)) run(apply);
         if (what.do === 'put') now.set(what.key, `${i}`);
         if (what.do === 'remove') now.delete(what.key);

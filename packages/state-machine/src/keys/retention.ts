@@ -1,13 +1,13 @@
 // Automatic compaction. A log entry applies the rules using only replicated state, so all members compact the same
 // history and a new leader continues where the old one stopped. Keys under configured prefixes have long retention,
-// with separate limits (the `longer` fields).
+// with separate limits (the `extended` fields).
 import type { Retention, RetentionApplyResult, RetentionSet, RetentionSetResult, Revision } from '@conclave/protocol';
 import type { StoredRecord } from '../checkpoint/tables.ts';
 import { afterLastKey, fromLatin1, type Span, toLatin1 } from '../mvcc/key-bytes.ts';
 import type { State } from '../state.ts';
 
 /** A key prefix with long retention. */
-export interface LongerPrefix {
+export interface ExtendedPrefix {
   /** Latin-1. */
   readonly text: string;
   /** The compacted revision when the prefix was added. Earlier versions may already have been swept. */
@@ -23,15 +23,15 @@ export class RetentionRecord implements StoredRecord {
   /** For all four limits, 0 means unlimited. */
   ageMs: number = dayMs;
   revisions = 500_000;
-  longerAgeMs: number = 90 * dayMs;
-  longerChanges = 50_000;
-  prefixes: readonly LongerPrefix[] = [];
+  extendedAgeMs: number = 90 * dayMs;
+  extendedChanges = 50_000;
+  prefixes: readonly ExtendedPrefix[] = [];
   samples: readonly RevisionSample[] = [];
-  longerSamples: readonly RevisionSample[] = [];
+  extendedSamples: readonly RevisionSample[] = [];
   /** Number of changes to long-retention keys since activation. */
   counted = 0;
   /** The compacted revision for long-retention keys. */
-  longerFrom: Revision = 0;
+  extendedFrom: Revision = 0;
 
   high = 0;
   low = 0;
@@ -39,12 +39,12 @@ export class RetentionRecord implements StoredRecord {
 }
 
 /** By default, the documents of `client.config` have long retention. */
-export const defaultLongerPrefix = 'config/';
+export const defaultExtendedPrefix = 'config/';
 
 export function describeRetention({ retention }: State): Retention {
-  const { ageMs, longerAgeMs, longerChanges, prefixes, revisions } = retention;
-  const named = retention.isActive ? prefixes.map(({ text }) => text) : [defaultLongerPrefix];
-  return { ageMs, revisions, longerPrefixes: named.map(fromLatin1), longerAgeMs, longerChanges };
+  const { ageMs, extendedAgeMs, extendedChanges, prefixes, revisions } = retention;
+  const named = retention.isActive ? prefixes.map(({ text }) => text) : [defaultExtendedPrefix];
+  return { ageMs, revisions, extendedPrefixes: named.map(fromLatin1), extendedAgeMs, extendedChanges };
 }
 
 export function retentionSet(state: State, operation: RetentionSet): RetentionSetResult {
@@ -53,47 +53,48 @@ export function retentionSet(state: State, operation: RetentionSet): RetentionSe
   const before = JSON.stringify(describeRetention(state));
   retention.ageMs = operation.ageMs ?? retention.ageMs;
   retention.revisions = operation.revisions ?? retention.revisions;
-  retention.longerAgeMs = operation.longerAgeMs ?? retention.longerAgeMs;
-  retention.longerChanges = operation.longerChanges ?? retention.longerChanges;
-  if (operation.longerPrefixes !== null) setPrefixes(state, new Set(operation.longerPrefixes.map(toLatin1)));
+  retention.extendedAgeMs = operation.extendedAgeMs ?? retention.extendedAgeMs;
+  retention.extendedChanges = operation.extendedChanges ?? retention.extendedChanges;
+  if (operation.extendedPrefixes !== null) setPrefixes(state, new Set(operation.extendedPrefixes.map(toLatin1)));
   return { type: 'retentionSet', changed: JSON.stringify(describeRetention(state)) !== before };
 }
 
 export function retentionApply(state: State): RetentionApplyResult {
   activate(state);
   const { counters, retention } = state;
-  const { all, longer } = planRetention(state, counters.clusterTimeMs);
+  const { all, extended } = planRetention(state, counters.clusterTimeMs);
   if (all !== null) {
     retention.samples = all.samples;
     counters.compacted = all.floor;
   }
-  if (longer !== null) {
-    retention.longerSamples = longer.samples;
-    retention.longerFrom = longer.floor;
+  if (extended !== null) {
+    retention.extendedSamples = extended.samples;
+    retention.extendedFrom = extended.floor;
   }
   return { type: 'retentionApply', oldest: counters.compacted };
 }
 
 /** Returns whether `retentionApply` would change anything at this cluster time. */
 export function isRetentionDue(state: State, clusterTimeMs: number): boolean {
-  const { all, longer } = planRetention(state, Math.max(clusterTimeMs, state.counters.clusterTimeMs));
-  return all !== null || longer !== null;
+  const { all, extended } = planRetention(state, Math.max(clusterTimeMs, state.counters.clusterTimeMs));
+  return all !== null || extended !== null;
 }
 
 function planRetention(
   { counters: { compacted, revision }, retention }: State,
   atMs: number,
-): Record<'all' | 'longer', WindowProgress | null> {
-  const { ageMs, counted, longerAgeMs, longerChanges, longerFrom, longerSamples, samples, revisions } = retention;
+): Record<'all' | 'extended', WindowProgress | null> {
+  const { ageMs, counted, extendedAgeMs, extendedChanges, extendedFrom, extendedSamples, samples, revisions } =
+    retention;
   const now: RevisionSample = { atMs, revision, changes: revision };
-  const kept = { ageMs: longerAgeMs, changes: longerChanges };
+  const kept = { ageMs: extendedAgeMs, changes: extendedChanges };
   // The revision limit needs no samples, because the floor follows by subtraction.
   const isExpired = revisions > 0 && revision - compacted > revisions + Math.floor(revisions / samplesPerWindow);
   const floor = isExpired ? revision - revisions : compacted;
   const aged = advanceWindow(samples, now, { ageMs, changes: 0 }, floor);
   return {
     all: aged ?? (isExpired ? { samples, floor } : null),
-    longer: advanceWindow(longerSamples, { ...now, changes: counted }, kept, longerFrom),
+    extended: advanceWindow(extendedSamples, { ...now, changes: counted }, kept, extendedFrom),
   };
 }
 
@@ -101,20 +102,20 @@ function activate({ counters, tracker, retention }: State): void {
   tracker.markDirty(retention);
   if (retention.isActive) return;
   retention.isActive = true;
-  retention.longerFrom = counters.compacted;
-  retention.prefixes = [{ text: defaultLongerPrefix, from: counters.compacted }];
+  retention.extendedFrom = counters.compacted;
+  retention.prefixes = [{ text: defaultExtendedPrefix, from: counters.compacted }];
 }
 
 function setPrefixes(state: State, names: ReadonlySet<string>): void {
-  const { counters, longerTimeline, retention, sweepCursor, timeline } = state;
+  const { counters, extendedTimeline, retention, sweepCursor, timeline } = state;
   const known = new Map(retention.prefixes.map((prefix) => [prefix.text, prefix]));
   retention.prefixes = [...names].toSorted().map((text) => known.get(text) ?? { text, from: counters.compacted });
   // Sweep the long-retention changes again, because their prefix may have been removed.
-  timeline.prepend(longerTimeline);
+  timeline.prepend(extendedTimeline);
   sweepCursor.revision = -1;
 }
 
-export function hasLongRetention({ prefixes }: RetentionRecord, key: string): boolean {
+export function hasExtendedRetention({ prefixes }: RetentionRecord, key: string): boolean {
   return prefixes.some(({ text }) => key.startsWith(text));
 }
 
@@ -123,7 +124,7 @@ export function oldestReadable({ counters: { compacted }, retention }: State, { 
   let oldest = compacted;
   for (const { from, text } of retention.prefixes) {
     if (low.startsWith(text) && high <= prefixEnd(text))
-      oldest = Math.min(oldest, Math.max(from, retention.longerFrom));
+      oldest = Math.min(oldest, Math.max(from, retention.extendedFrom));
   }
   return oldest;
 }

@@ -59,9 +59,9 @@ test('a pending upgrade keeps its shared hold, and abandoning it unblocks the qu
     (member) => member.do({ type: 'lockCancel', sequence: 1 }, session(1, 3)),
     (member) => member.do({ type: 'sessionClose', session: 1 }),
     (member) => member.do(expire(1, member.term)),
-    (member) => member.do({ type: 'lockBreak', name: a, fence: 1, holder: null, now: true }),
+    (member) => member.do({ type: 'lockRevoke', name: a, fence: 1, holder: null, now: true }),
     // The delayed hold blocks writers but not readers.
-    (member) => member.do({ type: 'lockBreak', name: a, fence: 1, holder: null, now: false }),
+    (member) => member.do({ type: 'lockRevoke', name: a, fence: 1, holder: null, now: false }),
   ];
   for (const [i, way] of ways.entries()) {
     const member = withSessions(4);
@@ -77,7 +77,7 @@ test('a pending upgrade keeps its shared hold, and abandoning it unblocks the qu
 });
 
 test('revoking all holders does not grant a pending upgrade midway', () => {
-  const everything = { type: 'lockBreak', name: a, fence: 2, holder: null } as const;
+  const everything = { type: 'lockRevoke', name: a, fence: 2, holder: null } as const;
   const others: readonly ((member: Member) => void)[] = [
     () => {},
     // Only a delayed hold blocks the upgrade, and the final revocation removes it too.
@@ -91,8 +91,8 @@ test('revoking all holders does not grant a pending upgrade midway', () => {
     member.do(upgrade(1), session(2, 2));
     other(member);
     member.do(acquire(a), session(3, 3));
-    const broken = member.do({ ...everything, now: true });
-    assert.deepEqual(granted(broken), ['3:3 under 3'], `way ${i}`);
+    const revoked = member.do({ ...everything, now: true });
+    assert.deepEqual(granted(revoked), ['3:3 under 3'], `way ${i}`);
   }
 });
 

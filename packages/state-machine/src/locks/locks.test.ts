@@ -89,13 +89,13 @@ test('only the holder can release a lock, and a revocation delays the next grant
   requestLock(member, 2, 1, a);
   const others = member.do(release(1, 1), session(2, 2)).response;
   assert.equal(others?.type === 'lockRelease' && others.outcome, 'ended');
-  const broken = member.do({ type: 'lockBreak', name: a, fence: 1, holder: null, now: false });
-  assert.deepEqual(broken.response, { type: 'lockBreak', revision: 1, broken: true, delayMs: 10_000 });
-  assert.deepEqual(plain(broken.deadlines), [
+  const revoked = member.do({ type: 'lockRevoke', name: a, fence: 1, holder: null, now: false });
+  assert.deepEqual(revoked.response, { type: 'lockRevoke', revision: 1, revoked: true, delayMs: 10_000 });
+  assert.deepEqual(plain(revoked.deadlines), [
     plain({ type: 'delayStarted', session: 1, sequence: 1, delayMs: 10_000 }),
   ]);
-  const notification = { type: 'broken', session: 1, sequence: 1, fence: 1, author: null, reason: null } as const;
-  assert.deepEqual(broken.notifications, [{ ...notification, delayMs: 10_000 }]);
+  const notification = { type: 'revoked', session: 1, sequence: 1, fence: 1, author: null, reason: null } as const;
+  assert.deepEqual(revoked.notifications, [{ ...notification, delayMs: 10_000 }]);
   assert.equal(
     member.do({ type: 'lockDelayEnd', session: 1, sequence: 1, term: member.term + 1 }).notifications.length,
     0,
@@ -108,12 +108,12 @@ test('an immediate revocation notifies the holder before the next grant', () => 
   const member = withSessions(2);
   requestLock(member, 1, 1, a);
   requestLock(member, 2, 1, a);
-  const broken = member.do({ type: 'lockBreak', name: a, fence: 1, holder: null, now: true });
-  assert.deepEqual(broken.notifications, [
-    { type: 'broken', session: 1, sequence: 1, fence: 1, delayMs: 0, author: null, reason: null },
+  const revoked = member.do({ type: 'lockRevoke', name: a, fence: 1, holder: null, now: true });
+  assert.deepEqual(revoked.notifications, [
+    { type: 'revoked', session: 1, sequence: 1, fence: 1, delayMs: 0, author: null, reason: null },
     { type: 'granted', session: 2, sequence: 1, fence: 2, contended: false },
   ]);
-  assert.deepEqual(broken.deadlines, []);
+  assert.deepEqual(revoked.deadlines, []);
 });
 
 test('closing a session from another session counts as a revocation', () => {

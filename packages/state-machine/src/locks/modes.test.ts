@@ -81,7 +81,7 @@ test('holds that share a fence are guarded and released separately', () => {
   assert.equal(isGuarded(null), true);
 });
 
-test('lockBreak revokes all holds with the fence, or only the specified one', () => {
+test('lockRevoke revokes all holds with the fence, or only the specified one', () => {
   for (const named of [true, false]) {
     const member = withSessions(4);
     member.do(acquire(a), session(1, 1));
@@ -89,8 +89,8 @@ test('lockBreak revokes all holds with the fence, or only the specified one', ()
     member.do(acquire(a), session(4, 1));
     member.do(release(1, 1), session(1, 2));
     const holder = named ? { session: 2, sequence: 1 } : null;
-    const broken = member.do({ type: 'lockBreak', name: a, fence: 2, holder, now: true });
-    assert.deepEqual(granted(broken), named ? [] : ['4:1']);
+    const revoked = member.do({ type: 'lockRevoke', name: a, fence: 2, holder, now: true });
+    assert.deepEqual(granted(revoked), named ? [] : ['4:1']);
     assert.equal(describeLock(member, a).holding, 1);
   }
 });
@@ -181,11 +181,11 @@ test('an immediate revocation with the right fence ends a running lock delay', (
   const member = withSessions(2);
   member.do(acquire(a), session(1, 1));
   member.do(acquire(a), session(2, 1));
-  const breakIt = { type: 'lockBreak', name: a, fence: 1, holder: null } as const;
-  member.do({ ...breakIt, now: false });
-  assert.deepEqual(granted(member.do({ ...breakIt, now: false })), []);
-  assert.deepEqual(granted(member.do({ ...breakIt, fence: 2, now: true })), []);
-  const ended = member.do({ ...breakIt, now: true });
+  const revocation = { type: 'lockRevoke', name: a, fence: 1, holder: null } as const;
+  member.do({ ...revocation, now: false });
+  assert.deepEqual(granted(member.do({ ...revocation, now: false })), []);
+  assert.deepEqual(granted(member.do({ ...revocation, fence: 2, now: true })), []);
+  const ended = member.do({ ...revocation, now: true });
   assert.deepEqual(granted(ended), ['2:1']);
   assert.deepEqual(ended.deadlines, [{ type: 'delayEnded', session: 1, sequence: 1 }]);
 });
@@ -218,13 +218,13 @@ test('past holds survive a restart', () => {
   member.do(acquire(a), session(2, 1));
   member.do(expire(2, member.term));
   member.do(acquire(a), session(3, 1));
-  member.do({ type: 'lockBreak', name: a, fence: 3, holder: null, now: true });
+  member.do({ type: 'lockRevoke', name: a, fence: 3, holder: null, now: true });
   member.checkpoint();
   member.restart();
   assert.deepEqual(
     describeLock(member, a).past.map(({ end, fence, session: id }) => [id, fence, end]),
     [
-      [3, 3, 'broken'],
+      [3, 3, 'revoked'],
       [2, 2, 'expired'],
       [1, 1, 'released'],
     ],

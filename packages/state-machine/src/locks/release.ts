@@ -1,8 +1,6 @@
 // Commands that release, revoke or cancel a lock request. For expired sessions, see `sessions/session-expiry.ts`.
 import {
   type Fence,
-  type LockBreak,
-  type LockBreakResult,
   type LockCancel,
   type LockCancelResult,
   type LockDelayEnd,
@@ -10,6 +8,8 @@ import {
   type LockRelease,
   type LockReleaseResult,
   type LockRequestId,
+  type LockRevoke,
+  type LockRevokeResult,
   limits,
   ProtocolError,
 } from '@conclave/protocol';
@@ -35,25 +35,25 @@ export function lockRelease(state: State, context: ApplyContext, operation: Lock
   return releaseResult(context, 'released');
 }
 
-export function lockBreak(state: State, context: ApplyContext, operation: LockBreak): LockBreakResult {
+export function lockRevoke(state: State, context: ApplyContext, operation: LockRevoke): LockRevokeResult {
   const { fence, holder, name, now } = operation;
   if (!now) checkDelayQuota(state, context);
   // Revoke an upgrading hold first. Otherwise, ending the other holds would grant its upgrade.
-  const broken = findHolds(state, name, fence, holder).toSorted(
+  const revoked = findHolds(state, name, fence, holder).toSorted(
     (a, b) => Number(b.isUpgrading) - Number(a.isUpgrading),
   );
   const delayed = now ? findDelayedHolds(state, name, fence, holder) : [];
   let longestMs = 0;
-  for (const hold of broken) {
+  for (const hold of revoked) {
     const delayMs = now ? 0 : Math.max(sessionOf(hold).ttlMs, hold.lockDelayMs);
     longestMs = Math.max(longestMs, delayMs);
     // The old holder's notification must precede the next holder's grant.
-    notifyBroken(context, hold, delayMs);
-    endHold(state, context, hold, { end: 'broken', cause: 'release', delayMs, successor: null });
+    notifyRevoked(context, hold, delayMs);
+    endHold(state, context, hold, { end: 'revoked', cause: 'release', delayMs, successor: null });
   }
   for (const request of delayed) endDelay(state, context, request);
-  const hasBroken = broken.length + delayed.length > 0;
-  return { type: 'lockBreak', revision: context.currentRevision, broken: hasBroken, delayMs: longestMs };
+  const hasRevoked = revoked.length + delayed.length > 0;
+  return { type: 'lockRevoke', revision: context.currentRevision, revoked: hasRevoked, delayMs: longestMs };
 }
 
 /**
@@ -135,7 +135,7 @@ function notifyReleased(context: ApplyContext, { fence, owner, sequence }: LockR
   context.notify({ type: 'released', session: owner, sequence, fence });
 }
 
-function notifyBroken(context: ApplyContext, { fence, owner, sequence }: LockRequest, delayMs: number): void {
+function notifyRevoked(context: ApplyContext, { fence, owner, sequence }: LockRequest, delayMs: number): void {
   const { author, reason } = context;
-  context.notify({ type: 'broken', session: owner, sequence, fence, delayMs, author, reason });
+  context.notify({ type: 'revoked', session: owner, sequence, fence, delayMs, author, reason });
 }

@@ -4,7 +4,7 @@ import {
   decodeResult,
   type ErrorCode,
   encodeResult,
-  errorMeanings,
+  errorDescriptions,
   type Fence,
   type LeaseId,
   limits,
@@ -104,7 +104,7 @@ export function prepareForSession(response: Response, revision: Revision, room: 
   if (response.type === 'lockAcquire') {
     return { cached: response.state === 'refused' ? { form: 'refused' } : { form: 'request' }, bytes: 0 };
   }
-  return toCachedForm(response, revision, Math.min(limits.maxRememberedResponseBytes, room));
+  return toCachedForm(response, revision, Math.min(limits.maxCachedResponseBytes, room));
 }
 
 export function prepareForKey(response: Response, revision: Revision): CachedResponse {
@@ -146,7 +146,7 @@ export function replayResponse(cached: CachedResponse, request: LockRequest | un
       return {
         type: 'error',
         code: cached.code,
-        message: `the original request was rejected: ${errorMeanings[cached.code]}`,
+        message: `the original request was rejected: ${errorDescriptions[cached.code]}`,
         outcome: cached.outcome,
         details: cached.number === null ? {} : { [cachedDetailNames[cached.code] ?? 'limit']: cached.number },
       };

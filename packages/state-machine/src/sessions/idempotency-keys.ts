@@ -22,7 +22,7 @@ type Sender = Pick<CommandHeader, 'author' | 'client'>;
 
 /** Operator commands have a reserved quota, so that they still work when clients have filled the table. */
 const administrative: ReadonlySet<Operation['type']> = new Set<Operation['type']>([
-  'lockBreak',
+  'lockRevoke',
   'leaseRevoke',
   'sessionClose',
   'compact',

@@ -75,7 +75,7 @@ function releaseLocks(state: State, context: ApplyContext, { session, ttlMs }: S
   const holds = requests.filter(({ isWaiting }) => !isWaiting).toSorted(byGrantOrder);
   for (const hold of holds) {
     endHold(state, context, hold, {
-      end,
+      end: end === 'revoked' ? 'sessionRevoked' : end,
       cause: 'lease',
       delayMs: chooseLockDelayMs(hold, ttlMs, end),
       successor: null,

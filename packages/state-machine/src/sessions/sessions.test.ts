@@ -152,7 +152,7 @@ test('a sequence number beyond the window is rejected until the window advances'
 
 test('a response that is too large to cache leaves only its revision', () => {
   const member = withSession();
-  member.do(put('a', 'x'.repeat(limits.maxRememberedResponseBytes)));
+  member.do(put('a', 'x'.repeat(limits.maxCachedResponseBytes)));
   const large = remove(everything, true);
   assert.equal(member.do(large, session(1, 1)).response?.type, 'delete');
   const { response } = member.do(large, session(1, 1));

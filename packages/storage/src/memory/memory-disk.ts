@@ -114,14 +114,14 @@ export class MemoryDisk {
 
   /** @internal */
   get image(): DiskImage {
-    if (this.#image === null) throw new StorageError('not-initialised', 'The memory disk is empty');
+    if (this.#image === null) throw new StorageError('not-initialized', 'The memory disk is empty');
     return this.#image;
   }
 
   /** @internal */
   initialize(image: DiskImage): void {
     if (this.#image !== null)
-      throw new StorageError('already-initialised', 'The memory disk already belongs to a member');
+      throw new StorageError('already-initialized', 'The memory disk already belongs to a member');
     this.#image = image;
   }
 

@@ -129,10 +129,10 @@ test('an old copy of the state is brought up to date from the log', async () => 
 
 test('a disk is initialized once, belongs to one member, and cannot be opened twice', async () => {
   const disk = new MemoryDisk();
-  await assert.rejects(openMemoryStorage(disk, identity), hasCode('not-initialised'));
+  await assert.rejects(openMemoryStorage(disk, identity), hasCode('not-initialized'));
   initMemoryStorage(disk, { ...identity, storeUuid, configuration: founders });
   const init = (): void => initMemoryStorage(disk, { ...identity, storeUuid, configuration: founders });
-  assert.throws(init, hasCode('already-initialised'));
+  assert.throws(init, hasCode('already-initialized'));
   await assert.rejects(openMemoryStorage(disk, { ...identity, memberId: member(2) }), hasCode('wrong-member'));
   const storage = await openMemoryStorage(disk, identity);
   await assert.rejects(openMemoryStorage(disk, identity), hasCode('locked'));

@@ -19,7 +19,7 @@ export interface MemoryInitOptions extends Identity {
   readonly configuration: Configuration;
 }
 
-/** Like `initStorage`, for a memory disk. Throws `already-initialised`. */
+/** Like `initStorage`, for a memory disk. Throws `already-initialized`. */
 export function initMemoryStorage(disk: MemoryDisk, options: MemoryInitOptions): void {
   assertIdentity(options);
   assertUse(isUuid(options.storeUuid), `invalid store UUID ${JSON.stringify(options.storeUuid)}`);

@@ -11,11 +11,11 @@ const init = async (directory: string): Promise<void> =>
 
 test('a missing, empty or unrelated directory is rejected and left unchanged', async (context) => {
   const root = await temporaryDirectory(context);
-  await assert.rejects(reopen(join(root, 'absent')), hasCode('not-initialised'));
-  await assert.rejects(reopen(root), hasCode('not-initialised'));
+  await assert.rejects(reopen(join(root, 'absent')), hasCode('not-initialized'));
+  await assert.rejects(reopen(root), hasCode('not-initialized'));
   assert.deepEqual(await readdir(root), []);
   await writeFile(join(root, 'thesis.tex'), '');
-  await assert.rejects(reopen(root), hasCode('not-initialised'));
+  await assert.rejects(reopen(root), hasCode('not-initialized'));
   await assert.rejects(init(root), hasCode('foreign-directory'));
   assert.deepEqual(await readdir(root), ['thesis.tex']);
 });
@@ -43,7 +43,7 @@ test('only the owner can access a data directory', async (context) => {
 
 test('a second initialization is rejected', async (context) => {
   const directory = await newDirectory(context);
-  await assert.rejects(init(directory), hasCode('already-initialised'));
+  await assert.rejects(init(directory), hasCode('already-initialized'));
   await (await reopen(directory)).close();
 });
 
@@ -55,7 +55,7 @@ test('an interrupted initialization is recognized and can be repeated', async (c
     await cp(whole, half, { recursive: true });
     await rename(join(half, 'member.json'), join(half, 'member.json.initializing'));
     for (const part of parts.slice(missing)) await rm(join(half, part), { recursive: true, force: true });
-    await assert.rejects(reopen(half), hasCode('not-initialised'));
+    await assert.rejects(reopen(half), hasCode('not-initialized'));
     await init(half);
     await (await reopen(half)).close();
   }

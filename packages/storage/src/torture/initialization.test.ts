@@ -31,9 +31,9 @@ test('a crash during initialization leaves a complete member or allows a retry',
   for (const copy of copies) {
     if (existsSync(join(copy, 'member.json'))) {
       whole++;
-      await assert.rejects(initStorage({ ...options, directory: copy }), hasCode('already-initialised'));
+      await assert.rejects(initStorage({ ...options, directory: copy }), hasCode('already-initialized'));
     } else {
-      await assert.rejects(reopen(copy), hasCode('not-initialised'));
+      await assert.rejects(reopen(copy), hasCode('not-initialized'));
       await initStorage({ ...options, directory: copy });
     }
     await (await reopen(copy)).close();
@@ -49,7 +49,7 @@ test('a crash during a restore never leaves an empty member', async (context) =>
     const names = existsSync(copy) ? readdirSync(copy) : [];
     if (names.includes('member.json')) {
       seen.whole++;
-      await assert.rejects(initStorage({ ...options, directory: copy, restored }), hasCode('already-initialised'));
+      await assert.rejects(initStorage({ ...options, directory: copy, restored }), hasCode('already-initialized'));
     } else if (names.length > 0) {
       seen.half++;
       await assert.rejects(reopen(copy), hasCode('half-restored'));
@@ -57,7 +57,7 @@ test('a crash during a restore never leaves an empty member', async (context) =>
       await initStorage({ ...options, directory: copy, restored });
     } else {
       seen.nothing++;
-      await assert.rejects(reopen(copy), hasCode('not-initialised'));
+      await assert.rejects(reopen(copy), hasCode('not-initialized'));
       await initStorage({ ...options, directory: copy, restored });
     }
     const storage = await reopen(copy);

@@ -34,7 +34,7 @@ test('a quarantined directory is rejected unchanged, and the error names the rep
   assert.deepEqual(await readFile(join(directory, 'log', 'CURRENT')), manifest);
   await assert.rejects(
     initStorage({ ...identity, directory, configuration: storage.log.recovered.configuration }),
-    hasCode('already-initialised'),
+    hasCode('already-initialized'),
   );
 });
 

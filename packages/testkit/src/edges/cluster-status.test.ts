@@ -7,8 +7,8 @@ import { TestCluster } from '../processes/test-cluster.ts';
 
 interface Status {
   readonly leader: number | null;
-  readonly answers: readonly { readonly member: number }[];
-  readonly unanswered: readonly { readonly url: string }[];
+  readonly views: readonly { readonly member: number }[];
+  readonly unreachable: readonly { readonly url: string }[];
 }
 
 let cluster: TestCluster;
@@ -29,20 +29,20 @@ async function fetchStatus(...endpoints: readonly string[]): Promise<Status> {
 }
 
 test('one follower as the only endpoint is enough to see the leader and all members', async () => {
-  const { answers, leader: seen, unanswered } = await fetchStatus(cluster.endpoint(followers[0] ?? 0));
-  assert.deepEqual([seen, answers.map(({ member }) => member), unanswered], [leader, cluster.ids, []]);
+  const { views, leader: seen, unreachable } = await fetchStatus(cluster.endpoint(followers[0] ?? 0));
+  assert.deepEqual([seen, views.map(({ member }) => member), unreachable], [leader, cluster.ids, []]);
 });
 
 test('status reports a dead endpoint and still finds the leader', async () => {
   const [port] = await stablePorts(1);
   const deadEndpoint = `ws://127.0.0.1:${port}`;
-  const { leader: seen, unanswered } = await fetchStatus(deadEndpoint, cluster.endpoint(leader));
-  assert.deepEqual([seen, unanswered.map(({ url }) => url)], [leader, [deadEndpoint]]);
+  const { leader: seen, unreachable } = await fetchStatus(deadEndpoint, cluster.endpoint(leader));
+  assert.deepEqual([seen, unreachable.map(({ url }) => url)], [leader, [deadEndpoint]]);
 });
 
 test('status reports a frozen first endpoint and still finds the leader', async () => {
   const [frozen = 0, other = 0] = followers;
   using _paused = cluster.pause(frozen);
-  const { leader: seen, unanswered } = await fetchStatus(cluster.endpoint(frozen), cluster.endpoint(other));
-  assert.deepEqual([seen, unanswered.map(({ url }) => url)], [leader, [cluster.endpoint(frozen)]]);
+  const { leader: seen, unreachable } = await fetchStatus(cluster.endpoint(frozen), cluster.endpoint(other));
+  assert.deepEqual([seen, unreachable.map(({ url }) => url)], [leader, [cluster.endpoint(frozen)]]);
 });

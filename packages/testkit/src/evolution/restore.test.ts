@@ -77,5 +77,5 @@ test('restoring a corrupt backup fails without initializing the directory', asyn
   bytes[bytes.length - 5]! ^= 1;
   writeFileSync(file, bytes);
   await assert.rejects(restore('none', {}), { code: 'bad-snapshot' });
-  await assert.rejects(verifyData(directory('none')), { code: 'not-initialised' });
+  await assert.rejects(verifyData(directory('none')), { code: 'not-initialized' });
 });

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { alarmMeanings } from '@conclave/client/admin';
+import { alarmDescriptions } from '@conclave/client/admin';
 import { programPath, requires } from '../processes/requires.ts';
 import { root } from '../workspace/packages.ts';
 
@@ -35,7 +35,7 @@ test('every alert has a test', () => {
 test('every alarm and every alert has a runbook that names it, and every runbook is listed', () => {
   const rules = read('deploy/prometheus/conclave.rules.yml').split('- alert: ').slice(1);
   const alerts = rules.map((rule) => [/^\w+/.exec(rule)?.[0] ?? '', /runbook: (\S+)/.exec(rule)?.[1] ?? ''] as const);
-  const alarms = Object.entries(alarmMeanings).map(
+  const alarms = Object.entries(alarmDescriptions).map(
     ([kind, { runbook }]) => [kind, `docs/runbooks/${runbook}.md`] as const,
   );
   assert.equal(alerts.length > 10, true);

@@ -8,7 +8,7 @@ import { waitFor } from '../processes/wait-for.ts';
 
 interface Report {
   readonly ok: boolean;
-  readonly findings: readonly { readonly severity: string; readonly what: string; readonly runbook?: string }[];
+  readonly findings: readonly { readonly severity: string; readonly message: string; readonly runbook?: string }[];
 }
 
 test('check passes on a healthy cluster, and names the member and the runbook when one is down', {
@@ -41,7 +41,7 @@ test('check passes on a healthy cluster, and names the member and the runbook wh
   );
   assert.equal(degraded.code, 1);
   assert.deepEqual([degraded.findings.length, degraded.findings[0]?.runbook], [1, 'member-down']);
-  assert.match(degraded.findings[0]?.what ?? '', new RegExp(`[Mm]ember ${lost}\\b`));
+  assert.match(degraded.findings[0]?.message ?? '', new RegExp(`[Mm]ember ${lost}\\b`));
 });
 
 test('status and check report the real leader even if their only endpoint is partitioned', {
@@ -59,14 +59,14 @@ test('status and check report the real leader even if their only endpoint is par
     async () => {
       const { stdout } = await runConclave(['status', '--json', ...endpoints]);
       const status = JSON.parse(stdout) as Status;
-      return status.answers.find(({ member }) => member === isolated)?.leader === null ? status : null;
+      return status.views.find(({ member }) => member === isolated)?.leader === null ? status : null;
     },
     20_000,
     () => cluster.output(),
   );
   assert.equal(reported.leader, leader);
   assert.deepEqual(
-    reported.answers.map((answer) => [answer.member, answer.leader]),
+    reported.views.map((view) => [view.member, view.leader]),
     cluster.ids.map((id) => [id, id === isolated ? null : leader]),
   );
   const plain = await runConclave(['status', ...endpoints]);
@@ -79,13 +79,13 @@ test('status and check report the real leader even if their only endpoint is par
     findings.filter(({ runbook }) => runbook === 'no-leader'),
     [],
   );
-  assert.match(findings.map(({ what }) => what).join('\n'), new RegExp(`Member ${isolated} .* has no leader`));
+  assert.match(findings.map(({ message }) => message).join('\n'), new RegExp(`Member ${isolated} .* has no leader`));
   assert.equal((await client.put('k', 'v')).ok, true);
 });
 
 interface Status {
   readonly leader: number | null;
-  readonly answers: readonly { readonly member: number; readonly leader: number | null }[];
+  readonly views: readonly { readonly member: number; readonly leader: number | null }[];
 }
 
 test('check does not report requested leadership transfers, so it cannot block a rolling restart', {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ConclaveError } from '@conclave/client';
-import { type AlarmKind, alarmMeanings } from '@conclave/client/admin';
+import { type AlarmKind, alarmDescriptions } from '@conclave/client/admin';
 import type { Page } from 'playwright-core';
 import { buildDashboard, saveScreenshot } from '../dashboard/harness.ts';
 import { openBrowser } from '../processes/browser.ts';
@@ -51,7 +51,7 @@ test('two low disks of three block writes and raise alarms everywhere, and freei
   await page.getByText('No active alarms').waitFor();
 
   disks.byMember.get(1)?.fillExcept(remainingBytes);
-  await page.getByRole('region', { name: alarmMeanings.diskLow.means }).waitFor();
+  await page.getByRole('region', { name: alarmDescriptions.diskLow.summary }).waitFor();
   await client.put('k', 'one low disk does not block writes');
 
   disks.byMember.get(2)?.fillExcept(remainingBytes);
@@ -74,14 +74,14 @@ test('two low disks of three block writes and raise alarms everywhere, and freei
 
 async function readDashboardAlarms(_: TestCluster, page: Page): Promise<AlarmKind[]> {
   const shown = await Promise.all(
-    watched.map(async (kind) => page.getByRole('region', { name: alarmMeanings[kind].means }).isVisible()),
+    watched.map(async (kind) => page.getByRole('region', { name: alarmDescriptions[kind].summary }).isVisible()),
   );
   return watched.filter((_kind, index) => shown[index]);
 }
 
 async function readCheckAlarms(cluster: TestCluster): Promise<AlarmKind[]> {
   const { stdout } = await runConclave(['check'], { env: cluster.environment });
-  return watched.filter((kind) => stdout.includes(alarmMeanings[kind].means));
+  return watched.filter((kind) => stdout.includes(alarmDescriptions[kind].summary));
 }
 
 async function readStatusAlarms(cluster: TestCluster): Promise<AlarmKind[]> {

@@ -174,7 +174,7 @@ test('status --json has exactly the expected fields and identifies the leader', 
     return status.members.every(({ pid }) => pid !== null) ? status : null;
   };
   const status = await waitFor(readStatus, waitTimeoutMs, () => 'not every member has reported its pid');
-  const parts = ['clusterId', 'term', 'leader', 'revision', 'members', 'answers', 'unanswered'];
+  const parts = ['clusterId', 'term', 'leader', 'revision', 'members', 'views', 'unreachable'];
   assert.deepEqual(Object.keys(status), parts);
   const fields = ['id', 'name', 'role', 'clientUrl', 'peerUrl', 'applied', 'commit', 'durable', 'pid'];
   for (const member of status.members) assert.deepEqual(Object.keys(member).toSorted(), fields.toSorted());

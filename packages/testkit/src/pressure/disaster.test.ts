@@ -187,8 +187,8 @@ test('after two of three members are lost, data and clients move from the surviv
 
   const untouched = hashFiles(old);
   const [verified = ''] = await runbook.run('verify', { [oldDirectory]: old });
-  const { whole } = JSON.parse(verified) as { readonly whole: boolean };
-  assert.ok(whole, verified);
+  const { intact } = JSON.parse(verified) as { readonly intact: boolean };
+  assert.ok(intact, verified);
   await runbook.run('export', { [oldDirectory]: old });
   assert.deepEqual(hashFiles(old), untouched, 'verify and export must not modify the directory');
   await runbook.run('restore');
@@ -258,7 +258,7 @@ test('snapshot and data commands explain a bad file or directory and use the rig
   await run(3, /There is no directory/, 'data', 'verify', runbook.data('none'));
   truncateSync(runbook.file, readFileSync(runbook.file).length - 1);
   const cut = await run(1, /is not a valid snapshot/, 'snapshot', 'inspect', runbook.file, '--json');
-  assert.equal((JSON.parse(cut) as { whole: boolean }).whole, false);
+  assert.equal((JSON.parse(cut) as { intact: boolean }).intact, false);
   await run(
     3,
     /is not a valid snapshot/,
@@ -274,7 +274,7 @@ test('snapshot and data commands explain a bad file or directory and use the rig
   await run(0, /^$/, 'data', 'verify', data);
   truncateSync(join(data, 'anchor'), 100);
   const damaged = await run(1, /The directory|anchor/, 'data', 'verify', data, '--json');
-  assert.equal((JSON.parse(damaged) as { whole: boolean }).whole, false);
+  assert.equal((JSON.parse(damaged) as { intact: boolean }).intact, false);
 });
 
 test('cluster set changes lease reads and retention, and status and cluster show the settings', {
@@ -316,15 +316,15 @@ test('cluster set changes lease reads and retention, and status and cluster show
     '3600000',
     '--history-revisions',
     '0',
-    '--longer-prefix',
+    '--extended-prefix',
     'a/',
-    '--longer-prefix',
+    '--extended-prefix',
     'b/',
   ];
   await run('cluster', 'set', ...rules);
   const { history } = JSON.parse(await run('cluster', '--json')) as { readonly history: object };
-  const longer = { prefixes: [{ prefix: 'a/' }, { prefix: 'b/' }], ms: 7_776_000_000, changes: 50_000 };
-  assert.deepEqual(history, { oldest: 0, ms: 3_600_000, revisions: 0, longer });
+  const extended = { prefixes: [{ prefix: 'a/' }, { prefix: 'b/' }], ms: 7_776_000_000, changes: 50_000 };
+  assert.deepEqual(history, { oldest: 0, ms: 3_600_000, revisions: 0, extended });
   const wrong = await runConclave(['cluster', 'set', '--lease-reads', 'maybe'], { env: cluster.environment });
   assert.equal(wrong.code, 2);
   assert.match(wrong.stderr, /must be one of on, off/);

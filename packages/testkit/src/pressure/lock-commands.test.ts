@@ -151,8 +151,8 @@ test('lock list and inspect show holders and waiters, and release --force revoke
     () => 'the lock has no waiter',
   );
   assert.deepEqual(Object.keys(info), ['kind', 'name', 'permits', 'holding', 'holders', 'waiting', 'queue', 'past']);
-  const [first] = info['holders'] as { fence: number; mode: string; who: Record<string, string> }[];
-  assert.deepEqual([first?.fence, first?.mode, first?.who['program']], [fence, 'exclusive', 'conclave lock']);
+  const [first] = info['holders'] as { fence: number; mode: string; metadata: Record<string, string> }[];
+  assert.deepEqual([first?.fence, first?.mode, first?.metadata['program']], [fence, 'exclusive', 'conclave lock']);
   assert.match(
     (await run('lock', 'inspect', 'stuck')).stdout,
     /^lock stuck\n.*\nholds .*program=conclave lock\nwaits /,
@@ -170,11 +170,11 @@ test('lock list and inspect show holders and waiters, and release --force revoke
   );
   assert.deepEqual(refused, [2, 1, 1]);
   const released = await json('lock', 'release', 'stuck', '--force', '--now', '--reason', 'it hangs');
-  assert.deepEqual(released, { name: 'stuck', fence, broken: true, delayMs: 0 });
+  assert.deepEqual(released, { name: 'stuck', fence, revoked: true, delayMs: 0 });
   assert.ok(((await waitForGrant(next))['fence'] as number) > fence);
   assert.deepEqual(await holder.waitForExit(waitTimeoutMs), { code: 6, signal: null }, holder.output());
   const shown = await json('lock', 'inspect', 'stuck');
-  assert.equal((shown['past'] as { end: string }[])[0]?.end, 'broken');
+  assert.equal((shown['past'] as { end: string }[])[0]?.end, 'revoked');
   next.signal('SIGINT');
   assert.equal((await next.waitForExit(waitTimeoutMs)).code, 0);
 });
@@ -237,9 +237,9 @@ test('release --force --all revokes all shared holders, and inspect still shows 
     released,
     fences.map((fence) => ({ fence, delayMs: 0 })),
   );
-  const { past } = (await json('lock', 'inspect', 'readers')) as { past: { who: Record<string, string> }[] };
+  const { past } = (await json('lock', 'inspect', 'readers')) as { past: { metadata: Record<string, string> }[] };
   assert.deepEqual(
-    past.map(({ who }) => who),
+    past.map(({ metadata }) => metadata),
     [{ app: 'reports' }, { app: 'reports' }],
   );
   assert.deepEqual(await runForExitCodes(['lock', 'release', 'readers', '--force', '--all']), [1]);

@@ -83,8 +83,8 @@ class Load implements AsyncDisposable {
 
 interface ListedMember {
   readonly id: number;
-  readonly wanted: string;
-  readonly standing: string | null;
+  readonly desiredRole: string;
+  readonly membership: string | null;
 }
 
 async function member(cluster: TestCluster, ...args: readonly string[]): Promise<string> {
@@ -97,7 +97,7 @@ async function listVoters(cluster: TestCluster): Promise<number[]> {
   const { members } = JSON.parse(await member(cluster, 'list', '--json')) as {
     readonly members: readonly ListedMember[];
   };
-  const isSettled = members.every(({ standing, wanted }) => standing === wanted);
+  const isSettled = members.every(({ membership, desiredRole }) => membership === desiredRole);
   return isSettled ? members.map(({ id }) => id) : [];
 }
 

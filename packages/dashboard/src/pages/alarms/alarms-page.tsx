@@ -1,4 +1,4 @@
-import { type Alarm, type AlarmKind, alarmMeanings } from '@conclave/client/admin';
+import { type Alarm, type AlarmKind, alarmDescriptions } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { activeAlarms } from '../../cluster/stats.ts';
 import { Empty } from '../../design/feedback.tsx';
@@ -37,13 +37,13 @@ interface AlarmPanelProps {
 
 /** Groups all alarms of one kind with their runbook. */
 function AlarmPanel({ alarms, kind }: AlarmPanelProps): JSX.Element {
-  const { means, runbook, todo } = alarmMeanings[kind];
+  const { summary, runbook, remedy } = alarmDescriptions[kind];
   const page = Object.entries(runbooks).find(([path]) => path.endsWith(`/${runbook}.md`))?.[1];
   return (
-    <section class={`panel alarm ${severe.has(kind) ? 'severe' : ''}`} aria-label={means}>
+    <section class={`panel alarm ${severe.has(kind) ? 'severe' : ''}`} aria-label={summary}>
       <header>
         <Icon name="alarms" />
-        <h2>{means}</h2>
+        <h2>{summary}</h2>
       </header>
       <div class="body stack">
         <ul class="rows">
@@ -58,7 +58,7 @@ function AlarmPanel({ alarms, kind }: AlarmPanelProps): JSX.Element {
           ))}
         </ul>
         <p>
-          <strong>{todo}</strong>
+          <strong>{remedy}</strong>
         </p>
         {page === undefined ? null : <div class="runbook" dangerouslySetInnerHTML={{ __html: page.html }} />}
       </div>

@@ -39,7 +39,7 @@ export function ClusterPage(): JSX.Element {
 
 function Summary({ cluster }: { readonly cluster: ClusterStatus }): JSX.Element {
   const { leader, leaseReads, level, members, revision, term } = cluster;
-  const voters = members.filter(({ standing }) => standing === 'voter');
+  const voters = members.filter(({ membership }) => membership === 'voter');
   const reachable = voters.filter(({ role }) => role !== 'unreachable').length;
   const needed = Math.floor(voters.length / 2) + 1;
   return (

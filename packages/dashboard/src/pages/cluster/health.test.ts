@@ -7,7 +7,7 @@ const leader: MemberStatus = {
   id: 1,
   name: 'member-1',
   role: 'leader',
-  standing: 'voter',
+  membership: 'voter',
   clientUrl: 'ws://10.0.0.1:7400',
   peerUrl: 'ws://10.0.0.1:7500',
   applied: 5_000,
@@ -24,8 +24,8 @@ test("a member's health is its most severe condition", () => {
     [{ role: 'follower', applied: 3_900 }, 'Lagging'],
     [{ role: 'follower', applied: 10, diskLow: true }, 'Disk low'],
     [{ role: 'unreachable', applied: null, diskLow: null }, 'Unreachable'],
-    [{ role: 'unreachable', standing: 'joining', applied: null }, 'Waiting to start'],
-    [{ role: 'learner', standing: 'joining', applied: 10 }, 'Catching up'],
+    [{ role: 'unreachable', membership: 'joining', applied: null }, 'Waiting to start'],
+    [{ role: 'learner', membership: 'joining', applied: 10 }, 'Catching up'],
   ];
   for (const [change, text] of cases) {
     const member = { ...leader, ...change };
@@ -34,7 +34,7 @@ test("a member's health is its most severe condition", () => {
 });
 
 test('a learner awaiting promotion is distinguished from a permanent learner', () => {
-  const learner: MemberStatus = { ...leader, role: 'learner', standing: 'learner' };
+  const learner: MemberStatus = { ...leader, role: 'learner', membership: 'learner' };
   const unreachable: MemberStatus = { ...learner, role: 'unreachable', applied: null };
   const labels = [learner, unreachable].flatMap((member) =>
     ['voter', 'learner'].map((desiredRole) => assessHealth(member, { members: [leader] }, desiredRole).text),

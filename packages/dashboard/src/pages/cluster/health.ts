@@ -19,8 +19,8 @@ export function computeLag(
 }
 
 /** Includes learners that will be promoted once they catch up. */
-function isJoining({ standing }: Pick<MemberStatus, 'standing'>, desiredRole: string | undefined): boolean {
-  return standing === 'joining' || (standing === 'learner' && desiredRole === 'voter');
+function isJoining({ membership }: Pick<MemberStatus, 'membership'>, desiredRole: string | undefined): boolean {
+  return membership === 'joining' || (membership === 'learner' && desiredRole === 'voter');
 }
 
 /** Returns the member's most severe condition. */
@@ -29,13 +29,13 @@ export function assessHealth(
   cluster: Pick<ClusterStatus, 'members'>,
   desiredRole?: string,
 ): Health {
-  const { diskLow, role, standing } = member;
+  const { diskLow, role, membership } = member;
   const joining = isJoining(member, desiredRole);
   if (joining && role === 'unreachable') return { tone: 'accent', text: 'Waiting to start' };
   if (role === 'unreachable') return { tone: 'bad', text: 'Unreachable' };
   if (diskLow === true) return { tone: 'warn', text: 'Disk low' };
   if (joining) return { tone: 'accent', text: 'Catching up' };
-  if (standing === 'leaving') return { tone: 'accent', text: 'Leaving' };
+  if (membership === 'leaving') return { tone: 'accent', text: 'Leaving' };
   if (role === 'candidate') return { tone: 'warn', text: 'Campaigning' };
   if ((computeLag(member, cluster) ?? 0) > maxHealthyLag) return { tone: 'warn', text: 'Lagging' };
   return { tone: 'good', text: 'Healthy' };

@@ -157,11 +157,11 @@ function Process({ id, isReachable }: { readonly id: number; readonly isReachabl
 }
 
 function Actions({ member, onAction, desiredRole }: Omit<RowProps, 'cluster' | 'delivery'>): JSX.Element {
-  const { name, role, standing } = member;
+  const { name, role, membership } = member;
   const actions: readonly (readonly [MemberAction, string, boolean])[] = [
-    ['lead', 'Make leader', standing === 'voter' && role !== 'leader' && role !== 'unreachable'],
-    ['promote', 'Promote', standing === 'learner' && desiredRole === 'learner'],
-    ['remove', 'Remove', standing !== 'leaving'],
+    ['lead', 'Make leader', membership === 'voter' && role !== 'leader' && role !== 'unreachable'],
+    ['promote', 'Promote', membership === 'learner' && desiredRole === 'learner'],
+    ['remove', 'Remove', membership !== 'leaving'],
   ];
   return (
     <>
@@ -182,9 +182,9 @@ function Actions({ member, onAction, desiredRole }: Omit<RowProps, 'cluster' | '
   );
 }
 
-function formatRole({ role, standing }: MemberStatus): string {
+function formatRole({ role, membership }: MemberStatus): string {
   if (role !== 'unreachable') return `${role.charAt(0).toUpperCase()}${role.slice(1)}`;
-  return standing === 'learner' || standing === 'joining' ? 'Learner' : 'Voter';
+  return membership === 'learner' || membership === 'joining' ? 'Learner' : 'Voter';
 }
 
 function formatIndex(value: number | null): string {

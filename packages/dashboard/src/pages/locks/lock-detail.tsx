@@ -1,4 +1,4 @@
-import { breakLock, inspectLock, type LockHolderInfo, type LockInfo } from '@conclave/client/admin';
+import { inspectLock, type LockHolderInfo, type LockInfo, revokeLock } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
@@ -105,7 +105,7 @@ function LockState({ lock, onRelease }: LockStateProps): JSX.Element {
                   <SessionLink id={hold.session} />
                   <p class="muted">
                     fence {formatCount(hold.fence)} · for {formatDuration(hold.until.getTime() - hold.since.getTime())}{' '}
-                    · {hold.end === 'broken' ? 'revoked' : hold.end} <Ago at={hold.until.getTime()} />
+                    · {hold.end === 'sessionRevoked' ? 'session revoked' : hold.end} <Ago at={hold.until.getTime()} />
                   </p>
                 </div>
               </li>
@@ -133,8 +133,8 @@ function ForceRelease({ holder, kind, name, onClose }: ForceReleaseProps): JSX.E
   const { fence, sequence, session } = holder;
   const release = async (): Promise<void> => {
     const options = { kind, fence, holder: { session, sequence }, now: isNow, reason: reason.trim() };
-    const { broken, delayMs } = await breakLock(client, parseKey(name), options);
-    if (!broken) throw new Error('This holder has already released the lock.');
+    const { revoked, delayMs } = await revokeLock(client, parseKey(name), options);
+    if (!revoked) throw new Error('This holder has already released the lock.');
     notify(
       delayMs === 0 ? `Released ${name}.` : `Released ${name}. It becomes available in ${formatDuration(delayMs)}.`,
     );

@@ -15,8 +15,8 @@ function connection(order: number): Connection {
     isClosed: false,
     notify: (message) => {
       if (message.type === 'granted') received.push(`granted ${message.session} ${message.sequence} ${message.fence}`);
-      else if (message.type === 'broken')
-        received.push(`broken ${message.session} ${message.fence} ${message.delayMs}`);
+      else if (message.type === 'revoked')
+        received.push(`revoked ${message.session} ${message.fence} ${message.delayMs}`);
       else received.push(`contended ${message.session} ${message.sequence}`);
     },
     sessionEnded: (session, cause) => received.push(`${session} ${cause}`),
@@ -57,12 +57,12 @@ test('a closed connection can neither attach nor detach a session, and only the 
   assert.deepEqual(owner.received, ['granted 7 3 9']);
   attachments.notify([{ type: 'released', session: 7, sequence: 2, fence: 8 }]);
   assert.deepEqual(owner.received, ['granted 7 3 9'], 'a client is not notified of its own release');
-  const broken = { type: 'broken', sequence: 3, fence: 9, delayMs: 5, author: null, reason: null } as const;
+  const revoked = { type: 'revoked', sequence: 3, fence: 9, delayMs: 5, author: null, reason: null } as const;
   attachments.notify([
-    { ...broken, session: 8 },
-    { ...broken, session: 7 },
+    { ...revoked, session: 8 },
+    { ...revoked, session: 7 },
   ]);
-  assert.deepEqual(owner.received.splice(1), ['broken 7 9 5']);
+  assert.deepEqual(owner.received.splice(1), ['revoked 7 9 5']);
   attachments.notify([{ type: 'sessionEnded', session: 7, cause: 'expired' }]);
   assert.deepEqual(owner.received, ['granted 7 3 9', '7 expired']);
   assert.equal(attachments.count, 0);

@@ -1,4 +1,4 @@
-import type { Broken, Contended, Granted, LeaseId, SessionEndCause } from '@conclave/protocol';
+import type { Contended, Granted, LeaseId, Revoked, SessionEndCause } from '@conclave/protocol';
 import type { Notification } from '@conclave/state-machine';
 
 /** The connection that receives a session's notifications. */
@@ -6,7 +6,7 @@ export interface SessionOwner {
   /** A newer connection has a larger number. */
   readonly order: number;
   readonly isClosed: boolean;
-  notify(message: Granted | Contended | Broken): void;
+  notify(message: Granted | Contended | Revoked): void;
   sessionEnded(session: LeaseId, cause: SessionEndCause): void;
 }
 
@@ -63,7 +63,7 @@ export class Attachments {
       switch (notification.type) {
         case 'granted':
         case 'contended':
-        case 'broken':
+        case 'revoked':
           attachment.owner.notify(notification);
           break;
         case 'sessionMoved':

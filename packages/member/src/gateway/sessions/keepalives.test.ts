@@ -198,7 +198,7 @@ test('a keepalive through any member reports a lost hold once the revocation is 
     assert.deepEqual(await call(100, refs), []);
     const [, b] = refs as [HoldRef, HoldRef];
     const name = { kind: 'lock', name: bytes('b') } as const;
-    await operator.call({ type: 'lockBreak', name, fence: b.fence, holder: null, now: true });
+    await operator.call({ type: 'lockRevoke', name, fence: b.fence, holder: null, now: true });
     const lost = await call(101, [...refs, { ...b, sequence: 99 }, { ...b, session: 999 }]);
     // On a busy machine the member may lag, and report the holds as unknown.
     if (lost !== null) assert.deepEqual(lost, [1, 3, 4]);

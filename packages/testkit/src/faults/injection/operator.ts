@@ -126,7 +126,7 @@ export class Operator {
       return table.members.flatMap(({ member: id, role: desiredRole }) => {
         const current = status.members.find((member) => member.id === id);
         if (desiredRole === 'removed' && current === undefined) return [];
-        return [{ id, desiredRole, currentRole: current?.standing ?? null }];
+        return [{ id, desiredRole, currentRole: current?.membership ?? null }];
       });
     } catch (error) {
       if (!ConclaveError.is(error)) throw error;
