@@ -61,10 +61,10 @@ export class ProtocolError extends Error {
 export const errorDescriptions: Readonly<Record<ErrorCode, string>> = {
   INVALID_ARGUMENT: 'The request is malformed or a value is out of range. The message names the field.',
   TOO_LARGE: 'The request or its effect exceeds a size limit.',
-  NOT_FOUND: 'The lease, session or member does not exist.',
+  NOT_FOUND: 'The lease, session, member, candidate or document does not exist.',
   COMPACTED: 'The requested revision has been compacted.',
   FUTURE_REVISION: 'The requested revision has not been written yet.',
-  SESSION_EXPIRED: 'The session has ended, so this attempt was not applied.',
+  SESSION_EXPIRED: 'The session has ended, so this attempt was not applied. An earlier one may have been.',
   STALE_SEQUENCE: 'The client has already acknowledged the response to this request.',
   RESPONSE_FORGOTTEN: 'The request was applied earlier, but its response was too large to cache.',
   LIMIT_EXCEEDED: 'A quota is used up, such as the number of sessions or lock waiters.',

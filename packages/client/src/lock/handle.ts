@@ -203,6 +203,7 @@ export class SingleLockHandle extends LockHandle implements SingleLock {
     this.assertHeld();
     const { mode, wait } = conversion;
     const label = `${mode} lock ${this.name}`;
+    const deadline = toDeadline(this.core.environment, options, wait ? Number.POSITIVE_INFINITY : undefined);
     if (this.hold.isConverting) {
       throw new ConclaveError('INVALID_ARGUMENT', `${label}: another upgrade or downgrade is in progress`);
     }
@@ -210,7 +211,6 @@ export class SingleLockHandle extends LockHandle implements SingleLock {
     if (mode === this.#mode) return true;
     // The cluster may admit other holders before the response to a downgrade arrives.
     this.#mode = 'shared';
-    const deadline = toDeadline(this.core.environment, options, wait ? Number.POSITIVE_INFINITY : undefined);
     const isConverted = await convertLock(this.core, this.hold, conversion, { label, deadline });
     if (isConverted) this.#mode = mode;
     return isConverted;

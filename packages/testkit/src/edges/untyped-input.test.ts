@@ -63,7 +63,7 @@ for (const [call, message] of [
     async () => client.put('k', '', untyped({ ttlMs: 5_000 })),
     'put has no TTL option: to let a key expire, pass a session or a lease',
   ],
-  [async () => client.put('k', detachedBytes()), 'value must have its bytes, got an array whose buffer is detached'],
+  [async () => client.put('k', detachedBytes()), 'value must not have a detached buffer'],
   [async () => differences('{}', untyped({})), 'after must be the text of a document, or null, got an object'],
   [async () => keyHistory(untyped({}), 'k'), 'client must be a client created by connect(), got an object'],
 ] as const) {

@@ -19,6 +19,16 @@ test('no file exceeds the line limit', () => {
   assert.deepEqual(long, []);
 });
 
+// The formatter wraps code, but not comments.
+test('comments end by column 120', () => {
+  const overlong = files.flatMap(({ path, text }) =>
+    text
+      .split('\n')
+      .flatMap((line, i) => (line.length > 120 && /^\s*(\/\/|\/?\*)/.test(line) ? [`${path}:${i + 1}`] : [])),
+  );
+  assert.deepEqual(overlong, []);
+});
+
 test('no file or folder has a generic name such as utils', () => {
   const empty = /\/(utils?|helpers?|common|misc|managers?|stuff)(\.|\/)/;
   assert.deepEqual(
