@@ -45,7 +45,7 @@ export const CommandHeader = struct({
   identity: Identity,
   author,
   reason,
-  /** The client to charge. `null` for the leader's commands, and for a session's, which are charged to its opener. */
+  /** The client whose quota is charged. `null` for the leader's commands and for sessions, which store their client. */
   client: nullable(ClientAddress),
 }).reserve(1); // For the revision of the access rules.
 

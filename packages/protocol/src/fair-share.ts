@@ -58,7 +58,7 @@ export class FairShare {
   }
 }
 
-/** Returns how many of `limit` slots one holder may have when `taken` of them are taken. */
+/** Returns how many slots one client may hold when `taken` of `limit` slots are in use. */
 function fairShare(limit: number, taken: number): number {
   const free = Math.max(0, limit - taken);
   return (2 * free * free) / limit;

@@ -37,7 +37,7 @@ function encodeMessage<T>(schema: Schema<T>, message: T, maxFrameBytes: number):
   return copyToSlab(view);
 }
 
-/** Builds a frame from encoded messages. The caller must keep their size plus 3 bytes within the frame limit. */
+/** Builds a frame from encoded messages. The messages plus a 3-byte header must fit within the frame limit. */
 export function joinFrame(messages: readonly Uint8Array[]): Uint8Array {
   const count = messages.length;
   if (count > wireLimits.maxFrameMessages) {
@@ -85,7 +85,7 @@ function encodeFrame<T>(schema: Schema<T>, messages: T, maxFrameBytes: number): 
 export class ClientFrameReader {
   /** Number of messages in the frame. */
   readonly length: number;
-  /** Small frames and frames of plain requests are cheap, so they are decoded at once. */
+  /** Small frames and frames of plain requests are cheap, so they are decoded eagerly. */
   readonly #source: readonly ClientMessage[] | Reader;
   #index = 0;
 

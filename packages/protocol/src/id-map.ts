@@ -10,7 +10,7 @@ const hashMultiplier = 0x9e37_79b1;
  *
  * Under constant insertion and deletion, V8 keeps rehashing a `Map` into a new backing table, and each old table points
  * to the next. Once one of them is promoted to the old generation, that chain keeps deleted entries alive until the
- * next major GC. This affected a third of all that a client allocated for reads. `IdMap` keeps no reference to a
+ * next major GC. In a read workload, this retained a third of a client's allocations. `IdMap` keeps no reference to a
  * deleted entry.
  */
 export class IdMap<T> {
@@ -52,9 +52,9 @@ export class IdMap<T> {
 
   /** Returns a copy of the entries, sorted by ID. Too slow for hot paths. */
   entries(): readonly (readonly [id: number, value: T])[] {
-    const all: (readonly [number, T])[] = [];
-    for (const [slot, id] of this.#ids.entries()) if (id !== 0) all.push([id, this.#values[slot] as T]);
-    return all.toSorted(([a], [b]) => a - b);
+    const entries: (readonly [number, T])[] = [];
+    for (const [slot, id] of this.#ids.entries()) if (id !== 0) entries.push([id, this.#values[slot] as T]);
+    return entries.toSorted(([a], [b]) => a - b);
   }
 
   /** Returns a copy of the values, sorted by ID. */
@@ -92,11 +92,11 @@ export class IdMap<T> {
   }
 
   #resize(slots: number): void {
-    const all = this.entries();
+    const entries = this.entries();
     this.#ids = Array.from({ length: slots }, () => 0);
     this.#values = this.#ids.map(() => undefined);
     this.#shift = Math.clz32(slots - 1);
     this.#size = 0;
-    for (const [id, value] of all) this.set(id, value);
+    for (const [id, value] of entries) this.set(id, value);
   }
 }

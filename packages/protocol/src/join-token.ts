@@ -10,7 +10,7 @@ export interface JoinToken {
   /** Client URL of the new member. */
   readonly clientUrl: string;
   readonly peerUrl: string;
-  /** The members when the token was created. Some must still have these addresses when it is first used. */
+  /** The members at the time the token was created. The new member contacts these addresses when it first starts. */
   readonly members: readonly { readonly id: number; readonly clientUrl: string; readonly peerUrl: string }[];
 }
 
@@ -24,9 +24,9 @@ const maxTokenLength = 65_536;
 
 /** Encodes the token as a JSON array in base64url. */
 export function encodeJoinToken({ clientUrl, clusterId, member, members, peerUrl, secret }: JoinToken): string {
-  const others = members.map((peer) => [peer.id, peer.clientUrl, peer.peerUrl]);
-  const all = [version, clusterId, member, toBase64url(String.fromCharCode(...secret)), clientUrl, peerUrl, others];
-  return toBase64url(escapeNonAscii(JSON.stringify(all)));
+  const peers = members.map((peer) => [peer.id, peer.clientUrl, peer.peerUrl]);
+  const fields = [version, clusterId, member, toBase64url(String.fromCharCode(...secret)), clientUrl, peerUrl, peers];
+  return toBase64url(escapeNonAscii(JSON.stringify(fields)));
 }
 
 /** Throws INVALID_ARGUMENT. */
@@ -35,10 +35,10 @@ export function decodeJoinToken(token: string): JoinToken {
   const [tokenVersion, clusterId, member, secret, clientUrl, peerUrl, members] = fields;
   if (tokenVersion !== version) throw invalidToken(`unsupported version ${String(tokenVersion)}, expected ${version}`);
   const bytes = parseSecret(secret);
-  const others = Array.isArray(members) ? members.map(parseMember) : [];
+  const peers = Array.isArray(members) ? members.map(parseMember) : [];
   const isValid = typeof clusterId === 'string' && isId(member) && isUrl(clientUrl) && isUrl(peerUrl);
-  if (!isValid || bytes.length !== joinSecretBytes || others.length === 0) throw malformedToken();
-  return { clusterId, member, secret: bytes, clientUrl, peerUrl, members: others };
+  if (!isValid || bytes.length !== joinSecretBytes || peers.length === 0) throw malformedToken();
+  return { clusterId, member, secret: bytes, clientUrl, peerUrl, members: peers };
 }
 
 function parse(token: string): unknown[] {

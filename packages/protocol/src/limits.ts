@@ -10,7 +10,7 @@ export const limits = {
   /** Operations in `then` and `else` together. */
   maxTxnOperations: 1_024,
   maxTxnCompares: 1_024,
-  /** Keys and holds that one log entry may change. This also bounds what can be attached to one lease. */
+  /** Keys and locks that one log entry may change. This also bounds what can be attached to one lease. */
   maxChangesPerEntry: 10_000,
   /** Entries that a mutation may return. Every member reads them while applying, which blocks the log. */
   maxReadsPerEntry: 1_000,
@@ -38,9 +38,9 @@ export const limits = {
   /** Length of `heldLocks`. */
   maxHeldLocks: 64,
   maxPermits: 1_000_000,
-  /** Ended holds remembered per lock. */
+  /** Ended holds retained per lock. */
   maxPastHolds: 8,
-  /** Locks whose ended holds are remembered. */
+  /** Locks whose ended holds are retained. */
   maxPastLocks: 2_048,
   /** Holders and waiters of one lock. */
   maxLockQueue: 10_000,
@@ -56,12 +56,12 @@ export const limits = {
   maxSessionsPerAttach: 256,
   maxIdempotencyKeyBytes: 128,
   maxIdempotencyKeys: 100_000,
-  /** Additional keys for operations that free resources, such as a release or a compaction. */
+  /** Additional idempotency keys for operator commands, such as a revocation or a compaction. */
   reservedIdempotencyKeys: 1_024,
   idempotencyTtlMs: 600_000,
   maxVoters: 9,
   maxLearners: 32,
-  /** Removed members whose names and addresses are remembered. */
+  /** Removed members whose names and addresses are retained. */
   maxRemovedMembers: 64,
   maxMemberNameBytes: 128,
   maxMemberUrlBytes: 512,

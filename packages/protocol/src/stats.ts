@@ -147,7 +147,7 @@ export const MemberDetails = struct({
   runtime: shortString,
   startedMs: wallTimeMs,
   connections: count,
-  /** A selection: slow clients first, then those with the most watches and sessions. */
+  /** A subset of the clients: slow ones first, then those with the most watches and sessions. */
   clients: list<ClientDetails>(ClientDetails, statsLimits.maxClientDetails),
   alarms,
 });

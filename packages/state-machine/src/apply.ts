@@ -239,14 +239,14 @@ export function commitRevision(state: State, context: ApplyContext): RevisionEve
     },
     changes,
   };
-  countLongRetentionChanges(state, changes);
+  countExtendedRetentionChanges(state, changes);
   counters.lastChange = context.revision;
   state.pinned.push(pinned);
   return pinnedEvents(state.values, pinned, counters.compacted);
 }
 
-/** Counts changes to long-retention keys toward the `extendedChanges` limit. */
-function countLongRetentionChanges({ tracker, retention }: State, changes: readonly PinnedChange[]): void {
+/** Counts changes to extended-retention keys toward the `extendedChanges` limit. */
+function countExtendedRetentionChanges({ tracker, retention }: State, changes: readonly PinnedChange[]): void {
   if (retention.prefixes.length === 0) return;
   const counted = changes.filter(({ node }) => hasExtendedRetention(retention, node.key)).length;
   if (counted === 0) return;

@@ -71,10 +71,10 @@ export class Shares {
 /** Placeholder for commands without a client. Members always set the client on commands that use a quota. */
 export const unknownClient: ClientAddress = { host: '', port: 0 };
 
-/** Throws LIMIT_EXCEEDED if the client has used up its share. `what` is a plural noun for the error message. */
-export function checkShare(share: ConnectionShare, client: ClientAddress, what: string): void {
+/** Throws LIMIT_EXCEEDED if the client has used up its share. `resource` is a plural noun for the error message. */
+export function checkShare(share: ConnectionShare, client: ClientAddress, resource: string): void {
   if (share.hasRoom(client)) return;
   const { limit } = share;
-  const message = `client ${client.host} has used up its share of the ${limit} ${what}`;
+  const message = `client ${client.host} has used up its share of the ${limit} ${resource}`;
   throw new ProtocolError('LIMIT_EXCEEDED', message, 'not-applied', { limit });
 }

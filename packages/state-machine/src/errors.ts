@@ -16,12 +16,12 @@ export function toProtocolError(response: ErrorResponse): ProtocolError {
   return fromErrorBody(response);
 }
 
-export function limitExceeded(what: string, limit: number): ProtocolError {
-  return new ProtocolError('LIMIT_EXCEEDED', `${what}; the limit is ${limit}`, 'not-applied', { limit });
+export function limitExceeded(problem: string, limit: number): ProtocolError {
+  return new ProtocolError('LIMIT_EXCEEDED', `${problem}; the limit is ${limit}`, 'not-applied', { limit });
 }
 
-export function tooLarge(what: string, limit: number): ProtocolError {
-  return new ProtocolError('TOO_LARGE', `the command ${what}; the limit is ${limit}`, 'not-applied', { limit });
+export function tooLarge(problem: string, limit: number): ProtocolError {
+  return new ProtocolError('TOO_LARGE', `the command ${problem}; the limit is ${limit}`, 'not-applied', { limit });
 }
 
 /** The entry was written by a later version of Conclave. The member must stop: skipping it would fork the state. */

@@ -119,9 +119,9 @@ export function memberUpdate(state: State, context: ApplyContext, operation: Mem
 
 export function memberRole(state: State, context: ApplyContext, { member, role }: MemberRoleChange): MemberRoleResult {
   checkSeeded(state);
-  const known = state.members.get(member);
+  const existing = state.members.get(member);
   // Removal is idempotent.
-  if (role === 'removed' && (known?.role === 'removed' || wasEvicted(state, member, known))) {
+  if (role === 'removed' && (existing?.role === 'removed' || wasEvicted(state, member, existing))) {
     return { type: 'memberRole', changed: false };
   }
   const record = requireMember(state, member);
@@ -176,8 +176,8 @@ function evictRemovedMembers(state: State): void {
   }
 }
 
-function wasEvicted(state: State, member: number, known: MemberRecord | undefined): boolean {
-  return known === undefined && member < state.cluster.nextMember;
+function wasEvicted(state: State, member: number, existing: MemberRecord | undefined): boolean {
+  return existing === undefined && member < state.cluster.nextMember;
 }
 
 function requireMember(state: State, member: number): MemberRecord {
@@ -198,20 +198,21 @@ function checkRoleLimit(state: State, role: 'voter' | 'learner'): void {
   if (countRole(state, role) >= max) throw limitExceeded(`the cluster already has the maximum number of ${role}s`, max);
 }
 
-function checkAddresses(state: State, own: MemberRecord | null, clientUrl: string, peerUrl: string): void {
+function checkAddresses(state: State, ignoredMember: MemberRecord | null, clientUrl: string, peerUrl: string): void {
   for (const { clientUrl: client, id, peerUrl: peer, role } of state.members.values()) {
-    if (role === 'removed' || id === own?.id) continue;
-    const taken = [clientUrl, peerUrl].find((url) => url === client || url === peer);
-    if (taken !== undefined) throw new ProtocolError('INVALID_ARGUMENT', `${taken} is the address of member ${id}`);
+    if (role === 'removed' || id === ignoredMember?.id) continue;
+    const duplicateUrl = [clientUrl, peerUrl].find((url) => url === client || url === peer);
+    if (duplicateUrl !== undefined)
+      throw new ProtocolError('INVALID_ARGUMENT', `${duplicateUrl} is the address of member ${id}`);
   }
   if (clientUrl !== peerUrl) return;
   throw new ProtocolError('INVALID_ARGUMENT', `the client URL and peer URL must differ, got ${clientUrl} for both`);
 }
 
 function countRole(state: State, wanted: Role): number {
-  let found = 0;
-  for (const { role } of state.members.values()) if (role === wanted) found += 1;
-  return found;
+  let count = 0;
+  for (const { role } of state.members.values()) if (role === wanted) count += 1;
+  return count;
 }
 
 function withoutNulls({ clientUrl, name, peerUrl }: MemberUpdate): {

@@ -51,9 +51,10 @@ export function oldestRead({ counters }: State, query: Query | Txn): Revision {
 export function createCompactionCheck({ counters, retention }: State, oldest: Revision): () => boolean {
   const { compacted } = counters;
   const { extendedFrom, prefixes } = retention;
-  const passed = (floor: Revision, before: Revision): boolean => floor !== before && floor > oldest;
+  const hasPassedOldest = (floor: Revision, initialFloor: Revision): boolean =>
+    floor !== initialFloor && floor > oldest;
   return () =>
-    passed(counters.compacted, compacted) ||
-    passed(retention.extendedFrom, extendedFrom) ||
+    hasPassedOldest(counters.compacted, compacted) ||
+    hasPassedOldest(retention.extendedFrom, extendedFrom) ||
     retention.prefixes !== prefixes;
 }

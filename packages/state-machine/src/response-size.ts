@@ -46,15 +46,15 @@ function sumResponseBytes(state: State, steps: readonly Operation[]): number {
 }
 
 function toRangeQuery(range: Range['range']): Range {
-  const all = { limit: 0, order: 'ascending', keysOnly: false, countOnly: false, modifiedSince: null } as const;
-  return { type: 'range', range, revision: null, ...all };
+  const defaults = { limit: 0, order: 'ascending', keysOnly: false, countOnly: false, modifiedSince: null } as const;
+  return { type: 'range', range, revision: null, ...defaults };
 }
 
 function rangeBytes({ counters, keys }: State, { countOnly, keysOnly, limit, order, range, revision }: Range): number {
-  const at = revision ?? counters.revision;
+  const readRevision = revision ?? counters.revision;
   let bytes = overheadBytes;
   const add = (node: KeyNode): void => {
-    bytes += overheadBytes + node.key.length + (keysOnly ? 0 : (versionAt(node, at)?.valueBytes ?? 0));
+    bytes += overheadBytes + node.key.length + (keysOnly ? 0 : (versionAt(node, readRevision)?.valueBytes ?? 0));
   };
   if (range.end === null) {
     const node = keys.get(toLatin1(range.key));
@@ -62,14 +62,14 @@ function rangeBytes({ counters, keys }: State, { countOnly, keysOnly, limit, ord
     return bytes;
   }
   // At an old revision, even a count may need a scan.
-  if (at < counters.revision) return limits.maxRangeBytes;
+  if (readRevision < counters.revision) return limits.maxRangeBytes;
   if (countOnly) return countBytes;
   const span = spanOf(range);
-  let left = limit === 0 || limit > maxEntries ? keys.count(span) : limit;
-  if (left > maxEntries) return limits.maxRangeBytes;
+  let entriesLeft = limit === 0 || limit > maxEntries ? keys.count(span) : limit;
+  if (entriesLeft > maxEntries) return limits.maxRangeBytes;
   const visit = (node: KeyNode): boolean => {
     add(node);
-    return --left > 0;
+    return --entriesLeft > 0;
   };
   if (order === 'ascending') keys.forEach(span, visit, true);
   else keys.forEachDescending(span, visit, true);

@@ -61,7 +61,7 @@ export interface LeaseDeadline {
   readonly remainingMs: number | null;
 }
 
-/** The timers that a new leader must start. Each runs in full, unless a lease has a checkpointed `remainingMs`. */
+/** The timers that a new leader must start. Each gets its full duration, unless a lease has a `remainingMs`. */
 export interface Deadlines {
   readonly leases: readonly LeaseDeadline[];
   readonly delays: readonly { readonly session: LeaseId; readonly sequence: number; readonly delayMs: number }[];
@@ -83,7 +83,7 @@ export class StateMachine {
   #state: State;
   readonly #writer: RecordWriter = new RecordWriter();
   #applied: AppliedPosition;
-  /** Encoded for a digest, and not yet part of a checkpoint. */
+  /** Changes that `digest` has already encoded and that the next checkpoint must include. */
   #encoded: Change[] = [];
   #failed = false;
 
@@ -212,7 +212,7 @@ export class StateMachine {
 
   /** Incremental `history`, since one revision may have 10,000 changes. Entries may be applied between steps. */
   *historyInSteps(from: Revision, maxBytes: number): Steps<HistoryPage> {
-    // Events read their previous entries later, which any compaction may remove.
+    // Restart after any compaction, because it may remove the previous entries that events read lazily.
     return yield* this.#inSteps(
       (state) => historyPageInSteps(state, from, maxBytes),
       () => 0,

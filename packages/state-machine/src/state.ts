@@ -22,7 +22,7 @@ export interface State {
   readonly timeline: Timeline;
   readonly sweepCursor: SweepCursor;
   readonly retention: RetentionRecord;
-  /** Changes to long-retention keys that the sweep moved out of `timeline`. */
+  /** Changes to extended-retention keys that the sweep moved out of `timeline`. */
   readonly extendedTimeline: Timeline;
   readonly extendedCursor: SweepCursor;
   readonly pinned: PinnedHistory;

@@ -98,7 +98,7 @@ function findDelayedHolds(model: Model, name: LockName, fence: number, holder: L
     );
 }
 
-/** Queues are left first, so that nothing is granted to the session that ends. */
+/** Cancels waiters first, so that the ending session is not granted a lock. */
 export function endRequests(model: Model, { id, ttlMs }: ModelLease, cause: 'closed' | 'revoked' | 'expired'): void {
   model.requests = model.requests.filter((request) => request.session !== id || request.fence > 0);
   for (const request of model.requests) if (request.session === id) request.upgrading = false;

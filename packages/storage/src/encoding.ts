@@ -8,28 +8,28 @@ const wordSize = 2 ** 32;
 /** Writes consecutive fields into a buffer of known size. Throws on overflow. */
 export class FieldWriter {
   readonly buffer: Buffer;
-  #at = 0;
+  #offset = 0;
 
   constructor(bytes: number) {
     this.buffer = Buffer.allocUnsafe(bytes);
   }
 
   get offset(): number {
-    return this.#at;
+    return this.#offset;
   }
 
   u8(value: number): this {
-    this.#at = this.buffer.writeUInt8(value, this.#at);
+    this.#offset = this.buffer.writeUInt8(value, this.#offset);
     return this;
   }
 
   u16(value: number): this {
-    this.#at = this.buffer.writeUInt16BE(value, this.#at);
+    this.#offset = this.buffer.writeUInt16BE(value, this.#offset);
     return this;
   }
 
   u32(value: number): this {
-    this.#at = this.buffer.writeUInt32BE(value, this.#at);
+    this.#offset = this.buffer.writeUInt32BE(value, this.#offset);
     return this;
   }
 
@@ -40,8 +40,8 @@ export class FieldWriter {
   }
 
   bytes(value: Uint8Array): this {
-    this.buffer.set(value, this.#at);
-    this.#at += value.length;
+    this.buffer.set(value, this.#offset);
+    this.#offset += value.length;
     return this;
   }
 }
@@ -49,19 +49,19 @@ export class FieldWriter {
 /** Reads consecutive fields. Throws a RangeError if the data ends early, which decoders treat as corruption. */
 export class FieldReader {
   readonly #buffer: Buffer;
-  #at: number;
+  #offset: number;
 
-  constructor(bytes: Uint8Array, at = 0) {
+  constructor(bytes: Uint8Array, offset = 0) {
     this.#buffer = asBuffer(bytes);
-    this.#at = at;
+    this.#offset = offset;
   }
 
   get offset(): number {
-    return this.#at;
+    return this.#offset;
   }
 
   get left(): number {
-    return this.#buffer.length - this.#at;
+    return this.#buffer.length - this.#offset;
   }
 
   u8(): number {
@@ -77,23 +77,23 @@ export class FieldReader {
   }
 
   u64(): number {
-    const at = this.#advance(8);
-    const value = this.#buffer.readUInt32BE(at) * wordSize + this.#buffer.readUInt32BE(at + 4);
+    const offset = this.#advance(8);
+    const value = this.#buffer.readUInt32BE(offset) * wordSize + this.#buffer.readUInt32BE(offset + 4);
     if (!Number.isSafeInteger(value)) throw new RangeError('a u64 exceeds the safe integer range');
     return value;
   }
 
   /** Returns a view, not a copy. */
   bytes(length: number): Buffer {
-    const at = this.#advance(length);
-    return this.#buffer.subarray(at, at + length);
+    const offset = this.#advance(length);
+    return this.#buffer.subarray(offset, offset + length);
   }
 
   #advance(length: number): number {
-    const at = this.#at;
-    if (length > this.#buffer.length - at) throw new RangeError('a field extends past the end of the data');
-    this.#at = at + length;
-    return at;
+    const offset = this.#offset;
+    if (length > this.#buffer.length - offset) throw new RangeError('a field extends past the end of the data');
+    this.#offset = offset + length;
+    return offset;
   }
 }
 
@@ -103,17 +103,17 @@ export function asBuffer(bytes: Uint8Array): Buffer {
 }
 
 /** Cached because every log batch encodes the store UUIDs of this member and its peers. */
-const parsed = new Map<string, Buffer>();
-const maxParsed = 64;
+const uuidCache = new Map<string, Buffer>();
+const maxCachedUuids = 64;
 
 /** Returns the 16 bytes of a UUID. The buffer is shared and must not be modified. */
 export function uuidBytes(uuid: string): Buffer {
-  const known = parsed.get(uuid);
-  if (known !== undefined) return known;
+  const cached = uuidCache.get(uuid);
+  if (cached !== undefined) return cached;
   const bytes = Buffer.from(uuid.replaceAll('-', ''), 'hex');
   if (bytes.length !== 16) throw new RangeError(`${JSON.stringify(uuid)} is not a uuid`);
-  if (parsed.size >= maxParsed) parsed.clear();
-  parsed.set(uuid, bytes);
+  if (uuidCache.size >= maxCachedUuids) uuidCache.clear();
+  uuidCache.set(uuid, bytes);
   return bytes;
 }
 
@@ -127,12 +127,12 @@ export function formatUuid(bytes: Buffer): string {
 const leaseReadsFlag = 1;
 
 export function configurationBytes(configuration: Configuration): number {
-  return lists(configuration).reduce((sum, list) => sum + 2 + 4 * list.length, 1);
+  return memberLists(configuration).reduce((sum, list) => sum + 2 + 4 * list.length, 1);
 }
 
 export function writeConfiguration(writer: FieldWriter, configuration: Configuration): void {
   writer.u8(configuration.leaseReads ? leaseReadsFlag : 0);
-  for (const list of lists(configuration)) {
+  for (const list of memberLists(configuration)) {
     assertUse(list.length <= maxMembers, `configuration has ${list.length} members, limit is ${maxMembers}`);
     writer.u16(list.length);
     for (const member of list) writer.u32(member);
@@ -151,7 +151,7 @@ function readMembers(reader: FieldReader): MemberId[] {
   return Array.from({ length: reader.u16() }, () => reader.u32() as MemberId);
 }
 
-function lists(configuration: Configuration): readonly (readonly MemberId[])[] {
+function memberLists(configuration: Configuration): readonly (readonly MemberId[])[] {
   const { voters, votersOutgoing, learners, learnersNext } = configuration;
   return [voters, votersOutgoing, learners, learnersNext];
 }

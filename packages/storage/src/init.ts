@@ -84,16 +84,16 @@ export async function initStorage(options: InitOptions): Promise<void> {
 
 /** Clears the leftovers of an interrupted attempt. Rejects if the directory contains anything else. */
 async function prepareDirectory(layout: Layout, isRestore: boolean): Promise<void> {
-  const found = await classifyDirectory(layout);
-  switch (found.kind) {
+  const status = await classifyDirectory(layout);
+  switch (status.kind) {
     case 'initialized':
       throw new StorageError('already-initialized', `${layout.directory} already belongs to a member`);
     case 'no-member-file':
-      throw new StorageError('corrupt', `${layout.directory} holds ${found.found.join(', ')} but no member.json`);
+      throw new StorageError('corrupt', `${layout.directory} holds ${status.found.join(', ')} but no member.json`);
     case 'foreign':
       throw new StorageError(
         'foreign-directory',
-        `${layout.directory} contains unrelated files: ${summarizeNames(found.found)}`,
+        `${layout.directory} contains unrelated files: ${summarizeNames(status.found)}`,
       );
     case 'half-restored':
       if (!isRestore) throw new StorageError('half-restored', `The restore of ${layout.directory} was interrupted`);
@@ -109,11 +109,11 @@ async function prepareDirectory(layout: Layout, isRestore: boolean): Promise<voi
   await chmod(layout.directory, directoryMode);
 }
 
-const maxNamed = 5;
+const maxListedNames = 5;
 
 function summarizeNames(names: readonly string[]): string {
-  const more = names.length - maxNamed;
-  return names.slice(0, maxNamed).join(', ') + (more > 0 ? ` and ${more} more` : '');
+  const omitted = names.length - maxListedNames;
+  return names.slice(0, maxListedNames).join(', ') + (omitted > 0 ? ` and ${omitted} more` : '');
 }
 
 /** Deletes an unfinished initialization. Rejects with `locked` if another process is still working on it. */

@@ -52,9 +52,9 @@ const openSlackBytes = 8 * 1024 * 1024;
 export async function openStorage(options: OpenOptions): Promise<Storage> {
   assertIdentity(options);
   const layout = layoutOf(resolve(options.directory));
-  const what = `Opening ${layout.directory} failed`;
+  const errorPrefix = `Opening ${layout.directory} failed`;
   const { member, quarantine } = await identify(layout, options).catch((error: unknown) => {
-    throw asStorageError(error, what);
+    throw asStorageError(error, errorPrefix);
   });
   const release = await lockDirectory(layout.directory);
   const opened: { close(): Promise<void> }[] = [];
@@ -64,7 +64,7 @@ export async function openStorage(options: OpenOptions): Promise<Storage> {
   } catch (error) {
     for (const part of opened.toReversed()) await part.close();
     release();
-    throw asStorageError(error, what);
+    throw asStorageError(error, errorPrefix);
   }
 }
 
@@ -159,8 +159,8 @@ async function identify(
 }
 
 async function readMember(layout: Layout): Promise<StoreIdentity> {
-  const found = await classifyDirectory(layout);
-  switch (found.kind) {
+  const status = await classifyDirectory(layout);
+  switch (status.kind) {
     case 'absent':
       throw new StorageError('not-initialized', `There is no directory ${layout.directory}`);
     case 'empty':
@@ -171,7 +171,7 @@ async function readMember(layout: Layout): Promise<StoreIdentity> {
     case 'half-restored':
       throw new StorageError('half-restored', `The restore of ${layout.directory} was interrupted`);
     case 'no-member-file':
-      throw new StorageError('corrupt', `${layout.directory} holds ${found.found.join(', ')} but no member.json`);
+      throw new StorageError('corrupt', `${layout.directory} holds ${status.found.join(', ')} but no member.json`);
     case 'initialized':
       break;
   }
@@ -186,7 +186,7 @@ async function inspectLog(
   notes: string[],
 ): Promise<Inspection> {
   await chmod(layout.directory, directoryMode);
-  // Check the lock first, so that a directory in use is never reported as damaged. The log is always opened first.
+  // Check the lock first, so that a directory in use is never reported as corrupt. The log is always opened first.
   await assertUnlocked(layout.log);
   const inspection = await verifyLevel(layout.log, uuidBytes(member.storeUuid));
   noteTornBatch(notes, inspection);

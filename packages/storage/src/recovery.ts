@@ -14,16 +14,16 @@ type LogSummary = Pick<LogMeta, 'base' | 'tail' | 'hardState' | 'acknowledged' |
 /** Throws `wrong-member` unless a part of the directory has the identity in member.json. */
 export function assertSameOwner(
   part: string,
-  found: Identity & { readonly storeUuid: string },
+  owner: Identity & { readonly storeUuid: string },
   member: StoreIdentity,
 ): void {
-  if (!sameIdentity(found, member)) {
+  if (!sameIdentity(owner, member)) {
     throw new StorageError(
       'wrong-member',
-      `The ${part} belongs to ${describeIdentity(found)}, but the directory belongs to ${describeIdentity(member)}`,
+      `The ${part} belongs to ${describeIdentity(owner)}, but the directory belongs to ${describeIdentity(member)}`,
     );
   }
-  assertSameStore(part, found.storeUuid, member);
+  assertSameStore(part, owner.storeUuid, member);
 }
 
 function assertSameStore(part: string, storeUuid: string, member: StoreIdentity): void {

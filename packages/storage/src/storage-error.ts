@@ -19,7 +19,7 @@ export type StorageErrorCode =
   | 'misuse';
 
 /** Advice for the operator, appended to each message. The codes are public and listed in docs/durability.md. */
-const nextStep: Readonly<Record<StorageErrorCode, string>> = {
+const adviceByCode: Readonly<Record<StorageErrorCode, string>> = {
   'not-initialized': 'Check the path, or initialize the directory. Nothing was changed.',
   'already-initialized': 'Start the member on it, or move the directory away to start over.',
   'foreign-directory': "Use an empty directory or this member's own data directory.",
@@ -56,10 +56,10 @@ export class StorageError extends Error {
   readonly action: string;
 
   constructor(code: StorageErrorCode, found: string, options?: { readonly cause?: unknown }) {
-    super(`${found}. ${nextStep[code]}`, options);
+    super(`${found}. ${adviceByCode[code]}`, options);
     this.code = code;
     this.found = found;
-    this.action = nextStep[code];
+    this.action = adviceByCode[code];
   }
 }
 
@@ -100,21 +100,21 @@ export class Poison {
   }
 
   /** Runs a write, and poisons the store if it fails. */
-  async guard<T>(what: string, write: () => Promise<T>): Promise<T> {
+  async guard<T>(target: string, write: () => Promise<T>): Promise<T> {
     this.check();
     try {
       return await write();
     } catch (error) {
-      this.#error ??= writeError(what, error);
+      this.#error ??= writeError(target, error);
       throw this.#error;
     }
   }
 }
 
-function writeError(what: string, cause: unknown): StorageError {
+function writeError(target: string, cause: unknown): StorageError {
   if (cause instanceof StorageError) return cause;
   const text = causeMessage(cause);
-  return new StorageError(isOutOfSpace(text) ? 'no-space' : 'write-failed', `Writing ${what} failed: ${text}`, {
+  return new StorageError(isOutOfSpace(text) ? 'no-space' : 'write-failed', `Writing ${target} failed: ${text}`, {
     cause,
   });
 }
@@ -131,15 +131,15 @@ function isOutOfSpace(text: string): boolean {
 
 const closedCodes = ['LEVEL_DATABASE_NOT_OPEN', 'LEVEL_ITERATOR_NOT_OPEN', 'LEVEL_SNAPSHOT_NOT_OPEN'];
 
-/** Converts an error from LevelDB or the file system. `what` becomes the start of the message. */
-export function asStorageError(error: unknown, what: string): StorageError {
+/** Converts an error from LevelDB or the file system. The new message starts with `prefix`. */
+export function asStorageError(error: unknown, prefix: string): StorageError {
   if (error instanceof StorageError) return error;
   const reason = causeMessage(error);
-  const found = `${what}: ${reason}`;
+  const found = `${prefix}: ${reason}`;
   if (isOutOfSpace(reason)) return new StorageError('no-space', found, { cause: error });
-  const codes = [error, error instanceof Error ? error.cause : undefined];
-  // Damage to a table can also surface as an I/O error.
-  if (codes.some((each) => isErrno(each, 'LEVEL_CORRUPTION') || isErrno(each, 'LEVEL_IO_ERROR'))) {
+  const candidates = [error, error instanceof Error ? error.cause : undefined];
+  // Corruption in a table can also surface as an I/O error.
+  if (candidates.some((candidate) => isErrno(candidate, 'LEVEL_CORRUPTION') || isErrno(candidate, 'LEVEL_IO_ERROR'))) {
     return new StorageError('corrupt', found, { cause: error });
   }
   if (closedCodes.some((code) => isErrno(error, code))) {

@@ -133,7 +133,7 @@ export interface SnapshotExport {
   /**
    * Yields chunks on demand, starting with chunk `from` (default 0). A chunk number always gives the same bytes, so a
    * transfer can resume, but it cannot skip chunks that were never produced. Rejects with `closed` after `release`, and
-   * with `corrupt` on damaged data.
+   * with `corrupt` on corrupt data.
    */
   chunks(from?: number): AsyncIterable<Uint8Array>;
 
@@ -163,7 +163,7 @@ export interface SnapshotStaging {
   /**
    * Stores the next chunk. Calls must not overlap.
    *
-   * Rejects with `bad-chunk`, changing nothing, if the chunk is damaged, out of order or from another snapshot. A
+   * Rejects with `bad-chunk`, changing nothing, if the chunk is corrupt, out of order or from another snapshot. A
    * failed write aborts the staging, and so does reaching the low-space watermark (`no-space`).
    */
   write(chunk: Uint8Array): Promise<void>;

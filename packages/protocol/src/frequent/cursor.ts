@@ -7,7 +7,7 @@ const maxSafeHigh = 0x1f_ffff;
 const wordSize = 0x1_0000_0000;
 const noBytes = new Uint8Array(0);
 /** The one byte that starts no MessagePack value. */
-const unused = 0xc1;
+const invalidToken = 0xc1;
 
 /**
  * A MessagePack reader for the direct decoders.
@@ -17,15 +17,15 @@ const unused = 0xc1;
  */
 export class Cursor {
   #bytes: Uint8Array = noBytes;
-  #at = 0;
+  #offset = 0;
   #end = 0;
   #failed = true;
-  #text = '';
+  #cachedText = '';
 
   /** Starts reading `bytes` up to the offset `end`. */
   begin(bytes: Uint8Array, end: number): this {
     this.#bytes = asPlainBytes(bytes);
-    this.#at = 0;
+    this.#offset = 0;
     this.#end = Math.min(end, bytes.length);
     this.#failed = false;
     return this;
@@ -37,12 +37,12 @@ export class Cursor {
 
   /** Whether all bytes were read without a failure. */
   get isComplete(): boolean {
-    return !this.#failed && this.#at === this.#end;
+    return !this.#failed && this.#offset === this.#end;
   }
 
   /** Returns the unread bytes, including those after `end`. */
   rest(): Uint8Array {
-    return this.#bytes.subarray(this.#at);
+    return this.#bytes.subarray(this.#offset);
   }
 
   nil(): void {
@@ -96,15 +96,15 @@ export class Cursor {
       this.#failed = true;
       return null;
     }
-    const start = this.#at;
-    this.#at += length;
-    if (!this.#matchesCache(start, length)) this.#text = this.#ascii(start, length);
-    return this.#text;
+    const start = this.#offset;
+    this.#offset += length;
+    if (!this.#matchesCache(start, length)) this.#cachedText = this.#ascii(start, length);
+    return this.#cachedText;
   }
 
   #matchesCache(start: number, length: number): boolean {
-    if (this.#text.length !== length) return false;
-    for (let i = 0; i < length; i++) if (this.#text.charCodeAt(i) !== this.#bytes[start + i]) return false;
+    if (this.#cachedText.length !== length) return false;
+    for (let i = 0; i < length; i++) if (this.#cachedText.charCodeAt(i) !== this.#bytes[start + i]) return false;
     return true;
   }
 
@@ -126,9 +126,9 @@ export class Cursor {
       this.#failed = true;
       return noBytes;
     }
-    const start = this.#at;
-    this.#at += length;
-    return this.#bytes.subarray(start, this.#at);
+    const start = this.#offset;
+    this.#offset += length;
+    return this.#bytes.subarray(start, this.#offset);
   }
 
   #integer(token: number, min: number, max: number): number {
@@ -163,23 +163,23 @@ export class Cursor {
       return 0;
     }
     const bytes = this.#bytes;
-    let at = this.#at;
-    let value = bytes[at++]!;
-    for (let left = width - 1; left > 0; left--) value = value * 0x100 + bytes[at++]!;
-    this.#at = at;
+    let offset = this.#offset;
+    let value = bytes[offset++]!;
+    for (let left = width - 1; left > 0; left--) value = value * 0x100 + bytes[offset++]!;
+    this.#offset = offset;
     return value;
   }
 
   #has(length: number): boolean {
-    return length <= this.#end - this.#at;
+    return length <= this.#end - this.#offset;
   }
 
   #token(): number {
-    if (this.#at >= this.#end) {
+    if (this.#offset >= this.#end) {
       this.#failed = true;
-      return unused;
+      return invalidToken;
     }
-    return this.#bytes[this.#at++]!;
+    return this.#bytes[this.#offset++]!;
   }
 }
 

@@ -38,7 +38,7 @@ export const Mutate = variant('mutate', 2, {
   identity: Identity,
   /** An audit note, stored with the revision. */
   reason,
-  /** Time left when sent. If the mutation cannot be proposed within it, it fails with `DEADLINE_EXCEEDED`. */
+  /** Remaining timeout at send time. A mutation that is not proposed in time fails with `DEADLINE_EXCEEDED`. */
   deadlineMs,
   operation: encodedOperation,
 }).reserve(2); // For the principal and the revision of the access rules.
@@ -57,7 +57,7 @@ export const QueryRequest = variant('query', 3, {
   consistency: Consistency,
   /** The member waits until it has applied this revision. Pass the highest one seen to get monotonic reads. */
   minRevision: Revision,
-  /** Time left when sent. */
+  /** Remaining timeout at send time. */
   deadlineMs,
   operation: encodedOperation,
 }).reserve(2); // For the principal and the revision of the access rules.
@@ -101,14 +101,14 @@ export const ErrorMessage = variant('error', 66, { id: requestId, error: ErrorBo
 /** Converts an error for the wire. Truncates or drops whatever the schema would reject, so encoding cannot fail. */
 export function toErrorBody(error: ProtocolError): ErrorBody {
   const details: Record<string, number | string> = {};
-  let room: number = wireLimits.maxErrorDetailsBytes;
+  let bytesLeft: number = wireLimits.maxErrorDetailsBytes;
   for (const [name, value] of Object.entries(error.details)) {
     if (typeof value === 'number' && !(Number.isSafeInteger(value) && value >= 0)) continue;
     const needed = utf8Length(name) + (typeof value === 'number' ? recordIntegerBytes : 0);
-    if (needed > room || truncateUtf8(name, room) !== name) continue;
-    const kept = typeof value === 'string' ? truncateUtf8(value, room - needed) : value;
-    room -= needed + (typeof kept === 'string' ? utf8Length(kept) : 0);
-    details[name] = kept;
+    if (needed > bytesLeft || truncateUtf8(name, bytesLeft) !== name) continue;
+    const truncated = typeof value === 'string' ? truncateUtf8(value, bytesLeft - needed) : value;
+    bytesLeft -= needed + (typeof truncated === 'string' ? utf8Length(truncated) : 0);
+    details[name] = truncated;
   }
   const message = truncateUtf8(error.message, wireLimits.maxErrorMessageBytes);
   return { code: error.code, message, outcome: error.outcome, details };

@@ -50,7 +50,7 @@ export const SessionsResumed = variant('sessionsResumed', 67, {
 export interface HoldRef extends Infer<typeof HoldRef> {}
 export const HoldRef = struct({ session: LeaseId, sequence, fence: Fence });
 
-/** Renews plain leases and this connection's sessions, and checks that holds are still held. */
+/** Renews plain leases and this connection's sessions, and checks that the listed holds are still active. */
 export interface Keepalive extends Infer<typeof Keepalive> {}
 export const Keepalive = variant('keepalive', 6, {
   id: requestId,
@@ -69,7 +69,7 @@ export const LeaseTtl = struct({
 export interface KeepaliveResponse extends Infer<typeof KeepaliveResponse> {}
 export const KeepaliveResponse = variant('keepaliveResponse', 68, {
   id: requestId,
-  /** In request order. A session of another connection is omitted, and reported first by `sessionEnded`. */
+  /** In request order. Omits sessions that belong to another connection, which get a `sessionEnded` first. */
   leases: list(LeaseTtl, wireLimits.maxLeasesPerKeepalive),
   /**
    * Zero-based indexes of the holds that have ended, from a linearizable read. The others are held with the given fence
@@ -83,7 +83,7 @@ const maxBatchMs = 250;
 
 /**
  * Returns how long a member may delay a keepalive to batch it with others. Clients subtract this from their keepalive
- * interval, so those that shared a batch tend to share the next one.
+ * interval, so clients that shared one batch tend to share the next.
  */
 export function keepaliveBatchMs(sessionTtlMs: number): number {
   return Math.min(sessionTtlMs / batchesPerTtl, maxBatchMs);

@@ -11,19 +11,19 @@ const retentionMs = integer(0, limits.maxRetentionMs);
 const prefixes = list(bytes(1, limits.maxRetentionPrefixBytes), limits.maxRetentionPrefixes);
 
 /**
- * How long overwritten and deleted values are kept. A value is compacted soon after it exceeds either the age or the
- * count. 0 disables a limit. Ages use cluster time, which advances only while there is a leader.
+ * How long overwritten and deleted values are retained. A value is compacted soon after it exceeds the age limit or the
+ * count limit. 0 disables a limit. Ages use cluster time, which advances only while there is a leader.
  */
 export interface Retention extends Infer<typeof Retention> {}
 export const Retention = struct({
   ageMs: retentionMs,
-  /** Number of revisions to keep. */
+  /** Number of revisions to retain. */
   revisions: count,
   /** Key prefixes with extended retention. It applies to reads, but not to watches. */
   extendedPrefixes: prefixes,
   /** Age limit for keys under `extendedPrefixes`. */
   extendedAgeMs: retentionMs,
-  /** Number of changes to keep for all keys under `extendedPrefixes` together. */
+  /** Number of changes to retain for all keys under `extendedPrefixes` together. */
   extendedChanges: count,
 });
 

@@ -24,8 +24,8 @@ export interface LeaseRevoke extends Infer<typeof LeaseRevoke> {}
 export const LeaseRevoke = variant('leaseRevoke', 5, { lease: LeaseId });
 
 /**
- * Releases a session's locks, cancels its waiters and deletes its keys, at one revision. Sent under any other identity,
- * it acts like `leaseRevoke`.
+ * Releases a session's locks, cancels its waiters and deletes its keys, at one revision. If the sender is not that
+ * session, this acts like `leaseRevoke`.
  */
 export interface SessionClose extends Infer<typeof SessionClose> {}
 export const SessionClose = variant('sessionClose', 6, { session: LeaseId });
@@ -44,7 +44,7 @@ export const LeaseDescription = struct({
   metadata,
   /** Number of attached keys. */
   keys: count,
-  /** Number of lock requests, held or waiting. */
+  /** Number of granted lock requests. */
   holds: count,
 });
 
@@ -57,7 +57,7 @@ export const LeaseQueryResult = variant('lease', 33, {
   lease: nullable(LeaseDescription),
 });
 
-/** Lists leases and sessions by ID. The first page has `after` 0. */
+/** Lists leases and sessions by ID. Set `after` to 0 for the first page. */
 export interface LeaseList extends Infer<typeof LeaseList> {}
 export const LeaseList = variant('leases', 34, { after: integer(0), limit: pageLimit });
 
@@ -115,7 +115,7 @@ export const LeaseRemaining = struct({ lease: LeaseId, remainingMs: nullable(int
 
 /**
  * Internal. Records the time left on idle leases, so that a new leader does not restart their full TTL. A `null` time
- * restores the full TTL after a renewal. Ignored in any other term.
+ * restores the full TTL after a renewal. Ignored unless the log entry's term equals `term`.
  */
 export interface LeaseCheckpoint extends Infer<typeof LeaseCheckpoint> {}
 export const LeaseCheckpoint = variant('leaseCheckpoint', 54, {

@@ -114,7 +114,7 @@ export const LockRelease = variant('lockRelease', 8, {
 export interface LockReleaseResult extends Infer<typeof LockReleaseResult> {}
 export const LockReleaseResult = variant('lockRelease', 8, {
   revision: Revision,
-  /** `ended` if the hold had already ended. `kept` if it continues because the successor is not waiting. */
+  /** `ended` if the hold had already ended. `kept` if the lock is still held because the successor is not waiting. */
   outcome: choice({ released: 0, ended: 1, kept: 2 }),
 });
 
@@ -163,8 +163,8 @@ export const LockConvertResult = variant('lockConvert', 17, {
 });
 
 /**
- * Revokes a hold by force, with all locks acquired together with it. The next grant waits for the holder's TTL, by
- * which time the holder has noticed.
+ * Forcibly revokes a hold, including all locks acquired with it. The next grant is delayed by at least the holder's
+ * TTL, so that the holder has time to notice.
  */
 export interface LockRevoke extends Infer<typeof LockRevoke> {}
 export const LockRevoke = variant('lockRevoke', 12, {
@@ -172,7 +172,7 @@ export const LockRevoke = variant('lockRevoke', 12, {
   fence: Fence,
   /** Selects one of several shared holds with the same fence. `null` revokes all of them. */
   holder: nullable(LockRequestId),
-  /** Skips the wait, or ends one in progress. Only the fence then protects the resource. */
+  /** Skips the delay, or ends one in progress. Only the fence then protects the resource. */
   now: boolean,
 });
 
@@ -202,7 +202,7 @@ export const ProclaimResult = variant('proclaim', 10, {
   written: boolean,
 });
 
-/** Internal. Ends the lock delay of an expired or revoked hold. Ignored in any other term. */
+/** Internal. Ends the lock delay of an expired or revoked hold. Ignored unless the log entry's term equals `term`. */
 export interface LockDelayEnd extends Infer<typeof LockDelayEnd> {}
 export const LockDelayEnd = variant('lockDelayEnd', 50, { session: LeaseId, sequence, term });
 

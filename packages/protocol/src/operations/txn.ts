@@ -15,8 +15,8 @@ export const Relation = choice({ '=': 0, '!=': 1, '<': 2, '>': 3 });
 const numericCompare = { key: Key, relation: Relation, operand: integer(0) };
 
 /**
- * A condition on a key's `version`, `createRevision`, `modRevision`, `lease` or `value`, or on a lock. Missing numbers
- * compare as 0. For a missing key, every value comparison fails except `!=`.
+ * A condition on a key's `version`, `createRevision`, `modRevision`, `lease` or `value`, or on a lock. A missing key or
+ * lease compares as 0. For a missing key, every `value` comparison fails except `!=`.
  */
 export type Compare = Infer<typeof Compare>;
 export const Compare = union('compare', [

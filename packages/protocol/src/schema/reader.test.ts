@@ -120,7 +120,7 @@ test('a truncated encoding is rejected', () => {
 test('the reader accepts what msgpackr writes', () => {
   const unpackr = new Unpackr({ useRecords: false, int64AsType: 'bigint', copyBuffers: true });
   const packr = new Packr({ useRecords: false });
-  /** Numbers beyond 32 bits stay int 64, which msgpackr writes for a BigInt only. */
+  /** msgpackr writes int 64 only for a BigInt, so numbers above 32 bits must be BigInts. */
   const reencode = (input: Uint8Array): Uint8Array => new Uint8Array(packr.pack(unpackr.unpack(input)));
   fc.assert(
     fc.property(

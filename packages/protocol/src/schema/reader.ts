@@ -4,7 +4,7 @@ const noBytes = new Uint8Array(0);
 const maxSafeHigh = 0x1f_ffff;
 const wordSize = 0x1_0000_0000;
 /** Up to this many bytes, building an ASCII string in a loop is faster than calling `TextDecoder`. */
-const maxShortText = 24;
+const maxShortTextBytes = 24;
 
 // A global of both Node.js and browsers, declared here so that this package needs the typings of neither.
 declare const TextDecoder: new (
@@ -48,32 +48,32 @@ function isIntegerToken(token: number): boolean {
  */
 export class Reader {
   #bytes: Uint8Array = noBytes;
-  #at = 0;
+  #offset = 0;
   #end = 0;
 
   /** Starts reading `bytes` up to the offset `end`. */
   begin(bytes: Uint8Array, end: number = bytes.length): this {
     this.#bytes = asPlainBytes(bytes);
-    this.#at = 0;
+    this.#offset = 0;
     this.#end = Math.min(end, bytes.length);
     return this;
   }
 
   /** Number of bytes read since `begin`. */
   get offset(): number {
-    return this.#at;
+    return this.#offset;
   }
 
   /** Throws if any input is left. */
   finish(): void {
-    const left = this.#end - this.#at;
+    const left = this.#end - this.#offset;
     if (left > 0) throw new SchemaViolation(`${left} trailing bytes after the value`);
   }
 
   /** Consumes the next value if it is null, and returns whether it was. */
   skipNull(): boolean {
     if (this.#peek() !== 0xc0) return false;
-    this.#at++;
+    this.#offset++;
     return true;
   }
 
@@ -84,7 +84,7 @@ export class Reader {
   boolean(): boolean {
     const token = this.#peek();
     if (token !== 0xc2 && token !== 0xc3) throw this.#unexpected('a boolean');
-    this.#at++;
+    this.#offset++;
     return token === 0xc3;
   }
 
@@ -92,15 +92,15 @@ export class Reader {
   integer(expected = 'an integer'): number {
     const token = this.#peek();
     if (token < 0x80) {
-      this.#at++;
+      this.#offset++;
       return token;
     }
     if (token >= 0xe0) {
-      this.#at++;
+      this.#offset++;
       return token - 0x100;
     }
     if (token < 0xcc || token > 0xd3) throw this.#unexpected(expected);
-    this.#at++;
+    this.#offset++;
     const width = 1 << (token & 3);
     const value = width === 8 ? this.#long() : this.#number(width);
     // `#long` has already rejected negative 64-bit integers.
@@ -117,9 +117,9 @@ export class Reader {
   array(): number {
     const token = this.#peek();
     if (token < 0x90 || (token >= 0xa0 && token !== 0xdc && token !== 0xdd)) throw this.#unexpected('an array');
-    this.#at++;
+    this.#offset++;
     const count = token < 0xa0 ? token & 0x0f : this.#number(token === 0xdc ? 2 : 4);
-    const left = this.#end - this.#at;
+    const left = this.#end - this.#offset;
     // Every element takes at least one byte.
     if (count > left) throw new SchemaViolation(`${count} elements declared, ${left} bytes left`);
     return count;
@@ -129,9 +129,9 @@ export class Reader {
   bytes(): Uint8Array {
     const token = this.#peek();
     if (token < 0xc4 || token > 0xc6) throw this.#unexpected('bytes');
-    this.#at++;
+    this.#offset++;
     const start = this.#skip(this.#number(1 << (token - 0xc4)));
-    return this.#bytes.subarray(start, this.#at);
+    return this.#bytes.subarray(start, this.#offset);
   }
 
   /** Reads a string. `check` receives its length in bytes before it is decoded. */
@@ -139,17 +139,17 @@ export class Reader {
     const token = this.#peek();
     const isShort = token >= 0xa0 && token < 0xc0;
     if (!isShort && (token < 0xd9 || token > 0xdb)) throw this.#unexpected('a string');
-    this.#at++;
+    this.#offset++;
     const length = isShort ? token & 0x1f : this.#number(1 << (token - 0xd9));
     const start = this.#skip(length);
     check(length);
-    return (length <= maxShortText ? this.#ascii(start) : null) ?? this.#utf8(start);
+    return (length <= maxShortTextBytes ? this.#ascii(start) : null) ?? this.#utf8(start);
   }
 
   /** Returns null if the bytes are not ASCII. */
   #ascii(start: number): string | null {
     let text = '';
-    for (let i = start; i < this.#at; i++) {
+    for (let i = start; i < this.#offset; i++) {
       const unit = this.#bytes[i]!;
       if (unit >= 0x80) return null;
       text += String.fromCharCode(unit);
@@ -159,17 +159,17 @@ export class Reader {
 
   #utf8(start: number): string {
     try {
-      return utf8.decode(this.#bytes.subarray(start, this.#at));
+      return utf8.decode(this.#bytes.subarray(start, this.#offset));
     } catch {
       throw new SchemaViolation('invalid UTF-8');
     }
   }
 
   #skip(length: number): number {
-    const start = this.#at;
+    const start = this.#offset;
     const left = this.#end - start;
     if (length > left) throw new SchemaViolation(`${length} bytes declared, ${left} left`);
-    this.#at = start + length;
+    this.#offset = start + length;
     return start;
   }
 
@@ -181,15 +181,15 @@ export class Reader {
   }
 
   #number(width: number): number {
-    if (width > this.#end - this.#at) throw new SchemaViolation('unexpected end of input');
+    if (width > this.#end - this.#offset) throw new SchemaViolation('unexpected end of input');
     let value = 0;
-    for (let left = width; left > 0; left--) value = value * 0x100 + this.#bytes[this.#at++]!;
+    for (let left = width; left > 0; left--) value = value * 0x100 + this.#bytes[this.#offset++]!;
     return value;
   }
 
   #peek(): number {
-    if (this.#at >= this.#end) throw new SchemaViolation('unexpected end of input');
-    return this.#bytes[this.#at]!;
+    if (this.#offset >= this.#end) throw new SchemaViolation('unexpected end of input');
+    return this.#bytes[this.#offset]!;
   }
 
   #unexpected(expected: string): SchemaViolation {

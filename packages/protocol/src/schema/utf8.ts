@@ -26,10 +26,10 @@ export function truncateUtf8(text: string, maxBytes: number): string {
   for (const character of text) {
     const point = character.codePointAt(0)!;
     const isAllowed = (point < 0xd800 || point > 0xdfff) && !(point === 0xfeff && prefix === '');
-    const kept = isAllowed ? character : '\ufffd';
+    const sanitized = isAllowed ? character : '\ufffd';
     length += point < 0x80 ? 1 : point < 0x800 ? 2 : point < 0x1_0000 ? 3 : 4;
     if (length > maxBytes) break;
-    prefix += kept;
+    prefix += sanitized;
   }
   return prefix;
 }

@@ -2,9 +2,9 @@ import { utf8Length } from './utf8.ts';
 
 const initialLength = 8_192;
 /** A larger buffer is dropped after use, so that one 30 MB revision does not pin memory forever. */
-const maxKeptLength = 4_194_304;
+const maxRetainedLength = 4_194_304;
 /** Size of the longest header: a type byte and a 64-bit integer. */
-const maxHeadLength = 9;
+const maxHeaderLength = 9;
 
 /**
  * Writes the MessagePack subset of this protocol into one reusable buffer.
@@ -19,7 +19,7 @@ export class Writer {
   /** Discards the previous output. */
   begin(): void {
     this.#length = 0;
-    if (this.#bytes.length > maxKeptLength) this.#bytes = new Uint8Array(initialLength);
+    if (this.#bytes.length > maxRetainedLength) this.#bytes = new Uint8Array(initialLength);
   }
 
   /** Returns the output since `begin`. The next encoding overwrites it. */
@@ -28,41 +28,41 @@ export class Writer {
   }
 
   null(): void {
-    this.#reserve(maxHeadLength);
+    this.#reserve(maxHeaderLength);
     this.#bytes[this.#length++] = 0xc0;
   }
 
   boolean(value: boolean): void {
-    this.#reserve(maxHeadLength);
+    this.#reserve(maxHeaderLength);
     this.#bytes[this.#length++] = value ? 0xc3 : 0xc2;
   }
 
   /** Writes a non-negative safe integer in its shortest form, or as int 64 above 32 bits. */
   integer(value: number): void {
-    this.#reserve(maxHeadLength);
+    this.#reserve(maxHeaderLength);
     if (value < 0x80) this.#bytes[this.#length++] = value;
-    else if (value <= 0xff) this.#head(0xcc, value, 1);
-    else if (value <= 0xffff) this.#head(0xcd, value, 2);
-    else if (value <= 0xffff_ffff) this.#head(0xce, value, 4);
+    else if (value <= 0xff) this.#header(0xcc, value, 1);
+    else if (value <= 0xffff) this.#header(0xcd, value, 2);
+    else if (value <= 0xffff_ffff) this.#header(0xce, value, 4);
     else {
-      this.#head(0xd3, Math.floor(value / 0x1_0000_0000), 4);
+      this.#header(0xd3, Math.floor(value / 0x1_0000_0000), 4);
       this.#number(value, 4);
     }
   }
 
   array(count: number): void {
-    this.#reserve(maxHeadLength);
+    this.#reserve(maxHeaderLength);
     if (count < 16) this.#bytes[this.#length++] = 0x90 | count;
-    else if (count <= 0xffff) this.#head(0xdc, count, 2);
-    else this.#head(0xdd, count, 4);
+    else if (count <= 0xffff) this.#header(0xdc, count, 2);
+    else this.#header(0xdd, count, 4);
   }
 
   bytes(value: Uint8Array): void {
     const length = value.length;
-    this.#reserve(maxHeadLength + length);
-    if (length <= 0xff) this.#head(0xc4, length, 1);
-    else if (length <= 0xffff) this.#head(0xc5, length, 2);
-    else this.#head(0xc6, length, 4);
+    this.#reserve(maxHeaderLength + length);
+    if (length <= 0xff) this.#header(0xc4, length, 1);
+    else if (length <= 0xffff) this.#header(0xc5, length, 2);
+    else this.#header(0xc6, length, 4);
     this.#bytes.set(value, this.#length);
     this.#length += length;
   }
@@ -70,11 +70,11 @@ export class Writer {
   /** `value` must not contain lone surrogates. */
   text(value: string): void {
     const length = utf8Length(value);
-    this.#reserve(maxHeadLength + length);
+    this.#reserve(maxHeaderLength + length);
     if (length < 32) this.#bytes[this.#length++] = 0xa0 | length;
-    else if (length <= 0xff) this.#head(0xd9, length, 1);
-    else if (length <= 0xffff) this.#head(0xda, length, 2);
-    else this.#head(0xdb, length, 4);
+    else if (length <= 0xff) this.#header(0xd9, length, 1);
+    else if (length <= 0xffff) this.#header(0xda, length, 2);
+    else this.#header(0xdb, length, 4);
     for (let i = 0; i < value.length; i++) {
       const point = value.codePointAt(i)!;
       if (point > 0xffff) i += 1;
@@ -99,7 +99,7 @@ export class Writer {
     }
   }
 
-  #head(token: number, value: number, width: 1 | 2 | 4): void {
+  #header(token: number, value: number, width: 1 | 2 | 4): void {
     this.#bytes[this.#length++] = token;
     this.#number(value, width);
   }
@@ -115,8 +115,8 @@ export class Writer {
     bytes[this.#length++] = value;
   }
 
-  #reserve(more: number): void {
-    const required = this.#length + more;
+  #reserve(extraBytes: number): void {
+    const required = this.#length + extraBytes;
     if (required <= this.#bytes.length) return;
     const larger = new Uint8Array(Math.max(required, this.#bytes.length * 2));
     larger.set(this.#bytes.subarray(0, this.#length));

@@ -15,25 +15,25 @@ import { readResponse } from './response-record.ts';
 import { decodeHoldEnd, decodeMode, decodeRole, read32, read64, recordFormat, upgradingNumber } from './tables.ts';
 
 export function loadCounters(counters: Counters, key: Uint8Array, value: Uint8Array): void {
-  const reader = open(key, value);
+  const reader = openRecord(key, value);
   counters.revision = reader.u64();
   counters.compacted = reader.u64();
   counters.lastChange = reader.u64();
   counters.clusterTimeMs = reader.u64();
   counters.nextLease = reader.u64();
   counters.incarnation = reader.u64();
-  close(reader, counters);
+  finishRecord(reader, counters);
 }
 
 export function loadLease(state: State, key: Uint8Array, value: Uint8Array): Lease {
-  const reader = open(key, value);
+  const reader = openRecord(key, value);
   const ttlMs = reader.u32();
   const generation = reader.u64();
   const remainingMs = reader.u32();
   const client = readClient(reader);
   const session = reader.u8() === 0 ? null : readSession(reader);
   const lease = new Lease(read64(key, 1), ttlMs, generation, remainingMs === 0 ? null : remainingMs, client, session);
-  close(reader, lease);
+  finishRecord(reader, lease);
   state.leases.set(lease.id, lease);
   state.shares.leases.take(client);
   if (isSession(lease)) state.secrets.set(toLatin1(lease.session.secretHash), lease);
@@ -48,21 +48,21 @@ function readSession(reader: RecordReader): Session {
   const secretHash = reader.blob().slice();
   const acknowledgedBelow = reader.u64();
   const epoch = reader.u64();
-  const names: [string, string][] = [];
-  for (let left = reader.u16(); left > 0; left--) names.push([reader.text(), reader.text()]);
-  return new Session(secretHash, Object.fromEntries(names), acknowledgedBelow, epoch);
+  const metadata: [string, string][] = [];
+  for (let left = reader.u16(); left > 0; left--) metadata.push([reader.text(), reader.text()]);
+  return new Session(secretHash, Object.fromEntries(metadata), acknowledgedBelow, epoch);
 }
 
 /** The caller adds the request to its locks later, because table order differs from queue order. */
 export function loadRequest(state: State, key: Uint8Array, value: Uint8Array): LockRequest {
-  const reader: RecordReader = open(key, value);
+  const reader: RecordReader = openRecord(key, value);
   const owner = read64(key, 1);
   const claims: Claim[] = [];
   let isUpgrading = false;
   for (let left = reader.u16(); left > 0; left--) {
-    const number = reader.u8();
-    isUpgrading ||= number === upgradingNumber;
-    claims.push(readClaim(state, reader, number === upgradingNumber ? 'shared' : decodeMode(number)));
+    const modeNumber = reader.u8();
+    isUpgrading ||= modeNumber === upgradingNumber;
+    claims.push(readClaim(state, reader, modeNumber === upgradingNumber ? 'shared' : decodeMode(modeNumber)));
   }
   reader.expect(claims.length > 0, 'lock request has no claims');
   const order = reader.u64();
@@ -70,7 +70,7 @@ export function loadRequest(state: State, key: Uint8Array, value: Uint8Array): L
   const sinceWallMs = reader.u64();
   const lockDelayMs = reader.u32();
   const delayMs = reader.u32();
-  const published = reader.nullableBlob()?.slice() ?? null;
+  const electionValue = reader.nullableBlob()?.slice() ?? null;
   const heldLocks: number[] = [];
   for (let left = reader.u16(); left > 0; left--) heldLocks.push(reader.u64());
   const endedBy = delayMs === 0 || reader.u8() === 0 ? null : readClient(reader);
@@ -85,7 +85,7 @@ export function loadRequest(state: State, key: Uint8Array, value: Uint8Array): L
     priority,
     order,
     lockDelayMs,
-    published,
+    electionValue,
     heldLocks,
     sinceWallMs,
   );
@@ -97,7 +97,7 @@ export function loadRequest(state: State, key: Uint8Array, value: Uint8Array): L
   const mayUpgrade = fence > 0 && delayMs === 0 && claims.length === 1;
   reader.expect(!isUpgrading || mayUpgrade, 'upgrading request does not hold exactly one lock');
   reader.expect(fence > 0 || delayMs === 0, 'waiting request has a running lock delay');
-  close(reader, request);
+  finishRecord(reader, request);
   return request;
 }
 
@@ -110,7 +110,7 @@ function readClaim(state: State, reader: RecordReader, mode: Claim['mode'] | und
 
 /** The caller sorts the records by last use before adding them to the state. */
 export function loadPast(key: Uint8Array, value: Uint8Array): PastHolds {
-  const reader: RecordReader = open(key, value);
+  const reader: RecordReader = openRecord(key, value);
   const past = new PastHolds(toLatin1(key.subarray(1)));
   past.host = reader.text();
   past.index = reader.u64();
@@ -124,16 +124,16 @@ export function loadPast(key: Uint8Array, value: Uint8Array): PastHolds {
     holds.push({ session, sequence, fence, sinceWallMs, endedWallMs, end });
   }
   past.holds = holds;
-  close(reader, past);
+  finishRecord(reader, past);
   return past;
 }
 
 export function loadResponse(state: State, key: Uint8Array, value: Uint8Array): ResponseRecord {
-  const reader = open(key, value);
+  const reader = openRecord(key, value);
   const session = requireLoadedSession(state, read64(key, 1), 'cached response');
   const bytes = reader.u32();
   const record = new ResponseRecord(session.id, read64(key, 9), readResponse(reader), bytes);
-  close(reader, record);
+  finishRecord(reader, record);
   session.session.responses.set(record.sequence, record);
   session.session.cachedBytes += bytes;
   if (bytes > 0) state.shares.responses.take(session.client.host, bytes);
@@ -142,7 +142,7 @@ export function loadResponse(state: State, key: Uint8Array, value: Uint8Array): 
 
 /** The caller sorts the records by expiry before adding them to the state. */
 export function loadIdempotencyRecord(key: Uint8Array, value: Uint8Array): IdempotencyRecord {
-  const reader = open(key, value);
+  const reader = openRecord(key, value);
   const order = reader.u64();
   const expiresAtMs = reader.u64();
   const fingerprint = { high: reader.u32() | 0, low: reader.u32() | 0 };
@@ -158,21 +158,21 @@ export function loadIdempotencyRecord(key: Uint8Array, value: Uint8Array): Idemp
     isReserved,
     cached,
   );
-  close(reader, record);
+  finishRecord(reader, record);
   return record;
 }
 
 export function loadCluster(cluster: ClusterRecord, key: Uint8Array, value: Uint8Array): void {
-  const reader = open(key, value);
+  const reader = openRecord(key, value);
   cluster.nextMember = reader.u64();
   cluster.changedAt = reader.u64();
   cluster.leaseReads = reader.u8() === 1;
   cluster.level = reader.u16();
-  close(reader, cluster);
+  finishRecord(reader, cluster);
 }
 
 export function loadRetention(record: RetentionRecord, key: Uint8Array, value: Uint8Array): void {
-  const reader = open(key, value);
+  const reader = openRecord(key, value);
   record.isActive = true;
   record.ageMs = reader.u64();
   record.revisions = reader.u64();
@@ -185,7 +185,7 @@ export function loadRetention(record: RetentionRecord, key: Uint8Array, value: U
   record.prefixes = prefixes;
   record.samples = readSamples(reader);
   record.extendedSamples = readSamples(reader);
-  close(reader, record);
+  finishRecord(reader, record);
 }
 
 function readSamples(reader: RecordReader): RevisionSample[] {
@@ -197,42 +197,42 @@ function readSamples(reader: RecordReader): RevisionSample[] {
 }
 
 export function loadMember(state: State, key: Uint8Array, value: Uint8Array): MemberRecord {
-  const reader: RecordReader = open(key, value);
+  const reader: RecordReader = openRecord(key, value);
   const role = decodeRole(reader.u8());
   reader.expect(role !== undefined, 'unknown role');
   const [name, clientUrl, peerUrl] = [reader.text(), reader.text(), reader.text()];
   const hash = reader.nullableBlob()?.slice() ?? null;
   const member = new MemberRecord(read32(key, 1), role, name, clientUrl, peerUrl, hash);
   reader.expect(member.id < state.cluster.nextMember, 'member ID was never assigned');
-  close(reader, member);
+  finishRecord(reader, member);
   state.members.set(member.id, member);
   return member;
 }
 
-function requireLoadedSession(state: State, id: LeaseId, what: string): SessionLease {
+function requireLoadedSession(state: State, id: LeaseId, referrer: string): SessionLease {
   const session = state.leases.get(id);
-  if (!isSession(session)) throw new DamagedStateError(`${what} refers to unknown session ${id}`);
+  if (!isSession(session)) throw new DamagedStateError(`${referrer} refers to unknown session ${id}`);
   return session;
 }
 
 function getOrCreateLock(state: State, key: string, limit: number): Lock {
   const name = parseLockKey(key);
   if (name === null || lockKey(name) !== key) throw new DamagedStateError(`invalid lock key ${JSON.stringify(key)}`);
-  const known = state.locks.get(key);
-  if (known !== undefined && known.limit !== limit) throw new DamagedStateError('a semaphore has two limits');
-  if (known !== undefined) return known;
+  const existing = state.locks.get(key);
+  if (existing !== undefined && existing.limit !== limit) throw new DamagedStateError('a semaphore has two limits');
+  if (existing !== undefined) return existing;
   const lock = new Lock(key, name, limit);
   state.locks.set(key, lock);
   return lock;
 }
 
-function open(key: Uint8Array, value: Uint8Array): RecordReader {
+function openRecord(key: Uint8Array, value: Uint8Array): RecordReader {
   const reader: RecordReader = new RecordReader(key, value);
   reader.expect(reader.u8() === recordFormat, 'unknown format');
   return reader;
 }
 
-function close(reader: RecordReader, record: LiveRecord): void {
+function finishRecord(reader: RecordReader, record: LiveRecord): void {
   reader.end();
   record.high = reader.hash.high;
   record.low = reader.hash.low;

@@ -48,7 +48,7 @@ function encodeRevision(state: State, writer: RecordWriter, pinned: PinnedRevisi
   }
 }
 
-/** Also stores the new checksum in `record`. */
+/** Encodes the record and stores its new checksum in `record`. */
 export function encodeRecord(writer: RecordWriter, key: Uint8Array, record: LiveRecord): Uint8Array {
   writer.begin().u8(recordFormat);
   switch (record.table) {
@@ -102,10 +102,10 @@ function writeLease(writer: RecordWriter, lease: Lease): void {
     writer.u8(0);
     return;
   }
-  const names = Object.entries(session.metadata);
+  const metadata = Object.entries(session.metadata);
   writer.u8(1).blob(session.secretHash).u64(session.acknowledgedBelow).u64(session.epoch);
-  writer.u16(names.length);
-  for (const [name, text] of names) writer.text(name).text(text);
+  writer.u16(metadata.length);
+  for (const [name, text] of metadata) writer.text(name).text(text);
 }
 
 function writeRequest(writer: RecordWriter, request: LockRequest): void {

@@ -11,14 +11,14 @@ export interface Hash64 {
 export function hashInto(hash: Hash64, bytes: Uint8Array, start: number, end: number): void {
   let high = hash.high;
   let low = hash.low;
-  let at = start;
-  for (; at + 4 <= end; at += 4) {
-    const word = bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
+  let offset = start;
+  for (; offset + 4 <= end; offset += 4) {
+    const word = bytes[offset]! | (bytes[offset + 1]! << 8) | (bytes[offset + 2]! << 16) | (bytes[offset + 3]! << 24);
     high = stepHigh(high, word);
     low = stepLow(low, word);
   }
   let tail = 0;
-  for (let shift = 0; at < end; at++, shift += 8) tail |= bytes[at]! << shift;
+  for (let shift = 0; offset < end; offset++, shift += 8) tail |= bytes[offset]! << shift;
   // Hash the length too, so that trailing zeros and the boundary between key and value matter.
   high = stepHigh(stepHigh(high, tail), end - start);
   low = stepLow(stepLow(low, tail), end - start);

@@ -55,7 +55,7 @@ export function writeHistory(
   return writer.appendChecksum(recordKey, version).take();
 }
 
-const nothing = new Uint8Array(0);
+const noValue = new Uint8Array(0);
 
 export function readHistory(recordKey: Uint8Array, bytes: Uint8Array): HistoryRecord {
   const reader: RecordReader = new RecordReader(recordKey, bytes);
@@ -68,13 +68,13 @@ export function readHistory(recordKey: Uint8Array, bytes: Uint8Array): HistoryRe
   const key = reader.latin1();
   const isPut = kind === VersionKind.Put;
   const create = isPut ? reader.u64() : 0;
-  const count = isPut ? reader.u64() : 0;
+  const versionNumber = isPut ? reader.u64() : 0;
   const lease = isPut ? reader.u64() : 0;
-  const value = isPut ? reader.blob() : nothing;
+  const value = isPut ? reader.blob() : noValue;
   reader.end();
   const sub = read32(recordKey, 9);
   reader.expect((sub === 0) === (origin !== null), 'exactly the first record of a revision must have an origin');
-  const version = new KeyVersion(read64(recordKey, 1), sub, kind, create, count, lease, value.length, null);
+  const version = new KeyVersion(read64(recordKey, 1), sub, kind, create, versionNumber, lease, value.length, null);
   version.high = reader.hash.high;
   version.low = reader.hash.low;
   return { version, key, replaces, origin, value };

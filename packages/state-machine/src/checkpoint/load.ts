@@ -84,9 +84,11 @@ export class StateLoader {
     for (const past of this.#past.toSorted((a, b) => a.index - b.index || a.sub - b.sub)) state.past.add(past);
     for (const lock of state.locks.values()) checkLock(lock);
     const { digest, applied } = this.#options;
-    const found = state.tracker.digest;
-    if (found.count !== digest.count || found.high !== digest.high || found.low !== digest.low) {
-      throw new DamagedStateError(`digest mismatch: loaded ${found.count} records, the checkpoint has ${digest.count}`);
+    const actual = state.tracker.digest;
+    if (actual.count !== digest.count || actual.high !== digest.high || actual.low !== digest.low) {
+      throw new DamagedStateError(
+        `digest mismatch: loaded ${actual.count} records, the checkpoint has ${digest.count}`,
+      );
     }
     return new StateMachine({ values: this.#options.values }, { state, applied });
   }
@@ -149,11 +151,11 @@ export class StateLoader {
     const state = this.#state;
     const { version, key } = record;
     this.#chain.add(version.revision, version.sub, record.origin);
-    const known = state.keys.get(key);
-    this.#checkReplaces(record, known);
-    const previous = known === undefined ? null : liveVersion(known);
-    const node = known ?? new KeyNode(key, version);
-    if (known === undefined) {
+    const existingNode = state.keys.get(key);
+    this.#checkReplaces(record, existingNode);
+    const previous = existingNode === undefined ? null : liveVersion(existingNode);
+    const node = existingNode ?? new KeyNode(key, version);
+    if (existingNode === undefined) {
       state.keys.load(node);
     } else {
       if (previous !== null) {
@@ -171,9 +173,9 @@ export class StateLoader {
    * Checks that the put this record replaces was loaded. Compaction removes the oldest versions first, so only a key's
    * first remaining version, at or before the compacted revision, may refer to a missing put.
    */
-  #checkReplaces({ version, replaces }: HistoryRecord, known: KeyNode | undefined): void {
-    if (known === undefined && version.revision <= this.#state.counters.compacted) return;
-    const previous = known === undefined ? null : liveVersion(known);
+  #checkReplaces({ version, replaces }: HistoryRecord, existingNode: KeyNode | undefined): void {
+    if (existingNode === undefined && version.revision <= this.#state.counters.compacted) return;
+    const previous = existingNode === undefined ? null : liveVersion(existingNode);
     if (replaces === (previous === null ? 0 : previous.revision)) return;
     throw new DamagedStateError(
       `history ${version.revision}.${version.sub} replaces revision ${replaces}, which is not its predecessor`,
@@ -199,9 +201,9 @@ class RevisionChain {
     if (revision === this.#revision) {
       this.#changes += 1;
     } else {
-      this.#close();
+      this.#checkChangeCount();
       if (revision > this.#state.counters.lastChange) throw new DamagedStateError(`revision ${revision} is too new`);
-      if (revision >= this.#compacted && origin !== null) this.#checkBefore(revision, origin.previousRevision);
+      if (revision >= this.#compacted && origin !== null) this.#checkPredecessor(revision, origin.previousRevision);
       this.#revision = revision;
       this.#origin = origin;
       this.#changes = 1;
@@ -212,20 +214,20 @@ class RevisionChain {
   }
 
   end(): void {
-    this.#close();
+    this.#checkChangeCount();
     const { lastChange } = this.#state.counters;
     if (lastChange >= this.#compacted && lastChange !== this.#revision) {
       throw new DamagedStateError(`history ends at revision ${this.#revision}; the last change was at ${lastChange}`);
     }
   }
 
-  #checkBefore(revision: Revision, expected: Revision): void {
-    const found = this.#revision;
-    if (expected === found || (expected < this.#compacted && found < this.#compacted)) return;
-    throw new DamagedStateError(`expected revision ${expected} before revision ${revision}, found ${found}`);
+  #checkPredecessor(revision: Revision, expected: Revision): void {
+    const actual = this.#revision;
+    if (expected === actual || (expected < this.#compacted && actual < this.#compacted)) return;
+    throw new DamagedStateError(`expected revision ${expected} before revision ${revision}, found ${actual}`);
   }
 
-  #close(): void {
+  #checkChangeCount(): void {
     if (this.#revision < this.#compacted || this.#origin === null) return;
     if (this.#origin.changes === this.#changes) return;
     throw new DamagedStateError(

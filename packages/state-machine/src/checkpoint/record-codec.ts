@@ -73,9 +73,9 @@ export class RecordWriter {
   rawLatin1(value: string): this {
     this.#reserve(value.length);
     const bytes = this.#bytes;
-    let at = this.#length;
-    for (let i = 0; i < value.length; i++) bytes[at++] = value.charCodeAt(i);
-    this.#length = at;
+    let offset = this.#length;
+    for (let i = 0; i < value.length; i++) bytes[offset++] = value.charCodeAt(i);
+    this.#length = offset;
     return this;
   }
 
@@ -119,12 +119,12 @@ export class RecordWriter {
 
   #put32(value: number): void {
     const bytes = this.#bytes;
-    const at = this.#length;
-    bytes[at] = value >>> 24;
-    bytes[at + 1] = value >>> 16;
-    bytes[at + 2] = value >>> 8;
-    bytes[at + 3] = value;
-    this.#length = at + 4;
+    const offset = this.#length;
+    bytes[offset] = value >>> 24;
+    bytes[offset + 1] = value >>> 16;
+    bytes[offset + 2] = value >>> 8;
+    bytes[offset + 3] = value;
+    this.#length = offset + 4;
   }
 
   #reserve(bytes: number): void {
@@ -143,7 +143,7 @@ export class RecordReader {
   readonly hash: Hash64 = { high: 0, low: 0 };
   readonly #bytes: Uint8Array;
   readonly #end: number;
-  #at = 0;
+  #offset = 0;
 
   /** Verifies the checksum before any field can be read. */
   constructor(key: Uint8Array, bytes: Uint8Array) {
@@ -171,8 +171,8 @@ export class RecordReader {
   }
 
   u64(): number {
-    const at = this.#advance(8);
-    const value = read32(this.#bytes, at) * high32 + read32(this.#bytes, at + 4);
+    const offset = this.#advance(8);
+    const value = read32(this.#bytes, offset) * high32 + read32(this.#bytes, offset + 4);
     if (!Number.isSafeInteger(value)) this.#fail('integer exceeds 2^53 - 1');
     return value;
   }
@@ -180,8 +180,8 @@ export class RecordReader {
   /** Returns a view into the record's bytes. */
   blob(): Uint8Array {
     const length = this.u32();
-    const at = this.#advance(length);
-    return this.#bytes.subarray(at, at + length);
+    const offset = this.#advance(length);
+    return this.#bytes.subarray(offset, offset + length);
   }
 
   latin1(): string {
@@ -209,14 +209,14 @@ export class RecordReader {
 
   /** Verifies that the whole record has been read. */
   end(): void {
-    if (this.#at !== this.#end) this.#fail(`${this.#end - this.#at} trailing bytes`);
+    if (this.#offset !== this.#end) this.#fail(`${this.#end - this.#offset} trailing bytes`);
   }
 
   #advance(bytes: number): number {
-    const at = this.#at;
-    if (at + bytes > this.#end) this.#fail('truncated');
-    this.#at = at + bytes;
-    return at;
+    const offset = this.#offset;
+    if (offset + bytes > this.#end) this.#fail('truncated');
+    this.#offset = offset + bytes;
+    return offset;
   }
 
   #fail(problem: string): never {

@@ -6,7 +6,9 @@ import type { RecordReader, RecordWriter } from './record-codec.ts';
 /** Stored on disk. Never renumber. */
 const form = { result: 0, error: 1, forgotten: 2, request: 3, refused: 4, cancelled: 5, released: 6 } as const;
 
-const codes = new Map(Object.entries(errorCodes).map(([code, { number }]) => [number as number, code as ErrorCode]));
+const codesByNumber = new Map(
+  Object.entries(errorCodes).map(([code, { number }]) => [number as number, code as ErrorCode]),
+);
 
 export function writeResponse(writer: RecordWriter, cached: CachedResponse): void {
   switch (cached.form) {
@@ -38,8 +40,8 @@ export function writeResponse(writer: RecordWriter, cached: CachedResponse): voi
 }
 
 export function readResponse(reader: RecordReader): CachedResponse {
-  const found = reader.u8();
-  switch (found) {
+  const tag = reader.u8();
+  switch (tag) {
     case form.result:
       return { form: 'bytes', bytes: reader.blob().slice() };
     case form.error:
@@ -53,13 +55,13 @@ export function readResponse(reader: RecordReader): CachedResponse {
     case form.cancelled:
       return { form: 'cancelled' };
     default:
-      reader.expect(found === form.released, 'unknown response form');
+      reader.expect(tag === form.released, 'unknown response form');
       return { form: 'released', fence: reader.u64() };
   }
 }
 
 function readError(reader: RecordReader): CachedResponse {
-  const code = codes.get(reader.u16());
+  const code = codesByNumber.get(reader.u16());
   reader.expect(code !== undefined, 'unknown error code');
   const outcome = reader.u8() === 0 ? 'not-applied' : 'unknown';
   return { form: 'error', code, outcome, number: reader.u8() === 0 ? null : reader.u64() };

@@ -76,12 +76,12 @@ export function idempotencyKey(name: string): Uint8Array {
   return namedKey(tables.idempotency, name);
 }
 
-export function read64(key: Uint8Array, at: number): number {
-  return read32(key, at) * high32 + read32(key, at + 4);
+export function read64(key: Uint8Array, offset: number): number {
+  return read32(key, offset) * high32 + read32(key, offset + 4);
 }
 
-export function read32(key: Uint8Array, at: number): number {
-  return ((key[at]! << 24) | (key[at + 1]! << 16) | (key[at + 2]! << 8) | key[at + 3]!) >>> 0;
+export function read32(key: Uint8Array, offset: number): number {
+  return ((key[offset]! << 24) | (key[offset + 1]! << 16) | (key[offset + 2]! << 8) | key[offset + 3]!) >>> 0;
 }
 
 function pairKey(table: number, first: number, second: number): Uint8Array {
@@ -99,16 +99,16 @@ function namedKey(table: number, name: string): Uint8Array {
   return key;
 }
 
-function put64(key: Uint8Array, at: number, value: number): void {
-  put32(key, at, Math.floor(value / high32));
-  put32(key, at + 4, value >>> 0);
+function put64(key: Uint8Array, offset: number, value: number): void {
+  put32(key, offset, Math.floor(value / high32));
+  put32(key, offset + 4, value >>> 0);
 }
 
-function put32(key: Uint8Array, at: number, value: number): void {
-  key[at] = value >>> 24;
-  key[at + 1] = value >>> 16;
-  key[at + 2] = value >>> 8;
-  key[at + 3] = value;
+function put32(key: Uint8Array, offset: number, value: number): void {
+  key[offset] = value >>> 24;
+  key[offset + 1] = value >>> 16;
+  key[offset + 2] = value >>> 8;
+  key[offset + 3] = value;
 }
 
 type Mode = LockClaim['mode'];

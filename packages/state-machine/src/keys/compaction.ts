@@ -8,7 +8,7 @@ import type { State } from '../state.ts';
 import { checkReadable } from './range.ts';
 import { hasExtendedRetention } from './retention.ts';
 
-/** Compacts all keys, including long-retention keys. An already compacted revision is not an error. */
+/** Compacts all keys, including extended-retention keys. An already compacted revision is not an error. */
 export function compact(state: State, operation: Compact): CompactResult {
   const { counters, tracker, retention } = state;
   if (operation.revision > counters.compacted) {
@@ -25,7 +25,7 @@ export function compact(state: State, operation: Compact): CompactResult {
 export interface Sweep {
   /** Number of records that the next checkpoint deletes. */
   readonly removed: number;
-  /** Nothing is left until the next compaction or durable checkpoint. */
+  /** Whether sweeping is finished until the next compaction or durable checkpoint. */
   readonly done: boolean;
 }
 
@@ -33,21 +33,21 @@ export interface Sweep {
  * Removes versions that were replaced at or before the compacted revision, and deletions before it. A deletion exactly
  * at that revision stays, because a watch that resumes there must see it (etcd#18089).
  *
- * `maxRecords` bounds the work per call. Changes that are not durable yet are left alone. Changes to long-retention
+ * `maxRecords` bounds the work per call. Changes that are not durable yet are left alone. Changes to extended-retention
  * keys move to a second timeline, which is swept up to its own floor.
  */
 export function sweep(state: State, maxRecords: number): Sweep {
   const { counters, extendedCursor, extendedTimeline, retention, sweepCursor, timeline } = state;
   const { compacted } = counters;
-  const extended = Math.min(compacted, retention.extendedFrom);
-  // Long-retention changes at the compacted revision were skipped. Revisit them when their floor moves.
-  if (extendedCursor.revision !== extended) sweepCursor.revision = -1;
+  const extendedFloor = Math.min(compacted, retention.extendedFrom);
+  // Extended-retention changes at the compacted revision were skipped. Revisit them when their floor moves.
+  if (extendedCursor.revision !== extendedFloor) sweepCursor.revision = -1;
   sweepCursor.moveTo(compacted);
-  extendedCursor.moveTo(extended);
-  const all = sweepChanges(state, timeline, sweepCursor, maxRecords);
-  if (!all.done) return all;
-  const others = sweepChanges(state, extendedTimeline, extendedCursor, maxRecords - all.removed);
-  return { removed: all.removed + others.removed, done: others.done };
+  extendedCursor.moveTo(extendedFloor);
+  const standardSweep = sweepChanges(state, timeline, sweepCursor, maxRecords);
+  if (!standardSweep.done) return standardSweep;
+  const extendedSweep = sweepChanges(state, extendedTimeline, extendedCursor, maxRecords - standardSweep.removed);
+  return { removed: standardSweep.removed + extendedSweep.removed, done: extendedSweep.done };
 }
 
 /** Sweeps `timeline` up to the cursor's revision. */
@@ -59,13 +59,13 @@ function sweepChanges(state: State, timeline: Timeline, cursor: SweepCursor, max
   let finished = 0;
   let done = false;
   for (let visited = 0; visited < maxRecords && removed < maxRecords; visited++) {
-    const at = finished + cursor.handled;
-    if (at >= timeline.length || timeline.revision(at) > limit) {
+    const position = finished + cursor.handled;
+    if (position >= timeline.length || timeline.revision(position) > limit) {
       done = true;
       break;
     }
-    const node = timeline.node(at);
-    const changedAt = timeline.revision(at);
+    const node = timeline.node(position);
+    const changedAt = timeline.revision(position);
     if (timeline !== extendedTimeline && hasExtendedRetention(retention, node.key)) {
       if (changedAt < floor) {
         extendedTimeline.append(changedAt, node);
@@ -78,10 +78,10 @@ function sweepChanges(state: State, timeline: Timeline, cursor: SweepCursor, max
       }
     }
     // Remove a key's old versions in one splice. Removing them one by one would take quadratic time.
-    const garbage = countUpTo(node, versionAt(node, limit)!.revision - 1);
-    const count = Math.min(garbage, maxRecords - removed);
+    const obsoleteCount = countUpTo(node, versionAt(node, limit)!.revision - 1);
+    const count = Math.min(obsoleteCount, maxRecords - removed);
     removed += dropOldest(state, node, count);
-    if (count < garbage) break;
+    if (count < obsoleteCount) break;
     if (changedAt === floor) {
       cursor.handled += 1;
       continue;

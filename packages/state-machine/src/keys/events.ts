@@ -57,8 +57,8 @@ class PutEvent {
 }
 
 function hasSameValue({ entry, previous }: KeyEvent & { readonly type: 'put' }): boolean {
-  const [before, now] = [previous?.value ?? null, entry.value];
-  return before !== null && now !== null && compareBytes(before, now) === 0;
+  const [before, after] = [previous?.value ?? null, entry.value];
+  return before !== null && after !== null && compareBytes(before, after) === 0;
 }
 
 /**

@@ -58,24 +58,24 @@ export function* historyPageInSteps(state: State, from: Revision, maxBytes: numb
   const revisions: RevisionEvents[] = [];
   let bytes = 0;
   for (let next = first; ; ) {
-    // Compaction between the steps moves the positions.
-    const at = timeline.find(next);
-    if (at === timeline.length) return { revisions, next: counters.revision + 1, done: true };
-    const revision = timeline.revision(at);
-    const versions = versionsOf(state, at);
-    bytes += sumEventBytes(state, at, versions);
+    // Look up the position again, because a sweep between steps shifts the timeline.
+    const position = timeline.find(next);
+    if (position === timeline.length) return { revisions, next: counters.revision + 1, done: true };
+    const revision = timeline.revision(position);
+    const versions = versionsOf(state, position);
+    bytes += sumEventBytes(state, position, versions);
     if (bytes > maxBytes && revisions.length > 0) return { revisions, next: revision, done: false };
-    const nodes = versions.map((_, i) => timeline.node(at + i));
+    const nodes = versions.map((_, i) => timeline.node(position + i));
     revisions.push(yield* readEvents(state, revision, nodes, versions));
     next = revision + 1;
   }
 }
 
-/** Returns the changes of the revision that starts at timeline position `at`. */
-function versionsOf({ timeline }: State, at: number): KeyVersion[] {
-  const revision = timeline.revision(at);
+/** Returns the changes of the revision that starts at `position` in the timeline. */
+function versionsOf({ timeline }: State, position: number): KeyVersion[] {
+  const revision = timeline.revision(position);
   const versions: KeyVersion[] = [];
-  for (let next = at; next < timeline.length && timeline.revision(next) === revision; next++) {
+  for (let next = position; next < timeline.length && timeline.revision(next) === revision; next++) {
     const version = versionAt(timeline.node(next), revision);
     if (version === null || version.revision !== revision || version.sub !== versions.length) {
       throw new DamagedStateError(`history ${revision}.${versions.length} is not in the index`);
@@ -87,9 +87,9 @@ function versionsOf({ timeline }: State, at: number): KeyVersion[] {
   return versions;
 }
 
-function sumEventBytes(state: State, at: number, versions: readonly KeyVersion[]): number {
+function sumEventBytes(state: State, position: number, versions: readonly KeyVersion[]): number {
   return versions.reduce((bytes, version, i) => {
-    const node = state.timeline.node(at + i);
+    const node = state.timeline.node(position + i);
     const previous = previousOf(state, node, version);
     return bytes + eventBytes(node.key.length, version.valueBytes, previous === null ? 0 : previous.valueBytes);
   }, 0);
@@ -200,8 +200,8 @@ function readChange(state: State, node: KeyNode, version: KeyVersion, withOrigin
 
 /** The origin is stored in the revision's first record, which may belong to a key with shorter retention. */
 function readOrigin({ counters, pinned, retention, values }: State, { revision }: KeyVersion): RevisionOrigin | null {
-  const known = pinned.find(revision);
-  if (known !== undefined) return known.origin;
+  const pinnedRevision = pinned.find(revision);
+  if (pinnedRevision !== undefined) return pinnedRevision.origin;
   const record = values.readRecord(revision, 0);
   if (record === null) return null;
   const { key, origin } = record;

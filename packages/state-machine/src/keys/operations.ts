@@ -73,8 +73,8 @@ export function txn(state: State, context: ApplyContext, operation: Txn): TxnRes
   const branch = succeeded ? operation.then : operation.else;
   const plan = new WritePlan(state);
   const planned = branch.map((step) => planStep(plan, step));
-  let room = maxTxnResponseBytes - plan.previousBytes;
-  let reads = limits.maxReadsPerEntry - plan.previousEntries;
+  let bytesLeft = maxTxnResponseBytes - plan.previousBytes;
+  let readsLeft = limits.maxReadsPerEntry - plan.previousEntries;
   const results = branch.map((step, i): TxnResult['results'][number] => {
     switch (step.type) {
       case 'put':
@@ -83,11 +83,11 @@ export function txn(state: State, context: ApplyContext, operation: Txn): TxnRes
         return runDelete(state, context, step, planned[i] as PlannedDelete);
       case 'range': {
         // When the read budget is used up, the range still returns its count.
-        const maxBytes = reads === 0 ? 0 : Math.min(room, limits.maxRangeBytes);
-        const limited = { ...step, limit: step.limit === 0 ? reads : Math.min(step.limit, reads) };
+        const maxBytes = readsLeft === 0 ? 0 : Math.min(bytesLeft, limits.maxRangeBytes);
+        const limited = { ...step, limit: step.limit === 0 ? readsLeft : Math.min(step.limit, readsLeft) };
         const read = readRange(state, limited, context.revision, context.currentRevision, maxBytes, false);
-        room -= read.bytes;
-        reads -= read.result.entries.length;
+        bytesLeft -= read.bytes;
+        readsLeft -= read.result.entries.length;
         return read.result;
       }
     }
@@ -99,15 +99,15 @@ export function txn(state: State, context: ApplyContext, operation: Txn): TxnRes
 export function* queryTxnInSteps(state: State, operation: Txn): Steps<TxnResult> {
   const succeeded = evaluateCompares(state, operation.compares);
   const { revision } = state.counters;
-  let room = maxTxnResponseBytes;
+  let bytesLeft = maxTxnResponseBytes;
   const results: RangeResult[] = [];
   for (const step of succeeded ? operation.then : operation.else) {
     if (step.type !== 'range') {
       throw new ProtocolError('INVALID_ARGUMENT', `a read-only transaction cannot contain a ${step.type}`);
     }
-    const maxBytes = Math.min(room, limits.maxRangeBytes);
+    const maxBytes = Math.min(bytesLeft, limits.maxRangeBytes);
     const read = yield* readRangeInSteps(state, step, revision, revision, maxBytes, false);
-    room -= read.bytes;
+    bytesLeft -= read.bytes;
     results.push(read.result);
     if (results.length % rangesPerStep === 0) yield;
   }

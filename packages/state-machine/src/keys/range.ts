@@ -12,15 +12,22 @@ const maxCachedRangeEntries = 1_000;
 
 /** Reads a range at `operation.revision`, by default the current one. Throws FUTURE_REVISION or COMPACTED. */
 export function queryRange(state: State, operation: Range): RangeResult {
-  const at = readableRevision(state, operation);
-  return readRange(state, dropStaleModifiedSince(state, operation), at, at, limits.maxRangeBytes, true).result;
+  const revision = readableRevision(state, operation);
+  return readRange(state, dropStaleModifiedSince(state, operation), revision, revision, limits.maxRangeBytes, true)
+    .result;
 }
 
 /** Incremental `queryRange`. Entries may be applied between steps, as long as the revision is not compacted. */
 export function* queryRangeInSteps(state: State, operation: Range): Steps<RangeResult> {
-  const at = readableRevision(state, operation);
-  return (yield* readRangeInSteps(state, dropStaleModifiedSince(state, operation), at, at, limits.maxRangeBytes, true))
-    .result;
+  const revision = readableRevision(state, operation);
+  return (yield* readRangeInSteps(
+    state,
+    dropStaleModifiedSince(state, operation),
+    revision,
+    revision,
+    limits.maxRangeBytes,
+    true,
+  )).result;
 }
 
 function readableRevision(state: State, { range, revision }: Range): Revision {
@@ -34,8 +41,10 @@ function readableRevision(state: State, { range, revision }: Range): Revision {
  * it needs all values again.
  */
 function dropStaleModifiedSince({ counters }: State, operation: Range): Range {
-  const first = (counters.incarnation - 1) * revisionsPerIncarnation;
-  return (operation.modifiedSince ?? first) >= first ? operation : { ...operation, modifiedSince: null };
+  const incarnationStart = (counters.incarnation - 1) * revisionsPerIncarnation;
+  return (operation.modifiedSince ?? incarnationStart) >= incarnationStart
+    ? operation
+    : { ...operation, modifiedSince: null };
 }
 
 /** Throws FUTURE_REVISION or COMPACTED unless `revision` lies between `oldest` and the current revision. */
@@ -66,53 +75,60 @@ export interface RangeRead {
 }
 
 /**
- * Reads up to `maxBytes` of a range as of revision `at`. With `atLeastOne`, the first entry may exceed the limit, so
- * that paging always makes progress.
+ * Reads up to `maxBytes` of a range as of `revision`. With `atLeastOne`, the first entry may exceed the limit, so that
+ * paging always makes progress.
  */
 export function readRange(
   state: State,
   operation: Range,
-  at: Revision,
+  revision: Revision,
   reportedRevision: Revision,
   maxBytes: number,
   atLeastOne: boolean,
 ): RangeRead {
   const { end, key } = operation.range;
   if (end !== null)
-    return runToCompletion(readRangeInSteps(state, operation, at, reportedRevision, maxBytes, atLeastOne));
+    return runToCompletion(readRangeInSteps(state, operation, revision, reportedRevision, maxBytes, atLeastOne));
   // Fast path: a single key needs neither a generator nor the sorted index.
   const node = state.keys.get(toLatin1(key));
-  const page = new Page(state, operation, at, existence(node, at), maxBytes, atLeastOne);
+  const page = new Page(state, operation, revision, existence(node, revision), maxBytes, atLeastOne);
   if (node !== undefined) page.offer(node);
   return page.finish(reportedRevision);
 }
 
-/** Incremental `readRange`. Entries may be applied between steps, as long as `at` is not compacted. */
+/** Incremental `readRange`. Entries may be applied between steps, as long as `revision` is not compacted. */
 export function* readRangeInSteps(
   state: State,
   operation: Range,
-  at: Revision,
+  revision: Revision,
   reportedRevision: Revision,
   maxBytes: number,
   atLeastOne: boolean,
 ): Steps<RangeRead> {
-  if (operation.range.end === null) return readRange(state, operation, at, reportedRevision, maxBytes, atLeastOne);
+  if (operation.range.end === null)
+    return readRange(state, operation, revision, reportedRevision, maxBytes, atLeastOne);
   const span = spanOf(operation.range);
-  const page = new Page(state, operation, at, yield* countAt(state, span, at), maxBytes, atLeastOne);
-  yield* fill(page, state, span, at, operation.order);
+  const page = new Page(state, operation, revision, yield* countAt(state, span, revision), maxBytes, atLeastOne);
+  yield* fillPage(page, state, span, revision, operation.order);
   return page.finish(reportedRevision);
 }
 
 /** Offers the keys of `span` to `page` until it is full. */
-function* fill(page: Page, { counters, keys }: State, span: Span, at: Revision, order: Range['order']): Steps<void> {
+function* fillPage(
+  page: Page,
+  { counters, keys }: State,
+  span: Span,
+  revision: Revision,
+  order: Range['order'],
+): Steps<void> {
   let rest = span;
   while (!page.isFull) {
-    const isCurrent = at >= counters.revision;
+    const isCurrent = revision >= counters.revision;
     let visits = 0;
-    let last = '';
+    let lastKey = '';
     const visit = (node: KeyNode): boolean => {
       visits += page.offer(node) ? visitsPerValue : 1;
-      last = node.key;
+      lastKey = node.key;
       return !page.isFull && visits < visitsPerStep;
     };
     const isAscending = order === 'ascending';
@@ -120,7 +136,7 @@ function* fill(page: Page, { counters, keys }: State, span: Span, at: Revision, 
       ? keys.forEach(rest, visit, isCurrent)
       : keys.forEachDescending(rest, visit, isCurrent);
     if (isComplete || page.isFull) return;
-    rest = isAscending ? { low: `${last}\u0000`, high: rest.high } : { low: rest.low, high: last };
+    rest = isAscending ? { low: `${lastKey}\u0000`, high: rest.high } : { low: rest.low, high: lastKey };
     yield;
   }
 }
@@ -132,7 +148,7 @@ class Page {
   #bytes = 0;
   readonly #state: State;
   readonly #operation: Range;
-  readonly #at: Revision;
+  readonly #revision: Revision;
   /** Number of keys in the range. */
   readonly #count: number;
   readonly #maxEntries: number;
@@ -141,10 +157,17 @@ class Page {
   /** The range is too large for a cache, so its values should not displace others. */
   readonly #bypassCache: boolean;
 
-  constructor(state: State, operation: Range, at: Revision, count: number, maxBytes: number, atLeastOne: boolean) {
+  constructor(
+    state: State,
+    operation: Range,
+    revision: Revision,
+    count: number,
+    maxBytes: number,
+    atLeastOne: boolean,
+  ) {
     this.#state = state;
     this.#operation = operation;
-    this.#at = at;
+    this.#revision = revision;
     this.#count = count;
     const limit = operation.limit === 0 ? limits.maxRangeEntries : Math.min(operation.limit, limits.maxRangeEntries);
     this.#maxEntries = operation.countOnly ? 0 : Math.min(limit, count);
@@ -157,7 +180,7 @@ class Page {
   /** Adds the key if it existed at the page's revision and fits. Returns whether a value was read. */
   offer(node: KeyNode): boolean {
     if (this.isFull) return false;
-    const version = versionAt(node, this.#at);
+    const version = versionAt(node, this.#revision);
     if (version === null || version.kind !== VersionKind.Put) return false;
     const withValue = this.#sendsValue(version);
     const bytes = overheadBytes + node.key.length + (withValue ? version.valueBytes : 0);
@@ -186,33 +209,33 @@ class Page {
 }
 
 /**
- * Returns how many keys of `span` existed at revision `at`.
+ * Returns how many keys of `span` existed at `revision`.
  *
- * The index knows how many exist now. For an older revision, the changes since then are subtracted, or all keys are
- * visited if there are fewer of them.
+ * The index has only the current count. For an older revision, this either subtracts the later changes or scans the
+ * keys, whichever is cheaper.
  */
-export function* countAt(state: State, span: Span, at: Revision): Steps<number> {
+export function* countAt(state: State, span: Span, revision: Revision): Steps<number> {
   const { counters, keys, timeline } = state;
-  const changes = timeline.length - timeline.find(at + 1);
+  const changes = timeline.length - timeline.find(revision + 1);
   if (changes === 0) return keys.count(span);
   // Below the compacted revision, only keys with extended retention can be read, and the timeline has gaps.
-  if (at < counters.compacted || changes > keys.size) return yield* countByScan(state, span, at);
-  return yield* countBack(state, span, at);
+  if (revision < counters.compacted || changes > keys.size) return yield* countByScan(state, span, revision);
+  return yield* countBack(state, span, revision);
 }
 
-/** Entries may be applied between the steps, so this counts back from the last revision at its start. */
-function* countBack({ keys, timeline }: State, span: Span, at: Revision): Steps<number> {
+/** Subtracts the changes after `revision` from the current count. Ignores changes applied after the first step. */
+function* countBack({ keys, timeline }: State, span: Span, revision: Revision): Steps<number> {
   const last = timeline.revision(timeline.length - 1);
   let count = keys.count(span);
-  for (let from = at + 1; ; ) {
-    // Compaction between the steps moves the positions.
+  for (let from = revision + 1; ; ) {
+    // Look up the position again, because a sweep between steps shifts the timeline.
     const first = timeline.find(from);
     let position = first;
     // A step must end on a revision boundary, because the next step resumes by revision.
     while (position < timeline.length && (position - first < visitsPerStep || timeline.revision(position) === from)) {
       from = timeline.revision(position);
       if (from > last) return count;
-      count -= growth(timeline.node(position++), span, at, from, last);
+      count -= countDelta(timeline.node(position++), span, revision, from, last);
     }
     if (position === timeline.length) return count;
     from = timeline.revision(position);
@@ -221,34 +244,40 @@ function* countBack({ keys, timeline }: State, span: Span, at: Revision): Steps<
 }
 
 /**
- * Returns 1 if `node` was created between `at` and `last`, -1 if it was deleted, and 0 otherwise. `changed` is the
- * revision of one of its changes: only the first one after `at` counts.
+ * Returns 1 if the key was created between `revision` and `last`, -1 if it was deleted, and 0 otherwise. To count each
+ * key once, the result is 0 unless `changeRevision` is the key's first change after `revision`.
  */
-function growth(node: KeyNode, { high, low }: Span, at: Revision, changed: Revision, last: Revision): number {
+function countDelta(
+  node: KeyNode,
+  { high, low }: Span,
+  revision: Revision,
+  changeRevision: Revision,
+  last: Revision,
+): number {
   if (node.key < low || node.key >= high) return 0;
-  const firstChange = node.older?.[countUpTo(node, at)] ?? node.latest;
-  if (firstChange.revision !== changed) return 0;
-  return existence(node, last) - existence(node, at);
+  const firstChange = node.older?.[countUpTo(node, revision)] ?? node.latest;
+  if (firstChange.revision !== changeRevision) return 0;
+  return existence(node, last) - existence(node, revision);
 }
 
-/** Returns 1 if the key existed at revision `at`, and 0 if not. */
-export function existence(node: KeyNode | undefined, at: Revision): 0 | 1 {
-  const version = node === undefined ? null : versionAt(node, at);
+/** Returns 1 if the key existed at `revision`, and 0 if not. */
+export function existence(node: KeyNode | undefined, revision: Revision): 0 | 1 {
+  const version = node === undefined ? null : versionAt(node, revision);
   return version !== null && version.kind === VersionKind.Put ? 1 : 0;
 }
 
-function* countByScan({ keys }: State, { high, low }: Span, at: Revision): Steps<number> {
+function* countByScan({ keys }: State, { high, low }: Span, revision: Revision): Steps<number> {
   let count = 0;
   for (let from = low; ; ) {
     let visits = 0;
-    let last = from;
+    let lastKey = from;
     const isComplete = keys.forEach({ low: from, high }, (node) => {
-      count += existence(node, at);
-      last = node.key;
+      count += existence(node, revision);
+      lastKey = node.key;
       return ++visits < visitsPerStep;
     });
     if (isComplete) return count;
-    from = `${last}\u0000`;
+    from = `${lastKey}\u0000`;
     yield;
   }
 }

@@ -21,7 +21,7 @@ function historyOf(member: Member, key: string | null, more: { before?: number; 
   return found;
 }
 
-/** `3=v` for a put, `4-` for a deletion, the newest first. */
+/** Formats changes newest first, as `3=v` for a put and `4-` for a deletion. */
 function formatChanges({ changes }: HistoryResult): string {
   return changes.map(({ entry, revision }) => (entry ? `${revision}=${text(entry.value!)}` : `${revision}-`)).join(' ');
 }
@@ -52,7 +52,7 @@ test('replaced values are compacted after ageMs, and an idle cluster stops compa
   }
   assert.equal(member.machine.compacted, member.machine.revision);
   assert.equal(readAt(member, 'k', 40), '40');
-  // Only the 90-day long-retention window is still running.
+  // Only the 90-day extended-retention window is still running.
   assert.equal(member.machine.isRetentionDue(81 * hourMs), false);
 });
 
@@ -82,7 +82,7 @@ test('nothing is compacted before the first retention command, and the defaults 
   });
 });
 
-test('long-retention keys keep their values and authors after other keys are compacted', () => {
+test('extended-retention keys keep their values and authors after other keys are compacted', () => {
   const member = new Member();
   member.do(rules({ ageMs: 0, revisions: 16, extendedAgeMs: 0, extendedChanges: 16 }));
   const by = { author: 'ann', reason: 'why', wallTimeMs: 7 };
@@ -123,12 +123,12 @@ test('long-retention keys keep their values and authors after other keys are com
     if (member.machine.isRetentionDue(0)) member.do(apply);
   }
   assert.equal(formatChanges(historyOf(member, 'config/a')), '4=4');
-  // Manual compaction also applies to long-retention keys.
+  // Manual compaction also applies to extended-retention keys.
   member.do(compact(member.machine.revision));
   assert.equal(historyOf(member, 'config/b').changes.length, 1);
 });
 
-test('manual compaction sweeps a long-retention key that was written at the compacted revision', () => {
+test('manual compaction sweeps an extended-retention key that was written at the compacted revision', () => {
   const member = new Member();
   member.do(rules({ extendedPrefixes: [bytes('l/')] }));
   const sweep = (): void => {

@@ -1,14 +1,14 @@
 // Automatic compaction. A log entry applies the rules using only replicated state, so all members compact the same
-// history and a new leader continues where the old one stopped. Keys under configured prefixes have long retention,
-// with separate limits (the `extended` fields).
+// history and a new leader continues where the old one stopped. Keys under configured prefixes have extended retention,
+// with separate limits.
 import type { Retention, RetentionApplyResult, RetentionSet, RetentionSetResult, Revision } from '@conclave/protocol';
 import type { StoredRecord } from '../checkpoint/tables.ts';
 import { afterLastKey, fromLatin1, type Span, toLatin1 } from '../mvcc/key-bytes.ts';
 import type { State } from '../state.ts';
 
-/** A key prefix with long retention. */
+/** A key prefix with extended retention. */
 export interface ExtendedPrefix {
-  /** Latin-1. */
+  /** The prefix as a Latin-1 string. */
   readonly text: string;
   /** The compacted revision when the prefix was added. Earlier versions may already have been swept. */
   readonly from: Revision;
@@ -28,9 +28,9 @@ export class RetentionRecord implements StoredRecord {
   prefixes: readonly ExtendedPrefix[] = [];
   samples: readonly RevisionSample[] = [];
   extendedSamples: readonly RevisionSample[] = [];
-  /** Number of changes to long-retention keys since activation. */
+  /** Number of changes to extended-retention keys since activation. */
   counted = 0;
-  /** The compacted revision for long-retention keys. */
+  /** The compacted revision for extended-retention keys. */
   extendedFrom: Revision = 0;
 
   high = 0;
@@ -38,13 +38,13 @@ export class RetentionRecord implements StoredRecord {
   stored = false;
 }
 
-/** By default, the documents of `client.config` have long retention. */
+/** By default, the documents of `client.config` have extended retention. */
 export const defaultExtendedPrefix = 'config/';
 
 export function describeRetention({ retention }: State): Retention {
   const { ageMs, extendedAgeMs, extendedChanges, prefixes, revisions } = retention;
-  const named = retention.isActive ? prefixes.map(({ text }) => text) : [defaultExtendedPrefix];
-  return { ageMs, revisions, extendedPrefixes: named.map(fromLatin1), extendedAgeMs, extendedChanges };
+  const prefixTexts = retention.isActive ? prefixes.map(({ text }) => text) : [defaultExtendedPrefix];
+  return { ageMs, revisions, extendedPrefixes: prefixTexts.map(fromLatin1), extendedAgeMs, extendedChanges };
 }
 
 export function retentionSet(state: State, operation: RetentionSet): RetentionSetResult {
@@ -87,14 +87,14 @@ function planRetention(
   const { ageMs, counted, extendedAgeMs, extendedChanges, extendedFrom, extendedSamples, samples, revisions } =
     retention;
   const now: RevisionSample = { atMs, revision, changes: revision };
-  const kept = { ageMs: extendedAgeMs, changes: extendedChanges };
+  const extendedWindow = { ageMs: extendedAgeMs, changes: extendedChanges };
   // The revision limit needs no samples, because the floor follows by subtraction.
-  const isExpired = revisions > 0 && revision - compacted > revisions + Math.floor(revisions / samplesPerWindow);
-  const floor = isExpired ? revision - revisions : compacted;
-  const aged = advanceWindow(samples, now, { ageMs, changes: 0 }, floor);
+  const exceedsLimit = revisions > 0 && revision - compacted > revisions + Math.floor(revisions / samplesPerWindow);
+  const floor = exceedsLimit ? revision - revisions : compacted;
+  const ageProgress = advanceWindow(samples, now, { ageMs, changes: 0 }, floor);
   return {
-    all: aged ?? (isExpired ? { samples, floor } : null),
-    extended: advanceWindow(extendedSamples, { ...now, changes: counted }, kept, extendedFrom),
+    all: ageProgress ?? (exceedsLimit ? { samples, floor } : null),
+    extended: advanceWindow(extendedSamples, { ...now, changes: counted }, extendedWindow, extendedFrom),
   };
 }
 
@@ -108,9 +108,9 @@ function activate({ counters, tracker, retention }: State): void {
 
 function setPrefixes(state: State, names: ReadonlySet<string>): void {
   const { counters, extendedTimeline, retention, sweepCursor, timeline } = state;
-  const known = new Map(retention.prefixes.map((prefix) => [prefix.text, prefix]));
-  retention.prefixes = [...names].toSorted().map((text) => known.get(text) ?? { text, from: counters.compacted });
-  // Sweep the long-retention changes again, because their prefix may have been removed.
+  const existing = new Map(retention.prefixes.map((prefix) => [prefix.text, prefix]));
+  retention.prefixes = [...names].toSorted().map((text) => existing.get(text) ?? { text, from: counters.compacted });
+  // Sweep the extended-retention changes again, because their prefix may have been removed.
   timeline.prepend(extendedTimeline);
   sweepCursor.revision = -1;
 }
@@ -144,13 +144,13 @@ export interface RevisionSample {
   readonly changes: number;
 }
 
-/** How much history to keep. 0 means unlimited. */
+/** How much history to retain. 0 means unlimited. */
 export interface RetentionWindow {
   readonly ageMs: number;
   readonly changes: number;
 }
 
-/** Samples per retention window. History can outlive its limit by one such fraction of the window. */
+/** Samples per retention window. History can outlive its limit by one sampling interval. */
 export const samplesPerWindow = 16;
 
 /** Only repeated rule changes can exceed this. Every second sample is then dropped. */
@@ -174,10 +174,10 @@ export function advanceWindow(
   const lastExpired = samples.findLastIndex(isExpired);
   const isDue = isSampleDue(samples.at(-1), now, { ageMs, changes }, floor);
   if (lastExpired < 0 && !isDue) return null;
-  const left = samples.slice(lastExpired + 1);
-  if (isDue) left.push(now);
-  const kept = left.length > maxSamples ? left.filter((_, i) => i % 2 === 1) : left;
-  return { samples: kept, floor: Math.max(floor, samples[lastExpired]?.revision ?? 0) };
+  const unexpired = samples.slice(lastExpired + 1);
+  if (isDue) unexpired.push(now);
+  const thinned = unexpired.length > maxSamples ? unexpired.filter((_, i) => i % 2 === 1) : unexpired;
+  return { samples: thinned, floor: Math.max(floor, samples[lastExpired]?.revision ?? 0) };
 }
 
 function isSampleDue(
@@ -188,6 +188,6 @@ function isSampleDue(
 ): boolean {
   if (now.revision === (last?.revision ?? floor) || (ageMs === 0 && changes === 0)) return false;
   if (last === undefined) return true;
-  const isLater = ageMs > 0 && now.atMs - last.atMs >= ageMs / samplesPerWindow;
-  return isLater || (changes > 0 && now.changes - last.changes >= changes / samplesPerWindow);
+  const isDueByAge = ageMs > 0 && now.atMs - last.atMs >= ageMs / samplesPerWindow;
+  return isDueByAge || (changes > 0 && now.changes - last.changes >= changes / samplesPerWindow);
 }

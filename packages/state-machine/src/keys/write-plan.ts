@@ -15,7 +15,7 @@ export interface PlannedPut {
   readonly node: KeyNode | undefined;
 }
 
-/** The keys that a delete will remove. They cannot change first, because the protocol rejects overlapping writes. */
+/** The keys that a delete will remove. No other write touches them, because the protocol rejects overlapping writes. */
 export interface PlannedDelete {
   readonly nodes: readonly KeyNode[];
 }
@@ -134,16 +134,16 @@ export class WritePlan {
  * Throws LIMIT_EXCEEDED if the lease would grow too large to end in one entry. Expiry cannot be rejected, so the limit
  * is enforced when keys and lock requests are attached.
  */
-export function checkLeaseCapacity(lease: Lease, moreChanges: number, moreEventBytes: number): void {
+export function checkLeaseCapacity(lease: Lease, addedChanges: number, addedEventBytes: number): void {
   const { session } = lease;
-  const changes = lease.keys.size + (session === null ? 0 : session.requestWeight) + moreChanges;
+  const changes = lease.keys.size + (session === null ? 0 : session.requestWeight) + addedChanges;
   if (changes > limits.maxChangesPerEntry) {
     throw limitExceeded(
       `lease ${lease.id} has too many keys and locks: ending it would take ${changes} changes`,
       limits.maxChangesPerEntry,
     );
   }
-  const bytes = lease.keyEventBytes + (session === null ? 0 : session.requestEventBytes) + moreEventBytes;
+  const bytes = lease.keyEventBytes + (session === null ? 0 : session.requestEventBytes) + addedEventBytes;
   if (bytes > limits.maxEventBytesPerEntry) {
     throw limitExceeded(
       `lease ${lease.id} is too large: ending it would produce ${bytes} bytes of events`,

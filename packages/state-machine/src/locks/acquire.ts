@@ -53,9 +53,9 @@ function createRequest(
 ): LockRequest {
   const { heldLocks, lockDelayMs, priority, value } = operation;
   const claims = operation.claims.map((claim) => createClaim(state, session.client, claim));
-  const ownValue = value === null ? null : value.slice();
+  const valueCopy = value === null ? null : value.slice();
   const { sequence, index, wallTimeMs } = context;
-  // Ignore sequence numbers that are not holds now. They must not add wait-for edges if they are granted later.
+  // Ignore requests that are not granted yet, so that a later grant does not add wait-for edges.
   const held = heldLocks.filter((heldSequence) => session.session.requests.get(heldSequence)?.isWaiting === false);
   return new LockRequest(
     claims,
@@ -65,7 +65,7 @@ function createRequest(
     priority,
     index,
     lockDelayMs,
-    ownValue,
+    valueCopy,
     held,
     wallTimeMs,
   );
@@ -187,7 +187,7 @@ function beginUpgrading({ session }: SessionLease, hold: LockRequest, lock: Lock
   hold.isUpgrading = true;
   lock.upgrading = hold;
   for (const other of held) other.keptBy.add(hold);
-  // Queued readers now conflict with this hold, so a new cycle may also run through a request that keeps it.
+  // Queued readers now conflict with this hold, so also search from the requests that list it in `heldLocks`.
   const cycle = findDeadlock([hold, ...inGrantOrder(hold.keptBy)]);
   if (cycle !== null) {
     hold.isUpgrading = false;

@@ -2,7 +2,7 @@
 // locks, a request waits for:
 //
 // 1. the requests ahead of it in the queue, including a pending upgrade;
-// 2. the requests that keep a conflicting hold, that is, list it in `heldLocks`.
+// 2. the requests that list a conflicting hold in `heldLocks`, and so will not release it while they wait.
 //
 // Sessions are not nodes, because one session can serve many independent tasks. A request needs all its blockers to
 // finish, so every cycle is a real deadlock. That is not true for semaphores, where any holder can free permits, so
@@ -70,7 +70,7 @@ class DeadlockDetector {
     yield* scan.advanceTo(request);
   }
 
-  /** Yields the requests that keep a hold on `lock`. An upgrading `waiter` does not conflict with its own hold. */
+  /** Yields the requests whose `heldLocks` include a hold on `lock`. Skips an upgrading `waiter`'s own hold. */
   *#blockingHolders(lock: Lock, waiter: LockRequest): Generator<LockRequest, void> {
     this.#stepsLeft -= lock.holders.size;
     for (const hold of inGrantOrder(lock.holders)) {

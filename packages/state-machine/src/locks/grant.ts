@@ -64,7 +64,7 @@ export function grantWaiting(state: State, context: ApplyContext, locks: readonl
       continue;
     }
     const next = lock.queue.first;
-    if (next === null || !isNext(next)) continue;
+    if (next === null || !canGrantWaiter(next)) continue;
     dequeue(state, next);
     grant(state, context, next);
     granted.push(next);
@@ -169,7 +169,7 @@ export function locksOf({ claims }: LockRequest): readonly Lock[] {
   return claims.map(({ lock }) => lock);
 }
 
-function isNext(request: LockRequest): boolean {
+function canGrantWaiter(request: LockRequest): boolean {
   return (
     request.claims.every((claim) => claim.lock.queue.first === request && fits(claim)) &&
     hasNoPendingUpgrade(request.claims)
@@ -188,8 +188,8 @@ function hasActiveHolder(lock: Lock): boolean {
 function dequeue(state: State, request: LockRequest): void {
   removeWaiter(state, sessionOf(request));
   for (const { lock } of request.claims) {
-    const waited = lock.queue.delete(request);
-    invariant(waited, 'request is missing from its queue');
+    const wasQueued = lock.queue.delete(request);
+    invariant(wasQueued, 'request is missing from its queue');
   }
 }
 

@@ -122,7 +122,7 @@ export class LockRequest implements StoredRecord {
     return this.delayMs > 0;
   }
 
-  /** The first claim's lock. Elections and upgrading holds have no other. */
+  /** The first claim's lock. Elections and upgrading holds have exactly one claim. */
   get lock(): Lock {
     return this.claims[0]!.lock;
   }
@@ -173,22 +173,22 @@ export function requestName(session: LeaseId, sequence: number): string {
   return `${session}:${sequence}`;
 }
 
-const kinds: Readonly<Record<LockKind, string>> = { lock: 'l', election: 'e', semaphore: 's' };
+const kindPrefixes: Readonly<Record<LockKind, string>> = { lock: 'l', election: 'e', semaphore: 's' };
 
 export function lockKey(name: LockName): string {
-  return kinds[name.kind] + toLatin1(name.name);
+  return kindPrefixes[name.kind] + toLatin1(name.name);
 }
 
 /** Inverse of `lockKey`. Returns `null` if the kind prefix is unknown. */
 export function parseLockKey(key: string): LockName | null {
   for (const kind of ['lock', 'election', 'semaphore'] as const) {
-    if (key.startsWith(kinds[kind])) return { kind, name: fromLatin1(key.slice(1)) };
+    if (key.startsWith(kindPrefixes[kind])) return { kind, name: fromLatin1(key.slice(1)) };
   }
   return null;
 }
 
 export function kindPrefix(kind: LockKind): string {
-  return kinds[kind];
+  return kindPrefixes[kind];
 }
 
 export function publishedKey(name: LockName): string {

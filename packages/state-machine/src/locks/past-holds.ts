@@ -61,10 +61,10 @@ export class PastLocks {
   /** Returns the record to evict before `host` can add one, or `null` if there is room. */
   chooseEviction(host: string): PastHolds | null {
     if (this.#shares.hasRoom(host)) return null;
-    const [own] = this.#byHost.get(host) ?? [];
-    if (own !== undefined) return own;
-    const oldest = [...this.#byHost.values()].flatMap(([first]) => first ?? []);
-    return oldest.toSorted((a, b) => a.index - b.index || a.sub - b.sub)[0] ?? null;
+    const [oldestOfHost] = this.#byHost.get(host) ?? [];
+    if (oldestOfHost !== undefined) return oldestOfHost;
+    const oldestPerHost = [...this.#byHost.values()].flatMap(([first]) => first ?? []);
+    return oldestPerHost.toSorted((a, b) => a.index - b.index || a.sub - b.sub)[0] ?? null;
   }
 }
 
@@ -78,9 +78,9 @@ export function recordPastHold(
 ): void {
   const hold: PastHold = { session: owner, sequence, fence, sinceWallMs, endedWallMs: context.wallTimeMs, end };
   for (const { lock } of claims) {
-    const known = state.past.get(lock.key);
-    if (known !== undefined) state.past.remove(known);
-    const past = known ?? new PastHolds(lock.key);
+    const existing = state.past.get(lock.key);
+    if (existing !== undefined) state.past.remove(existing);
+    const past = existing ?? new PastHolds(lock.key);
     past.holds = [hold, ...past.holds.slice(0, limits.maxPastHolds - 1)];
     past.host = host;
     past.index = context.index;

@@ -15,13 +15,13 @@ export class WaitQueue {
     return this.#levels[0]?.first ?? null;
   }
 
-  /** Returns whether a new request with this priority would be the first. */
+  /** Returns whether a new request with this priority would be at the head of the queue. */
   isFirst(priority: number): boolean {
     const [level] = this.#levels;
     return level === undefined || level.priority < priority;
   }
 
-  /** Returns whether a request with a lower priority waits. */
+  /** Returns whether any queued request has a lower priority. */
   hasLowerPriority(priority: number): boolean {
     const last = this.#levels.at(-1);
     return last !== undefined && last.priority < priority;
@@ -30,10 +30,10 @@ export class WaitQueue {
   /** Adds the request behind those with the same priority. */
   add(request: LockRequest): void {
     const { priority } = request;
-    const at = this.#levels.findIndex((level) => level.priority <= priority);
-    const level = this.#levels[at];
+    const index = this.#levels.findIndex((level) => level.priority <= priority);
+    const level = this.#levels[index];
     if (level?.priority === priority) level.add(request);
-    else this.#levels.splice(at < 0 ? this.#levels.length : at, 0, new PriorityLevel(request));
+    else this.#levels.splice(index < 0 ? this.#levels.length : index, 0, new PriorityLevel(request));
   }
 
   has(request: LockRequest): boolean {
@@ -48,7 +48,7 @@ export class WaitQueue {
     return true;
   }
 
-  /** Returns how many requests are before this one, which must be in the queue. */
+  /** Returns how many requests are ahead of `request`, which must be in the queue. */
   countBefore(request: LockRequest): number {
     let count = 0;
     for (const { newest, priority, requests } of this.#levels) {

@@ -35,10 +35,10 @@ const countingThreshold = limits.maxLockQueue / 4;
 
 /** Throws LIMIT_EXCEEDED if the lock has too many holders and waiters, in total or from this client. */
 export function checkLockQuota(lock: Lock, client: ClientAddress): void {
-  const taken = lock.holders.size + lock.queue.size;
-  if (taken < countingThreshold) return;
+  const requestCount = lock.holders.size + lock.queue.size;
+  if (requestCount < countingThreshold) return;
   // Delayed holds are in no client's share, so the total needs its own check.
-  if (taken >= limits.maxLockQueue)
+  if (requestCount >= limits.maxLockQueue)
     throw limitExceeded('the lock has too many holders and waiters', limits.maxLockQueue);
   lock.requestCounts ??= countRequests(lock);
   checkShare(lock.requestCounts, client, 'requests for this lock');

@@ -117,8 +117,8 @@ function findSuccessor(state: State, hold: LockRequest, id: LockRequestId): Lock
     throw new ProtocolError('INVALID_ARGUMENT', 'a successor requires an exclusive hold on a single lock');
   }
   const successor = findRequest(state, id);
-  const waits = successor !== undefined && successor.claims.length === 1 && claim.lock.queue.has(successor);
-  return waits ? successor : null;
+  const isEligible = successor !== undefined && successor.claims.length === 1 && claim.lock.queue.has(successor);
+  return isEligible ? successor : null;
 }
 
 function cacheCancellation(state: State, lease: SessionLease, sequence: number): void {

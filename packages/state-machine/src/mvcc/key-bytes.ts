@@ -19,7 +19,8 @@ const maxArguments = 8_192;
 
 function toLatin1InChunks(bytes: Uint8Array): string {
   let text = '';
-  for (let at = 0; at < bytes.length; at += maxArguments) text += toLatin1(bytes.subarray(at, at + maxArguments));
+  for (let offset = 0; offset < bytes.length; offset += maxArguments)
+    text += toLatin1(bytes.subarray(offset, offset + maxArguments));
   return text;
 }
 

@@ -113,8 +113,8 @@ export class OrderedKeys {
     if (liveVersion(node) !== null) bucket.liveCount += 1;
     if (nodes.length <= maxBucketSize) return;
     // Split at the end for sequential inserts, so that they leave full buckets.
-    const cut = position === nodes.length - 1 ? position : nodes.length >>> 1;
-    const upper = createBucket(nodes.splice(cut));
+    const splitIndex = position === nodes.length - 1 ? position : nodes.length >>> 1;
+    const upper = createBucket(nodes.splice(splitIndex));
     bucket.liveCount -= upper.liveCount;
     buckets.splice(index + 1, 0, upper);
   }
@@ -194,10 +194,10 @@ function createBucket(nodes: KeyNode[]): Bucket {
   return { from: nodes[0]!.key, nodes, liveCount: countLive(nodes, 0, nodes.length) };
 }
 
-function countLiveBelow({ liveCount: all, nodes }: Bucket, key: string): number {
+function countLiveBelow({ liveCount, nodes }: Bucket, key: string): number {
   const position = lowerBound(nodes, key);
-  if (all === nodes.length) return position;
-  if (position === nodes.length) return all;
+  if (liveCount === nodes.length) return position;
+  if (position === nodes.length) return liveCount;
   return countLive(nodes, 0, position);
 }
 

@@ -38,15 +38,15 @@ export class PinnedHistory {
       if (revisions[middle]!.revision < revision) low = middle + 1;
       else high = middle;
     }
-    const found = revisions[low];
-    return found?.revision === revision ? found : undefined;
+    const candidate = revisions[low];
+    return candidate?.revision === revision ? candidate : undefined;
   }
 
   /** Returns the revisions that still need encoding and marks them as encoded. */
   takeUnencoded(): readonly PinnedRevision[] {
-    const fresh = this.#revisions.slice(this.#encoded);
+    const unencoded = this.#revisions.slice(this.#encoded);
     this.#encoded = this.#revisions.length;
-    return fresh;
+    return unencoded;
   }
 
   /** Frees the in-memory values of revisions that are now durable. */

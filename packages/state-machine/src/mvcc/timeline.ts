@@ -49,7 +49,7 @@ export class Timeline {
     return this.#segments[position >>> segmentBits]!.nodes[position & segmentMask]!;
   }
 
-  /** Position of the first change at or after `revision`. */
+  /** Returns the index of the first change at or after `revision`. */
   find(revision: Revision): number {
     let low = 0;
     let high = this.#length;
@@ -84,7 +84,10 @@ export class Timeline {
   }
 }
 
-/** Counts the swept changes at exactly the compacted revision. Those stay in the timeline for watches. */
+/**
+ * The sweep's progress within the compacted revision. That revision's changes stay in the timeline for watches, so
+ * `handled` counts how many of them the sweep can skip.
+ */
 export class SweepCursor {
   revision: Revision = 0;
   handled = 0;

@@ -8,7 +8,7 @@ import type { KeyNode, KeyVersion } from './key-version.ts';
 
 /** Size of the value cache, and the overhead charged per cached value. */
 const maxCacheBytes = 67_108_864;
-const versionBytes = 192;
+const entryOverheadBytes = 192;
 /** Only one in 2^3 cache hits updates the LRU order. That finds the hot values without a lookup on every read. */
 const samplingBits = 3;
 
@@ -23,7 +23,7 @@ export class ValueCache {
   readonly #source: ValueSource;
   readonly #cache = new LRUCache<KeyVersion, true>({
     maxSize: maxCacheBytes,
-    sizeCalculation: (_, { valueBytes }) => valueBytes + versionBytes,
+    sizeCalculation: (_, { valueBytes }) => valueBytes + entryOverheadBytes,
     dispose: (_, version) => {
       version.value = null;
     },
@@ -74,7 +74,7 @@ export class ValueCache {
   }
 }
 
-/** The entry as clients see it. */
+/** Builds the `KeyValue` that clients receive. */
 export function entryOf(node: KeyNode, version: KeyVersion, value: Uint8Array | null): KeyValue {
   return keyValue(fromLatin1(node.key), version, value);
 }

@@ -99,26 +99,26 @@ export interface SizedResponse {
   readonly bytes: number;
 }
 
-/** `room` is the session's remaining cache budget in bytes. */
-export function prepareForSession(response: Response, revision: Revision, room: number): SizedResponse {
+/** Converts a response for a session's cache, which has `budgetBytes` left. */
+export function prepareForSession(response: Response, revision: Revision, budgetBytes: number): SizedResponse {
   if (response.type === 'lockAcquire') {
     return { cached: response.state === 'refused' ? { form: 'refused' } : { form: 'request' }, bytes: 0 };
   }
-  return toCachedForm(response, revision, Math.min(limits.maxCachedResponseBytes, room));
+  return toCachedForm(response, revision, Math.min(limits.maxCachedResponseBytes, budgetBytes));
 }
 
 export function prepareForKey(response: Response, revision: Revision): CachedResponse {
   return toCachedForm(response, revision, maxIdempotentResponseBytes).cached;
 }
 
-function toCachedForm(response: Response, revision: Revision, room: number): SizedResponse {
+function toCachedForm(response: Response, revision: Revision, budgetBytes: number): SizedResponse {
   if (response.type === 'error') return { cached: toCachedError(response), bytes: 0 };
   if (isSmall(response)) return { cached: { form: 'result', result: response }, bytes: 0 };
   // Copy, so that the cache does not retain the encoder's much larger buffer.
   const bytes = encodeResult(response).slice();
-  // Small responses are free, because their number is bounded.
+  // Small responses are not charged to the budget, because their number is bounded.
   if (bytes.length <= smallResponseBytes) return { cached: { form: 'bytes', bytes }, bytes: 0 };
-  if (bytes.length > room) return { cached: { form: 'forgotten', revision }, bytes: 0 };
+  if (bytes.length > budgetBytes) return { cached: { form: 'forgotten', revision }, bytes: 0 };
   return { cached: { form: 'bytes', bytes }, bytes: bytes.length };
 }
 

@@ -64,8 +64,8 @@ export function cacheResponse(state: State, lease: SessionLease, sequence: numbe
   if (state.leases.get(lease.id) !== lease) return;
   const { client, session } = lease;
   const { responses } = state.shares;
-  const room = Math.min(maxCachedBytesPerSession - session.cachedBytes, responses.roomFor(client.host));
-  const { cached, bytes } = prepareForSession(response, state.counters.revision, room);
+  const budgetBytes = Math.min(maxCachedBytesPerSession - session.cachedBytes, responses.roomFor(client.host));
+  const { cached, bytes } = prepareForSession(response, state.counters.revision, budgetBytes);
   const record = new ResponseRecord(lease.id, sequence, cached, bytes);
   session.responses.set(sequence, record);
   session.cachedBytes += bytes;

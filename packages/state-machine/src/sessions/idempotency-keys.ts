@@ -79,7 +79,7 @@ export class IdempotencyKeys {
         this.#queue = this.#queue.slice(this.#start);
         this.#start = 0;
       }
-      // It may have been replaced since it expired.
+      // The key may have been reused since this record expired.
       if (this.#byKey.get(oldest.key) !== oldest) continue;
       this.remove(oldest);
       return oldest;
@@ -133,7 +133,7 @@ export function cacheResponseByKey(
     tracker.markDeleted(expired);
   }
   const client = sender.client ?? unknownClient;
-  const added = new IdempotencyRecord(
+  const record = new IdempotencyRecord(
     key,
     order,
     counters.clusterTimeMs + limits.idempotencyTtlMs,
@@ -142,8 +142,8 @@ export function cacheResponseByKey(
     idempotencyKeys.needsReserved(client, operation),
     prepareForKey(response, counters.revision),
   );
-  idempotencyKeys.add(added);
-  tracker.markDirty(added);
+  idempotencyKeys.add(record);
+  tracker.markDirty(record);
 }
 
 /** Evicts a bounded number of expired keys. Every command calls it, which spreads out the work. */

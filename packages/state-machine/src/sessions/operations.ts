@@ -39,9 +39,9 @@ export function leaseGrant(state: State, context: ApplyContext, { ttlMs }: Lease
 /** The client has no session ID yet, so a duplicate open is recognized by its secret. */
 export function sessionOpen(state: State, context: ApplyContext, operation: SessionOpen): SessionOpenResult {
   const secret = toLatin1(operation.secretHash);
-  const known = state.secrets.get(secret);
-  context.isDuplicate = known !== undefined;
-  const lease = known ?? createSession(state, context, operation, secret);
+  const existing = state.secrets.get(secret);
+  context.isDuplicate = existing !== undefined;
+  const lease = existing ?? createSession(state, context, operation, secret);
   return { type: 'sessionOpen', session: lease.id, ttlMs: lease.ttlMs };
 }
 
@@ -151,18 +151,18 @@ export function* listLeasesInSteps(state: State, { after, limit }: LeaseList): S
 
 function describeLease({ id, ttlMs, session, keys }: Lease): LeaseDescription {
   let holds = 0;
-  let published = 0;
+  let electionKeys = 0;
   for (const request of session?.requests.values() ?? []) {
     if (request.isWaiting) continue;
     holds += 1;
-    if (request.value !== null) published += 1;
+    if (request.value !== null) electionKeys += 1;
   }
   return {
     lease: id,
     ttlMs,
     isSession: session !== null,
     metadata: session === null ? {} : session.metadata,
-    keys: keys.size + published,
+    keys: keys.size + electionKeys,
     holds,
   };
 }

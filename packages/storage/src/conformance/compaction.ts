@@ -7,19 +7,19 @@ import type { Harness } from './harness.ts';
 
 export function compactionTests(harness: () => Harness): void {
   const log = () => harness().storage.log;
-  const checkpoint = async (at: number, term = 1) =>
+  const checkpoint = async (appliedIndex: number, term = 1) =>
     harness().storage.state.checkpoint({
-      position: position(at, term),
+      position: position(appliedIndex, term),
       configuration: founders,
       digest: bytes(''),
       changes: [],
     });
-  const from = async (first: number) => plain(await log().read(index(first), log().tail, Number.MAX_SAFE_INTEGER));
+  const readFrom = async (first: number) => plain(await log().read(index(first), log().tail, Number.MAX_SAFE_INTEGER));
   /** Builds a job that only compacts the log. */
-  const compactTo = (at: number, term = 1, tail: number = log().tail) =>
-    job({ term, commit: tail, tail, base: position(at, term) });
+  const compactTo = (baseIndex: number, term = 1, tail: number = log().tail) =>
+    job({ term, commit: tail, tail, base: position(baseIndex, term) });
 
-  for (const [where, at] of [
+  for (const [where, baseIndex] of [
     ['inside a packed record', 4],
     ['at the end of a record', 6],
     ['after the first entry', 1],
@@ -29,21 +29,21 @@ export function compactionTests(harness: () => Harness): void {
       await log().persist([job({ term: 1, entries: entries(1, 6, 1) })]);
       await log().persist([job({ term: 1, commit: 12, entries: entries(7, 12, 1) })]);
       await checkpoint(12);
-      await log().persist([compactTo(at)]);
+      await log().persist([compactTo(baseIndex)]);
       for (let round = 0; round < 3; round++) {
-        await assert.rejects(log().read(index(at), index(12), 1), hasCode('misuse'));
-        if (at < 12) assert.deepEqual(await from(at + 1), entries(at + 1, 12, 1));
+        await assert.rejects(log().read(index(baseIndex), index(12), 1), hasCode('misuse'));
+        if (baseIndex < 12) assert.deepEqual(await readFrom(baseIndex + 1), entries(baseIndex + 1, 12, 1));
         assert.equal(log().tail, 12);
         await harness().reopen();
-        assert.deepEqual(log().recovered.base, position(at, 1));
-        assert.deepEqual(log().recovered.terms, at < 12 ? [{ term: 1, first: at + 1 }] : []);
+        assert.deepEqual(log().recovered.base, position(baseIndex, 1));
+        assert.deepEqual(log().recovered.terms, baseIndex < 12 ? [{ term: 1, first: baseIndex + 1 }] : []);
         assert.equal(log().recovered.tail, 12);
       }
-      const base = position(at, 1);
+      const base = position(baseIndex, 1);
       await log().persist([job({ term: 2, commit: 12, entries: entries(13, 14, 2), base })]);
       await log().persist([job({ term: 3, commit: 13, entries: [entry(14, 3)], base })]);
       await harness().reopen();
-      assert.deepEqual(await from(at + 1), [...entries(at + 1, 12, 1), entry(13, 2), entry(14, 3)]);
+      assert.deepEqual(await readFrom(baseIndex + 1), [...entries(baseIndex + 1, 12, 1), entry(13, 2), entry(14, 3)]);
     });
   }
 
@@ -54,10 +54,10 @@ export function compactionTests(harness: () => Harness): void {
     await log().persist([job({ term: 1, commit: 4, tail: 9, base })]);
     await log().persist([job({ term: 2, commit: 4, entries: [entry(5, 2)], base })]);
     await harness().reopen();
-    assert.deepEqual(await from(5), [entry(5, 2)]);
+    assert.deepEqual(await readFrom(5), [entry(5, 2)]);
     await log().persist([job({ term: 2, commit: 4, entries: entries(6, 7, 2), base })]);
     await harness().reopen();
-    assert.deepEqual(await from(5), entries(5, 7, 2));
+    assert.deepEqual(await readFrom(5), entries(5, 7, 2));
   });
 
   test('repeated compactions and reopens keep every entry after the base', async () => {
@@ -66,11 +66,11 @@ export function compactionTests(harness: () => Harness): void {
       await log().persist([job({ term: 1, commit: i, entries: [entry(i, 1)] })]);
     }
     await checkpoint(count);
-    for (const at of [1, sweptRecordsPerBatch * 2, sweptRecordsPerBatch * 2 + 1, count - 1]) {
-      await log().persist([compactTo(at)]);
-      assert.deepEqual(await from(at + 1), entries(at + 1, count, 1));
+    for (const baseIndex of [1, sweptRecordsPerBatch * 2, sweptRecordsPerBatch * 2 + 1, count - 1]) {
+      await log().persist([compactTo(baseIndex)]);
+      assert.deepEqual(await readFrom(baseIndex + 1), entries(baseIndex + 1, count, 1));
       await harness().reopen();
-      assert.deepEqual(await from(at + 1), entries(at + 1, count, 1));
+      assert.deepEqual(await readFrom(baseIndex + 1), entries(baseIndex + 1, count, 1));
     }
   });
 
@@ -79,18 +79,18 @@ export function compactionTests(harness: () => Harness): void {
     await assert.rejects(log().persist([compactTo(1)]), hasCode('misuse'));
     await checkpoint(5);
     await assert.rejects(log().persist([compactTo(6)]), hasCode('misuse'));
-    const wrong = {
+    const invalidJobs = {
       'a wrong base term': job({ term: 1, commit: 6, tail: 8, base: position(5, 0) }),
       'more than is committed': job({ term: 1, commit: 4, tail: 8, base: position(5, 1) }),
       'more than the log': job({ term: 1, commit: 9, tail: 8, base: position(9, 1) }),
     };
-    for (const [what, bad] of Object.entries(wrong))
-      await assert.rejects(log().persist([bad]), hasCode('misuse'), what);
+    for (const [label, invalidJob] of Object.entries(invalidJobs))
+      await assert.rejects(log().persist([invalidJob]), hasCode('misuse'), label);
     await log().persist([compactTo(5)]);
-    const back = job({ term: 1, commit: 6, tail: 8, base: position(4, 1) });
-    await assert.rejects(log().persist([back]), hasCode('misuse'));
+    const lowerBase = job({ term: 1, commit: 6, tail: 8, base: position(4, 1) });
+    await assert.rejects(log().persist([lowerBase]), hasCode('misuse'));
     await harness().reopen();
-    assert.deepEqual(await from(6), entries(6, 8, 1));
+    assert.deepEqual(await readFrom(6), entries(6, 8, 1));
   });
 
   test('one batch can append, compact and truncate', async () => {
@@ -103,9 +103,9 @@ export function compactionTests(harness: () => Harness): void {
       job({ term: 2, commit: 6, entries: entries(7, 8, 2), base }),
     ]);
     const expected = [entry(6, 1), ...entries(7, 8, 2)];
-    assert.deepEqual(await from(6), expected);
+    assert.deepEqual(await readFrom(6), expected);
     await harness().reopen();
-    assert.deepEqual(await from(6), expected);
+    assert.deepEqual(await readFrom(6), expected);
     assert.deepEqual(log().recovered.terms, [
       { term: 1, first: 6 },
       { term: 2, first: 7 },
@@ -115,16 +115,16 @@ export function compactionTests(harness: () => Harness): void {
   test('a read overtaken by compaction returns entries or nothing, and never reports corruption', async () => {
     for (let i = 1; i <= 60; i++) await log().persist([job({ term: 1, commit: i, entries: [entry(i, 1)] })]);
     await checkpoint(60);
-    for (let at = 2; at < 60; at += 3) {
-      const first = at - 1;
+    for (let baseIndex = 2; baseIndex < 60; baseIndex += 3) {
+      const first = baseIndex - 1;
       const reads = [log().read(index(first), index(60), 1e6)];
-      const write = log().persist([compactTo(at)]);
-      reads.push(log().read(index(first), index(60), 1e6), log().read(index(at + 1), index(60), 1e6));
+      const write = log().persist([compactTo(baseIndex)]);
+      reads.push(log().read(index(first), index(60), 1e6), log().read(index(baseIndex + 1), index(60), 1e6));
       const [before, during, after] = await Promise.all(reads);
-      for (const found of [before, during]) {
-        if (found!.length > 0) assert.deepEqual(plain(found!), entries(first, 60, 1));
+      for (const result of [before, during]) {
+        if (result!.length > 0) assert.deepEqual(plain(result!), entries(first, 60, 1));
       }
-      assert.deepEqual(plain(after!), entries(at + 1, 60, 1));
+      assert.deepEqual(plain(after!), entries(baseIndex + 1, 60, 1));
       await write;
     }
   });

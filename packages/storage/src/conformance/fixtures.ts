@@ -17,7 +17,10 @@ import { StorageError, type StorageErrorCode } from '../storage-error.ts';
 export const index = (value: number): Index => value as Index;
 export const member = (value: number): MemberId => value as MemberId;
 
-export const position = (at: number, term: number): LogPosition => ({ index: at as Index, term: term as Term });
+export const position = (logIndex: number, term: number): LogPosition => ({
+  index: logIndex as Index,
+  term: term as Term,
+});
 
 export const founders: Configuration = {
   voters: [member(1), member(2), member(3)],
@@ -27,9 +30,9 @@ export const founders: Configuration = {
   leaseReads: false,
 };
 
-export function entry(at: number, term: number, bytes = 16): Entry {
-  const data = new Uint8Array(bytes).fill((at * 31 + term) % 251);
-  return { index: at as Index, term: term as Term, kind: 1, data };
+export function entry(logIndex: number, term: number, bytes = 16): Entry {
+  const data = new Uint8Array(bytes).fill((logIndex * 31 + term) % 251);
+  return { index: logIndex as Index, term: term as Term, kind: 1, data };
 }
 
 /** Builds entries `from` to `to`, inclusive. */
@@ -78,8 +81,8 @@ export const text = (value: Uint8Array | null): string | null =>
   value === null ? null : new TextDecoder().decode(value);
 
 /** Copies entry data into plain Uint8Arrays, so that `deepEqual` can compare them. */
-export function plain(found: readonly Entry[]): Entry[] {
-  return found.map((each) => ({ ...each, data: new Uint8Array(each.data) }));
+export function plain(originals: readonly Entry[]): Entry[] {
+  return originals.map((original) => ({ ...original, data: new Uint8Array(original.data) }));
 }
 
 /** Matches a StorageError that has this code and ends with its advice. */

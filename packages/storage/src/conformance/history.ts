@@ -8,12 +8,12 @@ import { Harness, type Implementation } from './harness.ts';
 
 /** Test keys have four parts per revision and this gap after every eight revisions, like a compacted history. */
 const gap = 3_000_000;
-function historyKey(at: number): Uint8Array {
+function historyKey(ordinal: number): Uint8Array {
   const key = new Uint8Array(historyKeyBytes);
   const view = new DataView(key.buffer);
   key[0] = historyPrefix;
-  view.setUint32(5, (at >> 5) * gap + ((at >> 2) & 7));
-  view.setUint32(9, at & 3);
+  view.setUint32(5, (ordinal >> 5) * gap + ((ordinal >> 2) & 7));
+  view.setUint32(9, ordinal & 3);
   return key;
 }
 
@@ -34,7 +34,7 @@ interface Write {
   readonly removed: readonly number[];
 }
 
-/** `transferBySnapshot` moves the state to a new storage through a snapshot. */
+/** A `received` step moves the state to a new storage through a snapshot. */
 type Step = Write | { readonly kind: 'reopen' } | { readonly kind: 'received' };
 
 const fraction = fc.double({ min: 0, max: 1, noNaN: true, maxExcluded: true });
@@ -96,8 +96,11 @@ export function historyTests(implementation: Implementation): void {
       harness,
       [2, 5].map((number) => ({ key: historyKey(number), value: bytes(`${number}`) })),
     );
-    const removesLate = [6, 2].map((number) => ({ key: historyKey(number), value: number === 2 ? null : bytes('6') }));
-    await assert.rejects(write(harness, removesLate), hasCode('misuse'));
+    const removalAfterAddition = [6, 2].map((number) => ({
+      key: historyKey(number),
+      value: number === 2 ? null : bytes('6'),
+    }));
+    await assert.rejects(write(harness, removalAfterAddition), hasCode('misuse'));
     for (const rejected of [[1], [4], [5], [7, 6]]) {
       const changes = rejected.map((number) => ({ key: historyKey(number), value: bytes('again') }));
       await assert.rejects(write(harness, changes), hasCode('misuse'));
@@ -151,7 +154,9 @@ export function historyTests(implementation: Implementation): void {
 /** Applies a write to the storage and the model. Returns the number of the next record. */
 async function apply(step: Write, harness: Harness, model: Map<number, Uint8Array>, next: number): Promise<number> {
   const existing = [...model.keys()];
-  const removed = existing.filter((_, i) => step.removed.some((each) => Math.floor(each * existing.length) === i));
+  const removed = existing.filter((_, i) =>
+    step.removed.some((relativePosition) => Math.floor(relativePosition * existing.length) === i),
+  );
   const added = step.added.map((length, i): [number, Uint8Array] => [next + i, new Uint8Array(length).fill(next + i)]);
   await write(harness, [
     ...removed.map((number) => ({ key: historyKey(number), value: null })),
@@ -175,25 +180,25 @@ async function compare(
   next: number,
   ranges: readonly PartialRange[],
 ): Promise<void> {
-  const scanned = async (range: ScanRange): Promise<[number, Uint8Array][]> => {
-    const found: [number, Uint8Array][] = [];
+  const scan = async (range: ScanRange): Promise<[number, Uint8Array][]> => {
+    const result: [number, Uint8Array][] = [];
     for await (const batch of state.scan(range)) {
-      for (const { key, value } of batch) found.push([numberOf(key), new Uint8Array(value)]);
+      for (const { key, value } of batch) result.push([numberOf(key), new Uint8Array(value)]);
     }
-    return found;
+    return result;
   };
-  const all = [...model].toSorted(([a], [b]) => a - b);
-  assert.deepEqual((await scanned({})).slice(1, -1), all);
+  const expected = [...model].toSorted(([a], [b]) => a - b);
+  assert.deepEqual((await scan({})).slice(1, -1), expected);
   for (const { from, limit, reverse, to } of ranges) {
     const low = Math.floor((from ?? 0) * next);
     const high = to === undefined ? next : Math.floor(to * next);
-    const inside = all.filter(([number]) => number >= low && number < high);
+    const inRange = expected.filter(([number]) => number >= low && number < high);
     const range = { from: historyKey(low), to: historyKey(high), reverse, ...(limit === undefined ? {} : { limit }) };
-    assert.deepEqual(await scanned(range), (reverse ? inside.toReversed() : inside).slice(0, limit));
+    assert.deepEqual(await scan(range), (reverse ? inRange.toReversed() : inRange).slice(0, limit));
   }
   for (let number = 0; number <= next; number++) {
-    const found = state.get(historyKey(number));
-    assert.deepEqual(found === null ? undefined : new Uint8Array(found), model.get(number), `record ${number}`);
+    const value = state.get(historyKey(number));
+    assert.deepEqual(value === null ? undefined : new Uint8Array(value), model.get(number), `record ${number}`);
   }
   const { records } = await state.scrub({ signal: new AbortController().signal });
   assert.equal(records, model.size + neighbors.length);

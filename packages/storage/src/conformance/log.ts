@@ -9,7 +9,7 @@ const otherUuid = '99999999-2222-4333-8444-555555555555';
 
 export function logTests(implementation: Implementation, harness: () => Harness): void {
   const log = () => harness().storage.log;
-  const all = async () => plain(await log().read(index(1), log().tail, Number.MAX_SAFE_INTEGER));
+  const readAll = async () => plain(await log().read(index(1), log().tail, Number.MAX_SAFE_INTEGER));
 
   test('a new log is empty, in term 0, and has the initial configuration', () => {
     assert.deepEqual(log().recovered, {
@@ -39,7 +39,7 @@ export function logTests(implementation: Implementation, harness: () => Harness)
       ],
       tail: 5,
     });
-    assert.deepEqual(await all(), [...entries(1, 3, 1), ...entries(4, 5, 2)]);
+    assert.deepEqual(await readAll(), [...entries(1, 3, 1), ...entries(4, 5, 2)]);
   });
 
   test('a job without entries changes only term and vote', async () => {
@@ -47,7 +47,7 @@ export function logTests(implementation: Implementation, harness: () => Harness)
     await log().persist([job({ term: 3, vote: 3, tail: 2, acknowledged: { term: 1 as never, index: index(2) } })]);
     await harness().reopen();
     assert.deepEqual(log().recovered.hardState, { term: 3, vote: 3, commit: 0 });
-    assert.deepEqual(await all(), entries(1, 2, 1));
+    assert.deepEqual(await readAll(), entries(1, 2, 1));
   });
 
   for (const [where, from] of [
@@ -65,12 +65,12 @@ export function logTests(implementation: Implementation, harness: () => Harness)
       ]);
       assert.equal(log().tail, from);
       const expected = [...entries(1, from - 1, 1), entry(from, 2)];
-      assert.deepEqual(await all(), expected);
+      assert.deepEqual(await readAll(), expected);
       await harness().reopen();
-      assert.deepEqual(await all(), expected);
+      assert.deepEqual(await readAll(), expected);
       await log().persist([job({ term: 2, entries: entries(from + 1, 14, 2) })]);
       await harness().reopen();
-      assert.deepEqual(await all(), [...entries(1, from - 1, 1), ...entries(from, 14, 2)]);
+      assert.deepEqual(await readAll(), [...entries(1, from - 1, 1), ...entries(from, 14, 2)]);
       assert.deepEqual(
         log().recovered.terms,
         from === 1
@@ -92,9 +92,9 @@ export function logTests(implementation: Implementation, harness: () => Harness)
       job({ term: 4, vote: 1, tail: 6, acknowledged: { term: 3 as never, index: index(6) } }),
     ]);
     const expected = [...entries(1, 2, 1), ...entries(3, 5, 2), entry(6, 3)];
-    assert.deepEqual(await all(), expected);
+    assert.deepEqual(await readAll(), expected);
     await harness().reopen();
-    assert.deepEqual(await all(), expected);
+    assert.deepEqual(await readAll(), expected);
     assert.deepEqual(log().recovered.hardState, { term: 4, vote: 1, commit: 0 });
   });
 
@@ -106,24 +106,24 @@ export function logTests(implementation: Implementation, harness: () => Harness)
     ];
     await log().persist([job({ term: 1, entries: large })]);
     await harness().reopen();
-    assert.deepEqual(await all(), large);
+    assert.deepEqual(await readAll(), large);
     await log().persist([
       job({ term: 2, entries: [entry(30, 2)], acknowledged: { term: 2 as never, index: index(30) } }),
     ]);
     await harness().reopen();
-    assert.deepEqual(await all(), [...large.slice(0, 29), entry(30, 2)]);
+    assert.deepEqual(await readAll(), [...large.slice(0, 29), entry(30, 2)]);
   });
 
   test('a read stops at its byte limit but returns at least one entry', async () => {
     await log().persist([job({ term: 1, entries: entries(1, 5, 1, 100) })]);
     await log().persist([job({ term: 1, entries: entries(6, 10, 1, 100) })]);
-    const lengthOf = async (from: number, to: number, maxBytes: number) =>
-      (await log().read(index(from), index(to), maxBytes)).map((each) => each.index);
-    assert.deepEqual(await lengthOf(4, 10, 300), [4, 5, 6]);
-    assert.deepEqual(await lengthOf(4, 10, 399), [4, 5, 6]);
-    assert.deepEqual(await lengthOf(4, 10, 0), [4]);
-    assert.deepEqual(await lengthOf(6, 6, 1_000_000), [6]);
-    assert.deepEqual(await lengthOf(2, 9, 1_000_000), [2, 3, 4, 5, 6, 7, 8, 9]);
+    const readIndexes = async (from: number, to: number, maxBytes: number) =>
+      (await log().read(index(from), index(to), maxBytes)).map((logEntry) => logEntry.index);
+    assert.deepEqual(await readIndexes(4, 10, 300), [4, 5, 6]);
+    assert.deepEqual(await readIndexes(4, 10, 399), [4, 5, 6]);
+    assert.deepEqual(await readIndexes(4, 10, 0), [4]);
+    assert.deepEqual(await readIndexes(6, 6, 1_000_000), [6]);
+    assert.deepEqual(await readIndexes(2, 9, 1_000_000), [2, 3, 4, 5, 6, 7, 8, 9]);
   });
 
   test("a peer's store UUID is recorded, and a different one is rejected", async () => {
@@ -174,23 +174,23 @@ export function logTests(implementation: Implementation, harness: () => Harness)
         [3, otherUuid],
       ]),
     );
-    assert.deepEqual(await all(), entries(1, 4, 1));
+    assert.deepEqual(await readAll(), entries(1, 4, 1));
   });
 
   test('a concurrent persist is rejected without affecting the first', async () => {
     const first = log().persist([job({ term: 1, entries: entries(1, 2, 1) })]);
     await assert.rejects(log().persist([job({ term: 1, entries: entries(3, 3, 1) })]), hasCode('misuse'));
     await first;
-    assert.deepEqual(await all(), entries(1, 2, 1));
+    assert.deepEqual(await readAll(), entries(1, 2, 1));
   });
 
   test('a job that contradicts the log is rejected before anything is written', async () => {
     await log().persist([job({ term: 2, vote: 1, commit: 3, entries: entries(1, 5, 2) })]);
-    const pair = { term: 2 as never, index: index(5) };
-    const wrong = {
+    const acknowledged = { term: 2 as never, index: index(5) };
+    const invalidJobs = {
       'a gap': job({ term: 2, vote: 1, entries: entries(7, 7, 2) }),
       'a gap inside': job({ term: 2, vote: 1, entries: [entry(6, 2), entry(8, 2)] }),
-      'a lower term': job({ term: 1, tail: 5, acknowledged: pair }),
+      'a lower term': job({ term: 1, tail: 5, acknowledged }),
       'another vote in the term': job({ term: 2, vote: 2, tail: 5 }),
       'a withdrawn vote': job({ term: 2, tail: 5 }),
       'a lower acknowledged index': job({ term: 3, tail: 5, acknowledged: { term: 2 as never, index: index(4) } }),
@@ -203,16 +203,16 @@ export function logTests(implementation: Implementation, harness: () => Harness)
       'an entry of a later term': job({ term: 3, entries: [entry(6, 4)] }),
       'a tail that is not the last entry': job({ term: 3, entries: [entry(6, 3)], tail: 7 }),
     };
-    for (const [what, bad] of Object.entries(wrong)) {
-      await assert.rejects(log().persist([bad]), hasCode('misuse'), what);
-      await assert.rejects(log().persist([job({ term: 2, vote: 1, tail: 5 }), bad]), hasCode('misuse'), what);
+    for (const [label, invalidJob] of Object.entries(invalidJobs)) {
+      await assert.rejects(log().persist([invalidJob]), hasCode('misuse'), label);
+      await assert.rejects(log().persist([job({ term: 2, vote: 1, tail: 5 }), invalidJob]), hasCode('misuse'), label);
     }
     await assert.rejects(log().persist([]), hasCode('misuse'));
     await assert.rejects(log().read(index(5), index(6), 1), hasCode('misuse'));
     await assert.rejects(log().read(index(0), index(1), 1), hasCode('misuse'));
     await log().persist([job({ term: 2, vote: 1, commit: 5, entries: entries(6, 6, 2) })]);
     await harness().reopen();
-    assert.deepEqual(await all(), entries(1, 6, 2));
+    assert.deepEqual(await readAll(), entries(1, 6, 2));
   });
 
   test('a read during a truncation sees the old log or the new one, never a mix', async () => {
@@ -221,10 +221,10 @@ export function logTests(implementation: Implementation, harness: () => Harness)
       const from = 40 - term;
       const write = log().persist([job({ term, entries: entries(from, from + (term % 3), term) })]);
       const reads = [1, 2, 3].map(async () => log().read(index(1), log().tail, 1_000_000));
-      for (const found of await Promise.all(reads)) {
+      for (const result of await Promise.all(reads)) {
         assert.deepEqual(
-          found.map((each) => each.index),
-          Array.from({ length: found.length }, (_, i) => i + 1),
+          result.map((logEntry) => logEntry.index),
+          Array.from({ length: result.length }, (_, i) => i + 1),
         );
       }
       await write;
@@ -245,10 +245,10 @@ export function logTests(implementation: Implementation, harness: () => Harness)
       const failing = log().persist([job({ term: 1, entries: entries(2, 2, 1) })]);
       const error: unknown = await failing.catch((reason: unknown) => reason);
       assert.ok(hasCode('write-failed')(error));
-      const same = (other: unknown): boolean => other === error;
-      await assert.rejects(log().persist([job({ term: 1, entries: entries(2, 2, 1) })]), same);
-      await assert.rejects(log().read(index(1), index(1), 1), same);
-      await assert.rejects(log().notePeerStore(member(2), peerUuid), same);
+      const isSameError = (other: unknown): boolean => other === error;
+      await assert.rejects(log().persist([job({ term: 1, entries: entries(2, 2, 1) })]), isSameError);
+      await assert.rejects(log().read(index(1), index(1), 1), isSameError);
+      await assert.rejects(log().notePeerStore(member(2), peerUuid), isSameError);
     });
   }
 }

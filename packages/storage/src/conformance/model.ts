@@ -80,20 +80,20 @@ class Model {
 
   /** Applies the plan to the model and returns the equivalent job. */
   take(plan: JobPlan): PersistJob {
-    const back = Math.floor(plan.back * (this.log.length - this.commit));
+    const replacedCount = Math.floor(plan.back * (this.log.length - this.commit));
     // Only a new leader replaces entries.
-    if (plan.newTerm || back > 0) {
+    if (plan.newTerm || replacedCount > 0) {
       this.term++;
       this.vote = null;
     }
     if (plan.vote) this.vote ??= 2;
-    const keep = this.log.length - back;
-    const added = Array.from({ length: plan.count }, (_, i) => entry(keep + i + 1, this.term, plan.bytes));
-    this.log = [...this.log.slice(0, keep), ...added];
+    const retainedCount = this.log.length - replacedCount;
+    const added = Array.from({ length: plan.count }, (_, i) => entry(retainedCount + i + 1, this.term, plan.bytes));
+    this.log = [...this.log.slice(0, retainedCount), ...added];
     this.commit = Math.max(this.commit, Math.floor(plan.commit * this.log.length));
     this.acknowledged = { term: this.term, index: this.log.length };
-    const cut = Math.min(Math.floor(plan.cut * this.applied), keep);
-    if (cut > this.base.index) this.base = position(cut, this.log[cut - 1]!.term);
+    const baseIndex = Math.min(Math.floor(plan.cut * this.applied), retainedCount);
+    if (baseIndex > this.base.index) this.base = position(baseIndex, this.log[baseIndex - 1]!.term);
     return job({
       base: this.base,
       term: this.term,
@@ -113,7 +113,7 @@ export function modelTests(implementation: Implementation): void {
         const harness = await Harness.start(implementation);
         try {
           const model = new Model();
-          for (const each of steps) await run(each, harness, model, implementation);
+          for (const step of steps) await run(step, harness, model, implementation);
           await harness.reopen();
           await compare(harness, model);
         } finally {
@@ -165,18 +165,18 @@ async function receive(
   implementation: Implementation,
 ): Promise<void> {
   const source = await Harness.start(implementation);
-  const at = model.log.length + ahead;
+  const snapshotIndex = model.log.length + ahead;
   const term = model.term + 1;
-  const log = [...model.log, ...entries(model.log.length + 1, at, term, 10)];
+  const log = [...model.log, ...entries(model.log.length + 1, snapshotIndex, term, 10)];
   const records = new Map([
-    [`k${at}`, 'snapshot'],
-    ['shared', `${at}`],
+    [`k${snapshotIndex}`, 'snapshot'],
+    ['shared', `${snapshotIndex}`],
   ]);
-  await source.storage.log.persist([job({ term, commit: at, entries: log })]);
+  await source.storage.log.persist([job({ term, commit: snapshotIndex, entries: log })]);
   await source.storage.state.checkpoint({
-    position: position(at, term),
+    position: position(snapshotIndex, term),
     configuration: founders,
-    digest: bytes(`${at}`),
+    digest: bytes(`${snapshotIndex}`),
     changes: [...records].map(([key, value]) => ({ key: bytes(key), value: bytes(value) })),
   });
   const exported = await source.storage.snapshots.export();
@@ -185,16 +185,18 @@ async function receive(
   await staging.finish();
   await source.stop();
   if (!finished) return;
-  const acknowledged = { term: term as never, index: index(at) };
-  await harness.storage.log.persist([job({ term, commit: at, tail: at, acknowledged, snapshot: exported.meta })]);
+  const acknowledged = { term: term as never, index: index(snapshotIndex) };
+  await harness.storage.log.persist([
+    job({ term, commit: snapshotIndex, tail: snapshotIndex, acknowledged, snapshot: exported.meta }),
+  ]);
   Object.assign(model, {
     log,
     term,
     vote: null,
-    commit: at,
+    commit: snapshotIndex,
     acknowledged,
-    applied: at,
-    base: position(at, term),
+    applied: snapshotIndex,
+    base: position(snapshotIndex, term),
     records,
   });
 }
@@ -206,12 +208,12 @@ async function compare(harness: Harness, model: Model): Promise<void> {
   assert.deepEqual(recovered.base, model.base);
   const retained = model.log.slice(model.base.index);
   const first = index(model.base.index + 1);
-  const found = retained.length === 0 ? [] : await log.read(first, recovered.tail, Number.MAX_SAFE_INTEGER);
-  assert.deepEqual(plain(found), retained);
-  const terms = retained.filter((each, i) => each.term !== retained[i - 1]?.term);
+  const stored = retained.length === 0 ? [] : await log.read(first, recovered.tail, Number.MAX_SAFE_INTEGER);
+  assert.deepEqual(plain(stored), retained);
+  const terms = retained.filter((logEntry, i) => logEntry.term !== retained[i - 1]?.term);
   assert.deepEqual(
     recovered.terms,
-    terms.map((each) => ({ term: each.term, first: each.index })),
+    terms.map((logEntry) => ({ term: logEntry.term, first: logEntry.index })),
   );
   assert.deepEqual(recovered.acknowledged, model.acknowledged);
   assert.equal(recovered.hardState.commit, model.commit);

@@ -11,31 +11,36 @@ const configuration = { ...founders, learners: [member(7)] };
 /** Builds records of awkward sizes: empty, one byte, about one chunk, several chunks, and many small ones. */
 function records(seed: number): [string, Uint8Array][] {
   const sizes = [0, 1, 100_000, maxSnapshotChunkBytes - 60, maxSnapshotChunkBytes, maxSnapshotChunkBytes * 3 + 17];
-  const made = sizes.map((size, i): [string, Uint8Array] => [`a${i}`, filled(size, seed + i)]);
-  for (let i = 0; i < 3000; i++) made.push([`b${String(i).padStart(5, '0')}`, filled(i % 300, seed + i)]);
-  made.push(['c'.repeat(60_000), filled(250_000, seed)], ['d', filled(0, 0)]);
-  return made;
+  const result = sizes.map((size, i): [string, Uint8Array] => [`a${i}`, filled(size, seed + i)]);
+  for (let i = 0; i < 3000; i++) result.push([`b${String(i).padStart(5, '0')}`, filled(i % 300, seed + i)]);
+  result.push(['c'.repeat(60_000), filled(250_000, seed)], ['d', filled(0, 0)]);
+  return result;
 }
 
 function filled(size: number, seed: number): Uint8Array {
   return Uint8Array.from({ length: size }, (_, i) => (i * 7 + seed) % 253);
 }
 
-async function checkpoint(storage: Storage, at: number, term: number, content: readonly [string, Uint8Array][]) {
+async function checkpoint(
+  storage: Storage,
+  appliedIndex: number,
+  term: number,
+  content: readonly [string, Uint8Array][],
+) {
   await storage.state.checkpoint({
-    position: position(at, term),
+    position: position(appliedIndex, term),
     configuration,
-    digest: bytes(`digest ${at}`),
+    digest: bytes(`digest ${appliedIndex}`),
     changes: content.map(([key, value]) => ({ key: bytes(key), value })),
   });
 }
 
 async function contentOf(state: StateStore): Promise<[string, Uint8Array][]> {
-  const found: [string, Uint8Array][] = [];
+  const content: [string, Uint8Array][] = [];
   for await (const batch of state.scan()) {
-    for (const { key, value } of batch) found.push([text(key)!, new Uint8Array(value)]);
+    for (const { key, value } of batch) content.push([text(key)!, new Uint8Array(value)]);
   }
-  return found;
+  return content;
 }
 
 async function chunksOf(exported: SnapshotExport, from?: number): Promise<Uint8Array[]> {
@@ -52,16 +57,16 @@ export function snapshotTests(implementation: Implementation, harness: () => Har
   const state = () => harness().storage.state;
   const snapshots = () => harness().storage.snapshots;
   /** Creates a member that is far ahead, and exports its snapshot. */
-  const createSource = async (at = 50, content = records(1)) => {
+  const createSource = async (appliedIndex = 50, content = records(1)) => {
     const source = await Harness.start(implementation);
-    await source.storage.log.persist([job({ term: 3, commit: at, entries: entries(1, at, 3) })]);
-    await checkpoint(source.storage, at, 3, content);
+    await source.storage.log.persist([job({ term: 3, commit: appliedIndex, entries: entries(1, appliedIndex, 3) })]);
+    await checkpoint(source.storage, appliedIndex, 3, content);
     const exported = await source.storage.snapshots.export();
     const chunks = await chunksOf(exported);
     return { source, exported, chunks, content, meta: exported.meta };
   };
-  const switchJob = (meta: SnapshotExport['meta'], more: Partial<Parameters<typeof job>[0]> = {}) =>
-    job({ term: 3, commit: meta.position.index, tail: meta.position.index, snapshot: meta, ...more });
+  const switchJob = (meta: SnapshotExport['meta'], overrides: Partial<Parameters<typeof job>[0]> = {}) =>
+    job({ term: 3, commit: meta.position.index, tail: meta.position.index, snapshot: meta, ...overrides });
 
   test('a received snapshot equals the exported state, and the log continues after it', async () => {
     const { source, chunks, content, meta } = await createSource();
@@ -84,8 +89,8 @@ export function snapshotTests(implementation: Implementation, harness: () => Har
     for (let round = 0; round < 3; round++) {
       assert.deepEqual(await contentOf(state()), content);
       assert.deepEqual(state().checkpointed, { position: meta.position, configuration, digest: bytes('digest 50') });
-      const found = await harness().storage.log.read(index(51), index(52), 1e6);
-      assert.deepEqual(plain(found), [entry(51, 3), entry(52, 4)]);
+      const stored = await harness().storage.log.read(index(51), index(52), 1e6);
+      assert.deepEqual(plain(stored), [entry(51, 3), entry(52, 4)]);
       await assert.rejects(harness().storage.log.read(index(50), index(52), 1e6), hasCode('misuse'));
       await harness().reopen();
       const { recovered } = harness().storage.log;
@@ -108,8 +113,8 @@ export function snapshotTests(implementation: Implementation, harness: () => Har
     await receive(staging, first.chunks);
     await staging.finish();
     await harness().storage.log.persist([switchJob(first.meta)]);
-    const again = await snapshots().export();
-    const copies = await chunksOf(again);
+    const reexported = await snapshots().export();
+    const copies = await chunksOf(reexported);
     assert.deepEqual(copies.slice(1, -1).map(payload), first.chunks.slice(1, -1).map(payload));
     const second = await createSource(70, records(2));
     const next = await snapshots().stage(second.meta);
@@ -117,7 +122,7 @@ export function snapshotTests(implementation: Implementation, harness: () => Har
     await next.finish();
     await harness().storage.log.persist([switchJob(second.meta)]);
     assert.deepEqual(await contentOf(state()), second.content);
-    await assert.rejects(chunksOf(again, 1), hasCode('closed'));
+    await assert.rejects(chunksOf(reexported, 1), hasCode('closed'));
     assert.deepEqual(snapshots().exports, []);
     await harness().reopen();
     assert.deepEqual(await contentOf(state()), second.content);
@@ -159,8 +164,8 @@ export function snapshotTests(implementation: Implementation, harness: () => Har
         break;
       }
     }
-    const [one, other] = await Promise.all([chunksOf(exported), chunksOf(exported, 3)]);
-    assert.deepEqual([one, other], [chunks, chunks.slice(3)]);
+    const [fromStart, resumed] = await Promise.all([chunksOf(exported), chunksOf(exported, 3)]);
+    assert.deepEqual([fromStart, resumed], [chunks, chunks.slice(3)]);
     await assert.rejects(chunksOf(exported, chunks.length + 1), hasCode('misuse'));
     await exported.release();
     await exported.release();
@@ -172,13 +177,13 @@ export function snapshotTests(implementation: Implementation, harness: () => Har
     const { chunks, exported } = await createSource();
     const extents = [];
     for (let next = 0; next <= chunks.length; next++) extents.push(await exported.extent(next));
-    const bytesOf = extents.map(({ bytes: passed }) => passed);
+    const byteCounts = extents.map(({ bytes: transferred }) => transferred);
     assert.deepEqual(
-      bytesOf,
-      bytesOf.toSorted((a, b) => a - b),
+      byteCounts,
+      byteCounts.toSorted((a, b) => a - b),
     );
-    const sum = records(1).reduce((all, [key, value]) => all + key.length + value.length, 0);
-    assert.deepEqual([bytesOf[0], bytesOf.at(-1)], [0, sum]);
+    const sum = records(1).reduce((total, [key, value]) => total + key.length + value.length, 0);
+    assert.deepEqual([byteCounts[0], byteCounts.at(-1)], [0, sum]);
     const shares = extents.map(({ share }) => share);
     // LevelDB has no estimate until it has written a table.
     if (shares.some((share) => share !== null)) assert.deepEqual([shares[0], shares.at(-1)], [0, 1]);
@@ -220,7 +225,7 @@ export function snapshotTests(implementation: Implementation, harness: () => Har
     const staging = await snapshots().stage(meta);
     await assert.rejects(staging.finish(), hasCode('bad-chunk'));
     for (const [number, chunk] of chunks.entries()) {
-      const wrong = [
+      const invalidChunks = [
         chunks[number + 1],
         chunks[number - 1],
         other.chunks[number],
@@ -228,15 +233,15 @@ export function snapshotTests(implementation: Implementation, harness: () => Har
         chunk.subarray(0, 9),
       ];
       // Each header field, and three offsets in the payload.
-      for (const at of [0, 4, 5, 6, 9, 12, 15, 18, Math.floor(chunk.length / 2), chunk.length - 1]) {
+      for (const offset of [0, 4, 5, 6, 9, 12, 15, 18, Math.floor(chunk.length / 2), chunk.length - 1]) {
         const flipped = chunk.slice();
-        flipped[at]! ^= 0x10;
-        wrong.push(flipped);
+        flipped[offset]! ^= 0x10;
+        invalidChunks.push(flipped);
       }
-      for (const bad of wrong) {
-        if (bad === undefined) continue;
+      for (const invalidChunk of invalidChunks) {
+        if (invalidChunk === undefined) continue;
         const rejected = (error: unknown) => hasCode('bad-chunk')(error) || hasCode('unknown-format')(error);
-        await assert.rejects(staging.write(bad), rejected, `chunk ${number}`);
+        await assert.rejects(staging.write(invalidChunk), rejected, `chunk ${number}`);
         assert.equal(staging.next, number);
       }
       await assert.rejects(staging.finish(), hasCode('bad-chunk'));
@@ -290,18 +295,19 @@ export function snapshotTests(implementation: Implementation, harness: () => Har
     const staging = await snapshots().stage(meta);
     await receive(staging, chunks);
     await staging.finish();
-    const pair = { term: 3 as never, index: index(60) };
-    const wrong = {
-      'another id': switchJob({ ...meta, id: 'another' }, { acknowledged: pair }),
-      'another position': switchJob({ ...meta, position: position(51, 3) }, { acknowledged: pair }),
-      'another configuration': switchJob({ ...meta, configuration: founders }, { acknowledged: pair }),
-      'a base that is not the snapshot': switchJob(meta, { acknowledged: pair, base: position(49, 3) }),
-      'a wrong tail': switchJob(meta, { acknowledged: pair, tail: 60 }),
-      'a commit index below the snapshot': switchJob(meta, { acknowledged: pair, commit: 49 }),
+    const acknowledged = { term: 3 as never, index: index(60) };
+    const invalidJobs = {
+      'another id': switchJob({ ...meta, id: 'another' }, { acknowledged }),
+      'another position': switchJob({ ...meta, position: position(51, 3) }, { acknowledged }),
+      'another configuration': switchJob({ ...meta, configuration: founders }, { acknowledged }),
+      'a base that is not the snapshot': switchJob(meta, { acknowledged, base: position(49, 3) }),
+      'a wrong tail': switchJob(meta, { acknowledged, tail: 60 }),
+      'a commit index below the snapshot': switchJob(meta, { acknowledged, commit: 49 }),
     };
-    for (const [what, bad] of Object.entries(wrong)) await assert.rejects(log.persist([bad]), hasCode('misuse'), what);
+    for (const [label, invalidJob] of Object.entries(invalidJobs))
+      await assert.rejects(log.persist([invalidJob]), hasCode('misuse'), label);
     await checkpoint(harness().storage, 55, 3, []);
-    await assert.rejects(log.persist([switchJob(meta, { acknowledged: pair })]), hasCode('misuse'));
+    await assert.rejects(log.persist([switchJob(meta, { acknowledged })]), hasCode('misuse'));
     assert.deepEqual(plain(await log.read(index(1), index(60), 1e6)), entries(1, 60, 3));
     await source.stop();
   });
@@ -331,9 +337,9 @@ export function snapshotTests(implementation: Implementation, harness: () => Har
       await assert.rejects(staging.write(chunks[3]!), hasCode('write-failed'));
       assert.equal(snapshots().staging, null);
       await harness().storage.log.persist([job({ term: 1, entries: entries(1, 1, 1) })]);
-      const again = await snapshots().stage(meta);
-      await receive(again, chunks);
-      await again.finish();
+      const retry = await snapshots().stage(meta);
+      await receive(retry, chunks);
+      await retry.finish();
       await harness().storage.log.persist([switchJob(meta)]);
       assert.deepEqual(await contentOf(state()), content);
       await source.stop();

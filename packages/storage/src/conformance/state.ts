@@ -12,23 +12,26 @@ const valuesOf = (lines: readonly string[]): string => lines.map((line) => line.
 
 export function stateTests(implementation: Implementation, harness: () => Harness): void {
   const state = () => harness().storage.state;
-  const checkpoint = async (at: number, changes: readonly StateChange[], digest = bytes(`digest ${at}`)) =>
-    state().checkpoint({ position: position(at, 1), configuration: founders, digest, changes });
-  const scanned = async (range?: ScanRange) => {
-    const found: string[] = [];
+  const checkpoint = async (
+    appliedIndex: number,
+    changes: readonly StateChange[],
+    digest = bytes(`digest ${appliedIndex}`),
+  ) => state().checkpoint({ position: position(appliedIndex, 1), configuration: founders, digest, changes });
+  const scan = async (range?: ScanRange) => {
+    const lines: string[] = [];
     for await (const batch of state().scan(range)) {
-      found.push(...batch.map(({ key, value }) => `${text(key)}=${text(value)}`));
+      lines.push(...batch.map(({ key, value }) => `${text(key)}=${text(value)}`));
     }
-    return found;
+    return lines;
   };
-  const scannedValues = async (range?: ScanRange) => valuesOf(await scanned(range));
+  const scanValues = async (range?: ScanRange) => valuesOf(await scan(range));
   /** Needed before a reopen, which treats a checkpoint past the end of the log as data loss. */
   const fillLog = async (to: number) => harness().storage.log.persist([job({ term: 1, entries: entries(1, to, 1) })]);
 
   test('a new state has no checkpoint and no record', async () => {
     assert.equal(state().checkpointed, null);
     assert.equal(state().get(bytes('a')), null);
-    assert.deepEqual(await scanned(), []);
+    assert.deepEqual(await scan(), []);
   });
 
   test('a checkpoint and its changes survive a reopen', async () => {
@@ -41,7 +44,7 @@ export function stateTests(implementation: Implementation, harness: () => Harnes
       configuration: founders,
       digest: bytes('digest 7'),
     });
-    assert.deepEqual(await scanned(), ['b=3', 'c=']);
+    assert.deepEqual(await scan(), ['b=3', 'c=']);
     assert.equal(state().get(bytes('a')), null);
     assert.equal(text(state().get(bytes('b'))), '3');
     assert.equal(text(state().get(bytes('c'))), '');
@@ -60,14 +63,14 @@ export function stateTests(implementation: Implementation, harness: () => Harnes
       { key: Uint8Array.of(0xff, 0), value: bytes('6') },
       { key: Uint8Array.of(0x80), value: bytes('5') },
     ]);
-    assert.equal(await scannedValues(), '0123456');
-    assert.equal(await scannedValues({ reverse: true }), '6543210');
-    assert.equal(await scannedValues({ from: bytes('ab') }), '23456');
-    assert.equal(await scannedValues({ to: bytes('b') }), '012');
-    assert.equal(await scannedValues({ from: bytes('a'), to: bytes('c') }), '123');
-    assert.equal(await scannedValues({ from: bytes('a'), to: bytes('c'), reverse: true, limit: 2 }), '32');
-    assert.equal(await scannedValues({ limit: 0 }), '');
-    assert.equal(await scannedValues({ from: bytes('c'), to: bytes('a') }), '');
+    assert.equal(await scanValues(), '0123456');
+    assert.equal(await scanValues({ reverse: true }), '6543210');
+    assert.equal(await scanValues({ from: bytes('ab') }), '23456');
+    assert.equal(await scanValues({ to: bytes('b') }), '012');
+    assert.equal(await scanValues({ from: bytes('a'), to: bytes('c') }), '123');
+    assert.equal(await scanValues({ from: bytes('a'), to: bytes('c'), reverse: true, limit: 2 }), '32');
+    assert.equal(await scanValues({ limit: 0 }), '');
+    assert.equal(await scanValues({ from: bytes('c'), to: bytes('a') }), '');
   });
 
   test('a scan comes in bounded batches', async () => {
@@ -92,19 +95,19 @@ export function stateTests(implementation: Implementation, harness: () => Harnes
       0,
       keys.map((key) => ({ key: bytes(key), value: bytes('old') })),
     );
-    const seen: string[] = [];
+    const lines: string[] = [];
     for await (const batch of state().scan()) {
       await checkpoint(
         0,
         keys.map((key, i) => ({ key: bytes(key), value: i % 2 === 0 ? null : bytes('new') })),
       );
-      seen.push(...batch.map(({ key, value }) => `${text(key)}=${text(value)}`));
+      lines.push(...batch.map(({ key, value }) => `${text(key)}=${text(value)}`));
     }
     assert.deepEqual(
-      seen,
+      lines,
       keys.map((key) => `${key}=old`),
     );
-    assert.equal((await scanned()).length, keys.length / 2);
+    assert.equal((await scan()).length, keys.length / 2);
   });
 
   test('a scrub counts what it verified and can be aborted', async () => {
@@ -144,10 +147,10 @@ export function stateTests(implementation: Implementation, harness: () => Harnes
       harness().subject.failNextWrite?.();
       const error: unknown = await checkpoint(2, puts({ a: '2' })).catch((reason: unknown) => reason);
       assert.ok(hasCode('write-failed')(error));
-      const same = (other: unknown): boolean => other === error;
-      await assert.rejects(checkpoint(2, []), same);
-      assert.throws(() => state().get(bytes('a')), same);
-      await assert.rejects(scanned(), same);
+      const isSameError = (other: unknown): boolean => other === error;
+      await assert.rejects(checkpoint(2, []), isSameError);
+      assert.throws(() => state().get(bytes('a')), isSameError);
+      await assert.rejects(scan(), isSameError);
     });
   }
 }

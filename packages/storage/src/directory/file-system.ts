@@ -13,10 +13,10 @@ export const fileMode = 0o600;
  */
 export async function makeDirectory(directory: string): Promise<string | undefined> {
   const missing: string[] = [];
-  for (let at = directory; !(await exists(at)); at = dirname(at)) missing.push(at);
-  for (const each of missing.toReversed()) {
+  for (let path = directory; !(await exists(path)); path = dirname(path)) missing.push(path);
+  for (const path of missing.toReversed()) {
     try {
-      await mkdir(each, { mode: directoryMode });
+      await mkdir(path, { mode: directoryMode });
     } catch (error) {
       // Another member starting at the same time may have created a shared parent.
       if (!isErrno(error, 'EEXIST')) throw error;

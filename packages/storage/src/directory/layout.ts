@@ -58,7 +58,7 @@ export function layoutOf(directory: string): Layout {
   };
 }
 
-/** The state of a data directory, judged by the names of its files. */
+/** The state of a data directory, inferred from the names of its files. */
 export type DirectoryStatus =
   | { readonly kind: 'absent' }
   | { readonly kind: 'empty' }

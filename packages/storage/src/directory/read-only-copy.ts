@@ -1,5 +1,5 @@
 // LevelDB cannot open a database without writing to it: it rewrites its logs as tables and starts a new MANIFEST. That
-// destroys evidence of damage, so offline tools open a cheap copy of the data directory instead.
+// destroys evidence of corruption, so offline tools open a cheap copy of the data directory instead.
 import { constants } from 'node:fs';
 import { access, copyFile, mkdir, mkdtemp, readdir, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -51,7 +51,7 @@ function withOriginalPath(error: unknown, copy: string | null, original: string)
   return new StorageError(error.code, error.found.replaceAll(copy, original), { cause: error.cause });
 }
 
-/** Runs before copying, because files that a running member deletes meanwhile would look like damage. */
+/** Runs before copying, because files that a running member deletes meanwhile would look like corruption. */
 async function assertNotRunning(original: string, temporary: string): Promise<void> {
   const [from, to] = [layoutOf(original).log, layoutOf(temporary).log];
   const lock = join(from.directory, 'LOCK');

@@ -2,12 +2,12 @@
 // physical records { masked crc32c u32le, length u16le, type u8, payload }. A logical record is FULL, or FIRST MIDDLE*
 // LAST.
 //
-// We read these files before LevelDB does. Its recovery silently skips damaged blocks in the middle of a log and then
+// We read these files before LevelDB does. Its recovery silently skips corrupt blocks in the middle of a log and then
 // deletes the log, which destroys the evidence.
 //
 // Only one batch is in flight and each is synced, so only the last logical record can be torn. Its own fragments may
 // follow the tear, because pages reach the disk in any order. If the start of another record follows, the bad record
-// had been synced, so this is damage.
+// had been synced, so this is corruption.
 import { maskedCrc32c } from './crc32c.ts';
 
 const blockBytes = 32 * 1024;
@@ -18,7 +18,7 @@ const RecordType = { Full: 1, First: 2, Middle: 3, Last: 4 } as const;
 export interface BlockLog {
   /** The complete logical records up to the first problem. */
   readonly records: readonly Buffer[];
-  /** What follows those records: nothing, a torn write, or damage. */
+  /** What follows those records: nothing, a torn write, or corruption. */
   readonly end: BlockLogEnd;
 }
 
@@ -27,7 +27,7 @@ export type BlockLogEnd =
   | { readonly kind: 'torn'; readonly offset: number; readonly bytes: number }
   | { readonly kind: 'damaged'; readonly offset: number; readonly reason: string };
 
-type Physical =
+type PhysicalRecord =
   | { readonly kind: 'record'; readonly type: number; readonly payload: Buffer; readonly next: number }
   | { readonly kind: 'bad'; readonly reason: string }
   | { readonly kind: 'end' };
@@ -36,65 +36,69 @@ type Physical =
  * Parses a whole file.
  *
  * `marker` is a byte string that every real record contains and no client knows: the store UUID. The search within a
- * damaged block requires it. Otherwise a value crafted to look like a record could make a torn write look like damage
+ * corrupt block requires it. Otherwise a value crafted to look like a record could make a torn write look corrupt
  * and keep the member from starting.
  */
 export function readBlockLog(file: Buffer, marker: Buffer | null): BlockLog {
   const records: Buffer[] = [];
   let fragments: Buffer[] = [];
-  let begin = 0;
-  let at = 0;
+  let recordStart = 0;
+  let position = 0;
   for (;;) {
-    const physical = readPhysical(file, at);
+    const physical = readPhysical(file, position);
     if (physical.kind === 'end') {
       // The remaining fragments were never written.
-      if (fragments.length > 0) return { records, end: { kind: 'torn', offset: begin, bytes: file.length - begin } };
+      if (fragments.length > 0)
+        return { records, end: { kind: 'torn', offset: recordStart, bytes: file.length - recordStart } };
       return { records, end: { kind: 'clean' } };
     }
-    const reason = physical.kind === 'bad' ? physical.reason : outOfOrder(physical.type, fragments.length > 0);
+    const reason = physical.kind === 'bad' ? physical.reason : findOrderProblem(physical.type, fragments.length > 0);
     if (reason !== null || physical.kind === 'bad') {
-      const offset = fragments.length > 0 ? begin : at;
-      const more = beginsRecord(physical) ? at : findNextRecord(file, at, marker);
-      if (more === null) return { records, end: { kind: 'torn', offset, bytes: file.length - offset } };
-      return { records, end: { kind: 'damaged', offset: at, reason: `${reason}, and another record at byte ${more}` } };
+      const offset = fragments.length > 0 ? recordStart : position;
+      const nextRecord = beginsRecord(physical) ? position : findNextRecord(file, position, marker);
+      if (nextRecord === null) return { records, end: { kind: 'torn', offset, bytes: file.length - offset } };
+      return {
+        records,
+        end: { kind: 'damaged', offset: position, reason: `${reason}, and another record at byte ${nextRecord}` },
+      };
     }
-    if (fragments.length === 0) begin = at;
+    if (fragments.length === 0) recordStart = position;
     fragments.push(physical.payload);
     if (physical.type === RecordType.Full || physical.type === RecordType.Last) {
       records.push(fragments.length === 1 ? fragments[0]! : Buffer.concat(fragments));
       fragments = [];
     }
-    at = physical.next;
+    position = physical.next;
   }
 }
 
-function readPhysical(file: Buffer, position: number): Physical {
-  const at = blockEnd(position) - position < headerBytes ? blockEnd(position) : position;
-  if (at >= file.length) return { kind: 'end' };
-  const end = Math.min(blockEnd(at), file.length);
-  if (at + headerBytes > end) return { kind: 'bad', reason: 'a header is cut off' };
-  const length = file.readUInt16LE(at + 4);
-  const type = file.readUInt8(at + 6);
-  const next = at + headerBytes + length;
-  if (next > blockEnd(at)) return { kind: 'bad', reason: 'a length extends past its block' };
+function readPhysical(file: Buffer, position: number): PhysicalRecord {
+  const offset = blockEnd(position) - position < headerBytes ? blockEnd(position) : position;
+  if (offset >= file.length) return { kind: 'end' };
+  const end = Math.min(blockEnd(offset), file.length);
+  if (offset + headerBytes > end) return { kind: 'bad', reason: 'a header is cut off' };
+  const length = file.readUInt16LE(offset + 4);
+  const type = file.readUInt8(offset + 6);
+  const next = offset + headerBytes + length;
+  if (next > blockEnd(offset)) return { kind: 'bad', reason: 'a length extends past its block' };
   if (next > end) return { kind: 'bad', reason: 'a record is cut off' };
   if (type < RecordType.Full || type > RecordType.Last) return { kind: 'bad', reason: `record type ${type}` };
-  if (file.readUInt32LE(at) !== maskedCrc32c(file.subarray(at + 6, next))) {
+  if (file.readUInt32LE(offset) !== maskedCrc32c(file.subarray(offset + 6, next))) {
     return { kind: 'bad', reason: 'a checksum does not match' };
   }
-  return { kind: 'record', type, payload: file.subarray(at + headerBytes, next), next };
+  return { kind: 'record', type, payload: file.subarray(offset + headerBytes, next), next };
 }
 
-function outOfOrder(type: number, inside: boolean): string | null {
-  if (isFirstFragment(type) === !inside) return null;
-  return inside ? 'a record without its end' : 'a record without its beginning';
+function findOrderProblem(type: number, isInsideRecord: boolean): string | null {
+  if (isFirstFragment(type) === !isInsideRecord) return null;
+  return isInsideRecord ? 'a record without its end' : 'a record without its beginning';
 }
 
 function isFirstFragment(type: number): boolean {
   return type === RecordType.Full || type === RecordType.First;
 }
 
-function beginsRecord(physical: Physical): boolean {
+function beginsRecord(physical: PhysicalRecord): boolean {
   return physical.kind === 'record' && isFirstFragment(physical.type);
 }
 
@@ -120,16 +124,16 @@ function findRecordInBlock(file: Buffer, position: number, marker: Buffer): numb
 }
 
 function findRecordInLaterBlocks(file: Buffer, position: number): number | null {
-  let at = blockEnd(position);
-  while (at < file.length) {
-    const physical = readPhysical(file, at);
+  let offset = blockEnd(position);
+  while (offset < file.length) {
+    const physical = readPhysical(file, offset);
     if (physical.kind === 'end') return null;
     if (physical.kind === 'bad') {
-      at = blockEnd(at);
+      offset = blockEnd(offset);
       continue;
     }
-    if (isFirstFragment(physical.type)) return at;
-    at = physical.next;
+    if (isFirstFragment(physical.type)) return offset;
+    offset = physical.next;
   }
   return null;
 }

@@ -10,20 +10,20 @@ const table: Int32Array = makeTable();
 
 export function crc32c(bytes: Uint8Array): number {
   let crc = -1;
-  let at = 0;
-  for (const end = bytes.length - (slices - 1); at < end; at += slices) {
-    crc ^= bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
+  let offset = 0;
+  for (const end = bytes.length - (slices - 1); offset < end; offset += slices) {
+    crc ^= bytes[offset]! | (bytes[offset + 1]! << 8) | (bytes[offset + 2]! << 16) | (bytes[offset + 3]! << 24);
     crc =
       table[0x700 + (crc & 0xff)]! ^
       table[0x600 + ((crc >>> 8) & 0xff)]! ^
       table[0x500 + ((crc >>> 16) & 0xff)]! ^
       table[0x400 + (crc >>> 24)]! ^
-      table[0x300 + bytes[at + 4]!]! ^
-      table[0x200 + bytes[at + 5]!]! ^
-      table[0x100 + bytes[at + 6]!]! ^
-      table[bytes[at + 7]!]!;
+      table[0x300 + bytes[offset + 4]!]! ^
+      table[0x200 + bytes[offset + 5]!]! ^
+      table[0x100 + bytes[offset + 6]!]! ^
+      table[bytes[offset + 7]!]!;
   }
-  for (; at < bytes.length; at++) crc = (crc >>> 8) ^ table[(crc ^ bytes[at]!) & 0xff]!;
+  for (; offset < bytes.length; offset++) crc = (crc >>> 8) ^ table[(crc ^ bytes[offset]!) & 0xff]!;
   return ~crc >>> 0;
 }
 

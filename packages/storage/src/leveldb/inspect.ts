@@ -82,8 +82,8 @@ async function inspectLogs(directory: string, name: string, version: Version, ma
     .toSorted((a, b) => a - b);
   let logBytes = 0;
   let torn: { readonly text: string } | null = null;
-  let empty: string | null = null;
-  let expected: bigint | null = null;
+  let emptyFile: string | null = null;
+  let nextSequence: bigint | null = null;
 
   // A log is durable before the MANIFEST refers to it, and is deleted only once the MANIFEST refers to a later one.
   if (version.logNumber > 0 && numbers[0] !== version.logNumber) {
@@ -94,10 +94,10 @@ async function inspectLogs(directory: string, name: string, version: Version, ma
     const bytes = await readFile(join(directory, fileName(number, 'log')));
     logBytes += bytes.length;
     if (bytes.length === 0) {
-      empty = file;
+      emptyFile = file;
       continue;
     }
-    if (empty !== null) return damaged(`${empty} is empty, but ${file} follows it`);
+    if (emptyFile !== null) return damaged(`${emptyFile} is empty, but ${file} follows it`);
     // A log is complete before the next one starts. Only an empty log, from an interrupted open, may follow a torn one.
     if (torn !== null) return damaged(`${torn.text}, but ${file} follows it`);
     const log = readBlockLog(bytes, marker);
@@ -105,12 +105,12 @@ async function inspectLogs(directory: string, name: string, version: Version, ma
     for (const record of log.records) {
       if (record.length < batchHeaderBytes) return damaged(`${file} holds a batch of ${record.length} bytes`);
       const sequence = record.readBigUInt64LE(0);
-      const due: bigint = expected ?? BigInt(version.lastSequence + 1);
+      const expected: bigint = nextSequence ?? BigInt(version.lastSequence + 1);
       // The first log may start earlier, because the MANIFEST can be written while that log is in use.
-      if (expected === null ? sequence > due : sequence !== due) {
-        return damaged(`${file} is missing batches: expected sequence ${due}, found ${sequence}`);
+      if (nextSequence === null ? sequence > expected : sequence !== expected) {
+        return damaged(`${file} is missing batches: expected sequence ${expected}, found ${sequence}`);
       }
-      expected = sequence + BigInt(record.readUInt32LE(sequenceBytes));
+      nextSequence = sequence + BigInt(record.readUInt32LE(sequenceBytes));
     }
     if (log.end.kind === 'torn') torn = { text: describeTorn(file, log.end) };
   }
@@ -132,24 +132,24 @@ interface Table {
 /** Yields the tables in order, reading up to `readAheadBytes` ahead. */
 async function* readTables(directory: string, { tables }: Version): AsyncGenerator<Table> {
   const unread = [...tables];
-  const ahead: { readonly bytes: number; readonly read: Promise<Buffer | null>; readonly number: number }[] = [];
-  let aheadBytes = 0;
+  const pendingReads: { readonly bytes: number; readonly read: Promise<Buffer | null>; readonly number: number }[] = [];
+  let pendingBytes = 0;
   for (;;) {
     for (let next = unread[0]; next !== undefined; next = unread[0]) {
       const [number, bytes] = next;
-      if (ahead.length > 0 && aheadBytes + bytes > readAheadBytes) break;
+      if (pendingReads.length > 0 && pendingBytes + bytes > readAheadBytes) break;
       unread.shift();
       const read = readOptional(join(directory, fileName(number, 'ldb')));
       // Avoids an unhandled rejection if the caller stops before this read is awaited.
       read.catch(() => {});
-      ahead.push({ number, bytes, read });
-      aheadBytes += bytes;
+      pendingReads.push({ number, bytes, read });
+      pendingBytes += bytes;
     }
-    const first = ahead.shift();
+    const first = pendingReads.shift();
     if (first === undefined) return;
     const { bytes, number, read } = first;
     const table = await read;
-    aheadBytes -= bytes;
+    pendingBytes -= bytes;
     yield { number, bytes, table };
   }
 }

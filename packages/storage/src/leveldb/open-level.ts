@@ -45,7 +45,7 @@ export async function createLevel(options: LevelOptions): Promise<Level> {
 }
 
 /**
- * Rejects with `locked` if another process has the database open, so that it is not mistaken for a damaged one. With
+ * Rejects with `locked` if another process has the database open, so that it is not mistaken for a corrupt one. With
  * `errorIfExists`, LevelDB takes the lock and then fails before it reads any log (db_impl.cc, DBImpl::Recover).
  */
 export async function assertUnlocked(options: LevelOptions): Promise<void> {
@@ -82,10 +82,10 @@ function newLevel(options: LevelOptions): Level {
 async function open(
   level: Level,
   options: LevelOptions,
-  how: { readonly createIfMissing: boolean; readonly errorIfExists: boolean },
+  flags: { readonly createIfMissing: boolean; readonly errorIfExists: boolean },
 ): Promise<void> {
   try {
-    await level.open(how);
+    await level.open(flags);
   } catch (error) {
     if (isLocked(error)) throw lockedError(options, error);
     const failure = asStorageError(error, `LevelDB cannot open ${options.name}/`);
@@ -119,6 +119,6 @@ const goldenRatio = 0.618_033_988_75;
  * same entry, and the whole cluster would pause to flush at once.
  */
 export function staggerWriteBuffer(options: LevelOptions, member: MemberId): LevelOptions {
-  const less = maxStagger * ((member * goldenRatio) % 1);
-  return { ...options, writeBufferBytes: Math.round(options.writeBufferBytes * (1 - less)) };
+  const reduction = maxStagger * ((member * goldenRatio) % 1);
+  return { ...options, writeBufferBytes: Math.round(options.writeBufferBytes * (1 - reduction)) };
 }

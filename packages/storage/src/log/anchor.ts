@@ -11,15 +11,15 @@ import type { Identity } from '../storage.ts';
 import { checkFormat, isErrno, StorageError } from '../storage-error.ts';
 import { initialVotingState, type VotingState } from './voting-state.ts';
 
-/** Each slot has its own 4 KiB sector, so a torn write cannot damage both. */
+/** Each slot has its own 4 KiB sector, so a torn write cannot corrupt both. */
 const slotOffsets = [0, 4096] as const;
 const fileBytes = 8192;
 
 /** Creates or overwrites the anchor file and syncs it. The caller must sync the directory. */
 export async function createAnchor(path: string, owner: Identity & { readonly storeUuid: string }): Promise<void> {
   const bytes = Buffer.alloc(fileBytes);
-  for (const [which, offset] of slotOffsets.entries()) {
-    bytes.set(encodeSlot({ ...owner, sequence: which, votingState: initialVotingState }), offset);
+  for (const [sequence, offset] of slotOffsets.entries()) {
+    bytes.set(encodeSlot({ ...owner, sequence, votingState: initialVotingState }), offset);
   }
   const file = await open(path, 'w', fileMode);
   try {
@@ -36,16 +36,16 @@ export class AnchorFile {
   readonly #now: () => number;
   #newest: Slot;
   /** Slot for the next write. It is never the last synced slot, so one valid slot survives any power loss. */
-  #target: number;
+  #targetSlot: number;
   #durable: VotingState;
   #syncedAt: number;
   #dirty = false;
 
-  private constructor(file: FileHandle, newest: Slot, target: number, now: () => number) {
+  private constructor(file: FileHandle, newest: Slot, targetSlot: number, now: () => number) {
     this.#file = file;
     this.#now = now;
     this.#newest = newest;
-    this.#target = target;
+    this.#targetSlot = targetSlot;
     this.#durable = newest.votingState;
     this.#syncedAt = now();
   }
@@ -84,7 +84,7 @@ export class AnchorFile {
    */
   async write(votingState: VotingState): Promise<void> {
     const slot = { ...this.#newest, sequence: this.#newest.sequence + 1, votingState };
-    const bytesWritten = writeSync(this.#file.fd, encodeSlot(slot), 0, slotBytes, slotOffsets[this.#target]);
+    const bytesWritten = writeSync(this.#file.fd, encodeSlot(slot), 0, slotBytes, slotOffsets[this.#targetSlot]);
     if (bytesWritten !== slotBytes)
       throw new Error(`only ${bytesWritten} of ${slotBytes} bytes of the anchor were written`);
     this.#newest = slot;
@@ -99,7 +99,7 @@ export class AnchorFile {
     this.#dirty = false;
     this.#durable = this.#newest.votingState;
     this.#syncedAt = this.#now();
-    this.#target = 1 - this.#target;
+    this.#targetSlot = 1 - this.#targetSlot;
   }
 
   async close(): Promise<void> {
@@ -163,7 +163,7 @@ export function encodeSlot(slot: Slot): Buffer {
   return buffer;
 }
 
-/** Returns `null` if the slot is damaged or torn. */
+/** Returns `null` if the slot is corrupt or torn. */
 export function decodeSlot(bytes: Buffer): Slot | null {
   if (bytes.length !== slotBytes || !bytes.subarray(0, magic.length).equals(magic)) return null;
   if (crc32(bytes.subarray(0, crcOffset)) !== bytes.readUInt32BE(crcOffset)) return null;

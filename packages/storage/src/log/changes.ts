@@ -58,8 +58,8 @@ export function mergeJobs(head: LogHead, checkpointed: LogPosition | null, jobs:
 function resetToSnapshot(head: LogHead, checkpointed: LogPosition | null, snapshot: SnapshotMeta): LogWrite {
   const { index, term } = snapshot.position;
   // The snapshot must include everything committed or applied here, or clients would see the state go backward.
-  const least = Math.max(head.base.index + 1, head.hardState.commit, checkpointed?.index ?? 0);
-  assertUse(index >= least, `snapshot index must be at least ${least}, got ${index}`);
+  const minIndex = Math.max(head.base.index + 1, head.hardState.commit, checkpointed?.index ?? 0);
+  assertUse(index >= minIndex, `snapshot index must be at least ${minIndex}, got ${index}`);
   assertUse(
     term >= (checkpointed?.term ?? 0),
     `snapshot term ${term} is below the checkpoint term ${checkpointed?.term ?? 0}`,
@@ -109,9 +109,9 @@ function assertBase(head: LogHead, from: Index | null, { base, hardState }: Pers
 
 /** An entry may be compacted only once the durable state includes it. */
 function assertCheckpointCoversBase({ head, snapshot }: LogWrite, checkpointed: LogPosition | null): void {
-  const least = snapshot?.position.index ?? checkpointed?.index ?? 0;
-  if (!(head.base.index <= least))
-    throwMisuse(`cannot compact up to ${head.base.index}, the state is durable only up to ${least}`);
+  const maxBase = snapshot?.position.index ?? checkpointed?.index ?? 0;
+  if (!(head.base.index <= maxBase))
+    throwMisuse(`cannot compact up to ${head.base.index}, the state is durable only up to ${maxBase}`);
 }
 
 function assertNoRegression(head: LogHead, job: PersistJob): void {
@@ -170,14 +170,14 @@ function runsAfter(runs: readonly TermRun[], base: Index, tail: Index): readonly
 /** Returns the runs after appending entries, or the same array if no new term starts. */
 export function runsWith(runs: readonly TermRun[], entries: readonly Entry[]): readonly TermRun[] {
   let term = runs.at(-1)?.term;
-  let longer: TermRun[] | null = null;
+  let extended: TermRun[] | null = null;
   for (const entry of entries) {
     if (entry.term === term) continue;
     term = entry.term;
-    longer ??= [...runs];
-    longer.push({ term, first: entry.index });
+    extended ??= [...runs];
+    extended.push({ term, first: entry.index });
   }
-  return longer ?? runs;
+  return extended ?? runs;
 }
 
 type PeerStores = ReadonlyMap<MemberId, string>;
@@ -187,26 +187,26 @@ type PeerStores = ReadonlyMap<MemberId, string>;
  * `wrong-peer-store` or `too-many-peers`.
  */
 export function withPeerStore(
-  known: PeerStores,
+  stores: PeerStores,
   memberId: MemberId,
   storeUuid: string,
   removed: readonly MemberId[],
 ): PeerStores {
   assertUse(!removed.includes(memberId), `cannot both record and drop the store of member ${memberId}`);
-  const recorded = known.get(memberId);
-  if (recorded === storeUuid) return known;
+  const recorded = stores.get(memberId);
+  if (recorded === storeUuid) return stores;
   if (recorded !== undefined) {
     throw new StorageError(
       'wrong-peer-store',
       `Member ${memberId} has store ${storeUuid}, but previously had ${recorded}`,
     );
   }
-  const next = new Map(known).set(memberId, storeUuid);
+  const next = new Map(stores).set(memberId, storeUuid);
   for (const id of removed) next.delete(id);
   if (next.size > maxPeerStores) {
     throw new StorageError(
       'too-many-peers',
-      `Cannot record another peer store: ${known.size} are recorded, limit is ${maxPeerStores}`,
+      `Cannot record another peer store: ${stores.size} are recorded, limit is ${maxPeerStores}`,
     );
   }
   return next;

@@ -130,20 +130,23 @@ export class LevelLog implements LogStore {
   async #write(write: LogWrite, generation: number | null): Promise<void> {
     const { head, entries, snapshot } = write;
     const { hardState, acknowledged, base, tail } = head;
-    const before =
+    const previousMeta =
       snapshot === null || generation === null ? this.#meta : this.#metaAfterSnapshot(snapshot, generation);
-    const chainAtBase = base.index === before.base.index ? before.chainAtBase : await chainAt(this.#level, base);
-    const cut = isAppendOnly(write, before) ? noTruncation(before) : await this.#planTruncation(write, before);
-    const { records, chain } = packEntries(entries, cut.chain);
+    const chainAtBase =
+      base.index === previousMeta.base.index ? previousMeta.chainAtBase : await chainAt(this.#level, base);
+    const truncation = isAppendOnly(write, previousMeta)
+      ? noTruncation(previousMeta)
+      : await this.#planTruncation(write, previousMeta);
+    const { records, chain } = packEntries(entries, truncation.chain);
     for (const { first } of records) this.#records.append(first);
     const operations: Operation[] = [];
-    for (const first of [...cut.remove, ...this.#sweep(base.index)]) {
+    for (const first of [...truncation.remove, ...this.#sweep(base.index)]) {
       operations.push({ key: recordKey(first), value: null });
     }
-    for (const { first, value } of [...cut.rewrite, ...records]) {
+    for (const { first, value } of [...truncation.rewrite, ...records]) {
       operations.push({ key: recordKey(first), value });
     }
-    const meta = { ...before, hardState, acknowledged, base, chainAtBase, tail, chainAtTail: chain };
+    const meta = { ...previousMeta, hardState, acknowledged, base, chainAtBase, tail, chainAtTail: chain };
     await this.#commit(operations, meta);
     this.#head = head;
     if (generation !== null) this.#stateSwitch.adopt();
@@ -158,18 +161,24 @@ export class LevelLog implements LogStore {
     return { ...this.#meta, ...empty, configuration, stateGeneration };
   }
 
-  async #planTruncation({ from, snapshot }: LogWrite, before: LogMeta): Promise<Truncation> {
+  async #planTruncation({ from, snapshot }: LogWrite, previousMeta: LogMeta): Promise<Truncation> {
     if (snapshot !== null) {
-      return { remove: takeRecordsPast(this.#records, before.base.index), rewrite: [], chain: before.chainAtBase };
+      return {
+        remove: takeRecordsPast(this.#records, previousMeta.base.index),
+        rewrite: [],
+        chain: previousMeta.chainAtBase,
+      };
     }
-    if (from === null) return noTruncation(before);
-    return truncate(this.#level, this.#records, before, from);
+    if (from === null) return noTruncation(previousMeta);
+    return truncate(this.#level, this.#records, previousMeta, from);
   }
 
-  /** Picks compacted records to delete with this batch. A batch deletes more than it usually adds, so this keeps up. */
+  /**
+   * Picks compacted records to delete with this batch. The limit exceeds what a typical batch adds, so none pile up.
+   */
   #sweep(base: Index): Index[] {
-    const needed = this.#records.atOrBefore((base + 1) as Index);
-    return needed === null ? [] : this.#records.takeBefore(needed, sweptRecordsPerBatch);
+    const firstNeeded = this.#records.atOrBefore((base + 1) as Index);
+    return firstNeeded === null ? [] : this.#records.takeBefore(firstNeeded, sweptRecordsPerBatch);
   }
 
   /**
@@ -204,7 +213,7 @@ export class LevelLog implements LogStore {
   }
 }
 
-/** The common case. It needs no read, so the batch reaches LevelDB before `persist` returns. */
+/** Returns whether the write only appends. It then needs no read, and reaches LevelDB before `persist` returns. */
 function isAppendOnly({ from, snapshot }: LogWrite, { tail }: LogMeta): boolean {
   return snapshot === null && (from === null || from > tail);
 }

@@ -52,9 +52,9 @@ export function chainAfterSnapshot(storeUuid: string, generation: number, { inde
 export function encodeMeta(meta: LogMeta): Buffer {
   const clusterId = Buffer.from(meta.clusterId, 'latin1');
   const { term, vote, commit } = meta.hardState;
-  const peers = meta.peerStores.size * (4 + uuidLength);
-  const fixed = 2 + 4 + uuidLength + 8 + 4 + 8 + 16 + 16 + 4 + 8 + 4 + 4 + 2 + crcBytes;
-  const writer = new FieldWriter(fixed + clusterId.length + configurationBytes(meta.configuration) + peers)
+  const peerBytes = meta.peerStores.size * (4 + uuidLength);
+  const fixedBytes = 2 + 4 + uuidLength + 8 + 4 + 8 + 16 + 16 + 4 + 8 + 4 + 4 + 2 + crcBytes;
+  const writer = new FieldWriter(fixedBytes + clusterId.length + configurationBytes(meta.configuration) + peerBytes)
     .u8(format)
     .u8(clusterId.length)
     .bytes(clusterId)

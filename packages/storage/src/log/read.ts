@@ -44,8 +44,8 @@ export async function recordAtOrBefore(level: Level, index: Index, snapshot?: Sn
   const range = { gte: recordKey(0 as Index), lte: recordKey(index), reverse: true, limit: 1 };
   const iterator = level.iterator(snapshot === undefined ? range : { ...range, snapshot });
   try {
-    const found = await iterator.next();
-    return found === undefined ? null : decodeRecord(...found);
+    const item = await iterator.next();
+    return item === undefined ? null : decodeRecord(...item);
   } finally {
     await iterator.close();
   }
@@ -76,16 +76,16 @@ export async function readEntries(level: Level, from: Index, to: Index, maxBytes
     if (first === null || first.first + first.entries.length <= from) throw missingEntry(from);
     const collector = new EntryCollector(from, to, maxBytes);
     let previous: StoredRecord = first;
-    let more = collector.take(first);
-    if (!more) return collector.entries;
+    let needsMore = collector.take(first);
+    if (!needsMore) return collector.entries;
     for await (const record of recordsBetween(level, (first.first + 1) as Index, to, snapshot)) {
       const expected = (previous.first + previous.entries.length) as Index;
       if (record.first !== expected) throw missingEntry(expected);
       const continues =
         record.chainBefore === previous.chain.at(-1) && record.entries[0]!.term >= previous.entries.at(-1)!.term;
       if (!continues) throw corrupt(`entry ${expected} does not continue the one before it`);
-      more = collector.take(record);
-      if (!more) return collector.entries;
+      needsMore = collector.take(record);
+      if (!needsMore) return collector.entries;
       previous = record;
     }
     throw missingEntry((previous.first + previous.entries.length) as Index);
@@ -137,13 +137,13 @@ export interface VerifiedLog {
 /** Verifies at startup that the log holds exactly the entries its meta record describes. Reads the log once. */
 export async function verifyLog(level: Level, meta: LogMeta): Promise<VerifiedLog> {
   const { base } = meta;
-  const begin = await firstNeeded(level, base.index);
+  const startIndex = await firstNeeded(level, base.index);
   // Compacted records are never read again, so they are listed but not verified.
-  const firstIndexes = await listRecordsBefore(level, begin);
+  const firstIndexes = await listRecordsBefore(level, startIndex);
   let next: number = base.index + 1;
   let chain = meta.chainAtBase;
   let terms: readonly TermRun[] = [];
-  for await (const record of recordsBetween(level, begin, Number.MAX_SAFE_INTEGER as Index)) {
+  for await (const record of recordsBetween(level, startIndex, Number.MAX_SAFE_INTEGER as Index)) {
     firstIndexes.push(record.first);
     const end = record.first + record.entries.length;
     if (end <= base.index + 1) continue;
@@ -154,18 +154,19 @@ export async function verifyLog(level: Level, meta: LogMeta): Promise<VerifiedLo
     const skipped = next - record.first;
     const chainBefore = skipped === 0 ? record.chainBefore : record.chain[skipped - 1]!;
     if (chainBefore !== chain) throw corrupt(`entry ${next} does not continue the one before it`);
-    const kept = record.entries.slice(skipped);
-    const before = terms.at(-1)?.term ?? base.term;
-    const { term } = kept[0]!;
-    if (term < before) throw corrupt(`entry ${next} of term ${term} follows one of term ${before}`);
-    terms = runsWith(terms, kept);
+    const retained = record.entries.slice(skipped);
+    const previousTerm = terms.at(-1)?.term ?? base.term;
+    const { term } = retained[0]!;
+    if (term < previousTerm) throw corrupt(`entry ${next} of term ${term} follows one of term ${previousTerm}`);
+    terms = runsWith(terms, retained);
     chain = record.chain.at(-1)!;
     next = end;
   }
   if (next - 1 !== meta.tail) throw corrupt(`it ends with entry ${next - 1}, but its meta record says ${meta.tail}`);
   if (chain !== meta.chainAtTail) throw corrupt('the checksum of its last entry does not match the meta record');
-  const last = terms.at(-1)?.term ?? base.term;
-  if (last > meta.hardState.term) throw corrupt(`entry term ${last} exceeds the current term ${meta.hardState.term}`);
+  const lastTerm = terms.at(-1)?.term ?? base.term;
+  if (lastTerm > meta.hardState.term)
+    throw corrupt(`entry term ${lastTerm} exceeds the current term ${meta.hardState.term}`);
   await assertNoForeignKeys(level);
   return { terms, firstIndexes };
 }
@@ -177,9 +178,9 @@ async function firstNeeded(level: Level, base: Index): Promise<Index> {
   return (key === undefined ? null : parseRecordKey(key)) ?? (0 as Index);
 }
 
-async function listRecordsBefore(level: Level, begin: Index): Promise<Index[]> {
+async function listRecordsBefore(level: Level, startIndex: Index): Promise<Index[]> {
   const firstIndexes: Index[] = [];
-  for await (const key of level.keys({ gte: recordKey(0 as Index), lt: recordKey(begin) })) {
+  for await (const key of level.keys({ gte: recordKey(0 as Index), lt: recordKey(startIndex) })) {
     const first = parseRecordKey(key);
     if (first === null) throw corrupt(`unexpected key ${asBuffer(key).toString('hex')}`);
     firstIndexes.push(first);
@@ -194,6 +195,6 @@ async function assertNoForeignKeys(level: Level): Promise<void> {
   if (before.length > 0 || after.length > 1) throw corrupt('it contains unexpected keys');
 }
 
-function corrupt(what: string): StorageError {
-  return new StorageError('corrupt', `The log is damaged: ${what}`);
+function corrupt(problem: string): StorageError {
+  return new StorageError('corrupt', `The log is damaged: ${problem}`);
 }

@@ -60,10 +60,10 @@ function packRecord(entries: readonly Entry[], from: number, to: number, bytes: 
   let chain = chainBefore;
   for (let i = from; i < to; i++) {
     const { index, term, kind, data } = entries[i]!;
-    const begin = writer.offset;
+    const entryOffset = writer.offset;
     writer.u32(0).u32(data.length).u64(index).u64(term).u8(kind).bytes(data);
-    chain = crc32(buffer.subarray(begin + crcBytes, writer.offset), chain);
-    buffer.writeUInt32BE(chain, begin);
+    chain = crc32(buffer.subarray(entryOffset + crcBytes, writer.offset), chain);
+    buffer.writeUInt32BE(chain, entryOffset);
   }
   return { value: buffer, chain };
 }
@@ -84,8 +84,8 @@ export function unpackRecord(first: Index, value: Uint8Array): UnpackedRecord {
   let index: number = first;
   let term = 0;
   do {
-    const begin = reader.offset;
-    const stored = reader.u32();
+    const entryOffset = reader.offset;
+    const storedCrc = reader.u32();
     const length = reader.u32();
     const entry = {
       index: reader.u64() as Index,
@@ -93,13 +93,13 @@ export function unpackRecord(first: Index, value: Uint8Array): UnpackedRecord {
       kind: reader.u8() as EntryKind,
       data: reader.bytes(length),
     };
-    crc = crc32(value.subarray(begin + crcBytes, reader.offset), crc);
-    if (crc !== stored) throw new RangeError(`the checksum of entry ${index} does not match`);
+    crc = crc32(value.subarray(entryOffset + crcBytes, reader.offset), crc);
+    if (crc !== storedCrc) throw new RangeError(`the checksum of entry ${index} does not match`);
     if (entry.index !== index) throw new RangeError(`expected entry ${index}, found ${entry.index}`);
     if (entry.term < term) throw new RangeError(`entry ${index} of term ${entry.term} follows one of term ${term}`);
     entries.push(entry);
     chain.push(crc);
-    offsets.push(begin);
+    offsets.push(entryOffset);
     term = entry.term;
     index++;
   } while (reader.left > 0);
@@ -108,9 +108,10 @@ export function unpackRecord(first: Index, value: Uint8Array): UnpackedRecord {
 
 /** Drops a record's entries from index `from` on. At least one entry must remain. */
 export function cutRecord(value: Buffer, record: UnpackedRecord, from: Index): { value: Buffer; chain: number } {
-  const keep = from - record.entries[0]!.index;
-  if (keep <= 0 || keep >= record.entries.length) throw new RangeError(`entry ${from} is not inside the record`);
-  return { value: value.subarray(0, record.offsets[keep]), chain: record.chain[keep - 1]! };
+  const retainedCount = from - record.entries[0]!.index;
+  if (retainedCount <= 0 || retainedCount >= record.entries.length)
+    throw new RangeError(`entry ${from} is not inside the record`);
+  return { value: value.subarray(0, record.offsets[retainedCount]), chain: record.chain[retainedCount - 1]! };
 }
 
 // Keys in the log database: `m` for the meta record, and `e` + first index u64 for each record of entries.

@@ -38,8 +38,8 @@ export function takeRecordsPast(records: RecordIndex, base: Index): Index[] {
 /** Reads the CRC of the entry that is about to become the base, and verifies its term. */
 export async function chainAt(level: Level, base: LogPosition): Promise<number> {
   const record = await recordAtOrBefore(level, base.index);
-  const at = record === null ? -1 : base.index - record.first;
-  const entry = record?.entries[at];
+  const position = record === null ? -1 : base.index - record.first;
+  const entry = record?.entries[position];
   if (record === null || entry === undefined) throw missingEntry(base.index);
   if (entry.term !== base.term) {
     throw new StorageError(
@@ -47,7 +47,7 @@ export async function chainAt(level: Level, base: LogPosition): Promise<number> 
       `The log is damaged: entry ${base.index} has term ${entry.term}, expected ${base.term}`,
     );
   }
-  return record.chain[at]!;
+  return record.chain[position]!;
 }
 
 /** The array is not compacted until this many leading slots are unused. */
@@ -76,8 +76,8 @@ export class RecordIndex {
 
   /** Returns the last record that starts at or before `index`. */
   atOrBefore(index: Index): Index | null {
-    const at = this.#countTo(index);
-    return at === this.#released ? null : this.#firstIndexes[at - 1]!;
+    const position = this.#countTo(index);
+    return position === this.#released ? null : this.#firstIndexes[position - 1]!;
   }
 
   /** Removes and returns the records that start at or after `from`. */

@@ -83,9 +83,9 @@ export class MemoryDisk {
 
   /** Simulates a crash. Open stores are closed and pending writes never settle. `cut` selects those that survive. */
   crash(cut: Cut = {}): void {
-    const left = { log: cut.log ?? 0, state: cut.state ?? 0, staging: 0 };
+    const survivorsLeft = { log: cut.log ?? 0, state: cut.state ?? 0, staging: 0 };
     for (const write of this.#pending) {
-      if (left[write.store]-- > 0) write.apply();
+      if (survivorsLeft[write.store]-- > 0) write.apply();
     }
     this.#pending = [];
     this.#crashes++;

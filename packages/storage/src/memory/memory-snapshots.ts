@@ -18,7 +18,7 @@ export class MemorySnapshots implements SnapshotStore, MemoryStateSwitch {
   readonly #alive: () => boolean;
   readonly #exports = new Set<SnapshotExport>();
   readonly #stagingQueue = new SerialQueue();
-  #opening = 0;
+  #pendingExports = 0;
   #state: MemoryState;
   #staging: MemoryStaging | null = null;
   #claimed: StateImage | null = null;
@@ -51,10 +51,10 @@ export class MemorySnapshots implements SnapshotStore, MemoryStateSwitch {
 
   async export(): Promise<SnapshotExport> {
     assertUse(
-      this.#exports.size + this.#opening < maxSnapshotExports,
+      this.#exports.size + this.#pendingExports < maxSnapshotExports,
       `cannot export more than ${maxSnapshotExports} snapshots at a time`,
     );
-    this.#opening++;
+    this.#pendingExports++;
     try {
       const state = this.#state;
       const { checkpoint, records } = await state.view();
@@ -65,8 +65,8 @@ export class MemorySnapshots implements SnapshotStore, MemoryStateSwitch {
       const source = {
         read: async (from: Uint8Array) => {
           state.assertOpen();
-          const at = indexOf(records, from);
-          return records.slice(at, at + recordsPerRead);
+          const start = indexOf(records, from);
+          return records.slice(start, start + recordsPerRead);
         },
         sizeFrom: async (key: Uint8Array) => sizeOf(records.slice(indexOf(records, key))),
         release: async () => undefined,
@@ -75,7 +75,7 @@ export class MemorySnapshots implements SnapshotStore, MemoryStateSwitch {
       this.#exports.add(exported);
       return exported;
     } finally {
-      this.#opening--;
+      this.#pendingExports--;
     }
   }
 
@@ -110,7 +110,7 @@ export class MemorySnapshots implements SnapshotStore, MemoryStateSwitch {
     this.#staging = null;
     old.close();
     // Exports of the old state are no longer readable.
-    for (const each of this.#exports) each.release().catch(() => undefined);
+    for (const exported of this.#exports) exported.release().catch(() => undefined);
   }
 }
 

@@ -96,17 +96,17 @@ export class MemoryState implements StateStore {
   }
 
   async scrub({ signal, pace }: ScrubOptions): Promise<{ readonly records: number; readonly bytes: number }> {
-    const seen = { records: 0, bytes: 0 };
+    const totals = { records: 0, bytes: 0 };
     signal.throwIfAborted();
     for await (const batch of this.scan()) {
       for (const { key, value } of batch) {
-        seen.records++;
-        seen.bytes += key.length + value.length;
+        totals.records++;
+        totals.bytes += key.length + value.length;
       }
-      await pace?.(seen.records);
+      await pace?.(totals.records);
       signal.throwIfAborted();
     }
-    return seen;
+    return totals;
   }
 
   /** Returns the last checkpoint and its records, for a snapshot export. */
@@ -133,11 +133,11 @@ export class MemoryState implements StateStore {
   #snapshot({ from, to, reverse, limit }: ScanRange): StateRecord[] {
     const low = from === undefined ? '' : toBinaryString(from);
     const high = to === undefined ? null : toBinaryString(to);
-    const inside = [...this.#image.records]
+    const inRange = [...this.#image.records]
       .filter(([key]) => key >= low && (high === null || key < high))
       .toSorted(([a], [b]) => (a < b ? -1 : 1));
-    if (reverse === true) inside.reverse();
-    return inside.slice(0, limit ?? inside.length).map(([key, value]) => ({ key: fromBinaryString(key), value }));
+    if (reverse === true) inRange.reverse();
+    return inRange.slice(0, limit ?? inRange.length).map(([key, value]) => ({ key: fromBinaryString(key), value }));
   }
 
   /** Throws `closed`, or the error that poisoned this store. */

@@ -55,9 +55,9 @@ export async function openMemoryStorage(disk: MemoryDisk, identity: Identity): P
   try {
     checkAgainstAnchor(log, anchor);
     disk.image.anchor = { term: log.hardState.term, vote: log.hardState.vote, acknowledged: log.acknowledged };
-    const none: readonly TermRun[] = [];
+    const noRuns: readonly TermRun[] = [];
     const record = { storeUuid: owner.storeUuid, generation: state.generation, checkpoint: state.checkpoint };
-    const recovered = reconcile(log, runsWith(none, log.entries), record, owner);
+    const recovered = reconcile(log, runsWith(noRuns, log.entries), record, owner);
     return new MemoryStorage(disk, hold, recovered);
   } catch (error) {
     hold.release();

@@ -84,7 +84,7 @@ export class ChunkDecoder {
         this.#progress = takeRecords(payload, this.#progress, records, this.#next);
         break;
       case ChunkKind.Trailer:
-        this.#end(payload);
+        this.#takeTrailer(payload);
         break;
       default:
         throw badChunk(this.#next, `unknown kind ${String(kind)}`);
@@ -94,13 +94,13 @@ export class ChunkDecoder {
     return records;
   }
 
-  #end(payload: Uint8Array): void {
-    const counted = decodeTrailer(payload, this.#next);
+  #takeTrailer(payload: Uint8Array): void {
+    const trailer = decodeTrailer(payload, this.#next);
     const { records, bytes, partial } = this.#progress;
-    if (partial !== null || counted.records !== records || counted.bytes !== bytes) {
+    if (partial !== null || trailer.records !== records || trailer.bytes !== bytes) {
       throw badChunk(
         this.#next,
-        `the trailer counts ${counted.records} records and ${counted.bytes} bytes, but ${records} and ${bytes} arrived`,
+        `the trailer counts ${trailer.records} records and ${trailer.bytes} bytes, but ${records} and ${bytes} arrived`,
       );
     }
     this.#complete = true;
@@ -111,28 +111,28 @@ function takeRecords(payload: Uint8Array, before: Progress, completed: StateReco
   const view = viewOf(payload);
   let { records, bytes, lastKey } = before;
   if (payload.length < 4) throw badChunk(number, 'it is too short');
-  const rest = view.getUint32(0);
-  let at = 4 + rest;
-  if (at > payload.length) throw badChunk(number, 'it ends inside a value');
-  const partial = continueValue(before.partial, payload.subarray(4, at), at === payload.length, number);
+  const continuationBytes = view.getUint32(0);
+  let offset = 4 + continuationBytes;
+  if (offset > payload.length) throw badChunk(number, 'it ends inside a value');
+  const partial = continueValue(before.partial, payload.subarray(4, offset), offset === payload.length, number);
   if (partial !== null && partial.filled < partial.value.length) return { ...before, partial };
   if (partial !== null) completed.push({ key: partial.key, value: partial.value });
-  while (at < payload.length) {
-    if (payload.length - at < recordHeaderBytes) throw badChunk(number, 'it ends inside a record');
-    const keyBytes = view.getUint32(at);
-    const valueBytes = view.getUint32(at + 4);
-    at += recordHeaderBytes;
-    if (keyBytes > maxKeyBytes || valueBytes > maxValueBytes || keyBytes > payload.length - at) {
+  while (offset < payload.length) {
+    if (payload.length - offset < recordHeaderBytes) throw badChunk(number, 'it ends inside a record');
+    const keyBytes = view.getUint32(offset);
+    const valueBytes = view.getUint32(offset + 4);
+    offset += recordHeaderBytes;
+    if (keyBytes > maxKeyBytes || valueBytes > maxValueBytes || keyBytes > payload.length - offset) {
       throw badChunk(number, `a record is too large (key ${keyBytes} bytes, value ${valueBytes} bytes)`);
     }
-    const key = payload.subarray(at, at + keyBytes);
-    at += keyBytes;
+    const key = payload.subarray(offset, offset + keyBytes);
+    offset += keyBytes;
     if (lastKey !== null && compareBytes(key, lastKey) <= 0) throw badChunk(number, 'its keys are not in order');
     lastKey = key;
     records++;
     bytes += keyBytes + valueBytes;
-    const part = payload.subarray(at, at + valueBytes);
-    at += part.length;
+    const part = payload.subarray(offset, offset + valueBytes);
+    offset += part.length;
     if (part.length === valueBytes) {
       completed.push({ key, value: part });
       continue;

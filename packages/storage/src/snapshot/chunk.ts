@@ -61,8 +61,8 @@ export function readChunk(frame: Uint8Array, expected: number, crcBefore: number
   return { kind: view.getUint8(5) as ChunkKind, number, payload: frame.subarray(chunkHeaderBytes), crc };
 }
 
-export function badChunk(number: number, what: string): StorageError {
-  return new StorageError('bad-chunk', `Chunk ${number} of the snapshot is invalid: ${what}`);
+export function badChunk(number: number, problem: string): StorageError {
+  return new StorageError('bad-chunk', `Chunk ${number} of the snapshot is invalid: ${problem}`);
 }
 
 export function viewOf(bytes: Uint8Array): DataView {
@@ -122,8 +122,8 @@ export interface ExpectedSnapshot {
 
 /** Throws `bad-chunk` unless the head is valid and matches `expected`. `null` accepts any snapshot. */
 export function decodeHead(payload: Uint8Array, expected: ExpectedSnapshot | null): SnapshotHead {
-  const found = parseJson(payload, 0);
-  const { clusterId, id, position, configuration } = found as unknown as SnapshotMeta & { readonly clusterId: string };
+  const fields = parseJson(payload, 0);
+  const { clusterId, id, position, configuration } = fields as unknown as SnapshotMeta & { readonly clusterId: string };
   const meta = expected?.meta ?? validateMeta({ id, position, configuration });
   if (!isClusterId(clusterId)) throw badChunk(0, 'invalid cluster ID');
   if (expected !== null && clusterId !== expected.clusterId)
@@ -131,7 +131,7 @@ export function decodeHead(payload: Uint8Array, expected: ExpectedSnapshot | nul
   if (canonicalMeta({ id, position, configuration }) !== canonicalMeta(meta)) {
     throw badChunk(0, `it belongs to snapshot ${JSON.stringify({ id, position, configuration })}`);
   }
-  const { digest: digestHex, bytes, savedAtMs } = found;
+  const { digest: digestHex, bytes, savedAtMs } = fields;
   if (typeof digestHex !== 'string' || !/^([0-9a-f]{2})*$/.test(digestHex) || digestHex.length > 2 * maxDigestBytes) {
     throw badChunk(0, 'invalid digest');
   }

@@ -39,13 +39,13 @@ interface Cursor {
 const restBytes = 4;
 const recordHeaderBytes = 8;
 const firstRecordOffset: number = chunkHeaderBytes + restBytes;
-const start: Uint8Array = new Uint8Array(0);
+const emptyKey: Uint8Array = new Uint8Array(0);
 
 /**
  * Encodes records as snapshot chunks.
  *
- * A payload starts with `rest u32` and that many bytes, which continue the previous chunk's last value. Records `{ key
- * length u32, value length u32, key, value }` follow. A record is split only if it is larger than a chunk, and only
+ * A payload starts with `rest u32` and that many bytes, which continue the previous chunk's last value. Records follow
+ * as `{ key length u32, value length u32, key, value }`. A record is split only if it is larger than a chunk, and only
  * inside its value.
  */
 export class ChunkedExport implements SnapshotExport {
@@ -56,11 +56,11 @@ export class ChunkedExport implements SnapshotExport {
   readonly #onRelease: () => void;
   readonly #queue = new SerialQueue();
   /** Indexed by chunk number. Covers every chunk built so far and the next one. */
-  readonly #cursors: Cursor[] = [{ crc: 0, from: start, sent: 0, totals: { records: 0, bytes: 0 } }];
+  readonly #cursors: Cursor[] = [{ crc: 0, from: emptyKey, sent: 0, totals: { records: 0, bytes: 0 } }];
   /** The trailer's number, once it is known. */
-  #last: number | null = null;
+  #trailerNumber: number | null = null;
   /** Records from `from` on that were read but did not fit in the last chunk. */
-  #ahead: { readonly from: Uint8Array; readonly records: readonly StateRecord[] } | null = null;
+  #readAhead: { readonly from: Uint8Array; readonly records: readonly StateRecord[] } | null = null;
   #open = true;
 
   constructor(head: SnapshotHead, source: RecordSource, crc32: Crc32, onRelease: () => void) {
@@ -76,7 +76,7 @@ export class ChunkedExport implements SnapshotExport {
       from >= 0 && from < this.#cursors.length,
       `cannot resume at chunk ${from}, only ${this.#cursors.length - 1} were produced`,
     );
-    for (let number = from; this.#last === null || number <= this.#last; number++) {
+    for (let number = from; this.#trailerNumber === null || number <= this.#trailerNumber; number++) {
       yield await this.#queue.run(async () => this.#build(number));
     }
   }
@@ -86,15 +86,15 @@ export class ChunkedExport implements SnapshotExport {
       this.#assertOpen();
       const { from, totals } = this.#cursors[Math.min(next, this.#cursors.length - 1)]!;
       // Measure the total again each time, because compaction changes file sizes.
-      const [left, whole] = [await this.#source.sizeFrom(from), await this.#source.sizeFrom(start)];
-      return { bytes: totals.bytes, share: whole === 0 ? null : 1 - Math.min(1, left / whole) };
+      const [remainingBytes, totalBytes] = [await this.#source.sizeFrom(from), await this.#source.sizeFrom(emptyKey)];
+      return { bytes: totals.bytes, share: totalBytes === 0 ? null : 1 - Math.min(1, remainingBytes / totalBytes) };
     });
   }
 
   async release(): Promise<void> {
     if (!this.#open) return;
     this.#open = false;
-    this.#ahead = null;
+    this.#readAhead = null;
     this.#onRelease();
     await this.#queue.idle();
     await this.#source.release();
@@ -106,7 +106,7 @@ export class ChunkedExport implements SnapshotExport {
     const chunk =
       number === 0 ? this.#headChunk(cursor) : ((await this.#recordsChunk(cursor)) ?? this.#trailerChunk(cursor));
     const crc = sealChunk(chunk.frame, chunk.kind, number, cursor.crc, this.#crc32);
-    if (chunk.kind === ChunkKind.Trailer) this.#last = number;
+    if (chunk.kind === ChunkKind.Trailer) this.#trailerNumber = number;
     else this.#cursors[number + 1] ??= { ...chunk.next, crc };
     return chunk.frame;
   }
@@ -133,33 +133,33 @@ export class ChunkedExport implements SnapshotExport {
       const batch = await this.#read(next);
       if (batch.length === 0) return chunk.empty ? null : chunkOf(chunk, { from: next, sent: 0, records, bytes });
       for (const [i, { key, value }] of batch.entries()) {
-        const reached = chunk.add(key, value, valueOffset);
+        const endOffset = chunk.add(key, value, valueOffset);
         // A split record is counted in the chunk where it starts.
-        if (reached !== null && valueOffset === 0) {
+        if (endOffset !== null && valueOffset === 0) {
           records++;
           bytes += key.length + value.length;
         }
-        if (reached === value.length) {
+        if (endOffset === value.length) {
           valueOffset = 0;
           continue;
         }
-        if (reached !== null) next = key;
+        if (endOffset !== null) next = key;
         else if (i > 0) next = keyAfter(batch[i - 1]!.key);
-        this.#ahead = { from: next, records: i === 0 ? batch : batch.slice(i) };
-        return chunkOf(chunk, { from: next, sent: reached ?? valueOffset, records, bytes });
+        this.#readAhead = { from: next, records: i === 0 ? batch : batch.slice(i) };
+        return chunkOf(chunk, { from: next, sent: endOffset ?? valueOffset, records, bytes });
       }
       next = keyAfter(batch.at(-1)!.key);
     }
   }
 
   async #read(from: Uint8Array): Promise<readonly StateRecord[]> {
-    const ahead = this.#ahead;
-    this.#ahead = null;
-    return ahead !== null && ahead.from === from ? ahead.records : this.#source.read(from);
+    const readAhead = this.#readAhead;
+    this.#readAhead = null;
+    return readAhead !== null && readAhead.from === from ? readAhead.records : this.#source.read(from);
   }
 }
 
-interface Next extends SnapshotTrailer {
+interface NextChunkStart extends SnapshotTrailer {
   readonly from: Uint8Array;
   readonly sent: number;
 }
@@ -171,7 +171,7 @@ interface UnsealedChunk {
   readonly next: Omit<Cursor, 'crc'>;
 }
 
-function chunkOf(chunk: RecordsChunk, { from, sent, records, bytes }: Next): UnsealedChunk {
+function chunkOf(chunk: RecordsChunk, { from, sent, records, bytes }: NextChunkStart): UnsealedChunk {
   return { kind: ChunkKind.Records, frame: chunk.frame, next: { from, sent, totals: { records, bytes } } };
 }
 
@@ -185,19 +185,19 @@ function keyAfter(key: Uint8Array): Uint8Array {
 class RecordsChunk {
   readonly #bytes: Uint8Array = new Uint8Array(maxSnapshotChunkBytes);
   readonly #view: DataView = viewOf(this.#bytes);
-  #at = firstRecordOffset;
+  #offset = firstRecordOffset;
 
   get empty(): boolean {
-    return this.#at === firstRecordOffset;
+    return this.#offset === firstRecordOffset;
   }
 
   get frame(): Uint8Array {
-    return this.#bytes.subarray(0, this.#at);
+    return this.#bytes.subarray(0, this.#offset);
   }
 
   /** Adds a record from value offset `sent` on. Returns the new offset, or `null` if nothing fits. */
   add(key: Uint8Array, value: Uint8Array, sent: number): number | null {
-    const room = this.#bytes.length - this.#at;
+    const room = this.#bytes.length - this.#offset;
     if (sent > 0) {
       const rest = Math.min(room, value.length - sent);
       this.#view.setUint32(chunkHeaderBytes, rest);
@@ -205,20 +205,20 @@ class RecordsChunk {
       return sent + rest;
     }
     const headBytes = recordHeaderBytes + key.length;
-    const whole = headBytes + value.length;
-    const tooLarge = whole > this.#bytes.length - firstRecordOffset;
-    if (whole > room && (!tooLarge || headBytes >= room)) return null;
-    this.#view.setUint32(this.#at, key.length);
-    this.#view.setUint32(this.#at + 4, value.length);
-    this.#at += recordHeaderBytes;
+    const recordBytes = headBytes + value.length;
+    const tooLarge = recordBytes > this.#bytes.length - firstRecordOffset;
+    if (recordBytes > room && (!tooLarge || headBytes >= room)) return null;
+    this.#view.setUint32(this.#offset, key.length);
+    this.#view.setUint32(this.#offset + 4, value.length);
+    this.#offset += recordHeaderBytes;
     this.#put(key);
-    const part = Math.min(value.length, this.#bytes.length - this.#at);
+    const part = Math.min(value.length, this.#bytes.length - this.#offset);
     this.#put(value.subarray(0, part));
     return part;
   }
 
   #put(bytes: Uint8Array): void {
-    this.#bytes.set(bytes, this.#at);
-    this.#at += bytes.length;
+    this.#bytes.set(bytes, this.#offset);
+    this.#offset += bytes.length;
   }
 }

@@ -23,7 +23,7 @@ export interface LevelSnapshotsOptions {
 export class LevelSnapshots implements SnapshotStore, StateSwitch {
   readonly #options: LevelSnapshotsOptions;
   readonly #exports = new Set<SnapshotExport>();
-  #opening = 0;
+  #pendingExports = 0;
   #state: LevelState;
   #generation: number;
   #staging: LevelStaging | null = null;
@@ -57,10 +57,10 @@ export class LevelSnapshots implements SnapshotStore, StateSwitch {
 
   async export(): Promise<SnapshotExport> {
     assertUse(
-      this.#exports.size + this.#opening < maxSnapshotExports,
+      this.#exports.size + this.#pendingExports < maxSnapshotExports,
       `cannot export more than ${maxSnapshotExports} snapshots at a time`,
     );
-    this.#opening++;
+    this.#pendingExports++;
     try {
       const { checkpoint, source, bytes } = await this.#state.view();
       const { position, configuration, digest } = checkpoint;
@@ -70,7 +70,7 @@ export class LevelSnapshots implements SnapshotStore, StateSwitch {
       this.#exports.add(exported);
       return exported;
     } finally {
-      this.#opening--;
+      this.#pendingExports--;
     }
   }
 
@@ -108,10 +108,10 @@ export class LevelSnapshots implements SnapshotStore, StateSwitch {
   }
 
   async close(): Promise<void> {
-    for (const each of this.#exports) await each.release();
+    for (const exported of this.#exports) await exported.release();
     try {
       await this.#stagingQueue.run(async () => this.#staging?.abort());
-      // Still claimed means that the log write failed. Keep both generations: the next open finds the current one.
+      // A leftover claim means that the log write failed. Keep both generations: the next open picks the current one.
       await this.#claimed?.level.close();
     } finally {
       await this.#retiring;
@@ -121,7 +121,7 @@ export class LevelSnapshots implements SnapshotStore, StateSwitch {
 
   async #retire(state: LevelState, directory: string): Promise<void> {
     const closed = state.close();
-    for (const each of this.#exports) await each.release();
+    for (const exported of this.#exports) await exported.release();
     await closed;
     await rm(directory, { recursive: true, force: true });
   }

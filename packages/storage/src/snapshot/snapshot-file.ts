@@ -24,7 +24,7 @@ export interface SnapshotSummary extends SnapshotTrailer {
 
 /**
  * Writes a snapshot to a path that a user has named. A plain file is replaced only when the whole snapshot is durable.
- * Rejects with `bad-snapshot` if the stream is damaged or ends too early, and with the stream's own error if that
+ * Rejects with `bad-snapshot` if the stream is corrupt or ends too early, and with the stream's own error if that
  * fails. `onWritten` receives the bytes written and the expected total.
  */
 export async function writeSnapshotFile(
@@ -32,24 +32,24 @@ export async function writeSnapshotFile(
   chunks: AsyncIterable<Uint8Array>,
   onWritten?: (bytes: number, estimatedTotal: number) => void,
 ): Promise<WrittenSnapshot> {
-  const failed = (error: unknown): never => {
+  const throwWriteError = (error: unknown): never => {
     throw fileError('write', path, error);
   };
-  await using file: OutputFile = await openOutputFile(path).catch(failed);
+  await using file: OutputFile = await openOutputFile(path).catch(throwWriteError);
   const decoder = new ChunkDecoder(null, crc32);
   let fileBytes = 0;
   for await (const chunk of chunks) {
-    check(() => decoder.take(chunk), 'The stream');
-    await file.write(chunk).catch(failed);
+    withSnapshotError(() => decoder.take(chunk), 'The stream');
+    await file.write(chunk).catch(throwWriteError);
     fileBytes += chunk.length;
     onWritten?.(fileBytes, decoder.head?.bytes ?? 0);
   }
-  const head = check(() => decoder.complete, 'The stream');
-  await file.commit().catch(failed);
+  const head = withSnapshotError(() => decoder.complete, 'The stream');
+  await file.commit().catch(throwWriteError);
   return { head, ...decoder.counts, chunks: decoder.next, fileBytes, isPlainFile: file.isPlainFile };
 }
 
-function check<T>(read: () => T, source: string): T {
+function withSnapshotError<T>(read: () => T, source: string): T {
   try {
     return read();
   } catch (error) {
@@ -65,7 +65,7 @@ export interface SnapshotFile extends AsyncDisposable {
   /** Totals read so far. They cover the whole file once `records` has finished. */
   readonly summary: SnapshotSummary;
   /**
-   * Yields all records in order. Call it once. Rejects with `bad-snapshot` if the file is damaged, is truncated, or has
+   * Yields all records in order. Call it once. Rejects with `bad-snapshot` if the file is corrupt, is truncated, or has
    * data after the trailer.
    */
   records(): AsyncGenerator<readonly StateRecord[], void, void>;
@@ -92,7 +92,7 @@ class Reader implements SnapshotFile {
   readonly #path: string;
   readonly #file: FileHandle;
   readonly #decoder = new ChunkDecoder(null, crc32);
-  #at = 0;
+  #offset = 0;
   size = 0;
 
   constructor(path: string, file: FileHandle) {
@@ -106,17 +106,17 @@ class Reader implements SnapshotFile {
   }
 
   get summary(): SnapshotSummary {
-    return { head: this.head, ...this.#decoder.counts, chunks: this.#decoder.next, fileBytes: this.#at };
+    return { head: this.head, ...this.#decoder.counts, chunks: this.#decoder.next, fileBytes: this.#offset };
   }
 
   async begin(): Promise<void> {
     this.size = (await this.#file.stat()).size;
-    await this.#next();
+    await this.#readChunk();
   }
 
   async *records(): AsyncGenerator<readonly StateRecord[], void, void> {
     while (!this.#decoder.isComplete) {
-      const records = await this.#next();
+      const records = await this.#readChunk();
       if (records.length > 0) yield records;
     }
     const trailing = await this.#read(1);
@@ -128,15 +128,15 @@ class Reader implements SnapshotFile {
     await this.#file.close();
   }
 
-  async #next(): Promise<readonly StateRecord[]> {
+  async #readChunk(): Promise<readonly StateRecord[]> {
     try {
       const header = await this.#read(chunkHeaderBytes);
       if (header.length < chunkHeaderBytes) throw badChunk(this.#decoder.next, 'the file ends before this chunk');
-      const payload = header.readUInt32BE(lengthOffset);
-      if (payload > maxSnapshotChunkBytes - chunkHeaderBytes) {
-        throw badChunk(this.#decoder.next, `its length of ${payload} bytes exceeds the limit`);
+      const payloadBytes = header.readUInt32BE(lengthOffset);
+      if (payloadBytes > maxSnapshotChunkBytes - chunkHeaderBytes) {
+        throw badChunk(this.#decoder.next, `its length of ${payloadBytes} bytes exceeds the limit`);
       }
-      return this.#decoder.take(Buffer.concat([header, await this.#read(payload)]));
+      return this.#decoder.take(Buffer.concat([header, await this.#read(payloadBytes)]));
     } catch (error) {
       throw toSnapshotError(error, this.#path);
     }
@@ -150,7 +150,7 @@ class Reader implements SnapshotFile {
       const { bytesRead } = await this.#file.read(bytes, filled, length - filled, null);
       if (bytesRead === 0) break;
       filled += bytesRead;
-      this.#at += bytesRead;
+      this.#offset += bytesRead;
     }
     return bytes.subarray(0, filled);
   }
@@ -164,6 +164,6 @@ function toSnapshotError(error: unknown, source: string): Error {
 }
 
 /** Returns a plain Error, because the advice in a StorageError applies to data directories. */
-function fileError(what: 'read' | 'write', path: string, cause: unknown): Error {
-  return new Error(`cannot ${what} ${path}: ${causeMessage(cause)}`, { cause });
+function fileError(action: 'read' | 'write', path: string, cause: unknown): Error {
+  return new Error(`cannot ${action} ${path}: ${causeMessage(cause)}`, { cause });
 }

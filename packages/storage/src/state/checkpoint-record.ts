@@ -38,8 +38,8 @@ const emptyCheckpoint: Checkpoint = {
 export function encodeCheckpoint({ storeUuid, generation, checkpoint }: CheckpointRecord): Buffer {
   const { position, configuration, digest } = checkpoint ?? emptyCheckpoint;
   assertUse(digest.length <= maxDigestBytes, `digest has ${digest.length} bytes, limit is ${maxDigestBytes}`);
-  const fixed = 1 + 16 + 4 + 1 + 8 + 8 + 2 + crcBytes;
-  const writer = new FieldWriter(fixed + digest.length + configurationBytes(configuration))
+  const fixedBytes = 1 + 16 + 4 + 1 + 8 + 8 + 2 + crcBytes;
+  const writer = new FieldWriter(fixedBytes + digest.length + configurationBytes(configuration))
     .u8(format)
     .bytes(uuidBytes(storeUuid))
     .u32(generation)

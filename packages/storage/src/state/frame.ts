@@ -1,6 +1,6 @@
 // Every state value is framed as: format u8 | crc u32 | value.
 //
-// LevelDB returns damaged values unchecked, and accepts a table from another database if its size matches. The CRC-32
+// LevelDB returns corrupt values unchecked, and accepts a table from another database if its size matches. The CRC-32
 // therefore covers the store UUID, the generation and the key as well as the value. That also detects a value under the
 // wrong key, from another member, or from a replaced state.
 import { crc32 } from 'node:zlib';
@@ -28,7 +28,7 @@ export function sealFrame(key: Uint8Array, framed: Buffer, seed: number): Buffer
   return framed;
 }
 
-/** Returns a view of the value, or `null` if the frame is damaged. */
+/** Returns a view of the value, or `null` if the frame is corrupt. */
 export function unframeValue(key: Uint8Array, framed: Uint8Array, seed: number): Buffer | null {
   const bytes = asBuffer(framed);
   if (bytes.length < frameHeaderBytes || bytes[0] !== format) return null;

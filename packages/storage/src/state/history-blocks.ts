@@ -54,15 +54,15 @@ export class HistoryBlocks {
   readonly #index = new HistoryIndex();
   /** Number of empty blocks still in the index. */
   #emptyBlocks = 0;
-  /** Numbers of live and of removed but still stored records. They are estimates until all blocks are loaded. */
+  /** Counts of live records and of removed records still on disk. Both are estimates until all blocks are loaded. */
   #live = 0;
   #dead = 0;
   /** Number of tombstones in the stored lists, including obsolete ones. */
-  #listed = 0;
-  #lists: Buffer[] = [];
+  #storedTombstones = 0;
+  #listKeys: Buffer[] = [];
   #nextList = 0;
   /** Where the search for blocks to rewrite resumes. */
-  #cursor = 0;
+  #rewriteCursor = 0;
   #lastKey: Uint8Array = emptyKey;
 
   // State of the batch under construction. The number arrays alternate revision and part.
@@ -83,9 +83,9 @@ export class HistoryBlocks {
 
   /** Loads the block index and tombstones of an existing database. Rejects with `corrupt`. */
   static async open(level: Level, seed: number): Promise<HistoryBlocks> {
-    const found = new HistoryBlocks(level, seed);
-    await found.#load().catch(throwReadError);
-    return found;
+    const history = new HistoryBlocks(level, seed);
+    await history.#load().catch(throwReadError);
+    return history;
   }
 
   /** Highest history key so far. New records must sort after it. */
@@ -97,10 +97,10 @@ export class HistoryBlocks {
   get(key: Uint8Array): Uint8Array | null {
     const revision = historyRevision(key);
     const part = historyPart(key);
-    const at = this.#index.find(revision, part);
-    if (at < 0 || this.#index.isRemoved(at, revision, part)) return null;
-    const found = this.#read(at).find((record) => Buffer.compare(record.key, key) === 0);
-    return found === undefined ? null : new Uint8Array(found.value);
+    const block = this.#index.find(revision, part);
+    if (block < 0 || this.#index.isRemoved(block, revision, part)) return null;
+    const match = this.#read(block).find((record) => Buffer.compare(record.key, key) === 0);
+    return match === undefined ? null : new Uint8Array(match.value);
   }
 
   /** Appends a record. Its bytes must not change until its block is closed. */
@@ -133,15 +133,15 @@ export class HistoryBlocks {
   remove(key: Uint8Array): void {
     const revision = historyRevision(key);
     const part = historyPart(key);
-    const at = this.#index.find(revision, part);
-    if (at < 0) return;
+    const block = this.#index.find(revision, part);
+    if (block < 0) return;
     // This key may still be added later, and a tombstone would hide it.
     if (compareBytes(key, this.#lastKey) > 0) return;
-    if (!this.#index.remove(at, revision, part)) return;
-    if (this.#index.isLoaded(at)) this.#live--;
+    if (!this.#index.remove(block, revision, part)) return;
+    if (this.#index.isLoaded(block)) this.#live--;
     this.#dead++;
     this.#removed.push(revision, part);
-    this.#touched.add(at);
+    this.#touched.add(block);
   }
 
   /** Completes the batch with the open block, block deletions and rewrites, and tombstones. */
@@ -149,21 +149,21 @@ export class HistoryBlocks {
     this.close(batch);
     const index = this.#index;
     let [read, deleted] = [0, 0];
-    for (const at of this.#touched) {
-      if (!index.isLoaded(at)) {
-        this.#loadBlock(at);
+    for (const block of this.#touched) {
+      if (!index.isLoaded(block)) {
+        this.#loadBlock(block);
         if (++read % blockReadsPerSlice === 0) await setImmediate();
       }
-      if (index.liveCount(at) > 0) continue;
-      this.#drop(batch, at);
+      if (index.liveCount(block) > 0) continue;
+      this.#drop(batch, block);
       if (++deleted % blockDeletesPerSlice === 0) await setImmediate();
     }
     const limit = Math.min(rewriteCandidatesPerCheckpoint, index.length);
     for (let examined = 0; examined < limit && this.#dead > this.#live; examined++) {
-      const at = this.#cursor++ % index.length;
-      if (index.tombstoneCount(at) === 0 || this.#rewritten.has(at)) continue;
-      if (!index.isLoaded(at)) this.#loadBlock(at);
-      if (index.tombstoneCount(at) >= index.liveCount(at)) this.#rewrite(batch, at);
+      const block = this.#rewriteCursor++ % index.length;
+      if (index.tombstoneCount(block) === 0 || this.#rewritten.has(block)) continue;
+      if (!index.isLoaded(block)) this.#loadBlock(block);
+      if (index.tombstoneCount(block) >= index.liveCount(block)) this.#rewrite(batch, block);
       if (++read % blockReadsPerSlice === 0) await setImmediate();
     }
     await this.#putTombstones(batch);
@@ -176,9 +176,9 @@ export class HistoryBlocks {
       this.#index.fill(this.#index.length - 1, records);
       this.#live += records.length / 2;
     }
-    for (const at of this.#rewritten) {
-      this.#index.clearTombstones(at);
-      if (this.#index.liveCount(at) === 0) this.#emptyBlocks++;
+    for (const block of this.#rewritten) {
+      this.#index.clearTombstones(block);
+      if (this.#index.liveCount(block) === 0) this.#emptyBlocks++;
     }
     this.#added = [];
     this.#removed = [];
@@ -189,38 +189,40 @@ export class HistoryBlocks {
     this.#emptyBlocks = 0;
   }
 
-  #drop(batch: Batch, at: number): void {
-    batch.del(this.#blockKey(at));
-    this.#rewritten.add(at);
-    this.#dead -= this.#index.tombstoneCount(at);
+  #drop(batch: Batch, block: number): void {
+    batch.del(this.#blockKey(block));
+    this.#rewritten.add(block);
+    this.#dead -= this.#index.tombstoneCount(block);
   }
 
   /** Rewrites a block without its removed records. */
-  #rewrite(batch: Batch, at: number): void {
+  #rewrite(batch: Batch, block: number): void {
     const index = this.#index;
-    if (index.liveCount(at) === 0) return this.#drop(batch, at);
-    const left = this.#read(at).filter(({ key }) => !index.isRemoved(at, historyRevision(key), historyPart(key)));
-    const storedKey = this.#blockKey(at);
-    batch.put(storedKey, encodeBlock(storedKey, left, this.#seed));
-    this.#rewritten.add(at);
-    this.#dead -= index.tombstoneCount(at);
+    if (index.liveCount(block) === 0) return this.#drop(batch, block);
+    const liveRecords = this.#read(block).filter(
+      ({ key }) => !index.isRemoved(block, historyRevision(key), historyPart(key)),
+    );
+    const storedKey = this.#blockKey(block);
+    batch.put(storedKey, encodeBlock(storedKey, liveRecords, this.#seed));
+    this.#rewritten.add(block);
+    this.#dead -= index.tombstoneCount(block);
   }
 
   /** Writes this batch's tombstones, or rebuilds all lists if most stored tombstones are obsolete. */
   async #putTombstones(batch: Batch): Promise<void> {
-    if (this.#listed <= this.#dead * 2 + obsoleteTombstoneSlack) {
-      for (let at = 0; at < this.#removed.length; at += maxTombstonesPerList * 2) {
-        this.#putList(batch, this.#removed.slice(at, at + maxTombstonesPerList * 2));
+    if (this.#storedTombstones <= this.#dead * 2 + obsoleteTombstoneSlack) {
+      for (let start = 0; start < this.#removed.length; start += maxTombstonesPerList * 2) {
+        this.#putList(batch, this.#removed.slice(start, start + maxTombstonesPerList * 2));
       }
       return;
     }
-    for (const storedKey of this.#lists) batch.del(storedKey);
-    this.#lists = [];
-    this.#listed = 0;
-    for (let at = 0; at < this.#index.length; ) {
-      const { next, pairs } = this.#index.collectTombstones(at, maxTombstonesPerList, this.#rewritten);
+    for (const storedKey of this.#listKeys) batch.del(storedKey);
+    this.#listKeys = [];
+    this.#storedTombstones = 0;
+    for (let block = 0; block < this.#index.length; ) {
+      const { next, pairs } = this.#index.collectTombstones(block, maxTombstonesPerList, this.#rewritten);
       if (pairs.length > 0) this.#putList(batch, pairs);
-      at = next;
+      block = next;
       await setImmediate();
     }
   }
@@ -228,27 +230,27 @@ export class HistoryBlocks {
   #putList(batch: Batch, pairs: readonly number[]): void {
     const storedKey = tombstonesKey(this.#nextList++);
     batch.put(storedKey, encodeTombstones(storedKey, pairs, this.#seed));
-    this.#lists.push(storedKey);
-    this.#listed += pairs.length / 2;
+    this.#listKeys.push(storedKey);
+    this.#storedTombstones += pairs.length / 2;
   }
 
   /** Loads the record keys of a block that was written before the database was opened. */
-  #loadBlock(at: number): void {
-    const [live, dead] = [this.#index.liveCount(at), this.#index.tombstoneCount(at)];
-    this.#index.fill(at, toPairs(this.#read(at)));
-    this.#live += this.#index.liveCount(at) - live;
-    this.#dead += this.#index.tombstoneCount(at) - dead;
+  #loadBlock(block: number): void {
+    const [live, dead] = [this.#index.liveCount(block), this.#index.tombstoneCount(block)];
+    this.#index.fill(block, toPairs(this.#read(block)));
+    this.#live += this.#index.liveCount(block) - live;
+    this.#dead += this.#index.tombstoneCount(block) - dead;
   }
 
   /** Returns no records if the block has been deleted. */
-  #read(at: number): StateRecord[] {
-    const storedKey = this.#blockKey(at);
-    const block = this.#level.getSync(storedKey);
-    return block === undefined ? [] : decodeBlock(verifyValue(storedKey, block, this.#seed));
+  #read(block: number): StateRecord[] {
+    const storedKey = this.#blockKey(block);
+    const framed = this.#level.getSync(storedKey);
+    return framed === undefined ? [] : decodeBlock(verifyValue(storedKey, framed, this.#seed));
   }
 
-  #blockKey(at: number): Buffer {
-    return blockKey(historyKey(this.#index.firstRevision(at), this.#index.firstPart(at)));
+  #blockKey(block: number): Buffer {
+    return blockKey(historyKey(this.#index.firstRevision(block), this.#index.firstPart(block)));
   }
 
   async #load(): Promise<void> {
@@ -275,13 +277,13 @@ export class HistoryBlocks {
       // A removed key at the end of the history must not be reused, because its tombstone would hide the new record.
       const key = historyKey(revision, part);
       if (compareBytes(key, this.#lastKey) > 0) this.#lastKey = key;
-      const at = this.#index.find(revision, part);
-      if (at < 0) continue;
-      this.#index.addTombstone(at, revision, part);
+      const block = this.#index.find(revision, part);
+      if (block < 0) continue;
+      this.#index.addTombstone(block, revision, part);
       this.#dead++;
     }
-    this.#lists.push(Buffer.from(storedKey));
-    this.#listed += pairs.length / 2;
+    this.#listKeys.push(Buffer.from(storedKey));
+    this.#storedTombstones += pairs.length / 2;
     this.#nextList = tombstonesSequence(storedKey) + 1;
   }
 }

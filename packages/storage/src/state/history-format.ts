@@ -1,7 +1,7 @@
 // Formats of history blocks and tombstone lists. Both are framed like any other value (frame.ts).
 //
-// A block stores consecutive records as one LevelDB value, so they share the overhead of one write and one checksum: {
-// key length u32, value length u32, key, value } for each record, in key order.
+// A block stores consecutive records as one LevelDB value, so they share the overhead of one write and one checksum.
+// It contains { key length u32, value length u32, key, value } for each record, in key order.
 import { maxBlockBytes } from '../bounds.ts';
 import { asBuffer, FieldReader } from '../encoding.ts';
 import type { StateRecord } from '../storage.ts';
@@ -19,13 +19,13 @@ const scratch = Buffer.allocUnsafeSlow(2 * maxBlockBytes);
 export function encodeBlock(storedKey: Uint8Array, records: readonly StateRecord[], seed: number): Buffer {
   const length = records.reduce((bytes, record) => bytes + bytesInBlock(record), frameHeaderBytes);
   const framed = length <= scratch.length ? scratch.subarray(0, length) : Buffer.allocUnsafe(length);
-  let at = frameHeaderBytes;
+  let offset = frameHeaderBytes;
   for (const { key, value } of records) {
-    at = framed.writeUInt32BE(key.length, at);
-    at = framed.writeUInt32BE(value.length, at);
-    framed.set(key, at);
-    framed.set(value, at + key.length);
-    at += key.length + value.length;
+    offset = framed.writeUInt32BE(key.length, offset);
+    offset = framed.writeUInt32BE(value.length, offset);
+    framed.set(key, offset);
+    framed.set(value, offset + key.length);
+    offset += key.length + value.length;
   }
   return sealFrame(storedKey, framed, seed);
 }
@@ -34,11 +34,14 @@ export function encodeBlock(storedKey: Uint8Array, records: readonly StateRecord
 export function decodeBlock(block: Uint8Array): StateRecord[] {
   const bytes = asBuffer(block);
   const records: StateRecord[] = [];
-  for (let at = 0; at < bytes.length; ) {
-    const valueAt = at + recordHeaderBytes + bytes.readUInt32BE(at);
-    const end = valueAt + bytes.readUInt32BE(at + 4);
-    records.push({ key: bytes.subarray(at + recordHeaderBytes, valueAt), value: bytes.subarray(valueAt, end) });
-    at = end;
+  for (let offset = 0; offset < bytes.length; ) {
+    const valueOffset = offset + recordHeaderBytes + bytes.readUInt32BE(offset);
+    const end = valueOffset + bytes.readUInt32BE(offset + 4);
+    records.push({
+      key: bytes.subarray(offset + recordHeaderBytes, valueOffset),
+      value: bytes.subarray(valueOffset, end),
+    });
+    offset = end;
   }
   return records;
 }
@@ -52,12 +55,12 @@ const wordSize = 2 ** 32;
 /** Encodes and frames a list. `pairs` alternates revision and part. */
 export function encodeTombstones(storedKey: Uint8Array, pairs: readonly number[], seed: number): Buffer {
   const framed = Buffer.allocUnsafe(frameHeaderBytes + (pairs.length / 2) * tombstoneBytes);
-  let at = frameHeaderBytes;
+  let offset = frameHeaderBytes;
   for (let pair = 0; pair < pairs.length; pair += 2) {
     const revision = pairs[pair]!;
-    at = framed.writeUInt32BE(Math.floor(revision / wordSize), at);
-    at = framed.writeUInt32BE(revision % wordSize, at);
-    at = framed.writeUInt32BE(pairs[pair + 1]!, at);
+    offset = framed.writeUInt32BE(Math.floor(revision / wordSize), offset);
+    offset = framed.writeUInt32BE(revision % wordSize, offset);
+    offset = framed.writeUInt32BE(pairs[pair + 1]!, offset);
   }
   return sealFrame(storedKey, framed, seed);
 }
@@ -70,7 +73,7 @@ export function decodeTombstones(list: Uint8Array): number[] {
   return pairs;
 }
 
-/** A set of (revision, part) pairs. Almost every revision has one part, but some have 100,000. */
+/** A set of (revision, part) pairs. Almost every revision has one part, but some have thousands. */
 export class TombstoneSet {
   readonly #parts = new Map<number, number | Set<number>>();
 
@@ -79,10 +82,10 @@ export class TombstoneSet {
   }
 
   add(revision: number, part: number): void {
-    const known = this.#parts.get(revision);
-    if (known === undefined) this.#parts.set(revision, part);
-    else if (typeof known === 'number') this.#parts.set(revision, new Set([known, part]));
-    else known.add(part);
+    const parts = this.#parts.get(revision);
+    if (parts === undefined) this.#parts.set(revision, part);
+    else if (typeof parts === 'number') this.#parts.set(revision, new Set([parts, part]));
+    else parts.add(part);
   }
 
   has(revision: number, part: number): boolean {

@@ -1,10 +1,10 @@
 import { maxBlockSpan } from '../bounds.ts';
 
-/** A record's offset in its block is `(revision - first revision) * partsPerNumber + part`. */
+/** A record's offset in its block is `(revision - first revision) * partsPerRevision + part`. */
 const partsPerRevision = 2 ** 32;
 
 /** Shared by the single-record blocks that a quiet cluster writes. Never modified. */
-const onlyFirst: number[] = [0];
+const singleRecordOffsets: number[] = [0];
 
 /**
  * In-memory index of the history blocks: each block's first key, live records and tombstones. It uses parallel arrays
@@ -30,12 +30,12 @@ export class HistoryIndex {
     this.#removed.push(null);
   }
 
-  firstRevision(at: number): number {
-    return this.#revisions[at]!;
+  firstRevision(block: number): number {
+    return this.#revisions[block]!;
   }
 
-  firstPart(at: number): number {
-    return this.#parts[at]!;
+  firstPart(block: number): number {
+    return this.#parts[block]!;
   }
 
   /** Returns the position of the block that would contain this record, or -1. */
@@ -52,69 +52,69 @@ export class HistoryIndex {
     return low > 0 && revision - revisions[low - 1]! < maxBlockSpan ? low - 1 : -1;
   }
 
-  isLoaded(at: number): boolean {
-    return this.#live[at] !== null;
+  isLoaded(block: number): boolean {
+    return this.#live[block] !== null;
   }
 
   /** Counts live records. A block that has not been loaded counts as one. */
-  liveCount(at: number): number {
-    return this.#live[at]?.length ?? 1;
+  liveCount(block: number): number {
+    return this.#live[block]?.length ?? 1;
   }
 
-  tombstoneCount(at: number): number {
-    return this.#removed[at]?.length ?? 0;
+  tombstoneCount(block: number): number {
+    return this.#removed[block]?.length ?? 0;
   }
 
-  isRemoved(at: number, revision: number, part: number): boolean {
-    return this.#removed[at]?.includes(this.#offsetOf(at, revision, part)) === true;
+  isRemoved(block: number, revision: number, part: number): boolean {
+    return this.#removed[block]?.includes(this.#offsetOf(block, revision, part)) === true;
   }
 
   /** Adds a tombstone. Returns `false` if the record is known to be absent. `fill` checks unloaded blocks later. */
-  remove(at: number, revision: number, part: number): boolean {
-    const offset = this.#offsetOf(at, revision, part);
-    const live = this.#live[at]!;
-    const removed = this.#removed[at]!;
+  remove(block: number, revision: number, part: number): boolean {
+    const offset = this.#offsetOf(block, revision, part);
+    const live = this.#live[block]!;
+    const removed = this.#removed[block]!;
     if (live === null) {
       if (removed?.includes(offset)) return false;
     } else {
-      const found = live.indexOf(offset);
-      if (found < 0) return false;
+      const position = live.indexOf(offset);
+      if (position < 0) return false;
       if (live.length === 1) {
-        this.#live[at] = [];
+        this.#live[block] = [];
       } else {
-        live[found] = live.at(-1)!;
+        live[position] = live.at(-1)!;
         live.pop();
       }
     }
-    this.addTombstone(at, revision, part);
+    this.addTombstone(block, revision, part);
     return true;
   }
 
   /** Adds a tombstone without checking for duplicates. */
-  addTombstone(at: number, revision: number, part: number): void {
-    const offset = this.#offsetOf(at, revision, part);
-    const removed = this.#removed[at]!;
-    if (removed === null) this.#removed[at] = [offset];
+  addTombstone(block: number, revision: number, part: number): void {
+    const offset = this.#offsetOf(block, revision, part);
+    const removed = this.#removed[block]!;
+    if (removed === null) this.#removed[block] = [offset];
     else removed.push(offset);
   }
 
   /** Sets a block's records, given as alternating revisions and parts. Keeps the tombstones that match them. */
-  fill(at: number, records: readonly number[]): void {
-    const removed = this.#removed[at]!;
+  fill(block: number, records: readonly number[]): void {
+    const removed = this.#removed[block]!;
     const live: number[] = [];
     const dead: number[] = [];
     for (let pair = 0; pair < records.length; pair += 2) {
-      const offset = this.#offsetOf(at, records[pair]!, records[pair + 1]!);
+      const offset = this.#offsetOf(block, records[pair]!, records[pair + 1]!);
       if (removed?.includes(offset)) dead.push(offset);
       else live.push(offset);
     }
-    this.#live[at] = live.length === 1 && live[0] === 0 ? onlyFirst : live;
-    this.#removed[at] = dead.length === 0 ? null : dead;
+    this.#live[block] = live.length === 1 && live[0] === 0 ? singleRecordOffsets : live;
+    this.#removed[block] = dead.length === 0 ? null : dead;
   }
 
   /** Clears the tombstones of a block that was rewritten or deleted. */
-  clearTombstones(at: number): void {
-    this.#removed[at] = null;
+  clearTombstones(block: number): void {
+    this.#removed[block] = null;
   }
 
   /**
@@ -124,31 +124,31 @@ export class HistoryIndex {
   collectTombstones(
     from: number,
     limit: number,
-    except: { has(at: number): boolean },
+    except: { has(block: number): boolean },
   ): { pairs: number[]; next: number } {
     const pairs: number[] = [];
-    let at = from;
-    for (; at < this.length && pairs.length < limit * 2; at++) {
-      const removed = this.#removed[at]!;
-      if (removed === null || except.has(at)) continue;
-      const first = this.#revisions[at]!;
+    let block = from;
+    for (; block < this.length && pairs.length < limit * 2; block++) {
+      const removed = this.#removed[block]!;
+      if (removed === null || except.has(block)) continue;
+      const first = this.#revisions[block]!;
       for (const offset of removed)
         pairs.push(first + Math.floor(offset / partsPerRevision), offset % partsPerRevision);
     }
-    return { pairs, next: at };
+    return { pairs, next: block };
   }
 
   /** Drops empty blocks from the index, which changes the positions of the others. */
   dropEmptyBlocks(): void {
     const live = this.#live;
-    const isNonEmpty = (_: unknown, at: number): boolean => live[at]?.length !== 0;
+    const isNonEmpty = (_: unknown, block: number): boolean => live[block]?.length !== 0;
     this.#revisions = this.#revisions.filter(isNonEmpty);
     this.#parts = this.#parts.filter(isNonEmpty);
     this.#removed = this.#removed.filter(isNonEmpty);
     this.#live = live.filter(isNonEmpty);
   }
 
-  #offsetOf(at: number, revision: number, part: number): number {
-    return (revision - this.#revisions[at]!) * partsPerRevision + part;
+  #offsetOf(block: number, revision: number, part: number): number {
+    return (revision - this.#revisions[block]!) * partsPerRevision + part;
   }
 }

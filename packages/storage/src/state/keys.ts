@@ -52,8 +52,8 @@ export function historyKey(revision: number, part: number): Buffer {
   return new FieldWriter(historyKeyBytes).u8(historyPrefix).u64(revision).u32(part).buffer;
 }
 
-function read32(bytes: Uint8Array, at: number): number {
-  return ((bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!) >>> 0;
+function read32(bytes: Uint8Array, offset: number): number {
+  return ((bytes[offset]! << 24) | (bytes[offset + 1]! << 16) | (bytes[offset + 2]! << 8) | bytes[offset + 3]!) >>> 0;
 }
 
 export function isHistoryKey(key: Uint8Array): boolean {

@@ -50,11 +50,11 @@ export class LevelState implements StateStore {
     assertCheckpoint(this.checkpointed, this.#history.lastKey, next);
     const { position, configuration, digest } = next;
     const record = { ...this.#record, checkpoint: { position, configuration, digest: digest.slice() } };
-    const head = encodeCheckpoint(record);
+    const encodedCheckpoint = encodeCheckpoint(record);
     this.#writing = true;
     try {
       await this.#queue.run(async () => {
-        await this.#poison.guard('the state', async () => this.#write(head, next.changes));
+        await this.#poison.guard('the state', async () => this.#write(encodedCheckpoint, next.changes));
         this.#record = record;
       });
     } finally {
@@ -78,24 +78,24 @@ export class LevelState implements StateStore {
   }
 
   async scrub({ signal, pace }: ScrubOptions): Promise<{ readonly records: number; readonly bytes: number }> {
-    const seen = { records: 0, bytes: 0 };
+    const totals = { records: 0, bytes: 0 };
     const pause = async (): Promise<void> => {
-      await pace?.(seen.records);
+      await pace?.(totals.records);
       signal.throwIfAborted();
     };
     signal.throwIfAborted();
-    // Verify the tables before scanning: a damaged table can hide keys or make LevelDB abort the process.
+    // Verify the tables before scanning: a corrupt table can hide keys or make LevelDB abort the process.
     const damage = await scrubTables(this.#level.location, basename(this.#level.location), pause);
     if (damage !== null) throw new StorageError('corrupt', `The state is damaged: ${damage}`);
     // Bypass LevelDB's cache, so that the scrub does not evict data in use.
     for await (const batch of this.#scan({}, false)) {
       for (const { key, value } of batch) {
-        seen.records++;
-        seen.bytes += key.length + value.length;
+        totals.records++;
+        totals.bytes += key.length + value.length;
       }
       await pause();
     }
-    return seen;
+    return totals;
   }
 
   /** Returns the last checkpoint and a view of its records, for a snapshot export. */
@@ -121,13 +121,13 @@ export class LevelState implements StateStore {
    * Builds one atomic batch in slices, so that a large checkpoint does not delay heartbeats. A chained batch allows
    * that, and takes 1.5 µs per record where an array of operations takes 15 µs.
    */
-  async #write(head: Buffer, changes: readonly StateChange[]): Promise<void> {
+  async #write(encodedCheckpoint: Buffer, changes: readonly StateChange[]): Promise<void> {
     const batch = this.#level.batch();
     try {
       // This goes first because it contains the store UUID, which `readBlockLog` looks for at the start of a batch.
-      batch.put(checkpointKey, head);
+      batch.put(checkpointKey, encodedCheckpoint);
       for (let i = 0; i < changes.length; i++) {
-        this.#change(batch, changes[i]!);
+        this.#addChange(batch, changes[i]!);
         if (i % checkpointSliceRecords === checkpointSliceRecords - 1) await setImmediate();
       }
       await this.#history.finishBatch(batch);
@@ -138,7 +138,7 @@ export class LevelState implements StateStore {
     }
   }
 
-  #change(batch: Batch, { key, value }: StateChange): void {
+  #addChange(batch: Batch, { key, value }: StateChange): void {
     if (isHistoryKey(key)) {
       if (value === null) this.#history.remove(key);
       else this.#history.add(batch, { key, value });

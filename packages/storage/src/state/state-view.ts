@@ -30,7 +30,7 @@ export interface ViewOptions {
 
 const tombstoneReadSize: ReadSize = { records: 16, bytes: scanBatchBytes };
 
-type Stored = [key: Uint8Array, value: Uint8Array];
+type StoredPair = [key: Uint8Array, value: Uint8Array];
 
 /** A point-in-time view of all records in key order, including those in history blocks. */
 export class StateView {
@@ -61,10 +61,10 @@ export class StateView {
       if (left <= 0) return;
       for await (const stored of this.#read(part, reverse, size, readAhead)) {
         const records = part.isHistory ? await this.#decodeBlocks(stored, part, reverse) : this.#decodeRecords(stored);
-        for (let at = 0; at < records.length && left > 0; at += size.records) {
-          const some = records.slice(at, at + Math.min(left, size.records));
-          yield some;
-          left -= some.length;
+        for (let start = 0; start < records.length && left > 0; start += size.records) {
+          const batch = records.slice(start, start + Math.min(left, size.records));
+          yield batch;
+          left -= batch.length;
         }
         if (left <= 0) break;
       }
@@ -82,21 +82,21 @@ export class StateView {
     await this.#snapshot.close();
   }
 
-  #decodeRecords(stored: readonly Stored[]): StateRecord[] {
+  #decodeRecords(stored: readonly StoredPair[]): StateRecord[] {
     return stored.map(([storedKey, value]) => {
       const key = stripPrefix(storedKey);
       return { key, value: verifyValue(key, value, this.#options.seed) };
     });
   }
 
-  async #decodeBlocks(stored: readonly Stored[], part: KeyRange, reverse: boolean): Promise<StateRecord[]> {
+  async #decodeBlocks(stored: readonly StoredPair[], part: KeyRange, reverse: boolean): Promise<StateRecord[]> {
     const records: StateRecord[] = [];
     for (const [key, value] of reverse ? stored.toReversed() : stored) {
       for (const record of decodeBlock(verifyValue(key, value, this.#options.seed))) records.push(record);
     }
     this.#recordsPerBlock = records.length / stored.length;
-    const found = await this.#withoutRemoved(trimToRange(records, stripPrefix(part.gte), stripPrefix(part.lt)));
-    return reverse ? found.toReversed() : found;
+    const liveRecords = await this.#withoutRemoved(trimToRange(records, stripPrefix(part.gte), stripPrefix(part.lt)));
+    return reverse ? liveRecords.toReversed() : liveRecords;
   }
 
   async #withoutRemoved(records: StateRecord[]): Promise<StateRecord[]> {
@@ -117,7 +117,7 @@ export class StateView {
     return removed;
   }
 
-  async *#read(part: KeyRange, reverse: boolean, size: ReadSize, readAhead: boolean): AsyncGenerator<Stored[]> {
+  async *#read(part: KeyRange, reverse: boolean, size: ReadSize, readAhead: boolean): AsyncGenerator<StoredPair[]> {
     const gte = part.isHistory ? await this.#findBlock(part.gte) : part.gte;
     const iterator = this.#level.iterator({
       gte,
@@ -127,7 +127,7 @@ export class StateView {
       fillCache: this.#options.fillCache,
       snapshot: this.#snapshot,
     });
-    const read = (): Promise<Stored[]> => {
+    const read = (): Promise<StoredPair[]> => {
       const count = part.isHistory ? size.records / this.#recordsPerBlock : size.records;
       const pending = iterator.nextv(Math.max(1, Math.floor(count)));
       // Avoids an unhandled rejection if the caller stops before this read is awaited.
@@ -156,8 +156,8 @@ export class StateView {
       limit: 1,
       snapshot: this.#snapshot,
     });
-    const [found] = await readAndClose(iterator, async () => iterator.all());
-    return found === undefined ? key : asBuffer(found);
+    const [blockKey] = await readAndClose(iterator, async () => iterator.all());
+    return blockKey === undefined ? key : asBuffer(blockKey);
   }
 }
 
@@ -171,7 +171,7 @@ async function readAndClose<T>(iterator: { close(): Promise<void> }, read: () =>
   }
 }
 
-/** Trims sorted records to [from, to). A linear search suffices, since only the outermost blocks overlap the range. */
+/** Trims sorted records to [from, to). A linear search suffices: only the first and last blocks cross the bounds. */
 function trimToRange(records: StateRecord[], from: Uint8Array, to: Uint8Array): StateRecord[] {
   let first = 0;
   let end = records.length;

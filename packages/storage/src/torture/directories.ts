@@ -47,11 +47,11 @@ export async function newestFile(folder: string, kind: string): Promise<string> 
   throw new Error(`${folder} has no non-empty ${kind} file`);
 }
 
-/** Damages a byte in place, so that a process with the file mapped sees it. A negative `at` counts from the end. */
-export async function flipByte(file: string, at: number): Promise<void> {
+/** Corrupts a byte in place, so that memory mappings see it. A negative `position` counts from the end. */
+export async function flipByte(file: string, position: number): Promise<void> {
   const handle = await open(file, 'r+');
   try {
-    const offset = at < 0 ? (await handle.stat()).size + at : at;
+    const offset = position < 0 ? (await handle.stat()).size + position : position;
     const byte = Buffer.alloc(1);
     await handle.read(byte, 0, 1, offset);
     byte[0]! ^= 0x55;

@@ -32,15 +32,15 @@ export const damages = [
 export type Damage = (typeof damages)[number];
 
 /** A kind of file, and how to find its current instance. */
-interface Kind {
+interface FileKind {
   readonly name: string;
   readonly find: (directory: string) => Promise<string>;
 }
 
 const state = 'state-1';
 
-const kinds: readonly Kind[] = [
-  ...['log', state].flatMap((folder): Kind[] => [
+const kinds: readonly FileKind[] = [
+  ...['log', state].flatMap((folder): FileKind[] => [
     { name: `${folder}/CURRENT`, find: async (directory) => join(directory, folder, 'CURRENT') },
     { name: `${folder}/MANIFEST-N`, find: async (directory) => newestFile(join(directory, folder), 'MANIFEST-') },
     { name: `${folder}/N.log`, find: async (directory) => newestFile(join(directory, folder), '.log') },
@@ -48,7 +48,9 @@ const kinds: readonly Kind[] = [
     { name: `${folder}/LOG`, find: async (directory) => join(directory, folder, 'LOG') },
     { name: `${folder}/LOCK`, find: async (directory) => join(directory, folder, 'LOCK') },
   ]),
-  ...['anchor', 'member.json', 'reserve'].map((name): Kind => ({ name, find: async (at) => join(at, name) })),
+  ...['anchor', 'member.json', 'reserve'].map(
+    (name): FileKind => ({ name, find: async (directory) => join(directory, name) }),
+  ),
 ];
 
 const reserveBytes = 100_000;
@@ -68,8 +70,8 @@ export interface Victim {
 }
 
 export async function makeVictim(context: TestContext): Promise<Victim> {
-  const place = await temporaryDirectory(context);
-  const source = await memberAt(join(place, 'source'), 3);
+  const root = await temporaryDirectory(context);
+  const source = await createMember(join(root, 'source'), 3);
   await source.log.persist([job({ term: 1, commit: 20, entries: entries(1, 20, 1) })]);
   await checkpoint(source, 20, 1, 0);
   const exported = await source.snapshots.export();
@@ -81,8 +83,8 @@ export async function makeVictim(context: TestContext): Promise<Victim> {
     ['other', 2],
     ['member', 1],
   ] as const) {
-    const directory = join(place, name);
-    let storage = await memberAt(directory, id);
+    const directory = join(root, name);
+    let storage = await createMember(directory, id);
     const staging = await storage.snapshots.stage(exported.meta);
     for (const chunk of chunks) await staging.write(chunk);
     await staging.finish();
@@ -100,11 +102,11 @@ export async function makeVictim(context: TestContext): Promise<Victim> {
   }
   const [, other, older, directory] = copies as [string, string, string, string];
   const values = new Map([['key 0', valueOf(1, 0)]]);
-  for (let at = 30; at <= 260; at += 10) values.set(`key ${at / 10}`, valueOf(1, at));
+  for (let round = 30; round <= 260; round += 10) values.set(`key ${round / 10}`, valueOf(1, round));
   return { directory, older, other, log: entries(111, 260, 1, 700), values, applied: 259 };
 }
 
-async function memberAt(directory: string, id: number): Promise<Storage> {
+async function createMember(directory: string, id: number): Promise<Storage> {
   await initStorage({
     directory,
     clusterId: identity.clusterId,
@@ -123,12 +125,12 @@ async function write(storage: Storage, id: number, from: number, to: number, bas
   }
 }
 
-async function checkpoint(storage: Storage, at: number, id: number, round: number): Promise<void> {
+async function checkpoint(storage: Storage, appliedIndex: number, id: number, round: number): Promise<void> {
   const key = `key ${round / 10}`;
   await storage.state.checkpoint({
-    position: position(at, 1),
+    position: position(appliedIndex, 1),
     configuration: founders,
-    digest: bytes(`${at}`),
+    digest: bytes(`${appliedIndex}`),
     changes: [{ key: bytes(key), value: bytes(valueOf(id, round)) }],
   });
 }
@@ -139,7 +141,7 @@ function valueOf(id: number, round: number): string {
 }
 
 /** Returns the outcome of each variant of the damage, or `null` if it does not apply to an empty file. */
-async function outcomesOf(victim: Victim, kind: Kind, damage: Damage): Promise<readonly Outcome[] | null> {
+async function outcomesOf(victim: Victim, kind: FileKind, damage: Damage): Promise<readonly Outcome[] | null> {
   const file = await kind.find(victim.directory);
   const { size } = await stat(file);
   if (size === 0 && (damage === 'truncated' || damage === 'flipped' || damage === 'zeroed')) return null;
@@ -148,9 +150,9 @@ async function outcomesOf(victim: Victim, kind: Kind, damage: Damage): Promise<r
     const broken = `${victim.directory}-broken`;
     await rm(broken, { recursive: true, force: true });
     await cp(victim.directory, broken, { recursive: true });
-    const place = join(broken, file.slice(victim.directory.length));
-    if (damaged === null) await rm(place);
-    else await writeFile(place, damaged);
+    const target = join(broken, file.slice(victim.directory.length));
+    if (damaged === null) await rm(target);
+    else await writeFile(target, damaged);
     outcomes.push(await outcomeOf(broken, victim, `${kind.name} ${damage}`));
   }
   return outcomes;
@@ -159,25 +161,25 @@ async function outcomesOf(victim: Victim, kind: Kind, damage: Damage): Promise<r
 /** Returns the file damaged at its start, middle and end, where position matters. `null` means deleted. */
 async function variants(
   victim: Victim,
-  kind: Kind,
+  kind: FileKind,
   damage: Damage,
   file: string,
   size: number,
 ): Promise<readonly (Buffer | null)[]> {
-  const whole = await readFile(file);
+  const original = await readFile(file);
   const middle = Math.floor(size / 2);
   switch (damage) {
     case 'truncated':
-      return [0, middle, size - 1].map((to) => whole.subarray(0, to));
+      return [0, middle, size - 1].map((to) => original.subarray(0, to));
     case 'flipped':
-      return [0, middle, size - 1].map((at) => {
-        const flipped = Buffer.from(whole);
-        flipped[at]! ^= 0x55;
+      return [0, middle, size - 1].map((offset) => {
+        const flipped = Buffer.from(original);
+        flipped[offset]! ^= 0x55;
         return flipped;
       });
     case 'zeroed':
-      return [0, middle, Math.max(0, size - zeroedBytes)].map((at) =>
-        Buffer.from(whole).fill(0, at, Math.min(size, at + zeroedBytes)),
+      return [0, middle, Math.max(0, size - zeroedBytes)].map((offset) =>
+        Buffer.from(original).fill(0, offset, Math.min(size, offset + zeroedBytes)),
       );
     case 'deleted':
       return [null];
@@ -189,30 +191,30 @@ async function variants(
 }
 
 /** Throws if the directory opens with missing or wrong data, or opens only on the second attempt. */
-async function outcomeOf(directory: string, victim: Victim, what: string): Promise<Outcome> {
+async function outcomeOf(directory: string, victim: Victim, label: string): Promise<Outcome> {
   const opened = await reopen(directory, options).catch((error: unknown) => error);
   if (opened instanceof Error) {
-    assert.ok(opened instanceof StorageError, `${what}: ${String(opened)}`);
-    const again: unknown = await reopen(directory, options).then(
+    assert.ok(opened instanceof StorageError, `${label}: ${String(opened)}`);
+    const secondAttempt: unknown = await reopen(directory, options).then(
       async (storage) => storage.close(),
       (error: unknown) => error,
     );
-    assert.ok(again instanceof StorageError, `${what} was rejected once, and then opened`);
+    assert.ok(secondAttempt instanceof StorageError, `${label} was rejected once, and then opened`);
     return opened.code;
   }
   const storage = opened as Storage;
   try {
     const { log, state: store } = storage;
-    assert.deepEqual(plain(await log.read(index(111), log.tail, 1e9)), victim.log, what);
-    const at = store.checkpointed?.position.index ?? 0;
-    if (at < victim.applied) {
-      assert.ok(at >= log.recovered.base.index, what);
+    assert.deepEqual(plain(await log.read(index(111), log.tail, 1e9)), victim.log, label);
+    const appliedIndex = store.checkpointed?.position.index ?? 0;
+    if (appliedIndex < victim.applied) {
+      assert.ok(appliedIndex >= log.recovered.base.index, label);
       return 'replayed';
     }
-    const found = await contentOf(store).catch((error: unknown) => error);
-    if (found instanceof StorageError && found.code === 'corrupt') return 'corrupt on load';
-    assert.ok(found instanceof Map, String(found));
-    assert.deepEqual(found, victim.values, what);
+    const content = await contentOf(store).catch((error: unknown) => error);
+    if (content instanceof StorageError && content.code === 'corrupt') return 'corrupt on load';
+    assert.ok(content instanceof Map, String(content));
+    assert.deepEqual(content, victim.values, label);
     return 'intact';
   } finally {
     await storage.close();
@@ -220,16 +222,16 @@ async function outcomeOf(directory: string, victim: Victim, what: string): Promi
 }
 
 async function contentOf(store: StateStore): Promise<Map<string, string>> {
-  const found = new Map<string, string>();
-  for await (const batch of store.scan()) for (const { key, value } of batch) found.set(text(key)!, text(value)!);
-  return found;
+  const content = new Map<string, string>();
+  for await (const batch of store.scan()) for (const { key, value } of batch) content.set(text(key)!, text(value)!);
+  return content;
 }
 
 /** Lists the files that `kinds` does not cover. */
 export async function unknownFiles(victim: Victim): Promise<string[]> {
   const known = new Set(kinds.map(({ name }) => name));
   const names = await readdir(victim.directory, { recursive: true });
-  const found: string[] = [];
+  const uncovered: string[] = [];
   for (const name of names) {
     if ((await stat(join(victim.directory, name))).isDirectory()) continue;
     const folder = dirname(name);
@@ -237,9 +239,9 @@ export async function unknownFiles(victim: Victim): Promise<string[]> {
       .replace(/^MANIFEST-\d+$/, 'MANIFEST-N')
       .replace(/^\d+\.(log|ldb)$/, 'N.$1')
       .replace('LOG.old', 'LOG');
-    if (!known.has(folder === '.' ? kind : `${folder}/${kind}`)) found.push(name);
+    if (!known.has(folder === '.' ? kind : `${folder}/${kind}`)) uncovered.push(name);
   }
-  return found;
+  return uncovered;
 }
 
 export const document: string = new URL('../../../../docs/durability.md', import.meta.url).pathname;

@@ -38,8 +38,8 @@ export class SmallDisk {
     const failure = run(this.#root, `python3 -c '${shutdown}' disk`);
     if (failure !== null) throw new Error(failure);
     await kill();
-    const remounted = run(this.#root, 'umount disk && mount -o loop image disk');
-    if (remounted !== null) throw new Error(remounted);
+    const remountFailure = run(this.#root, 'umount disk && mount -o loop image disk');
+    if (remountFailure !== null) throw new Error(remountFailure);
   }
 }
 

@@ -33,14 +33,14 @@ export async function createSnapshotSource(context: TestContext, records: number
 
 export async function assertReceived({ log, state }: Storage, { at, values }: SnapshotSource): Promise<void> {
   assert.deepEqual([log.recovered.base.index, log.tail], [at, at]);
-  let found = 0;
+  let count = 0;
   for await (const batch of state.scan()) {
     for (const { key, value } of batch) {
       assert.deepEqual(Buffer.from(value), values.get(text(key)!));
-      found++;
+      count++;
     }
   }
-  assert.equal(found, values.size);
+  assert.equal(count, values.size);
 }
 
 export async function stateNames(directory: string): Promise<string[]> {
