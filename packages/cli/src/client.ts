@@ -77,7 +77,7 @@ export async function withClient<T>(
   return await work(client);
 }
 
-const codes: Readonly<Partial<Record<ConclaveErrorCode, number>>> = {
+const exitCodeByError: Readonly<Partial<Record<ConclaveErrorCode, number>>> = {
   INVALID_ARGUMENT: exitCode.usage,
   NOT_FOUND: exitCode.negative,
   COMPACTED: exitCode.negative,
@@ -93,7 +93,7 @@ const codes: Readonly<Partial<Record<ConclaveErrorCode, number>>> = {
 
 export function toExitCode(error: ConclaveError): number {
   if (error.outcome === 'unknown') return exitCode.outcomeUnknown;
-  return codes[error.code] ?? exitCode.unavailable;
+  return exitCodeByError[error.code] ?? exitCode.unavailable;
 }
 
 export { ConclaveError };

@@ -41,9 +41,9 @@ export async function surveyCluster(endpoints: readonly string[], timeoutMs: num
   const firstResponse = new Promise<void>((resolve) => (onResponse = resolve));
 
   const queryAll = async (urls: readonly string[]): Promise<void> => {
-    const fresh = [...new Set(urls)].filter((url) => !queried.has(url));
-    for (const url of fresh) queried.add(url);
-    await Promise.all(fresh.map(query));
+    const newUrls = [...new Set(urls)].filter((url) => !queried.has(url));
+    for (const url of newUrls) queried.add(url);
+    await Promise.all(newUrls.map(query));
   };
   const query = async (url: string): Promise<void> => {
     const controller = new AbortController();
@@ -61,7 +61,7 @@ export async function surveyCluster(endpoints: readonly string[], timeoutMs: num
       });
       clients.set({ url, status, member: connectedMember(client) ?? 0 }, client);
       onResponse();
-      await queryAll(status.members.map(({ clientUrl }) => clientUrl).filter((known) => known !== ''));
+      await queryAll(status.members.map(({ clientUrl }) => clientUrl).filter((advertised) => advertised !== ''));
     } catch (error) {
       if (!ConclaveError.is(error)) throw error;
       errors.push(error);
@@ -74,7 +74,7 @@ export async function surveyCluster(endpoints: readonly string[], timeoutMs: num
     await Promise.all([...clients.values()].map(async (client) => client.close()));
   };
   const views = deduplicate([...clients.keys()]);
-  // Behind a tunnel, advertised addresses can lead to another cluster. Its members must not outvote the endpoints.
+  // Behind a tunnel, advertised addresses can lead to another cluster. Count only the clusters of the given endpoints.
   const direct = [...clients.keys()].filter(({ url }) => endpoints.includes(url));
   const clusterIds = new Set(direct.map(({ status }) => status.clusterId));
   const best = pickMajorityView(views.filter(({ status }) => clusterIds.has(status.clusterId)));
@@ -98,14 +98,14 @@ async function waitForConnectError(url: string): Promise<string> {
   });
 }
 
-/** A member can respond twice: through a tunnel and at its advertised address. */
+/** Returns one view per member. A member can respond twice: through a tunnel and at its advertised address. */
 function deduplicate(views: readonly MemberView[]): MemberView[] {
-  const found = new Map<string, MemberView>();
+  const viewsById = new Map<string, MemberView>();
   for (const view of views) {
     const id = `${view.member} ${view.status.clusterId}`;
-    if (!found.has(id)) found.set(id, view);
+    if (!viewsById.has(id)) viewsById.set(id, view);
   }
-  return [...found.values()].toSorted((a, b) => a.member - b.member);
+  return [...viewsById.values()].toSorted((a, b) => a.member - b.member);
 }
 
 /** Whether two members see the same cluster, and the same leader or none. */
@@ -127,16 +127,16 @@ export function pickMajorityView(views: readonly MemberView[]): MemberView | nul
     -member,
   ];
   const byRank = (a: MemberView, b: MemberView): number => {
-    const [ranks, others] = [rank(a), rank(b)];
-    const at = ranks.findIndex((value, index) => value !== others[index]);
-    return at === -1 ? 0 : (others[at] ?? 0) - (ranks[at] ?? 0);
+    const [ranksA, ranksB] = [rank(a), rank(b)];
+    const firstDifference = ranksA.findIndex((value, index) => value !== ranksB[index]);
+    return firstDifference === -1 ? 0 : (ranksB[firstDifference] ?? 0) - (ranksA[firstDifference] ?? 0);
   };
   return views.toSorted(byRank)[0] ?? null;
 }
 
-export function describeDisagreement({ member, status, url }: MemberView, shared: ClusterStatus): string {
+export function describeDisagreement({ member, status, url }: MemberView, majority: ClusterStatus): string {
   const label = `member ${member} (${url})`;
-  if (status.clusterId !== shared.clusterId) return `${label} belongs to another cluster, ${status.clusterId}`;
+  if (status.clusterId !== majority.clusterId) return `${label} belongs to another cluster, ${status.clusterId}`;
   if (status.leader === null) return `${label} has no leader: it is partitioned or still starting`;
   return `${label} follows member ${status.leader} in term ${status.term}`;
 }

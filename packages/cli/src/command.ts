@@ -95,14 +95,15 @@ export function parseInteger(label: string, text: string, min: number, max: numb
 
 export function parse(command: Command, argv: readonly string[]): Arguments {
   // Node.js replaces invalid UTF-8 with U+FFFD, which would silently select a different key or file.
-  const invalid = argv.findIndex((text) => text.includes('\u{FFFD}'));
-  if (invalid !== -1)
-    throw new UsageError(`${JSON.stringify(argv[invalid])} is not valid UTF-8: use --base64 for binary keys`);
-  const dashes = argv.indexOf('--');
-  const leading = dashes === -1 ? argv : argv.slice(0, dashes);
-  const trailing = dashes === -1 ? [] : argv.slice(dashes + 1);
+  const invalidIndex = argv.findIndex((text) => text.includes('\u{FFFD}'));
+  if (invalidIndex !== -1)
+    throw new UsageError(`${JSON.stringify(argv[invalidIndex])} is not valid UTF-8: use --base64 for binary keys`);
+  const separatorIndex = argv.indexOf('--');
+  const leading = separatorIndex === -1 ? argv : argv.slice(0, separatorIndex);
+  const trailing = separatorIndex === -1 ? [] : argv.slice(separatorIndex + 1);
   const takesCommand = command.takesCommand === true;
-  if (takesCommand && dashes !== -1 && (trailing[0] ?? '') === '') throw new UsageError('missing command after --');
+  if (takesCommand && separatorIndex !== -1 && (trailing[0] ?? '') === '')
+    throw new UsageError('missing command after --');
   const options: NonNullable<ParseArgsConfig['options']> = {};
   for (const [name, { multiple, short, type }] of Object.entries(command.options)) {
     options[name] = { type, multiple: multiple === true, ...(short === undefined ? {} : { short }) };
@@ -110,9 +111,9 @@ export function parse(command: Command, argv: readonly string[]): Arguments {
   const { positionals, values } = withUsageErrors(command, () => {
     return parseArgs({ args: [...leading], options, allowPositionals: true, strict: true });
   });
-  const found = takesCommand ? positionals : [...positionals, ...trailing];
-  rejectEmpty(command, values, found);
-  return new Arguments(values, found, takesCommand ? trailing : []);
+  const allPositionals = takesCommand ? positionals : [...positionals, ...trailing];
+  rejectEmpty(command, values, allPositionals);
+  return new Arguments(values, allPositionals, takesCommand ? trailing : []);
 }
 
 function rejectEmpty({ name, usage, allowEmptyAt }: Command, values: object, positionals: readonly string[]): void {
@@ -120,9 +121,11 @@ function rejectEmpty({ name, usage, allowEmptyAt }: Command, values: object, pos
   for (const [option, value] of Object.entries(values)) {
     if ([value].flat().includes('')) throw new UsageError(`--${option} must not be empty: ${hint}`);
   }
-  const empty = positionals.findIndex((text, at) => text === '' && at !== allowEmptyAt);
-  if (empty === -1) return;
-  throw new UsageError(`argument ${empty + 1} of \`conclave ${`${name} ${usage}`.trim()}\` must not be empty: ${hint}`);
+  const emptyIndex = positionals.findIndex((text, index) => text === '' && index !== allowEmptyAt);
+  if (emptyIndex === -1) return;
+  throw new UsageError(
+    `argument ${emptyIndex + 1} of \`conclave ${`${name} ${usage}`.trim()}\` must not be empty: ${hint}`,
+  );
 }
 
 function withUsageErrors<T>(command: Command, read: () => T): T {
@@ -179,8 +182,8 @@ export function expectNoArguments(command: string, { positionals, childCommand }
 
 /** Returns the single argument of a subcommand. */
 export function expectArgument(command: string, placeholder: string, { positionals, childCommand }: Arguments): string {
-  const [subcommand, argument, ...more] = positionals;
-  if (argument === undefined || more.length > 0 || childCommand.length > 0) {
+  const [subcommand, argument, ...extra] = positionals;
+  if (argument === undefined || extra.length > 0 || childCommand.length > 0) {
     throw new UsageError(`usage: conclave ${command} ${subcommand} ${placeholder}`);
   }
   return argument;

@@ -55,9 +55,9 @@ export class UsageError extends Error {
 export const terminationSignals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
 
 /** Handles each termination signal once, so repeating it kills the process. Returns a function that unsubscribes. */
-export function onTerminationSignal(run: () => void): () => void {
-  for (const name of terminationSignals) process.once(name, run);
+export function onTerminationSignal(handler: () => void): () => void {
+  for (const name of terminationSignals) process.once(name, handler);
   return () => {
-    for (const name of terminationSignals) process.off(name, run);
+    for (const name of terminationSignals) process.off(name, handler);
   };
 }

@@ -120,11 +120,11 @@ async function hold<H extends Held>(
   const interrupted = new AbortController();
   const stopListening = onTerminationSignal(() => interrupted.abort());
   const { signal } = interrupted;
-  const leftMs = (): number => Math.max(1, Math.ceil(deadlineMs - performance.now()));
+  const remainingMs = (): number => Math.max(1, Math.ceil(deadlineMs - performance.now()));
   // Closing the client closes the session with a short timeout, so an unreachable cluster cannot block the exit.
-  const session = await client.session({ ttlMs, metadata, signal, timeoutMs: leftMs() });
+  const session = await client.session({ ttlMs, metadata, signal, timeoutMs: remainingMs() });
   const isTry = parsed.flag('try') || waitMs === 0;
-  const timeoutMs = isTry ? leftMs() : waitMs;
+  const timeoutMs = isTry ? remainingMs() : waitMs;
   const options = { session, signal, isTry, priority, ...(timeoutMs !== undefined && { timeoutMs }) };
   const held = await acquire(target, client, options);
   if (held === null) {
@@ -160,8 +160,7 @@ async function acquire<H extends Held>(
   try {
     return await target.acquire(client, options);
   } catch (error) {
-    // A wait that timed out has withdrawn its request. Without a connection, it is unknown whether the lock was
-    // granted.
+    // A timeout means "not acquired" only if the request was waiting in the queue and the client is still connected.
     const isConclusive = timeoutMs !== undefined && !isTry && client.state === 'ready';
     const gaveUp = ConclaveError.is(error, 'DEADLINE_EXCEEDED') && isConclusive;
     if (gaveUp || (ConclaveError.is(error, 'CANCELLED') && signal.aborted)) return null;
@@ -185,7 +184,7 @@ async function waitForEnd<H extends Held>(
   interrupted: AbortSignal,
 ): Promise<number> {
   // Nothing else keeps the process alive while a lock is simply held.
-  const alive = setInterval(() => {}, 60_000);
+  const keepAliveTimer = setInterval(() => {}, 60_000);
   try {
     await new Promise<void>((resolve) => {
       for (const signal of [interrupted, held.signal]) {
@@ -194,7 +193,7 @@ async function waitForEnd<H extends Held>(
       }
     });
   } finally {
-    clearInterval(alive);
+    clearInterval(keepAliveTimer);
   }
   if (!held.signal.aborted) return exitCode.ok;
   const { reason } = held.signal;

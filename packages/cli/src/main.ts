@@ -34,8 +34,8 @@ async function main([name, ...argv]: readonly string[]): Promise<number> {
     console.error(`conclave: unknown command ${JSON.stringify(name)} (see \`conclave help\`)`);
     return exitCode.usage;
   }
-  const own = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
-  if (own.includes('--help') || own.includes('-h')) {
+  const ownArguments = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
+  if (ownArguments.includes('--help') || ownArguments.includes('-h')) {
     console.log(formatHelp(command));
     return exitCode.ok;
   }
@@ -47,8 +47,8 @@ async function main([name, ...argv]: readonly string[]): Promise<number> {
 }
 
 function version(): string {
-  const { version: own } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
-  return String(own);
+  const { version: packageVersion } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
+  return String(packageVersion);
 }
 
 async function formatOverview(): Promise<string> {

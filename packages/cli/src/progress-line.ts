@@ -27,11 +27,11 @@ export async function withProgress<T>(
 ): Promise<T> {
   if (terminal.isTTY !== true || parsed.flag('json')) return work(undefined);
   let paintedMs = Number.NEGATIVE_INFINITY;
-  let painted = '';
+  let paintedPhase = '';
   const paint: OnProgress = (progress) => {
     // Never throttle the first update of a phase, because it may be the only one.
-    if (progress.phase === painted && nowMs() - paintedMs < repaintIntervalMs) return;
-    painted = progress.phase;
+    if (progress.phase === paintedPhase && nowMs() - paintedMs < repaintIntervalMs) return;
+    paintedPhase = progress.phase;
     paintedMs = nowMs();
     // Leave the last column empty, because some terminals wrap when it is filled.
     terminal.write(`${eraseLine}${formatProgress(progress).slice(0, (terminal.columns ?? defaultColumns) - 1)}`);
@@ -48,10 +48,10 @@ function formatProgress({ phase, done, total, unit }: Progress): string {
   // The total can be an estimate. Ignore it once it is exceeded.
   if (total === null || total < done || total === 0)
     return done === 0 ? `${label} …` : `${label}  ${formatAmount(done, unit)} ${formatUnit(unit)}`;
-  const share = done / total;
-  const filled = Math.floor(share * barCells);
+  const fraction = done / total;
+  const filled = Math.floor(fraction * barCells);
   const bar = `[${'#'.repeat(filled)}${'-'.repeat(barCells - filled)}]`;
-  const percent = `${Math.floor(share * 100)}`.padStart(3);
+  const percent = `${Math.floor(fraction * 100)}`.padStart(3);
   return `${label}  ${bar} ${percent}%  ${formatAmount(done, unit)} of ${formatAmount(total, unit)} ${formatUnit(unit)}`;
 }
 

@@ -230,7 +230,7 @@ class ProcessTarget {
     return this.#kill(name);
   }
 
-  /** For a group, `sent` means that at least one process got the signal. Those of other users may survive. */
+  /** For a group, `sent` means that at least one process got the signal. Other users' processes may survive. */
   #kill(signal: NodeJS.Signals | 0): SignalResult {
     try {
       process.kill(this.id, signal);
@@ -262,12 +262,12 @@ class Watchdog {
       // Signals sent to the CLI's process group must not reach the watchdog.
       detached: true,
     });
-    const end = (): void => {
+    const handleExit = (): void => {
       if (!this.#isDismissed) onFailure();
       this.#isDismissed = true;
     };
-    child.once('error', end);
-    child.once('exit', end);
+    child.once('error', handleExit);
+    child.once('exit', handleExit);
     // Ignore EPIPE. The exit handler reports a dead watchdog.
     child.stdin?.on('error', () => {});
     child.unref();

@@ -26,7 +26,7 @@ const rules = {
   ifRevision: needsValue(integer(0)),
 };
 
-test('an option may be undefined, unless the call would do more without it', () => {
+test('an undefined option is ignored, unless it restricts the call', () => {
   checkOptions({ ttlMs: undefined }, rules);
   assert.throws(() => checkOptions({ ifRevision: undefined }, rules), {
     message: 'ifRevision must be an integer of at least 0, got undefined',
@@ -206,7 +206,7 @@ const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknow
   [() => fileCache(undefined as never), 'path must be the path of a file, got undefined'],
 ];
 
-test('every public function rejects a wrong argument before it sends or changes anything', async (context) => {
+test('every public function rejects an invalid argument before it sends or changes anything', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client, network } = await harness.client();
   const before = network.framesSent.length;

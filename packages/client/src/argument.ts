@@ -11,7 +11,7 @@ export interface Rule {
   readonly needsValue?: boolean;
 }
 
-/** One rule per option, so that the compiler finds an option without a rule. */
+/** One rule per option, so that a missing rule is a compile error. */
 export type Rules<Options> = { readonly [Name in keyof Options]-?: Rule };
 
 type RuleTable = Readonly<Record<string, Rule>>;
@@ -152,7 +152,7 @@ export function orNull({ accepts, expected }: Rule): Rule {
   return { expected: `${expected}, or null`, accepts: (value) => value === null || accepts(value) };
 }
 
-/** Accepts Node.js Buffers and arrays of other realms, such as Jest's, where `instanceof` fails. */
+/** Accepts Node.js Buffers, and Uint8Arrays from other realms such as Jest's, where `instanceof` fails. */
 export function isBytes(value: unknown): value is Uint8Array {
   return value instanceof Uint8Array || Object.prototype.toString.call(value) === '[object Uint8Array]';
 }
@@ -167,7 +167,7 @@ function rejectMisspelled(name: string, rules: RuleTable): void {
 
 /** Suffixes that are ignored when names are compared, so that `timeout_seconds` matches `timeoutMs`. */
 const unit = /_?(?:s|secs?|seconds|ms|millis|milliseconds|bytes)$/;
-/** Shorter names are similar by chance: `node` and `mode`. */
+/** Shorter names are often similar by coincidence, such as `node` and `mode`. */
 const minSimilarCharacters = 5;
 
 function isMisspelled(name: string, known: string): boolean {

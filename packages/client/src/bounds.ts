@@ -50,7 +50,7 @@ export const bounds = {
   mirrorProgressMs: 1_000,
   /** How long `config` waits for the cluster before it falls back to its cache. */
   cacheAfterMs: 1_000,
-  /** Handles that one owner may have for a reentrant lock. */
+  /** Maximum number of handles per owner of a reentrant lock. */
   maxReentries: 65_536,
   /** Attempts that `config.update` makes when it conflicts with other writers. */
   maxUpdateAttempts: 100,

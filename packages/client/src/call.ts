@@ -1,10 +1,10 @@
-// The options that every call accepts, and how a call waits within them.
+// The options that every call accepts, and helpers for waiting with a deadline and an abort signal.
 
 import { limits, type Outcome } from '@conclave/protocol';
 import { abortSignal, check, milliseconds, type Rules, shortText } from './argument.ts';
 import { bounds } from './bounds.ts';
 import type { Cancel, Environment } from './environment.ts';
-import { type ConclaveError, cancelledError, timeoutError } from './error.ts';
+import { type ConclaveError, canceledError, timeoutError } from './error.ts';
 
 /** Options that every call accepts as its last argument. */
 export interface CallOptions {
@@ -77,7 +77,7 @@ export function waitFor<T>({ clock, timers }: Environment, promise: Promise<T>, 
       finish(value);
     };
     const timeOut = (): void => settle(reject, timeoutError(`${label}: timed out`, lastError?.() ?? null, outcome));
-    const abort = (): void => settle(reject, cancelledError(signal, label, outcome));
+    const abort = (): void => settle(reject, canceledError(signal, label, outcome));
     const cancelTimer = Number.isFinite(atMs) ? timers.after(Math.max(0, atMs - clock.nowMs()), timeOut) : null;
     const stopListening = onAbort(signal, abort);
     promise.then(
@@ -110,7 +110,7 @@ export class Condition {
   async until(predicate: () => boolean, deadline: Deadline): Promise<void> {
     for (;;) {
       this.#closed?.throwIfAborted();
-      if (deadline.signal?.aborted === true) throw cancelledError(deadline.signal, this.#label);
+      if (deadline.signal?.aborted === true) throw canceledError(deadline.signal, this.#label);
       if (predicate()) return;
       // Each notification restarts the timer, so frequent ones could keep it from firing.
       if (this.#environment.clock.nowMs() >= deadline.atMs) throw timeoutError(`${this.#label}: timed out`, null);
@@ -150,7 +150,7 @@ export function onAbort(signal: AbortSignal | undefined, run: () => void): Cance
     abortCallbacks.set(signal, callbacks);
     signal.addEventListener('abort', () => {
       // Iterate the live set, so that one callback can still cancel a later one.
-      for (const next of callbacks) next();
+      for (const callback of callbacks) callback();
       callbacks.clear();
     });
   }

@@ -33,8 +33,8 @@ export type ClientEvents = {
   readonly state: readonly [ClientState, ConclaveError | null];
 };
 
-/** A request triggers a probe only after this share of the silence limit, so that routine keepalives trigger none. */
-const probeAfterShare = 0.4;
+/** A request triggers a probe after waiting this fraction of the silence limit. Routine keepalives finish sooner. */
+const probeAfterFraction = 0.4;
 const checksPerSilenceLimit = 4;
 
 /** The components behind one client and all its namespaces. Turns the application's calls into requests. */
@@ -183,10 +183,10 @@ export class ClientCore {
     };
   }
 
-  /** Returns how long the member may be silent now, or `null` if nothing depends on it. */
+  /** Returns how long the member may stay silent, or `null` if the client is not waiting for anything. */
   #silenceLimitMs(): number | null {
     const responseMs = this.#capByTtl(bounds.responseSilenceMs);
-    if (this.exchange.hasDelayedRequests(responseMs * probeAfterShare)) return responseMs;
+    if (this.exchange.hasDelayedRequests(responseMs * probeAfterFraction)) return responseMs;
     const expectsEvents = this.sessions.needsProbe || this.watches.count > 0 || this.statsSubscribers > 0;
     return expectsEvents ? this.#capByTtl(bounds.eventSilenceMs) : null;
   }

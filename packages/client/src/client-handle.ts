@@ -133,12 +133,12 @@ export class ClientHandle implements Client {
   ): WatchRun;
   watch(
     selector: Selector | readonly Selector[],
-    second: WatchOptions | ((batch: WatchBatch) => void | Promise<void>) = {},
-    third?: WatchOptions,
+    handleOrOptions: WatchOptions | ((batch: WatchBatch) => void | Promise<void>) = {},
+    options?: WatchOptions,
   ): Watcher | WatchRun {
-    if (third !== undefined) check('handle', second, callback);
-    if (typeof second !== 'function') return openWatch(this.#core, this.#space, selector, second);
-    return runWatch(openWatch(this.#core, this.#space, selector, third ?? {}), second);
+    if (options !== undefined) check('handle', handleOrOptions, callback);
+    if (typeof handleOrOptions !== 'function') return openWatch(this.#core, this.#space, selector, handleOrOptions);
+    return runWatch(openWatch(this.#core, this.#space, selector, options ?? {}), handleOrOptions);
   }
 
   async mirror(selectors: Selector | readonly Selector[], options: MirrorOptions = {}): Promise<Mirror> {
@@ -191,12 +191,13 @@ export class ClientHandle implements Client {
   ): Promise<Config<Output>>;
   config<T>(documents: ConfigDocuments<T>, options?: ConfigSetOptions): Promise<Config<T>>;
   async config<T>(
-    first: string | ConfigDocuments<T>,
-    second: StandardSchema<unknown, T> | ConfigSetOptions = {},
+    nameOrDocuments: string | ConfigDocuments<T>,
+    schemaOrOptions: StandardSchema<unknown, T> | ConfigSetOptions = {},
     options: ConfigOptions<T> = {},
   ): Promise<Config<T>> {
-    if (typeof first !== 'string') return openConfigs(this.#core, this.#space, first, second as ConfigSetOptions);
-    return openConfig(this.#core, this.#space, first, second as StandardSchema<unknown, T>, options);
+    if (typeof nameOrDocuments !== 'string')
+      return openConfigs(this.#core, this.#space, nameOrDocuments, schemaOrOptions as ConfigSetOptions);
+    return openConfig(this.#core, this.#space, nameOrDocuments, schemaOrOptions as StandardSchema<unknown, T>, options);
   }
 
   namespace(prefix: Key): Client {

@@ -1,4 +1,4 @@
-// All time, randomness and I/O of the SDK, so that the simulator can run it deterministically.
+// The SDK gets all time, randomness and I/O from here, so that the simulator can run it deterministically.
 
 import { openSocket } from '#websocket';
 import type { Tracer } from './exchange/trace.ts';

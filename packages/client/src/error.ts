@@ -47,9 +47,7 @@ export function fromBody(body: ErrorBody, outcome: Outcome = body.outcome): Conc
   return new ConclaveError(body.code, body.message, { outcome, details: body.details });
 }
 
-/**
- * Converts any exception to a ConclaveError. One that is not from the SDK or the codec is a bug and becomes INTERNAL.
- */
+/** Converts any exception to a ConclaveError. Unexpected exceptions are bugs and become INTERNAL. */
 export function asConclaveError(cause: unknown): ConclaveError {
   if (ConclaveError.is(cause)) return cause;
   if (cause instanceof ProtocolError) {
@@ -59,7 +57,7 @@ export function asConclaveError(cause: unknown): ConclaveError {
   return new ConclaveError('INTERNAL', message, { outcome: 'unknown', cause });
 }
 
-/** Creates the error for a missed deadline. Keeps the code NO_SPACE, because a longer timeout would not help then. */
+/** Creates the error for a missed deadline. A NO_SPACE cause keeps its code, because more time would not help. */
 export function timeoutError(
   message: string,
   cause: ConclaveError | null,
@@ -70,7 +68,7 @@ export function timeoutError(
   return new ConclaveError(code, `${message} (${cause.message})`, { outcome, details: cause.details, cause });
 }
 
-export function cancelledError(
+export function canceledError(
   signal: AbortSignal | undefined,
   label: string,
   outcome: Outcome = 'not-applied',

@@ -31,7 +31,7 @@ test('the cache file holds the last save, is private to its owner, and leaves no
   assert.deepEqual(readdirSync(join(path, '..')), ['limits.cache']);
 });
 
-test('a truncated or corrupted cache file is rejected', async (context) => {
+test('a truncated or corrupt cache file is rejected', async (context) => {
   const path = createCachePath(context);
   const cache = fileCache(path);
   await cache.save('{"a":1}');

@@ -15,7 +15,7 @@ const loneSurrogate = /\p{Surrogate}/u;
 export function toBytes(value: string | Uint8Array, name: string): Uint8Array {
   if (typeof value === 'string') {
     const bytes = encoder.encode(value);
-    // ASCII has as many bytes as characters, and most keys are ASCII.
+    // Skip the surrogate check for ASCII, which has one byte per character and covers most keys.
     if (bytes.length > value.length && loneSurrogate.test(value)) {
       throw invalidArgument(name, 'well-formed Unicode', value);
     }

@@ -12,9 +12,9 @@ export function numberSchema<Field extends string>(field: Field): StandardSchema
       version: 1,
       vendor: 'test',
       validate: (value) => {
-        const found = typeof value === 'object' && value !== null ? Reflect.get(value, field) : undefined;
-        if (typeof found !== 'number') return { issues: [{ message: 'a number is expected', path: [field] }] };
-        return { value: { [field]: found } as unknown as { readonly [F in Field]: number } };
+        const fieldValue = typeof value === 'object' && value !== null ? Reflect.get(value, field) : undefined;
+        if (typeof fieldValue !== 'number') return { issues: [{ message: 'a number is expected', path: [field] }] };
+        return { value: { [field]: fieldValue } as unknown as { readonly [F in Field]: number } };
       },
     },
   };

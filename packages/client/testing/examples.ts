@@ -9,7 +9,7 @@ import type { TestContext } from 'node:test';
 import { until } from './harness.ts';
 import { serveCluster } from './serve.ts';
 
-const folder = join(import.meta.dirname, '..');
+const packageDirectory = join(import.meta.dirname, '..');
 
 export interface Example {
   readonly code: string;
@@ -18,9 +18,9 @@ export interface Example {
 
 /** Throws if an example is not followed by its expected output. */
 export function parseExamples(document: string): Example[] {
-  const found = [...document.matchAll(/```ts\n(?<code>[^]*?)```\s+prints\s+```text\n(?<output>[^]*?)```/g)];
-  assert.equal(found.length, document.split('```ts').length - 1, 'every example must show its output');
-  return found.map(({ groups }) => ({ code: groups?.['code'] ?? '', output: groups?.['output'] ?? '' }));
+  const matches = [...document.matchAll(/```ts\n(?<code>[^]*?)```\s+prints\s+```text\n(?<output>[^]*?)```/g)];
+  assert.equal(matches.length, document.split('```ts').length - 1, 'every example must show its output');
+  return matches.map(({ groups }) => ({ code: groups?.['code'] ?? '', output: groups?.['output'] ?? '' }));
 }
 
 /** Runs the examples in order over real sockets. They share one process, because startup dominates their run time. */
@@ -30,15 +30,15 @@ export async function runExamples(context: TestContext, name: string, examples: 
   context.after(() => served.stop());
   await until(() => cluster.leader !== null);
   // The files must be inside the package to import it by name. Other tools ignore dist.
-  const place = join(folder, 'dist', `${name}-examples`);
-  mkdirSync(place, { recursive: true });
-  context.after(() => rmSync(place, { recursive: true }));
-  const modules = examples.map(({ code }, at) => {
-    writeFileSync(join(place, `${at}.ts`), code.replaceAll('ws://127.0.0.1:7401', cluster.endpoints[1] ?? ''));
-    return `await import('./${at}.ts');\nconsole.log(${JSON.stringify(separator)});`;
+  const directory = join(packageDirectory, 'dist', `${name}-examples`);
+  mkdirSync(directory, { recursive: true });
+  context.after(() => rmSync(directory, { recursive: true }));
+  const modules = examples.map(({ code }, index) => {
+    writeFileSync(join(directory, `${index}.ts`), code.replaceAll('ws://127.0.0.1:7401', cluster.endpoints[1] ?? ''));
+    return `await import('./${index}.ts');\nconsole.log(${JSON.stringify(separator)});`;
   });
-  writeFileSync(join(place, 'all.ts'), `${modules.join('\n')}\nexport {};`);
-  const child = spawn(process.execPath, [...process.execArgv, join(place, 'all.ts')], {
+  writeFileSync(join(directory, 'all.ts'), `${modules.join('\n')}\nexport {};`);
+  const child = spawn(process.execPath, [...process.execArgv, join(directory, 'all.ts')], {
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   const [stdout, stderr, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);

@@ -38,7 +38,7 @@ export class TestNetwork {
   readonly errors: unknown[] = [];
   /** Members that refuse connections. */
   readonly down: Set<number> = new Set();
-  /** Frames of clients, decoded, in the order in which they were sent. */
+  /** The decoded frames that the client has sent, in order. */
   readonly framesSent: (readonly ClientMessage[])[] = [];
   filters: Filters = {};
   /** Overrides the incarnation in each member's welcome, to simulate a restore. */
@@ -81,7 +81,7 @@ export class TestNetwork {
       },
       soon: (run) => this.#soon(run),
     },
-    // A tenth of the jitter: tests cut connections far more often than networks do.
+    // Use a tenth of the normal backoff, because tests cut connections far more often than networks do.
     random: { fraction: () => Math.random() / 10, bytes: (length) => crypto.getRandomValues(new Uint8Array(length)) },
     openSocket: (url, events) => this.#open(url, events),
     report: (error) => this.errors.push(error),

@@ -45,7 +45,7 @@ export function OutageBanner(): JSX.Element | null {
     return (
       <Callout tone="bad">
         <strong>
-          Disconnected since <Clock at={sinceMs} />.
+          Disconnected since <Clock timeMs={sinceMs} />.
         </strong>{' '}
         No member is reachable. Reconnecting automatically.{' '}
         {cluster === null ? '' : 'The data below may be out of date.'}

@@ -6,8 +6,8 @@ const colorCount = 8;
 /** Returns the CSS variable for a member's color. Uses its position rather than its ID, because IDs can have gaps. */
 export function memberColor(member: number): string {
   const ids = (status.value?.members ?? []).map(({ id }) => id).toSorted((a, b) => a - b);
-  const at = ids.indexOf(member);
-  return `--member-${((at === -1 ? member - 1 : at) % colorCount) + 1}`;
+  const index = ids.indexOf(member);
+  return `--member-${((index === -1 ? member - 1 : index) % colorCount) + 1}`;
 }
 
 /** A member's name with its color swatch. */

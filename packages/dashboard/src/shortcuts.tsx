@@ -8,7 +8,7 @@ const isHelpOpen = signal(false);
 /** Installs the global keyboard shortcuts. They are inactive inside form fields and dialogs. */
 export function useShortcuts(): void {
   useEffect(() => {
-    const press = (event: KeyboardEvent): void => {
+    const handleKeyDown = (event: KeyboardEvent): void => {
       const { altKey, ctrlKey, key, metaKey, target } = event;
       const isTyping = target instanceof HTMLElement && target.matches('input, textarea, select, dialog *');
       if (altKey || ctrlKey || metaKey || isTyping) return;
@@ -19,8 +19,8 @@ export function useShortcuts(): void {
       else return;
       event.preventDefault();
     };
-    addEventListener('keydown', press);
-    return () => removeEventListener('keydown', press);
+    addEventListener('keydown', handleKeyDown);
+    return () => removeEventListener('keydown', handleKeyDown);
   }, []);
 }
 
@@ -39,8 +39,8 @@ export function ShortcutHelp(): JSX.Element | null {
       <form method="dialog">
         <h2>Keyboard shortcuts</h2>
         <dl class="facts">
-          {Object.values(pages).map(([, title], at) => [
-            <dt key={title}>{at + 1}</dt>,
+          {Object.values(pages).map(([, title], index) => [
+            <dt key={title}>{index + 1}</dt>,
             <dd key={`${title}.`}>{title}</dd>,
           ])}
           <dt>/</dt>

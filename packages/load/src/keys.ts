@@ -23,7 +23,7 @@ export class Keys {
 
   /** Returns a random key from the worker's own partition. */
   randomOwnedBy(worker: number, workers: number): number {
-    const own = Math.floor((this.count - 1 - worker) / workers) + 1;
-    return worker + workers * Math.floor(Math.random() * own);
+    const ownedCount = Math.floor((this.count - 1 - worker) / workers) + 1;
+    return worker + workers * Math.floor(Math.random() * ownedCount);
   }
 }

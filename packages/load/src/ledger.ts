@@ -25,7 +25,7 @@ export class Ledger {
   readonly #unknownSequences = new Map<number, number[]>();
   readonly #unchecked = new Set<number>();
   #remembered = 0;
-  #next = 1;
+  #nextSequence = 1;
   #total = 0;
 
   constructor(keys: number) {
@@ -37,7 +37,7 @@ export class Ledger {
 
   /** Returns a new sequence number, and stamps it into `value` if there is room. */
   begin(key: number, value: Uint8Array): number {
-    const sequence = this.#next++;
+    const sequence = this.#nextSequence++;
     this.#written[key] = (this.#written[key] as number) + 1;
     if (value.length >= bounds.minVerifiableBytes) stamp(value, this.#runId, sequence);
     return sequence;

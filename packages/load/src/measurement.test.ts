@@ -68,13 +68,13 @@ test('an empty histogram reports 0', () => {
   assert.equal(latency.maxMs, 0);
 });
 
-test('the longest gap between acknowledgments is reported', () => {
+test('the longest gap between acknowledgements is reported', () => {
   const gap = new GapTracker();
   for (const ms of [100, 105, 1_405, 1_410]) gap.acknowledge(ms);
   assert.equal(gap.longestMs(0, 1_411), 1_300);
 });
 
-test('time before the first acknowledgment counts only if there is none', () => {
+test('time before the first acknowledgement counts only if there is none', () => {
   const gap = new GapTracker();
   gap.acknowledge(900);
   assert.equal(gap.longestMs(0, 901), 1);

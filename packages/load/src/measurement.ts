@@ -83,7 +83,7 @@ export class LatencyHistogram {
   }
 }
 
-/** Tracks the longest time between acknowledgments, which is the downtime that clients observe. */
+/** Tracks the longest time between acknowledgements, which is the downtime that clients observe. */
 export class GapTracker {
   #lastMs: number | null = null;
   #longestMs = 0;

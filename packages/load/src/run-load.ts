@@ -15,14 +15,14 @@ import { createWorkload, type Run, type Worker, type Workload } from './workload
  */
 export async function runLoad(options: LoadOptions): Promise<LoadReport> {
   const settings = resolveOptions(options);
-  const open = options.connect ?? (async () => connect({ endpoints: options.endpoints }));
+  const openClient = options.connect ?? (async () => connect({ endpoints: options.endpoints }));
   const keys = new Keys(settings.prefix, settings.keys);
   const run: Run = { settings, keys, ledger: new Ledger(settings.keys) };
   const clients: Client[] = [];
   try {
     // Connect sequentially, to fail fast if the cluster is unreachable.
-    for (let i = 0; i < settings.connections; i++) clients.push(await open());
-    return await runPhases(clients, run, open, options);
+    for (let i = 0; i < settings.connections; i++) clients.push(await openClient());
+    return await runPhases(clients, run, openClient, options);
   } finally {
     await Promise.all(clients.map(async (client) => client.close()));
   }
@@ -31,7 +31,7 @@ export async function runLoad(options: LoadOptions): Promise<LoadReport> {
 async function runPhases(
   clients: readonly Client[],
   run: Run,
-  open: () => Promise<Client>,
+  openClient: () => Promise<Client>,
   options: LoadOptions,
 ): Promise<LoadReport> {
   const { onProgress = () => {} } = options;
@@ -51,20 +51,20 @@ async function runPhases(
   const report = await measure(workload, workers, settings, clients, options);
   if (!workload.writes && !workload.needsKeys) return report;
   // Verify through a new client, which shares no state with the writers.
-  const other = await open();
+  const verifier = await openClient();
   try {
     let verified: Verification | null = null;
     if (settings.verify && workload.writes) {
       reportPhase('verify');
-      verified = await verify(other, run.keys, run.ledger);
+      verified = await verify(verifier, run.keys, run.ledger);
     }
     if (!settings.keep) {
       reportPhase('cleanup');
-      await cleanUp(other, run.keys, settings.valueBytes);
+      await cleanUp(verifier, run.keys, settings.valueBytes);
     }
     return { ...report, verified };
   } finally {
-    await other.close();
+    await verifier.close();
   }
 }
 
@@ -177,16 +177,16 @@ function reportProgress(
   return () => clearInterval(timer);
 }
 
-interface Span {
+interface RunTiming {
   readonly startMs: number;
   readonly endMs: number;
   readonly schedule: Schedule;
   readonly cpuMicros: number;
 }
 
-function buildReport({ work }: LoadSettings, measurement: Measurement, span: Span): LoadReport {
+function buildReport({ work }: LoadSettings, measurement: Measurement, timing: RunTiming): LoadReport {
   const { errors, errorsByCode, fromMs, gap, latency, measured, unknown } = measurement;
-  const { cpuMicros, endMs, schedule, startMs } = span;
+  const { cpuMicros, endMs, schedule, startMs } = timing;
   const measuredMs = endMs - fromMs;
   return {
     work,
@@ -229,8 +229,8 @@ async function fill({ keys, ledger, settings }: Run, workers: readonly Worker[])
 /** Reads all keys linearizably at one revision and checks them against the ledger. */
 async function verify(client: Client, keys: Keys, ledger: Ledger): Promise<Verification> {
   const stored = new Map<number, StoredEntry>();
-  const all = { from: keys.name(0), to: keys.name(keys.count) };
-  for await (const { key, value, version } of client.list(all, { timeoutMs: bounds.verifyTimeoutMs })) {
+  const range = { from: keys.name(0), to: keys.name(keys.count) };
+  for await (const { key, value, version } of client.list(range, { timeoutMs: bounds.verifyTimeoutMs })) {
     stored.set(keys.parse(key), { value: value.subarray(0, bounds.minVerifiableBytes), version });
   }
   return ledger.compare(stored);

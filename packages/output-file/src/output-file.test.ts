@@ -80,7 +80,7 @@ test('a symbolic link is kept and its target is written, even if the target does
   const folder = await createDirectory(context);
   await mkdir(join(folder, 'there'));
   await symlink('there', join(folder, 'folder'));
-  // Resolved relative to the link's real folder.
+  // Resolved relative to the link's real directory.
   await symlink('../target', join(folder, 'there', 'second'));
   await symlink('folder/second', join(folder, 'first'));
   for (const content of ['new', 'replaced']) {
@@ -94,7 +94,7 @@ test('a symbolic link is kept and its target is written, even if the target does
   await assert.rejects(write(join(folder, 'circle'), ''), { code: 'ELOOP' });
 });
 
-test('a pipe is written through, and is still a pipe', async (context) => {
+test('a pipe is written to directly, not replaced', async (context) => {
   const folder = await createDirectory(context);
   const path = join(folder, 'pipe');
   execFileSync('mkfifo', [path]);
@@ -109,7 +109,7 @@ test('a pipe is written through, and is still a pipe', async (context) => {
   assert.deepEqual((await readdir(folder)).toSorted(), ['link', 'pipe']);
 });
 
-test('a device is written through, and is still a device', {
+test('a device is written to directly, not replaced', {
   skip: !isRoot && 'only root can create devices',
 }, async (context) => {
   const folder = await createDirectory(context);
@@ -134,7 +134,7 @@ test('a file descriptor is written at its current position', async (context) => 
   assert.equal(await readFile(path, 'utf8'), 'before xy xy xy ');
 });
 
-test('a folder, a missing folder and a write-protected file are rejected, and nothing changes', async (context) => {
+test('a directory, a missing parent and a read-only file are rejected, and nothing changes', async (context) => {
   const folder = await createDirectory(context);
   await mkdir(join(folder, 'folder'));
   await assert.rejects(write(join(folder, 'folder'), ''), { code: 'EISDIR' });

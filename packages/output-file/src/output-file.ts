@@ -14,50 +14,51 @@ export interface OutputFile extends AsyncDisposable {
   /** Whether the content can be read back. `false` for pipes, devices and descriptors. */
   readonly isPlainFile: boolean;
   write(bytes: Uint8Array): Promise<void>;
-  /** Makes everything that was written durable, and visible at the path. */
+  /** Makes the written data durable and visible at the path. */
   commit(): Promise<void>;
   /** Closes the file. Without a `commit`, a plain file at the path stays as it was. */
   [Symbol.asyncDispose](): Promise<void>;
 }
 
 /**
- * Opens a file that a user has named. Replaces a plain file atomically, follows a symbolic link to its target, and
- * writes through to everything else. `mode` is for new files. Rejects with the error of the file system.
+ * Opens a user-specified path for writing, following symbolic links. A regular file is replaced atomically on commit.
+ * Pipes, devices and descriptors are written directly. `mode` applies only to new files.
  */
 export async function openOutputFile(path: string, { mode = 0o600 }: { mode?: number } = {}): Promise<OutputFile> {
   if (/[/\\]$/.test(path)) {
     throw Object.assign(new Error(`EISDIR: a file name is missing, open '${path}'`), { code: 'EISDIR' });
   }
-  const found = await resolveDestination(path);
-  if (typeof found === 'number') return new Descriptor(found);
-  // Not O_CREAT: Linux refuses it for pipes of other users in folders like /tmp.
-  if (found.stats !== null && !found.stats.isFile()) return new Stream(await open(found.path, constants.O_WRONLY));
-  // Renaming replaces a write-protected file, too.
-  if (found.stats !== null) await access(found.path, constants.W_OK);
-  const temporary = join(dirname(found.path), `.conclave-${randomUUID()}.partial`);
-  return new Replacement(await open(temporary, 'wx', 0o600), temporary, found, mode);
+  const destination = await resolveDestination(path);
+  if (typeof destination === 'number') return new Descriptor(destination);
+  // Omit O_CREAT, which Linux rejects for another user's pipe in a sticky directory such as /tmp.
+  if (destination.stats !== null && !destination.stats.isFile())
+    return new Stream(await open(destination.path, constants.O_WRONLY));
+  // Check the permission explicitly, because a rename would replace even a read-only file.
+  if (destination.stats !== null) await access(destination.path, constants.W_OK);
+  const temporary = join(dirname(destination.path), `.conclave-${randomUUID()}.partial`);
+  return new Replacement(await open(temporary, 'wx', 0o600), temporary, destination, mode);
 }
 
 interface Destination {
   readonly path: string;
-  /** `null` if nothing is there. */
+  /** `null` if the path does not exist. */
   readonly stats: Stats | null;
 }
 
-/** Follows symbolic links to their end. Returns a number for a descriptor of this process. */
+/** Resolves symbolic links. Returns a number if the path refers to one of this process's file descriptors. */
 async function resolveDestination(path: string): Promise<Destination | number> {
-  let at = path;
+  let current = path;
   for (let links = 0; links <= maxLinks; links++) {
-    const folder = await realpath(dirname(at));
-    at = join(folder, basename(at));
-    const descriptor = parseDescriptor(folder, basename(at));
+    const directory = await realpath(dirname(current));
+    current = join(directory, basename(current));
+    const descriptor = parseDescriptor(directory, basename(current));
     if (descriptor !== null) return descriptor;
-    const stats = await lstat(at).catch((error: NodeJS.ErrnoException) => {
+    const stats = await lstat(current).catch((error: NodeJS.ErrnoException) => {
       if (error.code === 'ENOENT') return null;
       throw error;
     });
-    if (stats === null || !stats.isSymbolicLink()) return { path: at, stats };
-    at = resolve(folder, await readlink(at));
+    if (stats === null || !stats.isSymbolicLink()) return { path: current, stats };
+    current = resolve(directory, await readlink(current));
   }
   throw Object.assign(new Error(`ELOOP: more than ${maxLinks} symbolic links, open '${path}'`), { code: 'ELOOP' });
 }
@@ -66,8 +67,8 @@ async function resolveDestination(path: string): Promise<Destination | number> {
  * Recognizes the paths behind `/dev/stdout` and process substitution. Reopening such a path would overwrite a
  * redirected file from its start, and fails for a socket.
  */
-function parseDescriptor(folder: string, name: string): number | null {
-  const isOwn = folder === '/dev/fd' || folder === `/proc/${process.pid}/fd`;
+function parseDescriptor(directory: string, name: string): number | null {
+  const isOwn = directory === '/dev/fd' || directory === `/proc/${process.pid}/fd`;
   return isOwn && /^\d+$/.test(name) ? Number(name) : null;
 }
 
@@ -108,8 +109,8 @@ class Replacement implements OutputFile {
 
   /** Best effort: only root can change a file's owner. */
   async #keepOwner({ gid, uid }: Stats): Promise<void> {
-    const own = await this.#file.stat();
-    if (own.uid === uid && own.gid === gid) return;
+    const current = await this.#file.stat();
+    if (current.uid === uid && current.gid === gid) return;
     await this.#file.chown(uid, gid).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'EPERM') throw error;
     });
@@ -134,9 +135,9 @@ async function overwrite(path: string, source: string): Promise<void> {
   await file.sync();
 }
 
-/** Makes the new name durable. Some systems cannot open folders. */
-async function syncDirectory(folder: string): Promise<void> {
-  const handle = await open(folder, 'r').catch(() => null);
+/** Makes a rename durable. Does nothing on systems that cannot open a directory. */
+async function syncDirectory(directory: string): Promise<void> {
+  const handle = await open(directory, 'r').catch(() => null);
   try {
     await handle?.sync();
   } finally {
@@ -169,7 +170,7 @@ class Stream implements OutputFile {
   }
 }
 
-const writeAt = promisify(writeDescriptor);
+const writeAsync = promisify(writeDescriptor);
 
 class Descriptor implements OutputFile {
   readonly isPlainFile = false;
@@ -183,7 +184,7 @@ class Descriptor implements OutputFile {
     let written = 0;
     while (written < bytes.length) {
       try {
-        written += (await writeAt(this.#descriptor, bytes, written)).bytesWritten;
+        written += (await writeAsync(this.#descriptor, bytes, written)).bytesWritten;
       } catch (error) {
         // Node.js switches a pipe to non-blocking mode when it uses it as stdout.
         if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') throw error;
@@ -194,6 +195,6 @@ class Descriptor implements OutputFile {
 
   async commit(): Promise<void> {}
 
-  /** The descriptor belongs to the process. */
+  /** Leaves the descriptor open, because this object does not own it. */
   async [Symbol.asyncDispose](): Promise<void> {}
 }

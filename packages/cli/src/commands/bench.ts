@@ -38,25 +38,25 @@ export const bench: Command = {
   run: async (parsed) => {
     const interrupted = new AbortController();
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => interrupted.abort());
-    const report = await load(parsed, interrupted.signal);
+    const report = await runBenchmark(parsed, interrupted.signal);
     if (parsed.flag('json')) printJson(report);
     else print(report);
     return report.verified !== null && report.verified.missing > 0 ? exitCode.negative : exitCode.ok;
   },
 };
 
-async function load(parsed: Arguments, signal: AbortSignal): Promise<LoadReport> {
+async function runBenchmark(parsed: Arguments, signal: AbortSignal): Promise<LoadReport> {
   const options = {
     work: parseWorkload(parsed),
     endpoints: parseEndpoints(parsed),
     verify: parsed.flag('verify'),
     signal,
-    ...optional('connections', number(parsed, 'connections')),
-    ...optional('outstanding', number(parsed, 'outstanding')),
-    ...optional('valueBytes', number(parsed, 'value-bytes')),
-    ...optional('keys', number(parsed, 'keys')),
-    ...optional('seconds', number(parsed, 'seconds')),
-    ...optional('rate', number(parsed, 'rate')),
+    ...optional('connections', parseCount(parsed, 'connections')),
+    ...optional('outstanding', parseCount(parsed, 'outstanding')),
+    ...optional('valueBytes', parseCount(parsed, 'value-bytes')),
+    ...optional('keys', parseCount(parsed, 'keys')),
+    ...optional('seconds', parseCount(parsed, 'seconds')),
+    ...optional('rate', parseCount(parsed, 'rate')),
   };
   try {
     return await runLoad(options);
@@ -68,13 +68,14 @@ async function load(parsed: Arguments, signal: AbortSignal): Promise<LoadReport>
 }
 
 function parseWorkload({ positionals }: Arguments): WorkloadName {
-  const [text, ...more] = positionals;
-  const work = workloadNames.find((name) => name === text);
-  if (work === undefined || more.length > 0) throw new UsageError(`expected a workload: ${workloadNames.join(', ')}`);
-  return work;
+  const [text, ...extra] = positionals;
+  const workload = workloadNames.find((name) => name === text);
+  if (workload === undefined || extra.length > 0)
+    throw new UsageError(`expected a workload: ${workloadNames.join(', ')}`);
+  return workload;
 }
 
-function number(parsed: Arguments, name: string): number | undefined {
+function parseCount(parsed: Arguments, name: string): number | undefined {
   return parsed.number(name, 0, Number.MAX_SAFE_INTEGER);
 }
 

@@ -70,8 +70,8 @@ function describeOutage(endpoints: readonly string[], { message }: ConclaveError
   };
 }
 
-/** @param given Endpoints specified by the user. Unlike the defaults, each one is expected to respond. */
-async function examine(survey: Survey, timeoutMs: number, given: readonly string[]): Promise<Finding[]> {
+/** @param explicitEndpoints Endpoints specified by the user. Unlike the defaults, each one is expected to respond. */
+async function examine(survey: Survey, timeoutMs: number, explicitEndpoints: readonly string[]): Promise<Finding[]> {
   const { client, status } = survey;
   const { leader, members } = status;
   const { alarms, terms } = await clusterHealth(client, { timeoutMs });
@@ -80,7 +80,7 @@ async function examine(survey: Survey, timeoutMs: number, given: readonly string
     const since = new Date(sinceMs).toISOString();
     return { severity: 'problem', message: `${summary} Member ${member}, since ${since}: ${detail}.`, remedy, runbook };
   });
-  const known = new Set(alarms.map(({ kind, member }) => `${kind} ${member}`));
+  const raisedAlarms = new Set(alarms.map(({ kind, member }) => `${kind} ${member}`));
   if (leader === null && !alarms.some(({ kind }) => kind === 'noLeader')) {
     findings.push({
       severity: 'problem',
@@ -89,9 +89,9 @@ async function examine(survey: Survey, timeoutMs: number, given: readonly string
       runbook: 'no-leader',
     });
   }
-  findings.push(...checkAgreement(survey), ...checkEndpoints(survey, given));
+  findings.push(...checkAgreement(survey), ...checkEndpoints(survey, explicitEndpoints));
   for (const { clientUrl, id, role } of members) {
-    if (role !== 'unreachable' || known.has(`memberDown ${id}`)) continue;
+    if (role !== 'unreachable' || raisedAlarms.has(`memberDown ${id}`)) continue;
     const message = `Member ${id} (${clientUrl}) is unreachable.`;
     findings.push({
       severity: 'problem',
@@ -109,8 +109,8 @@ async function examine(survey: Survey, timeoutMs: number, given: readonly string
       remedy: 'Use three voters to tolerate one failure, or five to tolerate two.',
     });
   }
-  const present = members.filter(({ role }) => role !== 'unreachable');
-  const details = await Promise.all(present.map(async ({ id }) => fetchDetails(client, id, timeoutMs)));
+  const reachable = members.filter(({ role }) => role !== 'unreachable');
+  const details = await Promise.all(reachable.map(async ({ id }) => fetchDetails(client, id, timeoutMs)));
   return [
     ...findings,
     ...checkElections(terms),
@@ -144,10 +144,10 @@ function describeLeader({ leader }: Survey['status']): string {
 }
 
 /** Reports addresses that this machine cannot reach. Skips members that are already reported as down. */
-function checkEndpoints({ status, unreachable }: Survey, given: readonly string[]): Finding[] {
+function checkEndpoints({ status, unreachable }: Survey, explicitEndpoints: readonly string[]): Finding[] {
   return unreachable.flatMap(({ reason, url }): Finding[] => {
     const member = status.members.find(({ clientUrl }) => clientUrl === url);
-    if (member === undefined ? !given.includes(url) : member.role === 'unreachable') return [];
+    if (member === undefined ? !explicitEndpoints.includes(url) : member.role === 'unreachable') return [];
     const subject = member === undefined ? 'No member is reachable' : `Member ${member.id} is unreachable`;
     const remedy =
       member === undefined
@@ -175,13 +175,13 @@ function checkElections(terms: readonly TermRecord[]): Finding[] {
     ({ cause, sinceMs }) => !plannedCauses.has(cause) && Date.now() - sinceMs < electionWindowMs,
   );
   if (recent.length < unstableElectionCount) return [];
-  const shown = recent.map(({ cause, leader, sinceMs, term }) => {
+  const descriptions = recent.map(({ cause, leader, sinceMs, term }) => {
     return `${new Date(sinceMs).toISOString()} member ${leader}, term ${term}: ${cause}`;
   });
   return [
     {
       severity: 'problem',
-      message: `${recent.length} elections in the last 15 minutes: ${shown.join('; ')}.`,
+      message: `${recent.length} elections in the last 15 minutes: ${descriptions.join('; ')}.`,
       remedy: 'For "disconnected", look for a crash or network failure. For "silent", check the disk and CPU.',
       runbook: 'leader-changes',
     },

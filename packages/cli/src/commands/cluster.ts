@@ -60,12 +60,12 @@ export const cluster: Command = {
     ...clientOptions,
   },
   run: async (parsed) => {
-    const [subcommand = 'show', ...more] = parsed.positionals;
-    if (more.length > 0 || (subcommand !== 'show' && subcommand !== 'set'))
+    const [subcommand = 'show', ...extra] = parsed.positionals;
+    if (extra.length > 0 || (subcommand !== 'show' && subcommand !== 'set'))
       throw new UsageError('expected a subcommand: show, set');
-    const given = ['lease-reads', ...Object.keys(historyOptions)].filter((name) => parsed.has(name));
-    if (subcommand === 'set') return set(parsed, given);
-    if (given.length > 0) throw new UsageError(`--${given[0]} applies only to cluster set`);
+    const settingFlags = ['lease-reads', ...Object.keys(historyOptions)].filter((name) => parsed.has(name));
+    if (subcommand === 'set') return set(parsed, settingFlags);
+    if (settingFlags.length > 0) throw new UsageError(`--${settingFlags[0]} applies only to cluster set`);
     return show(parsed);
   },
 };
@@ -78,8 +78,8 @@ async function show(parsed: Arguments): Promise<number> {
   const { oldest, retention } = await client.perform(history, { timeoutMs, consistency: 'local' });
   const { clusterId, incarnation, leaseReads, level } = status;
   if (parsed.flag('json')) {
-    const kept = { oldest, ...jsonRetention(retention) };
-    printJson({ clusterId, incarnation, level, leaseReads, history: kept });
+    const retained = { oldest, ...jsonRetention(retention) };
+    printJson({ clusterId, incarnation, level, leaseReads, history: retained });
   } else {
     printTable([
       ['cluster', clusterId],
@@ -109,15 +109,15 @@ function formatRetention(ms: number, count: number, unit: string): string {
   return limits.length === 0 ? 'kept until compacted manually' : `kept for ${limits.join(', at most ')}`;
 }
 
-async function set(parsed: Arguments, given: readonly string[]): Promise<number> {
-  if (given.length === 0) throw new UsageError('set requires at least one setting, such as --lease-reads on');
+async function set(parsed: Arguments, settingFlags: readonly string[]): Promise<number> {
+  if (settingFlags.length === 0) throw new UsageError('set requires at least one setting, such as --lease-reads on');
   const leaseReads = parsed.has('lease-reads') ? parsed.choice('lease-reads', ['on', 'off']) === 'on' : null;
   const count = (name: string): number | null => parsed.number(name, 0, Number.MAX_SAFE_INTEGER) ?? null;
   const prefixes = parsed.texts('extended-prefix').map((prefix) => toBytes(parseKey(parsed, prefix)));
   const clearPrefixes = parsed.flag('no-extended-prefix');
   if (clearPrefixes && prefixes.length > 0)
     throw new UsageError('--extended-prefix cannot be combined with --no-extended-prefix');
-  const rules = {
+  const retentionSet = {
     type: 'retentionSet',
     ageMs: count('history-ms'),
     revisions: count('history-revisions'),
@@ -129,10 +129,10 @@ async function set(parsed: Arguments, given: readonly string[]): Promise<number>
   return withClient(parsed, async (client) => {
     let changed = false;
     if (leaseReads !== null) ({ changed } = await client.perform({ type: 'clusterSet', leaseReads }, options));
-    if (given.some((name) => name !== 'lease-reads'))
-      changed = (await client.perform(rules, options)).changed || changed;
+    if (settingFlags.some((name) => name !== 'lease-reads'))
+      changed = (await client.perform(retentionSet, options)).changed || changed;
     if (parsed.flag('json')) printJson({ ...(leaseReads === null ? {} : { leaseReads }), changed });
-    else if (leaseReads !== null && given.length === 1)
+    else if (leaseReads !== null && settingFlags.length === 1)
       console.log(`lease reads ${changed ? 'set to' : 'already'} ${onOrOff(leaseReads)}`);
     else console.log(changed ? 'settings updated' : 'settings unchanged');
     return exitCode.ok;

@@ -19,15 +19,15 @@ export const compact: Command = {
     ...clientOptions,
   },
   run: async (parsed) => {
-    const [text, ...more] = parsed.positionals;
+    const [text, ...extra] = parsed.positionals;
     const keep = parsed.number('keep', 0, Number.MAX_SAFE_INTEGER);
-    const given = text === undefined ? undefined : parseInteger('REVISION', text, 1);
-    if (more.length > 0 || (keep === undefined) === (given === undefined)) {
+    const explicitRevision = text === undefined ? undefined : parseInteger('REVISION', text, 1);
+    if (extra.length > 0 || (keep === undefined) === (explicitRevision === undefined)) {
       throw new UsageError('expected either REVISION or --keep N');
     }
     const options = { timeoutMs: parseTimeout(parsed), ...parseReason(parsed) };
     const revision = await withClient(parsed, async (client) => {
-      const before = given ?? Math.max(1, (await client.status(options)).revision - (keep ?? 0));
+      const before = explicitRevision ?? Math.max(1, (await client.status(options)).revision - (keep ?? 0));
       await client.perform({ type: 'compact', revision: before }, options);
       return before;
     });

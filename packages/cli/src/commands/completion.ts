@@ -16,8 +16,8 @@ export function completion(commands: () => Promise<readonly Command[]>): Command
       '  fish   conclave completion fish >~/.config/fish/completions/conclave.fish',
     ].join('\n'),
     options: {},
-    run: async ({ positionals: [shell = '', ...more] }) => {
-      if (more.length > 0 || !Object.hasOwn(shells, shell)) {
+    run: async ({ positionals: [shell = '', ...extra] }) => {
+      if (extra.length > 0 || !Object.hasOwn(shells, shell)) {
         throw new UsageError(`expected a shell: ${Object.keys(shells).join(', ')}`);
       }
       console.log(shells[shell as keyof typeof shells](await commands()));
@@ -88,13 +88,13 @@ function zsh(commands: readonly Command[]): string {
 function fish(commands: readonly Command[]): string {
   const quote = (text: string): string => `'${text.replaceAll(/[\\']/g, '\\$&')}'`;
   const lines = commands.flatMap((command) => {
-    const seen = `-n '__fish_seen_subcommand_from ${command.name}'`;
+    const condition = `-n '__fish_seen_subcommand_from ${command.name}'`;
     return [
       `complete -c conclave -n __fish_use_subcommand -a ${command.name} -d ${quote(command.summary.split('\n')[0] ?? '')}`,
-      ...listSubcommands(command).map((subcommand) => `complete -c conclave ${seen} -a ${subcommand}`),
+      ...listSubcommands(command).map((subcommand) => `complete -c conclave ${condition} -a ${subcommand}`),
       ...Object.entries(command.options).map(([name, { help, type }]) => {
         const value = type === 'string' ? ' -r' : '';
-        return `complete -c conclave ${seen} -l ${name}${value} -d ${quote(help)}`;
+        return `complete -c conclave ${condition} -l ${name}${value} -d ${quote(help)}`;
       }),
     ];
   });

@@ -90,13 +90,13 @@ async function diff(parsed: Arguments): Promise<number> {
     ...(from === undefined ? {} : { from }),
     ...(to === undefined ? {} : { to }),
   };
-  const found = await withClient(parsed, (client) => configDiff(client, name, options));
+  const result = await withClient(parsed, (client) => configDiff(client, name, options));
   if (parsed.flag('json')) {
-    printJson({ name, ...found });
+    printJson({ name, ...result });
     return exitCode.ok;
   }
-  console.error(`config ${name}: from ${found.from ?? '(none)'} to ${found.to ?? '(none)'}`);
-  for (const difference of found.differences) printLine(formatDifference(difference));
+  console.error(`config ${name}: from ${result.from ?? '(none)'} to ${result.to ?? '(none)'}`);
+  for (const difference of result.differences) printLine(formatDifference(difference));
   return exitCode.ok;
 }
 

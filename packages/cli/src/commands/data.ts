@@ -23,16 +23,16 @@ export const data: Command = {
     json: { type: 'boolean', help: 'print JSON' },
   },
   run: async (parsed) => {
-    const [subcommand, directory, file, ...more] = parsed.positionals;
+    const [subcommand, directory, file, ...extra] = parsed.positionals;
     if (subcommand === 'verify' && directory !== undefined && file === undefined) return verify(parsed, directory);
-    const isExport = subcommand === 'export' && directory !== undefined && file !== undefined && more.length === 0;
+    const isExport = subcommand === 'export' && directory !== undefined && file !== undefined && extra.length === 0;
     if (!isExport) throw new UsageError('expected verify DIR or export DIR FILE');
     return exportTo(parsed, directory, file);
   },
 };
 
-/** Codes that indicate damaged data. Any other error means that the check could not run. */
-const damageCodes: ReadonlySet<StorageErrorCode> = new Set<StorageErrorCode>([
+/** Codes that indicate corrupt or missing data. Any other error means that the check could not run. */
+const corruptionCodes: ReadonlySet<StorageErrorCode> = new Set<StorageErrorCode>([
   'corrupt',
   'lost-acknowledged',
   'wrong-member',
@@ -63,7 +63,7 @@ async function verify(parsed: Arguments, directory: string): Promise<number> {
     ]);
     return exitCode.ok;
   } catch (error) {
-    if (!(error instanceof StorageError) || !damageCodes.has(error.code)) throw error;
+    if (!(error instanceof StorageError) || !corruptionCodes.has(error.code)) throw error;
     if (parsed.flag('json')) printJson({ data: directory, intact: false, code: error.code, message: error.found });
     console.error(`conclave data: ${error.message}`);
     return exitCode.negative;
@@ -92,9 +92,9 @@ async function exportTo(parsed: Arguments, directory: string, file: string): Pro
 async function assertOutsideDirectory(directory: string, file: string): Promise<void> {
   // If either path is missing, let the export report it.
   const root = await realpath(directory).catch(() => null);
-  const folder = await realpath(dirname(file)).catch(() => null);
-  if (root === null || folder === null) return;
-  const path = relative(root, folder);
+  const parent = await realpath(dirname(file)).catch(() => null);
+  if (root === null || parent === null) return;
+  const path = relative(root, parent);
   if (path === '..' || path.startsWith(`..${sep}`) || isAbsolute(path)) return;
   throw new UsageError(`FILE must be outside of the data directory ${directory}, got ${file}`);
 }

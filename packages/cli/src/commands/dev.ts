@@ -61,13 +61,13 @@ async function planMembers(parsed: Arguments): Promise<MemberPlan[]> {
     clientUrl: `ws://${host}:${ports?.[i] ?? port + i + 1}`,
     peerUrl: `ws://${host}:${ports?.[count + i] ?? port + 100 + i + 1}`,
   }));
-  const flags = members.flatMap(({ clientUrl, id, peerUrl }) => ['--member', `${id}=${clientUrl},${peerUrl}`]);
-  const allowed = Object.keys(allowOptions).flatMap((flag) =>
+  const memberFlags = members.flatMap(({ clientUrl, id, peerUrl }) => ['--member', `${id}=${clientUrl},${peerUrl}`]);
+  const allowFlags = Object.keys(allowOptions).flatMap((flag) =>
     parsed.texts(flag).flatMap((value) => [`--${flag}`, value]),
   );
   const timing = ['--heartbeat-ms', `${heartbeatMs}`, '--election-ms', `${electionMs}`];
   const logging = ['--log-level', parseLogLevel(parsed, 'warn'), '--log-format', parsed.flag('json') ? 'json' : 'text'];
-  const shared = ['--cluster', 'dev', ...flags, ...timing, ...logging, ...allowed];
+  const shared = ['--cluster', 'dev', ...memberFlags, ...timing, ...logging, ...allowFlags];
   return members.map((member) => ({
     ...member,
     arguments: ['server', '--data', join(data, `member-${member.id}`), '--id', `${member.id}`, ...shared],
@@ -113,10 +113,10 @@ class DevCluster {
   }
 
   async run(): Promise<number> {
-    const ended = this.#plans.map((plan) => this.#start(plan));
+    const exits = this.#plans.map((plan) => this.#start(plan));
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => this.#stop());
     this.#stopWithNpm();
-    await Promise.all(ended);
+    await Promise.all(exits);
     return this.#failed ? 1 : exitCode.ok;
   }
 
@@ -193,9 +193,9 @@ class DevCluster {
   /** Stops the cluster if `npm start` is killed before it can forward a signal. */
   #stopWithNpm(): void {
     if (process.env['npm_lifecycle_event'] === undefined) return;
-    const npm = process.ppid;
+    const npmPid = process.ppid;
     const timer = setInterval(() => {
-      if (process.ppid !== npm) this.#stop();
+      if (process.ppid !== npmPid) this.#stop();
     }, parentCheckMs);
     timer.unref();
   }

@@ -18,8 +18,8 @@ export const elect: Command = {
   options: { ...priorityOption, ...base64Option, ...holdOptions },
   takesCommand: true,
   run: async (parsed) => {
-    const [name, value, ...more] = parsed.positionals;
-    if (name === undefined || value === undefined || more.length > 0) {
+    const [name, value, ...extra] = parsed.positionals;
+    if (name === undefined || value === undefined || extra.length > 0) {
       throw new UsageError('expected NAME VALUE [-- COMMAND …]');
     }
     return acquireAndHold(parsed, {

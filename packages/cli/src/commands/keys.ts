@@ -199,8 +199,8 @@ export const remove: Command = {
 
 export function parseSelector(parsed: Arguments): Selector {
   const prefix = parsed.text('prefix');
-  const [key, ...more] = parsed.positionals;
-  if (more.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(more[0])}`);
+  const [key, ...extra] = parsed.positionals;
+  if (extra.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(extra[0])}`);
   const choices: Selector[] = [];
   if (key !== undefined) choices.push({ key: parseKey(parsed, key) });
   if (prefix !== undefined) choices.push({ prefix: parseKey(parsed, prefix) });

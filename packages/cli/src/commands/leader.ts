@@ -11,8 +11,8 @@ export const leader: Command = {
     'Transfer Raft leadership to another member.\n\nID defaults to the most up-to-date voter. Writes are queued during the transfer.',
   options: { ...clientOptions },
   run: async (parsed) => {
-    const [subcommand, id, ...more] = parsed.positionals;
-    if (subcommand !== 'transfer' || more.length > 0) throw new UsageError('usage: conclave leader transfer [ID]');
+    const [subcommand, id, ...extra] = parsed.positionals;
+    if (subcommand !== 'transfer' || extra.length > 0) throw new UsageError('usage: conclave leader transfer [ID]');
     const to = id === undefined ? null : parseInteger('ID', id, 1);
     const timeoutMs = parseTimeout(parsed);
     const { wasLeader, leader: leaderId } = await withClient(parsed, (client) => transfer(client, to, timeoutMs));

@@ -58,9 +58,9 @@ async function grant(parsed: Arguments): Promise<number> {
 async function keepalive(parsed: Arguments): Promise<number> {
   const id = expectId('lease', parsed);
   return withClient(parsed, async (client) => {
-    const known = await inspectLease(client, id, { timeoutMs: parseTimeout(parsed) });
-    if (known === null || known.isSession) return reportNotFound(id, known);
-    return renewUntilInterrupted(parsed, client, id, known.ttlMs);
+    const info = await inspectLease(client, id, { timeoutMs: parseTimeout(parsed) });
+    if (info === null || info.isSession) return reportNotFound(id, info);
+    return renewUntilInterrupted(parsed, client, id, info.ttlMs);
   });
 }
 
@@ -89,8 +89,8 @@ async function revoke(parsed: Arguments): Promise<number> {
   const id = expectId('lease', parsed);
   const timeoutMs = parseTimeout(parsed);
   return withClient(parsed, async (client) => {
-    const known = await inspectLease(client, id, { timeoutMs });
-    if (known !== null && known.isSession) return reportNotFound(id, known);
+    const info = await inspectLease(client, id, { timeoutMs });
+    if (info !== null && info.isSession) return reportNotFound(id, info);
     const revoked = await revokeLease(client, id, { timeoutMs, ...parseReason(parsed) });
     if (parsed.flag('json')) printJson({ id, revoked });
     else if (revoked) printLine(`lease ${id} revoked`);
@@ -102,13 +102,13 @@ async function list(parsed: Arguments): Promise<number> {
   expectNoArguments('lease', parsed);
   const timeoutMs = parseTimeout(parsed);
   const leases = await withClient(parsed, async (client) => {
-    const found: LeaseInfo[] = [];
-    for await (const info of listLeases(client, { timeoutMs })) if (!info.isSession) found.push(info);
-    const ids = found.map(({ id }) => id);
-    const left = await leaseTimesLeft(client, ids, { timeoutMs });
+    const standalone: LeaseInfo[] = [];
+    for await (const info of listLeases(client, { timeoutMs })) if (!info.isSession) standalone.push(info);
+    const ids = standalone.map(({ id }) => id);
+    const timesLeft = await leaseTimesLeft(client, ids, { timeoutMs });
     // Skip leases that expired between the two requests.
-    return found.flatMap((info, i): LiveLease[] => {
-      const remainingMs = left[i] ?? null;
+    return standalone.flatMap((info, i): LiveLease[] => {
+      const remainingMs = timesLeft[i] ?? null;
       return remainingMs === null ? [] : [{ ...info, remainingMs }];
     });
   });
@@ -124,22 +124,22 @@ async function show(parsed: Arguments): Promise<number> {
   const id = expectId('lease', parsed);
   const timeoutMs = parseTimeout(parsed);
   return withClient(parsed, async (client) => {
-    const found = await inspectLease(client, id, { timeoutMs });
-    if (found === null || found.isSession) return reportNotFound(id, found);
+    const info = await inspectLease(client, id, { timeoutMs });
+    if (info === null || info.isSession) return reportNotFound(id, info);
     const [remainingMs = null] = await leaseTimesLeft(client, [id], { timeoutMs });
     if (remainingMs === null) return reportNotFound(id, null);
     const attached: Uint8Array[] = [];
     if (parsed.flag('keys')) {
       for await (const key of listLeaseKeys(client, id, { timeoutMs })) attached.push(key);
     }
-    const shown = jsonLease({ ...found, remainingMs });
-    if (parsed.flag('json')) printJson(parsed.flag('keys') ? { ...shown, attached: attached.map(jsonKey) } : shown);
+    const fields = jsonLease({ ...info, remainingMs });
+    if (parsed.flag('json')) printJson(parsed.flag('keys') ? { ...fields, attached: attached.map(jsonKey) } : fields);
     else {
       printTable([
         ['lease', `${id}`],
-        ['ttl', `${found.ttlMs} ms`],
+        ['ttl', `${info.ttlMs} ms`],
         ['remaining', `${remainingMs} ms`],
-        ['keys', `${found.keys}`],
+        ['keys', `${info.keys}`],
         ...attached.map((key) => ['', formatKey(key)]),
       ]);
     }
@@ -153,8 +153,8 @@ function jsonLease({ id, keys, remainingMs, ttlMs }: LiveLease): Readonly<Record
   return { id, ttlMs, remainingMs, keys };
 }
 
-function reportNotFound(id: number, found: LeaseInfo | null): number {
-  const message = found === null ? `lease ${id} not found` : `${id} is a session, use \`conclave session\``;
+function reportNotFound(id: number, info: LeaseInfo | null): number {
+  const message = info === null ? `lease ${id} not found` : `${id} is a session, use \`conclave session\``;
   printError(`conclave lease: ${message}`);
   return exitCode.negative;
 }

@@ -33,9 +33,9 @@ export async function listAll(parsed: Arguments): Promise<number> {
   expectNoArguments('lock', parsed);
   const options = { kind: parseKind(parsed), timeoutMs: parseTimeout(parsed) };
   const locks = await withClient(parsed, async (client) => {
-    const found: LockListing[] = [];
-    for await (const listing of listLocks(client, options)) found.push(listing);
-    return found;
+    const listings: LockListing[] = [];
+    for await (const listing of listLocks(client, options)) listings.push(listing);
+    return listings;
   });
   if (parsed.flag('json')) {
     printJson({
@@ -61,10 +61,10 @@ export async function inspect(parsed: Arguments): Promise<number> {
   const name = expectArgument('lock', 'NAME', parsed);
   const options = { kind: parseKind(parsed), timeoutMs: parseTimeout(parsed) };
   const { info, sessions } = await withClient(parsed, async (client) => {
-    const found = await inspectLock(client, parseKey(parsed, name), options);
+    const lock = await inspectLock(client, parseKey(parsed, name), options);
     return {
-      info: found,
-      sessions: await fetchMetadata(client, [...found.holders, ...found.queue, ...found.past], options.timeoutMs),
+      info: lock,
+      sessions: await fetchMetadata(client, [...lock.holders, ...lock.queue, ...lock.past], options.timeoutMs),
     };
   });
   const withMetadata = <T extends SessionRef>(request: T): T & { readonly metadata: Metadata } => {
@@ -72,9 +72,13 @@ export async function inspect(parsed: Arguments): Promise<number> {
   };
   if (parsed.flag('json')) {
     const { holders, holding, kind, nameBytes, past, permits, queue, waiting } = info;
-    const [held, waits, before] = [holders.map(withMetadata), queue.map(withMetadata), past.map(withMetadata)];
+    const [jsonHolders, jsonQueue, jsonPast] = [
+      holders.map(withMetadata),
+      queue.map(withMetadata),
+      past.map(withMetadata),
+    ];
     const lock = { kind, ...jsonBytes('name', nameBytes), permits };
-    printJson({ ...lock, holding, holders: held, waiting, queue: waits, past: before });
+    printJson({ ...lock, holding, holders: jsonHolders, waiting, queue: jsonQueue, past: jsonPast });
     return exitCode.ok;
   }
   printInfo(info, (request) => formatMetadata(withMetadata(request).metadata));
@@ -87,8 +91,8 @@ async function fetchMetadata(
   timeoutMs: number,
 ): Promise<ReadonlyMap<number, Metadata>> {
   const ids = [...new Set(requests.map(({ session }) => session))].slice(0, maxSessionLookups);
-  const found = await Promise.all(ids.map(async (id) => inspectLease(client, id, { timeoutMs })));
-  return new Map(ids.map((id, i) => [id, found[i]?.metadata ?? {}]));
+  const leases = await Promise.all(ids.map(async (id) => inspectLease(client, id, { timeoutMs })));
+  return new Map(ids.map((id, i) => [id, leases[i]?.metadata ?? {}]));
 }
 
 function printInfo(
@@ -139,18 +143,20 @@ export async function forceRelease(parsed: Arguments): Promise<number> {
   if (!parsed.flag('force')) {
     throw new UsageError('release requires --force, because it revokes a lock held by another client');
   }
-  const given = parsed.number('fence', 1, Number.MAX_SAFE_INTEGER);
+  const explicitFence = parsed.number('fence', 1, Number.MAX_SAFE_INTEGER);
   const options = { kind: parseKind(parsed), timeoutMs: parseTimeout(parsed) };
-  if (parsed.flag('all') && given !== undefined) throw new UsageError('--all cannot be combined with --fence');
+  if (parsed.flag('all') && explicitFence !== undefined) throw new UsageError('--all cannot be combined with --fence');
   return withClient(parsed, async (client) => {
     const fences =
-      given === undefined ? activeFences(await inspectLock(client, parseKey(parsed, name), options)) : [given];
+      explicitFence === undefined
+        ? activeFences(await inspectLock(client, parseKey(parsed, name), options))
+        : [explicitFence];
     if (parsed.flag('all')) return revokeAll(parsed, client, name, fences, options);
-    const [fence, ...more] = fences;
+    const [fence, ...otherFences] = fences;
     if (fence === undefined) return reportNotHeld(parsed, name, null);
-    if (more.length > 0) {
-      const all = fences.join(', ');
-      throw new UsageError(`${name} has several holders (fences ${all}): use --fence F or --all`);
+    if (otherFences.length > 0) {
+      const fenceList = fences.join(', ');
+      throw new UsageError(`${name} has several holders (fences ${fenceList}): use --fence F or --all`);
     }
     const { revoked, delayMs } = await revokeOne(parsed, client, name, fence, options);
     if (!revoked) return reportNotHeld(parsed, name, fence);

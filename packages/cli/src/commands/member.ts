@@ -69,16 +69,16 @@ export async function list(parsed: Arguments): Promise<number> {
   const recorded = await listMembers(client, { timeoutMs });
   const catchUp = await describeCatchUp(client, status, timeoutMs);
   const members = recorded.members
-    .map((record) => ({ ...record, found: status.members.find(({ id }) => id === record.id) }))
+    .map((record) => ({ ...record, current: status.members.find(({ id }) => id === record.id) }))
     // Keep showing a removed member until it has left the Raft configuration.
-    .filter(({ found, role }) => role !== 'removed' || found !== undefined)
-    .map(({ clientUrl, found, id, name, peerUrl, role: desiredRole }) => {
+    .filter(({ current, role }) => role !== 'removed' || current !== undefined)
+    .map(({ clientUrl, current, id, name, peerUrl, role: desiredRole }) => {
       return {
         id,
         name,
         desiredRole,
-        membership: found?.membership ?? null,
-        role: found?.role ?? null,
+        membership: current?.membership ?? null,
+        role: current?.role ?? null,
         clientUrl,
         peerUrl,
       };
@@ -164,7 +164,7 @@ async function setRole(parsed: Arguments, role: Role): Promise<number> {
   const [id] = expectArguments(parsed, 1, `${parsed.positionals[0]} ID`);
   const memberId = parseId(id);
   return withClient(parsed, async (client) => {
-    const changed = await assign(client, parsed, memberId, role);
+    const changed = await setDesiredRole(client, parsed, memberId, role);
     if (parsed.flag('wait') && !(await waitForRole(client, parsed, memberId, role))) return exitCode.unavailable;
     if (parsed.flag('json')) printJson({ id: memberId, changed });
     else if (parsed.flag('wait')) console.log(`member ${memberId} ${roleMessages[role]}`);
@@ -175,29 +175,29 @@ async function setRole(parsed: Arguments, role: Role): Promise<number> {
 
 async function replace(parsed: Arguments): Promise<number> {
   const [id, urls] = expectArguments(parsed, 2, 'replace ID CLIENT_URL,PEER_URL');
-  const old = parseId(id);
+  const oldId = parseId(id);
   return withClient(parsed, async (client) => {
     const { members } = await listMembers(client, { timeoutMs: parseTimeout(parsed) });
-    const known = members.find((record) => record.id === old && record.role !== 'removed');
-    if (known === undefined) {
-      console.error(`conclave member: member ${old} not found`);
+    const oldRecord = members.find((record) => record.id === oldId && record.role !== 'removed');
+    if (oldRecord === undefined) {
+      console.error(`conclave member: member ${oldId} not found`);
       return exitCode.negative;
     }
-    const role = known.role === 'learner' ? 'learner' : 'voter';
-    const next = await register(client, parsed, urls, role);
-    if (!(await waitForRole(client, parsed, next, role))) {
-      console.error(`Once member ${next} has caught up, finish with \`conclave member remove ${old}\`.`);
+    const role = oldRecord.role === 'learner' ? 'learner' : 'voter';
+    const newId = await register(client, parsed, urls, role);
+    if (!(await waitForRole(client, parsed, newId, role))) {
+      console.error(`Once member ${newId} has caught up, finish with \`conclave member remove ${oldId}\`.`);
       return exitCode.unavailable;
     }
-    await assign(client, parsed, old, 'removed');
-    if (!(await waitForRole(client, parsed, old, 'removed'))) return exitCode.unavailable;
-    if (parsed.flag('json')) printJson({ id: next, replaced: old });
-    else console.log(`member ${next} has replaced member ${old}`);
+    await setDesiredRole(client, parsed, oldId, 'removed');
+    if (!(await waitForRole(client, parsed, oldId, 'removed'))) return exitCode.unavailable;
+    if (parsed.flag('json')) printJson({ id: newId, replaced: oldId });
+    else console.log(`member ${newId} has replaced member ${oldId}`);
     return exitCode.ok;
   });
 }
 
-async function assign(client: Client, parsed: Arguments, memberId: number, role: Role): Promise<boolean> {
+async function setDesiredRole(client: Client, parsed: Arguments, memberId: number, role: Role): Promise<boolean> {
   const options = { timeoutMs: parseTimeout(parsed), ...parseReason(parsed) };
   return setMemberRole(client, memberId, role, options);
 }
@@ -208,14 +208,14 @@ async function waitForRole(client: Client, parsed: Arguments, memberId: number, 
   const hasRole = await withProgress(parsed, async (onProgress) => {
     const deadlineMs = performance.now() + timeoutMs;
     for (;;) {
-      const leftMs = deadlineMs - performance.now();
-      if (leftMs <= 0) return false;
-      const { leader, members } = await client.status({ timeoutMs: leftMs });
-      const found = members.find(({ id }) => id === memberId);
-      if (role === 'removed' ? found === undefined : found?.membership === role) return true;
+      const remainingMs = deadlineMs - performance.now();
+      if (remainingMs <= 0) return false;
+      const { leader, members } = await client.status({ timeoutMs: remainingMs });
+      const target = members.find(({ id }) => id === memberId);
+      if (role === 'removed' ? target === undefined : target?.membership === role) return true;
       const total = members.find(({ id }) => id === leader)?.commit ?? null;
-      onProgress?.(role === 'removed' ? removalProgress(memberId) : catchUpProgress(memberId, found, total));
-      await sleep(Math.min(pollMs, leftMs));
+      onProgress?.(role === 'removed' ? removalProgress(memberId) : catchUpProgress(memberId, target, total));
+      await sleep(Math.min(pollMs, remainingMs));
     }
   });
   if (hasRole) return true;
@@ -230,12 +230,12 @@ function removalProgress(memberId: number): Progress {
 
 function catchUpProgress(
   memberId: number,
-  found: ClusterStatus['members'][number] | undefined,
+  target: ClusterStatus['members'][number] | undefined,
   total: number | null,
 ): Progress {
-  const isReachable = found !== undefined && found.role !== 'unreachable';
+  const isReachable = target !== undefined && target.role !== 'unreachable';
   const phase = isReachable ? `member ${memberId} is catching up` : `waiting for member ${memberId} to start`;
-  return { phase, done: isReachable ? (found.applied ?? 0) : 0, total, unit: 'entries' };
+  return { phase, done: isReachable ? (target.applied ?? 0) : 0, total, unit: 'entries' };
 }
 
 /** Returns exactly `count` arguments following the subcommand. */
@@ -244,9 +244,9 @@ function expectArguments<N extends 0 | 1 | 2>(
   count: N,
   usage: string,
 ): N extends 1 ? [string] : N extends 2 ? [string, string] : [] {
-  const found = positionals.slice(1);
-  if (found.length !== count) throw new UsageError(`usage: conclave member ${usage}`);
-  return found as N extends 1 ? [string] : N extends 2 ? [string, string] : [];
+  const args = positionals.slice(1);
+  if (args.length !== count) throw new UsageError(`usage: conclave member ${usage}`);
+  return args as N extends 1 ? [string] : N extends 2 ? [string, string] : [];
 }
 
 function parseId(text: string): number {
@@ -254,8 +254,8 @@ function parseId(text: string): number {
 }
 
 function parseUrls(text: string): [string, string] {
-  const [clientUrl, peerUrl, ...more] = text.split(',');
-  if (clientUrl !== undefined && peerUrl !== undefined && more.length === 0) return [clientUrl, peerUrl];
+  const [clientUrl, peerUrl, ...extra] = text.split(',');
+  if (clientUrl !== undefined && peerUrl !== undefined && extra.length === 0) return [clientUrl, peerUrl];
   throw new UsageError(
     `expected CLIENT_URL,PEER_URL such as ws://10.0.0.4:7400,ws://10.0.0.4:7500, got ${JSON.stringify(text)}`,
   );

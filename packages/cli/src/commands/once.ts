@@ -36,16 +36,16 @@ export const once: Command = {
   },
   takesCommand: true,
   run: async (parsed) => {
-    const [name, ...more] = parsed.positionals;
-    if (name !== undefined && more.length === 0 && parsed.flag('forget')) return forget(parsed, name);
-    if (name === undefined || more.length > 0 || parsed.childCommand.length === 0) {
+    const [name, ...extra] = parsed.positionals;
+    if (name !== undefined && extra.length === 0 && parsed.flag('forget')) return forget(parsed, name);
+    if (name === undefined || extra.length > 0 || parsed.childCommand.length === 0) {
       throw new UsageError('expected NAME -- COMMAND …');
     }
     return withClient(parsed, async (client) => runJob(parsed, client, name), 'session');
   },
 };
 
-/** A run in progress is not affected and still records its outcome. */
+/** Deletes the recorded outcome. A run in progress is not affected and still records its own. */
 async function forget(parsed: Arguments, name: string): Promise<number> {
   if (parsed.childCommand.length > 0) throw new UsageError('--forget cannot be combined with a command');
   const options = { timeoutMs: parseTimeout(parsed) };
@@ -73,12 +73,12 @@ async function runJob(parsed: Arguments, client: Client, name: string): Promise<
   let code: number = exitCode.ok;
   const run = async (context: OnceContext): Promise<{ exitCode: number }> => {
     running = true;
-    const end = await runChild(parsed.childCommand, name, context, settings).catch((error: unknown) => {
+    const result = await runChild(parsed.childCommand, name, context, settings).catch((error: unknown) => {
       throw error instanceof CommandNotStarted ? new JobNotStartedError(error.message, { cause: error }) : error;
     });
-    code = end.code;
+    code = result.code;
     // An interrupted run must not be recorded as an outcome.
-    if (wasSignaled || end.wasTerminated) interrupted.abort();
+    if (wasSignaled || result.wasTerminated) interrupted.abort();
     interrupted.signal.throwIfAborted();
     if (code !== exitCode.ok) throw new Error(`command exited with code ${code}`);
     return { exitCode: code };

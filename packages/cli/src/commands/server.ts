@@ -96,6 +96,6 @@ export function guardShutdown(
 
 /** Returns the directory of the dashboard's static files, or `undefined` if they have not been built. */
 function findDashboard(): string | undefined {
-  const folder = join(fileURLToPath(import.meta.resolve('@conclave/dashboard/package.json')), '../dist');
-  return existsSync(join(folder, 'index.html')) ? folder : undefined;
+  const directory = join(fileURLToPath(import.meta.resolve('@conclave/dashboard/package.json')), '../dist');
+  return existsSync(join(directory, 'index.html')) ? directory : undefined;
 }

@@ -24,10 +24,10 @@ export const session: Command = {
 async function list(parsed: Arguments): Promise<number> {
   expectNoArguments('session', parsed);
   const sessions = await withClient(parsed, async (client) => {
-    const found: LeaseInfo[] = [];
+    const listed: LeaseInfo[] = [];
     for await (const info of listLeases(client, { timeoutMs: parseTimeout(parsed) }))
-      if (info.isSession) found.push(info);
-    return found;
+      if (info.isSession) listed.push(info);
+    return listed;
   });
   if (parsed.flag('json')) printJson({ sessions: sessions.map(jsonSession) });
   else {
@@ -41,13 +41,13 @@ async function list(parsed: Arguments): Promise<number> {
 
 async function show(parsed: Arguments): Promise<number> {
   const id = expectId('session', parsed);
-  const found = await withClient(parsed, async (client) =>
+  const info = await withClient(parsed, async (client) =>
     inspectLease(client, id, { timeoutMs: parseTimeout(parsed) }),
   );
-  if (found === null || !found.isSession) return reportNotFound(id, found);
-  if (parsed.flag('json')) printJson(jsonSession(found));
+  if (info === null || !info.isSession) return reportNotFound(id, info);
+  if (parsed.flag('json')) printJson(jsonSession(info));
   else {
-    const { holds, keys, metadata, ttlMs } = found;
+    const { holds, keys, metadata, ttlMs } = info;
     printTable([
       ['session', `${id}`],
       ['ttl', `${ttlMs} ms`],
@@ -63,8 +63,8 @@ async function end(parsed: Arguments): Promise<number> {
   const id = expectId('session', parsed);
   const timeoutMs = parseTimeout(parsed);
   return withClient(parsed, async (client) => {
-    const found = await inspectLease(client, id, { timeoutMs });
-    if (found !== null && !found.isSession) return reportNotFound(id, found);
+    const info = await inspectLease(client, id, { timeoutMs });
+    if (info !== null && !info.isSession) return reportNotFound(id, info);
     const ended = await revokeLease(client, id, { timeoutMs, ...parseReason(parsed) });
     if (parsed.flag('json')) printJson({ id, ended });
     else if (ended) printLine(`session ${id} ended`);
@@ -83,8 +83,8 @@ export function formatMetadata(metadata: Readonly<Record<string, string>>): stri
     .join(' ');
 }
 
-function reportNotFound(id: number, found: LeaseInfo | null): number {
-  const message = found === null ? `session ${id} not found` : `${id} is a lease, use \`conclave lease\``;
+function reportNotFound(id: number, info: LeaseInfo | null): number {
+  const message = info === null ? `session ${id} not found` : `${id} is a lease, use \`conclave lease\``;
   printError(`conclave session: ${message}`);
   return exitCode.negative;
 }

@@ -21,7 +21,7 @@ const maxKeep = 10_000;
 const backupName = /^backup-\d{8}T\d{9}Z\.snapshot$/;
 const metricsName = 'conclave_backup.prom';
 
-interface Result {
+interface BackupResult {
   readonly file: string;
   readonly keys: number;
   readonly revision: number;
@@ -53,7 +53,7 @@ async function tryBackup(
   directory: string,
   keep: number,
   timeoutMs: number,
-): Promise<Result | Error> {
+): Promise<BackupResult | Error> {
   const name = `backup-${new Date().toISOString().replaceAll(/[-:.]/g, '')}.snapshot`;
   const unverified = join(directory, `.${name}.unverified`);
   try {
@@ -80,7 +80,11 @@ async function removeOld(directory: string, keep: number): Promise<string[]> {
 }
 
 /** Writes metrics for the textfile collector of the Prometheus node exporter. */
-async function writeMetrics(directory: string, verifiedAtMs: number | null, result: Result | Error): Promise<void> {
+async function writeMetrics(
+  directory: string,
+  verifiedAtMs: number | null,
+  result: BackupResult | Error,
+): Promise<void> {
   const lines = [
     '# HELP conclave_backup_failed Whether the last backup or its test restore failed.',
     '# TYPE conclave_backup_failed gauge',

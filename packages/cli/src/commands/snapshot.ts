@@ -74,9 +74,9 @@ export const snapshot: Command = {
     },
   },
   run: async (parsed) => {
-    const [name = '', file, ...more] = parsed.positionals;
+    const [name = '', file, ...extra] = parsed.positionals;
     const subcommand = Object.hasOwn(subcommands, name) ? subcommands[name] : undefined;
-    if (subcommand === undefined || file === undefined || more.length > 0) {
+    if (subcommand === undefined || file === undefined || extra.length > 0) {
       throw new UsageError('expected save FILE, inspect FILE, restore FILE or schedule DIR');
     }
     if (name === 'save' || name === 'schedule') lowerCpuPriority();

@@ -34,24 +34,34 @@ export const status: Command = {
   },
 };
 
-function printStatusJson({ views, status: found, unreachable }: Survey): void {
-  const { clusterId, leader, members, revision, term } = found;
-  const shown = members.map(({ applied, clientUrl, commit, durable, id, name, peerUrl, pid, role }) => {
+function printStatusJson({ views, status: majority, unreachable }: Survey): void {
+  const { clusterId, leader, members, revision, term } = majority;
+  const jsonMembers = members.map(({ applied, clientUrl, commit, durable, id, name, peerUrl, pid, role }) => {
     return { id, name, role, clientUrl, peerUrl, applied, commit, durable, pid };
   });
-  const perMember = views.map(({ member, status: own, url }) => ({ member, url, leader: own.leader, term: own.term }));
-  printJson({ clusterId, term, leader, revision, members: shown, views: perMember, unreachable });
+  const perMember = views.map(({ member, status: view, url }) => ({
+    member,
+    url,
+    leader: view.leader,
+    term: view.term,
+  }));
+  printJson({ clusterId, term, leader, revision, members: jsonMembers, views: perMember, unreachable });
 }
 
-async function printStatus({ views, client, status: found }: Survey, timeoutMs: number, clear: boolean): Promise<void> {
+async function printStatus(
+  { views, client, status: majority }: Survey,
+  timeoutMs: number,
+  clear: boolean,
+): Promise<void> {
   const { alarms } = await clusterHealth(client, { timeoutMs });
-  const catchUp = await describeCatchUp(client, found, timeoutMs);
+  const catchUp = await describeCatchUp(client, majority, timeoutMs);
   if (clear) process.stdout.write('\u001b[H\u001b[J');
-  const { clusterId, incarnation, leader, leaseReads, level, members, revision, term } = found;
+  const { clusterId, incarnation, leader, leaseReads, level, members, revision, term } = majority;
   console.log(`cluster ${clusterId}   term ${term}   revision ${revision}   leader ${leader ?? 'none'}`);
   console.log(`incarnation ${incarnation}   level ${level}   lease reads ${leaseReads ? 'on' : 'off'}`);
   for (const view of views) {
-    if (!agree(view.status, found)) console.log(colorize('yellow', escapeControls(describeDisagreement(view, found))));
+    if (!agree(view.status, majority))
+      console.log(colorize('yellow', escapeControls(describeDisagreement(view, majority))));
   }
   for (const { diskLow, id } of members) {
     if (diskLow === true) console.log(colorize('red', `member ${id}: disk low, free up space`));
@@ -61,7 +71,7 @@ async function printStatus({ views, client, status: found }: Survey, timeoutMs: 
     printLine(
       `alarms: ${alarms.map(({ kind, member }) => `${kind} on member ${member}`).join(', ')}; see conclave check`,
     );
-  const shown = (value: number | null): string => (value === null ? '-' : `${value}`);
+  const formatCell = (value: number | null): string => (value === null ? '-' : `${value}`);
   printTable(
     [
       ['ID', 'ROLE', 'CLIENT URL', 'PEER URL', 'APPLIED', 'COMMIT', 'DURABLE', 'PID'],
@@ -70,10 +80,10 @@ async function printStatus({ views, client, status: found }: Survey, timeoutMs: 
         role,
         clientUrl,
         peerUrl,
-        shown(applied),
-        shown(commit),
-        shown(durable),
-        shown(pid),
+        formatCell(applied),
+        formatCell(commit),
+        formatCell(durable),
+        formatCell(pid),
       ]),
     ],
     { hasHeader: true, colors: { leader: 'green', candidate: 'yellow', unreachable: 'red' } },

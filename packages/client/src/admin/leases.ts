@@ -74,8 +74,8 @@ export async function inspectLease(
 ): Promise<LeaseInfo | null> {
   checkClient(client);
   check('lease', lease, leaseId);
-  const found = await client.perform({ type: 'lease', lease }, options);
-  return found.lease === null ? null : toLeaseInfo(found.lease);
+  const result = await client.perform({ type: 'lease', lease }, options);
+  return result.lease === null ? null : toLeaseInfo(result.lease);
 }
 
 /** Yields all leases and sessions in ID order, fetching 1,000 at a time. */

@@ -42,9 +42,7 @@ export interface LockWaiterInfo extends LockRequestInfo {
 /** A granted lock request. */
 export interface LockHolderInfo extends LockRequestInfo {
   readonly fence: number;
-  /**
-   * `null` while the lock is held. For a lost hold, how long after `since` it blocks the next grant, in milliseconds.
-   */
+  /** For a lost hold, the milliseconds from `since` until the next grant. `null` while the lock is held. */
   readonly delayMs: number | null;
 }
 

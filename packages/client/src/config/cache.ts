@@ -14,55 +14,55 @@ export interface ConfigCache {
 }
 
 /** The text of a document and the revision that wrote it. */
-export interface Saved {
+export interface SavedDocument {
   readonly text: string;
   readonly revision: Revision;
 }
 
-export interface Cached {
+export interface CacheContents {
   /** Wall-clock time of the save. */
   readonly savedMs: number;
   /** In the order of the specs. `null` for a document that uses its default. */
-  readonly documents: readonly (Saved | null)[];
+  readonly documents: readonly (SavedDocument | null)[];
   readonly values: readonly unknown[];
 }
 
-const format = 1;
+const formatVersion = 1;
 
 export function encodeCache(
   savedMs: number,
   specs: readonly DocumentSpec[],
-  documents: readonly (Saved | null)[],
+  documents: readonly (SavedDocument | null)[],
 ): string {
   const named = specs.map(({ name }, index) => [name, documents[index] ?? null] as const);
-  return JSON.stringify({ format, savedMs, documents: Object.fromEntries(named) });
+  return JSON.stringify({ format: formatVersion, savedMs, documents: Object.fromEntries(named) });
 }
 
 /** Parses the cache and validates it against the current schemas. Throws if it is unusable. */
-export async function decodeCache(text: string, specs: readonly DocumentSpec[]): Promise<Cached> {
+export async function decodeCache(text: string, specs: readonly DocumentSpec[]): Promise<CacheContents> {
   const saved: unknown = JSON.parse(text);
-  if (!isObject(saved) || saved['format'] !== format || typeof saved['savedMs'] !== 'number')
+  if (!isObject(saved) || saved['format'] !== formatVersion || typeof saved['savedMs'] !== 'number')
     throw invalidCache('unknown format');
-  const all = saved['documents'];
-  if (!isObject(all)) throw invalidCache('unknown format');
-  const documents: (Saved | null)[] = [];
+  const savedByName = saved['documents'];
+  if (!isObject(savedByName)) throw invalidCache('unknown format');
+  const documents: (SavedDocument | null)[] = [];
   const values: unknown[] = [];
   for (const spec of specs) {
-    const found = parseSaved(Object.hasOwn(all, spec.name) ? all[spec.name] : null);
-    const document: Document = await readDocument(found?.text ?? null, spec);
-    if (document.issues !== null && (found !== null || spec.fallback === null)) {
+    const savedDocument = parseSaved(Object.hasOwn(savedByName, spec.name) ? savedByName[spec.name] : null);
+    const document: Document = await readDocument(savedDocument?.text ?? null, spec);
+    if (document.issues !== null && (savedDocument !== null || spec.fallback === null)) {
       throw invalidCache(`${spec.name}: ${formatIssues(document.issues)}`);
     }
-    documents.push(found);
+    documents.push(savedDocument);
     values.push(document.issues === null ? document.value : spec.fallback?.value);
   }
   return { savedMs: saved['savedMs'], documents, values };
 }
 
-function parseSaved(found: unknown): Saved | null {
-  if (found === null) return null;
-  if (!isObject(found)) throw invalidCache('unknown format');
-  const { revision, text } = found;
+function parseSaved(value: unknown): SavedDocument | null {
+  if (value === null) return null;
+  if (!isObject(value)) throw invalidCache('unknown format');
+  const { revision, text } = value;
   if (typeof revision !== 'number' || typeof text !== 'string') throw invalidCache('unknown format');
   return { revision, text };
 }

@@ -20,7 +20,14 @@ import { read } from '../keys/read.ts';
 import type { MirrorChange } from '../mirror/change.ts';
 import { MirrorHandle } from '../mirror/mirror.ts';
 import type { View } from '../mirror/view.ts';
-import { type Cached, CacheWriter, type ConfigCache, decodeCache, encodeCache, type Saved } from './cache.ts';
+import {
+  type CacheContents,
+  CacheWriter,
+  type ConfigCache,
+  decodeCache,
+  encodeCache,
+  type SavedDocument,
+} from './cache.ts';
 import type { Config, ConfigChange, ConfigEvents, ConfigUpdate } from './config.ts';
 import { type DocumentSpec, formatIssues, readDocument, type Shape } from './document.ts';
 import type { SchemaIssue } from './standard-schema.ts';
@@ -30,7 +37,7 @@ import { type LastValid, updateDocuments } from './update.ts';
 class TrackedDocument {
   readonly spec: DocumentSpec;
   /** The last valid version, or `null` if there has been none. */
-  valid: (Saved & { readonly value: unknown }) | null = null;
+  valid: (SavedDocument & { readonly value: unknown }) | null = null;
   /** Issues of the stored version, or `null` if it is valid. */
   issues: readonly SchemaIssue[] | null = null;
   #entry: Entry | null | undefined;
@@ -70,7 +77,7 @@ class TrackedDocument {
   }
 }
 
-interface Current<T> {
+interface CurrentValue<T> {
   readonly value: T;
   readonly revision: Revision;
 }
@@ -86,7 +93,7 @@ export class ConfigHandle<T> implements Config<T> {
   readonly #changed: Condition;
   readonly #cache: ConfigCache | null;
   readonly #writer: CacheWriter | null;
-  #current: Current<T> | null = null;
+  #current: CurrentValue<T> | null = null;
   /** Why the cluster's documents are unusable. */
   #unusableError: ConclaveError | null = null;
   #lastChange: ConfigChange<T> | null = null;
@@ -157,7 +164,7 @@ export class ConfigHandle<T> implements Config<T> {
     }
   }
 
-  async #load(cache: ConfigCache): Promise<Cached | null> {
+  async #load(cache: ConfigCache): Promise<CacheContents | null> {
     try {
       const text = await cache.load();
       return text === null ? null : await decodeCache(text, this.#shape.documents);
@@ -168,7 +175,7 @@ export class ConfigHandle<T> implements Config<T> {
   }
 
   /** Uses the cached value until the cluster has valid documents. */
-  #useCached({ documents, savedMs, values }: Cached): void {
+  #useCached({ documents, savedMs, values }: CacheContents): void {
     for (const [index, document] of this.#documents.entries()) {
       const saved = documents[index] ?? null;
       if (saved !== null) document.valid ??= { ...saved, value: values[index] };
@@ -187,11 +194,11 @@ export class ConfigHandle<T> implements Config<T> {
   }
 
   get value(): T {
-    return (this.#current as Current<T>).value;
+    return (this.#current as CurrentValue<T>).value;
   }
 
   get revision(): Revision {
-    return (this.#current as Current<T>).revision;
+    return (this.#current as CurrentValue<T>).revision;
   }
 
   get fromCache(): boolean {
@@ -213,7 +220,7 @@ export class ConfigHandle<T> implements Config<T> {
 
   changes(options: { readonly signal?: AbortSignal } = {}): AsyncIterable<ConfigChange<T>> {
     checkOptions(options, signalRules);
-    return this.#changes(this.#current as Current<T>, options.signal);
+    return this.#changes(this.#current as CurrentValue<T>, options.signal);
   }
 
   async update(change: ConfigUpdate<T>, options: WriteOptions = {}): Promise<Revision> {
@@ -240,15 +247,15 @@ export class ConfigHandle<T> implements Config<T> {
     await this.close();
   }
 
-  async *#changes(from: Current<T>, signal: AbortSignal | undefined): AsyncGenerator<ConfigChange<T>, void, void> {
+  async *#changes(from: CurrentValue<T>, signal: AbortSignal | undefined): AsyncGenerator<ConfigChange<T>, void, void> {
     let previous = from;
     for (;;) {
       const delivered = previous;
       await this.#changed.until(() => this.#current !== delivered, { ...noDeadline, signal });
-      previous = this.#current as Current<T>;
+      previous = this.#current as CurrentValue<T>;
       const { revision, value } = previous;
-      const isNext = this.#lastChange?.previous === delivered.value && this.#lastChange.value === value;
-      const { author = null, reason = null } = isNext ? (this.#lastChange ?? {}) : {};
+      const isSingleChange = this.#lastChange?.previous === delivered.value && this.#lastChange.value === value;
+      const { author = null, reason = null } = isSingleChange ? (this.#lastChange ?? {}) : {};
       yield { value, previous: delivered.value, revision, author, reason };
     }
   }

@@ -108,7 +108,7 @@ function anySchema<T>(): StandardSchema<T> {
   return { '~standard': { version: 1, vendor: 'test', validate: (value) => ({ value: value as T }) } };
 }
 
-test('an update changes in place or returns a new document, and leaves the rest of the stored text alone', async (context) => {
+test('an update can mutate or replace the document, and preserves the rest of the stored text', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
   const stored = async (): Promise<string | undefined> => (await client.get('config/l'))?.text();

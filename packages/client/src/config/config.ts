@@ -45,14 +45,14 @@ export interface ConfigOptions<T> extends ConfigSetOptions {
   readonly default?: T;
 }
 
-const cache: Rule = {
+const cacheRule: Rule = {
   expected: 'an object with load() and save()',
   accepts: (value) => {
-    const given = value as Partial<ConfigCache> | null;
-    return typeof given?.load === 'function' && typeof given.save === 'function';
+    const candidate = value as Partial<ConfigCache> | null;
+    return typeof candidate?.load === 'function' && typeof candidate.save === 'function';
   },
 };
-const setRules: Rules<ConfigSetOptions> = { ...callRules, cache, cacheAfterMs: milliseconds };
+const setRules: Rules<ConfigSetOptions> = { ...callRules, cache: cacheRule, cacheAfterMs: milliseconds };
 const configRules: Rules<ConfigOptions<unknown>> = { ...setRules, default: checkedLater };
 /** `documentKey` checks the name. */
 const documentRules: Rules<ConfigDocument<unknown>> = {

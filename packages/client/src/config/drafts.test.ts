@@ -183,7 +183,7 @@ test('rebuilt elements are matched by value, id, key or name, and rejected if th
   );
 });
 
-test('numbers that JavaScript rounds are kept, and never written rounded in another place', () => {
+test('numbers that JavaScript rounds keep their digits, and are never copied in rounded form', () => {
   const text = '{"n":[9007199254740993,9007199254740992,5],"big":1e400,"tiny":0.12345678901234567890}';
   type Numbers = { n: number[]; big: number; tiny: number; copy?: number };
   assert.equal(
@@ -322,7 +322,7 @@ test('schemas may transform values, but a change that does not survive a round t
   rejects('[0,1]', (now: number[]) => [...now, 2], '', enabled);
 });
 
-test('messages say what is wrong and what to do', () => {
+test('error messages state the problem and the remedy', () => {
   const lower: Read = (value) => ({ mail: (value as { mail: string }).mail.toLowerCase() });
   const messageOf = (text: string, change: (current: never) => unknown, read?: Read): string => {
     try {
@@ -412,7 +412,7 @@ function print(value: Model, space = ''): string {
   return `${open}${space}${parts.join(`${space},${space}`)}${parts.length === 0 ? '' : space}${close}`;
 }
 
-/** Prints a node without white space. With `inOneNotation`, also normalizes numbers and strings. */
+/** Prints a node without whitespace. With `inOneNotation`, also normalizes numbers and strings. */
 function minify(node: JsonNode, inOneNotation: boolean): string {
   const inside = (value: JsonNode): string => minify(value, inOneNotation);
   if (node.kind === 'array') return `[${node.items.map(inside).join()}]`;

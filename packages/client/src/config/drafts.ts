@@ -1,5 +1,5 @@
 import { ConclaveError } from '../error.ts';
-import { assemble, enclose, lineIn, type Piece, type Place, pathTo, placeOf } from './json-layout.ts';
+import { assemble, enclose, type ItemText, itemIndentation, type Place, pathTo, rootPlace } from './json-layout.ts';
 import {
   isRepresentable,
   type JsonArray,
@@ -105,7 +105,7 @@ export class Drafts {
     }
     // Keep the text around the value, such as a byte order mark or a trailing newline.
     return (
-      text.slice(0, root.start) + this.#put({ node: root, seen }, after, placeOf(name, root)) + text.slice(root.end)
+      text.slice(0, root.start) + this.#put({ node: root, seen }, after, rootPlace(name, root)) + text.slice(root.end)
     );
   }
 
@@ -115,14 +115,14 @@ export class Drafts {
    */
   verify(documentIndex: number, text: string, reread: unknown): void {
     const { name } = this.#documents[documentIndex] as Document;
-    const found = findMismatch(
+    const mismatch = findMismatch(
       locateJson(text),
       this.#written[documentIndex] as Snapshot,
       this.#snapshots.take(reread),
     );
-    if (found === null) return;
-    const change = `would be ${describeValue(found.reread)} instead of ${describeValue(found.after)}`;
-    throw invalid(name, found.path, `${change}, because the schema reads it differently. ${putHint}`);
+    if (mismatch === null) return;
+    const change = `would be ${describeValue(mismatch.reread)} instead of ${describeValue(mismatch.after)}`;
+    throw invalid(name, mismatch.path, `${change}, because the schema reads it differently. ${putHint}`);
   }
 
   /** Registers the origins of all values in `seen`. */
@@ -175,7 +175,7 @@ export class Drafts {
     );
   }
 
-  /** Writes `after` where `stored` was, or at a new place if that is null. */
+  /** Returns the text for `after`. `stored` is the value that it replaces, or `null` if it is an addition. */
   #put(stored: Pick<Origin, 'node' | 'seen'> | null, after: Snapshot, place: Place): string {
     const from = this.#originOf(after) ?? stored;
     if (from === null) return this.#create(after, place);
@@ -194,9 +194,9 @@ export class Drafts {
 
   #editObject(node: JsonObject, seen: ObjectSnapshot, after: ObjectSnapshot, place: Place): string {
     const { members, source } = node;
-    const line = lineIn(node, place);
+    const line = itemIndentation(node, place);
     const inside = (step: string): Place => ({ style: place.style, outer: place, step, line });
-    const pieces: Piece[] = [];
+    const pieces: ItemText[] = [];
     // With duplicate names, the last member wins.
     const effective = new Map(members.map((member) => [member.name, member]));
     for (const [index, member] of members.entries()) {
@@ -230,14 +230,14 @@ export class Drafts {
       const reason = `the schema shows ${seen.items.length} of ${node.items.length} stored elements`;
       throw invalidAt(place, `cannot be changed, because ${reason}. ${putHint}`);
     }
-    const line = lineIn(node, place);
+    const line = itemIndentation(node, place);
     const stored = node.items.map((item, index): Origin => {
       const element = seen.items[index] as Snapshot;
       return this.#originOf(element) ?? { node: item, seen: element, divergence: this.#trace(item, element) };
     });
     const indices = new Map(stored.map((origin, index) => [origin, index]));
     const origins = this.#match(stored, after.items, place);
-    const pieces = after.items.map((item, index): Piece => {
+    const pieces = after.items.map((item, index): ItemText => {
       const origin = origins[index] ?? null;
       const text = this.#put(origin, item, { style: place.style, outer: place, step: index, line });
       return { text, index: origin === null ? null : (indices.get(origin) ?? null) };
@@ -247,15 +247,15 @@ export class Drafts {
 
   /** Returns the stored element for each element that the callback returned, or `undefined` for a new one. */
   #match(stored: readonly Origin[], items: readonly Snapshot[], place: Place): (Origin | undefined)[] {
-    const found = items.map((item) => this.#originOf(item));
-    const hasKept = found.some((origin) => origin !== undefined);
+    const origins = items.map((item) => this.#originOf(item));
+    const hasKept = origins.some((origin) => origin !== undefined);
     const missing = new Set(stored);
-    for (const origin of found) if (origin !== undefined) missing.delete(origin);
+    for (const origin of origins) if (origin !== undefined) missing.delete(origin);
     const match = (index: number, origin: Origin | undefined): void => {
-      found[index] = origin;
+      origins[index] = origin;
       if (origin !== undefined) missing.delete(origin);
     };
-    const unmatched = (): number[] => [...items.keys()].filter((index) => found[index] === undefined);
+    const unmatched = (): number[] => [...items.keys()].filter((index) => origins[index] === undefined);
 
     // Pair up equal elements in order.
     const remaining = groupBy(missing, ({ seen }) => seen.id);
@@ -291,7 +291,7 @@ export class Drafts {
       if (replaced === undefined || replaced.divergence === hidden || !missing.has(replaced)) continue;
       if (hasFieldsOf(item, replaced.seen)) match(index, replaced);
     }
-    return found;
+    return origins;
   }
 
   /** Writes a value that is not stored yet. */
@@ -393,8 +393,8 @@ function findMismatch(node: JsonNode | undefined, after: Snapshot, reread: Snaps
   if (after.kind === 'array' && reread.kind === 'array' && after.items.length === reread.items.length) {
     const items = node?.kind === 'array' && node.items.length === after.items.length ? node.items : [];
     for (const [index, item] of after.items.entries()) {
-      const found = findMismatch(items[index], item, reread.items[index] as Snapshot, pointer(path, index));
-      if (found !== null) return found;
+      const mismatch = findMismatch(items[index], item, reread.items[index] as Snapshot, pointer(path, index));
+      if (mismatch !== null) return mismatch;
     }
     return null;
   }
@@ -405,8 +405,8 @@ function findMismatch(node: JsonNode | undefined, after: Snapshot, reread: Snaps
     const [field, other] = [after.fields.get(name), reread.fields.get(name)];
     const inside = pointer(path, name);
     if (field === undefined || other === undefined) return { path: inside, after: field, reread: other };
-    const found = findMismatch(members?.get(name), field, other, inside);
-    if (found !== null) return found;
+    const mismatch = findMismatch(members?.get(name), field, other, inside);
+    if (mismatch !== null) return mismatch;
   }
   return null;
 }

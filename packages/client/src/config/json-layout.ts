@@ -23,7 +23,7 @@ export interface Place {
 }
 
 /** The new text of a container's item. `index` is its position in the stored container, or `null` if it is new. */
-export interface Piece {
+export interface ItemText {
   readonly text: string;
   readonly index: number | null;
 }
@@ -33,8 +33,8 @@ export function pathTo({ outer, step }: Place): string {
 }
 
 /** Returns the place of the root value, and detects the document's style. */
-export function placeOf(name: string, root: JsonNode): Place {
-  const lead = leadOf(root);
+export function rootPlace(name: string, root: JsonNode): Place {
+  const lead = leadingWhitespace(root);
   const indentation = lead.lastIndexOf('\n') + 1;
   const [first] = root.kind === 'object' ? root.members : [];
   const colon = first === undefined ? ':' : root.source.slice(first.nameEnd, first.value.start);
@@ -42,17 +42,17 @@ export function placeOf(name: string, root: JsonNode): Place {
   return { style, outer: null, step: '', line: lead.slice(0, indentation) };
 }
 
-/** Returns the white space before the first item if that item starts a line, and '' otherwise. */
-function leadOf(node: JsonNode): string {
+/** Returns the whitespace before the first item if that item starts a line, and '' otherwise. */
+function leadingWhitespace(node: JsonNode): string {
   const [first] = node.kind === 'array' ? node.items : node.kind === 'object' ? node.members : [];
   const lead = first === undefined ? '' : node.source.slice(node.start + 1, first.start);
   return lead.includes('\n') ? lead : '';
 }
 
 /** Returns the line break and indentation of the items in a stored container. */
-export function lineIn(node: JsonArray | JsonObject, { line, style }: Place): string {
+export function itemIndentation(node: JsonArray | JsonObject, { line, style }: Place): string {
   const isEmpty = (node.kind === 'array' ? node.items : node.members).length === 0;
-  return isEmpty && line !== '' ? line + style.unit : leadOf(node);
+  return isEmpty && line !== '' ? line + style.unit : leadingWhitespace(node);
 }
 
 /** Puts new items into brackets, in the style of the document. */
@@ -63,13 +63,11 @@ export function enclose([open, close]: string, items: readonly string[], { line,
   return open + line + unit + items.join(`,${line}${unit}`) + line + close;
 }
 
-/**
- * Puts items into a stored container. White space between items that were next to each other before stays as it was.
- */
+/** Rebuilds a stored container from `pieces`, preserving the whitespace between items that remain adjacent. */
 export function assemble(
   node: JsonArray | JsonObject,
   spans: readonly { readonly start: number; readonly end: number }[],
-  pieces: readonly Piece[],
+  pieces: readonly ItemText[],
   place: Place,
 ): string {
   const { end, kind, source, start } = node;

@@ -20,7 +20,7 @@ export interface JsonArray extends Located {
 
 export interface JsonObject extends Located {
   readonly kind: 'object';
-  /** In the order of the text. A name can occur more than once; `JSON.parse` then takes the last member. */
+  /** In source order. If a name occurs more than once, `JSON.parse` uses the last member. */
   readonly members: readonly JsonMember[];
 }
 
@@ -33,7 +33,7 @@ export interface JsonMember {
 }
 
 /** A container whose closing bracket has not been read yet. */
-type Open =
+type OpenContainer =
   | { readonly kind: 'array'; readonly source: string; readonly start: number; end: number; readonly items: JsonNode[] }
   | {
       readonly kind: 'object';
@@ -50,36 +50,36 @@ type Open =
 export function locateJson(source: string): JsonNode {
   // JSON.parse validates the text, so the scan below can assume that it is well-formed.
   parseJson(source);
-  const root: Open = { kind: 'array', source, start: 0, end: source.length, items: [] };
-  const outer: Open[] = [];
-  let container: Open = root;
+  const root: OpenContainer = { kind: 'array', source, start: 0, end: source.length, items: [] };
+  const outer: OpenContainer[] = [];
+  let container: OpenContainer = root;
   let name: Omit<JsonMember, 'value'> | null = null;
   const add = (value: JsonNode): void => {
     if (container.kind === 'array') container.items.push(value);
     else if (name !== null) container.members.push({ ...name, value });
     name = null;
   };
-  for (let at = 0; at < source.length; ) {
-    const start = at;
-    const first = source[at] as string;
-    if (isBetweenTokens(first)) at++;
+  for (let offset = 0; offset < source.length; ) {
+    const start = offset;
+    const first = source[offset] as string;
+    if (isBetweenTokens(first)) offset++;
     else if (first === ']' || first === '}') {
-      container.end = ++at;
+      container.end = ++offset;
       container = outer.pop() ?? root;
     } else if (first === '[' || first === '{') {
-      const opened: Open =
+      const opened: OpenContainer =
         first === '['
           ? { kind: 'array', source, start, end: start, items: [] }
           : { kind: 'object', source, start, end: start, members: [] };
       add(opened);
       outer.push(container);
       container = opened;
-      at++;
+      offset++;
     } else {
-      at = first === '"' ? endOfString(source, at) : endOfWord(source, at);
+      offset = first === '"' ? endOfString(source, offset) : endOfWord(source, offset);
       if (container.kind === 'object' && name === null) {
-        name = { name: JSON.parse(source.slice(start, at)) as string, start, nameEnd: at };
-      } else add({ kind: 'scalar', source, start, end: at });
+        name = { name: JSON.parse(source.slice(start, offset)) as string, start, nameEnd: offset };
+      } else add({ kind: 'scalar', source, start, end: offset });
     }
   }
   return root.items[0] as JsonNode;
@@ -89,14 +89,14 @@ export function textOf({ end, source, start }: Located): string {
   return source.slice(start, end);
 }
 
-/** The text of a value without white space between its tokens. */
+/** Returns the text of a value without whitespace between its tokens. */
 export function compactText({ end, source, start }: JsonNode): string {
   let text = '';
-  for (let at = start; at < end; ) {
-    const from = at;
-    if (source[at] === '"') at = endOfString(source, at);
-    else at++;
-    if (!' \n\r\t'.includes(source[from] as string)) text += source.slice(from, at);
+  for (let offset = start; offset < end; ) {
+    const from = offset;
+    if (source[offset] === '"') offset = endOfString(source, offset);
+    else offset++;
+    if (!' \n\r\t'.includes(source[from] as string)) text += source.slice(from, offset);
   }
   return text;
 }
@@ -106,16 +106,16 @@ function isBetweenTokens(character: string): boolean {
 }
 
 function endOfString(source: string, start: number): number {
-  let at = start + 1;
-  while (source[at] !== '"') at += source[at] === '\\' ? 2 : 1;
-  return at + 1;
+  let offset = start + 1;
+  while (source[offset] !== '"') offset += source[offset] === '\\' ? 2 : 1;
+  return offset + 1;
 }
 
-/** The end of a number, `true`, `false` or `null`. */
+/** Returns the end offset of a number, `true`, `false` or `null`. */
 function endOfWord(source: string, start: number): number {
-  let at = start + 1;
-  while (at < source.length && !' \n\r\t,]}'.includes(source[at] as string)) at++;
-  return at;
+  let offset = start + 1;
+  while (offset < source.length && !' \n\r\t,]}'.includes(source[offset] as string)) offset++;
+  return offset;
 }
 
 /** Appends a name or an index to a JSON Pointer (RFC 6901). */

@@ -31,7 +31,7 @@ export interface ForeignSnapshot {
   readonly description: string;
 }
 
-/** Nesting levels that `config.update` can edit. Keeps recursion far from the limit of the stack. */
+/** Maximum nesting depth that `config.update` can edit. Prevents a stack overflow. */
 export const maxDepth = 1_000;
 
 /** Takes snapshots that can be compared with each other. */
@@ -71,8 +71,8 @@ export class Snapshots {
   }
 
   #id(key: unknown): number {
-    const known = this.#ids.get(key);
-    if (known !== undefined) return known;
+    const existingId = this.#ids.get(key);
+    if (existingId !== undefined) return existingId;
     const id = this.#ids.size;
     this.#ids.set(key, id);
     return id;
@@ -84,7 +84,7 @@ export function isPlain(value: object): boolean {
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-/** Copies a value so that a callback can modify it. Instances of other classes than those below are shared. */
+/** Copies a value so that a callback can modify it. Class instances other than Date, Map and Set are shared. */
 export function deepCopy(value: unknown, depth = 0): unknown {
   checkDepth(depth);
   if (typeof value !== 'object' || value === null) return value;

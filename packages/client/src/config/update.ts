@@ -31,11 +31,13 @@ export async function updateDocuments<T>(
     const callOptions = { ...options, ...toCallOptions(core.environment, deadline) };
     const gets = specs.map(({ key }): TxnGet => ({ get: key }));
     const { results: entries } = await txn(core, space, { then: gets, else: [] }, callOptions);
-    const read = await Promise.all(specs.map((spec, index) => readDocument(entries[index]?.value ?? null, spec)));
+    const storedDocuments = await Promise.all(
+      specs.map((spec, index) => readDocument(entries[index]?.value ?? null, spec)),
+    );
     const fallbacks = lastValid();
     const drafts = new Drafts(
       specs.map(({ name }, index) => {
-        const document = read[index] as Document;
+        const document = storedDocuments[index] as Document;
         const { text, value } = document.issues === null ? document : (fallbacks[index] as LastValid);
         return { name, text, value };
       }),
@@ -45,7 +47,7 @@ export async function updateDocuments<T>(
     const next = shape.split(returned === undefined ? argument : returned);
     const puts: TxnPut[] = [];
     for (const [index, spec] of specs.entries()) {
-      const stored = read[index] as Document;
+      const stored = storedDocuments[index] as Document;
       const text = drafts.write(index, next[index]);
       if (stored.issues === null && stored.text === text) continue;
       const written = await readDocument(text, spec);

@@ -19,7 +19,7 @@ import {
 import { bounds } from '../bounds.ts';
 import type { Deadline } from '../call.ts';
 import type { Environment } from '../environment.ts';
-import { asConclaveError, ConclaveError, cancelledError, clientClosedError } from '../error.ts';
+import { asConclaveError, ConclaveError, canceledError, clientClosedError } from '../error.ts';
 import { backoffMs } from '../link/endpoints.ts';
 import type { Link, LinkListener } from '../link/link.ts';
 import {
@@ -302,7 +302,7 @@ export class Exchange implements LinkListener {
   #submit<R>(deadline: Deadline, spec: RequestSpec): Promise<Reply<R>> {
     const { label, queue } = spec;
     if (this.#isClosed) return Promise.reject(clientClosedError());
-    if (deadline.signal?.aborted === true) return Promise.reject(cancelledError(deadline.signal, label));
+    if (deadline.signal?.aborted === true) return Promise.reject(canceledError(deadline.signal, label));
     const isUrgent = queue === this.#urgentQueue;
     const overload = isUrgent || spec.retryWhile !== undefined ? null : this.#checkQueueLimits(spec);
     if (overload !== null) return Promise.reject(overload);

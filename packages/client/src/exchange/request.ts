@@ -11,7 +11,7 @@ import {
 } from '@conclave/protocol';
 import { type Deadline, onAbort } from '../call.ts';
 import type { Cancel, Environment } from '../environment.ts';
-import { type ConclaveError, cancelledError, fromBody, timeoutError } from '../error.ts';
+import { type ConclaveError, canceledError, fromBody, timeoutError } from '../error.ts';
 import type { RequestTrace } from './trace.ts';
 
 /** A successful response. Times are monotonic milliseconds. */
@@ -79,7 +79,7 @@ const transientErrors: ReadonlySet<ErrorCode> = new Set([
   'DEADLINE_EXCEEDED',
 ] as const);
 
-/** Errors that are not a recorded result from the log. They say nothing about earlier attempts. */
+/** Errors that a member generates itself, as opposed to results from the log. They cover only the current attempt. */
 const memberErrors: ReadonlySet<ErrorCode> = new Set([
   ...transientErrors,
   'OUTCOME_UNKNOWN',
@@ -123,7 +123,7 @@ export class Request {
     });
     timer.add(this);
     if (signal === undefined) return;
-    this.onSettled(onAbort(signal, () => this.fail(cancelledError(signal, spec.label, this.outcome))));
+    this.onSettled(onAbort(signal, () => this.fail(canceledError(signal, spec.label, this.outcome))));
   }
 
   /** The outcome to report if the request failed now. */
@@ -211,7 +211,7 @@ export class RequestQueue {
   lastError: ConclaveError | null = null;
   /** Resends go first. A new request may be waiting for one of them to free the session's window. */
   #resends = new Set<Request>();
-  readonly #fresh = new Set<Request>();
+  readonly #newRequests = new Set<Request>();
   readonly #canSend: (request: Request) => boolean;
 
   constructor(canSend: (request: Request) => boolean = () => true) {
@@ -219,13 +219,13 @@ export class RequestQueue {
   }
 
   get length(): number {
-    return this.#resends.size + this.#fresh.size;
+    return this.#resends.size + this.#newRequests.size;
   }
 
   /** The next request to send, or `null` if the queue is empty or blocked. */
   get next(): Request | null {
     for (const request of this.#resends) return this.#canSend(request) ? request : null;
-    for (const request of this.#fresh) return this.#canSend(request) ? request : null;
+    for (const request of this.#newRequests) return this.#canSend(request) ? request : null;
     return null;
   }
 
@@ -234,7 +234,7 @@ export class RequestQueue {
   }
 
   add(request: Request): void {
-    (request.isResend ? this.#resends : this.#fresh).add(request);
+    (request.isResend ? this.#resends : this.#newRequests).add(request);
     this.bytes += request.spec.bytes;
   }
 
@@ -244,11 +244,11 @@ export class RequestQueue {
   }
 
   remove(request: Request): void {
-    if (this.#resends.delete(request) || this.#fresh.delete(request)) this.bytes -= request.spec.bytes;
+    if (this.#resends.delete(request) || this.#newRequests.delete(request)) this.bytes -= request.spec.bytes;
   }
 
   toArray(): readonly Request[] {
-    return [...this.#resends, ...this.#fresh];
+    return [...this.#resends, ...this.#newRequests];
   }
 }
 

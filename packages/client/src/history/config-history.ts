@@ -50,17 +50,17 @@ export async function configDiff(client: Client, name: string, options: ConfigDi
   checkOptions(options, diffRules);
   const { from, to, ...call } = options;
   const key = documentKey(name);
-  const at = async (revision: Revision | undefined): Promise<Entry | null> => {
+  const readAt = async (revision: Revision | undefined): Promise<Entry | null> => {
     if (revision === 0) return null;
     return client.get(key, revision === undefined ? call : { ...call, revision });
   };
-  const after = await at(to);
+  const after = await readAt(to);
   if (after === null && from === undefined)
     throw new ConclaveError('NOT_FOUND', `config ${name}: there is no document`);
-  const before = await at(from ?? (after?.modRevision ?? 1) - 1);
+  const before = await readAt(from ?? (after?.modRevision ?? 1) - 1);
   if (after === null && before === null) throw new ConclaveError('NOT_FOUND', `config ${name}: there was no document`);
-  const found = differences(toComparableText(before), toComparableText(after));
-  return { from: before?.modRevision ?? null, to: after?.modRevision ?? null, differences: found };
+  const changes = differences(toComparableText(before), toComparableText(after));
+  return { from: before?.modRevision ?? null, to: after?.modRevision ?? null, differences: changes };
 }
 
 /** Values that are not valid UTF-8 are compared as `data:` URLs (RFC 2397). */

@@ -16,7 +16,7 @@ export type Json = null | boolean | number | string | readonly Json[] | { readon
  * where `''` is the whole document.
  *
  * `value` and `previous` are parsed, so long numbers are rounded. `valueText` and `previousText` are the exact stored
- * JSON without white space.
+ * JSON without whitespace.
  */
 export type Difference =
   | { readonly op: 'add'; readonly path: string; readonly value: Json; readonly valueText: string }
@@ -32,7 +32,7 @@ export type Difference =
 
 const jsonText: Rule = orNull({ expected: 'the text of a document', accepts: (value) => typeof value === 'string' });
 
-/** Nesting levels that are compared one by one. A difference below them is reported for the value at this level. */
+/** Maximum depth of the comparison. A deeper change is reported as a replacement of the value at this depth. */
 const maxDepth = 100;
 
 /**
@@ -42,12 +42,12 @@ const maxDepth = 100;
 export function differences(before: string | null, after: string | null): Difference[] {
   check('before', before, jsonText);
   check('after', after, jsonText);
-  const found: Difference[] = [];
-  if (before !== after) compare(contentOf(before), contentOf(after), '', 0, found);
-  return found;
+  const changes: Difference[] = [];
+  if (before !== after) compare(contentOf(before), contentOf(after), '', 0, changes);
+  return changes;
 }
 
-/** A JSON value, a text that is not JSON, or nothing. */
+/** A JSON value, a string that is not valid JSON, or `undefined` for a missing value. */
 type Content = JsonNode | string | undefined;
 
 function contentOf(text: string | null): Content {
@@ -59,24 +59,25 @@ function contentOf(text: string | null): Content {
   }
 }
 
-function compare(before: Content, after: Content, path: string, depth: number, found: Difference[]): void {
+function compare(before: Content, after: Content, path: string, depth: number, changes: Difference[]): void {
   if (before === undefined) {
-    if (after !== undefined) found.push({ op: 'add', path, ...newValue(after) });
+    if (after !== undefined) changes.push({ op: 'add', path, ...newValue(after) });
     return;
   }
   if (after === undefined) {
-    found.push({ op: 'remove', path, ...oldValue(before) });
+    changes.push({ op: 'remove', path, ...oldValue(before) });
     return;
   }
   if (typeof before === 'object' && typeof after === 'object') {
     if (before.kind === 'scalar' && after.kind === 'scalar' && isEqual(textOf(before), textOf(after))) return;
     if (depth < maxDepth) {
       if (before.kind === 'array' && after.kind === 'array')
-        return compareItems(before.items, after.items, path, depth, found);
-      if (before.kind === 'object' && after.kind === 'object') return compareFields(before, after, path, depth, found);
+        return compareItems(before.items, after.items, path, depth, changes);
+      if (before.kind === 'object' && after.kind === 'object')
+        return compareFields(before, after, path, depth, changes);
     } else if (compactText(before) === compactText(after)) return;
   }
-  found.push({ op: 'replace', path, ...oldValue(before), ...newValue(after) });
+  changes.push({ op: 'replace', path, ...oldValue(before), ...newValue(after) });
 }
 
 function compareItems(
@@ -84,27 +85,33 @@ function compareItems(
   after: readonly JsonNode[],
   path: string,
   depth: number,
-  found: Difference[],
+  changes: Difference[],
 ): void {
-  const kept = Math.min(before.length, after.length);
-  for (let i = 0; i < kept; i++) compare(before[i], after[i], pointer(path, i), depth + 1, found);
-  // From the end, so that the indices of the remaining elements do not change.
-  for (let i = before.length - 1; i >= kept; i--) compare(before[i], undefined, pointer(path, i), depth + 1, found);
-  for (let i = kept; i < after.length; i++) compare(undefined, after[i], pointer(path, i), depth + 1, found);
+  const commonLength = Math.min(before.length, after.length);
+  for (let i = 0; i < commonLength; i++) compare(before[i], after[i], pointer(path, i), depth + 1, changes);
+  // Remove from the end, so that the indices of the remaining elements do not change.
+  for (let i = before.length - 1; i >= commonLength; i--)
+    compare(before[i], undefined, pointer(path, i), depth + 1, changes);
+  for (let i = commonLength; i < after.length; i++) compare(undefined, after[i], pointer(path, i), depth + 1, changes);
 }
 
-function compareFields(before: JsonObject, after: JsonObject, path: string, depth: number, found: Difference[]): void {
-  // If a name occurs more than once, the last field counts, as for JSON.parse.
-  const [old, now] = [before, after].map(({ members }) => new Map(members.map(({ name, value }) => [name, value]))) as [
-    Map<string, JsonNode>,
-    Map<string, JsonNode>,
-  ];
-  for (const name of new Set([...old.keys(), ...now.keys()])) {
-    compare(old.get(name), now.get(name), pointer(path, name), depth + 1, found);
+function compareFields(
+  before: JsonObject,
+  after: JsonObject,
+  path: string,
+  depth: number,
+  changes: Difference[],
+): void {
+  // With duplicate names, the last field wins, as in JSON.parse.
+  const [beforeFields, afterFields] = [before, after].map(
+    ({ members }) => new Map(members.map(({ name, value }) => [name, value])),
+  ) as [Map<string, JsonNode>, Map<string, JsonNode>];
+  for (const name of new Set([...beforeFields.keys(), ...afterFields.keys()])) {
+    compare(beforeFields.get(name), afterFields.get(name), pointer(path, name), depth + 1, changes);
   }
 }
 
-/** Compares the texts of two scalars: numbers to the last digit, strings without regard to how they are escaped. */
+/** Compares two JSON scalars by exact value, ignoring number notation and string escapes. */
 function isEqual(before: string, after: string): boolean {
   if (before === after) return true;
   const [first, second] = [before[0], after[0]];

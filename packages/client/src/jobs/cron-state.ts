@@ -98,9 +98,12 @@ export async function resetCron(client: Client, name: string, options: CallOptio
     const entry = await client.get(key, options);
     if (entry === null) return false;
     const { last, running } = parseState(entry);
-    const at = now(client);
-    if (last <= at) return false;
-    const state: CronState = { last: at, running: running !== null && running.firing <= at ? running : null };
+    const currentTime = now(client);
+    if (last <= currentTime) return false;
+    const state: CronState = {
+      last: currentTime,
+      running: running !== null && running.firing <= currentTime ? running : null,
+    };
     const { ok } = await client.put(key, JSON.stringify(state), { ...options, ifRevision: entry.modRevision });
     if (ok) return true;
   }

@@ -222,9 +222,9 @@ class CronInstance implements CronHandle {
     try {
       let state = await this.#loadState(lock);
       while (!this.#isStopping && !lock.signal.aborted) {
-        const at = now(this.#client);
-        const due = this.#findDue(state, at);
-        if (this.#isAhead(state, at)) {
+        const currentTime = now(this.#client);
+        const due = this.#findDue(state, currentTime);
+        if (this.#isAhead(state, currentTime)) {
           await this.#sleep(retryMs, lock.signal);
           state = await this.#loadState(lock);
         } else if (due === null) await this.#sleepUntil(this.#schedule.next(state.last), lock.signal);
@@ -250,12 +250,12 @@ class CronInstance implements CronHandle {
   }
 
   /** Whether an instance with a fast clock has marked future firings as handled. Reports the problem once. */
-  #isAhead({ last }: CronState, at: Date): boolean {
-    const isAhead = last.getTime() - at.getTime() > maxAheadMs;
+  #isAhead({ last }: CronState, currentTime: Date): boolean {
+    const isAhead = last.getTime() - currentTime.getTime() > maxAheadMs;
     if (isAhead && !this.#hasReportedAhead) {
       const message =
         `cron ${this.name}: paused until ${last.toISOString()} by an instance whose clock was ahead ` +
-        `(it is now ${at.toISOString()}). Fix that clock, then call resetCron()`;
+        `(it is now ${currentTime.toISOString()}). Fix that clock, then call resetCron()`;
       this.#handleError(new ConclaveError('UNAVAILABLE', message));
     }
     this.#hasReportedAhead = isAhead;
@@ -263,20 +263,20 @@ class CronInstance implements CronHandle {
   }
 
   /** Returns the next due firing, and whether to run it or skip ahead to it. */
-  #findDue({ last, running }: CronState, at: Date): { readonly firing: Date; readonly runs: boolean } | null {
+  #findDue({ last, running }: CronState, currentTime: Date): { readonly firing: Date; readonly runs: boolean } | null {
     // The instance that started this run lost its lock before it recorded an outcome.
     if (running !== null && running.firing > last) return { firing: running.firing, runs: true };
     const { catchUp = 'none', graceMs = defaultGraceMs } = this.#options;
-    const firing = catchUp === 'all' ? this.#schedule.next(last) : this.#schedule.latest(at);
-    if (firing === null || firing > at || firing <= last) return null;
-    return { firing, runs: catchUp !== 'none' || at.getTime() - firing.getTime() <= graceMs };
+    const firing = catchUp === 'all' ? this.#schedule.next(last) : this.#schedule.latest(currentTime);
+    if (firing === null || firing > currentTime || firing <= last) return null;
+    return { firing, runs: catchUp !== 'none' || currentTime.getTime() - firing.getTime() <= graceMs };
   }
 
   async #execute(lock: Lock, state: CronState, firing: Date): Promise<void> {
     const { by, keep, maxAttempts = defaultMaxAttempts, onRun, signal } = this.#options;
-    const before = state.running;
-    if (before !== null && before.attempt >= maxAttempts) {
-      const run: CronRun = { ...abandonedOutcome(before, now(this.#client)), firing };
+    const interrupted = state.running;
+    if (interrupted !== null && interrupted.attempt >= maxAttempts) {
+      const run: CronRun = { ...abandonedOutcome(interrupted, now(this.#client)), firing };
       const { ok } = await this.#client.txn({ if: [lock.guard()], then: outcomeSteps(this.#path, run) });
       if (ok) this.#callListener(() => onRun?.(run, null), 'onRun');
       return;
@@ -284,7 +284,7 @@ class CronInstance implements CronHandle {
     const start = {
       by: instanceName(lock, by),
       fence: lock.fence,
-      attempt: (before?.attempt ?? 0) + 1,
+      attempt: (interrupted?.attempt ?? 0) + 1,
       startedAt: now(this.#client),
     };
     const { cause, outcome } = await executeRun(this.#client, {
@@ -311,7 +311,7 @@ class CronInstance implements CronHandle {
     const { environment } = getCore(this.#client);
     const deadline = { atMs: environment.clock.nowMs() + durationMs, signal };
     const stopped = new Condition(environment, 'sleep', this.#stopping.signal);
-    // The wait ends with a rejection in all three cases, and none of them is an error here.
+    // The wait rejects on timeout, stop and abort. None of these is an error here.
     await stopped.until(() => this.#isStopping, deadline).catch(() => {});
   }
 }

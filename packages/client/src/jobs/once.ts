@@ -87,17 +87,17 @@ export async function once<T>(
     const entry = await client.get(key);
     const outcome = entry === null ? null : parseOutcome(entry);
     if (outcome !== null) return { ...outcome, ran: false, cause: null };
-    const before: RunStart | null = entry === null ? null : parseRunStart(entry, parseFields(entry));
-    if (before !== null && before.attempt >= maxAttempts) {
-      const lost = abandonedOutcome(before, now(client));
-      const { ok } = await client.txn({ if: [lock.guard()], then: [{ put: key, value: json(lost) }] });
+    const interrupted: RunStart | null = entry === null ? null : parseRunStart(entry, parseFields(entry));
+    if (interrupted !== null && interrupted.attempt >= maxAttempts) {
+      const abandoned = abandonedOutcome(interrupted, now(client));
+      const { ok } = await client.txn({ if: [lock.guard()], then: [{ put: key, value: serializeOutcome(abandoned) }] });
       if (!ok) throw new ConclaveError('LOCK_LOST', `once ${name}: the job's lock was lost`);
-      return { ...lost, ran: false, cause: null };
+      return { ...abandoned, ran: false, cause: null };
     }
     const start = {
       by: instanceName(lock, by),
       fence: lock.fence,
-      attempt: (before?.attempt ?? 0) + 1,
+      attempt: (interrupted?.attempt ?? 0) + 1,
       startedAt: now(client),
     };
     const ended = await executeRun(client, {
@@ -107,12 +107,13 @@ export async function once<T>(
       start,
       signal,
       begin: () => [{ put: key, value: JSON.stringify({ state: 'running', ...start }) }],
-      end: (result) => [{ put: key, value: json(result) }],
+      end: (result) => [{ put: key, value: serializeOutcome(result) }],
       run,
     }).catch(async (error: unknown) => {
       // JobNotStartedError does not count as an attempt, so restore the previous record.
-      const then = entry === null ? { delete: key } : { put: key, value: entry.value };
-      if (error instanceof JobNotStartedError) await client.txn({ if: [lock.guard()], then: [then] }).catch(() => {});
+      const restore = entry === null ? { delete: key } : { put: key, value: entry.value };
+      if (error instanceof JobNotStartedError)
+        await client.txn({ if: [lock.guard()], then: [restore] }).catch(() => {});
       throw error;
     });
     return { ...ended.outcome, ran: true, cause: ended.cause };
@@ -153,6 +154,6 @@ function recordKey(name: string): string {
   return `jobs/once/${escapeName(name)}`;
 }
 
-function json(outcome: JobOutcome): string {
+function serializeOutcome(outcome: JobOutcome): string {
   return JSON.stringify(outcomeJson(outcome));
 }

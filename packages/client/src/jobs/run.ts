@@ -3,7 +3,7 @@ import { check, checkSize, shortText } from '../argument.ts';
 import { onAbort } from '../call.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
-import { ConclaveError, cancelledError } from '../error.ts';
+import { ConclaveError, canceledError } from '../error.ts';
 import type { Entry } from '../keys/entry.ts';
 import type { TxnStep } from '../keys/txn.ts';
 import type { Lock } from '../lock/handle.ts';
@@ -99,7 +99,7 @@ export async function executeRun(client: Client, plan: RunPlan): Promise<{ outco
     ended = { state: 'done', result: toRecordedResult(await plan.run(context)) };
   } catch (error) {
     if (error instanceof JobNotStartedError) throw error;
-    if (signal?.aborted === true) throw cancelledError(signal, label);
+    if (signal?.aborted === true) throw canceledError(signal, label);
     cause = error;
     ended = { state: 'failed', error: describeError(error) };
   } finally {

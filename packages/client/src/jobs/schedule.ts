@@ -6,11 +6,11 @@ export interface Schedule {
   /** Returns the first firing after the given time, or `null` if there is none. */
   next(after: Date): Date | null;
   /** Returns the last firing at or before the given time, or `null` if there is none. */
-  latest(at: Date): Date | null;
+  latest(time: Date): Date | null;
 }
 
 /** Upper bound on the gap between two firings. Leap days can be eight years apart. */
-const longestPauseMs = 9 * 366 * 86_400_000;
+const maxGapMs = 9 * 366 * 86_400_000;
 const resolutionMs = 1_000;
 
 /** Parses a cron expression with five fields, or six with leading seconds. */
@@ -21,7 +21,7 @@ export function parseSchedule(expression: string, timezone: string): Schedule {
     cron.nextRun(new Date(0));
     return {
       next: (after) => cron.nextRun(after),
-      latest: (at) => findLatest((after) => cron.nextRun(after), at.getTime()),
+      latest: (time) => findLatest((after) => cron.nextRun(after), time.getTime()),
     };
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
@@ -31,19 +31,19 @@ export function parseSchedule(expression: string, timezone: string): Schedule {
 
 /** Searches with `next` only, because `previousRuns` in croner 11.0.0 is inconsistent across the hours of a day. */
 function findLatest(next: (after: Date) => Date | null, atMs: number): Date | null {
-  const upTo = (fromMs: number): Date | null => {
-    const found = next(new Date(fromMs));
-    return found === null || found.getTime() > atMs ? null : found;
+  const nextDue = (fromMs: number): Date | null => {
+    const firing = next(new Date(fromMs));
+    return firing === null || firing.getTime() > atMs ? null : firing;
   };
-  let backMs = resolutionMs;
-  let found = upTo(atMs - backMs);
-  while (found === null && backMs < longestPauseMs) found = upTo(atMs - (backMs *= 2));
-  if (found === null) return null;
+  let lookbackMs = resolutionMs;
+  let dueFiring = nextDue(atMs - lookbackMs);
+  while (dueFiring === null && lookbackMs < maxGapMs) dueFiring = nextDue(atMs - (lookbackMs *= 2));
+  if (dueFiring === null) return null;
   // More firings may follow the one found. Bisect to find the last.
-  let [low, high] = [found.getTime(), atMs];
+  let [low, high] = [dueFiring.getTime(), atMs];
   while (high - low >= resolutionMs) {
     const middleMs = Math.floor((low + high) / 2);
-    const later = upTo(middleMs);
+    const later = nextDue(middleMs);
     if (later === null) high = middleMs;
     else low = later.getTime();
   }

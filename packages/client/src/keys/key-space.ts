@@ -25,7 +25,7 @@ export class KeySpace {
     this.#prefix = prefix;
   }
 
-  /** Keys that begin with 0x00 belong to Conclave. A namespace has none. */
+  /** Whether this key space includes Conclave's reserved keys, which start with 0x00. A namespace does not. */
   get hasReservedKeys(): boolean {
     return this.#prefix.length === 0;
   }
@@ -106,7 +106,7 @@ export class KeySpace {
 /** The valid combinations of properties in a selector object, sorted and joined. */
 const selectorShapes: ReadonlySet<string> = new Set(['all', 'from', 'from,to', 'key', 'prefix']);
 
-/** Counts properties that are `undefined`, because ignoring one would select more keys than intended. */
+/** Validates a selector's shape. An `undefined` property counts as present, or it would silently widen the range. */
 function checkFields(selector: Exclude<Selector, Key>): void {
   const isObject = typeof selector === 'object' && selector !== null && !Array.isArray(selector);
   if (isObject && selectorShapes.has(Object.keys(selector).toSorted().join())) return;
@@ -120,7 +120,7 @@ function isKey(selector: Selector): selector is Key {
   return typeof selector === 'string' || isBytes(selector);
 }
 
-/** Returns the first key after all that begin with `prefix`, or an empty key if the range goes to the last key. */
+/** Returns the exclusive end of a prefix range, or an empty key if the range has no upper bound. */
 function endOfPrefix(prefix: Uint8Array): Uint8Array {
   let length = prefix.length;
   while (length > 0 && prefix[length - 1] === 0xff) length--;

@@ -4,7 +4,7 @@ import { Harness } from '../../testing/harness.ts';
 import type { CompareFailed, Entry, KeyEntry, PutDone } from '../index.ts';
 import { KeySpace } from './key-space.ts';
 
-/** Is `true` only when the two types are the same. */
+/** Evaluates to `true` only if the two types are the same. */
 type Same<A, B> = [A] extends [B] ? ([B] extends [A] ? true : false) : false;
 
 test('a large range is listed at one revision, in both directions, awaited or iterated', async (context) => {

@@ -119,7 +119,7 @@ export function list(core: ClientCore, space: KeySpace, selector: Selector, opti
   const consumed = { byIterator: false };
   const first = firstPage(core, space, selector, options);
   // By the time the first page arrives, `for await` has requested its iterator and takes over the paging.
-  const whole = (async (): Promise<List> => {
+  const fullList = (async (): Promise<List> => {
     const { page, pages } = await first;
     const { count, revision } = page.result;
     const entries = page.result.entries.map((entry) => toEntry(entry, space));
@@ -139,11 +139,11 @@ export function list(core: ClientCore, space: KeySpace, selector: Selector, opti
       pages.resetDeadline();
     }
   };
-  return Object.assign(whole, {
+  return Object.assign(fullList, {
     [Symbol.asyncIterator]: (): AsyncIterator<Entry> => {
       consumed.byIterator = true;
       // The iterator reports errors instead.
-      whole.catch(() => {});
+      fullList.catch(() => {});
       return iterate();
     },
   });

@@ -83,7 +83,7 @@ export type TxnStepResult<S> = S extends TxnGet
         : never;
 
 export type TxnResults<Steps extends readonly TxnStep[]> = {
-  readonly [At in keyof Steps]: TxnStepResult<Steps[At]>;
+  readonly [Index in keyof Steps]: TxnStepResult<Steps[Index]>;
 };
 
 /** The conditions and steps of a transaction. */

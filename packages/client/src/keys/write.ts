@@ -52,7 +52,7 @@ export interface CompareFailed {
 export interface DeleteOptions extends WriteOptions {
   /** Deletes only if the key's `modRevision` equals this value. Requires a single key. */
   readonly ifRevision?: Revision;
-  /** Returns the deleted entries, of which there may be up to 1,000. Default: `false`. */
+  /** Returns the deleted entries. Limited to deletions of up to 1,000 keys. Default: `false`. */
   readonly previous?: boolean;
 }
 
@@ -113,10 +113,18 @@ async function putIf(
   const readCurrent = rangeOperation({ key: operation.key, end: null });
   const txn = { type: 'txn', compares: [compare], then: [operation], else: [readCurrent] } as const;
   const { results, revision, succeeded } = await core.mutate(label, txn, options, writingSession(core, options));
-  const [only] = results;
+  const [stepResult] = results;
   if (succeeded)
-    return { ok: true, revision, previous: toEntryOrNull(only?.type === 'put' ? only.previous : null, space) };
-  return { ok: false, revision, current: toEntryOrNull(only?.type === 'range' ? only.entries[0] : null, space) };
+    return {
+      ok: true,
+      revision,
+      previous: toEntryOrNull(stepResult?.type === 'put' ? stepResult.previous : null, space),
+    };
+  return {
+    ok: false,
+    revision,
+    current: toEntryOrNull(stepResult?.type === 'range' ? stepResult.entries[0] : null, space),
+  };
 }
 
 export async function deleteKeys(
@@ -144,11 +152,15 @@ export async function deleteKeys(
   const compare = { target: 'mod', key: range.key, relation: '=', operand: ifRevision } as const;
   const txn = { type: 'txn', compares: [compare], then: [operation], else: [rangeOperation(range)] } as const;
   const { results, revision, succeeded } = await core.mutate('delete', txn, options);
-  const [only] = results;
-  if (succeeded && only?.type === 'delete') {
-    return { ok: true, revision, deleted: only.deleted, previous: toEntries(only.previous, space) };
+  const [stepResult] = results;
+  if (succeeded && stepResult?.type === 'delete') {
+    return { ok: true, revision, deleted: stepResult.deleted, previous: toEntries(stepResult.previous, space) };
   }
-  return { ok: false, revision, current: toEntryOrNull(only?.type === 'range' ? only.entries[0] : null, space) };
+  return {
+    ok: false,
+    revision,
+    current: toEntryOrNull(stepResult?.type === 'range' ? stepResult.entries[0] : null, space),
+  };
 }
 
 function toEntries(keyValues: readonly KeyValue[], space: KeySpace): Entry[] {

@@ -136,7 +136,7 @@ export class Connection {
 /** Size of the array header that starts a frame. */
 const frameHeaderBytes = 3;
 
-/** Batches the messages of one event loop turn into frames. One frame of 16 messages costs a fifth of 16 frames. */
+/** Batches the messages of one event loop turn into frames. Sending 16 messages in one frame is five times cheaper. */
 class FrameWriter {
   readonly #send: (frame: Uint8Array) => void;
   readonly #timers: Timers;

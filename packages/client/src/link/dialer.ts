@@ -70,7 +70,7 @@ export class Dialer {
   opened(connection: Connection): void {
     this.#pending = this.#pending.filter((attempt) => attempt.connection !== connection);
     if (this.#handshaking !== null) return connection.close();
-    // An address that has never worked may lead to another cluster, so it must not cancel attempts at one that has.
+    // An untested address may lead to another cluster, so it must not cancel attempts at addresses that have worked.
     const isProven = this.#endpoints.hasWorked(connection.url);
     this.#cancelAttempts(this.#pending.filter((other) => isProven || !this.#endpoints.hasWorked(other.connection.url)));
     this.#handshaking = connection;
@@ -106,13 +106,11 @@ export class Dialer {
     }
   }
 
-  /**
-   * The timeout grows, because a member that accepts the socket is alive and may just be busy with many new clients.
-   */
+  /** Starts the welcome timer. It doubles after each timeout, because the member may just be busy with new clients. */
   #awaitWelcome(connection: Connection): void {
     const { timers } = this.#environment;
-    const wantedMs = this.#options.welcomeTimeoutMs() * 2 ** Math.min(this.#lateWelcomes, 16);
-    const welcomeTimeoutMs = Math.min(wantedMs, bounds.maxWelcomeMs);
+    const scaledMs = this.#options.welcomeTimeoutMs() * 2 ** Math.min(this.#lateWelcomes, 16);
+    const welcomeTimeoutMs = Math.min(scaledMs, bounds.maxWelcomeMs);
     this.#cancelTimer();
     this.#timer = timers.after(welcomeTimeoutMs, () => {
       // After a process pause, the welcome may be waiting in the socket. Let it be read first.
@@ -161,10 +159,10 @@ export class Dialer {
    * member. Other addresses do not, since extra attempts from many new clients would slow a busy cluster further.
    */
   #isBusy(url: string, nowMs: number, isFull: boolean): boolean {
-    const [first, ...more] = this.#pending.filter(({ connection }) => connection.url === url);
+    const [first, ...others] = this.#pending.filter(({ connection }) => connection.url === url);
     if (first === undefined) return false;
     const isSilent = nowMs - first.startedMs >= bounds.silentAttemptMs;
-    return isFull || more.length > 0 || !isSilent || !this.#endpoints.hasWorked(url);
+    return isFull || others.length > 0 || !isSilent || !this.#endpoints.hasWorked(url);
   }
 
   #makeRoom(nowMs: number): void {

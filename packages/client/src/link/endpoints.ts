@@ -34,10 +34,10 @@ export interface NextAddress {
 }
 
 /**
- * Decides which address to try next. The address of a connection that broke comes first, because only it is known to
- * work from here: behind a tunnel or a load balancer, the addresses that members advertise may be blocked. All others
- * follow in an order that is random for each client, so that the clients of a dead member spread over the other
- * members.
+ * Decides which address to try next.
+ *
+ * After a connection breaks, its address is retried first, because the others may be unreachable from behind a tunnel
+ * or load balancer. The rest follow in random order, so that the clients of a dead member spread out.
  */
 export class Endpoints {
   readonly #configured: readonly string[];
@@ -63,17 +63,16 @@ export class Endpoints {
   /** Replaces the advertised addresses. The configured ones stay. */
   learn(members: readonly MemberAddress[]): void {
     const advertised = new Set(members.map(({ clientUrl }) => clientUrl));
-    const wanted = new Set([...advertised, ...this.#configured]);
-    const kept = this.#addresses.filter(({ url }) => wanted.delete(url));
-    for (const address of kept) address.isAdvertised = advertised.has(address.url);
-    const added = shuffle([...wanted], this.#random).map((url) => createAddress(url, true));
-    this.#addresses = [...kept, ...added];
+    const newUrls = new Set([...advertised, ...this.#configured]);
+    const retained = this.#addresses.filter(({ url }) => newUrls.delete(url));
+    for (const address of retained) address.isAdvertised = advertised.has(address.url);
+    const added = shuffle([...newUrls], this.#random).map((url) => createAddress(url, true));
+    this.#addresses = [...retained, ...added];
   }
 
   /**
-   * Returns the best address that is not busy, or `null` if all are. Every address has its turn before one is tried
-   * again. Doubtful addresses take turns with the others, so that many of them do not delay the next attempt at one
-   * that has worked.
+   * Returns the best address that is not busy, or `null` if all are busy. Each address is tried once per round.
+   * Doubtful addresses alternate with the rest, so that they cannot crowd out an address that has worked.
    */
   next(nowMs: number, isBusy: (url: string) => boolean): NextAddress | null {
     const free = this.#addresses.filter(({ url }) => !isBusy(url));
@@ -81,8 +80,8 @@ export class Endpoints {
     if (soonest === undefined) return null;
     const ready = free.filter(({ notBeforeMs }) => notBeforeMs <= nowMs);
     if (ready.length === 0) return this.#candidate(soonest, soonest.notBeforeMs - nowMs);
-    const others = this.#wasDoubtful ? ready.filter((address) => !this.#isDoubtful(address)) : [];
-    const eligible = others.length > 0 ? others : ready;
+    const promising = this.#wasDoubtful ? ready.filter((address) => !this.#isDoubtful(address)) : [];
+    const eligible = promising.length > 0 ? promising : ready;
     if (eligible.every(({ isTried }) => isTried)) for (const address of eligible) address.isTried = false;
     const [best] = eligible.filter(({ isTried }) => !isTried).toSorted((a, b) => this.#rank(a) - this.#rank(b));
     return this.#candidate(best ?? soonest, 0);
@@ -118,11 +117,11 @@ export class Endpoints {
     address.notBeforeMs = nowMs + Math.min(failure.retryAfterMs, bounds.backoffCapMs);
   }
 
-  /** Starts a new round after the loss of a connection that a member had welcomed. */
+  /** Starts a new round after an established connection is lost. */
   lost(url: string, nowMs: number, end: ConnectionEnd, lastedMs: number): void {
     for (const address of this.#addresses) address.isTried = false;
     this.#shortConnections = lastedMs < bounds.stableConnectionMs ? this.#shortConnections + 1 : 0;
-    // A member that accepts connections and soon drops them must not keep its clients from the others.
+    // Stop preferring a member that keeps accepting connections and then dropping them.
     const shouldRetryFirst = end.kind === 'broken' && !this.isFlapping;
     this.#preferred = shouldRetryFirst ? url : null;
     if (!shouldRetryFirst) this.failed(url, nowMs, end);
@@ -161,7 +160,8 @@ export class Endpoints {
   }
 
   /**
-   * Generalizes from one failure. Otherwise a client behind a tunnel would wait for each advertised address in turn.
+   * Whether to assume that all advertised addresses are unreachable, because one has failed and none has worked.
+   * Otherwise a client behind a tunnel would wait for each of them in turn.
    */
   get #areAdvertisedUnreachable(): boolean {
     const advertised = this.#addresses.filter(({ isAdvertised }) => isAdvertised);

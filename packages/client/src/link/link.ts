@@ -153,7 +153,7 @@ export class Link {
         this.#options.beforeFrame();
       },
       welcomed: (welcome, helloSentMs) => this.#welcomed(connection, welcome, helloSentMs),
-      message: (message) => this.#message(message),
+      message: (message) => this.#handleMessage(message),
       ended: (end) => this.#ended(connection, end),
     });
     return connection;
@@ -179,7 +179,7 @@ export class Link {
     this.#options.stateChanged('ready', null);
   }
 
-  #message(message: MemberMessage): void {
+  #handleMessage(message: MemberMessage): void {
     if (message.type === 'membersChanged') return this.#endpoints.learn(message.members);
     for (const listener of this.#listeners) if (listener.handleMessage?.(message) === true) return;
   }

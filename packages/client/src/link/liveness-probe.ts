@@ -9,7 +9,7 @@ const probeId = 0xffff_ffff;
 export interface ProbeTiming {
   /** Returns the time until the next check. */
   readonly checkEveryMs: () => number;
-  /** How long the member may be silent now, or `null` if nothing depends on it. */
+  /** Returns how long the member may stay silent, or `null` if the client is not waiting for anything. */
   readonly silenceMs: () => number | null;
 }
 

@@ -21,15 +21,14 @@ export type HoldEvents = {
   readonly contended: readonly [];
 };
 
-/** A message about a lock request that the member sends on its own initiative. */
+/** An unsolicited message from the member about a lock request. */
 export type LockPush = Extract<MemberMessage, { type: 'granted' | 'contended' | 'revoked' }>;
 
 /**
  * A granted lock request: one lock, or several under the same fence.
  *
  * A hold has its own deadline in addition to the session's, because an operator can revoke it while the session lives
- * on. The next grant then waits for one TTL. So if a request sent at time t confirms the hold, it is safe until t +
- * TTL.
+ * on. The next grant then waits for one TTL, so the hold is safe for one TTL after a confirming request was sent.
  */
 export class Hold {
   readonly session: SessionIdentity;
@@ -145,8 +144,8 @@ export class Hold {
 }
 
 /**
- * Checks the guards in a read-only transaction, which needs no log entry. Returns when the query was sent if all of
- * them hold, and `null` otherwise.
+ * Checks the guards in a read-only transaction, which needs no log entry. Returns the send time of the query if all
+ * guards pass, and `null` otherwise.
  */
 export async function verifyGuards(
   exchange: Exchange,

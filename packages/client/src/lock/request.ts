@@ -30,8 +30,8 @@ type Status = { readonly sentMs: number } & (
 /** Time limit for one attempt to confirm a grant. The session is checked between attempts. */
 const confirmTimeoutMs = 5_000;
 
-/** A hold whose confirmation is younger than this share of the TTL has time for two more keepalives. */
-const freshShare = 1 / 3;
+/** A hold that was confirmed within this fraction of the TTL has time for two more keepalives. */
+const freshTtlFraction = 1 / 3;
 
 /**
  * Receives the pushes for one lock request. It is registered before the request is sent, because a push can arrive in
@@ -64,9 +64,7 @@ export class GrantWaiter {
     this.#changed.notify();
   }
 
-  /**
-   * Waits until the request leaves the queue. Ignores pushed grants up to `heldFence`, which an upgrade already has.
-   */
+  /** Waits until the request leaves the queue. An upgrade passes `heldFence` to ignore the grant it already has. */
   async waitForGrant(status: Status, poll: () => Promise<Status>, heldFence: Fence = 0): Promise<Status> {
     while (status.state === 'queued') {
       await this.#changed.until(() => this.#pushedFence > heldFence || this.#mustPoll, this.#deadline);
@@ -113,7 +111,7 @@ export async function requestLock(
     const { name } = operation.claims[0] as LockClaim;
     const grant: Guard = { target: 'lock', name, fence: status.fence, holder };
     // After a long wait, too little of the TTL would be left without a new confirmation.
-    const isStale = status.wasPushed && environment.clock.nowMs() - status.sentMs >= session.ttlMs * freshShare;
+    const isStale = status.wasPushed && environment.clock.nowMs() - status.sentMs >= session.ttlMs * freshTtlFraction;
     const confirmedMs = isStale ? await confirmGrant(core, session, grant, options.deadline) : status.sentMs;
     if (confirmedMs === null) return 'retry';
 
@@ -233,7 +231,7 @@ export async function releaseLock(hold: Hold, successor: LockRequestId | null, l
   hold.end('released');
   const { fence, sequence, session } = hold;
   if (hold.isConverting) {
-    // The current fence is unknown, and a cancel needs none.
+    // The current fence is unknown, so cancel instead. Unlike a release, that requires no fence.
     await cleanUp(session, { type: 'lockCancel', sequence }, label);
     return true;
   }

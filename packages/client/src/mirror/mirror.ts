@@ -92,7 +92,7 @@ export class MirrorHandle implements Mirror {
   #view: View | null = null;
   /** The snapshot that is being received. */
   #pendingSnapshot: Draft = SortedEntries.empty.draft();
-  #last: { readonly before: SortedEntries; readonly change: MirrorChange } | null = null;
+  #lastTransition: { readonly before: SortedEntries; readonly change: MirrorChange } | null = null;
   /** The last revision that was applied and passed to the consumer. */
   #appliedRevision: Revision | null = null;
   /** The newest revision that the client had seen when the mirror was opened. */
@@ -115,10 +115,10 @@ export class MirrorHandle implements Mirror {
     this.#consumer = consumer;
     this.#events = new Emitter(core.environment.report, ['change']);
     this.#changed = new Condition(core.environment, 'mirror', this.signal);
-    const chosen = Array.isArray(selectors) ? (selectors as readonly Selector[]) : [selectors as Selector];
-    const first = space.hasReservedKeys ? '\u0001' : '';
-    const mirrored = chosen.map((selector) => nameRange(selector, first));
-    this.#emptyView = new View(0, SortedEntries.empty, mirrored, first);
+    const selectorList = Array.isArray(selectors) ? (selectors as readonly Selector[]) : [selectors as Selector];
+    const minName = space.hasReservedKeys ? '\u0001' : '';
+    const mirrored = selectorList.map((selector) => nameRange(selector, minName));
+    this.#emptyView = new View(0, SortedEntries.empty, mirrored, minName);
     void this.#run();
   }
 
@@ -201,7 +201,7 @@ export class MirrorHandle implements Mirror {
       await this.#changed.until(() => this.view().entries !== delivered, { ...noDeadline, signal });
       const { entries, revision } = this.view();
       before = entries;
-      const last = this.#last;
+      const last = this.#lastTransition;
       const change = last?.before === delivered ? last.change : diffEntries(delivered, entries, revision, 'slow');
       if (change.events.length > 0) yield change;
     }
@@ -231,7 +231,7 @@ export class MirrorHandle implements Mirror {
       this.#ended.abort(asConclaveError(error));
     }
     this.#view = null;
-    this.#last = null;
+    this.#lastTransition = null;
   }
 
   /**
@@ -257,8 +257,8 @@ export class MirrorHandle implements Mirror {
     if (first) this.#pendingSnapshot = SortedEntries.empty.draft();
     for (const entry of entries) {
       const name = toLatin1(entry.keyBytes);
-      const known = view?.entries.get(name);
-      this.#pendingSnapshot.put({ name, entry: known?.modRevision === entry.modRevision ? known : entry });
+      const existing = view?.entries.get(name);
+      this.#pendingSnapshot.put({ name, entry: existing?.modRevision === entry.modRevision ? existing : entry });
     }
     this.#checkSize(this.#pendingSnapshot);
     if (!last) return undefined;
@@ -276,7 +276,7 @@ export class MirrorHandle implements Mirror {
   }
 
   #publish(before: View, current: View, change: MirrorChange): void {
-    this.#last = { before: before.entries, change };
+    this.#lastTransition = { before: before.entries, change };
     this.#view = current;
     this.#events.emit('change', change);
   }

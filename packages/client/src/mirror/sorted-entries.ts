@@ -63,7 +63,7 @@ export class SortedEntries {
 export class Draft {
   readonly #chunks: Chunk[];
   /** The chunks that this draft created and may modify in place. */
-  readonly #own = new Set<Chunk>();
+  readonly #ownedChunks = new Set<Chunk>();
   #size: number;
   #bytes: number;
 
@@ -89,8 +89,8 @@ export class Draft {
   #replace(name: string, item: Item | null): Entry | null {
     const index = findChunk(this.#chunks, name);
     const position = findPosition(this.#chunks[index] ?? [], name);
-    const found = this.#chunks[index]?.[position];
-    const existing = found?.name === name ? found : null;
+    const candidate = this.#chunks[index]?.[position];
+    const existing = candidate?.name === name ? candidate : null;
     if (existing === null && item === null) return null;
     const chunk = this.#ownChunk(index);
     chunk.splice(position, existing === null ? 0 : 1, ...(item === null ? [] : [item]));
@@ -103,16 +103,16 @@ export class Draft {
 
   #ownChunk(index: number): Item[] {
     const existing = this.#chunks[index] ?? [];
-    if (this.#own.has(existing)) return existing as Item[];
+    if (this.#ownedChunks.has(existing)) return existing as Item[];
     const copy = [...existing];
-    this.#own.add(copy);
+    this.#ownedChunks.add(copy);
     this.#chunks[index] = copy;
     return copy;
   }
 
   #split(index: number, chunk: Item[]): void {
     const upperHalf = chunk.splice(chunk.length / 2);
-    this.#own.add(upperHalf);
+    this.#ownedChunks.add(upperHalf);
     this.#chunks.splice(index + 1, 0, upperHalf);
   }
 

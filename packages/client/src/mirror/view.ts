@@ -42,26 +42,27 @@ const everything: NameRange = { low: '', high: null };
 const rootSpace = new KeySpace();
 
 /**
- * `first` replaces an empty lower bound. This excludes reserved keys, which are mirrored only if selected explicitly.
+ * Converts a selector to a range. `minName` replaces an empty lower bound, so that reserved keys are mirrored only if
+ * selected explicitly.
  */
-export function nameRange(selector: Selector, first: string): NameRange {
+export function nameRange(selector: Selector, minName: string): NameRange {
   const { end, key }: KeyRange = rootSpace.range(selector);
   const low = toLatin1(key);
   if (end === null) return { low, high: `${low}\0` };
-  return { low: low === '' ? first : low, high: end.length === 0 ? null : toLatin1(end) };
+  return { low: low === '' ? minName : low, high: end.length === 0 ? null : toLatin1(end) };
 }
 
 export class View implements MirrorView {
   readonly revision: Revision;
   readonly entries: SortedEntries;
   readonly #mirrored: readonly NameRange[];
-  readonly #first: string;
+  readonly #minName: string;
 
-  constructor(revision: Revision, entries: SortedEntries, mirrored: readonly NameRange[], first: string) {
+  constructor(revision: Revision, entries: SortedEntries, mirrored: readonly NameRange[], minName: string) {
     this.revision = revision;
     this.entries = entries;
     this.#mirrored = mirrored;
-    this.#first = first;
+    this.#minName = minName;
   }
 
   get size(): number {
@@ -79,13 +80,13 @@ export class View implements MirrorView {
   list(selector?: Selector, options: MirrorListOptions = {}): Entry[] {
     checkOptions(options, listRules);
     const { limit = Number.POSITIVE_INFINITY, reverse = false } = options;
-    const { high, low } = selector === undefined ? everything : nameRange(selector, this.#first);
-    const found: Entry[] = [];
+    const { high, low } = selector === undefined ? everything : nameRange(selector, this.#minName);
+    const matches: Entry[] = [];
     for (const { entry } of this.entries.range(low, high, reverse)) {
-      if (found.length >= limit) break;
-      found.push(entry);
+      if (matches.length >= limit) break;
+      matches.push(entry);
     }
-    return found;
+    return matches;
   }
 
   *[Symbol.iterator](): Generator<Entry, void, void> {
@@ -93,6 +94,6 @@ export class View implements MirrorView {
   }
 
   with(revision: Revision, entries: SortedEntries): View {
-    return new View(revision, entries, this.#mirrored, this.#first);
+    return new View(revision, entries, this.#mirrored, this.#minName);
   }
 }

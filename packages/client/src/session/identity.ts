@@ -25,7 +25,7 @@ export interface SessionOptions {
  * (Raft dissertation §6.3).
  *
  * The identity outlives the session's liveness. After the local deadline the holds are lost and no new mutation starts,
- * but the client still resumes the session to learn the outcome of mutations in flight. Only then does it close it.
+ * but the client still resumes the session to learn the outcome of mutations in flight before closing it.
  */
 export class SessionIdentity implements MutationSession {
   readonly ttlMs: number;
@@ -182,7 +182,7 @@ export class SessionIdentity implements MutationSession {
     this.#isAttached = false;
   }
 
-  /** Claims the session on the current connection, if the hello did not or the member reports FENCED. */
+  /** Claims the session on the current connection. Needed if the hello omitted it or the member reports FENCED. */
   async resume(): Promise<void> {
     if (this.#isResuming || !this.#mayExistInCluster) return;
     this.#isResuming = true;

@@ -81,9 +81,7 @@ export class KeepaliveLoop {
     this.#schedule();
   }
 
-  /**
-   * Sets the timer for the next keepalive or deadline. Confirmations only postpone deadlines, so they need no reset.
-   */
+  /** Sets the timer for the next keepalive or deadline. Not needed after a confirmation, which only adds time. */
   #schedule(): void {
     if (this.#sessions.size === 0) return;
     const { clock, timers } = this.#environment;

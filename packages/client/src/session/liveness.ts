@@ -62,7 +62,7 @@ export class LocalLease {
     return this.#suspectSinceMs !== null || nowMs >= this.#jeopardyMs;
   }
 
-  /** Returns when the lease enters jeopardy or, if it already has, when it expires. */
+  /** Returns the time at which the lease enters jeopardy, or its deadline if it is already in jeopardy. */
   nextChangeMs(nowMs: number): number {
     return this.isInJeopardy(nowMs) ? this.deadlineMs : this.#jeopardyMs;
   }
@@ -139,7 +139,7 @@ export class SessionLiveness {
     for (const hold of this.#holds) hold.checkDeadline(nowMs);
   }
 
-  /** Returns when `checkDeadlines` must run next. */
+  /** Returns the time at which `checkDeadlines` must next run. */
   nextCheckMs(nowMs: number): number {
     if (this.hasEnded) return Number.POSITIVE_INFINITY;
     let atMs = this.lease.nextChangeMs(nowMs);

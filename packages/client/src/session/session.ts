@@ -76,8 +76,8 @@ export async function openSession(core: ClientCore, options: SessionCallOptions)
 }
 
 export function getIdentity(core: ClientCore, session: Session): SessionIdentity {
-  const found = internals.get(session);
-  if (found?.core === core) return found.identity;
+  const entry = internals.get(session);
+  if (entry?.core === core) return entry.identity;
   throw new ConclaveError('INVALID_ARGUMENT', 'session must belong to this client');
 }
 

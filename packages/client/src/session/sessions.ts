@@ -36,7 +36,7 @@ export class Sessions implements LinkListener {
     this.#keepalives = new KeepaliveLoop(environment, exchange, sleepDetector, this.#sessions);
   }
 
-  /** Whether the last keepalive failed or a lock request awaits a push. Otherwise keepalives are probe enough. */
+  /** Whether to probe the member, because the last keepalive failed or a lock request is waiting for a push. */
   get needsProbe(): boolean {
     for (const { grantWaiters } of this.#sessions) if (this.#keepalives.isFailing || grantWaiters.size > 0) return true;
     return false;

@@ -19,8 +19,8 @@ export class SleepDetector {
   #wallMs = 0;
 
   static of(environment: Environment): SleepDetector {
-    const known = detectors.get(environment.clock);
-    if (known !== undefined) return known;
+    const existing = detectors.get(environment.clock);
+    if (existing !== undefined) return existing;
     const detector = new SleepDetector(environment);
     detectors.set(environment.clock, detector);
     return detector;
@@ -33,7 +33,7 @@ export class SleepDetector {
   subscribe(listener: SleepListener): Cancel {
     this.#listeners.add(listener);
     if (this.#timer === null) {
-      this.#read();
+      this.#measureSleep();
       this.#schedule();
     }
     return () => {
@@ -46,14 +46,14 @@ export class SleepDetector {
 
   #schedule(): void {
     this.#timer = this.#environment.timers.after(bounds.sleepCheckMs, () => {
-      const sleptMs = this.#read();
+      const sleptMs = this.#measureSleep();
       this.#schedule();
       // Smaller differences come from clock adjustments or from the time between the two readings.
       if (sleptMs >= bounds.sleepCheckMs) for (const listener of this.#listeners) listener(sleptMs);
     });
   }
 
-  #read(): number {
+  #measureSleep(): number {
     const { clock } = this.#environment;
     const [nowMs, wallMs] = [clock.nowMs(), clock.wallMs()];
     const sleptMs = wallMs - this.#wallMs - (nowMs - this.#nowMs);

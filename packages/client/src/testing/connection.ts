@@ -9,10 +9,10 @@ export class Connection implements Socket {
   readonly process: VirtualProcess;
   readonly #timeline: Timeline;
   readonly #events: SocketEvents;
-  readonly #up: ReturnType<Timeline['path']>;
-  readonly #down: ReturnType<Timeline['path']>;
+  readonly #pathToMember: ReturnType<Timeline['path']>;
+  readonly #pathToClient: ReturnType<Timeline['path']>;
   #accepted: ClientConnection | null = null;
-  #memberReads = true;
+  #isMemberReading = true;
   readonly #unread: Uint8Array[] = [];
   #bufferedBytes = 0;
   /** Whether a partition silently drops all traffic. */
@@ -25,18 +25,18 @@ export class Connection implements Socket {
     process: VirtualProcess,
     events: SocketEvents,
     memberId: number,
-    member: () => Member | undefined,
+    getMember: () => Member | undefined,
   ) {
     this.memberId = memberId;
     this.process = process;
     this.#timeline = timeline;
     this.#events = events;
-    this.#up = timeline.path();
-    this.#down = timeline.path();
+    this.#pathToMember = timeline.path();
+    this.#pathToClient = timeline.path();
     this.#toMember(() => {
-      const found = member();
-      if (found === undefined) return this.#end('refused');
-      this.#accepted = found.connectClient(this.#memberSide());
+      const target = getMember();
+      if (target === undefined) return this.#end('refused');
+      this.#accepted = target.connectClient(this.#memberSide());
       this.#toClient(() => this.#events.opened());
     });
   }
@@ -50,7 +50,7 @@ export class Connection implements Socket {
   }
 
   #read(): void {
-    while (this.#memberReads && !this.#isMemberClosed) {
+    while (this.#isMemberReading && !this.#isMemberClosed) {
       const frame = this.#unread.shift();
       if (frame === undefined) return;
       this.#accepted?.receive(frame);
@@ -97,13 +97,13 @@ export class Connection implements Socket {
   }
 
   #toMember(run: () => void): void {
-    this.#up(() => {
+    this.#pathToMember(() => {
       if (!this.#isLost && !this.#isMemberClosed) run();
     });
   }
 
   #toClient(run: () => void): void {
-    this.#down(() => {
+    this.#pathToClient(() => {
       if (this.#isLost) return;
       this.process.enter('arrivals', () => {
         if (!this.#isClientClosed) run();
@@ -125,10 +125,10 @@ export class Connection implements Socket {
         });
       },
       pause: () => {
-        this.#memberReads = false;
+        this.#isMemberReading = false;
       },
       resume: () => {
-        this.#memberReads = true;
+        this.#isMemberReading = true;
         this.#timeline.scheduler.after(0, () => this.#read());
       },
       close: () => {

@@ -19,7 +19,7 @@ const expected = /```text\n(?<expected>[^]*?)\n```/.exec(guide)?.groups?.['expec
 test("the guide's test catches the double leader and passes after the fix", async (context) => {
   const [wrong, check, right] = files;
   assert.deepEqual([wrong?.name, check?.name, right?.name], ['reports.ts', 'reports.test.ts', 'reports.ts']);
-  // Inside the package, so that it imports the package by its name.
+  // The example must be inside the package to import it by name.
   const place = join(folder, 'dist/guide');
   mkdirSync(place, { recursive: true });
   context.after(() => rmSync(place, { recursive: true }));

@@ -143,14 +143,14 @@ export class TestCluster implements AsyncDisposable {
 
   /** Kills a member, like `kill -9`. Its disk is preserved. */
   async kill(member: number): Promise<void> {
-    this.#check(member);
+    this.#checkMember(member);
     for (const connection of this.#connections) if (connection.memberId === member) connection.memberEnded();
     await this.#members.kill(member);
   }
 
   /** Restarts a killed member from its disk. */
   async restart(member: number): Promise<void> {
-    this.#check(member);
+    this.#checkMember(member);
     if (this.#members.member(member) === undefined) await this.#members.restart(member);
   }
 
@@ -158,7 +158,7 @@ export class TestCluster implements AsyncDisposable {
   partition(side: Side): void {
     check('side', side, array);
     for (const [i, node] of side.entries()) {
-      if (!this.#processes.some((process) => process === node)) this.#check(node as number, `side[${i}]`);
+      if (!this.#processes.some((process) => process === node)) this.#checkMember(node as number, `side[${i}]`);
     }
     this.heal();
     const members = side.filter((node) => typeof node === 'number');
@@ -182,7 +182,7 @@ export class TestCluster implements AsyncDisposable {
     return this.#cutOff.has(process) !== this.#cutOff.has(member);
   }
 
-  #check(member: number, name = 'member'): void {
+  #checkMember(member: number, name = 'member'): void {
     check(name, member, integer(1, this.members.length));
   }
 

@@ -24,18 +24,18 @@ export class TestProcessHandle implements TestProcess {
   readonly clients: Client[] = [];
   readonly #endpoints: readonly string[];
   readonly #environment: Environment;
-  readonly #killed: () => void;
+  readonly #onKilled: () => void;
 
   constructor(
     virtual: VirtualProcess,
     timeline: Timeline,
     endpoints: readonly string[],
     openSocket: OpenSocket,
-    killed: () => void,
+    onKilled: () => void,
   ) {
     this.virtual = virtual;
     this.#endpoints = endpoints;
-    this.#killed = killed;
+    this.#onKilled = onKilled;
     const random = timeline.random.fork('process');
     this.#environment = {
       clock: { nowMs: () => timeline.nowMs, wallMs: () => timeline.wallMs },
@@ -70,6 +70,6 @@ export class TestProcessHandle implements TestProcess {
 
   kill(): void {
     this.virtual.kill();
-    this.#killed();
+    this.#onKilled();
   }
 }

@@ -18,7 +18,7 @@ const meanLatencyMs = 0.2;
 /** Resolution of the `tick` callback. */
 const tickMs = 10;
 /** Event loop turns are scheduled in batches, which is twice as fast as one at a time. */
-const turnsAtOnce = 16;
+const turnsPerBatch = 16;
 
 /** A one-way network path that delivers in FIFO order. */
 export type Path = (deliver: () => void) => void;
@@ -104,7 +104,7 @@ export class Timeline {
   }
 
   #runVirtual(): void {
-    for (let turn = 1; turn < turnsAtOnce; turn++) realEnvironment.timers.soon(() => this.#next());
+    for (let turn = 1; turn < turnsPerBatch; turn++) realEnvironment.timers.soon(() => this.#next());
     realEnvironment.timers.soon(() => {
       this.#next();
       if (!this.#isStopped) this.#runVirtual();

@@ -14,7 +14,7 @@ import {
 import { bounds } from '../bounds.ts';
 import { onAbort } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
-import { ConclaveError, cancelledError } from '../error.ts';
+import { ConclaveError, canceledError } from '../error.ts';
 import type { Entry, KeyEntry } from '../keys/entry.ts';
 import type { KeySpace, Selector } from '../keys/key-space.ts';
 import type { WatchBatch } from './batch.ts';
@@ -97,16 +97,19 @@ export function openWatch(
   if (from !== undefined && initial === 'snapshot') {
     throw new ConclaveError('INVALID_ARGUMENT', "from must not be combined with initial: 'snapshot'");
   }
-  const chosen = Array.isArray(selectors) ? (selectors as readonly Selector[]) : [selectors as Selector];
-  if (chosen.length === 0 || chosen.length > wireLimits.maxSelectorsPerWatch) {
+  const selectorList = Array.isArray(selectors) ? (selectors as readonly Selector[]) : [selectors as Selector];
+  if (selectorList.length === 0 || selectorList.length > wireLimits.maxSelectorsPerWatch) {
     const limit = wireLimits.maxSelectorsPerWatch;
-    throw new ConclaveError('INVALID_ARGUMENT', `selectors must have 1 to ${limit} elements, got ${chosen.length}`);
+    throw new ConclaveError(
+      'INVALID_ARGUMENT',
+      `selectors must have 1 to ${limit} elements, got ${selectorList.length}`,
+    );
   }
-  if (signal?.aborted === true) throw cancelledError(signal, 'watch');
+  if (signal?.aborted === true) throw canceledError(signal, 'watch');
   core.checkDeadlines();
   const stream = core.watches.open({
     space,
-    selectors: chosen.map((selector) => space.range(selector)),
+    selectors: selectorList.map((selector) => space.range(selector)),
     start:
       initial === 'snapshot'
         ? { at: 'snapshot' }
@@ -136,7 +139,7 @@ export class WatchHandle implements Watcher {
   constructor(core: ClientCore, stream: WatchStream, signal: AbortSignal | undefined) {
     this.#core = core;
     this.#stream = stream;
-    this.#stopListening = onAbort(signal, () => stream.fail(cancelledError(signal, 'watch')));
+    this.#stopListening = onAbort(signal, () => stream.fail(canceledError(signal, 'watch')));
   }
 
   get lastRevision(): Revision {

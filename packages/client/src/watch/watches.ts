@@ -71,8 +71,12 @@ export class Watches implements LinkListener, StreamWire {
 
   credit(stream: WatchStream, bytes: number): void {
     if (stream.wireId === null) return;
-    for (let left = bytes; left > 0; left -= wireLimits.maxCreditBytes) {
-      this.#link.send({ type: 'watchCredit', watch: stream.wireId, bytes: Math.min(left, wireLimits.maxCreditBytes) });
+    for (let remaining = bytes; remaining > 0; remaining -= wireLimits.maxCreditBytes) {
+      this.#link.send({
+        type: 'watchCredit',
+        watch: stream.wireId,
+        bytes: Math.min(remaining, wireLimits.maxCreditBytes),
+      });
     }
   }
 
@@ -105,7 +109,7 @@ export class Watches implements LinkListener, StreamWire {
   }
 
   handleMessage(message: MemberMessage): boolean {
-    if (message.type === 'watchEvents') this.#events(message);
+    if (message.type === 'watchEvents') this.#handleEvents(message);
     else if (message.type === 'watchProgress') {
       for (const id of message.watches) this.#byWireId.get(id)?.progress(message.revision);
     } else if (message.type === 'watchEnded') this.#endedByMember(message);
@@ -119,7 +123,7 @@ export class Watches implements LinkListener, StreamWire {
     return true;
   }
 
-  #events({ bytes, more, watches }: WatchEvents): void {
+  #handleEvents({ bytes, more, watches }: WatchEvents): void {
     const received = new ReceivedEvents(bytes, this.nowMs());
     for (const id of watches) this.#byWireId.get(id)?.events(bytes, more, received);
   }

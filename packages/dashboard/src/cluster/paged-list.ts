@@ -8,14 +8,14 @@ const maxRows = 500_000;
 
 /** A sorted list that loads as the user scrolls and refreshes only the visible rows. */
 export class PagedList<T> {
-  readonly #from: ListFrom<T>;
+  readonly #listFrom: ListFrom<T>;
   readonly #order: (a: T, b: T) => number;
   #rows: T[] = [];
   #isComplete = false;
   #isReading = false;
 
-  constructor(from: ListFrom<T>, order: (a: T, b: T) => number) {
-    this.#from = from;
+  constructor(listFrom: ListFrom<T>, order: (a: T, b: T) => number) {
+    this.#listFrom = listFrom;
     this.#order = order;
   }
 
@@ -40,12 +40,12 @@ export class PagedList<T> {
     await this.#whileReading(async () => {
       const end = this.#rows[last + 1];
       if (end === undefined) return this.#read(first, last + pageRows);
-      const found: T[] = [];
-      for await (const row of this.#from(this.#rows[first - 1] ?? null)) {
+      const reloaded: T[] = [];
+      for await (const row of this.#listFrom(this.#rows[first - 1] ?? null)) {
         if (this.#order(row, end) >= 0) break;
-        found.push(row);
+        reloaded.push(row);
       }
-      this.#rows = [...this.#rows.slice(0, first), ...found, ...this.#rows.slice(last + 1)];
+      this.#rows = [...this.#rows.slice(0, first), ...reloaded, ...this.#rows.slice(last + 1)];
     });
   }
 
@@ -54,7 +54,7 @@ export class PagedList<T> {
     const count = Math.min(maxRows, target);
     const rows = this.#rows.slice(0, first);
     let isComplete = true;
-    for await (const row of this.#from(rows.at(-1) ?? null)) {
+    for await (const row of this.#listFrom(rows.at(-1) ?? null)) {
       rows.push(row);
       if (rows.length < count) continue;
       // The list may end exactly here. The next read will find out.

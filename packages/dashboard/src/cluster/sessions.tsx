@@ -11,8 +11,8 @@ const cache = new Map<number, Signal<Metadata | null | undefined>>();
 const maxCached = 20_000;
 
 function loadMetadata(session: number): Signal<Metadata | null | undefined> {
-  const found = cache.get(session);
-  if (found !== undefined) return found;
+  const cached = cache.get(session);
+  if (cached !== undefined) return cached;
   const metadata = signal<Metadata | null | undefined>(undefined);
   if (cache.size >= maxCached) cache.clear();
   cache.set(session, metadata);

@@ -50,14 +50,14 @@ function mergeLatest(
   before: ReadonlyMap<number, MemberSample>,
   update: readonly FreshSamples[],
 ): ReadonlyMap<number, MemberSample> {
-  const all = new Map(before);
+  const merged = new Map(before);
   for (const { member, samples } of update) {
     const last = samples.minutes.at(-1);
-    if (last !== undefined) all.set(member, last);
+    if (last !== undefined) merged.set(member, last);
   }
-  const newest = Math.max(...[...all.values()].map(({ atMs }) => atMs));
-  for (const [member, { atMs }] of all) if (newest - atMs > staleAfterMs) all.delete(member);
-  return all;
+  const newest = Math.max(...[...merged.values()].map(({ atMs }) => atMs));
+  for (const [member, { atMs }] of merged) if (newest - atMs > staleAfterMs) merged.delete(member);
+  return merged;
 }
 
 void subscribe();

@@ -17,13 +17,13 @@ export interface LivePagedList<T> {
 const initialState = { rows: undefined, isComplete: false, error: null } as const;
 
 /** Keeps a `PagedList` up to date while the component is mounted. Only the arguments of the first render are used. */
-export function usePagedList<T>(from: ListFrom<T>, order: (a: T, b: T) => number): LivePagedList<T> {
+export function usePagedList<T>(listFrom: ListFrom<T>, order: (a: T, b: T) => number): LivePagedList<T> {
   const [state, setState] = useState<Omit<LivePagedList<T>, 'onViewportChange'>>(initialState);
   const viewport = useRef({ first: 0, last: 0 });
   const read = useRef<() => void>(() => {});
   useEffect(() => {
     let isDisposed = false;
-    const list = new PagedList(from, order);
+    const list = new PagedList(listFrom, order);
     const attempt = async (work: () => Promise<void>): Promise<void> => {
       try {
         await work();

@@ -1,3 +1,5 @@
+import { ConclaveError } from '@conclave/client';
+
 const grouped = new Intl.NumberFormat('en-US');
 const prefixes = ['', 'k', 'M', 'G', 'T'] as const;
 const binaryUnits = ['B', 'KiB', 'MiB', 'GiB', 'TiB'] as const;
@@ -47,8 +49,6 @@ function threeDigits(value: number): string {
   const size = Math.abs(value);
   return size >= 99.95 ? value.toFixed(0) : `${Number(value.toFixed(size >= 9.995 ? 1 : 2))}`;
 }
-
-import { ConclaveError } from '@conclave/client';
 
 /** Formats an error for display, with a warning if the outcome of a write is unknown. */
 export function formatError(error: unknown): string {

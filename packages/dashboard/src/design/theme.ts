@@ -3,11 +3,11 @@ import { computed, type ReadonlySignal, signal } from '@preact/signals';
 export type Theme = 'system' | 'light' | 'dark';
 
 const storageKey = 'conclave.theme';
-const next: Readonly<Record<Theme, Theme>> = { system: 'light', light: 'dark', dark: 'system' };
+const nextTheme: Readonly<Record<Theme, Theme>> = { system: 'light', light: 'dark', dark: 'system' };
 
 function loadTheme(): Theme {
-  const found = localStorage.getItem(storageKey);
-  return found === 'light' || found === 'dark' ? found : 'system';
+  const stored = localStorage.getItem(storageKey);
+  return stored === 'light' || stored === 'dark' ? stored : 'system';
 }
 
 const selected = signal<Theme>(loadTheme());
@@ -29,6 +29,6 @@ export const isDark: ReadonlySignal<boolean> = computed(() =>
 );
 
 export function switchTheme(): void {
-  selected.value = next[selected.value];
+  selected.value = nextTheme[selected.value];
   localStorage.setItem(storageKey, selected.value);
 }

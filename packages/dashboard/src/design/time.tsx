@@ -14,37 +14,37 @@ export const nowMs: ReadonlySignal<number> = now;
 const justNowMs = 2_000;
 
 /** Shows a relative time, such as "3 min ago". */
-export function Ago({ at }: { readonly at: number }): JSX.Element {
-  const elapsedMs = nowMs.value - at;
+export function Ago({ timeMs }: { readonly timeMs: number }): JSX.Element {
+  const elapsedMs = nowMs.value - timeMs;
   return (
-    <time dateTime={new Date(at).toISOString()} title={formatDateTime(at)}>
+    <time dateTime={new Date(timeMs).toISOString()} title={formatDateTime(timeMs)}>
       {elapsedMs < justNowMs ? 'just now' : `${formatDuration(elapsedMs)} ago`}
     </time>
   );
 }
 
-/** Shows the time elapsed since `at`, such as "3 min". */
-export function Since({ at }: { readonly at: number }): JSX.Element {
+/** Shows the time elapsed since `timeMs`, such as "3 min". */
+export function Since({ timeMs }: { readonly timeMs: number }): JSX.Element {
   return (
-    <time dateTime={new Date(at).toISOString()} title={`since ${formatDateTime(at)}`}>
-      {formatDuration(nowMs.value - at)}
+    <time dateTime={new Date(timeMs).toISOString()} title={`since ${formatDateTime(timeMs)}`}>
+      {formatDuration(nowMs.value - timeMs)}
     </time>
   );
 }
 
 /** Shows the time of day, with the date in a tooltip. */
-export function Clock({ at }: { readonly at: number }): JSX.Element {
+export function Clock({ timeMs }: { readonly timeMs: number }): JSX.Element {
   return (
-    <time class="mono" dateTime={new Date(at).toISOString()} title={formatDateTime(at)}>
-      {formatTime(at)}
+    <time class="mono" dateTime={new Date(timeMs).toISOString()} title={formatDateTime(timeMs)}>
+      {formatTime(timeMs)}
     </time>
   );
 }
 
-export function formatTime(at: number): string {
-  return new Date(at).toLocaleTimeString('en-GB');
+export function formatTime(timeMs: number): string {
+  return new Date(timeMs).toLocaleTimeString('en-GB');
 }
 
-function formatDateTime(at: number): string {
-  return new Date(at).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
+function formatDateTime(timeMs: number): string {
+  return new Date(timeMs).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
 }

@@ -50,7 +50,7 @@ export interface VirtualListProps {
   readonly label: string;
   readonly count: number;
   readonly rowHeight: number;
-  readonly row: (at: number) => JSX.Element;
+  readonly row: (index: number) => JSX.Element;
   readonly onViewportChange?: OnViewportChange;
 }
 
@@ -58,7 +58,7 @@ export interface VirtualListProps {
 export function VirtualList({ count, label, onViewportChange, row, rowHeight }: VirtualListProps): JSX.Element {
   const { element, first, last, measure } = useViewport(count, rowHeight, onViewportChange);
   const rows = [];
-  for (let at = first; at <= last; at++) rows.push(row(at));
+  for (let index = first; index <= last; index++) rows.push(row(index));
   return (
     <div
       ref={element}
@@ -87,8 +87,8 @@ export interface VirtualTableProps {
   readonly label: string;
   readonly columns: readonly Column[];
   readonly count: number;
-  /** Renders a `tr` with `aria-rowindex={at + 2}`. ARIA counts from 1 and includes the header. */
-  readonly row: (at: number) => JSX.Element;
+  /** Renders a `tr` with `aria-rowindex={index + 2}`. ARIA counts from 1 and includes the header. */
+  readonly row: (index: number) => JSX.Element;
   readonly onViewportChange?: OnViewportChange;
 }
 
@@ -100,7 +100,7 @@ const headerHeight = 30;
 export function VirtualTable({ columns, count, label, onViewportChange, row }: VirtualTableProps): JSX.Element {
   const { element, first, last, measure } = useViewport(count, rowHeight, onViewportChange);
   const rows = [];
-  for (let at = first; at <= last; at++) rows.push(row(at));
+  for (let index = first; index <= last; index++) rows.push(row(index));
   const height = headerHeight + count * rowHeight;
   return (
     <div

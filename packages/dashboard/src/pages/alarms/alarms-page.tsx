@@ -52,7 +52,7 @@ function AlarmPanel({ alarms, kind }: AlarmPanelProps): JSX.Element {
               <MemberLabel id={member} />
               <div>{detail}</div>
               <span class="muted">
-                for <Since at={sinceMs} />
+                for <Since timeMs={sinceMs} />
               </span>
             </li>
           ))}

@@ -34,7 +34,7 @@ export function ClientsPage(): JSX.Element {
     .toSorted(
       (a, b) => b.revisionsBehind - a.revisionsBehind || b.bufferedBytes - a.bufferedBytes || a.sinceMs - b.sinceMs,
     );
-  const all = (details ?? []).reduce((sum, { connections }) => sum + connections, 0);
+  const total = (details ?? []).reduce((sum, { connections }) => sum + connections, 0);
   return (
     <>
       <div class="page-head">
@@ -65,8 +65,8 @@ export function ClientsPage(): JSX.Element {
           <ClientTable clients={shown} />
         )}
         <footer class="list-footer muted">
-          {formatCount(all)} connections
-          {all > connected.length ? ` (showing the ${formatCount(connected.length)} slowest and busiest)` : ''}
+          {formatCount(total)} connections
+          {total > connected.length ? ` (showing the ${formatCount(connected.length)} slowest and busiest)` : ''}
         </footer>
       </section>
     </>
@@ -109,7 +109,7 @@ function ClientTable({ clients }: { readonly clients: readonly ConnectedClient[]
                 <MemberLabel id={connection.member} />
               </td>
               <td class="number">
-                <Since at={connection.sinceMs} />
+                <Since timeMs={connection.sinceMs} />
               </td>
               <td class="number">{formatCount(connection.sessions)}</td>
               <td class="number">{formatCount(connection.watches)}</td>

@@ -97,14 +97,14 @@ function Terms(): JSX.Element | null {
       <div class="body stack">
         <Timeline terms={newestFirst.toReversed()} />
         <ol class="rows terms">
-          {newestFirst.map(({ cause, leader, sinceMs, term }, at) => (
+          {newestFirst.map(({ cause, leader, sinceMs, term }, index) => (
             <li key={term}>
-              <Clock at={sinceMs} />
+              <Clock timeMs={sinceMs} />
               <MemberLabel id={leader} />
               <p>
                 {causes[cause]} <span class="muted">Term {formatCount(term)}</span>
               </p>
-              <span class="muted side">{at === 0 ? [<Since key="since" at={sinceMs} />, ' so far'] : null}</span>
+              <span class="muted side">{index === 0 ? [<Since key="since" timeMs={sinceMs} />, ' so far'] : null}</span>
             </li>
           ))}
         </ol>
@@ -117,15 +117,15 @@ function Terms(): JSX.Element | null {
 const minShare = 0.015;
 
 function Timeline({ terms }: { readonly terms: readonly TermRecord[] }): JSX.Element {
-  const lengths = terms.map(({ sinceMs }, at) => Math.max(1, (terms[at + 1]?.sinceMs ?? nowMs.value) - sinceMs));
-  const all = lengths.reduce((sum, length) => sum + length, 0);
+  const lengths = terms.map(({ sinceMs }, index) => Math.max(1, (terms[index + 1]?.sinceMs ?? nowMs.value) - sinceMs));
+  const total = lengths.reduce((sum, length) => sum + length, 0);
   return (
     <div class="timeline" aria-hidden="true">
-      {terms.map(({ leader, term }, at) => (
+      {terms.map(({ leader, term }, index) => (
         <span
           key={term}
           style={{
-            flexGrow: Math.max(minShare, (lengths[at] ?? 0) / all),
+            flexGrow: Math.max(minShare, (lengths[index] ?? 0) / total),
             background: `var(${memberColor(leader)})`,
           }}
         />

@@ -78,8 +78,8 @@ function MemberRow({ cluster, delivery, member, onAction, desiredRole }: RowProp
   const health = assessHealth(member, cluster, desiredRole);
   const lag = computeLag(member, cluster) ?? 0;
   const sample = latestSamples.value.get(id);
-  const sync = sample?.syncs.p99Us ?? null;
-  const free = sample?.freeBytes ?? null;
+  const syncP99Us = sample?.syncs.p99Us ?? null;
+  const freeBytes = sample?.freeBytes ?? null;
   return (
     <tr data-member={id}>
       <th scope="row">
@@ -114,8 +114,8 @@ function MemberRow({ cluster, delivery, member, onAction, desiredRole }: RowProp
         <small>{commit === null ? '' : `${formatCount(commit)} committed`}</small>
       </td>
       <td class="number" data-name="Disk">
-        {sync === null ? '–' : `${formatLatency(sync)} sync`}
-        <small>{free === null ? '' : `${formatBytes(free)} free`}</small>
+        {syncP99Us === null ? '–' : `${formatLatency(syncP99Us)} sync`}
+        <small>{freeBytes === null ? '' : `${formatBytes(freeBytes)} free`}</small>
       </td>
       <td data-name="Process">
         <Process id={id} isReachable={role !== 'unreachable'} />
@@ -150,7 +150,7 @@ function Process({ id, isReachable }: { readonly id: number; readonly isReachabl
     <span title={value.runtime}>
       {value.version}
       <small>
-        up <Since at={value.startedMs} />
+        up <Since timeMs={value.startedMs} />
       </small>
     </span>
   );

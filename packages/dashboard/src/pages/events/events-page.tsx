@@ -92,7 +92,7 @@ function ChangeRow({ change }: { readonly change: Change }): JSX.Element {
   const { atMs, author, key, reason, revision, kind } = change;
   return (
     <li>
-      <Clock at={atMs} />
+      <Clock timeMs={atMs} />
       <span class={`badge ${tones[kind]}`}>{kind}</span>
       <a class="mono truncate" href={hrefTo('keys', { key, prefix: key.replace(/[^/]*$/, '') })}>
         {key}
@@ -109,8 +109,8 @@ function ChangeRow({ change }: { readonly change: Change }): JSX.Element {
 /** Counts the changes since the pause, up to the size of the feed's buffer. */
 function countNewChanges(live: Feed, paused: Feed): number {
   const last = paused.changes[0]?.id;
-  const at = live.changes.findIndex(({ id }) => id === last);
-  return at === -1 ? live.changes.length : at;
+  const index = live.changes.findIndex(({ id }) => id === last);
+  return index === -1 ? live.changes.length : index;
 }
 
 export interface Feed {

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { detectView, formatValue, prettyJson } from './value.ts';
 
 /** Unchanged lines shown around each change. */
-const context = 2;
+const contextLines = 2;
 /** Diffing larger values would freeze the page. */
 const maxBytes = 262_144;
 
@@ -20,11 +20,11 @@ export function Diff({ after, before }: DiffProps): JSX.Element {
   }
   const changes = diffLines(toDiffText(before), toDiffText(after), { timeout: 500 });
   if (changes === undefined) return <p class="muted">The values differ too much to compare.</p>;
-  const rows = changes.flatMap(({ added, removed, value }, at) => {
+  const rows = changes.flatMap(({ added, removed, value }, index) => {
     const kind = added ? 'added' : removed ? 'removed' : 'same';
     const lines = value.replace(/\n$/, '').split('\n');
-    const isFirst = at === 0;
-    const isLast = at === changes.length - 1;
+    const isFirst = index === 0;
+    const isLast = index === changes.length - 1;
     const shown = kind === 'same' ? collapse(lines, isFirst, isLast) : lines;
     return shown.map((line) => ({ kind: line === null ? 'gap' : kind, line: line ?? '⋯' }));
   });
@@ -34,8 +34,8 @@ export function Diff({ after, before }: DiffProps): JSX.Element {
   const marks: Readonly<Record<string, string>> = { added: '+', removed: '−' };
   return (
     <pre class="difference">
-      {rows.map(({ kind, line }, at) => (
-        <span key={`${at} ${line}`} class={kind}>
+      {rows.map(({ kind, line }, index) => (
+        <span key={`${index} ${line}`} class={kind}>
           <i>{marks[kind] ?? ' '}</i>
           {line}
           {'\n'}
@@ -47,8 +47,8 @@ export function Diff({ after, before }: DiffProps): JSX.Element {
 
 /** Collapses a run of unchanged lines. `null` marks the omitted part. */
 function collapse(lines: readonly string[], isFirst: boolean, isLast: boolean): readonly (string | null)[] {
-  const head = isFirst ? 0 : context;
-  const tail = isLast ? 0 : context;
+  const head = isFirst ? 0 : contextLines;
+  const tail = isLast ? 0 : contextLines;
   if (lines.length <= head + tail + 1) return lines;
   return [...lines.slice(0, head), null, ...lines.slice(lines.length - tail)];
 }
@@ -60,5 +60,5 @@ function toDiffText(value: Uint8Array | null): string {
 }
 
 function isEqual(before: Uint8Array | null, after: Uint8Array | null): boolean {
-  return before?.length === after?.length && (before ?? []).every((byte, at) => byte === after?.[at]);
+  return before?.length === after?.length && (before ?? []).every((byte, index) => byte === after?.[index]);
 }

@@ -32,7 +32,8 @@ export function toEditableAs(original: Uint8Array, notation: Notation): Editable
 
 function hexLines(value: Uint8Array): string {
   const lines: string[] = [];
-  for (let at = 0; at < value.length; at += bytesPerLine) lines.push(toHex(value.subarray(at, at + bytesPerLine)));
+  for (let offset = 0; offset < value.length; offset += bytesPerLine)
+    lines.push(toHex(value.subarray(offset, offset + bytesPerLine)));
   return lines.join('\n');
 }
 
@@ -58,17 +59,17 @@ function fromHex(text: string): Uint8Array<ArrayBuffer> {
 /** Unchanged lines keep their original endings. Other lines get the ending of the original's first line. */
 function withEndings(text: string, original: string): string {
   const endings = original.match(/\r\n?|\n/g) ?? [];
-  const [usual = '\n'] = endings;
-  if (endings.every((ending) => ending === usual)) return text.replaceAll('\n', usual);
+  const [defaultEnding = '\n'] = endings;
+  if (endings.every((ending) => ending === defaultEnding)) return text.replaceAll('\n', defaultEnding);
   const lines = text.split('\n');
   const changes = diffArrays(original.split(/\r\n?|\n/), lines, { maxEditLength: maxChangedLines }) ?? [];
-  const ends = lines.map(() => usual);
+  const newEndings = lines.map(() => defaultEnding);
   let [before, after] = [0, 0];
   for (const { added, count, removed } of changes) {
     const unchanged = added || removed ? 0 : count;
-    for (let i = 0; i < unchanged; i++) ends[after + i] = endings[before + i] ?? usual;
+    for (let i = 0; i < unchanged; i++) newEndings[after + i] = endings[before + i] ?? defaultEnding;
     if (!added) before += count;
     if (!removed) after += count;
   }
-  return lines.map((line, i) => (i === lines.length - 1 ? line : `${line}${ends[i]}`)).join('');
+  return lines.map((line, i) => (i === lines.length - 1 ? line : `${line}${newEndings[i]}`)).join('');
 }

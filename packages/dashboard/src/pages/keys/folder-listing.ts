@@ -71,18 +71,18 @@ export class FolderListing {
     try {
       const from = first === 0 ? this.#prefix : (this.#items[first]?.start ?? this.#prefix);
       const end = this.#items[last + 1]?.start ?? this.#next;
-      const found: Item[] = [];
+      const reloaded: Item[] = [];
       for (let next: Uint8Array | null = from; next !== null; ) {
         const page = await this.#page(next, refreshPageSize, end);
-        for (const item of page.items) found.push(item);
+        for (const item of page.items) reloaded.push(item);
         next = page.next;
         // If many keys were appended, leave the rest to on-demand loading.
-        if (end === null && found.length > last - first + 1 + pageSize) {
+        if (end === null && reloaded.length > last - first + 1 + pageSize) {
           this.#next = next;
           break;
         }
       }
-      this.#items = [...this.#items.slice(0, first), ...found, ...this.#items.slice(last + 1)];
+      this.#items = [...this.#items.slice(0, first), ...reloaded, ...this.#items.slice(last + 1)];
     } finally {
       this.#isReading = false;
     }

@@ -47,7 +47,7 @@ export function KeyHistory({ entry, name }: { readonly name: string; readonly en
   return (
     <div class="stack">
       <ol class="history">
-        {loaded.revisions.map((item, at) => (
+        {loaded.revisions.map((item, index) => (
           <li key={item.revision}>
             <button
               type="button"
@@ -62,13 +62,13 @@ export function KeyHistory({ entry, name }: { readonly name: string; readonly en
               </span>
               <span class="muted truncate">
                 {item.author ?? 'unknown'}
-                {item.wallTimeMs === null ? null : [' · ', <Ago key="ago" at={item.wallTimeMs} />]}
+                {item.wallTimeMs === null ? null : [' · ', <Ago key="ago" timeMs={item.wallTimeMs} />]}
               </span>
             </button>
             {open === item.revision ? (
               <div class="stack history-detail">
                 <Diff
-                  before={loaded.revisions[at + 1]?.entry?.value ?? null}
+                  before={loaded.revisions[index + 1]?.entry?.value ?? null}
                   after={item.entry === null ? null : item.entry.value}
                 />
                 {item.entry === null || item.revision === newest ? null : (

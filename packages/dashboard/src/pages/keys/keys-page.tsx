@@ -77,8 +77,8 @@ function KeyList({ selected, prefix }: KeyListProps): JSX.Element {
   const names = isSearch ? search.found : listing.items;
   const prefixLength = parseKey(prefix).length;
   const problem = isSearch ? search.problem : listing.problem;
-  const row = (at: number): JSX.Element => {
-    const item = names[at] as string | Item;
+  const row = (index: number): JSX.Element => {
+    const item = names[index] as string | Item;
     const name = typeof item === 'string' ? item : formatKey(item.start);
     const isFolder = typeof item !== 'string' && item.kind === 'folder';
     const query = isFolder ? { prefix: name } : { prefix, key: name };
@@ -147,8 +147,8 @@ function Breadcrumbs({ prefix }: { readonly prefix: string }): JSX.Element {
   return (
     <nav class="path mono" aria-label="Prefix">
       <a href={hrefTo('keys')}>all</a>
-      {steps.map((step, at) => (
-        <a key={`${at} ${step}`} href={hrefTo('keys', { prefix: steps.slice(0, at + 1).join('') })}>
+      {steps.map((step, index) => (
+        <a key={`${index} ${step}`} href={hrefTo('keys', { prefix: steps.slice(0, index + 1).join('') })}>
           {step}
         </a>
       ))}

@@ -24,17 +24,17 @@ export function prettyJson(value: Uint8Array): string | null {
   } catch {
     return null;
   }
-  // The text is valid, so every character that is not white space belongs to a token.
+  // The text is valid, so every character that is not whitespace belongs to a token.
   const tokens = text.match(/"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{},:]|[^\s[\]{},:"]+/g) ?? [];
   const parts: string[] = [];
   let line = '\n';
   for (const [i, token] of tokens.entries()) {
-    const isEmpty = /^[[{]$/.test(tokens[i - 1] ?? '');
+    const followsOpening = /^[[{]$/.test(tokens[i - 1] ?? '');
     if (token === ']' || token === '}') {
       line = line.slice(0, -2);
-      parts.push(isEmpty ? '' : line, token);
+      parts.push(followsOpening ? '' : line, token);
     } else {
-      if (isEmpty) parts.push(line);
+      if (followsOpening) parts.push(line);
       parts.push(token);
       if (token === '{' || token === '[') line += '  ';
       else if (token === ',') parts.push(line);
@@ -57,12 +57,12 @@ export function decodeText(value: Uint8Array): string | null {
 /** Formats bytes like `hexdump -C`. */
 function hexDump(value: Uint8Array): string {
   const lines: string[] = [];
-  for (let at = 0; at < value.length; at += bytesPerLine) {
-    const bytes = value.subarray(at, at + bytesPerLine);
+  for (let offset = 0; offset < value.length; offset += bytesPerLine) {
+    const bytes = value.subarray(offset, offset + bytesPerLine);
     const characters = Array.from(bytes, (byte) =>
       byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : '.',
     ).join('');
-    lines.push(`${at.toString(16).padStart(6, '0')}  ${toHex(bytes).padEnd(3 * bytesPerLine - 1)}  ${characters}`);
+    lines.push(`${offset.toString(16).padStart(6, '0')}  ${toHex(bytes).padEnd(3 * bytesPerLine - 1)}  ${characters}`);
   }
   return lines.join('\n');
 }

@@ -80,9 +80,9 @@ export function Chart({ members, plot, seconds, format, terms }: ChartProps): JS
         ],
         series: [
           {},
-          ...Array.from({ length: rows }, (_, at) => {
-            const isMedian = at >= members.length;
-            const member = members[at % members.length] ?? 0;
+          ...Array.from({ length: rows }, (_, index) => {
+            const isMedian = index >= members.length;
+            const member = members[index % members.length] ?? 0;
             return {
               stroke: color(memberColor(member)),
               width: isMedian ? 1 : 1.6,
@@ -112,10 +112,12 @@ export function Chart({ members, plot, seconds, format, terms }: ChartProps): JS
 
 /** Returns the indexes of values between two gaps. They have no line segment, so they are drawn as dots. */
 function findIsolatedPoints({ data }: uPlot, series: number): number[] {
-  const known = [...(data[series] ?? []).entries()].filter(([, value]) => value !== undefined);
-  const isLone = ([, value]: (typeof known)[number], at: number): boolean =>
-    typeof value === 'number' && typeof known[at - 1]?.[1] !== 'number' && typeof known[at + 1]?.[1] !== 'number';
-  return known.filter(isLone).map(([at]) => at);
+  const points = [...(data[series] ?? []).entries()].filter(([, value]) => value !== undefined);
+  const isIsolated = ([, value]: (typeof points)[number], index: number): boolean =>
+    typeof value === 'number' &&
+    typeof points[index - 1]?.[1] !== 'number' &&
+    typeof points[index + 1]?.[1] !== 'number';
+  return points.filter(isIsolated).map(([index]) => index);
 }
 
 /** Resolves a `light-dark()` CSS variable to a concrete color for the canvas. */

@@ -17,8 +17,8 @@ const spans: Readonly<Record<StatsSpan, string>> = { minutes: '5 minutes', hours
 type View = 'chart' | 'table';
 
 export function LoadPage(): JSX.Element {
-  const { view = 'chart', span: named = '' } = route.value.query;
-  const span = Object.hasOwn(spans, named) ? (named as StatsSpan) : 'minutes';
+  const { view = 'chart', span: spanName = '' } = route.value.query;
+  const span = Object.hasOwn(spans, spanName) ? (spanName as StatsSpan) : 'minutes';
   const [hidden, setHidden] = useState<ReadonlySet<number>>(new Set());
   const members = (status.value?.members ?? []).map(({ id }) => id);
   const samples = useSamples(span, members);
@@ -158,8 +158,8 @@ function SampleTable({ members, rows, format, title }: SampleTableProps): JSX.El
           {rows.slice(0, maxRows).map(({ time, values }) => (
             <tr key={time}>
               <td class="mono">{formatTime(time * 1_000)}</td>
-              {values.map((value, at) => (
-                <td key={members[at]} class="number">
+              {values.map((value, index) => (
+                <td key={members[index]} class="number">
                   {value === null ? 'gap' : value === undefined ? '' : format(value)}
                 </td>
               ))}
@@ -182,7 +182,7 @@ function useSamples(span: StatsSpan, members: readonly number[]): Samples {
     const { samples: max } = statsSpans[span];
     const add = (member: number, incoming: Parameters<typeof mergeSamples>[1]): void => {
       if (abort.signal.aborted || incoming.length === 0) return;
-      setSamples((all) => new Map(all).set(member, mergeSamples(all.get(member) ?? [], incoming, max)));
+      setSamples((previous) => new Map(previous).set(member, mergeSamples(previous.get(member) ?? [], incoming, max)));
     };
     // This also runs after a failover, to fill in samples missed while disconnected.
     const loadHistory = async (member: number): Promise<void> => {

@@ -4,16 +4,16 @@ export type Samples = ReadonlyMap<number, readonly MemberSample[]>;
 
 /** Merges samples in time order, removes duplicates and keeps the newest `max`. */
 export function mergeSamples(
-  known: readonly MemberSample[],
+  existing: readonly MemberSample[],
   incoming: readonly MemberSample[],
   max: number,
 ): readonly MemberSample[] {
-  const last = known.at(-1)?.atMs ?? 0;
-  const isInOrder = incoming.every(({ atMs }, at) => atMs > (incoming[at - 1]?.atMs ?? last));
-  const all = isInOrder
-    ? [...known, ...incoming]
-    : [...new Map([...known, ...incoming].map((sample) => [sample.atMs, sample])).values()];
-  return (isInOrder ? all : all.toSorted((a, b) => a.atMs - b.atMs)).slice(-max);
+  const last = existing.at(-1)?.atMs ?? 0;
+  const isInOrder = incoming.every(({ atMs }, index) => atMs > (incoming[index - 1]?.atMs ?? last));
+  const merged = isInOrder
+    ? [...existing, ...incoming]
+    : [...new Map([...existing, ...incoming].map((sample) => [sample.atMs, sample])).values()];
+  return (isInOrder ? merged : merged.toSorted((a, b) => a.atMs - b.atMs)).slice(-max);
 }
 
 /**
@@ -74,16 +74,16 @@ export interface PlotRow {
 
 /** Converts a plot to one table row per period, newest first. */
 export function toTableRows({ rows, times }: Plot, periodSeconds: number): PlotRow[] {
-  const found = new Map<number, (number | null | undefined)[]>();
+  const valuesByPeriod = new Map<number, (number | null | undefined)[]>();
   for (const [i, time] of times.entries()) {
     const period = Math.round(time / periodSeconds) * periodSeconds;
-    const values = found.get(period) ?? rows.map(() => undefined);
-    found.set(period, values);
+    const values = valuesByPeriod.get(period) ?? rows.map(() => undefined);
+    valuesByPeriod.set(period, values);
     for (const [member, row] of rows.entries()) {
       const value = row[i];
       // A value takes precedence over a gap in the same period.
       if (value !== undefined && (value !== null || values[member] === undefined)) values[member] = value;
     }
   }
-  return [...found].map(([time, values]) => ({ time, values })).toReversed();
+  return [...valuesByPeriod].map(([time, values]) => ({ time, values })).toReversed();
 }

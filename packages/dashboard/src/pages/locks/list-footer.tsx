@@ -21,7 +21,7 @@ function formatTotal({ isComplete, rows = [] }: LivePagedList<unknown>): string 
   return isComplete ? `${formatCount(rows.length)} total` : `${formatCount(rows.length)} loaded, scroll for more`;
 }
 
-function formatMatches({ found: all, isDone, scanned }: Scan<unknown>): string {
-  if (all.length >= maxMatches) return `Showing the first ${formatCount(all.length)} matches`;
-  return `${formatCount(all.length)} found in ${formatCount(scanned)}${isDone ? '' : '…'}`;
+function formatMatches({ found: matches, isDone, scanned }: Scan<unknown>): string {
+  if (matches.length >= maxMatches) return `Showing the first ${formatCount(matches.length)} matches`;
+  return `${formatCount(matches.length)} found in ${formatCount(scanned)}${isDone ? '' : '…'}`;
 }

@@ -24,7 +24,7 @@ export function LockDetail({ kind, name }: LockDetailProps): JSX.Element {
   const { error, value: lock } = useQuery(`${kind} ${name}`, (signal) =>
     inspectLock(client, parseKey(name), { kind, signal }),
   );
-  const [released, setReleased] = useState<LockHolderInfo | null>(null);
+  const [releasing, setReleasing] = useState<LockHolderInfo | null>(null);
   return (
     <section class="panel" aria-labelledby="lock">
       <header>
@@ -40,9 +40,9 @@ export function LockDetail({ kind, name }: LockDetailProps): JSX.Element {
         </a>
       </header>
       {error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>}
-      {lock === undefined ? <Empty title="Loading…" /> : <LockState lock={lock} onRelease={setReleased} />}
-      {released === null ? null : (
-        <ForceRelease kind={kind} name={name} holder={released} onClose={() => setReleased(null)} />
+      {lock === undefined ? <Empty title="Loading…" /> : <LockState lock={lock} onRelease={setReleasing} />}
+      {releasing === null ? null : (
+        <ForceRelease kind={kind} name={name} holder={releasing} onClose={() => setReleasing(null)} />
       )}
     </section>
   );
@@ -67,7 +67,7 @@ function LockState({ lock, onRelease }: LockStateProps): JSX.Element {
               <p class="muted">
                 {holder.delayMs === null ? null : 'release delayed · '}
                 {formatMode(holder)}
-                fence {formatCount(holder.fence)} · <Since at={holder.since.getTime()} />
+                fence {formatCount(holder.fence)} · <Since timeMs={holder.since.getTime()} />
               </p>
             </div>
             {holder.delayMs === null ? (
@@ -81,14 +81,14 @@ function LockState({ lock, onRelease }: LockStateProps): JSX.Element {
       <h3>{waiting === 0 ? 'No waiters' : `Queue (${formatCount(waiting)})`}</h3>
       {queue.length === 0 ? null : (
         <ol class="rows">
-          {queue.map((waiter, at) => (
+          {queue.map((waiter, index) => (
             <li key={`${waiter.session} ${waiter.sequence}`}>
-              <span class="muted mono">{at + 1}</span>
+              <span class="muted mono">{index + 1}</span>
               <div>
                 <SessionLink id={waiter.session} />
                 <p class="muted">
                   {formatMode(waiter)}
-                  <Since at={waiter.since.getTime()} />
+                  <Since timeMs={waiter.since.getTime()} />
                 </p>
               </div>
             </li>
@@ -105,7 +105,8 @@ function LockState({ lock, onRelease }: LockStateProps): JSX.Element {
                   <SessionLink id={hold.session} />
                   <p class="muted">
                     fence {formatCount(hold.fence)} · for {formatDuration(hold.until.getTime() - hold.since.getTime())}{' '}
-                    · {hold.end === 'sessionRevoked' ? 'session revoked' : hold.end} <Ago at={hold.until.getTime()} />
+                    · {hold.end === 'sessionRevoked' ? 'session revoked' : hold.end}{' '}
+                    <Ago timeMs={hold.until.getTime()} />
                   </p>
                 </div>
               </li>

@@ -74,27 +74,27 @@ interface LockTableProps {
   readonly onViewportChange: OnViewportChange | undefined;
 }
 
-const narrow: readonly Column[] = [
+const narrowColumns: readonly Column[] = [
   { name: 'Name' },
   { name: 'Kind', width: '92px', class: 'wide-only' },
   { name: 'Holder', width: '30%' },
   { name: 'Waiting', width: '78px', class: 'number' },
 ];
-const wide: readonly Column[] = [
-  ...narrow.slice(0, -1),
+const wideColumns: readonly Column[] = [
+  ...narrowColumns.slice(0, -1),
   { name: 'Held for', width: '124px', class: 'wide-only' },
   { name: 'Fence', width: '120px', class: 'number wide-only' },
-  ...narrow.slice(-1),
+  ...narrowColumns.slice(-1),
 ];
 
 function LockTable({ isSelected, isNarrow, locks, onViewportChange }: LockTableProps): JSX.Element {
-  const row = (at: number): JSX.Element => {
-    const lock = locks[at] as LockListing;
+  const row = (index: number): JSX.Element => {
+    const lock = locks[index] as LockListing;
     const { delayed, holder, holding, kind, name, waiting } = lock;
     return (
       <tr
         key={`${kind} ${name}`}
-        aria-rowindex={at + 2}
+        aria-rowindex={index + 2}
         class={isSelected(lock) ? 'selected' : ''}
         onClick={() => navigate('locks', { kind, lock: name })}
       >
@@ -109,7 +109,9 @@ function LockTable({ isSelected, isNarrow, locks, onViewportChange }: LockTableP
           {holder === null ? <span class="muted">none</span> : <SessionLink id={holder.session} />}
           {holding > 1 ? <span class="muted"> and {formatCount(holding - 1)} more</span> : null}
         </td>
-        {isNarrow ? null : <td class="wide-only">{holder === null ? '–' : <Since at={holder.since.getTime()} />}</td>}
+        {isNarrow ? null : (
+          <td class="wide-only">{holder === null ? '–' : <Since timeMs={holder.since.getTime()} />}</td>
+        )}
         {isNarrow ? null : <td class="number mono wide-only">{holder === null ? '–' : formatCount(holder.fence)}</td>}
         <td class="number">{waiting === 0 ? <span class="muted">0</span> : formatCount(waiting)}</td>
       </tr>
@@ -118,7 +120,7 @@ function LockTable({ isSelected, isNarrow, locks, onViewportChange }: LockTableP
   return (
     <VirtualTable
       label="In use"
-      columns={isNarrow ? narrow : wide}
+      columns={isNarrow ? narrowColumns : wideColumns}
       count={locks.length}
       row={row}
       {...(onViewportChange === undefined ? {} : { onViewportChange })}

@@ -19,13 +19,13 @@ async function* listLocksAfter(after: LockListing | null): AsyncGenerator<LockLi
   }
 }
 
-function order(a: LockListing, b: LockListing): number {
+function compareLocks(a: LockListing, b: LockListing): number {
   if (a.kind !== b.kind) return kindOrder.indexOf(a.kind) - kindOrder.indexOf(b.kind);
   return compareKeys(a.nameBytes, b.nameBytes);
 }
 
 export function useLocks(): LivePagedList<LockListing> {
-  return usePagedList(listLocksAfter, order);
+  return usePagedList(listLocksAfter, compareLocks);
 }
 
 /** Scans all locks for those that match. See `useScan`. */
@@ -35,15 +35,15 @@ export function useLocksWhere(queryKey: string | null, predicate: (lock: LockLis
 
 /** Returns the remaining TTL by session ID: `null` if the session has ended, absent if not loaded yet. */
 export function useTimesLeft(sessions: readonly LeaseInfo[]): ReadonlyMap<number, number | null> {
-  const known = useRef<ReadonlyMap<number, number | null>>(new Map());
+  const latest = useRef<ReadonlyMap<number, number | null>>(new Map());
   const ids = useRef<readonly number[]>([]);
   ids.current = sessions.map(({ id }) => id);
   // Keep results in a ref, so that rows do not go blank when scrolling changes the query key.
   useQuery(`time left ${ids.current[0] ?? ''} ${ids.current.length}`, async (signal) => {
     const requested = ids.current;
-    const left = await leaseTimesLeft(client, requested, { signal });
-    known.current = new Map(requested.map((id, i) => [id, left[i] ?? null]));
-    return left;
+    const timesLeft = await leaseTimesLeft(client, requested, { signal });
+    latest.current = new Map(requested.map((id, i) => [id, timesLeft[i] ?? null]));
+    return timesLeft;
   });
-  return known.current;
+  return latest.current;
 }

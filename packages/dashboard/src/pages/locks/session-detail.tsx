@@ -101,7 +101,7 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
 }
 
 async function fetchSession(id: number, signal: AbortSignal): Promise<SessionData> {
-  const [info, left] = await Promise.all([
+  const [info, timesLeft] = await Promise.all([
     inspectLease(client, id, { signal }),
     leaseTimesLeft(client, [id], { signal }),
   ]);
@@ -110,7 +110,7 @@ async function fetchSession(id: number, signal: AbortSignal): Promise<SessionDat
     for await (const key of listLeaseKeys(client, id, { signal }))
       if (keys.push(formatKey(key)) === maxListedKeys) break;
   }
-  return { info, leftMs: left[0] ?? null, keys };
+  return { info, leftMs: timesLeft[0] ?? null, keys };
 }
 
 function EndSession({ info, onClose }: { readonly info: LeaseInfo; readonly onClose: () => void }): JSX.Element {

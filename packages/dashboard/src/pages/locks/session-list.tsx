@@ -72,13 +72,13 @@ interface SessionTableProps {
 }
 
 /** The columns that fit next to the detail panel. */
-const narrow: readonly Column[] = [
+const narrowColumns: readonly Column[] = [
   { name: 'Session', width: '84px' },
   { name: 'Metadata' },
   { name: 'Time left', width: '178px' },
 ];
-const wide: readonly Column[] = [
-  ...narrow,
+const wideColumns: readonly Column[] = [
+  ...narrowColumns,
   { name: 'Locks', width: '80px', class: 'number wide-only' },
   { name: 'Keys', width: '80px', class: 'number wide-only' },
 ];
@@ -93,15 +93,15 @@ function SessionTable({ selected, onViewportChange, sessions }: SessionTableProp
     },
     [onViewportChange],
   );
-  const row = (at: number): JSX.Element => {
-    const item = sessions[at] as LeaseInfo;
+  const row = (index: number): JSX.Element => {
+    const item = sessions[index] as LeaseInfo;
     const leftMs = times.get(item.id);
     const query = { show: 'sessions', session: `${item.id}` };
     const label = item.isSession ? formatMetadata(item.metadata) : 'standalone lease';
     return (
       <tr
         key={item.id}
-        aria-rowindex={at + 2}
+        aria-rowindex={index + 2}
         class={item.id === selected ? 'selected' : ''}
         onClick={() => navigate('locks', query)}
       >
@@ -122,7 +122,7 @@ function SessionTable({ selected, onViewportChange, sessions }: SessionTableProp
   return (
     <VirtualTable
       label="Sessions and leases"
-      columns={selected === null ? wide : narrow}
+      columns={selected === null ? wideColumns : narrowColumns}
       count={sessions.length}
       row={row}
       onViewportChange={handleViewportChange}

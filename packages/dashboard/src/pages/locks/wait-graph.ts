@@ -38,13 +38,13 @@ export function buildWaitGraph(locks: readonly HeldLock[]): WaitGraph {
       }
     }
   }
-  const all = [...edges.values()];
-  const sessions = [...new Set(all.flatMap(({ from, to }) => [to, from]))];
+  const edgeList = [...edges.values()];
+  const sessions = [...new Set(edgeList.flatMap(({ from, to }) => [to, from]))];
   const waitersByHolder = new Map<number, number[]>();
-  for (const { from, to } of all) waitersByHolder.set(to, [...(waitersByHolder.get(to) ?? []), from]);
+  for (const { from, to } of edgeList) waitersByHolder.set(to, [...(waitersByHolder.get(to) ?? []), from]);
   const reached = sessions.map((session) => ({ session, reach: findBlocked(session, waitersByHolder) }));
-  const circular = new Set(reached.filter(({ reach, session }) => reach.has(session)).map(({ session }) => session));
-  const columns = assignColumns(sessions, all, circular);
+  const inCycle = new Set(reached.filter(({ reach, session }) => reach.has(session)).map(({ session }) => session));
+  const columns = assignColumns(sessions, edgeList, inCycle);
   const rows = new Map<number, number>();
   const nodes = reached
     .toSorted((a, b) => b.reach.size - a.reach.size || a.session - b.session)
@@ -52,20 +52,20 @@ export function buildWaitGraph(locks: readonly HeldLock[]): WaitGraph {
       const column = columns.get(session) ?? 0;
       const row = rows.get(column) ?? 0;
       rows.set(column, row + 1);
-      const isInCycle = circular.has(session);
+      const isInCycle = inCycle.has(session);
       return { session, column, row, blocks: reach.size - (isInCycle ? 1 : 0), isInCycle };
     });
-  return { nodes, edges: all };
+  return { nodes, edges: edgeList };
 }
 
 /** Assigns columns by longest path. Ignores edges between sessions in cycles, so that the loop terminates. */
 function assignColumns(
   sessions: readonly number[],
   edges: readonly WaitEdge[],
-  circular: ReadonlySet<number>,
+  inCycle: ReadonlySet<number>,
 ): ReadonlyMap<number, number> {
   const columns = new Map(sessions.map((session) => [session, 0]));
-  const acyclicEdges = edges.filter(({ from, to }) => !(circular.has(from) && circular.has(to)));
+  const acyclicEdges = edges.filter(({ from, to }) => !(inCycle.has(from) && inCycle.has(to)));
   let hasChanged = true;
   while (hasChanged) {
     hasChanged = false;
@@ -82,11 +82,11 @@ function assignColumns(
 /** Returns the sessions that transitively wait for `session`. Includes `session` itself if it is in a cycle. */
 function findBlocked(session: number, waitersByHolder: ReadonlyMap<number, readonly number[]>): Set<number> {
   const reach = new Set<number>();
-  const open = [...(waitersByHolder.get(session) ?? [])];
-  for (let next = open.pop(); next !== undefined; next = open.pop()) {
+  const stack = [...(waitersByHolder.get(session) ?? [])];
+  for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
     if (reach.has(next)) continue;
     reach.add(next);
-    open.push(...(waitersByHolder.get(next) ?? []));
+    stack.push(...(waitersByHolder.get(next) ?? []));
   }
   return reach;
 }

@@ -49,21 +49,21 @@ export function WaitView(): JSX.Element {
 
 function Graph({ graph }: { readonly graph: WaitGraph }): JSX.Element {
   const { edges, nodes } = graph;
-  const from = Map.groupBy(edges, (edge) => edge.from);
-  const ports = Math.min(maxPorts, Math.max(...[...from.values()].map(({ length }) => length)));
+  const edgesByWaiter = Map.groupBy(edges, (edge) => edge.from);
+  const ports = Math.min(maxPorts, Math.max(...[...edgesByWaiter.values()].map(({ length }) => length)));
   const boxHeight = Math.max(box.height, (ports + 1) * portGap);
   const positions = new Map(nodes.map((node) => [node.session, positionNode(node, boxHeight)]));
   const width = Math.max(...[...positions.values()].map(({ x }) => x)) + box.width + box.edge;
   const height = Math.max(...[...positions.values()].map(({ y }) => y)) + boxHeight + box.edge;
-  const arrows = [...from].flatMap(([session, leaving]) => {
+  const arrows = [...edgesByWaiter].flatMap(([session, outgoing]) => {
     const { x, y } = positions.get(session) as Point;
-    const step = boxHeight / (Math.min(leaving.length, maxPorts) + 1);
-    return leaving.map(({ locks, to }, at) => {
+    const step = boxHeight / (Math.min(outgoing.length, maxPorts) + 1);
+    return outgoing.map(({ locks, to }, index) => {
       const end = positions.get(to) as Point;
       return {
         name: `${session} ${to}`,
         locks,
-        from: [x, y + step * (Math.min(at, maxPorts - 1) + 1)] as const,
+        from: [x, y + step * (Math.min(index, maxPorts - 1) + 1)] as const,
         to: [end.x + box.width + 3, end.y + boxHeight / 2] as const,
       };
     });
