@@ -15,7 +15,7 @@ export function checkpointed(raft: Raft, index: Index, spareBytes: number): void
   raft.configurations.compactTo(index);
   const { log, options } = raft;
   const tail = Math.min(index, log.indexBeforeTail(options.keptLogEntries, options.keptLogBytes)) as Index;
-  const target = neededByPeers(raft, tail, spareBytes);
+  const target = limitCompactionForPeers(raft, tail, spareBytes);
   if (target > log.base.index) log.compactTo(target);
 }
 
@@ -23,16 +23,16 @@ export function checkpointed(raft: Raft, index: Index, spareBytes: number): void
  * Lowers the compaction index from `tail` to retain the entries that peers still need. Otherwise a peer that has just
  * installed a snapshot would need another. Retention is bounded so that a slow peer cannot fill the disk.
  */
-function neededByPeers(raft: Raft, tail: Index, spareBytes: number): Index {
+function limitCompactionForPeers(raft: Raft, tail: Index, spareBytes: number): Index {
   const { log, options, progress } = raft;
   const { keptForPeersBytes, keptForSnapshotsBytes } = options;
-  const forSnapshots = Math.max(keptForPeersBytes, Math.min(keptForSnapshotsBytes, spareBytes));
+  const snapshotRetentionBytes = Math.max(keptForPeersBytes, Math.min(keptForSnapshotsBytes, spareBytes));
   let needed = tail;
   for (const peer of progress.values()) {
-    const before = neededBy(raft, peer);
-    if (before === null || before >= needed) continue;
-    const bytes = isCatchingUpFromSnapshot(raft, peer) ? forSnapshots : keptForPeersBytes;
-    needed = Math.min(needed, Math.max(before, log.indexBeforeTail(Number.POSITIVE_INFINITY, bytes))) as Index;
+    const peerLimit = compactionLimitOf(raft, peer);
+    if (peerLimit === null || peerLimit >= needed) continue;
+    const bytes = isCatchingUpFromSnapshot(raft, peer) ? snapshotRetentionBytes : keptForPeersBytes;
+    needed = Math.min(needed, Math.max(peerLimit, log.indexBeforeTail(Number.POSITIVE_INFINITY, bytes))) as Index;
   }
   for (const peer of progress.values()) if (peer.canLead && peer.match >= tail) peer.catchingUpSince = null;
   return needed;
@@ -44,11 +44,11 @@ function isCatchingUpFromSnapshot({ now, options }: Raft, { catchingUpSince, sna
   return catchingUpSince !== null && now - catchingUpSince <= options.snapshotDeadlineMs;
 }
 
-/** Returns the index after which the peer needs the log, or null if it is inactive or needs a snapshot anyway. */
-function neededBy({ log, now, options }: Raft, peer: Progress): Index | null {
+/** Returns the highest compaction index that is safe for the peer, or null if it is inactive or needs a snapshot. */
+function compactionLimitOf({ log, now, options }: Raft, peer: Progress): Index | null {
   if (peer.snapshot !== null) return peer.snapshot.atLeast;
   if (now - peer.lastContact > options.electionMs) return null;
   // In-flight appends may be lost, so only `match` is reliable. While probing, `next` is the best estimate.
-  const before = peer.state === 'replicate' ? peer.match : ((peer.next - 1) as Index);
-  return before < log.base.index ? null : before;
+  const peerLimit = peer.state === 'replicate' ? peer.match : ((peer.next - 1) as Index);
+  return peerLimit < log.base.index ? null : peerLimit;
 }

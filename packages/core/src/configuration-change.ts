@@ -28,9 +28,9 @@ export function applyChange(configuration: Configuration, change: ConfigurationC
   if (voters.length === 0) return invalid('the change would leave no voters');
   if (voters.length > maxVoters) return invalid(`at most ${maxVoters} voters are allowed, got ${voters.length}`);
   if (learners.length + demote.length > maxLearners) return invalid(`at most ${maxLearners} learners are allowed`);
-  const votersChange =
+  const changesVoters =
     promote.length > 0 || (losingVote.size > 0 && configuration.voters.some((voter) => losingVote.has(voter)));
-  if (!votersChange) return { voters, votersOutgoing: [], learners, learnersNext: [], leaseReads };
+  if (!changesVoters) return { voters, votersOutgoing: [], learners, learnersNext: [], leaseReads };
   // A demoted member votes in the outgoing half and cannot also be a learner, so it waits in `learnersNext`.
   return { voters, votersOutgoing: configuration.voters, learners, learnersNext: sorted(demote), leaseReads };
 }
@@ -45,7 +45,7 @@ function validateChange(configuration: Configuration, change: ConfigurationChang
   const { addLearners = [], demote = [], promote = [], remove = [] } = change;
   if (isJoint(configuration)) return invalid('the previous change is still in progress');
   const listed = [...addLearners, ...demote, ...promote, ...remove];
-  const duplicate = listed.find((member, at) => listed.indexOf(member) !== at);
+  const duplicate = listed.find((member, i) => listed.indexOf(member) !== i);
   if (duplicate !== undefined) return invalid(`member ${duplicate} is listed twice`);
   const invalidId = listed.find((member) => !isMemberId(member));
   if (invalidId !== undefined) return invalid(`${invalidId} is not a valid member id`);

@@ -41,7 +41,7 @@ export class ConfigurationHistory {
 
   /** Returns the configuration in effect at `index`, which must not precede the latest checkpoint. */
   at(index: Index): Configuration {
-    const version = this.#versions.findLast((known) => known.index <= index);
+    const version = this.#versions.findLast((candidate) => candidate.index <= index);
     assert(version !== undefined, `no configuration is known at ${index}`);
     return version.configuration;
   }

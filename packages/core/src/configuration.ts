@@ -57,21 +57,21 @@ const listsOffset = 2;
 export function encodeConfiguration({ configuration, context }: ConfigurationData): Uint8Array {
   const { voters, votersOutgoing, learners, learnersNext } = configuration;
   const lists = [voters, votersOutgoing, learners, learnersNext];
-  const head = lists.reduce((bytes, list) => bytes + 2 + 4 * list.length, listsOffset);
-  const data = new Uint8Array(head + context.byteLength);
+  const headerBytes = lists.reduce((bytes, list) => bytes + 2 + 4 * list.length, listsOffset);
+  const data = new Uint8Array(headerBytes + context.byteLength);
   const view = new DataView(data.buffer);
   view.setUint8(0, version);
   view.setUint8(1, configuration.leaseReads ? leaseReadsFlag : 0);
-  let at = listsOffset;
+  let offset = listsOffset;
   for (const list of lists) {
-    view.setUint16(at, list.length);
-    at += 2;
+    view.setUint16(offset, list.length);
+    offset += 2;
     for (const member of list) {
-      view.setUint32(at, member);
-      at += 4;
+      view.setUint32(offset, member);
+      offset += 4;
     }
   }
-  data.set(context, at);
+  data.set(context, offset);
   return data;
 }
 
@@ -82,17 +82,17 @@ export function decodeConfiguration(data: Uint8Array): ConfigurationData {
   assert(view.getUint8(0) === version, `unsupported configuration version ${view.getUint8(0)}, expected ${version}`);
   const flags = view.getUint8(1);
   assert((flags & ~leaseReadsFlag) === 0, `unsupported configuration flags ${flags}`);
-  let at = listsOffset;
+  let offset = listsOffset;
   const list = (): MemberId[] => {
-    assert(at + 2 <= data.byteLength, 'configuration is truncated');
-    const count = view.getUint16(at);
-    at += 2;
-    assert(at + 4 * count <= data.byteLength, 'configuration is truncated');
-    const members = Array.from({ length: count }, (_, nth) => view.getUint32(at + 4 * nth) as MemberId);
-    at += 4 * count;
+    assert(offset + 2 <= data.byteLength, 'configuration is truncated');
+    const count = view.getUint16(offset);
+    offset += 2;
+    assert(offset + 4 * count <= data.byteLength, 'configuration is truncated');
+    const members = Array.from({ length: count }, (_, i) => view.getUint32(offset + 4 * i) as MemberId);
+    offset += 4 * count;
     return members;
   };
   const [voters, votersOutgoing, learners, learnersNext] = [list(), list(), list(), list()];
   const configuration = { voters, votersOutgoing, learners, learnersNext, leaseReads: flags === leaseReadsFlag };
-  return { configuration, context: data.subarray(at) };
+  return { configuration, context: data.subarray(offset) };
 }

@@ -102,9 +102,9 @@ export class Durability {
     if (after === undefined) return true;
     // Keep one message per type, receiver and job, which bounds the queue while the disk stalls. Messages held for
     // earlier jobs must stay: if each new message replaced them, none would ever be sent under load.
-    const same = this.#held.findIndex((held) => held.after === after && hasSameTypeAndReceiver(held.message, message));
-    if (same === -1) this.#held.push({ after, message });
-    else if (!isSuperseded(message, this.#held[same]?.message)) this.#held[same] = { after, message };
+    const slot = this.#held.findIndex((held) => held.after === after && hasSameTypeAndReceiver(held.message, message));
+    if (slot === -1) this.#held.push({ after, message });
+    else if (!isSuperseded(message, this.#held[slot]?.message)) this.#held[slot] = { after, message };
     return false;
   }
 
@@ -150,8 +150,8 @@ export class Durability {
   }
 }
 
-function hasSameTypeAndReceiver(one: DurableMessage, other: DurableMessage): boolean {
-  return one.type === other.type && one.to === other.to;
+function hasSameTypeAndReceiver(a: DurableMessage, b: DurableMessage): boolean {
+  return a.type === b.type && a.to === b.to;
 }
 
 /** Returns whether `held` acknowledges more than `message`. For other message types, the newest always wins. */

@@ -67,7 +67,7 @@ function campaign(raft: Raft, transfer: boolean): void {
     sendWhenDurable(raft, { type: 'vote', ...envelope, to, ...logEnd(raft), transfer });
 }
 
-/** Handles the `campaign` input. With lease reads on, the leader's lease forbids even a vote for oneself. */
+/** Handles the `campaign` input. With lease reads on, a member must not campaign during the leader's lease. */
 export function campaignNow(raft: Raft): void {
   if (raft.role === 'leader' || !mayCampaign(raft) || raft.restoring !== null) return;
   if (!raft.configuration.leaseReads || !hasLiveLeader(raft)) preCampaign(raft);
@@ -100,8 +100,8 @@ export function linkClosed(raft: Raft, member: MemberId): void {
   if (progress !== undefined) progress.isDisconnected = true;
   if (raft.role !== 'follower' || raft.leader !== member || raft.configuration.leaseReads) return;
   raft.lastLeaderContact = Number.NEGATIVE_INFINITY;
-  const soon = raft.now + integerBetween(raft.prng, 0, raft.options.heartbeatMs);
-  raft.electionDeadline = Math.min(raft.electionDeadline, soon);
+  const earlyDeadline = raft.now + integerBetween(raft.prng, 0, raft.options.heartbeatMs);
+  raft.electionDeadline = Math.min(raft.electionDeadline, earlyDeadline);
 }
 
 export function handlePreVote(raft: Raft, message: PreVote): void {
@@ -160,8 +160,8 @@ export function handleVote(raft: Raft, message: Vote): void {
   }
   // Check the lease again: another message may have advanced the term while the old leader still serves lease reads.
   const mayVote = raft.leader === null && (message.transfer || !hasLiveLeader(raft));
-  const free = raft.vote === null ? mayVote : raft.vote === message.from;
-  const granted = free && isUpToDate(raft, message);
+  const isVoteAvailable = raft.vote === null ? mayVote : raft.vote === message.from;
+  const granted = isVoteAvailable && isUpToDate(raft, message);
   if (granted && raft.vote === null) {
     raft.vote = message.from;
     raft.durability.stageHardState();
@@ -180,7 +180,7 @@ export function handleVoteResponse(raft: Raft, message: VoteResponse): void {
 
 /**
  * Returns whether this member is the leader or had contact with one within the election timeout. If so, it ignores vote
- * requests (thesis §4.2.3). Lease reads rely on this, so with them it also holds across terms and restarts.
+ * requests (thesis §4.2.3). With lease reads on, that contact still counts after a term change or a restart.
  */
 function hasLiveLeader(raft: Raft): boolean {
   if (raft.role === 'leader') return true;

@@ -12,7 +12,7 @@ export function appendAsLeader(raft: Raft, kind: EntryKind, data: Uint8Array): I
   raft.durability.stageEntries(entry.index);
   if (kind === EntryKind.Configuration) {
     raft.configurations.append(entry);
-    // Start new members at this entry, so that there is an entry to probe them with.
+    // Set the next index of new members to this entry, so that their first probe is not empty.
     trackMembers(raft, entry.index);
   }
   return entry.index;
@@ -26,8 +26,8 @@ export function trackMembers(raft: Raft, next: Index): void {
   const members = new Set(membersOf(raft.configuration));
   for (const member of members) {
     if (member === raft.options.id) continue;
-    const known = raft.progress.get(member);
-    if (known === undefined || known.leaving !== null) raft.progress.set(member, new Progress(next, raft.now));
+    const existing = raft.progress.get(member);
+    if (existing === undefined || existing.leaving !== null) raft.progress.set(member, new Progress(next, raft.now));
   }
   for (const [member, progress] of raft.progress) {
     if (!members.has(member)) progress.leaving ??= { index: raft.configurations.latestIndex, since: raft.now };

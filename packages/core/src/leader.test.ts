@@ -62,7 +62,7 @@ test('a leader that reaches one of four followers does not block an election (op
     cluster.cut(1, other);
     cluster.cut(other, 1);
   }
-  // Member 5 is down, so that 2, whom the old leader still reaches, is needed for a majority.
+  // Member 5 is down, so a majority needs member 2, which the old leader can still reach.
   cluster.isolate(5);
   cluster.run(8 * electionMs);
   const leaders = cluster.members.filter(({ role }) => role === 'leader');

@@ -17,8 +17,8 @@ export function becomeLeader(raft: Raft): void {
   heartbeat(raft);
 }
 
-export function propose(raft: Raft, items: readonly Proposal[]): void {
-  for (const { id, data } of items) {
+export function propose(raft: Raft, proposals: readonly Proposal[]): void {
+  for (const { id, data } of proposals) {
     const reason = checkProposal(raft, data.byteLength);
     if (reason === null) {
       const index = appendAsLeader(raft, EntryKind.Command, data);
@@ -41,7 +41,7 @@ function checkProposal(raft: Raft, bytes: number): 'not-leader' | 'transferring'
 
 /** Sends heartbeats, or steps down after an election timeout without a quorum (CheckQuorum, thesis §6.2). */
 export function heartbeatTimeout(raft: Raft): void {
-  const lastContact = reachedByQuorum(raft.configuration, (member) => contactWith(raft, member));
+  const lastContact = reachedByQuorum(raft.configuration, (member) => lastContactWith(raft, member));
   if (raft.now - lastContact > raft.options.electionMs) {
     changeRole(raft, 'follower', null);
     return;
@@ -114,6 +114,6 @@ export function handleLocalWrite(raft: Raft): void {
   if (raft.role === 'leader') advanceCommit(raft);
 }
 
-function contactWith(raft: Raft, member: MemberId): number {
+function lastContactWith(raft: Raft, member: MemberId): number {
   return member === raft.options.id ? raft.now : (raft.progress.get(member)?.lastContact ?? Number.NEGATIVE_INFINITY);
 }

@@ -8,22 +8,22 @@ const maxRounds = 64;
 
 /** Send times of recent heartbeat rounds. A lease starts at the send time, the earliest a voter could receive it. */
 export class Lease {
-  #sent: { readonly sequence: ReadSequence; readonly at: Millis }[] = [];
+  #rounds: { readonly sequence: ReadSequence; readonly sentAtMs: Millis }[] = [];
   #isRevoked = false;
 
   begin(): void {
-    this.#sent = [];
+    this.#rounds = [];
     this.#isRevoked = false;
   }
 
-  sent(sequence: ReadSequence, at: Millis): void {
-    this.#sent.push({ sequence, at });
-    if (this.#sent.length > maxRounds) this.#sent.shift();
+  sent(sequence: ReadSequence, sentAtMs: Millis): void {
+    this.#rounds.push({ sequence, sentAtMs });
+    if (this.#rounds.length > maxRounds) this.#rounds.shift();
   }
 
   /** Returns when round `sequence` was sent, or -Infinity if it is no longer known. */
   sentAt(sequence: ReadSequence): Millis {
-    return this.#sent.findLast((round) => round.sequence <= sequence)?.at ?? Number.NEGATIVE_INFINITY;
+    return this.#rounds.findLast((round) => round.sequence <= sequence)?.sentAtMs ?? Number.NEGATIVE_INFINITY;
   }
 
   /** Disables lease reads for the rest of this term. */
@@ -51,11 +51,11 @@ export function holdsLease(raft: Raft): boolean {
   const { configuration, configurations, lease, log, options, progress, reads } = raft;
   if (!configuration.leaseReads || lease.isRevoked || raft.transfer !== null) return false;
   if (configurations.latestIndex > log.committed) return false;
-  const known = Math.max(configurations.latestIndex, raft.termStart);
+  const requiredMatch = Math.max(configurations.latestIndex, raft.termStart);
   const confirmed = reachedByQuorum(configuration, (member) => {
     if (member === options.id) return reads.sequence;
     const peer = progress.get(member);
-    return peer !== undefined && peer.match >= known ? peer.readSequence : 0;
+    return peer !== undefined && peer.match >= requiredMatch ? peer.readSequence : 0;
   });
   const { electionMs, leaseMarginMs, maxClockDrift } = options;
   const leaseMs = (electionMs * (1 - maxClockDrift)) / (1 + maxClockDrift) - leaseMarginMs;

@@ -35,7 +35,7 @@ export class LogSize {
     this.#spans = [];
   }
 
-  /** Returns the first index of a suffix that fits in `maxBytes`. Entries not loaded at boot count as zero bytes. */
+  /** Returns the first index of a suffix that fits in `maxBytes`. Entries not loaded at boot count as 0 bytes. */
   firstWithin(maxBytes: number): Index {
     let bytes = 0;
     for (let i = this.#spans.length - 1; i >= 0; i--) {

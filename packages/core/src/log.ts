@@ -6,7 +6,7 @@ import type { BootState, Entry, Index, LogPosition, Term } from './types.ts';
 /** Fixed per-entry overhead, charged against every byte limit. */
 const entryOverheadBytes = 32;
 
-/** Minimum number of released slots before the window is worth copying. */
+/** Minimum number of released slots before the entry array is compacted. */
 const minReleasedSlots = 4_096;
 
 /**
@@ -166,7 +166,7 @@ export class RaftLog {
   commitTo(index: Index): void {
     if (index > this.lastIndex)
       fail(`commit index ${index} exceeds last index ${this.lastIndex}: the log lost entries`);
-    for (let i = this.#committed + 1; i <= index; i++) this.#backlogBytes += sizeOf(this.#inWindow(i as Index));
+    for (let i = this.#committed + 1; i <= index; i++) this.#backlogBytes += sizeOf(this.#entryAt(i as Index));
     if (index > this.#committed) this.#committed = index;
   }
 
@@ -174,7 +174,7 @@ export class RaftLog {
   takeCommitted(limit: Index): Entry[] {
     const end = Math.min(this.#committed, limit);
     const taken: Entry[] = [];
-    for (let i = this.#handedOut + 1; i <= end; i++) taken.push(this.#inWindow(i as Index));
+    for (let i = this.#handedOut + 1; i <= end; i++) taken.push(this.#entryAt(i as Index));
     if (end > this.#handedOut) this.#handedOut = end as Index;
     return taken;
   }
@@ -185,7 +185,7 @@ export class RaftLog {
     if (index < this.#applied || index > this.#handedOut)
       fail(`applied index ${index} is outside the range handed out, ${this.#applied}..${this.#handedOut}`);
     for (let i = this.#applied + 1; i <= index; i++) {
-      const bytes = sizeOf(this.#inWindow(i as Index));
+      const bytes = sizeOf(this.#entryAt(i as Index));
       this.#unappliedBytes -= bytes;
       this.#backlogBytes -= bytes;
     }
@@ -197,8 +197,8 @@ export class RaftLog {
     if (from < this.#windowStart) return null;
     const entries: Entry[] = [];
     let bytes = 0;
-    for (let at = from; at <= this.lastIndex; at = (at + 1) as Index) {
-      const entry = this.#inWindow(at);
+    for (let index = from; index <= this.lastIndex; index = (index + 1) as Index) {
+      const entry = this.#entryAt(index);
       bytes += sizeOf(entry);
       if (bytes > maxBytes && entries.length > 0) break;
       entries.push(entry);
@@ -251,7 +251,7 @@ export class RaftLog {
   }
 
   #releaseOldest(): void {
-    this.#windowBytes -= sizeOf(this.#inWindow(this.#windowStart));
+    this.#windowBytes -= sizeOf(this.#entryAt(this.#windowStart));
     this.#entries[this.#released] = null;
     this.#released++;
     this.#windowStart = (this.#windowStart + 1) as Index;
@@ -264,7 +264,7 @@ export class RaftLog {
     this.#released = 0;
   }
 
-  #inWindow(index: Index): Entry {
+  #entryAt(index: Index): Entry {
     const entry = this.#entries[index - this.#windowStart + this.#released];
     return entry ?? fail(`entry ${index} is not in memory`);
   }

@@ -85,8 +85,8 @@ export function retireRemovedMembers(raft: Raft): void {
   const { configuration, configurations, log, options } = raft;
   for (const [member, { leaving, match, sentCommit }] of raft.progress) {
     if (leaving === null) continue;
-    const knows = match >= leaving.index && sentCommit >= leaving.index;
-    if (knows || raft.now - leaving.since > 2 * options.electionMs) raft.progress.delete(member);
+    const knowsOfRemoval = match >= leaving.index && sentCommit >= leaving.index;
+    if (knowsOfRemoval || raft.now - leaving.since > 2 * options.electionMs) raft.progress.delete(member);
   }
   // A removed or demoted leader keeps leading, without counting itself, until the change commits (Raft §6).
   const isSettled = !isJoint(configuration) && configurations.latestIndex <= log.committed;

@@ -62,7 +62,7 @@ export const defaultOptions = {
   leaseMarginMs: 10,
 } as const;
 
-/** Seven voters tolerate three failures. Larger clusters mostly add replication cost. */
+/** Nine voters tolerate four failures. Larger clusters mostly add replication cost. */
 export const maxVoters = 9;
 export const maxLearners = 32;
 

@@ -52,15 +52,15 @@ export class Progress {
   catchingUpSince: Millis | null = null;
   /** Set once the entry at `index` has removed the peer from the configuration. */
   leaving: { readonly index: Index; readonly since: Millis } | null = null;
-  /** The peer has durably stored everything that was in the leader's log at this time. */
+  /** The latest time for which the peer is known to have durably stored the leader's entire log. */
   caughtUpAsOf: Millis = Number.NEGATIVE_INFINITY;
-  #round: { readonly target: Index; readonly since: Millis };
+  #catchUpRound: { readonly target: Index; readonly since: Millis };
   readonly #inFlight: { readonly lastIndex: Index; readonly bytes: number }[] = [];
   #inFlightBytes = 0;
 
   constructor(next: Index, now: Millis) {
     this.next = next;
-    this.#round = { target: (next - 1) as Index, since: now };
+    this.#catchUpRound = { target: (next - 1) as Index, since: now };
     this.lastContact = now;
     this.lastActivity = now;
   }
@@ -107,17 +107,17 @@ export class Progress {
       if (this.catchingUpSince !== null) this.catchingUpSince = now;
     }
     // A response to an empty or older append does not show that the probe arrived.
-    const missesProbe = this.probedAt !== null && match < this.next;
+    const isProbeUnconfirmed = this.probedAt !== null && match < this.next;
     if (this.next <= match) this.next = (match + 1) as Index;
     while (this.#inFlight[0] !== undefined && this.#inFlight[0].lastIndex <= match) {
       this.#inFlightBytes -= this.#inFlight.shift()?.bytes ?? 0;
     }
-    if (this.match >= this.#round.target) {
-      this.caughtUpAsOf = this.#round.since;
-      this.#round = { target: log.last, since: now };
+    if (this.match >= this.#catchUpRound.target) {
+      this.caughtUpAsOf = this.#catchUpRound.since;
+      this.#catchUpRound = { target: log.last, since: now };
     }
-    // A peer whose match index reaches the log no longer needs its snapshot (etcd's snapshot_succeed_via_app_resp).
-    if ((this.state === 'probe' && !missesProbe) || (this.state === 'snapshot' && this.match >= log.base)) {
+    // A peer whose match index reaches the log's base needs no snapshot (etcd's snapshot_succeed_via_app_resp).
+    if ((this.state === 'probe' && !isProbeUnconfirmed) || (this.state === 'snapshot' && this.match >= log.base)) {
       // The acknowledgement can arrive before the driver reports `snapshotSent`.
       if (this.snapshot !== null) this.catchingUpSince = now;
       this.state = 'replicate';

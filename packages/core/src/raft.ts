@@ -61,7 +61,7 @@ export interface Raft {
   lastLeaderContact: Millis;
   /** Votes or pre-votes received in the current campaign. */
   votes: Map<MemberId, boolean>;
-  /** While this follower runs a pre-vote as a transfer target, its last index when the timeoutNow arrived. */
+  /** This member's last index when it received a timeoutNow. `null` unless it is running the resulting pre-vote. */
   transferIndex: Index | null;
   /** ID of the installed snapshot that the state machine has yet to load. */
   restoring: string | null;

@@ -54,7 +54,7 @@ function isMajorityWith({ configuration, options }: Raft, member: MemberId): boo
   return reachedByQuorum(configuration, (voter) => (voter === options.id || voter === member ? 1 : 0)) > 0;
 }
 
-/** Releases the reads of all rounds that a quorum has acknowledged. This member was leader when those began. */
+/** Releases the reads of each round that a quorum has acknowledged, which proves leadership at the round's start. */
 export function confirmRounds(raft: Raft): void {
   const { configuration, options, progress, reads } = raft;
   if (raft.role !== 'leader' || reads.rounds.length === 0) return;

@@ -67,8 +67,8 @@ export class Reads {
    * limit is needed because a restarting follower leaves orphaned requests behind.
    */
   addRequest(member: MemberId, request: ReadRequestId, maxRequests: number): void {
-    const isKnown = this.requests.some((known) => known.member === member && known.request === request);
-    if (!isKnown && this.requests.length < maxRequests) this.requests.push({ member, request });
+    const isDuplicate = this.requests.some((queued) => queued.member === member && queued.request === request);
+    if (!isDuplicate && this.requests.length < maxRequests) this.requests.push({ member, request });
   }
 
   nextSequence(): ReadSequence {
@@ -90,10 +90,10 @@ export class Reads {
   }
 
   /** Removes and returns the requests that are confirmed without a round. */
-  takeRequests(areConfirmed: (request: ReadRequest) => boolean): readonly ReadRequest[] {
+  takeRequests(isConfirmed: (request: ReadRequest) => boolean): readonly ReadRequest[] {
     if (this.requests.length === 0) return this.requests;
-    const confirmed = this.requests.filter(areConfirmed);
-    this.requests = this.requests.filter((request) => !areConfirmed(request));
+    const confirmed = this.requests.filter(isConfirmed);
+    this.requests = this.requests.filter((request) => !isConfirmed(request));
     return confirmed;
   }
 

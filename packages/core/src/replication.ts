@@ -85,25 +85,25 @@ export function handleAppendAccepted(raft: Raft, message: AppendAccepted): void 
   progress.recordContact(raft.now);
   progress.hasWaiters = message.hasWaiters;
   progress.accepted(message.match, { base: raft.log.base.index, last: raft.log.lastIndex }, raft.now);
-  repeatProbe(raft, progress);
+  retryProbeIfLost(raft, progress);
   advanceCommit(raft);
 }
 
 /** Allows a resend once a response shows that the probe was lost. Resending on silence would flood a slow link. */
-function repeatProbe({ now, options }: Raft, progress: Progress): void {
+function retryProbeIfLost({ now, options }: Raft, progress: Progress): void {
   if (progress.probedAt !== null && now - progress.probedAt >= options.heartbeatMs) progress.probeSent = false;
 }
 
 /**
- * Moves `next` back after a failed consistency check. The peer's hint skips its entries that cannot match our term. The
- * leader in turn skips its own entries that cannot match the hint's term.
+ * Moves `next` back after a failed consistency check. The peer's hint skips the peer's entries whose term is too high
+ * to match. The leader then skips its own entries whose term is higher than the hint's.
  */
 export function handleAppendRejected(raft: Raft, message: AppendRejected): void {
   const progress = raft.progress.get(message.from);
   if (progress === undefined) return;
   progress.recordContact(raft.now);
   if (progress.isStaleRejection(message.rejected)) return;
-  // `common` stops at the base. A hint below the base takes `next` below it too, which triggers a snapshot.
+  // `common` is never below the log's base, but the hint can be. `next` then follows the hint, triggering a snapshot.
   const common = raft.log.terms.lastAtMost(message.hintIndex, message.hintTerm);
   const next = Math.min(message.rejected, message.hintIndex + 1, common.index + 1);
   progress.probeFrom(Math.max(next, progress.match + 1) as Index);
@@ -119,8 +119,8 @@ export function unreachable(raft: Raft, member: MemberId): void {
 /** Commits up to the highest entry that is durable on a quorum, if it is from this term (Raft §5.3, §5.4.2). */
 export function advanceCommit(raft: Raft): void {
   const { configuration, durability, log, options, progress } = raft;
-  const reached = reachedByQuorum(configuration, (member) =>
+  const quorumIndex = reachedByQuorum(configuration, (member) =>
     member === options.id ? durability.durableIndex : (progress.get(member)?.match ?? 0),
   ) as Index;
-  if (reached > log.committed && log.termAt(reached) === raft.term) log.commitTo(reached);
+  if (quorumIndex > log.committed && log.termAt(quorumIndex) === raft.term) log.commitTo(quorumIndex);
 }

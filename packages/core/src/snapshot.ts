@@ -69,7 +69,7 @@ function install(raft: Raft, snapshot: SnapshotMeta): void {
   log.resetTo(snapshot.position);
   raft.configurations.resetTo(index, snapshot.configuration);
   raft.checkpointed = index;
-  // The log may now end before an index acknowledged in an earlier term, so move the mark, as for any truncation.
+  // The log may now end before an index acknowledged in an earlier term, so update the acknowledgement high-water mark.
   acknowledge(raft, index);
   if (raft.leader === null) return;
   const { hasWaiters, leader: to, options, term } = raft;

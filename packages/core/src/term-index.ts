@@ -56,8 +56,8 @@ export class TermIndex {
   append(term: Term): void {
     const index = (this.#last + 1) as Index;
     const newest = this.#runs.at(-1);
-    const before = newest?.term ?? this.#base.term;
-    if (term < before) fail(`entry ${index} of term ${term} would follow one of the larger term ${before}`);
+    const lastTerm = newest?.term ?? this.#base.term;
+    if (term < lastTerm) fail(`entry ${index} of term ${term} would follow one of the larger term ${lastTerm}`);
     if (newest?.term !== term) this.#runs.push({ term, first: index });
     this.#last = index;
   }
@@ -74,8 +74,8 @@ export class TermIndex {
     assert(term !== null, `compaction index ${index} is outside the log`);
     this.#base = { index, term };
     const first = (index + 1) as Index;
-    const kept = this.#runs.filter((_run, i) => (this.#runs[i + 1]?.first ?? this.#last + 1) > first);
-    this.#runs = kept.map((run) => (run.first > first ? run : { term: run.term, first }));
+    const retained = this.#runs.filter((_run, i) => (this.#runs[i + 1]?.first ?? this.#last + 1) > first);
+    this.#runs = retained.map((run) => (run.first > first ? run : { term: run.term, first }));
   }
 
   /** Resets to an empty log after `base`. */
@@ -90,12 +90,12 @@ export class TermIndex {
    * `term` at `index`. Both sides of a rejected append use this to skip whole terms in one round trip.
    */
   lastAtMost(index: Index, term: Term): LogPosition {
-    let at = Math.min(index, this.#last) as Index;
-    while (at > this.#base.index) {
-      const run = this.#runs[this.#runOf(at)];
-      assert(run !== undefined, `no term is known at ${at}`);
-      if (run.term <= term) return { index: at, term: run.term };
-      at = (run.first - 1) as Index;
+    let candidate = Math.min(index, this.#last) as Index;
+    while (candidate > this.#base.index) {
+      const run = this.#runs[this.#runOf(candidate)];
+      assert(run !== undefined, `no term is known at ${candidate}`);
+      if (run.term <= term) return { index: candidate, term: run.term };
+      candidate = (run.first - 1) as Index;
     }
     return this.#base;
   }

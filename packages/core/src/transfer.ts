@@ -93,12 +93,12 @@ function sendTimeoutNow(raft: Raft, to: MemberId): void {
 /** Returns the eligible transfer target with the highest match index, or null if there is none. */
 function mostCaughtUp(raft: Raft): MemberId | null {
   let best: MemberId | null = null;
-  let most = -1;
+  let bestMatch = -1;
   for (const member of raft.configuration.voters) {
     const progress = raft.progress.get(member);
-    if (progress === undefined || checkTarget(raft, member) !== null || progress.match <= most) continue;
+    if (progress === undefined || checkTarget(raft, member) !== null || progress.match <= bestMatch) continue;
     best = member;
-    most = progress.match;
+    bestMatch = progress.match;
   }
   return best;
 }

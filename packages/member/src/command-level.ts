@@ -8,13 +8,13 @@ export interface Commands {
   readonly levelOf: (type: Mutation['type']) => number;
 }
 
-const ownCommands: Commands = { known: commandVersion, levelOf };
+const releaseCommands: Commands = { known: commandVersion, levelOf };
 
 export function commandsOf(settings: { readonly commands?: Commands }): Commands {
-  return settings.commands ?? ownCommands;
+  return settings.commands ?? releaseCommands;
 }
 
-/** Throws `UNSUPPORTED_VERSION` if the command needs a higher level than this member has applied so far. */
+/** Throws `UNSUPPORTED_VERSION` if the command requires a cluster level above `level`. */
 export function assertCommandEnabled(type: Mutation['type'], level: number, commands: Commands): void {
   const needed = commands.levelOf(type);
   if (needed <= level) return;

@@ -7,15 +7,15 @@ export class Meters {
   readonly reads: Histogram = new Histogram();
   /** Duration of synced log writes. */
   readonly syncs: Histogram = new Histogram();
-  /** Requests that this member failed. Errors from the state machine do not count. */
+  /** Requests that this member rejected. Errors from the state machine do not count. */
   refused = 0;
   readonly refusals: Map<ErrorCode, number> = new Map();
   /** Events sent, once for each watch. */
   events = 0;
-  /** Time for which a client was held back by its quota. */
+  /** Total time that clients were held back by their quota. */
   throttledMs = 0;
 
-  countRefusal(code: ErrorCode): void {
+  countRejection(code: ErrorCode): void {
     this.refused++;
     this.refusals.set(code, (this.refusals.get(code) ?? 0) + 1);
   }
@@ -67,25 +67,25 @@ function microsecondsOf(bucket: number): number {
 /** Computes the quantiles of the durations that a histogram recorded between two calls of `take`. */
 export class HistogramWindow {
   readonly #histogram: Histogram;
-  readonly #before: Float64Array = new Float64Array(buckets);
-  #countBefore = 0;
+  readonly #previousCounts: Float64Array = new Float64Array(buckets);
+  #previousCount = 0;
 
   constructor(histogram: Histogram) {
     this.#histogram = histogram;
   }
 
   take(): Timings {
-    const { count: now, counts } = this.#histogram;
-    const count = now - this.#countBefore;
-    this.#countBefore = now;
+    const { count: totalCount, counts } = this.#histogram;
+    const count = totalCount - this.#previousCount;
+    this.#previousCount = totalCount;
     if (count === 0) return { count, p50Us: null, p99Us: null };
-    let [seen, p50Us, p99Us] = [0, null as number | null, null as number | null];
+    let [cumulative, p50Us, p99Us] = [0, null as number | null, null as number | null];
     for (let bucket = 0; bucket < buckets && p99Us === null; bucket++) {
-      seen += (counts[bucket] ?? 0) - (this.#before[bucket] ?? 0);
-      if (p50Us === null && seen >= count * 0.5) p50Us = microsecondsOf(bucket);
-      if (seen >= count * 0.99) p99Us = microsecondsOf(bucket);
+      cumulative += (counts[bucket] ?? 0) - (this.#previousCounts[bucket] ?? 0);
+      if (p50Us === null && cumulative >= count * 0.5) p50Us = microsecondsOf(bucket);
+      if (cumulative >= count * 0.99) p99Us = microsecondsOf(bucket);
     }
-    this.#before.set(counts);
+    this.#previousCounts.set(counts);
     return { count, p50Us, p99Us };
   }
 }

@@ -22,7 +22,7 @@ export interface MemberSettings {
   readonly heartbeatMs: number;
   /** Set to false to never throttle a dominant client (docs/decisions/admission.md). */
   readonly throttle?: boolean;
-  /** How much checkpointed log to keep for lagging members. Members that are further behind get a snapshot. */
+  /** How much checkpointed log to retain for lagging members. Members that are further behind get a snapshot. */
   readonly keptLog?: { readonly entries: number; readonly bytes: number };
   /** For tests. */
   readonly leaseCheckpoints?: LeaseCheckpointSchedule;
@@ -77,9 +77,9 @@ export const bounds = {
 
   /** Cost of the writes that one member has in flight for its clients: about 1,000 small puts, or 2.5 MB. */
   writeWindowMs: 50,
-  /** Cost of the waiting writes that one client may start before the next client has its turn. */
+  /** Cost of the queued writes that one client may start per round-robin turn. */
   writeTurnMs: 0.5,
-  /** Writes that bypass that window: per connection, in total, and the highest cost of one (a put of about 7 KB). */
+  /** Express writes bypass the write window. Limits per connection, in total, and per write (a put of about 7 KB). */
   expressWritesPerConnection: 2,
   maxExpressWrites: 512,
   maxExpressWriteMs: 0.2,
@@ -88,22 +88,22 @@ export const bounds = {
   /** The quota of a throttled client is refilled every tick, and its rate is adjusted every period. */
   throttleTickMs: 10,
   throttlePeriodMs: 100,
-  /** A member lags if a timer fires later than this. */
+  /** The event loop counts as lagging if a timer is late by more than this. */
   maxLoopLagMs: 3,
-  /** A client that caused less work than this on a member in the last second gets no quota there. */
+  /** A member does not throttle a client that caused it less work than this in the last second. */
   unthrottledMs: 15,
-  /** A throttled client keeps this rate, summed over all members: about 2,000 small puts or 5 MB per second. */
+  /** Minimum rate of a throttled client, summed over all members: about 2,000 small puts or 5 MB per second. */
   minThrottledRate: 0.1,
-  /** It also keeps this multiple of what all other clients use together. */
+  /** A throttled client is also guaranteed this multiple of the combined usage of all other clients. */
   dominanceFactor: 2,
-  /** Longest pause that one expensive request or response can cause. */
+  /** Longest time that a throttled client can be paused for one expensive request or response. */
   maxThrottlePauseMs: 1_000,
   throttleWarningIntervalMs: 60_000,
   /** Live events are throttled only for a connection on which one revision matches more watches than this. */
   maxUnthrottledFanOut: 64,
-  /** A watch that had no credit for more revisions than this is throttled while it catches up on them. */
+  /** A watch that falls more than this many revisions behind for lack of credit is throttled while it catches up. */
   maxUnthrottledRevisions: 1_000,
-  /** A connection is quiet while its recent work, which halves every half-life, is below this. */
+  /** A connection counts as quiet while its exponentially decaying work total is below `quietConnectionMs`. */
   quietConnectionMs: 1,
   quietHalfLifeMs: 1_000,
   /** Largest frame or response for which a quiet connection is exempt from throttling. */
@@ -116,11 +116,11 @@ export const bounds = {
   requestBlock: 16,
   maxRequestBytes: 67_108_864,
   requestBlockBytes: 65_536,
-  /** Time per turn for newly received frames. Frames that had to wait get the same time again. */
+  /** Time per turn for newly received frames. Queued frames get a second slice of the same length. */
   frameSliceMs: 2,
-  /** Time for one connection that had to wait, before the next one has its turn. */
+  /** Round-robin time slice for one connection with queued frames. */
   connectionSliceMs: 0.25,
-  /** Connections with at most this much input waiting have a line of their own. */
+  /** Connections with at most this much queued input are scheduled separately from those with more. */
   smallBacklogBytes: 1_024,
   /** A connection is closed when its frames have waited this long for its window or quota. */
   maxFrameWaitMs: 60_000,
@@ -138,11 +138,11 @@ export const bounds = {
   flushSliceMs: 4,
   /** Responses up to this size take priority over larger ones. */
   smallResponseBytes: 65_536,
-  /** Writes in flight, per member, that have a larger response or change many keys. */
+  /** In-flight writes per member that change many keys or have a response above `smallResponseBytes`. */
   maxLargeCommands: 4,
   /** Slower requests are logged. */
   slowRequestMs: 1_000,
-  /** Log lines per second for slow requests, and again for rejected ones. */
+  /** Log lines per second, counted separately for slow and for rejected requests. */
   maxRequestsLogged: 10,
 
   // Requests to peers
@@ -196,7 +196,7 @@ export const bounds = {
   /** If the receiver is silent, the offer is repeated at this interval until the timeout. */
   snapshotRepeatMs: 1_000,
   snapshotTimeoutMs: 15_000,
-  /** A slower backup can be preempted, after a grace period of `snapshotTimeoutMs`. */
+  /** A backup below this rate can be preempted, after a grace period of `snapshotTimeoutMs`. */
   minBackupBytesPerSecond: 1_048_576,
   /** Minimum interval between progress reports to Raft. */
   snapshotReportMs: 1_000,
@@ -210,7 +210,7 @@ export const bounds = {
   lowDiskTransferIntervalMs: 10_000,
   /** Further expiries are delayed, but never dropped. */
   maxExpiriesPerSecond: 1_000,
-  /** The mass expiry alarm needs this share of all leases, and this minimum number, within the window. */
+  /** The mass expiry alarm fires when at least this share and this number of leases expire within the window. */
   expiryAlarmShare: 0.2,
   minExpiriesForAlarm: 20,
   expiryAlarmWindowMs: 10_000,

@@ -12,7 +12,7 @@ export const bounds = {
   peerHelloTimeoutMs: 5_000,
   /** Bytes that a peer may send before its handshake is accepted. */
   maxPeerHelloBytes: 8_192,
-  /** Time for a peer's old process to answer a ping when a new process connects as the same member. */
+  /** Time for a peer's old process to respond to a ping when a new process connects as the same member. */
   duplicatePingMs: 1_000,
   minReconnectMs: 50,
   maxReconnectMs: 1_000,
@@ -66,7 +66,7 @@ export const bounds = {
    * a dropped SYN is only retried after 1, 3 and 7 s.
    */
   listenBacklog: 12_000,
-  /** A WebSocket connection is short if it is refused or closed within this time. */
+  /** A WebSocket connection counts as short if it is rejected or closed within this time. */
   shortConnectionMs: 1_000,
   /** A client may have a burst of short connections, and then one per interval. Beyond that, new connections wait. */
   shortConnectionBurst: 50,
@@ -114,7 +114,7 @@ export const bounds = {
   closeTimeoutMs: 1_000,
   /** Time for a stopping leader to transfer leadership. */
   transferTimeoutMs: 2_000,
-  /** How long a stopping member waits for another one if the cluster would lose its majority. */
+  /** How long a stopping member waits for a peer to return, if stopping would cost the cluster its majority. */
   majorityWaitMs: 5_000,
   stopPollMs: 20,
 } as const;

@@ -36,12 +36,12 @@ export async function prepareToStop(
       { upToMs: majorityWaitMs },
       'waiting for another member before stopping: without this one the cluster has no majority',
     );
-    await until(() => !isMajorityLostWithout(member, isLinked), majorityWaitMs);
+    await waitUntil(() => !isMajorityLostWithout(member, isLinked), majorityWaitMs);
   }
   await transferLeadership(member, transferTimeoutMs);
 }
 
-/** False if there is no majority even with this member, or if the cluster is too small to ever have one without it. */
+/** Returns whether stopping now would lose a majority that one returning peer could preserve. */
 function isMajorityLostWithout(
   { raft: { configuration, id } }: StoppingMember,
   isLinked: (peer: MemberId) => boolean,
@@ -66,19 +66,19 @@ async function transferLeadership(member: StoppingMember, timeoutMs: number): Pr
       ),
     ]);
     // A member that has just come back needs a moment to catch up.
-    if (!(failure instanceof TransferError) || !transient.has(failure.reason)) break;
+    if (!(failure instanceof TransferError) || !transientFailures.has(failure.reason)) break;
     await sleep(bounds.stopPollMs);
   }
   clearTimeout(timer);
 }
 
-const transient: ReadonlySet<TransferError['reason']> = new Set([
+const transientFailures: ReadonlySet<TransferError['reason']> = new Set([
   'target-behind',
   'target-unreachable',
   'transferring',
 ]);
 
-async function until(isTrue: () => boolean, timeoutMs: number): Promise<void> {
+async function waitUntil(condition: () => boolean, timeoutMs: number): Promise<void> {
   const deadlineMs = performance.now() + timeoutMs;
-  while (!isTrue() && performance.now() < deadlineMs) await sleep(bounds.stopPollMs);
+  while (!condition() && performance.now() < deadlineMs) await sleep(bounds.stopPollMs);
 }

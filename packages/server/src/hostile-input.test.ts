@@ -269,7 +269,7 @@ function bin(bytes: Uint8Array): Uint8Array {
   return Buffer.concat([new Uint8Array(head.buffer), bytes]);
 }
 
-/** "101", or the status and the body of the refusal. */
+/** "101", or the status and body of the rejection. */
 async function upgrade(headers: Record<string, string>): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = new WebSocket(`ws://127.0.0.1:${running.clientPort}`, 'conclave.v1', { headers });

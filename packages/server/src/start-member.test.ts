@@ -119,7 +119,7 @@ for (const [who, portOf, subprotocol] of [
   ['client', 'clientPort', 'unknown.v1'],
   ['peer', 'peerPort', 'conclave-peer.v1'],
 ] as const) {
-  test(`a refused ${who} is disconnected and does not keep a member from stopping`, {
+  test(`a rejected ${who} is disconnected and does not keep a member from stopping`, {
     timeout: 20_000,
   }, async (context) => {
     const directory = await mkdtemp(join(tmpdir(), 'conclave-closing-'));

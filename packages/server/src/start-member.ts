@@ -38,8 +38,8 @@ export interface RunningMember extends AsyncDisposable {
   /** Responds to pending requests, waits for in-flight disk writes, and closes everything. Idempotent. */
   stop(): Promise<void>;
   /**
-   * Like `stop`, but first transfers leadership, and waits for a member that is restarting if the majority depends on
-   * this one.
+   * Like `stop`, but first transfers leadership. If stopping would cost the cluster its majority, it also waits briefly
+   * for a restarting peer to return.
    */
   retire(): Promise<void>;
 }
@@ -91,8 +91,8 @@ async function run(
   const failed = new Promise<never>((_resolve, reject) => (fail = reject));
   // Avoids an unhandled rejection before startup attaches its handler.
   failed.catch(() => {});
-  let ending = null as Promise<void> | null;
-  const end = async (error: Error): Promise<void> => {
+  let fatalHandling = null as Promise<void> | null;
+  const handleFatal = async (error: Error): Promise<void> => {
     if (error instanceof LostAcknowledgedError) await quarantine(options.directory, error, log);
     fail(error);
   };
@@ -124,7 +124,7 @@ async function run(
     ...(traced === undefined ? {} : { traced }),
     hash: (bytes) => createHash('sha256').update(bytes).digest(),
     onFatal: (error) => {
-      ending = end(error);
+      fatalHandling = handleFatal(error);
     },
   };
   const settings = {
@@ -145,7 +145,7 @@ async function run(
   for (const address of Object.values(addresses)) assertSafeToListen(address, options.insecure === true);
   const close = async (): Promise<void> => {
     await member.stop();
-    await ending;
+    await fatalHandling;
     await clients.close();
     links.close();
     await peers.close();
@@ -156,7 +156,7 @@ async function run(
     peerPort = await peers.listen(addresses.peers);
     clientPort = await clients.listen(addresses.clients);
     // Peers can connect as soon as their port is open, so the member may already have failed.
-    if (ending !== null) await failed;
+    if (fatalHandling !== null) await failed;
   } catch (error) {
     await close();
     throw error;
@@ -165,7 +165,7 @@ async function run(
   log.info({ member: id, cluster: settings.clusterId, clients: clientPort, peers: peerPort }, 'member is running');
 
   const prepare = async (): Promise<void> => prepareToStop(member, { isLinked: (peer) => links.isLinked(peer), log });
-  return lifecycle(member, clientPort, peerPort, failed, prepare, async () => {
+  return createRunningMember(member, clientPort, peerPort, failed, prepare, async () => {
     await close();
     await storage.close();
     log.info('member has stopped');
@@ -173,8 +173,8 @@ async function run(
 }
 
 /**
- * Records on disk that this member must not vote again. After a restart, it could otherwise vote with peers that do not
- * know about the loss before the one that does rejects it.
+ * Records on disk that this member must not vote again. Otherwise it could restart and vote with peers that are unaware
+ * of its data loss.
  */
 async function quarantine(directory: string, { by }: LostAcknowledgedError, log: Logger): Promise<void> {
   try {
@@ -185,7 +185,7 @@ async function quarantine(directory: string, { by }: LostAcknowledgedError, log:
   }
 }
 
-function lifecycle(
+function createRunningMember(
   member: Member,
   clientPort: number,
   peerPort: number,
@@ -194,15 +194,15 @@ function lifecycle(
   close: () => Promise<void>,
 ): RunningMember {
   let closing: Promise<void> | null = null;
-  let ended: () => void = () => {};
+  let resolveStopped: () => void = () => {};
   const stopped = new Promise<void>((resolve, reject) => {
-    ended = resolve;
+    resolveStopped = resolve;
     failed.catch(reject);
   });
   // Callers are not required to await `stopped`.
   stopped.catch(() => {});
   const stop = async (): Promise<void> => {
-    closing ??= close().finally(ended);
+    closing ??= close().finally(resolveStopped);
     await closing;
   };
   const retireAndStop = async (): Promise<void> => {
@@ -224,8 +224,8 @@ async function openOrInit(directory: string, identity: MemberIdentity): Promise<
 
 /** Returns the cluster ID to expect. A restored cluster's ID has a suffix that only the directory records. */
 async function expectedClusterId(directory: string, { clusterId, joinSecret }: MemberIdentity): Promise<string> {
-  const { clusterId: found } = await readIdentity(directory);
-  return joinSecret === null && originalClusterId(found) === clusterId ? found : clusterId;
+  const { clusterId: storedId } = await readIdentity(directory);
+  return joinSecret === null && originalClusterId(storedId) === clusterId ? storedId : clusterId;
 }
 
 function ownAddress({ id, members }: MemberIdentity): MemberAddress {
@@ -234,11 +234,11 @@ function ownAddress({ id, members }: MemberIdentity): MemberAddress {
   return own;
 }
 
-/** Returns this member's address: from explicit options, else the membership table, else the join token. */
+/** Returns this member's address: from explicit options, else the member table, else the join token. */
 function recordedAddress(identity: MemberIdentity, member: Member): MemberAddress {
-  const given = ownAddress(identity);
-  if (identity.peerUrl !== null) return given;
-  return member.members.find(({ id }) => id === identity.id) ?? given;
+  const configured = ownAddress(identity);
+  if (identity.peerUrl !== null) return configured;
+  return member.members.find(({ id }) => id === identity.id) ?? configured;
 }
 
 function listenAddresses(

@@ -5,14 +5,14 @@ import type { Stage, Throttle } from './throttle.ts';
 /**
  * Charges the requests or the responses of one connection to its client.
  *
- * A quiet connection is exempt from these two quotas. That keeps sessions alive and operators served when they
- * share an address with a flood, as all programs behind one proxy do.
+ * A quiet connection, one that has caused little recent work, is exempt from the client's quota. Keepalives and admin
+ * requests therefore get through even if they share an address with a flood, for example behind a proxy.
  */
 export class Budget {
   readonly client: string;
   readonly #throttle: Throttle;
   readonly #stage: Stage;
-  /** Port 0 stands for HTTP, where each request has a new connection that would always be quiet. */
+  /** False for HTTP (port 0). Each HTTP request gets a new connection, which would always count as quiet. */
   readonly #canBeQuiet: boolean;
   /** Recent work of this connection, as of `#decayedAtMs`. */
   #usedMs = 0;

@@ -1,5 +1,5 @@
-// Admission control counts work in milliseconds of event loop time. Work that is done on the spot is measured. This
-// file estimates the rest: work that is done later, in batches, or on other members.
+// Admission control counts work in milliseconds of event loop time. Synchronous work is measured directly. This file
+// estimates work that is deferred, batched or done on other members.
 import type { ClientOperation } from '@conclave/protocol';
 
 /** Estimated costs in milliseconds. */
@@ -7,7 +7,7 @@ export const costMs = {
   /** Replicating, syncing and applying a small put or delete. */
   write: 0.05,
   writtenByte: 0.000_02,
-  /** One compare or operation of a transaction, or one lock of a request for several. */
+  /** One compare or operation in a transaction, or one lock in a multi-lock request. */
   step: 0.02,
   /** Confirming and serving a small read. */
   read: 0.02,
@@ -24,7 +24,7 @@ export function writeCostMs(bytes: number, steps: number): number {
   return costMs.write + bytes * costMs.writtenByte + steps * costMs.step;
 }
 
-/** Sessions, leases and locks each update several tables. */
+/** Extra steps charged for a session, lease or lock operation, because each updates several tables. */
 export const bookkeepingSteps = 3;
 
 /** Returns how much more work than a put it is to apply `operation`, in steps. */

@@ -1,7 +1,7 @@
 /** Identifies a source of items, such as a connection. */
 export type Flow = object | string | number;
 
-/** First in, first out within each flow. Flows take turns, and get equal shares by count and by weight. */
+/** A queue that is FIFO within each flow and round-robin across flows, which get equal shares by count and weight. */
 export class FairQueue<Item> {
   /** The first flow in the map is served next. */
   readonly #flows = new Map<Flow, Item[]>();
@@ -23,7 +23,7 @@ export class FairQueue<Item> {
     this.#length++;
   }
 
-  /** Takes up to `max` items and `maxWeight`. The last item may exceed the weight, so that none is too large. */
+  /** Takes up to `max` items and `maxWeight`. The last item may exceed the weight, so oversized items never starve. */
   take(max: number, maxWeight: number): Item[] {
     const taken: Item[] = [];
     // Limit what each flow contributes per visit, so that the first flow cannot fill the batch.
@@ -34,9 +34,9 @@ export class FairQueue<Item> {
     for (const [flow, queue] of this.#flows) {
       if (taken.length >= max || weight >= maxWeight) break;
       const limit = Math.min(share, max - taken.length, queue.length);
-      const upTo = weight + Math.min(shareWeight, maxWeight - weight);
+      const weightLimit = weight + Math.min(shareWeight, maxWeight - weight);
       let count = 0;
-      while (count < limit && weight < upTo) weight += this.#weightOf(queue[count++] as Item);
+      while (count < limit && weight < weightLimit) weight += this.#weightOf(queue[count++] as Item);
       for (const item of queue.splice(0, count)) taken.push(item);
       this.#flows.delete(flow);
       if (queue.length > 0) this.#flows.set(flow, queue);

@@ -29,8 +29,8 @@ export class FrameQueue {
   /** The frame that is being handled. */
   #reader: ClientFrameReader | null = null;
   /** A decoded request that the window had no room for. */
-  #held: ClientMessage | null = null;
-  /** Size of each message of the current frame, on average. */
+  #blockedMessage: ClientMessage | null = null;
+  /** Average message size in the current frame. */
   #messageBytes = 0;
   /** Bytes received since the queue was last empty. */
   #backlogBytes = 0;
@@ -56,13 +56,13 @@ export class FrameQueue {
   }
 
   get isEmpty(): boolean {
-    return this.#held === null && this.#reader === null && this.#frames.length === 0;
+    return this.#blockedMessage === null && this.#reader === null && this.#frames.length === 0;
   }
 
-  /** True if the next message must wait even when the member has time. */
+  /** Whether the client's quota or the request window is holding back the next message. */
   get isBlocked(): boolean {
     const { budget, window } = this.#options;
-    return !budget.allows(this.#backlogBytes) || (this.#held !== null && !window.hasRoom(this.#messageBytes));
+    return !budget.allows(this.#backlogBytes) || (this.#blockedMessage !== null && !window.hasRoom(this.#messageBytes));
   }
 
   receive(frame: Uint8Array): void {
@@ -99,7 +99,7 @@ export class FrameQueue {
     socket.resume();
   }
 
-  /** Fails if frames have waited so long that their requests are stale. */
+  /** Fails the connection if its frames have waited longer than `maxFrameWaitMs`. */
   expire(nowMs: number): void {
     if (this.#pausedAtMs === null || nowMs - this.#pausedAtMs <= bounds.maxFrameWaitMs) return;
     const message = `requests of this connection could not be started within ${bounds.maxFrameWaitMs} ms`;
@@ -111,15 +111,15 @@ export class FrameQueue {
     this.#isClosed = true;
     this.#frames.length = 0;
     this.#reader = null;
-    this.#held = null;
+    this.#blockedMessage = null;
     this.#pausedAtMs = null;
   }
 
   #handleNext(): void {
-    const message = this.#held ?? this.#decodeNext();
+    const message = this.#blockedMessage ?? this.#decodeNext();
     if (message === null) return;
-    this.#held = this.#options.window.hasRoom(this.#messageBytes) || !('id' in message) ? null : message;
-    if (this.#held === null) this.#options.handle(message, this.#messageBytes);
+    this.#blockedMessage = this.#options.window.hasRoom(this.#messageBytes) || !('id' in message) ? null : message;
+    if (this.#blockedMessage === null) this.#options.handle(message, this.#messageBytes);
   }
 
   /** Returns null for a frame without messages. */

@@ -147,7 +147,7 @@ test('a client with a thousand flooding connections gets no more turns than a cl
 });
 
 for (const limit of ['window', 'quota'] as const) {
-  test(`requests beyond the ${limit} wait without being refused, and blocked connections take turns`, () => {
+  test(`requests beyond the ${limit} wait without being rejected, and blocked connections take turns`, () => {
     const world = new World();
     world.room[limit] = 0;
     const connections = [world.connection(), world.connection(), world.connection()];
@@ -175,7 +175,7 @@ test('frames that were blocked for too long end their connection, and are never 
   assert.match(calls.at(-1) ?? '', /could not be started within 60000 ms/);
 });
 
-test('a large frame is decoded a message at a time, and nothing after a fault in it is handled', () => {
+test('a large frame is decoded a message at a time, and handling stops at a malformed one', () => {
   const world = new World();
   const { handled, queue, calls } = world.connection();
   queue.receive(frame(1_000).subarray(0, -1));

@@ -4,19 +4,19 @@ import { FairQueue } from './fair-queue.ts';
 import type { FrameQueue } from './frame-queue.ts';
 
 /**
- * Divides the time for received frames among the connections.
+ * Shares frame processing time among connections.
  *
- * Each turn of the event loop has a slice in which frames are handled on arrival. After it they wait, and clients take
- * turns. Each client has two lines, so that its connections with a few small requests pass those that flood.
+ * Frames are handled on arrival until the event loop turn's time slice is used up. Later frames are queued and served
+ * round-robin by client. Each client has two queues, so its connections with little input bypass its flooding ones.
  */
 export class FrameScheduler {
   readonly #clock: Clock;
   readonly #timers: Timers;
-  /** Connections that only wait for time. */
+  /** Connections that can run as soon as there is time. */
   readonly #ready = new FairQueue<FrameQueue>(() => 1);
-  /** Connections that wait for their window or quota, longest first. Others can free either, so these are polled. */
+  /** Connections blocked on their window or quota, oldest first. Polled, because neither signals when it has room. */
   #blocked: FrameQueue[] = [];
-  /** Null before the first frame of a turn. */
+  /** End of the current time slice, or `null` before the first frame of a turn. */
   #sliceEndMs: number | null = null;
 
   constructor(clock: Clock, timers: Timers) {
@@ -33,16 +33,16 @@ export class FrameScheduler {
     return this.#sliceEndMs;
   }
 
-  /** Runs `queue` in its turn until it is empty. Must be called after `sliceEndMs`, in the same turn. */
+  /** Schedules `queue` until it is empty. Must be called after `sliceEndMs`, in the same event loop turn. */
   add(queue: FrameQueue): void {
     if (queue.isEmpty) return;
-    if (!queue.isBlocked) this.#lineUp(queue);
+    if (!queue.isBlocked) this.#enqueue(queue);
     else if (this.#blocked.push(queue) === 1) this.#timers.after(bounds.throttleTickMs, () => this.#poll());
   }
 
-  #lineUp(queue: FrameQueue): void {
-    const line = queue.backlogBytes <= bounds.smallBacklogBytes ? 'small' : 'large';
-    this.#ready.add(`${line} ${queue.client}`, queue);
+  #enqueue(queue: FrameQueue): void {
+    const sizeClass = queue.backlogBytes <= bounds.smallBacklogBytes ? 'small' : 'large';
+    this.#ready.add(`${sizeClass} ${queue.client}`, queue);
   }
 
   #run(): void {
@@ -57,8 +57,8 @@ export class FrameScheduler {
   #serve(queue: FrameQueue, nowMs: number): void {
     if (queue.isBlocked) return this.add(queue);
     queue.run(nowMs, nowMs + bounds.connectionSliceMs);
-    // A queue that is blocked now also goes to the back, so the others are first when there is room again.
-    if (!queue.isEmpty) this.#lineUp(queue);
+    // Requeue it even if it just became blocked, so that other connections go first once there is room.
+    if (!queue.isEmpty) this.#enqueue(queue);
   }
 
   #poll(): void {

@@ -16,7 +16,7 @@ function flood(window: RequestWindow, bytes = 1): (() => void)[] {
   return completions;
 }
 
-test('a connection that is alone gets the whole window that the welcome announces, and no more', () => {
+test('a sole connection gets the whole window that the welcome announces, and no more', () => {
   assert.equal(flood(createWindow()).length, bounds.windowRequests);
   assert.equal(flood(createWindow(), bounds.windowBytes / 8).length, 8);
 });
@@ -29,7 +29,7 @@ test('a completed request makes room for one more, even if it is reported twice'
   assert.equal(flood(window).length, 1);
 });
 
-test('the requests of a closed connection do not count any more', () => {
+test('closing a connection releases its share of pending requests', () => {
   const tables = new RequestTables();
   const window = createWindow(tables);
   const complete = window.enter(bounds.windowBytes);

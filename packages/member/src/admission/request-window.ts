@@ -34,23 +34,23 @@ export class RequestWindow {
 
   /** Adds a request. Returns the function to call when it completes. */
   enter(bytes: number): () => void {
-    this.#change(1, bytes);
+    this.#adjustUsage(1, bytes);
     let isDone = false;
     return () => {
       if (isDone || this.#isClosed) return;
       isDone = true;
-      this.#change(-1, -bytes);
+      this.#adjustUsage(-1, -bytes);
     };
   }
 
   /** Releases the share of a closed connection. */
   close(): void {
     if (this.#isClosed) return;
-    this.#change(-this.#requests, -this.#bytes);
+    this.#adjustUsage(-this.#requests, -this.#bytes);
     this.#isClosed = true;
   }
 
-  #change(requests: number, bytes: number): void {
+  #adjustUsage(requests: number, bytes: number): void {
     this.#requests += requests;
     this.#bytes += bytes;
     this.#shareOfRequests.use(this.#requests);

@@ -9,9 +9,9 @@ export class SharedBlocks {
   readonly #table: ConnectionShare;
   readonly #client: ClientAddress;
   readonly #blockSize: number;
-  #held = 0;
+  #heldBlocks = 0;
   /** Whether the connection exceeded its share at the last change. */
-  #isOver = false;
+  #isOverShare = false;
 
   constructor(table: ConnectionShare, client: ClientAddress, blockSize: number) {
     this.#table = table;
@@ -21,26 +21,26 @@ export class SharedBlocks {
 
   /** Whether the connection uses more than its first block. */
   get isCounted(): boolean {
-    return this.#held > 0;
+    return this.#heldBlocks > 0;
   }
 
   /** Returns whether the connection may use a total of `amount`. */
   hasRoom(amount: number): boolean {
     if (amount <= this.#blockSize) return true;
-    const more = Math.ceil(amount / this.#blockSize) - this.#held;
-    return more > 0 ? this.#table.hasRoom(this.#client, more) : !this.#isOver;
+    const extraBlocks = Math.ceil(amount / this.#blockSize) - this.#heldBlocks;
+    return extraBlocks > 0 ? this.#table.hasRoom(this.#client, extraBlocks) : !this.#isOverShare;
   }
 
   /** Sets the connection's total usage, even if it exceeds the share. */
   use(amount: number): void {
     const blocks = amount <= this.#blockSize ? 0 : Math.ceil(amount / this.#blockSize);
-    if (blocks === this.#held) return;
-    if (blocks > this.#held) this.#table.take(this.#client, blocks - this.#held);
+    if (blocks === this.#heldBlocks) return;
+    if (blocks > this.#heldBlocks) this.#table.take(this.#client, blocks - this.#heldBlocks);
     // Hysteresis: small fluctuations do not release blocks.
-    else if (blocks < this.#held - 1 || amount <= this.#blockSize / 2) {
-      this.#table.release(this.#client, this.#held - blocks);
+    else if (blocks < this.#heldBlocks - 1 || amount <= this.#blockSize / 2) {
+      this.#table.release(this.#client, this.#heldBlocks - blocks);
     } else return;
-    this.#held = blocks;
-    this.#isOver = blocks > 0 && !this.#table.hasRoom(this.#client, 0);
+    this.#heldBlocks = blocks;
+    this.#isOverShare = blocks > 0 && !this.#table.hasRoom(this.#client, 0);
   }
 }

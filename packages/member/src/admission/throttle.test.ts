@@ -83,7 +83,7 @@ function assertNear(actual: number | undefined, expected: number): void {
   assert.ok(Math.abs((actual ?? 0) - expected) < expected / 5, `expected about ${expected}, got ${actual}`);
 }
 
-test('a flood is held to its guaranteed rate while another client waits, whichever member that one uses', () => {
+test('a flood is held to its guaranteed rate while another client waits on any member', () => {
   for (const member of [1, 2]) {
     const cluster = new Cluster();
     const [flood, other] = cluster.steady(cluster.connect(1, 'flood', 1), cluster.connect(member, 'other', 0.02));
@@ -110,13 +110,13 @@ test('a flood is stopped within the turn in which it begins', () => {
   assert.equal(admittedMs, bounds.unthrottledMs);
 });
 
-test('a throttled client keeps twice what all others use', () => {
+test('a throttled client is guaranteed twice the combined usage of all others', () => {
   const cluster = new Cluster();
   const [flood] = cluster.steady(cluster.connect(1, 'flood', 1), cluster.connect(2, 'other', 0.2));
   assertNear(flood, 0.4);
 });
 
-test('a client that is alone is not throttled, and neither are clients with similar loads', () => {
+test('a sole client is not throttled, and neither are clients with similar loads', () => {
   for (const hosts of ['aaa', 'abc', 'ab']) {
     const cluster = new Cluster();
     const demands = hosts.split('').map((host, i) => cluster.connect(i + 1, host, 1 + i / 10));

@@ -7,7 +7,7 @@ import type { RaftDriver } from '../replication/raft-driver.ts';
 import { bounds } from '../settings.ts';
 import { Usage } from './usage.ts';
 
-/** Requests, regular writes, express writes and large responses are paced separately, so none starves another. */
+/** A kind of work with its own token bucket, so that no kind starves another. `express` is for express writes. */
 export type Stage = 'requests' | 'writes' | 'express' | 'responses';
 const stages: readonly Stage[] = ['requests', 'writes', 'express', 'responses'];
 
@@ -18,9 +18,9 @@ interface Quota {
   rate: number;
   readonly balanceMs: Record<Stage, number>;
   /** The stages in which the client has caused work in this period. */
-  readonly spent: Set<Stage>;
+  readonly activeStages: Set<Stage>;
   /** The stages whose balance was empty at some time in this period. */
-  readonly exhausted: Set<Stage>;
+  readonly exhaustedStages: Set<Stage>;
 }
 
 const rateIncrease = 1.25;
@@ -29,9 +29,9 @@ const rateDecrease = 0.5;
 /**
  * Paces a client that causes most of the cluster's work, while other clients are waiting for a lagging member.
  *
- * Fair queues are not enough for that: the event loop, the log and the disk stay saturated, and every step of a request
- * waits for them. The rate halves while the event loop lags and other clients send requests, and grows otherwise. A
- * client that is alone is not paced, and neither are clients with similar loads. See docs/decisions/admission.md.
+ * Fair queues alone are not enough: the event loop, the log and the disk stay saturated, which delays every request.
+ * The client's rate halves while the event loop lags and other clients are sending requests, and grows otherwise. A
+ * sole client is never paced, and neither are clients with similar loads. See docs/decisions/admission.md.
  */
 export class Throttle {
   readonly #context: MemberContext;
@@ -40,11 +40,11 @@ export class Throttle {
   readonly #usage = new Usage();
   #isEnabled: boolean;
   #quota: Quota | null = null;
-  /** Runs while clients cause work. */
+  /** The tick timer, or `null` while all clients are idle. */
   #timer: Cancel | null = null;
   #periodStartedMs = 0;
   #hasLagged = false;
-  #warnedMs = Number.NEGATIVE_INFINITY;
+  #lastWarningMs = Number.NEGATIVE_INFINITY;
 
   constructor(context: MemberContext, peers: Pick<Peers, 'broadcast'>, driver: Pick<RaftDriver, 'wake'>) {
     this.#context = context;
@@ -63,7 +63,7 @@ export class Throttle {
     return this.#quota?.client === client && this.#quota.balanceMs[stage] <= 0;
   }
 
-  /** Records that `client` has sent a read or a write. Keepalives do not count, because no application waits. */
+  /** Records that `client` sent a read or a write. Keepalives do not count, because no application waits for them. */
   requested(client: string): void {
     if (this.#isEnabled) this.#usage.requested(client);
   }
@@ -75,7 +75,7 @@ export class Throttle {
       this.#periodStartedMs = this.#context.clock.nowMs();
       this.#scheduleTick();
     }
-    // A flood could fill all queues before the period ends.
+    // Check now, because a flood could fill all queues before the period ends.
     if (this.#usage.add(client, costMs)) this.#limitIfDominant(client);
   }
 
@@ -86,7 +86,7 @@ export class Throttle {
     // The debt is limited, because a measured time can include a pause of this process.
     const balanceMs = Math.max(quota.balanceMs[stage] - costMs, -quota.rate * bounds.maxThrottlePauseMs);
     quota.balanceMs[stage] = balanceMs;
-    quota.spent.add(stage);
+    quota.activeStages.add(stage);
   }
 
   receive(peer: MemberId, report: UsageReport): void {
@@ -110,7 +110,7 @@ export class Throttle {
       const wereWritesHeld = this.#quota !== null && this.#quota.balanceMs.writes <= 0;
       this.#refill(nowMs - sinceMs);
       if (this.#quota === null || nowMs - this.#periodStartedMs >= bounds.throttlePeriodMs) this.#endPeriod(nowMs);
-      // Waiting writes need a turn of the driver. The other stages poll.
+      // Queued writes are admitted only during a Raft driver turn. The other stages poll.
       if (wereWritesHeld) this.#driver.wake();
       if (this.#usage.isIdle && this.#quota === null) this.#timer = null;
       else this.#scheduleTick();
@@ -121,9 +121,9 @@ export class Throttle {
     const quota = this.#quota;
     if (quota === null) return;
     const { balanceMs, client, rate } = quota;
-    const empty = stages.filter((stage) => balanceMs[stage] <= 0);
-    for (const stage of empty) quota.exhausted.add(stage);
-    if (empty.length > 0) {
+    const emptyStages = stages.filter((stage) => balanceMs[stage] <= 0);
+    for (const stage of emptyStages) quota.exhaustedStages.add(stage);
+    if (emptyStages.length > 0) {
       this.#context.meters.throttledMs += elapsedMs;
       this.#warn(client);
     }
@@ -142,17 +142,17 @@ export class Throttle {
 
   #adjust(quota: Quota, nowMs: number): void {
     const load = this.#usage.loadOf(quota.client, nowMs);
-    // A client that exhausts its quota keeps it: the quota may be the only reason why it is not dominant.
-    if (load === null || !(load.isDominant || quota.exhausted.size > 0)) {
+    // Keep throttling a client that exhausts its quota, because it might be dominant again without one.
+    if (load === null || !(load.isDominant || quota.exhaustedStages.size > 0)) {
       this.#quota = null;
       return;
     }
     if (this.#hasLagged && load.areOthersWaiting) quota.rate *= rateDecrease;
-    // A period in which the client only paid off a debt says nothing about how much the member can take.
-    else if ([...quota.exhausted].some((stage) => quota.spent.has(stage))) quota.rate *= rateIncrease;
+    // Raise the rate only if the client did new work. Repaying debt says nothing about the member's capacity.
+    else if ([...quota.exhaustedStages].some((stage) => quota.activeStages.has(stage))) quota.rate *= rateIncrease;
     quota.rate = Math.max(quota.rate, load.guaranteedRate);
-    quota.exhausted.clear();
-    quota.spent.clear();
+    quota.exhaustedStages.clear();
+    quota.activeStages.clear();
   }
 
   #limitIfDominant(client: string): void {
@@ -161,13 +161,13 @@ export class Throttle {
     if (load === null || !load.isDominant) return;
     const rate = Math.max(load.rate, load.guaranteedRate);
     const balanceMs = { requests: 0, writes: 0, express: 0, responses: 0 };
-    this.#quota = { client, rate, balanceMs, spent: new Set(), exhausted: new Set() };
+    this.#quota = { client, rate, balanceMs, activeStages: new Set(), exhaustedStages: new Set() };
     this.#scheduleTick();
   }
 
   #warn(client: string): void {
-    if (this.#periodStartedMs - this.#warnedMs < bounds.throttleWarningIntervalMs) return;
-    this.#warnedMs = this.#periodStartedMs;
+    if (this.#periodStartedMs - this.#lastWarningMs < bounds.throttleWarningIntervalMs) return;
+    this.#lastWarningMs = this.#periodStartedMs;
     this.#context.log.warn({ client }, 'throttling a client that causes most of the load');
   }
 }

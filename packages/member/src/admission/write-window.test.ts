@@ -13,7 +13,7 @@ function write(writer: Writer, bytes: number, steps = 0): Mutation {
   return new Mutation(intent, { from: 'client', writer, respond: () => {} }, Number.POSITIVE_INFINITY, steps);
 }
 
-/** Submits 2,000 writes, and returns those that went ahead. */
+/** Submits 2,000 writes, and returns those that were admitted immediately. */
 function flood(window: WriteWindow<Write>, writer: Writer, bytes: number, steps = 0): Mutation[] {
   return Array.from({ length: 2_000 }, () => write(writer, bytes, steps)).filter((item) => window.enter(writer, item));
 }
@@ -56,7 +56,7 @@ test('a small write does not overtake the waiting writes of its own connection',
   assert.equal(window.enter(writer, write(writer, 100)), false);
 });
 
-test('the writes of a throttled client wait for its quota, and those of others pass them', () => {
+test('the writes of a throttled client wait for its quota without blocking other clients', () => {
   let balanceMs = 0;
   const window = new WriteWindow({
     isExhausted: (client) => client === 'a' && balanceMs <= 0,
@@ -70,7 +70,7 @@ test('the writes of a throttled client wait for its quota, and those of others p
   assert.equal(window.admit().length, 20);
 });
 
-test('a small write passes the throttled writes of another connection from the same address', () => {
+test('a small write overtakes the throttled writes of another connection from the same address', () => {
   const window = new WriteWindow({ isExhausted: (_, stage) => stage === 'writes', deduct: () => {}, record: () => {} });
   assert.equal(flood(window, new Writer('proxy'), 1_000_000).length, 0);
   const neighbor = new Writer('proxy');

@@ -22,23 +22,23 @@ export interface Write {
 }
 
 /** The waiting writes of one client. */
-interface Line<Item> {
+interface ClientBacklog<Item> {
   readonly queue: FairQueue<Item>;
   /** Negative after a large write, which the client pays for by skipping turns (deficit round robin). */
   creditMs: number;
 }
 
 /**
- * Limits the writes of this member's clients that are on their way through the log.
+ * Limits the in-flight writes of this member's clients.
  *
- * The log is first in, first out, so a new write waits for every write in it. The window keeps that line short. Further
- * writes wait here, where clients take turns, and so do the connections of each client. The first small writes of a
- * connection use separate express slots. The writes of a throttled client wait here too, so its keepalives pass them.
+ * A new write waits for every write ahead of it in the log, so the window keeps that backlog short. Excess writes queue
+ * here and are admitted round-robin by client, then by connection. A few small writes per connection use separate
+ * express slots. A throttled client's writes also queue here, where they do not block its keepalives.
  */
 export class WriteWindow<Item extends Write> {
   readonly #throttle: Quotas;
   /** Writes that are not admitted yet, by client. The first client is next. */
-  readonly #waiting = new Map<string, Line<Item>>();
+  readonly #waiting = new Map<string, ClientBacklog<Item>>();
   readonly #express = new FairShare(bounds.maxExpressWrites);
   /** Cost of the writes in regular slots. */
   #regularMs = 0;
@@ -57,9 +57,9 @@ export class WriteWindow<Item extends Write> {
       this.#assignSlot(client, write, 'express');
     } else if (this.#hasRoomFor(client) && !this.canAdmit) this.#assignSlot(client, write, 'regular');
     else {
-      const line = this.#waiting.get(client) ?? { queue: new FairQueue<Item>(({ costMs }) => costMs), creditMs: 0 };
-      this.#waiting.set(client, line);
-      line.queue.add(writer, write);
+      const backlog = this.#waiting.get(client) ?? { queue: new FairQueue<Item>(({ costMs }) => costMs), creditMs: 0 };
+      this.#waiting.set(client, backlog);
+      backlog.queue.add(writer, write);
     }
     return write.slot !== null;
   }
@@ -81,19 +81,19 @@ export class WriteWindow<Item extends Write> {
   /** Returns the waiting writes that fit now. The last one may exceed the window, so no write is too large. */
   admit(): readonly Item[] {
     const admitted: Item[] = [];
-    // A client that had its turn moves to the end, where the loop reaches it again.
-    for (const [client, line] of this.#waiting) {
+    // A client with writes left moves to the end of the map, where the loop reaches it again.
+    for (const [client, backlog] of this.#waiting) {
       if (this.#isFull) break;
       if (!this.#hasRoomFor(client)) continue;
-      const { queue } = line;
-      line.creditMs += bounds.writeTurnMs;
-      for (const write of queue.take(queue.length, line.creditMs)) {
-        line.creditMs -= write.costMs;
+      const { queue } = backlog;
+      backlog.creditMs += bounds.writeTurnMs;
+      for (const write of queue.take(queue.length, backlog.creditMs)) {
+        backlog.creditMs -= write.costMs;
         this.#assignSlot(client, write, 'regular');
         admitted.push(write);
       }
       this.#waiting.delete(client);
-      if (queue.length > 0) this.#waiting.set(client, line);
+      if (queue.length > 0) this.#waiting.set(client, backlog);
     }
     return admitted;
   }

@@ -17,7 +17,7 @@ interface Backup {
   isReading: boolean;
   readonly startedMs: Millis;
   /** Earliest time for the next chunk. Pacing protects the latency of other requests. */
-  chunkAtMs: Millis;
+  nextChunkAtMs: Millis;
   cancelTimeout: Cancel | null;
 }
 
@@ -70,18 +70,18 @@ export class Backups {
 
   #acquire(reader: object): Backup {
     const current = this.#backup;
-    const isOwn = current?.reader === reader && !current.isReading;
-    if (current !== null && !isOwn && !this.#isSlow(current)) {
+    const isRestart = current?.reader === reader && !current.isReading;
+    if (current !== null && !isRestart && !this.#isSlow(current)) {
       throw new ProtocolError('OVERLOADED', 'another backup of this member is in progress; the limit is 1');
     }
     this.stop();
     const nowMs = this.#context.clock.nowMs();
     const initial = { export: null, chunks: null, next: 0, isReading: false, cancelTimeout: null };
-    this.#backup = { reader, ...initial, startedMs: nowMs, chunkAtMs: nowMs };
+    this.#backup = { reader, ...initial, startedMs: nowMs, nextChunkAtMs: nowMs };
     return this.#backup;
   }
 
-  /** A slow reader can be preempted. Otherwise it could block all other backups indefinitely. */
+  /** Returns whether the backup is slow enough to preempt. A slow reader must not block other backups indefinitely. */
   #isSlow({ startedMs, next }: Backup): boolean {
     const seconds = (this.#context.clock.nowMs() - startedMs - bounds.snapshotTimeoutMs) / 1_000;
     return next * wireLimits.maxBackupChunkBytes < seconds * bounds.minBackupBytesPerSecond;
@@ -89,10 +89,10 @@ export class Backups {
 
   async #readChunk(backup: Backup): Promise<Uint8Array | null> {
     backup.chunks ??= await this.#export(backup);
-    const waitMs = backup.chunkAtMs - this.#context.clock.nowMs();
+    const waitMs = backup.nextChunkAtMs - this.#context.clock.nowMs();
     if (waitMs > 0) await new Promise<void>((resolve) => void this.#context.timers.after(waitMs, resolve));
     if (this.#backup !== backup) throw abortedError();
-    backup.chunkAtMs = this.#context.clock.nowMs() + bounds.snapshotChunkIntervalMs;
+    backup.nextChunkAtMs = this.#context.clock.nowMs() + bounds.snapshotChunkIntervalMs;
     const { done, value } = await backup.chunks.next();
     if (this.#backup !== backup) throw abortedError();
     backup.next++;
@@ -132,7 +132,7 @@ function abortedError(): ProtocolError {
   return new ProtocolError('UNAVAILABLE', 'the backup was aborted');
 }
 
-/** A storage error fails the backup, but not the member. */
+/** Converts a storage error for the client. Such an error fails the backup, but not the member. */
 function toProtocolError(error: unknown): ProtocolError {
   if (error instanceof ProtocolError) return error;
   const { message } = asError(error);

@@ -43,7 +43,7 @@ const leaderlessRetryMs = 100;
 
 /** One client connection: performs the handshake, validates each request and passes it to the right pipeline. */
 export class ClientConnection {
-  /** Sequence number among this member's connections. A newer connection has a larger one. */
+  /** Sequence number of this connection on this member. Newer connections have larger numbers. */
   readonly order: number;
   readonly address: ClientAddress;
   readonly outbox: Outbox;
@@ -61,7 +61,7 @@ export class ClientConnection {
   readonly #connectedAtMs: number;
   /** Notifications held back during the handshake, because the welcome must be the first message. */
   readonly #deferred: MemberMessage[] = [];
-  /** Trace context for the request with the same ID, which follows it. */
+  /** The latest trace context. It applies to the next request if the IDs match. */
   #traceContext: Traced | null = null;
   #state: 'new' | 'handshake' | 'open' | 'closed' = 'new';
 

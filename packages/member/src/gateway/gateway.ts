@@ -59,7 +59,7 @@ export class Gateway implements Component {
   readonly #connections = new Set<ClientConnection>();
   #nextConnection = 1;
   #leaderId: MemberId | null = null;
-  /** The member list that connected clients have, as JSON. */
+  /** The member list last sent to clients, as JSON. */
   #announcedMembers = '';
   #sweepTimer: Cancel | null = null;
 

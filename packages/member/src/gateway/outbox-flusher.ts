@@ -8,8 +8,8 @@ const responsesPerClockCheck = 64;
 const flushesPerClockCheck = 64;
 
 /**
- * Flushes the outboxes of all clients. Most responses are produced during a turn of the Raft driver, and leave when it
- * ends. Messages that are added between turns leave after the pending input has been read.
+ * Flushes the outboxes of all clients. Most responses are produced during a Raft driver turn and sent at its end.
+ * Messages added between turns are sent after pending I/O has been processed.
  */
 export class OutboxFlusher implements Corkable {
   readonly #clock: Clock;
@@ -25,8 +25,8 @@ export class OutboxFlusher implements Corkable {
   #bytes = 0;
   /** Small responses since the last flush. */
   #responses = 0;
-  #untilMs = 0;
-  #isLate = false;
+  #sliceEndMs = 0;
+  #isSliceOver = false;
   #isPollScheduled = false;
 
   constructor(clock: Clock, timers: Timers) {
@@ -38,12 +38,12 @@ export class OutboxFlusher implements Corkable {
   tryFastPath(): boolean {
     if (this.#responses % responsesPerClockCheck === 0) {
       const nowMs = this.#clock.nowMs();
-      if (this.#responses === 0) this.#untilMs = nowMs + bounds.responseSliceMs;
-      this.#isLate = nowMs > this.#untilMs;
+      if (this.#responses === 0) this.#sliceEndMs = nowMs + bounds.responseSliceMs;
+      this.#isSliceOver = nowMs > this.#sliceEndMs;
     }
     this.#responses++;
     // Under memory pressure, all responses go through the scheduler, which checks their size first.
-    return !this.#isLate && !this.isFull && this.unsent.taken <= this.unsent.limit / 4;
+    return !this.#isSliceOver && !this.isFull && this.unsent.taken <= this.unsent.limit / 4;
   }
 
   /** True when this turn has produced its limit of response bytes. */
@@ -75,7 +75,7 @@ export class OutboxFlusher implements Corkable {
     this.#isFlushPending = false;
     this.#bytes = 0;
     this.#responses = 0;
-    this.#isLate = false;
+    this.#isSliceOver = false;
     if (this.#waiting.length === 0) return;
     const waiting = this.#waiting;
     this.#waiting = [];
@@ -84,7 +84,7 @@ export class OutboxFlusher implements Corkable {
       outbox.flush();
       // An event may go to ten thousand connections, each of which takes a system call.
       if ((i + 1) % flushesPerClockCheck !== 0 || this.#clock.nowMs() < untilMs) continue;
-      for (const later of waiting.slice(i + 1)) this.add(later);
+      for (const deferred of waiting.slice(i + 1)) this.add(deferred);
       return;
     }
   }

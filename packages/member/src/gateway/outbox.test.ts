@@ -53,7 +53,7 @@ const keepalive = (id: number): MemberMessage => ({
   })),
 });
 
-test('all messages of one turn leave in one frame, in order', () => {
+test('all messages of one turn are sent in one frame, in order', () => {
   const { frames, outbox, turn } = setUp();
   for (const revision of [1, 2, 3]) outbox.add(progress(revision));
   assert.equal(frames.length, 0);

@@ -26,7 +26,7 @@ export interface OutboxServices {
 /**
  * Buffers the messages to one client, and applies backpressure when the client reads slowly.
  *
- * The messages of one turn leave in as few frames as possible. As unsent bytes pile up, responses wait (`hasRoom`),
+ * Each turn's messages are sent in as few frames as possible. As unsent bytes pile up, responses wait (`hasRoom`),
  * then watches fall behind (`isCongested`), and finally the client is disconnected (`flush` and `poll`).
  */
 export class Outbox implements WatchOutbox {
@@ -41,9 +41,9 @@ export class Outbox implements WatchOutbox {
   /** `#bytes` without watch events, because this client does not control their size. */
   #chargedBytes = 0;
   /** Bytes in the socket's buffer at the last flush or poll. */
-  #inSocket = 0;
+  #socketBytes = 0;
   /** Bytes reserved for responses in progress. */
-  #reserved = 0;
+  #reservedBytes = 0;
   /** Total bytes written to the socket. */
   #writtenBytes = 0;
   /** Total bytes that have left the socket's buffer, and when that last increased (`null` before the first poll). */
@@ -71,23 +71,23 @@ export class Outbox implements WatchOutbox {
 
   /** Returns whether a small response may bypass the scheduler: little is unsent, and this turn has time left. */
   tryFastPath(): boolean {
-    return this.#inSocket + this.#bytes <= bounds.unsentBlockBytes && this.#flusher.tryFastPath();
+    return this.#socketBytes + this.#bytes <= bounds.unsentBlockBytes && this.#flusher.tryFastPath();
   }
 
   /** Returns whether a response of about `bytes` can be produced now. */
   hasRoom(bytes: number): boolean {
-    const unsent = this.#socket.bufferedBytes + this.#bytes + this.#reserved;
+    const unsent = this.#socket.bufferedBytes + this.#bytes + this.#reservedBytes;
     return unsent <= bounds.maxUnsentResponseBytes && this.#share.hasRoom(unsent + bytes) && this.budget.allows(bytes);
   }
 
   /** Reserves room for a response until `unreserve` is called with the same number. */
   reserve(bytes: number): void {
-    this.#reserved += bytes;
+    this.#reservedBytes += bytes;
     this.#updateUsage();
   }
 
   unreserve(bytes: number): void {
-    this.#reserved -= bytes;
+    this.#reservedBytes -= bytes;
     this.#updateUsage();
   }
 
@@ -114,30 +114,32 @@ export class Outbox implements WatchOutbox {
     this.#chargedBytes = 0;
     this.#writtenBytes += frame.length;
     this.#socket.send(frame);
-    this.#inSocket = this.#socket.bufferedBytes;
-    if (this.#share.isCounted || this.#inSocket > bounds.unsentBlockBytes) this.#updateUsage();
-    if (this.#inSocket > bounds.maxClientBacklogBytes) {
-      this.#onOverflow(`slow client: ${this.#inSocket} bytes are unsent, the limit is ${bounds.maxClientBacklogBytes}`);
+    this.#socketBytes = this.#socket.bufferedBytes;
+    if (this.#share.isCounted || this.#socketBytes > bounds.unsentBlockBytes) this.#updateUsage();
+    if (this.#socketBytes > bounds.maxClientBacklogBytes) {
+      this.#onOverflow(
+        `slow client: ${this.#socketBytes} bytes are unsent, the limit is ${bounds.maxClientBacklogBytes}`,
+      );
     }
   }
 
   /** Checks the client's progress. Called regularly while the outbox is backlogged. */
   poll(nowMs: number): void {
-    this.#inSocket = this.#socket.bufferedBytes;
+    this.#socketBytes = this.#socket.bufferedBytes;
     this.#updateUsage();
-    const drainedBytes = this.#writtenBytes - this.#inSocket;
-    if (drainedBytes > this.#drainedBytes || this.#inSocket === 0 || this.#drainedAtMs === null) {
+    const drainedBytes = this.#writtenBytes - this.#socketBytes;
+    if (drainedBytes > this.#drainedBytes || this.#socketBytes === 0 || this.#drainedAtMs === null) {
       this.#drainedBytes = drainedBytes;
       this.#drainedAtMs = nowMs;
     } else if (nowMs - this.#drainedAtMs > bounds.maxClientStallMs) {
-      this.#onOverflow(`slow client: read none of ${this.#inSocket} bytes for ${bounds.maxClientStallMs} ms`);
+      this.#onOverflow(`slow client: read none of ${this.#socketBytes} bytes for ${bounds.maxClientStallMs} ms`);
     }
   }
 
   #updateUsage(): void {
     if (this.#isClosed) return;
     if (!this.#share.isCounted) this.#drainedAtMs = null;
-    this.#share.use(this.#inSocket + this.#bytes + this.#reserved);
+    this.#share.use(this.#socketBytes + this.#bytes + this.#reservedBytes);
     this.#flusher.setBacklogged(this, this.#share.isCounted);
   }
 

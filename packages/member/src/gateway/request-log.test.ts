@@ -38,7 +38,7 @@ test('slow and rejected requests are logged with their IDs, but without keys or 
   assert.doesNotMatch(JSON.stringify(logs), /secret/);
 });
 
-test('log lines are limited per second, and the next line counts those left out', () => {
+test('log lines are limited per second, and the next line reports how many were suppressed', () => {
   let nowMs = 0;
   const lines: Readonly<Record<string, unknown>>[] = [];
   const warn = (fields: Readonly<Record<string, unknown>>): void => void lines.push(fields);

@@ -107,7 +107,7 @@ class Work implements ScheduledRequest {
   }
 }
 
-test('a turn ends after its slice, and a small request of another client is in the next one', () => {
+test('a turn ends after its time slice, and the next turn serves a small request from another client', () => {
   const world = new World();
   const large = Array.from({ length: 20 }, () => new Work(world, world.outbox(), 100));
   for (const request of large) world.scheduler.submit(request, 'large');
@@ -124,7 +124,7 @@ test('a turn ends after its slice, and a small request of another client is in t
   );
 });
 
-test('clients take turns: one with a hundred large requests does not delay another with one', () => {
+test('a client with a hundred large requests does not delay a client with a single request', () => {
   const world = new World();
   const greedy = world.outbox();
   for (let i = 0; i < 100; i++) world.scheduler.submit(new Work(world, greedy, 40, 1), 'large');

@@ -16,18 +16,18 @@ export interface ScheduledRequest {
   run(hasTime: () => boolean): Progress;
   /** Fails the request. `run` is not called afterward. */
   reject(error: ProtocolError): void;
-  /** Called on each sweep, so that a request that waits long can release the frame it arrived in. */
+  /** Called on each sweep, so that a long-waiting request can release the frame it arrived in. */
   onSweep?(): void;
 }
 
 /**
- * `small` requests come first. `large` ones share the rest of the time. `command` is for large commands: they are
- * applied by all members, so few of them may be in the log at a time.
+ * A scheduling class. `small` requests run first, and `large` ones share the remaining time. `command` is for large
+ * writes. Every member must apply those, so only a few may be in flight at a time.
  */
 export type RequestClass = 'small' | 'large' | 'command';
 
 /**
- * Runs requests in time slices, round robin by connection, so that large reads do not block other clients.
+ * Runs requests in time slices, round-robin by connection, so that large reads do not block other clients.
  *
  * If a client stops reading, its requests wait here. They take far less memory than their responses would.
  */
@@ -37,7 +37,7 @@ export class RequestScheduler {
   readonly #flusher: OutboxFlusher;
   readonly #classes: Readonly<Record<RequestClass, RoundRobin>>;
   /** Number of large commands in flight. */
-  #commands = 0;
+  #commandsInFlight = 0;
   #isScheduled = false;
   #isRetryScheduled = false;
 
@@ -55,7 +55,7 @@ export class RequestScheduler {
 
   /** Frees the slot of a large command. */
   commandEnded(): void {
-    this.#commands--;
+    this.#commandsInFlight--;
     this.#schedule();
   }
 
@@ -67,7 +67,7 @@ export class RequestScheduler {
 
   get #hasWork(): boolean {
     const { command, large, small } = this.#classes;
-    return small.isReady || large.isReady || (command.isReady && this.#commands < bounds.maxLargeCommands);
+    return small.isReady || large.isReady || (command.isReady && this.#commandsInFlight < bounds.maxLargeCommands);
   }
 
   #run(): void {
@@ -78,8 +78,8 @@ export class RequestScheduler {
     small.run(hasTime);
     // This does one step even if small requests used up the slice, so large requests cannot starve.
     large.run(hasTime);
-    while (command.isReady && this.#commands < bounds.maxLargeCommands) {
-      if (command.runOne(hasTime) === 'done') this.#commands++;
+    while (command.isReady && this.#commandsInFlight < bounds.maxLargeCommands) {
+      if (command.runOne(hasTime) === 'done') this.#commandsInFlight++;
     }
     this.#flusher.flush();
     this.#schedule();
@@ -146,13 +146,13 @@ class RoundRobin {
     else queue.push(request);
   }
 
-  /** Serves clients until there is no time left, but at least one. */
+  /** Runs at least one step, and continues until time runs out or no connection is ready. */
   run(hasTime: () => boolean): void {
     do this.runOne(hasTime);
     while (this.isReady && hasTime());
   }
 
-  /** Works on the next request of the client whose turn it is. */
+  /** Runs the oldest request of the next connection. Returns `null` if no connection is ready. */
   runOne(hasTime: () => boolean): Progress | null {
     for (const [outbox, queue] of this.#ready) {
       const startedMs = this.#clock.nowMs();
@@ -188,10 +188,10 @@ class RoundRobin {
     const overdue: ScheduledRequest[] = [];
     for (const queues of [this.#ready, this.#blocked]) {
       for (const [outbox, queue] of queues) {
-        const left = queue.filter((request) => request.deadlineMs > nowMs);
+        const remaining = queue.filter((request) => request.deadlineMs > nowMs);
         for (const request of queue) if (request.deadlineMs <= nowMs) overdue.push(request);
-        if (left.length === 0) queues.delete(outbox);
-        else if (left.length < queue.length) queues.set(outbox, left);
+        if (remaining.length === 0) queues.delete(outbox);
+        else if (remaining.length < queue.length) queues.set(outbox, remaining);
       }
     }
     return overdue;

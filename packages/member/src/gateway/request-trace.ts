@@ -6,7 +6,7 @@ import type { RequestResult } from './responder.ts';
 /** Bounds the trace of a write that is retried many times. The last phase absorbs the remaining time. */
 const maxPhases = 32;
 
-/** Records the phases of one request. It exists only for requests that the client traces. */
+/** Records the phases of a request that carries a trace context. */
 export class RequestTrace {
   readonly #traceparent: string;
   readonly #type: string;

@@ -23,7 +23,7 @@ export class Responder {
 
   respond(id: number, result: RequestResult, stalenessMs: number | null, identity?: Identity): void {
     if ('error' in result) {
-      this.#gateway.context.meters.countRefusal(result.error.code);
+      this.#gateway.context.meters.countRejection(result.error.code);
       return this.reject(id, result.error, identity);
     }
     // An error from the state machine is a regular outcome, so it is neither counted nor logged.

@@ -1,7 +1,7 @@
 /** The heap is rebuilt when its stale entries outnumber the live ones by this much. */
 const maxStaleEntries = 1_024;
 
-interface Due<Key> {
+interface HeapEntry<Key> {
   readonly key: Key;
   readonly atMs: number;
 }
@@ -14,7 +14,7 @@ interface Due<Key> {
  */
 export class DeadlineHeap<Key> {
   readonly #deadlines = new Map<Key, number>();
-  readonly #heap: Due<Key>[] = [];
+  readonly #heap: HeapEntry<Key>[] = [];
 
   get size(): number {
     return this.#deadlines.size;
@@ -29,11 +29,11 @@ export class DeadlineHeap<Key> {
     return this.#deadlines.get(key);
   }
 
-  /** Takes O(1) to postpone a deadline, and O(log n) to add or advance one. */
+  /** Takes O(1) to postpone a deadline, and O(log n) to add one or move it earlier. */
   set(key: Key, atMs: number): void {
-    const before = this.#deadlines.get(key);
+    const previousMs = this.#deadlines.get(key);
     this.#deadlines.set(key, atMs);
-    if (before === undefined || atMs < before) this.#push({ key, atMs });
+    if (previousMs === undefined || atMs < previousMs) this.#push({ key, atMs });
   }
 
   delete(key: Key): void {
@@ -62,7 +62,7 @@ export class DeadlineHeap<Key> {
         this.#deadlines.delete(first.key);
         due.push(first.key);
       }
-      // Otherwise the deadline was advanced, and has its own heap entry.
+      // Otherwise the deadline was moved earlier, and has its own heap entry.
     }
     return due;
   }
@@ -72,34 +72,34 @@ export class DeadlineHeap<Key> {
     for (const [key, atMs] of this.#deadlines) this.#push({ key, atMs });
   }
 
-  #push(due: Due<Key>): void {
+  #push(due: HeapEntry<Key>): void {
     const heap = this.#heap;
-    let at = heap.length;
+    let position = heap.length;
     heap.push(due);
-    while (at > 0) {
-      const parent = (at - 1) >>> 1;
-      const above = heap[parent] as Due<Key>;
-      if (above.atMs <= due.atMs) break;
-      heap[at] = above;
-      at = parent;
+    while (position > 0) {
+      const parent = (position - 1) >>> 1;
+      const parentEntry = heap[parent] as HeapEntry<Key>;
+      if (parentEntry.atMs <= due.atMs) break;
+      heap[position] = parentEntry;
+      position = parent;
     }
-    heap[at] = due;
+    heap[position] = due;
   }
 
   #pop(): void {
     const heap = this.#heap;
-    const last = heap.pop() as Due<Key>;
+    const last = heap.pop() as HeapEntry<Key>;
     if (heap.length === 0) return;
-    let at = 0;
+    let position = 0;
     for (;;) {
-      let child = 2 * at + 1;
+      let child = 2 * position + 1;
       if (child >= heap.length) break;
       const right = heap[child + 1];
-      if (right !== undefined && right.atMs < (heap[child] as Due<Key>).atMs) child++;
-      if ((heap[child] as Due<Key>).atMs >= last.atMs) break;
-      heap[at] = heap[child] as Due<Key>;
-      at = child;
+      if (right !== undefined && right.atMs < (heap[child] as HeapEntry<Key>).atMs) child++;
+      if ((heap[child] as HeapEntry<Key>).atMs >= last.atMs) break;
+      heap[position] = heap[child] as HeapEntry<Key>;
+      position = child;
     }
-    heap[at] = last;
+    heap[position] = last;
   }
 }

@@ -16,7 +16,7 @@ export interface MassExpiry {
 export class ExpiryAlarm {
   #last: MassExpiry | null = null;
   readonly #log: Pick<Logger, 'warn'>;
-  #sinceMs = Number.NEGATIVE_INFINITY;
+  #windowStartMs = Number.NEGATIVE_INFINITY;
   #total = 0;
   #expired = 0;
   #isRaised = false;
@@ -32,8 +32,8 @@ export class ExpiryAlarm {
 
   /** Records that `count` of the `total` existing leases are expiring. */
   record(count: number, total: number, nowMs: number): void {
-    if (nowMs - this.#sinceMs >= bounds.expiryAlarmWindowMs) {
-      this.#sinceMs = nowMs;
+    if (nowMs - this.#windowStartMs >= bounds.expiryAlarmWindowMs) {
+      this.#windowStartMs = nowMs;
       this.#total = total;
       this.#expired = 0;
       this.#isRaised = false;
@@ -43,7 +43,7 @@ export class ExpiryAlarm {
     if (this.#expired < this.#total * bounds.expiryAlarmShare) return;
     this.#isRaised = true;
     this.#last = { expired: this.#expired, total: this.#total, atMs: nowMs };
-    const withinMs = Math.round(nowMs - this.#sinceMs);
+    const withinMs = Math.round(nowMs - this.#windowStartMs);
     this.#log.warn({ expired: this.#expired, total: this.#total, withinMs }, 'many leases expired together');
   }
 }

@@ -24,7 +24,7 @@ interface LeaseTimeSource {
  * than the client was promised. See docs/decisions/lease-checkpoints.md.
  */
 export class LeaseCheckpoints {
-  readonly #pace: LeaseCheckpointSchedule;
+  readonly #schedule: LeaseCheckpointSchedule;
   readonly #clock: Clock;
   readonly #term: number;
   readonly #lessor: LeaseTimeSource;
@@ -47,7 +47,7 @@ export class LeaseCheckpoints {
   #stableFromMs = 0;
 
   constructor({ clock, settings }: MemberContext, term: number, lessor: LeaseTimeSource, proposer: InternalProposer) {
-    this.#pace = settings.leaseCheckpoints ?? defaultLeaseCheckpointSchedule;
+    this.#schedule = settings.leaseCheckpoints ?? defaultLeaseCheckpointSchedule;
     this.#clock = clock;
     this.#term = term;
     this.#lessor = lessor;
@@ -56,7 +56,7 @@ export class LeaseCheckpoints {
 
   start(leases: readonly LeaseDeadline[], previousTermMs: number): void {
     const nowMs = this.#clock.nowMs();
-    const { quietAfterMs } = this.#pace;
+    const { quietAfterMs } = this.#schedule;
     this.#stableFromMs = previousTermMs >= quietAfterMs ? nowMs : nowMs + quietAfterMs;
     for (const { lease, remainingMs, ttlMs } of leases) {
       if (remainingMs !== null) this.#checkpointed.set(lease, remainingMs);
@@ -70,7 +70,7 @@ export class LeaseCheckpoints {
   }
 
   track(lease: LeaseId, ttlMs: number): void {
-    if (ttlMs > this.#pace.aboveTtlMs) this.#due.set(lease, this.#clock.nowMs() + this.#intervalMs(ttlMs));
+    if (ttlMs > this.#schedule.aboveTtlMs) this.#due.set(lease, this.#clock.nowMs() + this.#intervalMs(ttlMs));
   }
 
   forget(lease: LeaseId): void {
@@ -126,7 +126,7 @@ export class LeaseCheckpoints {
   }
 
   #intervalMs(ttlMs: number): number {
-    return this.#clock.nowMs() < this.#stableFromMs ? Math.min(this.#pace.everyMs, ttlMs / 2) : ttlMs / 2;
+    return this.#clock.nowMs() < this.#stableFromMs ? Math.min(this.#schedule.everyMs, ttlMs / 2) : ttlMs / 2;
   }
 
   /** Returns how much of the TTL has elapsed since the last checkpoint or renewal. */
@@ -141,7 +141,7 @@ export class LeaseCheckpoints {
     this.#proposer.proposeInternal(() => (this.#isStopped ? null : this.#buildEntry()));
   }
 
-  /** Runs at proposal time, because a session's write that is proposed just before promises a full TTL. */
+  /** Builds the entry at proposal time, because any session write proposed before it restores that session's TTL. */
   #buildEntry(): Operation {
     const leases: LeaseRemaining[] = [];
     for (const lease of this.#toClear) {

@@ -32,7 +32,7 @@ function survivablePauseMs(ttlMs: number): number {
  * Tracks the deadlines of leases and lock delays during one term, and proposes their expiry.
  *
  * A TTL is a lower bound. A new leader gives every lease its full TTL again, or its checkpointed remainder. A process
- * pause or a loss of quorum also restarts the TTL of the leases that it endangered. See
+ * pause or a loss of quorum also restarts the TTL of leases whose clients may have been unable to renew. See
  * docs/decisions/expiry-tolerance.md.
  */
 export class Lessor {
@@ -123,7 +123,7 @@ export class Lessor {
   /**
    * Restarts the TTL of `leases`, after confirming leadership: a deposed leader must not renew (etcd #15247).
    *
-   * The TTL counts from the request's arrival. The client counts from when it sent it, so the client times out first.
+   * The TTL starts when the request arrives. The client's timer started at send time, so the client times out first.
    */
   renew(leases: readonly LeaseId[], done: TtlCallback): void {
     const arrivedMs = this.#context.clock.nowMs();
@@ -229,7 +229,7 @@ export class Lessor {
     this.#armTimer();
   }
 
-  /** Proposes the expiry of overdue leases, if a quorum confirms in time that their clients could have renewed. */
+  /** Proposes the expiry of overdue leases once a quorum promptly confirms that this leader could have renewed them. */
   #expire(leases: readonly LeaseId[], startedMs: number): void {
     for (const lease of leases) this.#confirming.add(lease);
     this.#barrier.wait((confirmed) => {
@@ -262,17 +262,17 @@ export class Lessor {
   }
 
   /** Restarts the TTL of every lease whose client may have been unable to renew during an outage. */
-  #extendAfterOutage(reason: string, forMs: number): void {
-    if (forMs <= survivablePauseMs(limits.minTtlMs)) return;
+  #extendAfterOutage(reason: string, outageMs: number): void {
+    if (outageMs <= survivablePauseMs(limits.minTtlMs)) return;
     const nowMs = this.#context.clock.nowMs();
     let extended = 0;
     for (const [lease, { ttlMs }] of this.#leases) {
-      if (forMs <= survivablePauseMs(ttlMs) || this.#expiring.has(lease)) continue;
+      if (outageMs <= survivablePauseMs(ttlMs) || this.#expiring.has(lease)) continue;
       extended++;
       this.#deadlines.set(lease, nowMs + ttlMs);
     }
     this.#context.log.warn(
-      { forMs: Math.round(forMs), leases: extended },
+      { forMs: Math.round(outageMs), leases: extended },
       `${reason}: extending leases with short TTLs`,
     );
   }

@@ -67,14 +67,14 @@ function buildChange(
   const demote = leaving.filter((member) => desired.roles.get(member) === 'learner');
   const remove = [...leaving.filter((member) => !desired.roles.has(member)), ...dropped];
   // Learners that this change promotes or removes still count toward Raft's limit.
-  const room = Math.max(0, maxLearners - learners.length - demote.length);
+  const learnerSlots = Math.max(0, maxLearners - learners.length - demote.length);
   const votersFirst = missing.toSorted(([, a], [, b]) => Number(b === 'voter') - Number(a === 'voter'));
-  const addLearners = votersFirst.slice(0, room).map(([member]) => member);
-  const next = [...staying, ...promote];
-  const votersChange = leaving.length > 0 || promote.length > 0;
-  if (votersChange && !isQuorumOf(next, reachable)) return null;
-  const changesLeases = desired.leaseReads !== leaseReads;
-  if (!votersChange && addLearners.length === 0 && remove.length === 0 && !changesLeases) return null;
+  const addLearners = votersFirst.slice(0, learnerSlots).map(([member]) => member);
+  const nextVoters = [...staying, ...promote];
+  const changesVoters = leaving.length > 0 || promote.length > 0;
+  if (changesVoters && !isQuorumOf(nextVoters, reachable)) return null;
+  const changesLeaseReads = desired.leaseReads !== leaseReads;
+  if (!changesVoters && addLearners.length === 0 && remove.length === 0 && !changesLeaseReads) return null;
   return { addLearners, promote, demote, remove, leaseReads: desired.leaseReads };
 }
 

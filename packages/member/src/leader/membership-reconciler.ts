@@ -79,7 +79,7 @@ export class MembershipReconciler {
     else log.error({ members: [...missing] }, 'cannot initialize the member table: some addresses are unknown');
   }
 
-  /** Proposes the highest level that every member supports. A member without a recent report prevents that. */
+  /** Proposes the highest level that every member supports. Does nothing unless all have reported recently. */
   #raiseLevel(current: number, members: readonly MemberId[]): void {
     const level = Math.min(...members.map((id) => this.#replication.reports.get(id)?.maxLevel ?? 0));
     if (level <= current || level <= this.#proposedLevel) return;

@@ -58,7 +58,7 @@ const remove = (key: string): Operation & TxnOperation => ({
   returnPrevious: false,
 });
 
-test('a leader with a low disk transfers leadership, and no write is rejected', async (context) => {
+test('a leader that is low on disk space transfers leadership, and no write is rejected', async (context) => {
   const { clients, cluster } = await setUp(context);
   const low = cluster.leader ?? 0;
   cluster.setDiskLow(low, true);
@@ -124,7 +124,7 @@ test('while no majority has space, only operations that grow the state are rejec
   for (const client of clients) assert.equal((await untilAccepted(client, put('k', 'v'))).type, 'put');
 });
 
-test('with one of three voters down, writes are rejected only if the disk of another is low', async (context) => {
+test('with one of three voters down, writes are rejected only if another is low on disk space', async (context) => {
   const { cluster } = await setUp(context);
   const leader = cluster.leader ?? 0;
   const [low = 0, down = 0] = cluster.ids.filter((id) => id !== leader);
@@ -145,7 +145,7 @@ test('with one of three voters down, writes are rejected only if the disk of ano
   assert.equal((await untilAccepted(client, put('k', 'v'))).type, 'put');
 });
 
-test('a single member with a low disk rejects growth until it has space again', async (context) => {
+test('a single member rejects writes that grow the state while it is low on disk space', async (context) => {
   const { clients, cluster } = await setUp(context, 1);
   const [client] = clients as [RawClient];
   cluster.setDiskLow(1, true);

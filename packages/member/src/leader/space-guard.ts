@@ -8,9 +8,9 @@ import { bounds } from '../settings.ts';
 /**
  * Rejects writes that would grow the state while the cluster is short of disk space.
  *
- * One low disk does not make the cluster read-only: a leader with a low disk transfers leadership. But once any voter's
- * disk is low, a majority must be known to have space. A member stops when its disk fills up, so further writes could
- * cost the quorum, and reads with it. While no disk is known to be low, missing reports do not block writes.
+ * A leader that is low on space transfers leadership, so one such member does not make the cluster read-only. But once
+ * any voter is low on space, writes require a majority that is known to have space. A member stops when its disk fills
+ * up, and losing the quorum would stop reads too. If no voter is known to be low, missing reports do not block writes.
  */
 export class SpaceGuard {
   readonly #context: MemberContext;

@@ -198,7 +198,7 @@ test('a leading byte order mark in a string is preserved', () => {
   assert.deepEqual(decodePeerFrame(inOneFrame([progress]), from, to), [progress]);
 });
 
-test('a truncated or corrupted frame either decodes or throws PeerProtocolError', () => {
+test('a truncated or corrupt frame either decodes or throws PeerProtocolError', () => {
   fc.assert(
     fc.property(fc.array(message, { minLength: 1, maxLength: 4 }), fc.nat(), fc.nat(), (messages, at, bit) => {
       const frame = inOneFrame(messages);

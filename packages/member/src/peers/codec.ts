@@ -283,8 +283,8 @@ function readNumbers(reader: FrameReader): number[] {
 
 function decodeTransferFailure(number: number): TransferFailure | null {
   if (number === 0) return null;
-  for (const [reason, { number: known }] of Object.entries(transferFailures))
-    if (known === number) return reason as TransferFailure;
+  for (const [reason, { number: candidate }] of Object.entries(transferFailures))
+    if (candidate === number) return reason as TransferFailure;
   throw new PeerProtocolError(`unknown transfer failure code ${number}`);
 }
 
@@ -297,6 +297,7 @@ function readConfiguration(reader: FrameReader): Configuration {
 }
 
 function errorCodeOf(number: number): ErrorCode {
-  for (const [code, { number: known }] of Object.entries(errorCodes)) if (known === number) return code as ErrorCode;
+  for (const [code, { number: candidate }] of Object.entries(errorCodes))
+    if (candidate === number) return code as ErrorCode;
   throw new PeerProtocolError(`unknown error code ${number}`);
 }

@@ -17,9 +17,9 @@ type MemberRecord = Membership['members'][number];
 /**
  * The members of the cluster and their addresses.
  *
- * The replicated member table is authoritative. Until it exists, the command line is. All addresses may change while
- * the cluster is down, so routes also include the command line's address and the one that a peer announced. A wrong
- * address is harmless, because the handshake identifies the peer.
+ * The replicated member table is authoritative. The command line stands in for it until it is initialized. Addresses
+ * may change while the cluster is down, so routes also include the command line's address and the one that the peer
+ * announced. A wrong address is harmless, because the handshake identifies the peer.
  */
 export class Directory {
   readonly #id: MemberId;
@@ -62,9 +62,9 @@ export class Directory {
 
   /** The desired members, plus those whose removal is not complete. */
   get participants(): MemberAddress[] {
-    const all = new Map(this.members.map((address) => [address.id, address]));
-    for (const id of this.#raftMembers) if (!all.has(id)) all.set(id, this.#lastKnownAddress(id));
-    return [...all.values()].toSorted((a, b) => a.id - b.id);
+    const byId = new Map(this.members.map((address) => [address.id, address]));
+    for (const id of this.#raftMembers) if (!byId.has(id)) byId.set(id, this.#lastKnownAddress(id));
+    return [...byId.values()].toSorted((a, b) => a.id - b.id);
   }
 
   get self(): MemberAddress {
@@ -76,8 +76,8 @@ export class Directory {
     return this.members.flatMap((recorded) => {
       const configured = this.#configured.get(recorded.id);
       if (configured === undefined) return [];
-      const same = configured.clientUrl === recorded.clientUrl && configured.peerUrl === recorded.peerUrl;
-      return same ? [] : [{ configured, recorded }];
+      const isSame = configured.clientUrl === recorded.clientUrl && configured.peerUrl === recorded.peerUrl;
+      return isSame ? [] : [{ configured, recorded }];
     });
   }
 

@@ -85,7 +85,7 @@ test('a restarted peer that recovered less than it had acknowledged is rejected'
   await handshake.admit(hello({ bootId: 8, acknowledged: pair(3, 12) }));
 });
 
-test('a later hello of the same process may be older than its acknowledgments', async () => {
+test('a later hello of the same process may be older than its acknowledgements', async () => {
   const handshake = await createHandshake();
   await handshake.admit(hello());
   // This acknowledgement overtakes the hello on another channel.

@@ -105,15 +105,15 @@ export function decodeHello(bytes: Uint8Array): PeerHello {
  * Boot IDs remembered per peer. One is not enough: a dead process's hello can arrive after its successor's, and the
  * successor must not then look like a new process.
  */
-const maxBoots = 16;
+const maxBootIds = 16;
 
 /** Decides whether a peer may connect. It remembers what each peer acknowledged, to detect disks that lose writes. */
 export class PeerHandshake {
   readonly #context: MemberContext;
   readonly #directory: Directory;
-  readonly #witnessed = new Map<MemberId, Acknowledged>();
+  readonly #highestAcknowledged = new Map<MemberId, Acknowledged>();
   /** The boot IDs that were admitted for each peer, newest last. */
-  readonly #boots = new Map<MemberId, readonly number[]>();
+  readonly #bootIds = new Map<MemberId, readonly number[]>();
 
   constructor(context: MemberContext, directory: Directory) {
     this.#context = context;
@@ -122,8 +122,8 @@ export class PeerHandshake {
 
   /** Records an acknowledgement from `peer`. */
   witness(peer: MemberId, acknowledged: Acknowledged): void {
-    const known = this.#witnessed.get(peer);
-    if (known === undefined || isLess(known, acknowledged)) this.#witnessed.set(peer, acknowledged);
+    const recorded = this.#highestAcknowledged.get(peer);
+    if (recorded === undefined || isLess(recorded, acknowledged)) this.#highestAcknowledged.set(peer, acknowledged);
   }
 
   /** Resolves when the peer is verified and its store ID is durable. Rejects with `PeerRefusedError`. */
@@ -141,43 +141,43 @@ export class PeerHandshake {
       const problem = `knows commands up to level ${hello.maxLevel}, and the cluster is at ${machine.level}`;
       throw new PeerRefusedError(`member ${memberId} ${problem}: run a newer release`);
     }
-    const known = store.log.peerStores.get(memberId);
-    if (known !== undefined && known !== storeUuid) {
-      // The message must fit into a WebSocket close reason of 120 bytes.
+    const recorded = store.log.peerStores.get(memberId);
+    if (recorded !== undefined && recorded !== storeUuid) {
+      // The message must fit in the 123 bytes of a WebSocket close reason.
       const problem = 'has a different store ID than before: was its disk wiped?';
       throw new PeerRefusedError(`member ${memberId} ${problem} See \`conclave member replace\``);
     }
-    const witnessed = this.#witnessed.get(memberId);
+    const highest = this.#highestAcknowledged.get(memberId);
     // Only the first hello of a process shows what its disk recovered. A later hello can be overtaken by newer
     // acknowledgements on another channel.
-    const isNew = this.#boots.get(memberId)?.includes(bootId) !== true;
-    if (isNew && witnessed !== undefined && isLess(acknowledged, witnessed)) {
-      const problem = `its disk has ${formatPosition(acknowledged)}, expected ${formatPosition(witnessed)}`;
+    const isNewProcess = this.#bootIds.get(memberId)?.includes(bootId) !== true;
+    if (isNewProcess && highest !== undefined && isLess(acknowledged, highest)) {
+      const problem = `its disk has ${formatPosition(acknowledged)}, expected ${formatPosition(highest)}`;
       throw new PeerRefusedError(`member ${memberId} has lost acknowledged entries: ${problem}`, 'lost');
     }
-    if (known === undefined) {
+    if (recorded === undefined) {
       this.#checkJoinSecret(hello);
       await this.#recordStore(memberId, storeUuid);
     }
-    const others = (this.#boots.get(memberId) ?? []).filter((boot) => boot !== bootId);
-    this.#boots.set(memberId, [...others, bootId].slice(-maxBoots));
+    const others = (this.#bootIds.get(memberId) ?? []).filter((boot) => boot !== bootId);
+    this.#bootIds.set(memberId, [...others, bootId].slice(-maxBootIds));
   }
 
-  /** Also forgets removed members. They are rejected by ID, so their records are no longer needed. */
+  /** Persists the peer's store ID, and drops the records of removed members, which are rejected by member ID. */
   async #recordStore(memberId: MemberId, storeUuid: string): Promise<void> {
     const { log } = this.#context.store;
     const removed = [...log.peerStores.keys()].filter((id) => this.#directory.statusOf(id) === 'removed');
     for (const id of removed) {
-      this.#witnessed.delete(id);
-      this.#boots.delete(id);
+      this.#highestAcknowledged.delete(id);
+      this.#bootIds.delete(id);
     }
     try {
       await log.notePeerStore(memberId, storeUuid, removed);
     } catch (error) {
       const { code, message } = error as { readonly code?: unknown; readonly message?: unknown };
       // Storage reports these two before it writes anything, so they are not disk failures.
-      const isRefusal = code === 'wrong-peer-store' || code === 'too-many-peers';
-      throw isRefusal ? new PeerRefusedError(`member ${memberId}: ${String(message)}`) : error;
+      const isRejection = code === 'wrong-peer-store' || code === 'too-many-peers';
+      throw isRejection ? new PeerRefusedError(`member ${memberId}: ${String(message)}`) : error;
     }
   }
 
@@ -186,7 +186,7 @@ export class PeerHandshake {
     if (status === 'removed') throw new PeerRefusedError(`member ${memberId} was removed from this cluster`, 'removed');
     if (memberId === this.#context.settings.id)
       throw new PeerRefusedError(`the peer uses this member's own ID ${memberId}`);
-    // An unknown peer with a newer member table may be the leader, from which this member has yet to learn of it.
+    // Admit an unknown peer with a newer member table. It may be a leader that joined while this member was behind.
     if (status === 'member' || membersChangedAt > this.#directory.changedAt) return;
     throw new PeerRefusedError(`member ${memberId} is not a member of this cluster`);
   }

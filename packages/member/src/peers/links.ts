@@ -114,7 +114,7 @@ export class PeerLinks {
 
 const channelByType: Partial<Record<PeerMessage['type'], Channel>> = {
   forward: 'bulk',
-  // Shares the channel of appends, so a follower knows that it waits for an entry before the entry arrives.
+  // Shares the channel with appends, so a follower learns the index of its write before the entry arrives.
   proposed: 'bulk',
   snapshotOffer: 'snapshot',
   snapshotChunk: 'snapshot',

@@ -33,7 +33,6 @@ export class Membership {
     return votersOf(this.#context.raft.status().configuration);
   }
 
-  /** Reads the member table again. */
   reload(): void {
     this.#table = this.#context.machine.membership();
     this.refresh();
@@ -56,7 +55,7 @@ export class Membership {
     return raft.configurationAt(machine.applied.index as Index) ?? raft.status().configuration;
   }
 
-  /** Returns the member's position in the committed configuration. */
+  /** Returns the member's state in the committed configuration. */
   stateOf(member: MemberId): MembershipState {
     const { learners, voters, votersOutgoing } = this.#committed;
     const record = this.#table.members.find((row) => row.member === member);

@@ -59,7 +59,7 @@ export class Peers implements Component {
     try {
       await this.#handshake.admit(hello);
     } catch (error) {
-      // Anything but a refusal is a disk failure. An idle member might never write again, so it must fail now.
+      // Any other error is a disk failure. Fail now, because an idle member might never write again and notice it.
       if (!(error instanceof PeerRefusedError)) this.#context.events.failed(error);
       else if (error.verdict === 'lost') this.withDataLoss.add(hello.memberId);
       throw error;

@@ -85,32 +85,38 @@ export function readRaft(reader: FrameReader, from: MemberId, to: MemberId): Mes
   const tag = reader.byte();
   const term = reader.number() as Term;
   const envelope = { from, to, term };
-  const index = (): Index => reader.number() as Index;
-  const otherTerm = (): Term => reader.number() as Term;
+  const readIndex = (): Index => reader.number() as Index;
+  const readTerm = (): Term => reader.number() as Term;
   switch (tag) {
     case tags.preVote: {
-      const campaignTerm = otherTerm();
-      const end = { lastIndex: index(), lastTerm: otherTerm() };
+      const campaignTerm = readTerm();
+      const end = { lastIndex: readIndex(), lastTerm: readTerm() };
       return { type: 'preVote', ...envelope, campaignTerm, ...end, transfer: reader.byte() === 1 };
     }
     case tags.preVoteResponse:
-      return { type: 'preVoteResponse', ...envelope, campaignTerm: otherTerm(), granted: reader.byte() === 1 };
+      return { type: 'preVoteResponse', ...envelope, campaignTerm: readTerm(), granted: reader.byte() === 1 };
     case tags.vote:
-      return { type: 'vote', ...envelope, lastIndex: index(), lastTerm: otherTerm(), transfer: reader.byte() === 1 };
+      return { type: 'vote', ...envelope, lastIndex: readIndex(), lastTerm: readTerm(), transfer: reader.byte() === 1 };
     case tags.voteResponse:
       return { type: 'voteResponse', ...envelope, granted: reader.byte() === 1 };
     case tags.append: {
-      const prevIndex = index();
-      const prevTerm = otherTerm();
-      const commit = index();
+      const prevIndex = readIndex();
+      const prevTerm = readTerm();
+      const commit = readIndex();
       return { type: 'append', ...envelope, prevIndex, prevTerm, commit, entries: readEntries(reader, prevIndex) };
     }
     case tags.appendAccepted:
-      return { type: 'appendAccepted', ...envelope, match: index(), hasWaiters: reader.byte() === 1 };
+      return { type: 'appendAccepted', ...envelope, match: readIndex(), hasWaiters: reader.byte() === 1 };
     case tags.appendRejected:
-      return { type: 'appendRejected', ...envelope, rejected: index(), hintIndex: index(), hintTerm: otherTerm() };
+      return {
+        type: 'appendRejected',
+        ...envelope,
+        rejected: readIndex(),
+        hintIndex: readIndex(),
+        hintTerm: readTerm(),
+      };
     case tags.heartbeat:
-      return { type: 'heartbeat', ...envelope, commit: index(), readSequence: reader.number() };
+      return { type: 'heartbeat', ...envelope, commit: readIndex(), readSequence: reader.number() };
     case tags.heartbeatResponse:
       return {
         type: 'heartbeatResponse',
@@ -119,13 +125,13 @@ export function readRaft(reader: FrameReader, from: MemberId, to: MemberId): Mes
         canLead: reader.byte() === 1,
       };
     case tags.commitNotice:
-      return { type: 'commitNotice', ...envelope, commit: index() };
+      return { type: 'commitNotice', ...envelope, commit: readIndex() };
     case tags.readIndexRequest:
       return { type: 'readIndexRequest', ...envelope, request: reader.number() };
     case tags.readIndexResponse:
-      return { type: 'readIndexResponse', ...envelope, request: reader.number(), index: index() };
+      return { type: 'readIndexResponse', ...envelope, request: reader.number(), index: readIndex() };
     case tags.timeoutNow:
-      return { type: 'timeoutNow', ...envelope, lastIndex: index() };
+      return { type: 'timeoutNow', ...envelope, lastIndex: readIndex() };
     default:
       throw new PeerProtocolError(`unknown Raft message tag ${tag}`);
   }

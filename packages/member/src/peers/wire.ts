@@ -4,7 +4,7 @@ const lengthBytes = 4;
 
 const initialBytes = 1_024;
 /** A buffer that has grown beyond this size is released after use. */
-const maxKeptBytes = 1_048_576;
+const maxRetainedBytes = 1_048_576;
 
 /** Builds frames in a reusable buffer. */
 export class FrameWriter {
@@ -44,15 +44,15 @@ export class FrameWriter {
   take(): Uint8Array {
     const frame = this.#bytes.slice(0, this.#length);
     this.#length = 0;
-    if (this.#bytes.length > maxKeptBytes) {
+    if (this.#bytes.length > maxRetainedBytes) {
       this.#bytes = new Uint8Array(initialBytes);
       this.#view = new DataView(this.#bytes.buffer);
     }
     return frame;
   }
 
-  #reserve(more: number): void {
-    const needed = this.#length + more;
+  #reserve(extraBytes: number): void {
+    const needed = this.#length + extraBytes;
     if (needed <= this.#bytes.length) return;
     const larger = new Uint8Array(Math.max(needed, this.#bytes.length * 2));
     larger.set(this.#bytes.subarray(0, this.#length));
@@ -73,7 +73,7 @@ const scratchView = new DataView(scratch.buffer);
 /** Reads what `FrameWriter` wrote. Every length is checked against the remaining bytes before it is used. */
 export class FrameReader {
   readonly #bytes: Uint8Array;
-  #at = 0;
+  #offset = 0;
 
   /** Rewraps a Node.js `Buffer`, so that views of the frame are plain `Uint8Array`s. */
   constructor(bytes: Uint8Array) {
@@ -82,33 +82,33 @@ export class FrameReader {
   }
 
   get isAtEnd(): boolean {
-    return this.#at === this.#bytes.length;
+    return this.#offset === this.#bytes.length;
   }
 
   byte(): number {
-    const at = this.#advance(1);
-    return this.#bytes[at] as number;
+    const offset = this.#advance(1);
+    return this.#bytes[offset] as number;
   }
 
   /** Reads a non-negative safe integer. */
   number(): number {
-    const at = this.#advance(numberBytes);
+    const offset = this.#advance(numberBytes);
     const bytes = this.#bytes;
-    for (let i = 0; i < numberBytes; i++) scratch[i] = bytes[at + i] as number;
+    for (let i = 0; i < numberBytes; i++) scratch[i] = bytes[offset + i] as number;
     const value = scratchView.getFloat64(0);
     if (!Number.isSafeInteger(value) || value < 0)
-      throw new PeerProtocolError(`expected a non-negative safe integer at ${at}, got ${value}`);
+      throw new PeerProtocolError(`expected a non-negative safe integer at ${offset}, got ${value}`);
     return value;
   }
 
   /** Reads an item count, and checks that this many items of `minItemBytes` fit into the rest of the frame. */
   count(minItemBytes: number): number {
-    const at = this.#advance(lengthBytes);
+    const offset = this.#advance(lengthBytes);
     const bytes = this.#bytes;
-    for (let i = 0; i < lengthBytes; i++) scratch[i] = bytes[at + i] as number;
+    for (let i = 0; i < lengthBytes; i++) scratch[i] = bytes[offset + i] as number;
     const value = scratchView.getUint32(0);
-    if (value * minItemBytes > this.#bytes.length - this.#at) {
-      throw new PeerProtocolError(`${value} items at ${at}, ${this.#bytes.length - this.#at} bytes are left`);
+    if (value * minItemBytes > this.#bytes.length - this.#offset) {
+      throw new PeerProtocolError(`${value} items at ${offset}, ${this.#bytes.length - this.#offset} bytes are left`);
     }
     return value;
   }
@@ -116,16 +116,16 @@ export class FrameReader {
   /** Returns a view of the frame, not a copy. */
   bytes(): Uint8Array {
     const length = this.count(1);
-    const at = this.#advance(length);
-    return this.#bytes.subarray(at, at + length);
+    const offset = this.#advance(length);
+    return this.#bytes.subarray(offset, offset + length);
   }
 
   #advance(length: number): number {
-    const at = this.#at;
-    if (at + length > this.#bytes.length)
-      throw new PeerProtocolError(`expected ${length} bytes at ${at}, but the frame ends at ${this.#bytes.length}`);
-    this.#at = at + length;
-    return at;
+    const offset = this.#offset;
+    if (offset + length > this.#bytes.length)
+      throw new PeerProtocolError(`expected ${length} bytes at ${offset}, but the frame ends at ${this.#bytes.length}`);
+    this.#offset = offset + length;
+    return offset;
   }
 }
 

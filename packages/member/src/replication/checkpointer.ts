@@ -10,7 +10,7 @@ import type { RaftInbox } from './raft-driver.ts';
 
 const digestBytes = 12;
 
-/** Bytes that a deleted record counts toward the next checkpoint. */
+/** Size charged against `checkpointBytes` for each deleted record. */
 const removalBytes = 64;
 
 export function encodeDigest({ count, high, low }: Digest): Uint8Array {
@@ -88,10 +88,10 @@ export class Checkpointer {
   }
 
   #serveWaiters(): void {
-    const reached = this.#context.store.state.checkpointed?.position.index ?? -1;
+    const durableIndex = this.#context.store.state.checkpointed?.position.index ?? -1;
     const waiting = this.#waiting;
-    this.#waiting = waiting.filter(({ index }) => index > reached);
-    for (const { index, resolve } of waiting) if (index <= reached) resolve();
+    this.#waiting = waiting.filter(({ index }) => index > durableIndex);
+    for (const { index, resolve } of waiting) if (index <= durableIndex) resolve();
     const canStart = this.#running === null && !this.#isSuspended && !this.#isStopped;
     if (this.#waiting.length > 0 && canStart) this.#begin();
   }
@@ -135,12 +135,12 @@ export class Checkpointer {
     if (configuration === null) return;
     const checkpoint = this.#context.machine.takeCheckpoint();
     this.#running = this.#write(checkpoint, configuration).then(
-      () => this.#written(checkpoint.token, checkpoint.applied.index as Index),
+      () => this.#onWritten(checkpoint.token, checkpoint.applied.index as Index),
       (error: unknown) => this.#fail(error),
     );
   }
 
-  #written(token: CheckpointToken, index: Index): void {
+  #onWritten(token: CheckpointToken, index: Index): void {
     this.#running = null;
     this.#context.machine.checkpointDurable(token);
     this.#driver.push({ type: 'checkpointed', index, spareBytes: this.#disk.spareBytes });

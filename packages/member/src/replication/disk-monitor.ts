@@ -28,7 +28,7 @@ export class DiskMonitor {
     return this.#freeBytes;
   }
 
-  /** Space that the log may use for members that are receiving a snapshot. 0 if the disk is low or unmeasured. */
+  /** Space available for retaining log entries during snapshot transfers. 0 if free space is low or unknown. */
   get spareBytes(): number {
     return this.#isLow ? 0 : this.#freeBytes;
   }

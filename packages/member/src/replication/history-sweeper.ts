@@ -9,7 +9,7 @@ export class HistorySweeper {
   readonly #machine: StateMachine;
   readonly #timers: Timers;
   readonly #checkpointer: Pick<Checkpointer, 'recordsRemoved'>;
-  #sinceCheckpoint = 0;
+  #removedSinceCheckpoint = 0;
   #isScheduled = false;
   #isStopped = false;
 
@@ -21,7 +21,7 @@ export class HistorySweeper {
 
   /** Resumes sweeping after a checkpoint has written the previous deletions. */
   checkpointed(): void {
-    this.#sinceCheckpoint = 0;
+    this.#removedSinceCheckpoint = 0;
     if (this.#machine.compacted > 0) this.#schedule();
   }
 
@@ -30,7 +30,7 @@ export class HistorySweeper {
   }
 
   #schedule(): void {
-    if (this.#isScheduled || this.#isStopped || this.#sinceCheckpoint >= bounds.sweptPerCheckpoint) return;
+    if (this.#isScheduled || this.#isStopped || this.#removedSinceCheckpoint >= bounds.sweptPerCheckpoint) return;
     this.#isScheduled = true;
     this.#timers.soon(() => {
       this.#isScheduled = false;
@@ -41,7 +41,7 @@ export class HistorySweeper {
   #sweep(): void {
     const { done, removed } = this.#machine.sweep(bounds.sweptPerTurn);
     if (removed > 0) {
-      this.#sinceCheckpoint += removed;
+      this.#removedSinceCheckpoint += removed;
       this.#checkpointer.recordsRemoved(removed);
     }
     if (!done) this.#schedule();

@@ -66,12 +66,14 @@ export class LeaderTransfers {
     });
   }
 
-  /** Requests a transfer from any member. Resolves to the new leader, or rejects with `TransferError`. */
+  /**
+   * Requests a transfer, whether or not this member leads. Resolves to the new leader. Rejects with `TransferError`.
+   */
   async request(to: MemberId | null): Promise<MemberId> {
-    const before = this.#leader;
-    if (before === null) throw new TransferError('not-leader');
-    await (this.#isLeader ? this.begin(to) : this.#forward(before, to));
-    if (this.#leader !== null && this.#leader !== before) return this.#leader;
+    const oldLeader = this.#leader;
+    if (oldLeader === null) throw new TransferError('not-leader');
+    await (this.#isLeader ? this.begin(to) : this.#forward(oldLeader, to));
+    if (this.#leader !== null && this.#leader !== oldLeader) return this.#leader;
     return this.#withTimeout<MemberId>((waiter) => {
       this.#awaitingLeader.add(waiter);
       return () => this.#awaitingLeader.delete(waiter);
@@ -84,7 +86,7 @@ export class LeaderTransfers {
     this.#isInProgress = false;
     if (leader === null) return;
     for (const { resolve } of this.#awaitingLeader) resolve(leader);
-    // The old leader may never respond, but it is no longer the leader.
+    // A new leader completes the forwarded requests, because the old leader may never respond.
     for (const pending of this.#forwarded.values()) if (pending.leader !== leader) pending.resolve();
   }
 
@@ -104,19 +106,19 @@ export class LeaderTransfers {
     return new Promise<Value>((resolve, reject) => {
       // Outlast the leader's own timeout, because its error is more precise.
       const timeoutMs = this.#context.settings.electionMs + bounds.forwardTimeoutMs;
-      const stop = this.#context.timers.after(timeoutMs, () => reject(new TransferError('transfer-timeout')));
-      cleanups.push(stop, begin({ resolve, reject }));
+      const cancelTimeout = this.#context.timers.after(timeoutMs, () => reject(new TransferError('transfer-timeout')));
+      cleanups.push(cancelTimeout, begin({ resolve, reject }));
     }).finally(() => {
-      for (const end of cleanups) end();
+      for (const cleanup of cleanups) cleanup();
     });
   }
 
   #handleRequest(from: MemberId, { request, to }: TransferRequest): void {
-    const end = (failure: TransferFailure | null): void =>
+    const respond = (failure: TransferFailure | null): void =>
       this.#links.send(from, { type: 'transferResponse', request, failure });
     this.begin(to).then(
-      () => end(null),
-      (error: TransferError) => end(error.reason),
+      () => respond(null),
+      (error: TransferError) => respond(error.reason),
     );
   }
 
@@ -132,7 +134,7 @@ export class LeaderTransfers {
 
   failed({ id, reason }: Failure): void {
     const transfer = this.#take(id);
-    // A second request is rejected while the first one continues, and must not resume writes.
+    // Resume writes only if no transfer remains. This failure may be for a second, concurrent request.
     if (this.#inFlight.size === 0) {
       this.#isInProgress = false;
       this.#driver.wake();
@@ -142,9 +144,9 @@ export class LeaderTransfers {
 
   stop(): void {
     this.#isStopped = true;
-    const all = [...this.#inFlight.values(), ...this.#forwarded.values(), ...this.#awaitingLeader];
+    const waiters = [...this.#inFlight.values(), ...this.#forwarded.values(), ...this.#awaitingLeader];
     this.#inFlight.clear();
-    for (const { reject } of all) reject(new TransferError('not-leader'));
+    for (const { reject } of waiters) reject(new TransferError('not-leader'));
   }
 
   #take(id: TransferId): Waiter | undefined {

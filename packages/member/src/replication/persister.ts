@@ -53,12 +53,12 @@ export class Persister {
     this.#isWriting = true;
     this.#startedMs = this.#context.clock.nowMs();
     this.#context.store.log.persist(jobs).then(
-      () => this.#written(last.sequence),
+      () => this.#onWritten(last.sequence),
       (error: unknown) => this.#fail(error),
     );
   }
 
-  #written(sequence: PersistSequence): void {
+  #onWritten(sequence: PersistSequence): void {
     this.#isWriting = false;
     this.#context.meters.syncs.record(this.#context.clock.nowMs() - this.#startedMs);
     // Start the next write first, so that the disk is never idle.

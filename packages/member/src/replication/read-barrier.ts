@@ -4,11 +4,11 @@ import type { MemberContext } from '../component.ts';
 import type { Clock } from '../environment.ts';
 import type { RaftInbox } from './raft-driver.ts';
 
-type Done = (confirmed: boolean) => void;
+type BarrierCallback = (confirmed: boolean) => void;
 
 interface Round {
   readonly startedMs: number;
-  readonly waiters: Done[];
+  readonly waiters: BarrierCallback[];
 }
 
 /**
@@ -20,7 +20,7 @@ interface Round {
 export class ReadBarrier {
   readonly #driver: RaftInbox;
   readonly #clock: Clock;
-  #open: Round | null = null;
+  #openRound: Round | null = null;
   #inFlight = new IdMap<Round>();
   /** Confirmed rounds whose read index is not applied yet. */
   #parked: { readonly index: Index; readonly round: Round }[] = [];
@@ -47,21 +47,21 @@ export class ReadBarrier {
   }
 
   /** Calls `done(true)` when the barrier is passed, or `done(false)` if leadership could not be confirmed. */
-  wait(done: Done): void {
+  wait(done: BarrierCallback): void {
     if (this.#isStopped) return done(false);
-    if (this.#open === null) {
+    if (this.#openRound === null) {
       this.#lastRoundMs = this.#clock.nowMs();
-      this.#open = { startedMs: this.#lastRoundMs, waiters: [] };
+      this.#openRound = { startedMs: this.#lastRoundMs, waiters: [] };
       const id = this.#nextId++;
-      this.#inFlight.set(id, this.#open);
+      this.#inFlight.set(id, this.#openRound);
       this.#driver.push({ type: 'readIndex', id });
     }
-    this.#open.waiters.push(done);
+    this.#openRound.waiters.push(done);
   }
 
   /** Closes the open round before Raft starts it. A caller that joined later could miss a newer write. */
   sealRound(): void {
-    this.#open = null;
+    this.#openRound = null;
   }
 
   confirmed(reads: Output['reads']): void {
@@ -94,7 +94,7 @@ export class ReadBarrier {
     const rounds = [...this.#inFlight.values(), ...this.#parked.map(({ round }) => round)];
     this.#inFlight = new IdMap();
     this.#parked = [];
-    this.#open = null;
+    this.#openRound = null;
     for (const round of rounds) settle(round, false);
   }
 

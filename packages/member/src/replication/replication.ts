@@ -38,7 +38,7 @@ export interface ProposalSource {
   committed(entries: readonly Entry[]): void;
 }
 
-/** An output buffer that is corked during each turn, so that the messages of one turn leave together. */
+/** An output buffer that is corked during each turn, so that the turn's messages are sent together. */
 export interface Corkable {
   cork(): void;
   uncork(): void;

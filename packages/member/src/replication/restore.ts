@@ -95,7 +95,7 @@ export async function writeState(
   machine.checkpointDurable(token);
 }
 
-/** A summary of a state, from which an operator can recognize it. */
+/** Summary counts that help an operator identify a state. */
 export interface StateContents {
   /** Index of the last applied entry. */
   readonly applied: number;

@@ -9,7 +9,7 @@ const leaderlessElections = 5;
 const slowSyncUs = 100_000;
 /** Wall-clock skew affects timestamps and schedules, but never safety. */
 const maxSkewMs = 1_000;
-/** A delayed report looks like a slow clock, so the alarm needs this many in a row. */
+/** Consecutive skewed reports needed for the alarm, because a single delayed report looks like a slow clock. */
 const skewedReports = 5;
 const expiryAlarmLifeMs = 300_000;
 /** Grace period before a new leader reports other members as down. */
@@ -23,8 +23,8 @@ export class AlarmMonitor {
   readonly #alarms = new Map<string, Alarm>();
   #leaderlessSinceMs: number | null = null;
   #leaderSinceMs: number | null = null;
-  readonly #skews = new Map<number, { ms: number; reports: number }>();
-  #slowSync: string | null = null;
+  readonly #skews = new Map<number, { skewMs: number; reports: number }>();
+  #slowSyncDetail: string | null = null;
 
   constructor(context: MemberContext, sources: StatsSources) {
     this.#context = context;
@@ -36,16 +36,16 @@ export class AlarmMonitor {
   }
 
   /** Compares the wall-clock time in a peer's sample with the local time of its arrival. */
-  observeClock(member: number, theirsMs: number, oursMs: number): void {
-    const ms = theirsMs - oursMs;
-    const reports = Math.abs(ms) < maxSkewMs ? 0 : (this.#skews.get(member)?.reports ?? 0) + 1;
-    this.#skews.set(member, { ms, reports });
+  observeClock(member: number, peerWallMs: number, localWallMs: number): void {
+    const skewMs = peerWallMs - localWallMs;
+    const reports = Math.abs(skewMs) < maxSkewMs ? 0 : (this.#skews.get(member)?.reports ?? 0) + 1;
+    this.#skews.set(member, { skewMs, reports });
   }
 
-  /** Takes a sample that spans several seconds, so that a few syncs alone do not raise the alarm. */
+  /** Checks sync latency. The sample should span several seconds, so that a few slow syncs do not raise the alarm. */
   observeSample({ syncs: { count, p99Us } }: MemberSample): void {
     const isSlow = p99Us !== null && p99Us > slowSyncUs && count >= 10;
-    this.#slowSync = isSlow ? `1% of log syncs take ${Math.round(p99Us / 1_000)} ms or more` : null;
+    this.#slowSyncDetail = isSlow ? `1% of log syncs take ${Math.round(p99Us / 1_000)} ms or more` : null;
   }
 
   /** Updates all alarms. Called once a second with the current members. */
@@ -71,7 +71,7 @@ export class AlarmMonitor {
     this.#set('diskLow', id, disk.isLow ? `${mebibytes(disk.freeBytes)} MiB are free` : null);
     const isOutOfSpace = leader?.space.isOutOfSpace ?? false;
     this.#set('writesRefused', id, isOutOfSpace ? 'disks are low: only writes that free space are accepted' : null);
-    this.#set('diskSlow', id, this.#slowSync);
+    this.#set('diskSlow', id, this.#slowSyncDetail);
     const expiry = expiryAlarm.last;
     const isRecent = expiry !== null && nowMs - expiry.atMs < expiryAlarmLifeMs;
     this.#set('massExpiry', id, isRecent ? `${expiry.expired} of ${expiry.total} leases expired together` : null);
@@ -86,7 +86,7 @@ export class AlarmMonitor {
       const isDown = isSettled && replication.reports.get(member) === null;
       this.#set('memberDown', member, isDown ? 'the leader cannot reach it' : null);
       this.#set('dataLost', member, peers.withDataLoss.has(member) ? 'its disk has lost acknowledged entries' : null);
-      this.#set('clockSkew', member, isLeader ? this.#skewOf(member) : null);
+      this.#set('clockSkew', member, isLeader ? this.#describeSkew(member) : null);
     }
   }
 
@@ -98,11 +98,11 @@ export class AlarmMonitor {
     else this.#alarms.set(key, { kind, member, sinceMs, detail });
   }
 
-  #skewOf(member: number): string | null {
+  #describeSkew(member: number): string | null {
     const skew = this.#skews.get(member);
     if (skew === undefined || skew.reports < skewedReports) return null;
-    const seconds = (Math.abs(skew.ms) / 1_000).toFixed(1);
-    const direction = skew.ms > 0 ? 'ahead of' : 'behind';
+    const seconds = (Math.abs(skew.skewMs) / 1_000).toFixed(1);
+    const direction = skew.skewMs > 0 ? 'ahead of' : 'behind';
     return `its clock is ${seconds} s ${direction} that of member ${this.#context.settings.id}`;
   }
 }

@@ -16,20 +16,20 @@ import { bounds } from '../settings.ts';
 import type { AlarmMonitor } from './alarm-monitor.ts';
 import type { StatsSources } from './stats.ts';
 
-interface Waiting {
+interface PendingInspection {
   readonly resolve: (result: StatsResult) => void;
   readonly reject: (error: ProtocolError) => void;
   readonly cancelTimeout: Cancel;
 }
 
-/** Fetches details that only one member has, such as its list of clients, through any other member. */
+/** Fetches member-local details, such as the list of clients, from any member of the cluster. */
 export class Inspections {
   readonly #context: MemberContext;
   readonly #sources: StatsSources;
   readonly #id: MemberId;
   readonly #alarmMonitor: Pick<AlarmMonitor, 'alarms'>;
   readonly #startedMs: number;
-  readonly #waiting = new Map<PeerRequestId, Waiting>();
+  readonly #pending = new Map<PeerRequestId, PendingInspection>();
   /** Requests in flight, by type and member. Concurrent callers share one request. */
   readonly #shared = new Map<string, Promise<StatsResult>>();
   /** Cached, because collecting details is slow with thousands of connections. */
@@ -88,7 +88,7 @@ export class Inspections {
       const cancelTimeout = timers.after(bounds.inspectionTimeoutMs, () =>
         this.#take(request)?.reject(new ProtocolError('UNAVAILABLE', message)),
       );
-      this.#waiting.set(request, { resolve, reject, cancelTimeout });
+      this.#pending.set(request, { resolve, reject, cancelTimeout });
       links.send(member, { type, request });
     });
   }
@@ -98,26 +98,26 @@ export class Inspections {
   }
 
   #handleResponse({ result: bytes, request }: Inspected): void {
-    const waiting = this.#take(request);
+    const pending = this.#take(request);
     try {
-      waiting?.resolve(decodeStatsResult(bytes));
+      pending?.resolve(decodeStatsResult(bytes));
     } catch (error) {
       // A member with a different release may use another format.
       if (!(error instanceof ProtocolError)) throw error;
-      waiting?.reject(new ProtocolError('UNAVAILABLE', `cannot decode the member's response: ${error.message}`));
+      pending?.reject(new ProtocolError('UNAVAILABLE', `cannot decode the member's response: ${error.message}`));
     }
   }
 
   stop(): void {
     const stopping = new ProtocolError('UNAVAILABLE', 'this member is stopping');
-    for (const request of this.#waiting.keys()) this.#take(request)?.reject(stopping);
+    for (const request of this.#pending.keys()) this.#take(request)?.reject(stopping);
   }
 
-  #take(request: PeerRequestId): Waiting | undefined {
-    const waiting = this.#waiting.get(request);
-    this.#waiting.delete(request);
-    waiting?.cancelTimeout();
-    return waiting;
+  #take(request: PeerRequestId): PendingInspection | undefined {
+    const pending = this.#pending.get(request);
+    this.#pending.delete(request);
+    pending?.cancelTimeout();
+    return pending;
   }
 
   #localDetails(): MemberDetails {
@@ -129,14 +129,14 @@ export class Inspections {
   }
 
   #collect(): MemberDetails {
-    const all = [...this.#sources.gateway.connections].map((connection) => connection.details());
+    const clients = [...this.#sources.gateway.connections].map((connection) => connection.details());
     return {
       member: this.#id,
       version: this.#context.host?.version ?? '',
       runtime: this.#context.host?.runtime ?? '',
       startedMs: this.#startedMs,
-      connections: all.length,
-      clients: all.toSorted(byRelevance).slice(0, statsLimits.maxClientDetails),
+      connections: clients.length,
+      clients: clients.toSorted(byRelevance).slice(0, statsLimits.maxClientDetails),
       alarms: this.#alarmMonitor.alarms,
     };
   }

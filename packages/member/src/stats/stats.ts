@@ -46,7 +46,7 @@ type ReadonlySamples = Readonly<Record<StatsSpan, readonly MemberSample[]>>;
 const subscribersPerTurn = 256;
 
 const spans: readonly StatsSpan[] = ['minutes', 'hours', 'day'];
-const none: ReadonlySamples = { minutes: [], hours: [], day: [] };
+const noSamples: ReadonlySamples = { minutes: [], hours: [], day: [] };
 
 /**
  * Status, samples and alarms of the whole cluster.
@@ -63,7 +63,7 @@ export class Stats implements Component, StatsService {
   readonly #samplers: ReadonlyMap<StatsSpan, Sampler>;
   readonly #samples = new Map<number, Samples>();
   /** Samples that subscribers have not received yet. */
-  readonly #fresh = new Map<number, Samples>();
+  readonly #unpublished = new Map<number, Samples>();
   readonly #alarms = new Map<number, MemberStats['alarms']>();
   readonly #subscribers = new Set<Outbox>();
   #timer: Cancel | null = null;
@@ -150,15 +150,15 @@ export class Stats implements Component, StatsService {
     const { clock } = this.#context;
     const { links, membership } = this.#sources.peers;
     const { id } = this.#context.settings;
-    const known = membership.directory.participants.map((member) => member.id);
+    const memberIds = membership.directory.participants.map((member) => member.id);
     const fresh = this.#sample(host, clock.nowMs(), clock.wallMs());
     for (const sample of fresh.hours) this.alarmMonitor.observeSample(sample);
-    this.alarmMonitor.check(known);
+    this.alarmMonitor.check(memberIds);
     this.#record(id, fresh, this.alarmMonitor.alarms);
-    const own = { member: id, ...fresh, alarms: this.alarmMonitor.alarms };
-    const update = encodeStatsUpdate({ members: [own], terms: this.terms.latest });
-    for (const peer of known) if (peer !== id) links.send(peer, { type: 'stats', update });
-    for (const member of this.#samples.keys()) if (!known.includes(member as MemberId)) this.#forget(member);
+    const memberStats = { member: id, ...fresh, alarms: this.alarmMonitor.alarms };
+    const update = encodeStatsUpdate({ members: [memberStats], terms: this.terms.latest });
+    for (const peer of memberIds) if (peer !== id) links.send(peer, { type: 'stats', update });
+    for (const member of this.#samples.keys()) if (!memberIds.includes(member as MemberId)) this.#forget(member);
     this.#publish();
   }
 
@@ -176,9 +176,7 @@ export class Stats implements Component, StatsService {
     return { minutes: take('minutes'), hours: take('hours'), day: take('day') };
   }
 
-  /**
-   * Ignores an update that it cannot decode. A different release may use another format, which must not break the link.
-   */
+  /** Records a peer's update. An undecodable one is ignored, because another release may use a different format. */
   #handleUpdate(from: MemberId, bytes: Uint8Array): void {
     let update: StatsUpdate;
     try {
@@ -188,24 +186,25 @@ export class Stats implements Component, StatsService {
       throw error;
     }
     this.terms.learn(update.terms);
-    const own = update.members.find(({ member }) => member === from);
-    if (own === undefined) return;
-    for (const { atMs } of own.minutes) this.alarmMonitor.observeClock(from, atMs, this.#context.clock.wallMs());
-    this.#record(from, own, own.alarms);
+    const memberStats = update.members.find(({ member }) => member === from);
+    if (memberStats === undefined) return;
+    for (const { atMs } of memberStats.minutes)
+      this.alarmMonitor.observeClock(from, atMs, this.#context.clock.wallMs());
+    this.#record(from, memberStats, memberStats.alarms);
   }
 
   #record(member: number, fresh: ReadonlySamples, alarms: MemberStats['alarms']): void {
     for (const span of spans) {
       for (const sample of fresh[span]) {
         appendSample(this.#samples, member, span, sample, statsSpans[span].samples);
-        appendSample(this.#fresh, member, span, sample, statsLimits.maxFreshSamples);
+        appendSample(this.#unpublished, member, span, sample, statsLimits.maxFreshSamples);
       }
     }
     this.#alarms.set(member, alarms);
   }
 
   #forget(member: number): void {
-    for (const known of [this.#samples, this.#fresh, this.#alarms]) known.delete(member);
+    for (const table of [this.#samples, this.#unpublished, this.#alarms]) table.delete(member);
   }
 
   async query(bytes: Uint8Array): Promise<StatsResult> {
@@ -241,18 +240,18 @@ export class Stats implements Component, StatsService {
   #publish(): void {
     if (this.#subscribers.size > 0) {
       const members = [...this.#samples.keys()].map((member) => {
-        return { member, ...(this.#fresh.get(member) ?? none), alarms: this.#alarmsOf(member) };
+        return { member, ...(this.#unpublished.get(member) ?? noSamples), alarms: this.#alarmsOf(member) };
       });
       const update = encodeStatsUpdate({ members, terms: this.terms.all });
       this.#send(update, [...this.#subscribers]);
     }
-    this.#fresh.clear();
+    this.#unpublished.clear();
   }
 
   /** Sends to a few subscribers per turn. Congested ones are skipped, and can query the samples later. */
   #send(update: Uint8Array, subscribers: readonly Outbox[]): void {
     for (const subscriber of subscribers.slice(0, subscribersPerTurn)) {
-      if (!subscriber.isCongested) subscriber.add({ type: 'statsUpdate', update: update });
+      if (!subscriber.isCongested) subscriber.add({ type: 'statsUpdate', update });
     }
     const rest = subscribers.slice(subscribersPerTurn);
     if (rest.length > 0) this.#context.timers.soon(() => this.#send(update, rest));
@@ -271,13 +270,13 @@ export class Stats implements Component, StatsService {
 }
 
 function appendSample(
-  all: Map<number, Samples>,
+  byMember: Map<number, Samples>,
   member: number,
   span: StatsSpan,
   sample: MemberSample,
   max: number,
 ): void {
-  const samples = all.get(member) ?? { minutes: [], hours: [], day: [] };
-  all.set(member, samples);
+  const samples = byMember.get(member) ?? { minutes: [], hours: [], day: [] };
+  byMember.set(member, samples);
   if (samples[span].push(sample) > max) samples[span].shift();
 }

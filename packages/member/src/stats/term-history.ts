@@ -54,21 +54,21 @@ export class TermHistory {
 
   /** Merges records from another member. Returns true if anything changed. */
   learn(records: readonly TermRecord[]): boolean {
-    let isNew = false;
+    let hasChanged = false;
     for (const record of records) {
-      const at = this.#records.findIndex(({ term }) => term === record.term);
-      const known = this.#records[at];
-      if (known !== undefined && !isBetter(record.cause, known.cause)) continue;
-      if (known === undefined) this.#records.push(record);
-      else this.#records[at] = record;
-      isNew = true;
+      const position = this.#records.findIndex(({ term }) => term === record.term);
+      const existing = this.#records[position];
+      if (existing !== undefined && !isMoreSpecific(record.cause, existing.cause)) continue;
+      if (existing === undefined) this.#records.push(record);
+      else this.#records[position] = record;
+      hasChanged = true;
     }
-    if (!isNew) return false;
+    if (!hasChanged) return false;
     this.#records = this.#records.toSorted((a, b) => a.term - b.term).slice(-statsLimits.maxTermRecords);
     return true;
   }
 }
 
-function isBetter(cause: TermCause, known: TermCause): boolean {
-  return known === 'unknown' && cause !== 'unknown';
+function isMoreSpecific(cause: TermCause, existing: TermCause): boolean {
+  return existing === 'unknown' && cause !== 'unknown';
 }

@@ -3,7 +3,7 @@ import type { Scheduler } from './scheduler.ts';
 /** A monotonic clock that may drift. */
 interface LocalClock {
   now(): number;
-  /** Time of the scheduler at which this clock shows `local`. */
+  /** Returns the scheduler time at which this clock shows `local`. */
   trueTime(local: number): number;
 }
 

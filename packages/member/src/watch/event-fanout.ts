@@ -16,7 +16,7 @@ export class EventFanout {
   readonly #revision: RevisionEvents;
   readonly #meters: Pick<Meters, 'events'>;
   readonly #encoded = new Map<string, Uint8Array>();
-  readonly #eventsIn = new Map<Uint8Array, number>();
+  readonly #eventCounts = new Map<Uint8Array, number>();
   readonly #batches = new Map<WatchClient, Map<Uint8Array, number[]>>();
   /** Work so far for matching, encoding and sending, in bytes. */
   #bytes = 0;
@@ -42,13 +42,13 @@ export class EventFanout {
     const positions: number[] = [];
     for (const [position, event] of events.entries()) if (filter.matches(event)) positions.push(position);
     if (positions.length === 0) return null;
-    const name = `${filter.shape}:${positions.length === events.length ? 'all' : positions.join()}`;
-    let bytes = this.#encoded.get(name);
+    const cacheKey = `${filter.shape}:${positions.length === events.length ? 'all' : positions.join()}`;
+    let bytes = this.#encoded.get(cacheKey);
     if (bytes === undefined) {
       bytes = encodeEvents(projectEvents(this.#revision, positions, filter));
       this.#bytes += bytes.length;
-      this.#encoded.set(name, bytes);
-      this.#eventsIn.set(bytes, positions.length);
+      this.#encoded.set(cacheKey, bytes);
+      this.#eventCounts.set(bytes, positions.length);
     }
     return bytes;
   }
@@ -72,10 +72,10 @@ export class EventFanout {
       let notified = 0;
       for (const [bytes, watches] of batches) {
         notified += watches.length;
-        this.#meters.events += (this.#eventsIn.get(bytes) ?? 0) * watches.length;
-        for (let at = 0; at < bytes.length; at += wireLimits.maxEventFragmentBytes) {
-          const fragment = bytes.subarray(at, at + wireLimits.maxEventFragmentBytes);
-          const more = at + fragment.length < bytes.length;
+        this.#meters.events += (this.#eventCounts.get(bytes) ?? 0) * watches.length;
+        for (let offset = 0; offset < bytes.length; offset += wireLimits.maxEventFragmentBytes) {
+          const fragment = bytes.subarray(offset, offset + wireLimits.maxEventFragmentBytes);
+          const more = offset + fragment.length < bytes.length;
           client.outbox.add({ type: 'watchEvents', watches, more, bytes: fragment });
         }
       }

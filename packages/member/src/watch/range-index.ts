@@ -46,18 +46,18 @@ export class RangeIndex<T> {
     this.#root = removeNode(this.#root, span);
   }
 
-  /** Calls `found` for every range that contains `key`. The callback must not modify the index. */
-  match(key: string, found: (value: T) => void): void {
-    visit(this.#root, key, found);
+  /** Calls `onMatch` for every range that contains `key`. The callback must not modify the index. */
+  match(key: string, onMatch: (value: T) => void): void {
+    visit(this.#root, key, onMatch);
   }
 }
 
-function visit<T>(node: Node<T> | null, key: string, found: (value: T) => void): void {
+function visit<T>(node: Node<T> | null, key: string, onMatch: (value: T) => void): void {
   if (node === null || node.maxEnd <= key) return;
-  visit(node.left, key, found);
+  visit(node.left, key, onMatch);
   if (node.start > key) return;
-  if (key < node.end) found(node.value);
-  visit(node.right, key, found);
+  if (key < node.end) onMatch(node.value);
+  visit(node.right, key, onMatch);
 }
 
 function compareSpans(a: Span, b: Span): number {

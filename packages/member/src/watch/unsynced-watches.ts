@@ -18,7 +18,7 @@ export interface SyncListener {
 type Steps<Page> = Generator<undefined, Page, undefined>;
 
 /** A read of history or of a snapshot that did not finish within its turn. */
-interface Unfinished {
+interface UnfinishedRead {
   readonly watch: Watch;
   readonly steps: Steps<HistoryPage | Response>;
   /** Time spent so far. It is charged at the end, so that the read cannot exhaust the quota before it is sent. */
@@ -41,7 +41,7 @@ export class UnsyncedWatches {
   readonly #waiting = new Set<Watch>();
   #isScheduled = false;
   #hasTime: () => boolean = () => true;
-  #unfinished: Unfinished | null = null;
+  #unfinished: UnfinishedRead | null = null;
 
   constructor({ clock, machine, meters, timers }: MemberContext, listener: SyncListener) {
     this.#machine = machine;
@@ -81,14 +81,14 @@ export class UnsyncedWatches {
     this.#isScheduled = true;
     this.#timers.soon(() => {
       this.#isScheduled = false;
-      if (this.#syncSome()) this.wake();
+      if (this.#syncForOneTurn()) this.wake();
     });
   }
 
   /** Serves watches for one turn. Returns true if any was ready. */
-  #syncSome(): boolean {
+  #syncForOneTurn(): boolean {
     const ready = [...this.#waiting].filter((watch) => this.#isReady(watch));
-    this.#continueFirst(ready);
+    this.#prioritizeUnfinished(ready);
     const untilMs = this.#clock.nowMs() + bounds.responseSliceMs;
     this.#hasTime = () => this.#clock.nowMs() < untilMs;
     let bytes = 0;
@@ -120,17 +120,17 @@ export class UnsyncedWatches {
 
   #isReady(watch: Watch): boolean {
     const { outbox } = watch.client;
-    // The quota does not interrupt a page, which would have to be read again from its start.
+    // Ignore the quota for a partly read page, which would otherwise have to be read again from its start.
     if (this.#unfinished?.watch === watch) return watch.credit > 0 && !outbox.isCongested;
     return watch.canReceive && (!watch.isReplaying || outbox.budget.allows(0));
   }
 
   /** Moves the watch with an unfinished read to the front. Drops that read if the watch is no longer ready. */
-  #continueFirst(ready: Watch[]): void {
+  #prioritizeUnfinished(ready: Watch[]): void {
     if (this.#unfinished === null) return;
-    const at = ready.indexOf(this.#unfinished.watch);
-    if (at < 0) this.#unfinished = null;
-    else ready.unshift(...ready.splice(at, 1));
+    const position = ready.indexOf(this.#unfinished.watch);
+    if (position < 0) this.#unfinished = null;
+    else ready.unshift(...ready.splice(position, 1));
   }
 
   /** Starts or resumes a read for `watch`. Returns `null` if the turn ends before the read does. */
@@ -153,16 +153,16 @@ export class UnsyncedWatches {
     const group = ready.filter((watch) => watch.phase === 'behind' && watch.next >= first.next && watch.next <= next);
     const byFilter = new Map<WatchFilter, Watch[]>();
     for (const watch of group) {
-      const same = byFilter.get(watch.filter);
-      if (same === undefined) byFilter.set(watch.filter, [watch]);
-      else same.push(watch);
+      const sameFilter = byFilter.get(watch.filter);
+      if (sameFilter === undefined) byFilter.set(watch.filter, [watch]);
+      else sameFilter.push(watch);
     }
     const nowMs = this.#clock.nowMs();
-    let [bytes, checks, reached] = [0, 0, next];
+    let [bytes, checks, resumeAt] = [0, 0, next];
     const stalled = new Set<Watch>();
     for (const revision of revisions) {
       if (checks >= bounds.catchUpChecksPerPage) {
-        reached = revision.revision;
+        resumeAt = revision.revision;
         break;
       }
       const fanout = new EventFanout(revision, this.#meters);
@@ -186,7 +186,7 @@ export class UnsyncedWatches {
       }
       fanout.send();
     }
-    for (const watch of group) if (!stalled.has(watch)) this.#advance(watch, reached, done && reached === next);
+    for (const watch of group) if (!stalled.has(watch)) this.#advance(watch, resumeAt, done && resumeAt === next);
     return bytes;
   }
 

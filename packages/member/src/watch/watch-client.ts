@@ -32,8 +32,8 @@ export class WatchClient {
   readonly #watches = new Map<number, Watch>();
   readonly #share: SharedBlocks;
   #bytes = 0;
-  /** The last revision matched very many watches of this connection. Only then are live events throttled. */
-  #isAmplifying = false;
+  /** Whether the last revision exceeded `maxUnthrottledFanOut` on this connection, which throttles live events. */
+  #hasLargeFanout = false;
 
   constructor(hub: WatchHub, outbox: WatchOutbox, client: ClientAddress) {
     this.#hub = hub;
@@ -49,13 +49,13 @@ export class WatchClient {
   }
 
   get isCongested(): boolean {
-    return this.outbox.isCongested || (this.#isAmplifying && !this.outbox.budget.allows(0));
+    return this.outbox.isCongested || (this.#hasLargeFanout && !this.outbox.budget.allows(0));
   }
 
   /** Records that one revision was sent to this many watches of the connection. */
   notified(watches: number): void {
-    this.#isAmplifying = watches > bounds.maxUnthrottledFanOut;
-    if (this.#isAmplifying) this.outbox.budget.charge(watches * costMs.notification);
+    this.#hasLargeFanout = watches > bounds.maxUnthrottledFanOut;
+    if (this.#hasLargeFanout) this.outbox.budget.charge(watches * costMs.notification);
   }
 
   create(message: WatchCreate): void {
@@ -68,18 +68,18 @@ export class WatchClient {
         `watchCreate: the limit of ${wireLimits.maxWatchesPerConnection} watches is reached`,
       );
     }
-    if (!this.#share.hasRoom(this.#bytes + weightOf(message))) {
+    if (!this.#share.hasRoom(this.#bytes + estimateMemory(message))) {
       const reason = `the ${this.#watches.size} watches of this connection take all the memory that its client may use`;
       const error = toErrorBody(new ProtocolError('OVERLOADED', reason));
       return this.outbox.add({ type: 'watchEnded', watch: message.watch, error });
     }
     const watch = this.#hub.create(this, message);
     this.#watches.set(message.watch, watch);
-    this.#use(weightOf(watch.filter));
+    this.#adjustMemory(estimateMemory(watch.filter));
   }
 
   /** Adds to the memory usage of this connection's watches. `bytes` can be negative. */
-  #use(bytes: number): void {
+  #adjustMemory(bytes: number): void {
     this.#bytes += bytes;
     this.#share.use(this.#bytes);
   }
@@ -103,20 +103,20 @@ export class WatchClient {
   }
 
   ended(watch: Watch): void {
-    if (this.#watches.delete(watch.id)) this.#use(-weightOf(watch.filter));
+    if (this.#watches.delete(watch.id)) this.#adjustMemory(-estimateMemory(watch.filter));
   }
 
   close(): void {
     for (const watch of this.#watches.values()) this.#hub.forget(watch);
     this.#watches.clear();
-    this.#use(-this.#bytes);
+    this.#adjustMemory(-this.#bytes);
   }
 }
 
 /** Estimated memory of a watch and of each selector, excluding keys. */
 const overheadBytes = 512;
 
-function weightOf({ selectors }: Pick<WatchCreate, 'selectors'>): number {
+function estimateMemory({ selectors }: Pick<WatchCreate, 'selectors'>): number {
   const keys = selectors.reduce((bytes, { end, key }) => bytes + key.length + (end?.length ?? 0), 0);
   // Each key is stored as bytes and as a string.
   return overheadBytes * (1 + selectors.length) + 2 * keys;

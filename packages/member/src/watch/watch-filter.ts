@@ -62,6 +62,6 @@ export function projectEvents(
     const entry = filter.keysOnly ? { ...event.entry, value: null } : event.entry;
     return { type: 'put', entry, previous };
   });
-  const { author, reason, revision: at, wallTimeMs } = revision;
-  return { revision: at, events, author, reason, wallTimeMs };
+  const { author, reason, revision: revisionNumber, wallTimeMs } = revision;
+  return { revision: revisionNumber, events, author, reason, wallTimeMs };
 }

@@ -102,11 +102,11 @@ export class WatchHub implements Component {
 
   /** Notifies the client once all events up to `revision` were sent. 0 means the current revision. */
   requestProgress(watch: Watch, revision: Revision): void {
-    const wanted = revision === 0 ? this.#machine.revision : revision;
-    const { first = wanted, last = wanted } = watch.progressRequest ?? {};
-    watch.progressRequest = { first: Math.min(first, wanted), last: Math.max(last, wanted) };
+    const target = revision === 0 ? this.#machine.revision : revision;
+    const { first = target, last = target } = watch.progressRequest ?? {};
+    watch.progressRequest = { first: Math.min(first, target), last: Math.max(last, target) };
     this.#awaitingProgress.add(watch);
-    this.#nextProgressRevision = Math.min(this.#nextProgressRevision, wanted);
+    this.#nextProgressRevision = Math.min(this.#nextProgressRevision, target);
     this.#sendProgress(
       [watch],
       ({ progressRequest }) => progressRequest !== null && progressRequest.first <= this.#machine.revision,
@@ -145,10 +145,10 @@ export class WatchHub implements Component {
   /** Returns the filters that select at least one key of the revision. */
   #matchFilters({ events }: RevisionEvents): Set<WatchFilter> {
     const filters = new Set<WatchFilter>();
-    const found = (filter: WatchFilter): void => {
+    const addFilter = (filter: WatchFilter): void => {
       filters.add(filter);
     };
-    for (const event of events) this.#live.match(event.type === 'put' ? event.entry.key : event.key, found);
+    for (const event of events) this.#live.match(event.type === 'put' ? event.entry.key : event.key, addFilter);
     return filters;
   }
 
@@ -169,17 +169,17 @@ export class WatchHub implements Component {
     watch.phase = 'live';
     const { client, filter } = watch;
     if (filter.live.size === 0) for (const range of filter.selectors) this.#live.add(range, filter);
-    const existing = filter.live.get(client);
-    if (existing === undefined) filter.live.set(client, new Set([watch]));
-    else existing.add(watch);
+    const watches = filter.live.get(client);
+    if (watches === undefined) filter.live.set(client, new Set([watch]));
+    else watches.add(watch);
   }
 
   #leaveLive(watch: Watch): void {
     const { client, filter, phase } = watch;
     if (phase !== 'live') return;
-    const existing = filter.live.get(client);
-    existing?.delete(watch);
-    if (existing?.size === 0) filter.live.delete(client);
+    const watches = filter.live.get(client);
+    watches?.delete(watch);
+    if (watches?.size === 0) filter.live.delete(client);
     if (filter.live.size === 0) for (const range of filter.selectors) this.#live.remove(range, filter);
   }
 

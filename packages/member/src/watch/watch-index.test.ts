@@ -7,7 +7,7 @@ import { mergeRanges, selects, skipReserved, toLatin1, WatchIndex } from './watc
 const key = fc.uint8Array({ min: 97, max: 99, maxLength: 3 });
 const range: fc.Arbitrary<KeyRange> = fc.record({ key, end: fc.option(key) });
 
-test('a key matches exactly the watches that select it, also after removals', () => {
+test('a key matches exactly the watches that select it, even after removals', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(range, fc.boolean()), { maxLength: 12 }), key, (ranges, wanted) => {
       const index = new WatchIndex<number>();

@@ -28,7 +28,7 @@ export function mergeRanges(ranges: readonly KeyRange[]): KeyRange[] {
   const result: KeyRange[] = [];
   for (const range of sorted) {
     const last = result.at(-1);
-    if (last === undefined || !continues(last, range)) result.push(range);
+    if (last === undefined || !canMerge(last, range)) result.push(range);
     else result[result.length - 1] = { key: last.key, end: laterEnd(last, range) };
   }
   return result;
@@ -38,8 +38,8 @@ function isEmpty({ end, key }: KeyRange): boolean {
   return end !== null && end.length > 0 && compareBytes(key, end) >= 0;
 }
 
-/** Returns whether `next` overlaps or adjoins the first range. It must not start before it. */
-function continues({ end, key }: KeyRange, next: KeyRange): boolean {
+/** Returns whether `next` overlaps or adjoins the first range. The two must be ordered by start key. */
+function canMerge({ end, key }: KeyRange, next: KeyRange): boolean {
   if (end === null) return compareBytes(key, next.key) === 0;
   return (
     end.length === 0 || compareBytes(next.key, end) < 0 || (next.end !== null && compareBytes(next.key, end) === 0)
@@ -62,7 +62,7 @@ export class WatchIndex<T> {
   readonly #ranges = new RangeIndex<Set<T>>();
 
   add(range: KeyRange, item: T): void {
-    const existing = this.#at(range);
+    const existing = this.#itemsFor(range);
     if (existing !== undefined) {
       existing.add(item);
       return;
@@ -72,14 +72,14 @@ export class WatchIndex<T> {
   }
 
   remove(range: KeyRange, item: T): void {
-    const existing = this.#at(range);
+    const existing = this.#itemsFor(range);
     existing?.delete(item);
     if (existing?.size !== 0) return;
     if (range.end === null) this.#keys.delete(toLatin1(range.key));
     else this.#ranges.remove(spanOf(range.key, range.end));
   }
 
-  #at({ end, key }: KeyRange): Set<T> | undefined {
+  #itemsFor({ end, key }: KeyRange): Set<T> | undefined {
     return end === null ? this.#keys.get(toLatin1(key)) : this.#ranges.get(spanOf(key, end));
   }
 
@@ -87,11 +87,11 @@ export class WatchIndex<T> {
     return this.#keys.size === 0 && this.#ranges.isEmpty;
   }
 
-  /** Calls `found` for each item that selects `key`, once per matching range. */
-  match(key: Uint8Array, found: (item: T) => void): void {
+  /** Calls `onMatch` for each item that selects `key`, once per matching range. */
+  match(key: Uint8Array, onMatch: (item: T) => void): void {
     const text = toLatin1(key);
     const visitAll = (items: ReadonlySet<T>): void => {
-      for (const item of items) found(item);
+      for (const item of items) onMatch(item);
     };
     const exact = this.#keys.get(text);
     if (exact !== undefined) visitAll(exact);

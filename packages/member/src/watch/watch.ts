@@ -28,7 +28,7 @@ export class Watch {
   readonly filter: WatchFilter;
   readonly progressMs: number | null;
   readonly onCompaction: WatchCreate['onCompaction'];
-  /** The client has chosen to read history up to this revision, by its start revision or by withholding credit. */
+  /** Last revision of the history that the client chose to replay, by starting in the past or withholding credit. */
   #replayUntil: Revision;
   phase: WatchPhase = 'behind';
   /** All matching events before this revision have been sent. */
@@ -62,7 +62,7 @@ export class Watch {
     return this.credit > 0 && !this.client.isCongested;
   }
 
-  /** Adds credit when the state is at `revision`. */
+  /** Adds credit. `revision` is the current revision of the state. */
   grant(bytes: number, revision: Revision): void {
     const wasStalled = this.phase === 'behind' && this.credit <= 0;
     if (wasStalled && revision - this.next > bounds.maxUnthrottledRevisions) this.#replayUntil = revision;

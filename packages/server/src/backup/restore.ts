@@ -101,7 +101,7 @@ export interface InspectedSnapshot extends SnapshotSummary {
 
 /**
  * Reads a whole snapshot file and verifies its chunk checksums, records, revision chains and digest. Rejects with
- * StorageError if it is damaged.
+ * StorageError if it is corrupt.
  */
 export async function inspectSnapshot(file: string, onProgress?: OnProgress): Promise<InspectedSnapshot> {
   await using source = await openSnapshotFile(file);
@@ -126,18 +126,18 @@ const pollMs = 20;
 
 /**
  * Checks that a backup is usable. Restores it into a temporary one-member cluster on 127.0.0.1, which must come up with
- * the same number of keys and a higher revision. Rejects with StorageError if the file is damaged.
+ * the same number of keys and a higher revision. Rejects with StorageError if the file is corrupt.
  */
 export async function testRestore(file: string, scratch: string): Promise<TestRestoreResult> {
   const directory = join(scratch, `conclave-trial-${randomUUID()}`);
   const url = 'ws://127.0.0.1:1';
-  const founder = { directory, id: 1, cluster: 'trial', members: [{ id: 1, clientUrl: url, peerUrl: url }] };
+  const memberOptions = { directory, id: 1, cluster: 'trial', members: [{ id: 1, clientUrl: url, peerUrl: url }] };
   try {
     const { contents: saved } = await inspectSnapshot(file);
-    await restoreMember({ ...founder, file });
+    await restoreMember({ ...memberOptions, file });
     const addresses = { listen: '127.0.0.1:0', listenPeer: '127.0.0.1:0' } as const;
     const running = await startMember({
-      ...founder,
+      ...memberOptions,
       ...addresses,
       electionMs: 100,
       heartbeatMs: 20,
@@ -146,8 +146,10 @@ export async function testRestore(file: string, scratch: string): Promise<TestRe
     try {
       const restored = await waitForLeadership(running);
       if (restored.keys !== saved.keys || restored.revision <= saved.revision) {
-        const found = `${restored.keys} keys at revision ${restored.revision}`;
-        throw new Error(`${file} has ${saved.keys} keys at revision ${saved.revision}, but restoring it gave ${found}`);
+        const actual = `${restored.keys} keys at revision ${restored.revision}`;
+        throw new Error(
+          `${file} has ${saved.keys} keys at revision ${saved.revision}, but restoring it gave ${actual}`,
+        );
       }
       return { saved, restored };
     } finally {

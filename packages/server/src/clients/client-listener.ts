@@ -15,7 +15,7 @@ import { RequestSlots } from '../net/request-slots.ts';
 import {
   closeWebSocket,
   policyViolation,
-  refuseUpgrade,
+  rejectUpgrade,
   sendFrame,
   webSocketServerOptions,
 } from '../net/web-socket.ts';
@@ -88,21 +88,24 @@ export class ClientListener {
   }
 
   #upgrade(request: IncomingMessage, transport: Socket, head: Buffer): void {
-    const refusal = this.#refusal(request, transport);
-    const forbidden = this.#policy.upgradeRefusal(request.headers);
-    const reason = refusal?.reason ?? forbidden;
+    const rejection = this.#checkUpgrade(request, transport);
+    const originRejection = this.#policy.checkUpgrade(request.headers);
+    const reason = rejection?.reason ?? originRejection;
     if (reason !== null) this.#log.warn({ address: transport.remoteAddress, reason }, 'refused a client');
-    if (refusal !== null) return refuseUpgrade(transport, refusal.status, refusal.reason);
+    if (rejection !== null) return rejectUpgrade(transport, rejection.status, rejection.reason);
     this.#sockets.handleUpgrade(request, transport, head, (client) => {
-      if (forbidden === null) return this.#accept(client, transport);
-      // A page can read the reason of a closed WebSocket, but not the response to a refused upgrade.
+      if (originRejection === null) return this.#accept(client, transport);
+      // A web page can read a WebSocket's close reason, but not the response to a rejected upgrade.
       client.on('error', () => {});
       this.#reader.attach(client, transport);
-      closeWebSocket(client, policyViolation, forbidden);
+      closeWebSocket(client, policyViolation, originRejection);
     });
   }
 
-  #refusal(request: IncomingMessage, transport: Socket): { readonly status: number; readonly reason: string } | null {
+  #checkUpgrade(
+    request: IncomingMessage,
+    transport: Socket,
+  ): { readonly status: number; readonly reason: string } | null {
     const offered = (request.headers['sec-websocket-protocol'] ?? '').split(',').map((protocol) => protocol.trim());
     if (!offered.includes(subprotocol))
       return { status: 400, reason: `the WebSocket subprotocol must be ${subprotocol}` };

@@ -97,8 +97,8 @@ export class LargeMessages {
   readonly #slots = new RequestSlots(bounds.maxLargeMessages);
 
   /**
-   * Observes the messages of `socket`, which runs over `transport`, until it closes. The member pauses the socket
-   * through the returned object while messages wait, and a large message keeps its slot for that time.
+   * Tracks the messages of `socket` until it closes. Returns the flow control for the member to use. While the member
+   * keeps the socket paused, a large message retains its slot.
    */
   watch(socket: WebSocket, transport: Socket, flow: FlowControl): FlowControl {
     const client = clientIdentity(transport.remoteAddress);
@@ -111,17 +111,17 @@ export class LargeMessages {
       clearTimeout(timeout);
       timeout = setTimeout(() => socket.terminate(), bounds.messageTimeoutMs);
     };
-    const free = (): void => {
+    const releaseSlot = (): void => {
       clearTimeout(timeout);
       slot?.abort();
       slot = null;
     };
-    const completed = (): void => {
+    const onMessage = (): void => {
       receivedBytes = 0;
       clearTimeout(timeout);
-      if (!isBacklogged) free();
+      if (!isBacklogged) releaseSlot();
     };
-    const subtract = (data: Buffer): void => {
+    const discountControlFrame = (data: Buffer): void => {
       receivedBytes = Math.max(0, receivedBytes - data.length - controlHeaderBytes);
     };
     // Runs before ws reads the data, which can complete the message.
@@ -137,7 +137,11 @@ export class LargeMessages {
         flow.resume();
       });
     });
-    socket.on('message', completed).on('close', free).on('ping', subtract).on('pong', subtract);
+    socket
+      .on('message', onMessage)
+      .on('close', releaseSlot)
+      .on('ping', discountControlFrame)
+      .on('pong', discountControlFrame);
     return {
       pause: () => {
         isBacklogged = true;
@@ -145,7 +149,7 @@ export class LargeMessages {
       },
       resume: () => {
         isBacklogged = false;
-        free();
+        releaseSlot();
         flow.resume();
       },
     };
@@ -155,7 +159,7 @@ export class LargeMessages {
 const secondMs = 1_000;
 
 /**
- * Answers a client's pings. Control frames bypass the request limits, so a flood of pings or pongs terminates the
+ * Responds to a client's pings. Control frames bypass the request limits, so a flood of pings or pongs terminates the
  * connection and calls `onFlood`.
  */
 export function respondToPings(socket: WebSocket, onFlood: () => void): void {

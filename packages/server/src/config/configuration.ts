@@ -10,7 +10,7 @@ const maxMemberId = 2 ** 32 - 1;
 const maxElectionMs = 60_000;
 const heartbeatsPerElection = 3;
 
-const memberUrls = z.strictObject({
+const memberUrlsSchema = z.strictObject({
   id: z.int().min(1).max(maxMemberId),
   clientUrl: z.string(),
   peerUrl: z.string(),
@@ -40,12 +40,12 @@ export type ConfigurationLayer = {
   readonly [Name in keyof MemberConfiguration]?: MemberConfiguration[Name] | undefined;
 };
 
-const layer = z
+const layerSchema = z
   .strictObject({
     data: z.string().min(1),
     id: z.int().min(1).max(maxMemberId),
     cluster: z.string(),
-    members: z.array(memberUrls),
+    members: z.array(memberUrlsSchema),
     join: z.string(),
     listen: z.string(),
     listenPeer: z.string(),
@@ -130,18 +130,18 @@ function describeMissing(name: 'data' | 'id' | 'cluster'): string {
 
 export function toMemberOptions(configuration: MemberConfiguration): MemberOptions {
   const { cluster, data, id, join, listen, listenPeer, members, ...rest } = configuration;
-  const run = {
+  const runOptions = {
     ...rest,
     directory: data,
     ...(listen === undefined ? {} : { listen }),
     ...(listenPeer === undefined ? {} : { listenPeer }),
   };
-  if (join !== undefined) return { ...run, join, members };
-  return { ...run, id: id ?? 0, cluster: cluster ?? '', members };
+  if (join !== undefined) return { ...runOptions, join, members };
+  return { ...runOptions, id: id ?? 0, cluster: cluster ?? '', members };
 }
 
 function validateLayer(value: unknown, source: string): ConfigurationLayer {
-  const result = layer.safeParse(value);
+  const result = layerSchema.safeParse(value);
   if (result.success) return result.data;
   const issues = result.error.issues.map(({ message, path }) =>
     path.length === 0 ? message : `${path.map(String).join('.')}: ${message}`,

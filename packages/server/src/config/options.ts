@@ -28,7 +28,7 @@ export interface FoundingOptions extends RunOptions {
 export interface JoiningOptions extends RunOptions {
   /** The token printed by `conclave member add`. */
   readonly join: string;
-  /** Addresses of members that are no longer where the token or the membership table says. */
+  /** Overrides for member addresses that are out of date in the token or the member table. */
   readonly members?: readonly MemberUrls[];
 }
 
@@ -46,7 +46,7 @@ interface RunOptions extends AllowOptions {
   readonly listen?: string;
   /** `host:port` for other members. Defaults to this member's peer URL. */
   readonly listenPeer?: string;
-  /** Folder of a built dashboard to serve at `/`. Without it, `/` is a simple status page. */
+  /** Directory of a built dashboard to serve at `/`. Without it, `/` is a simple status page. */
   readonly dashboard?: string;
   readonly heartbeatMs?: number;
   readonly electionMs?: number;
@@ -66,7 +66,7 @@ export interface Endpoint {
 }
 
 const maxClusterNameBytes = 40;
-const clusterName = /^[\x21-\x7e]+$/;
+const clusterNamePattern = /^[\x21-\x7e]+$/;
 
 /** A member's identity and initial peers, derived from its options. */
 export interface MemberIdentity {
@@ -80,13 +80,13 @@ export interface MemberIdentity {
   readonly joinSecret: Uint8Array | null;
 }
 
-/** Throws OptionError. */
+/** Derives the member's identity from its options. Throws OptionError if they are invalid. */
 export function resolveIdentity(options: MemberOptions): MemberIdentity {
   return 'join' in options ? joiningIdentity(options) : foundingIdentity(options);
 }
 
 function foundingIdentity({ cluster, id, members }: FoundingOptions): MemberIdentity {
-  if (!clusterName.test(cluster) || cluster.length > maxClusterNameBytes) {
+  if (!clusterNamePattern.test(cluster) || cluster.length > maxClusterNameBytes) {
     throw new OptionError(
       `cluster name must be 1 to ${maxClusterNameBytes} printable ASCII characters without spaces, got ${JSON.stringify(cluster)}`,
     );
@@ -113,10 +113,10 @@ export function foundingConfiguration({ joinSecret, members }: MemberIdentity): 
 
 function joiningIdentity({ join, members = [] }: JoiningOptions): MemberIdentity {
   const { clientUrl, clusterId, member, members: others, peerUrl, secret } = parseToken(join);
-  const given = new Map([...others, { id: member, clientUrl, peerUrl }, ...members].map((spec) => [spec.id, spec]));
+  const urlsById = new Map([...others, { id: member, clientUrl, peerUrl }, ...members].map((spec) => [spec.id, spec]));
   const own = members.find(({ id }) => id === member)?.peerUrl ?? null;
-  const all = parseAddresses([...given.values()]);
-  return { clusterId, id: member as MemberId, members: all, peerUrl: own, joinSecret: secret };
+  const addresses = parseAddresses([...urlsById.values()]);
+  return { clusterId, id: member as MemberId, members: addresses, peerUrl: own, joinSecret: secret };
 }
 
 function parseToken(join: string): JoinToken {

@@ -9,7 +9,7 @@ const policy = new OriginPolicy(() => members, {
 });
 
 function refusal(host: string, origin?: string): string | null {
-  return policy.requestRefusal({ host, origin });
+  return policy.checkRequest({ host, origin });
 }
 
 test('a page served by one member may connect to every member', () => {
@@ -32,10 +32,10 @@ test('foreign origins and DNS rebinding are rejected', () => {
 
 test('a non-browser client may connect under any host name', () => {
   for (const host of ['conclave.other.svc:7400', 'proxy.example', 'evil.example']) {
-    assert.equal(policy.upgradeRefusal({ host }), null, host);
-    assert.match(policy.upgradeRefusal({ host, origin: `http://${host}` }) ?? '', /Host/, host);
+    assert.equal(policy.checkUpgrade({ host }), null, host);
+    assert.match(policy.checkUpgrade({ host, origin: `http://${host}` }) ?? '', /Host/, host);
   }
-  assert.equal(policy.requestRefusal({}), null, 'HTTP/1.0 without Host');
+  assert.equal(policy.checkRequest({}), null, 'HTTP/1.0 without Host');
 });
 
 test('allowed hosts match exact names, subdomains of dotted names, and hosts of allowed origins', () => {

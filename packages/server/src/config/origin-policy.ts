@@ -4,7 +4,7 @@ import { domainToASCII } from 'node:url';
 import { type AllowOptions, isLoopback, OptionError } from './options.ts';
 
 /**
- * Decides which web pages may use this member. Otherwise any site opened in a browser on this network could.
+ * Decides which web pages may use this member, so that an arbitrary site cannot reach it through a user's browser.
  *
  * A browser names the page in the `Origin` header of each WebSocket upgrade and of each request that is not a
  * same-origin GET. The `Host` header stops DNS rebinding, where a page makes its own name resolve to this member and
@@ -23,8 +23,8 @@ export class OriginPolicy {
     this.#allowedHosts = [...hosts, ...origins.map((origin) => new URL(origin).hostname)];
   }
 
-  /** Returns why an HTTP request is refused, or `null`. Checks `Host` even without `Origin`, against DNS rebinding. */
-  requestRefusal({ host, origin }: IncomingHttpHeaders): string | null {
+  /** Returns why an HTTP request is rejected, or `null`. Always checks `Host`, to prevent DNS rebinding. */
+  checkRequest({ host, origin }: IncomingHttpHeaders): string | null {
     // Browsers always send Host. Health checks that speak HTTP/1.0 do not.
     if (host !== undefined && !this.#allowsHost(hostnameOf(host))) {
       const name = JSON.stringify(host);
@@ -34,9 +34,9 @@ export class OriginPolicy {
     return `Origin ${JSON.stringify(origin)} is not allowed. Allow it with --allow-origin`;
   }
 
-  /** Returns why a WebSocket upgrade is refused, or `null`. An upgrade without `Origin` is not from a browser. */
-  upgradeRefusal(headers: IncomingHttpHeaders): string | null {
-    return headers.origin === undefined ? null : this.requestRefusal(headers);
+  /** Returns why a WebSocket upgrade is rejected, or `null`. An upgrade without `Origin` is not from a browser. */
+  checkUpgrade(headers: IncomingHttpHeaders): string | null {
+    return headers.origin === undefined ? null : this.checkRequest(headers);
   }
 
   #allowsHost(name: string): boolean {
@@ -47,17 +47,17 @@ export class OriginPolicy {
 
   #allowsOrigin(origin: string, host: string | undefined): boolean {
     if (this.#allowedOrigins.includes(origin)) return true;
-    const own = this.#clientUrls().flatMap((url) => hostsOf(new URL(url)));
-    return [...own, host].some((name) => origin === `http://${name}` || origin === `https://${name}`);
+    const memberHosts = this.#clientUrls().flatMap((url) => hostsOf(new URL(url)));
+    return [...memberHosts, host].some((name) => origin === `http://${name}` || origin === `https://${name}`);
   }
 }
 
 /** Returns whether `allowed` starts with a dot and `name` is that domain or a subdomain. */
 function matchesDomain(name: string, allowed: string): boolean {
-  return allowed.startsWith('.') && `.${name}`.endsWith(allowed) && hostName.test(name);
+  return allowed.startsWith('.') && `.${name}`.endsWith(allowed) && hostNamePattern.test(name);
 }
 
-/** A member on a loopback address also serves its page as `localhost`, and that page connects to the other members. */
+/** Returns the hosts under which a member serves its page. For a loopback address, they include `localhost`. */
 function hostsOf({ host, hostname, port }: URL): string[] {
   return isLoopback(hostname) ? [host, `localhost:${port}`] : [host];
 }
@@ -69,7 +69,7 @@ function hostnameOf(host: string): string {
     .toLowerCase();
 }
 
-const hostName = /^[\w-]+(?:\.[\w-]+)*$/;
+const hostNamePattern = /^[\w-]+(?:\.[\w-]+)*$/;
 
 /** Normalizes the options to the form that browsers send. Throws OptionError if one is malformed. */
 export function parseAllowed({ allowHosts = [], allowOrigins = [] }: AllowOptions): {
@@ -81,7 +81,7 @@ export function parseAllowed({ allowHosts = [], allowOrigins = [] }: AllowOption
 
 function parseHost(text: string): string {
   const name = text.includes('/') ? '' : domainToASCII(text).replace(/\.$/, '');
-  if (hostName.test(name.replace(/^\./, ''))) return name;
+  if (hostNamePattern.test(name.replace(/^\./, ''))) return name;
   const form = 'a host name without a port, such as conclave.example, or .conclave.example to include subdomains';
   throw new OptionError(`allowed host must be ${form}, got ${JSON.stringify(text)}`);
 }

@@ -46,7 +46,7 @@ export function parseConsistency(parameters: Parameters): 'linearizable' | 'loca
   throw invalid(`consistency must be linearizable or local, got ${JSON.stringify(text)}`);
 }
 
-/** Returns the identity under which a repeated request is applied once. */
+/** Parses the `Idempotency-Key` header into the identity that deduplicates retries. */
 export function parseIdempotencyKey({ headersDistinct }: IncomingMessage): Identity {
   const [key, ...others] = headersDistinct['idempotency-key'] ?? [];
   if (key === undefined) return { by: 'none' };
@@ -61,7 +61,7 @@ export function parseIdempotencyKey({ headersDistinct }: IncomingMessage): Ident
 
 export interface PutBody {
   readonly value: Uint8Array;
-  /** Write only if the key was last written at this revision, or does not exist if it is 0. */
+  /** Write only if the key was last modified at this revision. 0 means that the key must not exist. */
   readonly ifRevision: number | undefined;
 }
 

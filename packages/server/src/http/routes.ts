@@ -27,10 +27,10 @@ export async function routeRequest(
   signal: AbortSignal,
 ): Promise<void> {
   const { dashboard, member, metrics, policy, slots } = routes;
-  const refusal = policy.requestRefusal(request.headers);
-  if (refusal !== null) return sendText(response, 403, refusal);
+  const rejection = policy.checkRequest(request.headers);
+  if (rejection !== null) return sendText(response, 403, rejection);
   const path = (request.url ?? '/').replace(/\?.*$/, '');
-  // Supervisors restart a member that does not answer these, so they never wait for other requests.
+  // Health checks never wait for other requests, because supervisors restart a member that does not respond to them.
   if (path === '/livez') return sendText(response, 200, 'event loop: ok');
   if (path === '/readyz') return sendReadiness(member, response);
   const client = clientIdentity(request.socket.remoteAddress);
@@ -101,9 +101,9 @@ function sendFile(request: IncomingMessage, response: ServerResponse, file: WebF
     response.writeHead(304, headers).end();
     return;
   }
-  const accepts = /\bgzip\b/.test(String(request.headers['accept-encoding']));
-  const body = accepts ? gzipped : bytes;
-  const encoding = accepts ? { 'content-encoding': 'gzip' } : {};
+  const acceptsGzip = /\bgzip\b/.test(String(request.headers['accept-encoding']));
+  const body = acceptsGzip ? gzipped : bytes;
+  const encoding = acceptsGzip ? { 'content-encoding': 'gzip' } : {};
   response.writeHead(200, { ...headers, ...encoding, 'content-length': body.length });
   response.end(request.method === 'HEAD' ? undefined : body);
 }
@@ -111,8 +111,10 @@ function sendFile(request: IncomingMessage, response: ServerResponse, file: WebF
 /** Returns the CSP `connect-src` list: the host that served the page, plus all members for failover. */
 function connectSources({ headers: { host } }: IncomingMessage, { members }: Member): string {
   // OriginPolicy has accepted the host, so it is a name or an address and cannot contain another directive.
-  const own = host === undefined ? [] : [`ws://${host}`, `wss://${host}`];
-  return ["'self'", ...new Set([...own, ...members.map(({ clientUrl }) => new URL(clientUrl).origin)])].join(' ');
+  const pageOrigins = host === undefined ? [] : [`ws://${host}`, `wss://${host}`];
+  return ["'self'", ...new Set([...pageOrigins, ...members.map(({ clientUrl }) => new URL(clientUrl).origin)])].join(
+    ' ',
+  );
 }
 
 function renderStatusPage(status: ClusterStatus, removed: string | null): string {

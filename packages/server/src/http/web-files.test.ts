@@ -18,7 +18,7 @@ writeFileSync(join(folder, 'secret.key'), 'of no type that is served');
 
 test('the dashboard is served from memory, with a CSP that allows only its own files and the members', async () => {
   const members = [{ clientUrl: 'ws://10.0.0.1:7400' }, { clientUrl: 'ws://10.0.0.2:7400' }];
-  // The status also lists members whose address is not on record.
+  // The status also lists members whose address is unknown.
   const member = { members, status: { members: [...members, { clientUrl: '' }] }, removed: null } as unknown as Member;
   const policy = new OriginPolicy(() => members.map(({ clientUrl }) => clientUrl), {});
   const dashboard = await readWebFiles(folder);
@@ -49,7 +49,7 @@ test('the dashboard is served from memory, with a CSP that allows only its own f
   }
 });
 
-test('a folder without a built dashboard is rejected', async () => {
+test('a directory without a built dashboard is rejected', async () => {
   await assert.rejects(readWebFiles(join(folder, 'assets')), /assets has no index\.html/);
   await assert.rejects(readWebFiles(join(folder, 'none')), /none cannot be read/);
 });

@@ -15,14 +15,14 @@ export interface WebFile {
   readonly isImmutable: boolean;
 }
 
-const types: Readonly<Record<string, string>> = {
+const mimeTypes: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
   '.js': 'text/javascript; charset=utf-8',
   '.css': 'text/css; charset=utf-8',
   '.svg': 'image/svg+xml',
   '.woff2': 'font/woff2',
 };
-/** These limits keep a wrong folder from being read into memory. */
+/** These limits keep a misconfigured path from loading a huge directory into memory. */
 const maxFiles = 100;
 const maxBytes = 8_388_608;
 /** Where the bundler puts files with content hashes in their names. */
@@ -32,17 +32,17 @@ const compress = promisify(gzip);
 
 /**
  * Loads the built dashboard into memory, keyed by URL path. Requests never touch the file system, which rules out path
- * traversal. Rejects with OptionError if the folder is not a built dashboard.
+ * traversal. Rejects with OptionError if the directory is not a built dashboard.
  */
-export async function readWebFiles(folder: string): Promise<ReadonlyMap<string, WebFile>> {
+export async function readWebFiles(directory: string): Promise<ReadonlyMap<string, WebFile>> {
   const files = new Map<string, WebFile>();
-  let left = maxBytes;
-  for (const name of await namesIn(folder)) {
-    const type = types[extname(name)];
+  let remainingBytes = maxBytes;
+  for (const name of await listFiles(directory)) {
+    const type = mimeTypes[extname(name)];
     if (type === undefined) continue;
-    const bytes = await readFile(join(folder, name));
-    left -= bytes.length;
-    if (left < 0) throw new OptionError(`dashboard folder ${folder} is larger than ${maxBytes} bytes`);
+    const bytes = await readFile(join(directory, name));
+    remainingBytes -= bytes.length;
+    if (remainingBytes < 0) throw new OptionError(`dashboard folder ${directory} is larger than ${maxBytes} bytes`);
     const path = `/${name.replaceAll(sep, '/')}`;
     const digest = createHash('sha256').update(bytes).digest('base64url').slice(0, 22);
     const gzipped = await compress(bytes, { level: 9 });
@@ -50,20 +50,20 @@ export async function readWebFiles(folder: string): Promise<ReadonlyMap<string, 
     files.set(path, { type, bytes, gzipped, etag: `"${digest}"`, isImmutable });
   }
   const index = files.get('/index.html');
-  if (index === undefined) throw new OptionError(`dashboard folder ${folder} has no index.html`);
+  if (index === undefined) throw new OptionError(`dashboard folder ${directory} has no index.html`);
   return files.set('/', index);
 }
 
-async function namesIn(folder: string): Promise<string[]> {
-  let found: string[];
+async function listFiles(directory: string): Promise<string[]> {
+  let paths: string[];
   try {
-    const entries = await readdir(folder, { recursive: true, withFileTypes: true });
-    found = entries.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
+    const entries = await readdir(directory, { recursive: true, withFileTypes: true });
+    paths = entries.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
   } catch (error) {
-    throw new OptionError(`dashboard folder ${folder} cannot be read`, { cause: error });
+    throw new OptionError(`dashboard folder ${directory} cannot be read`, { cause: error });
   }
-  if (found.length > maxFiles) {
-    throw new OptionError(`dashboard folder ${folder} has ${found.length} files, limit is ${maxFiles}`);
+  if (paths.length > maxFiles) {
+    throw new OptionError(`dashboard folder ${directory} has ${paths.length} files, limit is ${maxFiles}`);
   }
-  return found.map((path) => path.slice(folder.length).replace(/^[/\\]/, ''));
+  return paths.map((path) => path.slice(directory.length).replace(/^[/\\]/, ''));
 }

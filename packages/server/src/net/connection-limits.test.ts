@@ -59,7 +59,7 @@ test('one client can fill the port, and loses connections as other clients arriv
     others.some(({ destroyed }) => destroyed),
     false,
   );
-  // Its own new connections evict only its own.
+  // The client's new connections evict only its own connections.
   assert.equal(add(table, new FakeSocket('10.0.0.1')), sockets[4]);
 });
 
@@ -76,7 +76,7 @@ test('eviction takes the oldest pending connection first, then the newest WebSoc
   assert.deepEqual(victims, [sockets[30], sockets[31], sockets[29], sockets[28]]);
 });
 
-test("a port filled by one client refuses that client's next WebSocket, but not another client's", () => {
+test("a port filled by one client rejects that client's next WebSocket, but not another client's", () => {
   const { sockets, table } = filled(32, '10.0.0.1');
   assert.equal(table.establishedLimit, 30);
   assert.equal(sockets.filter((socket) => establish(table, socket)).length, 30);

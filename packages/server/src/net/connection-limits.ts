@@ -18,7 +18,7 @@ export interface ConnectionLimits {
  */
 export function connectionLimits(descriptors: number): ConnectionLimits {
   const peers = Math.min(bounds.maxPeerConnections, Math.floor(descriptors / 8));
-  // LevelDB maps its first 1,000 tables into memory. For others it holds up to a fifth of all descriptors open.
+  // LevelDB memory-maps its first 1,000 tables. For further tables, it keeps up to a fifth of all descriptors open.
   const tables = Math.min(bounds.maxTableDescriptors, Math.floor(descriptors / 5));
   // A member opens as many links as it accepts.
   const clients = Math.min(bounds.maxClientConnections, descriptors - bounds.fileDescriptors - tables - 2 * peers);
@@ -42,7 +42,7 @@ export function descriptorLimit(): number {
   const { userLimits } = report.getReport() as { readonly userLimits?: { readonly open_files?: { soft: unknown } } };
   report.excludeNetwork = excludeNetwork;
   const limit = Number(userLimits?.open_files?.soft);
-  // It is "unlimited", or missing on systems without such limits.
+  // The limit is NaN if it is reported as "unlimited" or the system has none.
   return Number.isNaN(limit) ? Number.POSITIVE_INFINITY : limit;
 }
 
@@ -90,8 +90,8 @@ export class ConnectionTable {
     this.#size++;
     socket.once('close', () => this.#remove(client, socket));
     if (this.#size <= this.limit) return null;
-    const [largest, theirs] = this.#largest(client, connections);
-    const victim = first(theirs.pending) ?? last(theirs.established) ?? socket;
+    const [largest, candidates] = this.#largest(client, connections);
+    const victim = oldest(candidates.pending) ?? newest(candidates.established) ?? socket;
     this.#remove(largest, victim);
     victim.destroy();
     return victim;
@@ -134,13 +134,13 @@ function sizeOf({ established, pending }: ClientConnections): number {
   return established.size + pending.size;
 }
 
-function first(sockets: ReadonlySet<Socket>): Socket | undefined {
+function oldest(sockets: ReadonlySet<Socket>): Socket | undefined {
   for (const socket of sockets) return socket;
   return undefined;
 }
 
 /** Returns the newest connection, which is the most likely to be part of a flood. */
-function last(sockets: ReadonlySet<Socket>): Socket | undefined {
+function newest(sockets: ReadonlySet<Socket>): Socket | undefined {
   return [...sockets].at(-1);
 }
 
@@ -151,19 +151,19 @@ function last(sockets: ReadonlySet<Socket>): Socket | undefined {
  */
 export class ReconnectDelay {
   /** Monotonic time until which new connections must wait, for each client. */
-  readonly #spentUntilMs = new LRUCache<string, number>({ max: bounds.maxDelayedClients });
+  readonly #delayedUntilMs = new LRUCache<string, number>({ max: bounds.maxDelayedClients });
 
   /** Records that a connection of `client` has closed `livedMs` after it requested an upgrade. */
   closed(client: string, livedMs: number, nowMs: number): void {
     if (livedMs >= bounds.shortConnectionMs) return;
     const earliestMs = nowMs - bounds.shortConnectionBurst * bounds.shortConnectionIntervalMs;
-    const spentMs = Math.max(this.#spentUntilMs.get(client) ?? earliestMs, earliestMs);
-    const untilMs = Math.min(spentMs + bounds.shortConnectionIntervalMs, nowMs + bounds.maxReconnectDelayMs);
-    this.#spentUntilMs.set(client, untilMs);
+    const previousMs = Math.max(this.#delayedUntilMs.get(client) ?? earliestMs, earliestMs);
+    const untilMs = Math.min(previousMs + bounds.shortConnectionIntervalMs, nowMs + bounds.maxReconnectDelayMs);
+    this.#delayedUntilMs.set(client, untilMs);
   }
 
   /** Returns how long a new connection of `client` must wait before it is read. */
   delayMs(client: string, nowMs: number): number {
-    return Math.max(0, (this.#spentUntilMs.get(client) ?? nowMs) - nowMs);
+    return Math.max(0, (this.#delayedUntilMs.get(client) ?? nowMs) - nowMs);
   }
 }

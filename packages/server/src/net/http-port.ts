@@ -19,8 +19,8 @@ export interface PortEvents {
 /**
  * A TCP port that speaks HTTP/1.1 and WebSocket to clients that may be hostile.
  *
- * It limits connections and gives each client a share of them, closes those that do not finish a request in time, works
- * on one request of a connection at a time, and parses requests in short slices between other work.
+ * It shares a connection limit among clients and closes connections that do not finish a request in time. Requests are
+ * parsed in short time slices and handled one at a time per connection.
  */
 export class HttpPort {
   readonly connections: ConnectionTable;

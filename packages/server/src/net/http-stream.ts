@@ -23,13 +23,13 @@ export class HttpStream extends Duplex {
   #received: Buffer = emptyBuffer;
   #hasEnded = false;
   #isDetached = false;
-  #isWanted = false;
+  #parserWantsInput = false;
   #isQueued = false;
-  #unanswered = 0;
-  /** Resolves when the latest request is answered. */
-  #answered: Promise<void> | null = null;
-  #latest: IncomingMessage | null = null;
-  /** At least this much of the following input belongs to the body of the latest request. */
+  #pendingResponses = 0;
+  /** Resolves when the response to the latest request is done. */
+  #lastResponseDone: Promise<void> | null = null;
+  #latestRequest: IncomingMessage | null = null;
+  /** Lower bound for the body bytes of the latest request that have yet to reach the parser. */
   #bodyBytes = 0;
   #timeout: NodeJS.Timeout;
 
@@ -49,14 +49,14 @@ export class HttpStream extends Duplex {
    * parser receives nothing beyond the request's body.
    */
   async waitForTurn(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const earlier = this.#answered;
-    this.#latest = request;
+    const earlier = this.#lastResponseDone;
+    this.#latestRequest = request;
     this.#bodyBytes = Number(request.headers['content-length'] ?? 0) - bounds.maxParsedBytes;
-    this.#unanswered++;
+    this.#pendingResponses++;
     this.#restartTimeout(bounds.requestTimeoutMs);
-    this.#answered = new Promise((resolve) => {
+    this.#lastResponseDone = new Promise((resolve) => {
       response.once('close', () => {
-        if (--this.#unanswered === 0) this.#restartTimeout(bounds.headersTimeoutMs);
+        if (--this.#pendingResponses === 0) this.#restartTimeout(bounds.headersTimeoutMs);
         this.#advance();
         resolve();
       });
@@ -70,14 +70,14 @@ export class HttpStream extends Duplex {
     transport.off('data', this.#onData).off('end', this.#onEnd).off('close', this.#onClose);
     clearTimeout(this.#timeout);
     transport.resume();
-    const all = Buffer.concat([head, this.#received]);
+    const unparsed = Buffer.concat([head, this.#received]);
     this.#isDetached = true;
     this.destroy();
-    return { transport, head: all };
+    return { transport, head: unparsed };
   }
 
   override _read(): void {
-    this.#isWanted = true;
+    this.#parserWantsInput = true;
     this.#advance();
   }
 
@@ -120,16 +120,16 @@ export class HttpStream extends Duplex {
     this.destroy();
   };
 
-  /** Whether a request was received completely and is not answered yet. */
+  /** Whether a fully received request is waiting for its response. */
   get #isBusy(): boolean {
-    return this.#unanswered > 0 && this.#latest?.complete !== false;
+    return this.#pendingResponses > 0 && this.#latestRequest?.complete !== false;
   }
 
   #advance(): void {
-    if (!this.#isWanted || this.#isQueued || this.destroyed) return;
+    if (!this.#parserWantsInput || this.#isQueued || this.destroyed) return;
     if (this.#hasEnded && (this.#isBusy || this.#received.length === 0)) {
       // Like Node.js, treat a half-close as a disconnect.
-      this.#isWanted = false;
+      this.#parserWantsInput = false;
       this.push(null);
     } else if (!this.#isBusy && this.#received.length > 0) {
       this.#isQueued = true;
@@ -144,7 +144,7 @@ export class HttpStream extends Duplex {
     this.#bodyBytes -= piece.length;
     this.#received = this.#received.subarray(piece.length);
     if (this.#received.length < bounds.maxUnparsedBytes) this.#transport.resume();
-    this.#isWanted = false;
+    this.#parserWantsInput = false;
     this.push(piece);
   }
 

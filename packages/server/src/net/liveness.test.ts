@@ -29,7 +29,7 @@ async function connectRaw(port: number): Promise<{ readonly socket: Socket; read
   return { socket, closed };
 }
 
-test('a client that answers no ping is dropped; one that answers, or sends a frame slowly, is not', async () => {
+test('a silent client is dropped, but not one that responds to pings or sends a frame slowly', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'conclave-silence-'));
   const running = await startMember({
     directory: join(directory, 'member'),

@@ -8,7 +8,7 @@ export interface LivenessOptions {
   readonly silenceMs: number;
 }
 
-interface Watched {
+interface SocketState {
   readonly transport: Socket;
   bytesRead: number;
   /** Written bytes that a pong has confirmed. */
@@ -33,7 +33,7 @@ export class LivenessMonitor {
   readonly #maxSilentChecks: number;
   readonly #minBytesPerCheck: number;
   readonly #bytesBetweenPings: number;
-  readonly #watched = new Map<WebSocket, Watched>();
+  readonly #sockets = new Map<WebSocket, SocketState>();
   readonly #timer: NodeJS.Timeout;
 
   constructor({ pingIntervalMs, silenceMs }: LivenessOptions) {
@@ -47,41 +47,41 @@ export class LivenessMonitor {
 
   /** Monitors a WebSocket until it closes. `transport` is its TCP socket. */
   watch(socket: WebSocket, transport: Socket): void {
-    const watched = {
+    const state = {
       transport,
       bytesRead: -1,
       bytesConfirmed: transport.bytesWritten,
       pingOffsets: [],
       silentChecks: 0,
     };
-    this.#watched.set(socket, watched);
-    socket.on('pong', (data: Buffer) => onPong(watched, data));
-    socket.once('close', () => this.#watched.delete(socket));
+    this.#sockets.set(socket, state);
+    socket.on('pong', (data: Buffer) => onPong(state, data));
+    socket.once('close', () => this.#sockets.delete(socket));
   }
 
   /** Call after sending. Interleaves pings with bulk data, so that a large transfer cannot hide a dead link. */
   sent(socket: WebSocket): void {
-    const watched = this.#watched.get(socket);
-    if (watched === undefined) return;
-    if (bytesSincePing(watched) >= this.#bytesBetweenPings) ping(socket, watched);
+    const state = this.#sockets.get(socket);
+    if (state === undefined) return;
+    if (bytesSincePing(state) >= this.#bytesBetweenPings) ping(socket, state);
   }
 
   close(): void {
     clearInterval(this.#timer);
-    this.#watched.clear();
+    this.#sockets.clear();
   }
 
   #check(): void {
-    for (const [socket, watched] of this.#watched) {
+    for (const [socket, state] of this.#sockets) {
       if (socket.readyState !== socket.OPEN) continue;
-      watched.silentChecks = isAlive(socket, watched) ? 0 : watched.silentChecks + 1;
-      if (watched.silentChecks >= this.#allowedSilentChecks(watched)) socket.terminate();
-      else if (watched.silentChecks > 0 || bytesSincePing(watched) >= this.#minBytesPerCheck) ping(socket, watched);
+      state.silentChecks = isAlive(socket, state) ? 0 : state.silentChecks + 1;
+      if (state.silentChecks >= this.#allowedSilentChecks(state)) socket.terminate();
+      else if (state.silentChecks > 0 || bytesSincePing(state) >= this.#minBytesPerCheck) ping(socket, state);
     }
   }
 
   /** Returns the number of silent checks after which this socket is considered dead. */
-  #allowedSilentChecks({ bytesConfirmed, pingOffsets, transport }: Watched): number {
+  #allowedSilentChecks({ bytesConfirmed, pingOffsets, transport }: SocketState): number {
     const next = pingOffsets[0] ?? transport.bytesWritten;
     const inFlight = Math.min(next - bytesConfirmed, bounds.maxInFlightBytes);
     return this.#maxSilentChecks + Math.floor(inFlight / this.#minBytesPerCheck);
@@ -91,19 +91,19 @@ export class LivenessMonitor {
 /** Bulk data gets a ping after as many bytes as the slowest link transfers in this many checks. */
 const checksBetweenPings = 2;
 
-function ping(socket: WebSocket, { pingOffsets, transport }: Watched): void {
+function ping(socket: WebSocket, { pingOffsets, transport }: SocketState): void {
   pingOffsets.push(transport.bytesWritten);
   socket.ping(encodeOffset(transport.bytesWritten));
 }
 
-function bytesSincePing({ bytesConfirmed, pingOffsets, transport }: Watched): number {
+function bytesSincePing({ bytesConfirmed, pingOffsets, transport }: SocketState): number {
   return transport.bytesWritten - (pingOffsets.at(-1) ?? bytesConfirmed);
 }
 
-function isAlive(socket: WebSocket, watched: Watched): boolean {
-  const { bytesRead } = watched.transport;
-  const hasRead = bytesRead > watched.bytesRead;
-  watched.bytesRead = bytesRead;
+function isAlive(socket: WebSocket, state: SocketState): boolean {
+  const { bytesRead } = state.transport;
+  const hasRead = bytesRead > state.bytesRead;
+  state.bytesRead = bytesRead;
   // A paused socket may have an unread pong.
   return hasRead || socket.isPaused;
 }
@@ -117,10 +117,10 @@ function encodeOffset(bytesWritten: number): Buffer {
 }
 
 /** Validates the payload, because pongs can be unsolicited and contain anything. */
-function onPong(watched: Watched, data: Buffer): void {
+function onPong(state: SocketState, data: Buffer): void {
   if (data.length !== offsetBytes) return;
   const bytesConfirmed = data.readDoubleBE();
-  if (bytesConfirmed <= watched.bytesConfirmed || bytesConfirmed > watched.transport.bytesWritten) return;
-  watched.bytesConfirmed = bytesConfirmed;
-  watched.pingOffsets = watched.pingOffsets.filter((written) => written > bytesConfirmed);
+  if (bytesConfirmed <= state.bytesConfirmed || bytesConfirmed > state.transport.bytesWritten) return;
+  state.bytesConfirmed = bytesConfirmed;
+  state.pingOffsets = state.pingOffsets.filter((written) => written > bytesConfirmed);
 }

@@ -13,7 +13,7 @@ export class TaskQueue {
   /** Tasks by client, oldest first. The first client is next. */
   readonly #tasks = new Map<string, Task[]>();
   #isScheduled = false;
-  /** Time at which the tasks run so far are back within their share. */
+  /** Time at which the work done so far averages out to `share` of the event loop. */
   #repaidAtMs = 0;
 
   constructor(share: number) {

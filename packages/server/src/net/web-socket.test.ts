@@ -4,7 +4,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { WebSocket, WebSocketServer } from 'ws';
-import { refuseUpgrade, sendFrame } from './web-socket.ts';
+import { rejectUpgrade, sendFrame } from './web-socket.ts';
 
 interface End {
   readonly socket: WebSocket;
@@ -85,7 +85,7 @@ async function halfOpenPair(context: TestContext): Promise<{ readonly member: So
   return { member, client };
 }
 
-test('a refused client gets the response and is disconnected without closing its side', {
+test('a rejected client gets the response and is disconnected without closing its side', {
   timeout: 10_000,
 }, async (context) => {
   const { member, client } = await halfOpenPair(context);
@@ -93,17 +93,17 @@ test('a refused client gets the response and is disconnected without closing its
   member.once('timeout', () => {
     waited = true;
   });
-  refuseUpgrade(member, 403, 'no');
+  rejectUpgrade(member, 403, 'no');
   await once(member, 'close');
   assert.equal(waited, false);
   assert.match(await text(client), /^HTTP\/1\.1 403 Forbidden\r\n[^]*\r\n\r\nno\n$/);
 });
 
-test('a refused client that does not read is disconnected after a timeout', { timeout: 10_000 }, async (context) => {
+test('a rejected client that does not read is disconnected after a timeout', { timeout: 10_000 }, async (context) => {
   const { member, client } = await halfOpenPair(context);
   client.pause();
   member.write(Buffer.alloc(33_554_432));
-  refuseUpgrade(member, 403, 'no');
+  rejectUpgrade(member, 403, 'no');
   await once(member, 'close');
   assert.equal(member.writableFinished, false, 'the response was never flushed');
 });

@@ -1,4 +1,4 @@
-// Sending on, closing and refusing WebSockets, for both clients and peers.
+// Sends frames, closes WebSockets and rejects upgrades, for both clients and peers.
 import { STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
@@ -55,12 +55,12 @@ export const webSocketServerOptions: {
 /** RFC 6455 §7.4.1: a policy forbids the connection. */
 export const policyViolation = 1008;
 
-/** RFC 6455 §5.5, without the two bytes of the code. */
+/** The payload limit of a control frame (RFC 6455 §5.5), minus two bytes for the close code. */
 const maxReasonBytes = 123;
 
 /** Closes a WebSocket with as much of `reason` as fits in a close frame. */
 export function closeWebSocket(socket: WebSocket, code: number, reason: string): void {
-  // ws throws if the reason has too many bytes, and part of it may come from the other side.
+  // ws throws if the reason has too many bytes. It can contain remote input, so reduce it to ASCII before truncating.
   socket.close(code, reason.replaceAll(/[^\x20-\x7e]/g, '?').slice(0, maxReasonBytes));
   // ws only sees the peer's close frame while it is reading.
   socket.resume();
@@ -70,7 +70,7 @@ export function closeWebSocket(socket: WebSocket, code: number, reason: string):
  * Responds to an upgrade request with an HTTP error and destroys the socket. Node's HTTP server no longer times out
  * such a socket, so a client that never closed its side would hold it forever.
  */
-export function refuseUpgrade(socket: Socket, status: number, reason: string): void {
+export function rejectUpgrade(socket: Socket, status: number, reason: string): void {
   const body = `${reason}\n`;
   const head = [
     `HTTP/1.1 ${status} ${STATUS_CODES[status]}`,

@@ -43,8 +43,8 @@ export class PeerLinks {
       for (const channel of channels) links[channel].close();
     }
     for (const { id, urls } of peers) {
-      const known = this.#links.get(id);
-      const links = known ?? {
+      const existing = this.#links.get(id);
+      const links = existing ?? {
         control: this.#createLink(id, 'control'),
         bulk: this.#createLink(id, 'bulk'),
         snapshot: this.#createLink(id, 'snapshot'),
@@ -84,10 +84,10 @@ export class PeerLink {
   #socket: WebSocket | null = null;
   /** The TCP socket under `#socket`. */
   #transport: Socket | null = null;
-  #ready = false;
-  #closed = false;
+  #isReady = false;
+  #isClosed = false;
   #attempts = 0;
-  #retry: NodeJS.Timeout | null = null;
+  #retryTimer: NodeJS.Timeout | null = null;
   /** Earliest time at which `retryNow` may skip the backoff again. */
   #nextEarlyRetryMs = 0;
 
@@ -99,7 +99,7 @@ export class PeerLink {
     this.#log = log.child({ peer, channel });
   }
 
-  /** Updates the peer's addresses. An existing connection is kept, because the handshake verifies who is behind it. */
+  /** Updates the peer's addresses. An open connection is kept, because the handshake verifies the peer's identity. */
   setUrls(urls: readonly string[]): void {
     const hasChanged = urls.join() !== this.#urls.join();
     this.#urls = urls;
@@ -114,21 +114,21 @@ export class PeerLink {
    */
   retryNow(): void {
     const nowMs = performance.now();
-    if (this.#retry === null || nowMs < this.#nextEarlyRetryMs) return;
+    if (this.#retryTimer === null || nowMs < this.#nextEarlyRetryMs) return;
     this.#nextEarlyRetryMs = nowMs + bounds.maxReconnectMs;
-    clearTimeout(this.#retry);
+    clearTimeout(this.#retryTimer);
     this.#dial();
   }
 
   #dialAfter(delayMs: number): void {
-    if (this.#retry !== null) clearTimeout(this.#retry);
-    this.#retry = setTimeout(() => this.#dial(), delayMs);
+    if (this.#retryTimer !== null) clearTimeout(this.#retryTimer);
+    this.#retryTimer = setTimeout(() => this.#dial(), delayMs);
   }
 
   #dial(): void {
-    this.#retry = null;
+    this.#retryTimer = null;
     const url = this.#urls[this.#attempts % Math.max(1, this.#urls.length)];
-    if (this.#closed || url === undefined) return;
+    if (this.#isClosed || url === undefined) return;
     const socket = new WebSocket(new URL(`/${this.#channel}`, url).href, peerSubprotocol, {
       perMessageDeflate: false,
       handshakeTimeout: bounds.peerHelloTimeoutMs,
@@ -156,7 +156,7 @@ export class PeerLink {
   send(frame: Uint8Array): boolean {
     const socket = this.#socket;
     const transport = this.#transport;
-    if (socket === null || transport === null || !this.#ready) return false;
+    if (socket === null || transport === null || !this.#isReady) return false;
     if (socket.bufferedAmount > bounds.maxPeerBufferedBytes) return false;
     sendFrame(socket, transport, frame, true);
     this.#liveness.sent(socket);
@@ -165,7 +165,7 @@ export class PeerLink {
 
   /** Whether the peer has accepted this link. */
   get isReady(): boolean {
-    return this.#ready;
+    return this.#isReady;
   }
 
   /** Bytes queued but not yet written to the network. */
@@ -174,14 +174,14 @@ export class PeerLink {
   }
 
   close(): void {
-    this.#closed = true;
-    if (this.#retry !== null) clearTimeout(this.#retry);
+    this.#isClosed = true;
+    if (this.#retryTimer !== null) clearTimeout(this.#retryTimer);
     this.#socket?.terminate();
   }
 
   /** Verifies the peer's hello, which also means that it accepted this member. The link is unusable until then. */
   #onHello(socket: WebSocket, data: Buffer): void {
-    if (this.#ready || socket !== this.#socket) return;
+    if (this.#isReady || socket !== this.#socket) return;
     const admit = (): Promise<void> => {
       const peerHello = decodeHello(data);
       if (peerHello.memberId !== this.#peer)
@@ -193,7 +193,7 @@ export class PeerLink {
       .then(
         () => {
           if (socket !== this.#socket || socket.readyState !== WebSocket.OPEN) return;
-          this.#ready = true;
+          this.#isReady = true;
           this.#member().acceptedBy(this.#peer);
           this.#attempts = 0;
           this.#log.info('linked');
@@ -206,10 +206,10 @@ export class PeerLink {
   }
 
   #onClose(socket: WebSocket, reason: string, isGraceful = false): void {
-    if (socket !== this.#socket || this.#closed) return;
-    const wasReady = this.#ready;
+    if (socket !== this.#socket || this.#isClosed) return;
+    const wasReady = this.#isReady;
     this.#socket = null;
-    this.#ready = false;
+    this.#isReady = false;
     if (wasReady) {
       if (isGraceful) this.#log.info({ reason }, 'the peer closed the link');
       else this.#log.warn({ reason }, 'link lost');

@@ -14,7 +14,7 @@ import { bounds } from '../bounds.ts';
 import type { Endpoint } from '../config/options.ts';
 import { HttpPort } from '../net/http-port.ts';
 import { LivenessMonitor, type LivenessOptions } from '../net/liveness.ts';
-import { closeWebSocket, policyViolation, refuseUpgrade, webSocketServerOptions } from '../net/web-socket.ts';
+import { closeWebSocket, policyViolation, rejectUpgrade, webSocketServerOptions } from '../net/web-socket.ts';
 
 export const peerSubprotocol = 'conclave-peer.v1';
 
@@ -61,7 +61,7 @@ export class PeerListener {
       },
       upgrade: (request, transport, head) => {
         if (request.headers.origin !== undefined)
-          return refuseUpgrade(transport, 403, 'this port is for the other members');
+          return rejectUpgrade(transport, 403, 'this port is for the other members');
         this.#sockets.handleUpgrade(request, transport, head, (socket) => {
           this.#liveness.watch(socket, transport);
           this.#accept(socket, transport);
@@ -127,7 +127,7 @@ export class PeerListener {
           socket.resume();
           this.#onLink(peer);
         },
-        (error: unknown) => this.#refuse(socket, error),
+        (error: unknown) => this.#reject(socket, error),
       );
     });
   }
@@ -148,7 +148,7 @@ export class PeerListener {
     }
   }
 
-  #refuse(socket: WebSocket, error: unknown): void {
+  #reject(socket: WebSocket, error: unknown): void {
     const verdict = error instanceof PeerRefusedError ? error.verdict : null;
     const code = verdict === null ? policyViolation : verdictCodes[verdict];
     this.#drop(socket, error instanceof Error ? error.message : String(error), code);
@@ -163,17 +163,17 @@ export class PeerListener {
 /**
  * Detects two processes running as the same member, as happens when a copied data directory is started.
  *
- * When a new process says hello, the links of the old one are pinged. A pong proves that both are alive, and the new
- * process is rejected.
+ * When a new process sends its hello, the old process's links are pinged. A pong proves that both are alive, and the
+ * new process is rejected.
  */
 class DuplicateDetector {
   readonly #links = new Map<WebSocket, Pick<PeerHello, 'storeUuid' | 'bootId'>>();
 
   /** Rejects with PeerRefusedError if another process with the same store is alive. */
   async rejectDuplicate({ bootId, memberId, storeUuid }: PeerHello): Promise<void> {
-    const others = [...this.#links].filter(([, known]) => known.storeUuid === storeUuid && known.bootId !== bootId);
-    const answers = await Promise.all(others.map(async ([link]) => respondsToPing(link)));
-    if (answers.includes(true)) throw new PeerRefusedError(duplicateProblem(memberId));
+    const others = [...this.#links].filter(([, hello]) => hello.storeUuid === storeUuid && hello.bootId !== bootId);
+    const responses = await Promise.all(others.map(async ([link]) => respondsToPing(link)));
+    if (responses.includes(true)) throw new PeerRefusedError(describeDuplicate(memberId));
   }
 
   /** Remembers the link until it closes. */
@@ -185,7 +185,7 @@ class DuplicateDetector {
 }
 
 /** The message must fit in the 123 bytes of a WebSocket close reason. */
-function duplicateProblem(memberId: MemberId): string {
+function describeDuplicate(memberId: MemberId): string {
   return `another process already runs as member ${memberId}: was its data directory copied? Stop one of them`;
 }
 

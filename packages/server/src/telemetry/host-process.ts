@@ -18,7 +18,7 @@ export class HostProcess implements Host {
   readonly #directory: string;
   readonly #delay: IntervalHistogram = monitorEventLoopDelay({ resolution: bounds.loopSampleMs });
   #sizes: Pick<ProcessUsage, 'logBytes' | 'stateBytes'> = { logBytes: null, stateBytes: null };
-  #measuredMs = Number.NEGATIVE_INFINITY;
+  #measuredAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(directory: string) {
     this.#directory = directory;
@@ -38,8 +38,8 @@ export class HostProcess implements Host {
   }
 
   #measure(): void {
-    if (performance.now() - this.#measuredMs < bounds.diskUsageIntervalMs) return;
-    this.#measuredMs = performance.now();
+    if (performance.now() - this.#measuredAtMs < bounds.diskUsageIntervalMs) return;
+    this.#measuredAtMs = performance.now();
     diskUsage(this.#directory).then(
       (sizes) => (this.#sizes = sizes),
       // Keep the last known sizes. A failing disk is detected by the log's writes.
@@ -51,13 +51,13 @@ export class HostProcess implements Host {
 async function diskUsage(directory: string): Promise<Pick<ProcessUsage, 'logBytes' | 'stateBytes'>> {
   const sizes = { logBytes: 0, stateBytes: 0 };
   for (const { name } of (await readdir(directory, { withFileTypes: true })).filter((entry) => entry.isDirectory())) {
-    sizes[name === 'log' ? 'logBytes' : 'stateBytes'] += await bytesIn(join(directory, name));
+    sizes[name === 'log' ? 'logBytes' : 'stateBytes'] += await directorySize(join(directory, name));
   }
   return sizes;
 }
 
 /** Sums the file sizes, skipping files that LevelDB deletes meanwhile. */
-async function bytesIn(directory: string): Promise<number> {
+async function directorySize(directory: string): Promise<number> {
   let bytes = 0;
   for (const name of await readdir(directory)) {
     bytes += await stat(join(directory, name)).then(

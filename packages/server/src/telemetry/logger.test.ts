@@ -11,7 +11,7 @@ test('a repeated message is suppressed until the next second, and the next line 
   assert.equal(limit.take('refused', 6_000), 0);
 });
 
-test('messages that differ in a number are limited together', () => {
+test('the number of distinct messages per second is limited', () => {
   const limit = new LogLimit();
   const taken = Array.from({ length: 1_000 }, (_, line) => limit.take(`${line} bytes`, 0));
   assert.equal(taken.filter((suppressed) => suppressed !== null).length, bounds.maxLogMessages);

@@ -61,10 +61,10 @@ export function formatLine(line: string, member: number): string {
   } catch {
     return line;
   }
-  const { level, msg, time, ...more } = fields;
-  const at = typeof time === 'number' ? new Date(time).toTimeString().slice(0, 8) : '';
-  const rest = Object.entries(more).map(([name, value]) => `, ${name} ${formatValue(value)}`);
-  return `${at} member ${member}: ${levels[Number(level)] ?? String(level)}: ${formatValue(msg)}${rest.join('')}\n`;
+  const { level, msg, time, ...extraFields } = fields;
+  const clock = typeof time === 'number' ? new Date(time).toTimeString().slice(0, 8) : '';
+  const rest = Object.entries(extraFields).map(([name, value]) => `, ${name} ${formatValue(value)}`);
+  return `${clock} member ${member}: ${levels[Number(level)] ?? String(level)}: ${formatValue(msg)}${rest.join('')}\n`;
 }
 
 /** Escapes control characters, because values may come from clients or peers. */

@@ -55,10 +55,10 @@ function record(
     trace.setSpanContext(ROOT_CONTEXT, caller),
   );
   if (code !== null) span.setAttribute('conclave.code', code).setStatus({ code: SpanStatusCode.ERROR });
-  const within = trace.setSpan(ROOT_CONTEXT, span);
+  const spanContext = trace.setSpan(ROOT_CONTEXT, span);
   for (const [i, { startedMs: fromMs, phase }] of phases.entries()) {
     const untilMs = phases[i + 1]?.startedMs ?? endedMs;
-    tracer.startSpan(phase, { startTime: epochMs + fromMs }, within).end(epochMs + untilMs);
+    tracer.startSpan(phase, { startTime: epochMs + fromMs }, spanContext).end(epochMs + untilMs);
   }
   span.end(epochMs + endedMs);
 }

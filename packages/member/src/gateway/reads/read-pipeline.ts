@@ -28,13 +28,13 @@ export class ReadPipeline {
   readonly #scheduler: Pick<RequestScheduler, 'submit'>;
   /** Reads without a confirmed barrier. They are retried when a leader is elected, and on each sweep. */
   #unconfirmed: PendingRead[] = [];
-  /** Reads that only wait for `minRevision`. */
+  /** Reads that are waiting for the state to reach their `minRevision`. */
   #awaitingRevision: PendingRead[] = [];
   #pending = new IdMap<PendingRead>();
   #nextSequence = 1;
   /** The value of `#nextSequence` at the last sweep, and at the sweep before it. */
-  #sweptOnce = 1;
-  #sweptTwice = 1;
+  #sequenceAtLastSweep = 1;
+  #sequenceAtPriorSweep = 1;
   #hasLeader = false;
 
   constructor(context: MemberContext, barrier: ReadBarrier, staleness: Staleness, scheduler: RequestScheduler) {
@@ -117,7 +117,7 @@ export class ReadPipeline {
       const { deadlineMs, outbox, respond } = pending;
       if (!outbox.isClosed && deadlineMs > nowMs) {
         // On its second sweep, a read stops pinning the frame that it arrived in.
-        if (pending.sequence >= this.#sweptTwice && pending.sequence < this.#sweptOnce)
+        if (pending.sequence >= this.#sequenceAtPriorSweep && pending.sequence < this.#sequenceAtLastSweep)
           pending.query = copyViews(pending.query);
         continue;
       }
@@ -126,8 +126,8 @@ export class ReadPipeline {
       const message = this.#hasLeader ? 'the read was not confirmed before its deadline' : 'there is no leader';
       respond({ error: new ProtocolError(this.#hasLeader ? 'DEADLINE_EXCEEDED' : 'UNAVAILABLE', message) });
     }
-    this.#sweptTwice = this.#sweptOnce;
-    this.#sweptOnce = this.#nextSequence;
+    this.#sequenceAtPriorSweep = this.#sequenceAtLastSweep;
+    this.#sequenceAtLastSweep = this.#nextSequence;
     this.#dropSettled();
     this.#retryUnconfirmed();
   }

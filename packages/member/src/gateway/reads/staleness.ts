@@ -16,7 +16,7 @@ export class Staleness {
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #heartbeatMs: number;
-  #refresh: Cancel | null = null;
+  #refreshTimer: Cancel | null = null;
 
   constructor({ clock, settings, timers }: MemberContext, barrier: ReadBarrier) {
     this.#barrier = barrier;
@@ -27,12 +27,12 @@ export class Staleness {
 
   start(): void {
     this.#refreshIfOlderThan(refreshMs);
-    this.#refresh = this.#timers.after(refreshMs, () => this.start());
+    this.#refreshTimer = this.#timers.after(refreshMs, () => this.start());
   }
 
   stop(): void {
-    this.#refresh?.();
-    this.#refresh = null;
+    this.#refreshTimer?.();
+    this.#refreshTimer = null;
   }
 
   /** Returns the bound, or `Number.MAX_SAFE_INTEGER` if there is none yet. Also refreshes it for later reads. */

@@ -3,7 +3,7 @@ import type { Notification } from '@conclave/state-machine';
 
 /** The connection that receives a session's notifications. */
 export interface SessionOwner {
-  /** A newer connection has a larger number. */
+  /** Sequence number of the connection. Newer connections have larger numbers. */
   readonly order: number;
   readonly isClosed: boolean;
   notify(message: Granted | Contended | Revoked): void;

@@ -64,7 +64,7 @@ export class ConnectionSessions implements SessionOwner {
       this.#finishOpen(id, result);
     };
     // Opening twice with one secret yields the same session. No idempotency key is needed, so sessions can still be
-    // opened when the table of keys is full.
+    // opened when the idempotency key table is full.
     const intent: Intent = {
       identity: { by: 'none' },
       isIdempotent: true,
@@ -159,7 +159,7 @@ export class ConnectionSessions implements SessionOwner {
     const { outbox, responder, window } = this.#connection;
     this.#connection.charge(leases.length * costMs.lease);
     const leaveWindow = window.enter(bytes);
-    // A former connection must not renew a session, or the session could outlive its current owner.
+    // A connection that has lost a session must not renew it, or the session could outlive its new owner.
     const fenced = new Set(leases.filter((lease) => this.#isForeignSession(lease)));
     for (const session of fenced) this.notify({ type: 'sessionEnded', session, cause: 'fenced' });
     const renewable = fenced.size === 0 ? leases : leases.filter((lease) => !fenced.has(lease));

@@ -34,7 +34,7 @@ export class Keepalives {
   readonly #timers: Timers;
   #batch: KeepaliveRequest[] = [];
   /** Number of leases in the batch. */
-  #leases = 0;
+  #leaseCount = 0;
   #sendAtMs = Number.POSITIVE_INFINITY;
   #timer: Cancel | null = null;
   #isStopped = false;
@@ -55,8 +55,8 @@ export class Keepalives {
     if (this.#isStopped) return request.done(null);
     this.#batch.push(request);
     const nowMs = this.#clock.nowMs();
-    this.#leases += request.leases.length;
-    const waitMs = this.#leases < bounds.fullKeepaliveBatch ? this.#maxDelayMs(request.leases) : 0;
+    this.#leaseCount += request.leases.length;
+    const waitMs = this.#leaseCount < bounds.fullKeepaliveBatch ? this.#maxDelayMs(request.leases) : 0;
     if (nowMs + waitMs >= this.#sendAtMs) return;
     this.#sendAtMs = nowMs + waitMs;
     this.#timer?.();
@@ -82,7 +82,7 @@ export class Keepalives {
   #sendBatch(): void {
     this.#sendAtMs = Number.POSITIVE_INFINITY;
     this.#timer = null;
-    this.#leases = 0;
+    this.#leaseCount = 0;
     const batch = this.#batch.splice(0);
     const round = new Round(this.#machine, this.#timers);
     for (const request of batch) {

@@ -117,9 +117,9 @@ export class Renewals {
 }
 
 function distribute(waiters: readonly Waiter[], ttlsMs: readonly (number | null)[] | null): void {
-  let at = 0;
+  let offset = 0;
   for (const { done, leases } of waiters) {
-    done(ttlsMs === null ? null : ttlsMs.slice(at, at + leases.length));
-    at += leases.length;
+    done(ttlsMs === null ? null : ttlsMs.slice(offset, offset + leases.length));
+    offset += leases.length;
   }
 }

@@ -61,7 +61,7 @@ export class CommitWaiters {
 
   /** Terms never decrease along the log, so no entry of an older term can commit at or after `index`. */
   #dropOlderTerms({ index, term }: Entry): void {
-    for (const mutation of this.#removeWhere((waiter, at) => at >= index && waiter.term < term)) {
+    for (const mutation of this.#removeWhere((waiter, i) => i >= index && waiter.term < term)) {
       this.#listener.overwritten(mutation);
     }
   }

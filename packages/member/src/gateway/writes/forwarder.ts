@@ -8,7 +8,7 @@ import type { Mutation } from './mutation.ts';
 
 interface Forwarded {
   readonly mutation: Mutation;
-  readonly atMs: number;
+  readonly sentAtMs: number;
   /** When a sweep first noticed that the leader had acknowledged a later request. */
   overtakenMs: number | null;
 }
@@ -19,8 +19,8 @@ const largestFrameBytes = bounds.peerFrameBytes + limits.maxOperationBytes;
 /**
  * Sends writes to the leader, and tracks each until the leader reports its log index or declines it.
  *
- * A window limits the writes in flight. The rest stay in the fair queue rather than in a socket buffer, so clients keep
- * taking turns and a broken link loses little.
+ * A window limits the writes in flight. The rest stay in the fair queue rather than in a socket buffer, which preserves
+ * fairness and limits how many writes a broken link can lose.
  */
 export class Forwarder {
   readonly #links: PeerLinks;
@@ -48,7 +48,7 @@ export class Forwarder {
     mutation.trace?.enter('forward');
     mutation.unresolvedAttempts++;
     this.#bytes += mutation.bytes;
-    this.#inFlight.set(request, { mutation, atMs: this.#clock.nowMs(), overtakenMs: null });
+    this.#inFlight.set(request, { mutation, sentAtMs: this.#clock.nowMs(), overtakenMs: null });
     this.#links.send(leader, { type: 'forward', request, ...mutation.intent });
   }
 
@@ -81,7 +81,7 @@ export class Forwarder {
     return this.#removeWhere((forwarded, request) => {
       if (!forwarded.mutation.isRetryable) return false;
       if (request > this.#newestAcknowledged)
-        return nowMs - Math.max(forwarded.atMs, this.#lastResponseMs) >= silenceMs;
+        return nowMs - Math.max(forwarded.sentAtMs, this.#lastResponseMs) >= silenceMs;
       forwarded.overtakenMs ??= nowMs;
       return nowMs - forwarded.overtakenMs >= bounds.forwardTimeoutMs;
     });

@@ -65,7 +65,7 @@ export class Mutation implements Write {
 
   /**
    * Called on each sweep. The second call copies the intent, so that it no longer pins the frame it arrived in. Copying
-   * on the first call would mostly hit writes that are about to complete, and once stalled a busy member for 0.4 s.
+   * on the first call is wasted on writes that are about to complete, and can stall a busy member (measured: 0.4 s).
    */
   onSweep(): void {
     if (++this.#sweeps === 2) this.intent = copyViews(this.intent);
@@ -95,10 +95,10 @@ export class Mutation implements Write {
   }
 }
 
-/** Clients stop retrying within this time of their first attempt. The cluster remembers a key for twice as long. */
+/** Clients stop retrying within this time of their first attempt. Idempotency keys are retained twice as long. */
 const maxTimeoutMs = limits.idempotencyTtlMs / 2;
 
-/** A delay in reading sockets up to this long is not deducted from a request's timeout. */
+/** Socket read lag up to this limit is not deducted from a request's timeout. */
 const maxLagMs = limits.idempotencyTtlMs / 10;
 
 /**

@@ -108,9 +108,9 @@ export class WritePipeline implements ProposalSource, CommitListener {
   }
 
   /**
-   * Queues a command of the leader itself. It has no response and is never forwarded.
+   * Queues one of the leader's internal commands. It has no response and is never forwarded.
    *
-   * `build` runs when the command takes its place in the log, so it can account for all earlier proposals. It runs
+   * `build` runs just before the command is proposed, so it can account for all earlier proposals. It runs
    * again on a retry, and can return `null` to drop the command.
    */
   proposeInternal(build: () => Operation | null): void {

@@ -69,7 +69,7 @@ export class SnapshotReceiver {
       );
   }
 
-  /** A new leader may still have the missing entries, which makes the snapshot unnecessary. */
+  /** Clears `isBehind` once the log has covered the offered snapshot, as when a new leader still has the entries. */
   appliedUpTo(index: number): void {
     if (index >= this.#offeredIndex) this.#offeredIndex = 0;
   }

@@ -100,7 +100,7 @@ class Fixture {
   }
 }
 
-test('chunks leave one interval apart, and no further ahead of the receiver than the window', async () => {
+test('chunks are sent one interval apart, and the window limits unacknowledged chunks', async () => {
   const fixture = new Fixture();
   await fixture.begin(1);
   assert.deepEqual(

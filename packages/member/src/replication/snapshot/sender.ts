@@ -11,7 +11,7 @@ import type { RaftInbox } from '../raft-driver.ts';
 /** An exported snapshot, which several streams can share. */
 interface Source {
   readonly export: SnapshotExport;
-  users: number;
+  references: number;
 }
 
 interface Stream {
@@ -22,7 +22,7 @@ interface Stream {
   /** The next chunk that the receiver expects. `null` until it responds to the latest offer. */
   acknowledged: number | null;
   /** The last reported position. Unlike `acknowledged`, it survives a repeated offer. */
-  reached: number;
+  lastPosition: number;
   reportedAtMs: Millis;
   /** The chunk that is read next. */
   next: number;
@@ -49,7 +49,7 @@ export class SnapshotSender {
   readonly #links: PeerLinks;
   readonly #streams = new Map<SnapshotToken, Stream>();
   /** Backoff per member. Exports are expensive, so it applies after successful transfers too. */
-  readonly #retries = new Map<MemberId, { readonly atMs: Millis; readonly delayMs: Millis }>();
+  readonly #backoffs = new Map<MemberId, { readonly atMs: Millis; readonly delayMs: Millis }>();
   #sources: Source[] = [];
 
   constructor(context: MemberContext, driver: RaftInbox, links: PeerLinks) {
@@ -78,7 +78,7 @@ export class SnapshotSender {
       term,
       source: null,
       acknowledged: null,
-      reached: 0,
+      lastPosition: 0,
       reportedAtMs: now,
       next: 0,
       chunks: null,
@@ -91,9 +91,9 @@ export class SnapshotSender {
       cancelTimeout: null,
     };
     this.#streams.set(token, stream);
-    const waitMs = (this.#retries.get(member)?.atMs ?? now) - now;
+    const waitMs = (this.#backoffs.get(member)?.atMs ?? now) - now;
     // Reset the backoff if the member has not needed a snapshot for a long time.
-    if (waitMs < -bounds.snapshotMaxRetryMs) this.#retries.delete(member);
+    if (waitMs < -bounds.snapshotMaxRetryMs) this.#backoffs.delete(member);
     if (waitMs <= 0) return this.#exportAndOffer(stream, atLeast);
     stream.pacer = this.#context.timers.after(waitMs, () => this.#endBackoff(stream));
     stream.deferredIndex = atLeast;
@@ -111,7 +111,7 @@ export class SnapshotSender {
 
   /** Resets the backoff, because a member that reconnects may have been repaired. */
   peerConnected(member: MemberId): void {
-    this.#retries.delete(member);
+    this.#backoffs.delete(member);
     for (const stream of this.#streams.values()) if (stream.member === member) this.#endBackoff(stream);
   }
 
@@ -129,37 +129,37 @@ export class SnapshotSender {
       if (failure !== null) return this.#fail(stream, failure);
       if (done) return this.#finish(stream);
       this.#recordProgress(stream, next);
-      const isLost = stream.acknowledged === null || next < stream.acknowledged;
+      const mustRewind = stream.acknowledged === null || next < stream.acknowledged;
       stream.acknowledged = next;
       // Rewind after an offer, after the receiver restarted, or if it still lacks chunks when all were sent.
-      if (isLost || (next < stream.next && stream.allSent)) this.#readFrom(stream, next);
+      if (mustRewind || (next < stream.next && stream.allSent)) this.#readFrom(stream, next);
       return this.#advance(stream);
     }
   }
 
   #recordProgress(stream: Stream, next: number): void {
-    const isFurther = next > stream.reached;
+    const hasAdvanced = next > stream.lastPosition;
     // The position moves backward if the receiver started over.
-    stream.reached = next;
+    stream.lastPosition = next;
     const now = this.#context.clock.nowMs();
-    if (!isFurther || now - stream.reportedAtMs < bounds.snapshotReportMs) return;
+    if (!hasAdvanced || now - stream.reportedAtMs < bounds.snapshotReportMs) return;
     stream.reportedAtMs = now;
     this.#driver.push({ type: 'snapshotProgress', token: stream.token });
   }
 
   cancelAll(): void {
     for (const stream of this.#streams.values()) this.#drop(stream);
-    this.#retries.clear();
+    this.#backoffs.clear();
   }
 
   /** Reuses the export of another stream if it is recent enough. */
   async #acquireSource(atLeast: Index): Promise<Source> {
-    const known = this.#sources.find((source) => source.export.meta.position.index >= atLeast);
-    if (known !== undefined) {
-      known.users++;
-      return known;
+    const reusable = this.#sources.find((source) => source.export.meta.position.index >= atLeast);
+    if (reusable !== undefined) {
+      reusable.references++;
+      return reusable;
     }
-    const source = { export: await this.#context.store.snapshots.export(), users: 1 };
+    const source = { export: await this.#context.store.snapshots.export(), references: 1 };
     this.#sources.push(source);
     return source;
   }
@@ -241,7 +241,7 @@ export class SnapshotSender {
   #finish(stream: Stream): void {
     const index = stream.source?.export.meta.position.index as Index;
     this.#context.log.info({ member: stream.member, index }, 'sent a snapshot');
-    this.#delayNext(stream.member);
+    this.#increaseBackoff(stream.member);
     this.#drop(stream);
     this.#driver.push({ type: 'snapshotSent', token: stream.token, index });
   }
@@ -249,15 +249,15 @@ export class SnapshotSender {
   #fail(stream: Stream, reason: string): void {
     if (!this.#streams.has(stream.token)) return;
     this.#context.log.warn({ member: stream.member, reason }, 'could not send a snapshot');
-    this.#delayNext(stream.member);
+    this.#increaseBackoff(stream.member);
     this.#drop(stream);
     this.#driver.push({ type: 'snapshotFailed', token: stream.token });
   }
 
-  #delayNext(member: MemberId): void {
-    const before = this.#retries.get(member)?.delayMs ?? bounds.snapshotRetryMs / 2;
-    const delayMs = Math.min(2 * before, bounds.snapshotMaxRetryMs);
-    this.#retries.set(member, { atMs: this.#context.clock.nowMs() + delayMs, delayMs });
+  #increaseBackoff(member: MemberId): void {
+    const previousDelayMs = this.#backoffs.get(member)?.delayMs ?? bounds.snapshotRetryMs / 2;
+    const delayMs = Math.min(2 * previousDelayMs, bounds.snapshotMaxRetryMs);
+    this.#backoffs.set(member, { atMs: this.#context.clock.nowMs() + delayMs, delayMs });
   }
 
   #drop(stream: Stream): void {
@@ -272,16 +272,16 @@ export class SnapshotSender {
   #release(stream: Stream): void {
     const { source } = stream;
     stream.source = null;
-    if (source === null || --source.users > 0) return;
+    if (source === null || --source.references > 0) return;
     this.#sources = this.#sources.filter((other) => other !== source);
     // If this fails, closing the database releases the export.
     source.export.release().catch(() => undefined);
   }
 }
 
-async function deliveryOf({ member, reached, source }: Stream): Promise<SnapshotDelivery> {
+async function deliveryOf({ member, lastPosition, source }: Stream): Promise<SnapshotDelivery> {
   // This fails if the export is released in the meantime.
-  const extent = (await source?.export.extent(reached).catch(() => null)) ?? null;
+  const extent = (await source?.export.extent(lastPosition).catch(() => null)) ?? null;
   const share = extent?.share ?? null;
   return { member, bytes: extent?.bytes ?? 0, percent: share === null ? null : Math.floor(100 * share) };
 }

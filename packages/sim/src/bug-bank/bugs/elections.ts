@@ -9,8 +9,8 @@ export const electionBugs: readonly Bug[] = [
     edits: [
       {
         file: 'core/src/election.ts',
-        find: 'const free = raft.vote === null ? mayVote : raft.vote === message.from;',
-        replace: "const free = raft.role !== 'leader' && raft.leader === null;",
+        find: 'const isVoteAvailable = raft.vote === null ? mayVote : raft.vote === message.from;',
+        replace: "const isVoteAvailable = raft.role !== 'leader' && raft.leader === null;",
       },
     ],
   },

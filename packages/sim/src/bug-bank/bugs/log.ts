@@ -10,8 +10,8 @@ export const logBugs: readonly Bug[] = [
     edits: [
       {
         file: 'core/src/replication.ts',
-        find: 'if (reached > log.committed && log.termAt(reached) === raft.term)',
-        replace: 'if (reached > log.committed)',
+        find: 'if (quorumIndex > log.committed && log.termAt(quorumIndex) === raft.term)',
+        replace: 'if (quorumIndex > log.committed)',
       },
     ],
   },

@@ -34,8 +34,8 @@ export const snapshotBugs: readonly Bug[] = [
     edits: [
       {
         file: 'core/src/compaction.ts',
-        find: 'const target = neededByPeers(raft, tail, spareBytes);',
-        replace: 'const target = Math.max(log.applied, neededByPeers(raft, tail, spareBytes)) as Index;',
+        find: 'const target = limitCompactionForPeers(raft, tail, spareBytes);',
+        replace: 'const target = Math.max(log.applied, limitCompactionForPeers(raft, tail, spareBytes)) as Index;',
       },
     ],
   },
