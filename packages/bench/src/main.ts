@@ -62,8 +62,8 @@ function toOutcome<Report extends { readonly met: boolean | Readonly<Record<stri
 }
 
 const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Outcome>>> = {
-  spine: async ({ directory, seconds: given }) => {
-    const seconds = parseSeconds(given ?? '4');
+  spine: async ({ directory, seconds: flagValue }) => {
+    const seconds = parseSeconds(flagValue ?? '4');
     return toOutcome(await measureSpine({ directory, progress, seconds }), formatSpine);
   },
   compaction: async (values) => {
@@ -87,8 +87,8 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const seconds = parseSeconds(values.seconds ?? '10');
     return toOutcome(await measureContention({ directory, progress, seconds, clients }), formatContention);
   },
-  soak: async ({ directory, operations: given = '1000000' }) => {
-    const operations = parseInteger('operations', given, 1_000, 100_000_000);
+  soak: async ({ directory, operations: flagValue = '1000000' }) => {
+    const operations = parseInteger('operations', flagValue, 1_000, 100_000_000);
     return toOutcome(await measureSoak({ directory, progress, operations }), formatSoak);
   },
   watchers: async (values) => {
@@ -105,8 +105,8 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const rate = parseInteger('rate', values.rate, 1, 100_000);
     return toOutcome(await measureRolling({ directory, progress, rate }), formatRolling);
   },
-  transfer: async ({ directory, rounds: given }) => {
-    const rounds = parseInteger('rounds', given, 1, 1_000);
+  transfer: async ({ directory, rounds: flagValue }) => {
+    const rounds = parseInteger('rounds', flagValue, 1, 1_000);
     return toOutcome(await measureTransfers({ directory, progress, rounds }), formatTransfers);
   },
   snapshot: async (values) => {
@@ -115,8 +115,8 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const keys = parseInteger('keys', values.keys, 1_000, 10_000_000);
     return toOutcome(await measureSnapshot({ directory, progress, seconds, keys }), formatSnapshot);
   },
-  'catch-up': async ({ directory, operations: given = '500000' }) => {
-    const writes = parseInteger('operations', given, 70_000, 100_000_000);
+  'catch-up': async ({ directory, operations: flagValue = '500000' }) => {
+    const writes = parseInteger('operations', flagValue, 70_000, 100_000_000);
     return toOutcome(await measureCatchUp({ directory, progress, writes }), formatCatchUp);
   },
   listing: async (values) => {
@@ -124,8 +124,8 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const keys = parseInteger('keys', values.keys, 1_000, 10_000_000);
     return toOutcome(await measureListing({ directory, progress, keys }), formatListing);
   },
-  scaling: async ({ directory, seconds: given }) => {
-    const seconds = parseSeconds(given ?? '3');
+  scaling: async ({ directory, seconds: flagValue }) => {
+    const seconds = parseSeconds(flagValue ?? '3');
     return toOutcome(await measureScaling({ directory, progress, seconds }), formatScaling);
   },
   restart: async (values) => {
@@ -133,23 +133,23 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const keys = parseInteger('keys', values.keys, 1_000, 10_000_000);
     return toOutcome(await measureRestart({ directory, progress, keys }), formatRestart);
   },
-  revisions: async ({ directory, seconds: given }) => {
-    const seconds = parseSeconds(given ?? '4');
+  revisions: async ({ directory, seconds: flagValue }) => {
+    const seconds = parseSeconds(flagValue ?? '4');
     return toOutcome(await measureRevisions({ directory, progress, seconds }), formatRevisions);
   },
-  'fan-out': async ({ directory, seconds: given }) => {
-    const seconds = parseSeconds(given ?? '4');
+  'fan-out': async ({ directory, seconds: flagValue }) => {
+    const seconds = parseSeconds(flagValue ?? '4');
     return toOutcome(await measureFanOutScaling({ directory, progress, seconds }), formatFanOutScaling);
   },
-  hostile: async ({ directory, only, 'same-address': sameAddress, seconds: given }) => {
-    const seconds = parseSeconds(given ?? '5');
+  hostile: async ({ directory, only, 'same-address': sameAddress, seconds: flagValue }) => {
+    const seconds = parseSeconds(flagValue ?? '5');
     return toOutcome(await measureHostile({ directory, only, sameAddress, progress, seconds }), formatHostile);
   },
   etcd: async ({ directory, only, quick }) => {
-    const found = await compareWithEtcd({ directory, progress, quick, only });
+    const comparison = await compareWithEtcd({ directory, progress, quick, only });
     // Put the rows first in the JSON output.
-    const { rows, ...others } = found;
-    return { report: { rows, ...others }, text: formatComparison(found), isMet: rows.every(({ met }) => met) };
+    const { rows, ...others } = comparison;
+    return { report: { rows, ...others }, text: formatComparison(comparison), isMet: rows.every(({ met }) => met) };
   },
 };
 

@@ -145,8 +145,8 @@ export function isSettled(hosts: readonly Host[]): boolean {
 
 /** Returns a generous bound on the time all members need to catch up, at one entry per round trip plus a snapshot. */
 export function catchUpMs(hosts: readonly Host[], { disk, network, snapshots }: Settings): number {
-  const last = (host: Host): number => host.disk.base.index + host.disk.entries.length;
-  const backlog = Math.max(...hosts.map(last)) - Math.min(...currentMembers(hosts).map(last));
+  const lastIndex = (host: Host): number => host.disk.base.index + host.disk.entries.length;
+  const backlog = Math.max(...hosts.map(lastIndex)) - Math.min(...currentMembers(hosts).map(lastIndex));
   const roundMs = 2 * (network.minDelayMs + network.meanDelayMs) + disk.minWriteMs + disk.meanWriteMs;
   // Only one transfer in 22,000 takes ten times the mean. Also allow for two unreported transfers in a row.
   const snapshotMs = 10 * snapshots.meanSendMs + (snapshots.unreportedRate > 0 ? 2 * snapshotDeadlineMs : 0);

@@ -129,7 +129,7 @@ export class Host extends Driver {
     this.#scheduleBatch();
   }
 
-  /** Returns a function that enqueues inputs until the next crash, for reporting on work that this process started. */
+  /** Returns a callback that reports the result of background work as an input. It is a no-op after a crash. */
   createReporter(): (input: Input) => void {
     const incarnation = this.#incarnation;
     return (input) => {

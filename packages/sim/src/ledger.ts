@@ -26,7 +26,7 @@ export class Ledger implements Observer {
   onStart(host: Host): void {
     const { base, entries } = host.disk;
     const chain = this.#committedChain(base.index);
-    for (const entry of entries) chain.push(link(chain.at(-1) ?? 0, entry));
+    for (const entry of entries) chain.push(extendChain(chain.at(-1) ?? 0, entry));
     this.memory.set(host.id, [...chain]);
     this.disk.set(host.id, chain);
     this.#diskEntries.set(host.id, { base: base.index, entries: [...entries] });
@@ -39,7 +39,7 @@ export class Ledger implements Observer {
     const chain = this.memoryOf(host.id);
     if (first === undefined) return;
     chain.length = first.index;
-    for (const entry of persist.entries) chain.push(link(chain.at(-1) ?? 0, entry));
+    for (const entry of persist.entries) chain.push(extendChain(chain.at(-1) ?? 0, entry));
   }
 
   /** Returns the chain for a compacted prefix, which can contain only committed entries. */
@@ -49,19 +49,23 @@ export class Ledger implements Observer {
 
   onDurable(host: Host): void {
     let chain = this.diskOf(host.id);
-    const known = this.#diskEntries.get(host.id) ?? { base: 0, entries: [] };
+    const previous = this.#diskEntries.get(host.id) ?? { base: 0, entries: [] };
     const { base, entries } = host.disk;
     // Entries are immutable and shared, so object identity finds the unchanged prefix.
-    let same = Math.min(known.base + known.entries.length, base.index + entries.length);
-    while (same > base.index && known.entries[same - known.base - 1] !== entries[same - base.index - 1]) same--;
+    let matchIndex = Math.min(previous.base + previous.entries.length, base.index + entries.length);
+    while (
+      matchIndex > base.index &&
+      previous.entries[matchIndex - previous.base - 1] !== entries[matchIndex - base.index - 1]
+    )
+      matchIndex--;
     // A snapshot has replaced the log.
-    if (same <= base.index && chain[base.index] !== this.committed[base.index]?.chain) {
+    if (matchIndex <= base.index && chain[base.index] !== this.committed[base.index]?.chain) {
       chain = this.#committedChain(base.index);
       this.disk.set(host.id, chain);
     }
-    same = Math.max(same, base.index);
-    chain.length = same + 1;
-    for (const entry of entries.slice(same - base.index)) chain.push(link(chain.at(-1) ?? 0, entry));
+    matchIndex = Math.max(matchIndex, base.index);
+    chain.length = matchIndex + 1;
+    for (const entry of entries.slice(matchIndex - base.index)) chain.push(extendChain(chain.at(-1) ?? 0, entry));
     this.#diskEntries.set(host.id, { base: base.index, entries: [...entries] });
   }
 
@@ -75,8 +79,8 @@ export class Ledger implements Observer {
 }
 
 /** Extends the hash chain. The workload's values differ in their first four bytes, so the rest is skipped. */
-function link(before: number, entry: Entry): number {
-  let hash = before ^ 0x9e3779b9;
+function extendChain(previousHash: number, entry: Entry): number {
+  let hash = previousHash ^ 0x9e3779b9;
   for (const value of [entry.index, entry.term, entry.kind, entry.data.byteLength, ...entry.data.subarray(0, 4)]) {
     hash = Math.imul(hash ^ value, 0x01000193);
     hash ^= hash >>> 15;

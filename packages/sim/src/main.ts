@@ -8,7 +8,7 @@ import { simulateMembers } from './members/run.ts';
 import { memberSettingsFor, steadySettings } from './members/settings.ts';
 import { simulate } from './run.ts';
 import { settingsFor } from './swarm.ts';
-import { isWhole, type Level, type Outcome, type Share } from './worker.ts';
+import { isWhole, type Level, type Outcome, type SeedRange } from './worker.ts';
 
 const usage = `usage: npm run sim -- [options]
 
@@ -36,7 +36,7 @@ const workerFlags = [
   '--enable-source-maps',
 ];
 
-type RunOptions = Pick<Share, 'members' | 'faultPhaseMs' | 'level' | 'steady'>;
+type RunOptions = Pick<SeedRange, 'members' | 'faultPhaseMs' | 'level' | 'steady'>;
 
 await main();
 
@@ -109,17 +109,17 @@ async function replay(
 async function runAll(first: number, count: number, options: RunOptions): Promise<void> {
   const workers = Math.min(availableParallelism(), count);
   const bundle = await bundleWorker();
-  const began = performance.now();
+  const startMs = performance.now();
   const outcomes: Outcome[] = [];
   await Promise.all(
     Array.from({ length: workers }, async (_, i) => {
-      const share: Share = { first: first + i, last: first + count - 1, step: workers, ...options };
+      const share: SeedRange = { first: first + i, last: first + count - 1, step: workers, ...options };
       const worker = fork(bundle, [JSON.stringify(share)], { execArgv: workerFlags });
       worker.on('message', (outcome: Outcome) => outcomes.push(outcome));
       await new Promise<void>((resolve, reject) => worker.once('exit', () => resolve()).once('error', reject));
     }),
   );
-  summarize(outcomes, count, (performance.now() - began) / 1_000, options);
+  summarize(outcomes, count, (performance.now() - startMs) / 1_000, options);
 }
 
 function summarize(outcomes: readonly Outcome[], seeds: number, seconds: number, options: RunOptions): void {
@@ -129,8 +129,8 @@ function summarize(outcomes: readonly Outcome[], seeds: number, seconds: number,
     console.log(`    ${commandFor(seed, options)}`);
   }
   for (const whole of [false, true]) {
-    const ofLevel = outcomes.filter(({ seed }) => isWhole(seed, options.level) === whole);
-    if (ofLevel.length > 0) summarizeLevel(whole ? 'whole members' : 'core alone', ofLevel);
+    const levelOutcomes = outcomes.filter(({ seed }) => isWhole(seed, options.level) === whole);
+    if (levelOutcomes.length > 0) summarizeLevel(whole ? 'whole members' : 'core alone', levelOutcomes);
   }
   console.log(`${outcomes.length - failed.length} seeds passed, ${failed.length} failed, in ${seconds.toFixed(1)} s`);
   process.exitCode = failed.length > 0 || outcomes.length < seeds ? 1 : 0;
@@ -139,13 +139,13 @@ function summarize(outcomes: readonly Outcome[], seeds: number, seconds: number,
 /** Prints the counters summed over all runs, which shows whether each fault actually occurred. */
 function summarizeLevel(name: string, outcomes: readonly Outcome[]): void {
   const totals = new Map<string, number>();
-  const add = (what: string, value: unknown): void => {
-    if (typeof value === 'number') totals.set(what, (totals.get(what) ?? 0) + value);
+  const add = (label: string, value: unknown): void => {
+    if (typeof value === 'number') totals.set(label, (totals.get(label) ?? 0) + value);
     else if (typeof value === 'object' && value !== null)
-      for (const [part, count] of Object.entries(value)) add(`${what}: ${part}`, count);
+      for (const [part, count] of Object.entries(value)) add(`${label}: ${part}`, count);
   };
   for (const outcome of outcomes) if ('report' in outcome) add('', { [name]: outcome.report });
-  for (const [what, value] of totals) console.log(`${what.slice(2).padEnd(36)} ${Math.round(value)}`);
+  for (const [label, value] of totals) console.log(`${label.slice(2).padEnd(36)} ${Math.round(value)}`);
   const cpuSeconds = outcomes.reduce((sum, { cpuMs }) => sum + cpuMs, 0) / 1_000;
   const simulated = (totals.get(`: ${name}: simulatedMs`) ?? 0) / 1_000;
   console.log(`${name}: ${(simulated / cpuSeconds).toFixed(0)} simulated seconds per CPU second`);
@@ -153,6 +153,6 @@ function summarizeLevel(name: string, outcomes: readonly Outcome[]): void {
 
 function commandFor(seed: number, { members, level, faultPhaseMs, steady }: RunOptions): string {
   const size = members === null ? '' : ` --members ${members}`;
-  const what = steady ? '--steady' : isWhole(seed, level) ? '--whole' : '--core';
-  return `npm run sim -- ${what} --seed ${seed}${size} --seconds ${faultPhaseMs / 1_000} --trace`;
+  const levelFlag = steady ? '--steady' : isWhole(seed, level) ? '--whole' : '--core';
+  return `npm run sim -- ${levelFlag} --seed ${seed}${size} --seconds ${faultPhaseMs / 1_000} --trace`;
 }

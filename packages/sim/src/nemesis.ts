@@ -9,7 +9,7 @@ export type FaultCounts = Record<
 >;
 
 /** A process that faults can be injected into. */
-export interface Victim {
+export interface FaultTarget {
   readonly id: number;
   readonly isUp: boolean;
   /** Whether the process considers itself the leader. */
@@ -22,8 +22,8 @@ export interface Victim {
   becomeReliable(): void;
 }
 
-export interface Breakable {
-  readonly hosts: readonly Victim[];
+export interface TargetCluster {
+  readonly hosts: readonly FaultTarget[];
   readonly network: { cut(from: number, to: number): void; heal(): void; becomeReliable(): void };
 }
 
@@ -51,13 +51,13 @@ export class Nemesis implements Observer {
     oneWay: 0,
     bridge: 0,
   };
-  readonly #cluster: Breakable;
+  readonly #cluster: TargetCluster;
   readonly #scheduler: Scheduler;
   readonly #random: Random;
   readonly #settings: FaultSettings;
   #stopped = false;
 
-  constructor(cluster: Breakable, scheduler: Scheduler, random: Random, settings: FaultSettings) {
+  constructor(cluster: TargetCluster, scheduler: Scheduler, random: Random, settings: FaultSettings) {
     this.#cluster = cluster;
     this.#scheduler = scheduler;
     this.#random = random;
@@ -80,9 +80,9 @@ export class Nemesis implements Observer {
     }
   }
 
-  onSend(host: Victim, message: Message): void {
-    const share = (crashRates.get(message.type) ?? 0) * this.#settings.crashAfterSendRate;
-    if (this.#stopped || !this.#random.chance(share)) return;
+  onSend(host: FaultTarget, message: Message): void {
+    const probability = (crashRates.get(message.type) ?? 0) * this.#settings.crashAfterSendRate;
+    if (this.#stopped || !this.#random.chance(probability)) return;
     this.counts.crashAfterSend++;
     this.#scheduler.after(0, () => {
       if (!this.#stopped && host.isUp) this.#crash(host, maxQuickRestartMs);
@@ -109,7 +109,7 @@ export class Nemesis implements Observer {
     this.counts.crashAll++;
   }
 
-  #crash(host: Victim, maxDownMs: number = this.#settings.maxDownMs): void {
+  #crash(host: FaultTarget, maxDownMs: number = this.#settings.maxDownMs): void {
     host.crash();
     this.#scheduler.after(this.#random.between(0, maxDownMs), () => {
       if (this.#stopped || host.isUp) return;
@@ -134,7 +134,7 @@ export class Nemesis implements Observer {
   }
 
   /** Pauses the leader and soon isolates it, so that it resumes with old responses and no sign of its successor. */
-  #freeze(leader: Victim): void {
+  #freeze(leader: FaultTarget): void {
     leader.pause(this.#random.between(0, this.#settings.maxPauseMs));
     this.#scheduler.after(isolateAfterMs, () => {
       if (!this.#stopped) this.#isolate('isolate', leader);
@@ -145,7 +145,7 @@ export class Nemesis implements Observer {
    * Cuts one follower off so that it campaigns. Later freezes the leader and restarts the other followers, which must
    * still honor the leader's lease.
    */
-  #freezeAndRestart(leader: Victim): void {
+  #freezeAndRestart(leader: FaultTarget): void {
     const [challenger, ...others] = this.#random.shuffle(
       this.#cluster.hosts.filter((host) => host !== leader && host.isUp),
     );
@@ -159,7 +159,7 @@ export class Nemesis implements Observer {
     });
   }
 
-  #isolate(kind: 'isolate' | 'oneWay', target: Victim): void {
+  #isolate(kind: 'isolate' | 'oneWay', target: FaultTarget): void {
     this.#cut(kind, [target.id, ...this.#cluster.hosts.map((host) => host.id).filter((id) => id !== target.id)]);
   }
 

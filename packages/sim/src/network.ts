@@ -88,8 +88,8 @@ export class Network {
 
   becomeReliable(): void {
     this.heal();
-    const none = { lossRate: 0, bulkLossRate: 0, duplicateRate: 0, stragglerRate: 0, shortenRate: 0 };
-    this.#settings = { ...this.#settings, ...none };
+    const noFaults = { lossRate: 0, bulkLossRate: 0, duplicateRate: 0, stragglerRate: 0, shortenRate: 0 };
+    this.#settings = { ...this.#settings, ...noFaults };
   }
 }
 

@@ -60,10 +60,10 @@ export class Operator {
   #choose(configuration: Configuration): ConfigurationChange {
     const random = this.#random;
     const { learners, voters } = configuration;
-    const others = this.#hosts.map(({ id }) => id).filter((id) => !voters.includes(id) && !learners.includes(id));
-    const some = (from: readonly MemberId[], atMost: number): MemberId[] =>
+    const nonMembers = this.#hosts.map(({ id }) => id).filter((id) => !voters.includes(id) && !learners.includes(id));
+    const sample = (from: readonly MemberId[], atMost: number): MemberId[] =>
       random.shuffle(from).slice(0, random.integer(0, atMost + 1));
-    const spare = Math.max(0, maxVoters - voters.length);
+    const freeVoterSlots = Math.max(0, maxVoters - voters.length);
     const kind = random.pick([
       'add',
       'add',
@@ -78,28 +78,28 @@ export class Operator {
     ]);
     switch (kind) {
       case 'add':
-        return { addLearners: some(others, 2) };
+        return { addLearners: sample(nonMembers, 2) };
       case 'promote':
-        return { promote: some(learners, Math.min(2, spare)) };
+        return { promote: sample(learners, Math.min(2, freeVoterSlots)) };
       case 'remove':
-        return { remove: some([...learners, ...voters], 1) };
+        return { remove: sample([...learners, ...voters], 1) };
       case 'replace':
         return { promote: learners.slice(0, 1), remove: [random.pick(voters)] };
       case 'demote':
-        return { demote: some(voters, Math.min(2, voters.length - 1)) };
+        return { demote: sample(voters, Math.min(2, voters.length - 1)) };
       case 'lease':
         return { leaseReads: !configuration.leaseReads };
       case 'several': {
-        const [demoted, ...kept] = random.shuffle(voters);
+        const [demoted, ...otherVoters] = random.shuffle(voters);
         return {
-          addLearners: some(others, 1),
-          promote: some(learners, Math.min(2, spare)),
+          addLearners: sample(nonMembers, 1),
+          promote: sample(learners, Math.min(2, freeVoterSlots)),
           demote: demoted === undefined ? [] : [demoted],
-          remove: some(kept, 1),
+          remove: sample(otherVoters, 1),
         };
       }
       default:
-        return { promote: some(others, 2), remove: some(voters, voters.length) };
+        return { promote: sample(nonMembers, 2), remove: sample(voters, voters.length) };
     }
   }
 

@@ -100,7 +100,7 @@ function heal(cluster: Cluster, scheduler: Scheduler, settings: Settings): void 
   const deadline = scheduler.now + healingElections * electionMs + slowMs;
   let written = false;
   let served = false;
-  const settled = (): boolean => {
+  const hasRecovered = (): boolean => {
     const hosts = currentMembers(cluster.hosts);
     const leader = agreedLeader(hosts);
     if (leader === null) return false;
@@ -108,7 +108,7 @@ function heal(cluster: Cluster, scheduler: Scheduler, settings: Settings): void 
     if (written && !served) hosts[0]?.read((result) => (served = typeof result === 'object'));
     return written && served && isSettled(hosts) && hosts.every((host) => host.appliedIndex === highestApplied(hosts));
   };
-  while (!settled()) {
+  while (!hasRecovered()) {
     assertInvariant(
       scheduler.now < deadline,
       'liveness',
@@ -139,7 +139,7 @@ interface Actors {
 
 function report(cluster: Cluster, scheduler: Scheduler, trace: Trace, { load, nemesis, operator }: Actors): RunReport {
   const { hosts, network } = cluster;
-  const sum = (of: (host: Host) => number): number => hosts.reduce((total, host) => total + of(host), 0);
+  const sum = (select: (host: Host) => number): number => hosts.reduce((total, host) => total + select(host), 0);
   return {
     hash: trace.hash,
     simulatedMs: scheduler.now,

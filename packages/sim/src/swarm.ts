@@ -110,9 +110,9 @@ export function settingsFor(seed: number, members: number | null, faultPhaseMs: 
     random.chance(probability) ? random.between(low, high) : Number.POSITIVE_INFINITY;
   const rarely = (probability: number, high: number): number =>
     random.chance(probability) ? random.between(0, high) : 0;
-  const calm = random.chance(0.05);
+  const isFaultFree = random.chance(0.05);
   // A fifth of the runs combine fast elections with a fault for nearly every leader, to reach Raft's figure 8.
-  const churn = !calm && random.chance(0.2);
+  const churn = !isFaultFree && random.chance(0.2);
   const heartbeatMs = churn ? 20 : random.pick([20, 50, 100]);
   const settings = {
     members: members ?? random.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 7]),
@@ -125,17 +125,17 @@ export function settingsFor(seed: number, members: number | null, faultPhaseMs: 
     network: {
       minDelayMs: random.between(0.05, 1),
       meanDelayMs: random.pick(churn ? [1, 5] : [0.2, 1, 5, 20]),
-      lossRate: calm ? 0 : rarely(0.6, churn ? 0.4 : 0.1),
+      lossRate: isFaultFree ? 0 : rarely(0.6, churn ? 0.4 : 0.1),
       bulkLossRate: churn ? random.pick([0, 0.5, 0.8]) : 0,
-      duplicateRate: calm ? 0 : rarely(0.5, 0.1),
-      stragglerRate: calm ? 0 : rarely(0.5, 0.2),
+      duplicateRate: isFaultFree ? 0 : rarely(0.5, 0.1),
+      stragglerRate: isFaultFree ? 0 : rarely(0.5, 0.2),
       maxStragglerMs: random.pick([30, 300, 3_000]),
-      shortenRate: calm ? 0 : rarely(0.4, 0.5),
+      shortenRate: isFaultFree ? 0 : rarely(0.4, 0.5),
     },
     disk: {
       minWriteMs: random.between(0.05, 1),
       meanWriteMs: random.pick(churn ? [0.3, 3] : [0.3, 1, 5, 15]),
-      meanStallEveryMs: calm ? Number.POSITIVE_INFINITY : sometimes(0.3, 2_000, 20_000),
+      meanStallEveryMs: isFaultFree ? Number.POSITIVE_INFINITY : sometimes(0.3, 2_000, 20_000),
       maxStallMs: random.pick([200, 2_000]),
       maxMergedJobs: random.pick([1, 3, 1_000]),
     },
@@ -143,17 +143,17 @@ export function settingsFor(seed: number, members: number | null, faultPhaseMs: 
       leaderFaults,
       leaderEveryMs: churn
         ? random.between(40, 300)
-        : calm
+        : isFaultFree
           ? Number.POSITIVE_INFINITY
           : random.pick([300, 1_000, 3_000, Number.POSITIVE_INFINITY]),
-      crashEveryMs: calm ? Number.POSITIVE_INFINITY : sometimes(0.7, 300, 8_000),
-      crashAllEveryMs: calm ? Number.POSITIVE_INFINITY : sometimes(0.3, 3_000, 20_000),
+      crashEveryMs: isFaultFree ? Number.POSITIVE_INFINITY : sometimes(0.7, 300, 8_000),
+      crashAllEveryMs: isFaultFree ? Number.POSITIVE_INFINITY : sometimes(0.3, 3_000, 20_000),
       maxDownMs: random.pick(churn ? [10, 100, 300] : [10, 500, 4_000]),
-      crashAfterSendRate: calm ? 0 : random.pick([0, 0, 1]),
+      crashAfterSendRate: isFaultFree ? 0 : random.pick([0, 0, 1]),
       muteRestartRate: random.pick([0, 0, 0.5]),
-      pauseEveryMs: calm ? Number.POSITIVE_INFINITY : sometimes(0.4, 1_000, 10_000),
+      pauseEveryMs: isFaultFree ? Number.POSITIVE_INFINITY : sometimes(0.4, 1_000, 10_000),
       maxPauseMs: random.pick(churn ? [100, 300] : [100, 1_500, 6_000]),
-      partitionEveryMs: calm ? Number.POSITIVE_INFINITY : sometimes(0.7, 500, 8_000),
+      partitionEveryMs: isFaultFree ? Number.POSITIVE_INFINITY : sometimes(0.7, 500, 8_000),
       maxPartitionMs: random.pick(churn ? [100, 300] : [200, 2_000, 8_000]),
       clockDrift: random.pick([0, 0.001, 0.05]),
     },
@@ -167,12 +167,12 @@ export function settingsFor(seed: number, members: number | null, faultPhaseMs: 
     faultPhaseMs,
   };
   const isChanging = random.chance(0.6);
-  const hasSnapshotFaults = !calm && random.chance(0.5);
+  const hasSnapshotFaults = !isFaultFree && random.chance(0.5);
   const leaseReads = random.chance(0.5);
-  const stale = leaseReads && random.chance(0.6) ? withStaleLeaders(settings, random) : settings;
+  const base = leaseReads && random.chance(0.6) ? withStaleLeaders(settings, random) : settings;
   return {
-    ...stale,
-    network: { ...stale.network, linkClosedRate: random.pick([0, 0.5, 1]) },
+    ...base,
+    network: { ...base.network, linkClosedRate: random.pick([0, 0.5, 1]) },
     membership: {
       spares: isChanging ? random.integer(0, 4) : 0,
       changeEveryMs: isChanging ? random.pick([100, 500, 2_000]) : Number.POSITIVE_INFINITY,
@@ -197,7 +197,7 @@ type BaseSettings = Omit<Settings, 'membership' | 'snapshots' | 'network'> & {
 };
 
 /**
- * Tunes a run to expose leases that last slightly too long, which takes a read at a leader that was just replaced.
+ * Tunes a run to expose leases that last slightly too long. That requires a read at a leader that was just replaced.
  * Leaders freeze for about one election, clocks drift, and many clients read from any self-declared leader.
  */
 function withStaleLeaders<Base extends BaseSettings>(settings: Base, random: Random): Base {

@@ -7,7 +7,7 @@ import { settingsFor } from './swarm.ts';
 export type Level = 'core' | 'whole' | 'both';
 
 /** Every `step`-th seed from `first` to `last`. */
-export interface Share {
+export interface SeedRange {
   readonly first: number;
   readonly last: number;
   readonly step: number;
@@ -31,17 +31,17 @@ export function isWhole(seed: number, level: Level): boolean {
   return level === 'both' ? seed % wholeEvery === 0 : level === 'whole';
 }
 
-if (process.send !== undefined && process.argv[2] !== undefined) await work(JSON.parse(process.argv[2]) as Share);
+if (process.send !== undefined && process.argv[2] !== undefined) await work(JSON.parse(process.argv[2]) as SeedRange);
 
-async function work(share: Share): Promise<void> {
+async function work(range: SeedRange): Promise<void> {
   // Runs create many expected errors, and stack traces are expensive. Replay a seed to get them.
   Error.stackTraceLimit = 0;
-  for (let seed = share.first; seed <= share.last; seed += share.step) process.send?.(await attempt(seed, share));
+  for (let seed = range.first; seed <= range.last; seed += range.step) process.send?.(await attempt(seed, range));
 }
 
-async function attempt(seed: number, share: Share): Promise<Outcome> {
+async function attempt(seed: number, range: SeedRange): Promise<Outcome> {
   const before = process.cpuUsage();
-  const result = await run(seed, share).then(
+  const result = await run(seed, range).then(
     (report) => ({ report }),
     (error: unknown) => ({ error: error instanceof Error ? `${error.name}: ${error.message}` : String(error) }),
   );
@@ -51,7 +51,7 @@ async function attempt(seed: number, share: Share): Promise<Outcome> {
 
 async function run(
   seed: number,
-  { members, level, faultPhaseMs, steady }: Share,
+  { members, level, faultPhaseMs, steady }: SeedRange,
 ): Promise<RunReport | MemberRunReport> {
   if (steady) return simulateMembers(seed, steadySettings(faultPhaseMs));
   if (isWhole(seed, level)) return simulateMembers(seed, memberSettingsFor(seed, members, faultPhaseMs));

@@ -31,29 +31,29 @@ const steps = {
   },
 };
 
-const wanted = process.argv.slice(2);
-const unknown = wanted.filter((step) => !Object.hasOwn(steps, step));
+const requested = process.argv.slice(2);
+const unknown = requested.filter((step) => !Object.hasOwn(steps, step));
 if (unknown.length > 0) {
   console.error(`prepare: unknown step ${unknown.join(', ')}, expected ${Object.keys(steps).join(' or ')}`);
   process.exit(2);
 }
 
 install();
-for (const step of wanted) steps[step]();
+for (const step of requested) steps[step]();
 
 /** Installs dependencies if the lockfile or a package manifest has changed since the last install. */
 function install() {
   const stamp = join(root, 'node_modules/.conclave-installed');
-  const want = createHash('sha256')
+  const hash = createHash('sha256')
     .update(
       manifests()
         .map((file) => readFileSync(file))
         .join('\0'),
     )
     .digest('hex');
-  if (existsSync(stamp) && readFileSync(stamp, 'utf8') === want) return;
+  if (existsSync(stamp) && readFileSync(stamp, 'utf8') === hash) return;
   pnpm('install', '--frozen-lockfile', '--reporter=append-only');
-  writeFileSync(stamp, want);
+  writeFileSync(stamp, hash);
 }
 
 function manifests() {

@@ -23,10 +23,10 @@ const requireAll = process.env.CONCLAVE_REQUIRE === 'all';
 /** Time limit for one test process, so that a hanging test fails the run. */
 const defaultFileSeconds = 5 * 60;
 const concurrency = 2;
-/** If more files fail, the build is broken and none is repeated. Equals two full shared processes. */
-const maxRepeatedFiles = 24;
-/** No file is repeated after this time. A repeated file that hangs can exceed it by the time limit of one file. */
-const maxRepeatMs = 10 * 60_000;
+/** If more files fail, the build is considered broken and nothing is retried. Equals two full shared processes. */
+const maxRetriedFiles = 24;
+/** Time budget for retries. A retry that has already started runs until its own timeout. */
+const maxRetryMs = 10 * 60_000;
 const slowFilesShown = 10;
 
 const { positionals, values } = parseArgs({
@@ -35,8 +35,8 @@ const { positionals, values } = parseArgs({
 });
 const timeoutMs = Number(values['file-seconds'] ?? defaultFileSeconds) * 1_000;
 const parts = positionals.filter((argument) => !isAbsolute(argument));
-const named = positionals.filter((argument) => isAbsolute(argument));
-const found = readdirSync(join(root, 'packages'))
+const explicitFiles = positionals.filter((argument) => isAbsolute(argument));
+const matchedFiles = readdirSync(join(root, 'packages'))
   .flatMap((name) => findTestFiles(join(root, 'packages', name, 'src')))
   .filter((file) => isSelected(relative(root, file)));
 
@@ -46,35 +46,38 @@ const directory = mkdtempSync(join(tmpdir(), 'conclave-tests-'));
 guardDirectory(directory);
 
 const started = performance.now();
-const runs = [...inSharedProcesses(found, root, directory), ...named.map(alone)];
+const runs = [...inSharedProcesses(matchedFiles, root, directory), ...explicitFiles.map(createSoloRun)];
 const firstOutcomes = await runTestProcesses(runs, { family, timeoutMs, concurrency });
-report(await repeatFailed(firstOutcomes));
+report(await retryFailed(firstOutcomes));
 
 function isSelected(path) {
   return positionals.length === 0 ? isSlow(path) === values.slow : parts.some((part) => path.includes(part));
 }
 
-function alone(file) {
+function createSoloRun(file) {
   return { file, testFiles: [file] };
 }
 
 /**
- * Repeats each failed file once, alone. The new outcomes replace the first ones, so no test is counted twice.
+ * Retries each failed file once, alone. The new outcomes replace the first ones, so no test is counted twice.
  *
  * @param {Outcome[]} outcomes
  * @returns {Promise<{ outcomes: Outcome[], flaky: Outcome[] }>} `flaky` has the failures that did not occur again.
  */
-async function repeatFailed(outcomes) {
+async function retryFailed(outcomes) {
   const failures = outcomes.filter(isFailure);
   const failed = [...new Set(failures.flatMap(({ files }) => files))];
-  const repeated = await repeatEach(failed);
-  const isRepeated = ({ files }) => files.every((file) => repeated.has(file));
-  const latest = [...outcomes.filter((outcome) => !isRepeated(outcome)), ...[...repeated.values()].flat()];
+  const retried = await retryEach(failed);
+  const wasRetried = ({ files }) => files.every((file) => retried.has(file));
+  const latest = [...outcomes.filter((outcome) => !wasRetried(outcome)), ...[...retried.values()].flat()];
   const flaky = [];
-  for (const failure of failures.filter(isRepeated)) {
-    const again = failure.files.flatMap((file) => repeated.get(file));
-    if (again.some(isFailure)) continue;
-    if (failure.test === null || again.some(({ result, test }) => result === 'passed' && test === failure.test)) {
+  for (const failure of failures.filter(wasRetried)) {
+    const retryOutcomes = failure.files.flatMap((file) => retried.get(file));
+    if (retryOutcomes.some(isFailure)) continue;
+    if (
+      failure.test === null ||
+      retryOutcomes.some(({ result, test }) => result === 'passed' && test === failure.test)
+    ) {
       flaky.push(failure);
     } else {
       printFailure(failure, 'failed, and was skipped or missing when its file was repeated');
@@ -84,24 +87,26 @@ async function repeatFailed(outcomes) {
   return { outcomes: latest, flaky };
 }
 
-/** Returns the new outcomes of each file, without those that the limits left out. */
-async function repeatEach(files) {
-  const repeated = new Map();
-  if (files.length > maxRepeatedFiles) {
-    console.log(`${files.length} files failed. None is repeated, because that is more than ${maxRepeatedFiles}.`);
-    return repeated;
+/** Returns the new outcomes by file. Omits files that were not retried because a limit was reached. */
+async function retryEach(files) {
+  const retried = new Map();
+  if (files.length > maxRetriedFiles) {
+    console.log(`${files.length} files failed. None is repeated, because that is more than ${maxRetriedFiles}.`);
+    return retried;
   }
-  const deadline = performance.now() + maxRepeatMs;
+  const deadline = performance.now() + maxRetryMs;
   for (const file of files) {
     if (performance.now() > deadline) {
-      const left = files.length - repeated.size;
-      console.log(`${left} failed files are not repeated, because the others took ${maxRepeatMs / 60_000} minutes.`);
+      const remaining = files.length - retried.size;
+      console.log(
+        `${remaining} failed files are not repeated, because the others took ${maxRetryMs / 60_000} minutes.`,
+      );
       break;
     }
     console.log(`Repeating ${relative(root, file)} alone.`);
-    repeated.set(file, await runTestProcesses([alone(file)], { family, timeoutMs, concurrency: 1 }));
+    retried.set(file, await runTestProcesses([createSoloRun(file)], { family, timeoutMs, concurrency: 1 }));
   }
-  return repeated;
+  return retried;
 }
 
 function isFailure({ result }) {
@@ -114,7 +119,9 @@ function report({ flaky, outcomes }) {
   for (const { files, reason, result, test } of outcomes)
     if (result === 'skipped') console.log(`SKIP ${relative(root, files[0])}: ${test}: ${reason}`);
   if (runs.length > slowFilesShown) printSlowest(outcomes);
-  console.log(`${found.length + named.length} files in ${((performance.now() - started) / 1000).toFixed(1)} s`);
+  console.log(
+    `${matchedFiles.length + explicitFiles.length} files in ${((performance.now() - started) / 1000).toFixed(1)} s`,
+  );
   for (const { files, test } of flaky) {
     const others = files.length > 1 ? ` (or ${files.length - 1} others in its process)` : '';
     console.log(`FLAKY: ${relative(root, files[0])}${others}, ${test ?? 'test process'}`);

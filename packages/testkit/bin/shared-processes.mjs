@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 
 /** Packages whose tests start no processes and do not change signals, the environment or the working directory. */
 const sharingPackages = ['bench', 'client', 'core', 'load', 'member', 'protocol', 'state-machine', 'storage'];
-/** Limits how many files one of them can disturb, and keeps both cores busy until the end. */
+/** Limits the effect of a misbehaving file on others, and keeps both cores busy until the end. */
 const maxFilesTogether = 12;
 
 /**
@@ -26,20 +26,20 @@ const conformanceSuite = /^conformance\(/m;
  */
 export function inSharedProcesses(files, root, folder) {
   const packageOf = (file) => relative(join(root, 'packages'), file).split(/[/\\]/)[0];
-  const shares = (file) => {
+  const canShare = (file) => {
     if (!sharingPackages.includes(packageOf(file))) return false;
     const text = readFileSync(file, 'utf8');
     return ownTest.test(text) && !conformanceSuite.test(text);
   };
-  const runs = files.filter((file) => !shares(file)).map((file) => ({ file, testFiles: [file] }));
+  const runs = files.filter((file) => !canShare(file)).map((file) => ({ file, testFiles: [file] }));
   for (const name of sharingPackages) {
-    const own = files.filter((file) => packageOf(file) === name && shares(file));
-    const processes = Math.ceil(own.length / maxFilesTogether);
-    for (let nth = 0; nth < processes; nth++) {
+    const packageFiles = files.filter((file) => packageOf(file) === name && canShare(file));
+    const processes = Math.ceil(packageFiles.length / maxFilesTogether);
+    for (let shard = 0; shard < processes; shard++) {
       // Distribute round-robin, because slow files tend to be neighbors.
-      const testFiles = own.filter((_, at) => at % processes === nth);
-      const file = join(folder, `${name}-${nth + 1}.test.mjs`);
-      const imports = testFiles.map((one) => `await import(${JSON.stringify(pathToFileURL(one).href)});`);
+      const testFiles = packageFiles.filter((_, i) => i % processes === shard);
+      const file = join(folder, `${name}-${shard + 1}.test.mjs`);
+      const imports = testFiles.map((testFile) => `await import(${JSON.stringify(pathToFileURL(testFile).href)});`);
       writeFileSync(file, `${imports.join('\n')}\n`);
       runs.push({ file, testFiles });
     }

@@ -1,4 +1,4 @@
-// Runs test files in processes of their own, prints each failure as it happens, and returns the outcome of each test.
+// Runs test files in child processes, prints each failure as it happens, and returns the outcome of each test.
 import { dirname, join, relative } from 'node:path';
 import { run } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -34,8 +34,8 @@ const maxNamesPrinted = 5;
 process.execArgv.push('--import', new URL('end-of-file.mjs', import.meta.url).href);
 
 /**
- * Runs at most `concurrency` test processes at a time. They and their descendants belong to `family`. A process that a test
- * leaves running is killed and counts as a failure.
+ * Runs at most `concurrency` test processes at a time. They and their descendants belong to `family`. A process that a
+ * test leaves running is killed and counts as a failure.
  *
  * @param {readonly TestRun[]} runs
  * @param {{ family: string, concurrency: number, timeoutMs: number }} options
@@ -49,7 +49,7 @@ export async function runTestProcesses(runs, { family, concurrency, timeoutMs })
       outcomes.push(...(await runTestProcess(next, family, timeoutMs)));
   };
   await Promise.all(Array.from({ length: concurrency }, work));
-  return [...outcomes, ...(await endLeftovers(runs, family))];
+  return [...outcomes, ...(await killLeakedProcesses(runs, family))];
 }
 
 async function runTestProcess({ file, testFiles }, family, timeoutMs) {
@@ -68,24 +68,24 @@ async function runTestProcess({ file, testFiles }, family, timeoutMs) {
       // This event describes the process. Use `test:complete`, because `test:fail` is omitted if a test also failed.
       const error = type === 'test:complete' ? data.details.error : undefined;
       if (error === undefined || isExitOfFailedTest(error)) continue;
-      errors.push(exitOf(error));
+      errors.push(describeExit(error));
       if (error.failureType === 'testTimeoutFailure') killTestProcess(file, family);
     } else if (type === 'test:enqueue' && data.nesting === 0) unfinished.push(data);
     else if (type === 'test:pass' || type === 'test:fail') {
-      const at = unfinished.findIndex((test) => isSame(test, data));
-      if (at >= 0) unfinished.splice(at, 1);
+      const index = unfinished.findIndex((test) => isSame(test, data));
+      if (index >= 0) unfinished.splice(index, 1);
       const ms = data.nesting === 0 ? data.details.duration_ms : 0;
       outcomes.push({ files: filesOf(data), test: data.name, ms, ...resultOf(type, data) });
-      if (outcomes.at(-1).result === 'failed') printFailure(outcomes.at(-1), textOf(data.details.error));
+      if (outcomes.at(-1).result === 'failed') printFailure(outcomes.at(-1), formatError(data.details.error));
     }
   }
 
   const untested = testFiles.filter(
-    (one) => !outcomes.some(({ files, result }) => result !== null && files.includes(one)),
+    (testFile) => !outcomes.some(({ files, result }) => result !== null && files.includes(testFile)),
   );
-  if (unfinished.length > 0) errors.push(`no outcome of: ${namesOf(unfinished)}`);
-  if (errors.length === 0) return [...outcomes, ...untested.map((one) => fail([one], 'holds no test'))];
-  // Any file in the process can be the cause, but most likely one that had not ended.
+  if (unfinished.length > 0) errors.push(`no outcome of: ${formatNames(unfinished)}`);
+  if (errors.length === 0) return [...outcomes, ...untested.map((testFile) => fail([testFile], 'holds no test'))];
+  // Any file in the process can be the cause. List the unfinished ones first, as the most likely.
   const suspects = new Set([...unfinished.flatMap(filesOf), ...untested, ...testFiles]);
   return [...outcomes, fail([...suspects], errors.join('\n'))];
 }
@@ -94,7 +94,7 @@ function isSame(test, other) {
   return ['name', 'file', 'line', 'column'].every((key) => test[key] === other[key]);
 }
 
-function namesOf(tests) {
+function formatNames(tests) {
   const names = tests.slice(0, maxNamesPrinted).map(({ name }) => name);
   return `${names.join('; ')}${tests.length > names.length ? `; and ${tests.length - names.length} more` : ''}`;
 }
@@ -118,18 +118,18 @@ export function printFailure({ files, test }, detail) {
   console.log(`FAIL ${title}${test === null ? '' : `: ${test}`}\n${detail.replaceAll(/^/gm, '     ')}`);
 }
 
-/** With exit code 1 a test process reports that a test failed, which has an outcome of its own. */
+/** Returns whether the exit code only reflects a failed test, which is already reported separately. */
 function isExitOfFailedTest({ exitCode, failureType }) {
   return failureType === 'subtestsFailed' && exitCode === 1;
 }
 
-function exitOf(error) {
+function describeExit(error) {
   const { exitCode, signal } = error;
   if (signal) return `the test process was killed by ${signal}`;
-  return exitCode ? `the test process exited with code ${exitCode}` : textOf(error);
+  return exitCode ? `the test process exited with code ${exitCode}` : formatError(error);
 }
 
-function textOf(error) {
+function formatError(error) {
   return inspect(error?.cause ?? error, { depth: 6 });
 }
 
@@ -138,19 +138,22 @@ function killTestProcess(file, family) {
   for (const pid of findProcesses(family)) if (describeProcess(pid).split(' ').includes(file)) killIfRunning(pid);
 }
 
-/** Kills what tests left running, and returns a failure for each test process that did. */
-async function endLeftovers(runs, family) {
+/** Kills leaked processes and returns a failure for each test process that leaked one. */
+async function killLeakedProcesses(runs, family) {
   const deadline = performance.now() + lingerMs;
   while (findProcesses(family).length > 0 && performance.now() < deadline) await delay(20);
-  const left = findProcesses(family);
-  if (left.length === 0) return [];
-  const found = runs.map(({ file, testFiles }) => ({
+  const leaked = findProcesses(family);
+  if (leaked.length === 0) return [];
+  const leaksByRun = runs.map(({ file, testFiles }) => ({
     files: testFiles,
     pids: findProcesses(family, familyOfTestFile(file)),
   }));
-  const known = new Set(found.flatMap(({ pids }) => pids));
-  found.push({ files: runs.flatMap(({ testFiles }) => testFiles), pids: left.filter((pid) => !known.has(pid)) });
-  const outcomes = found
+  const attributed = new Set(leaksByRun.flatMap(({ pids }) => pids));
+  leaksByRun.push({
+    files: runs.flatMap(({ testFiles }) => testFiles),
+    pids: leaked.filter((pid) => !attributed.has(pid)),
+  });
+  const outcomes = leaksByRun
     .filter(({ pids }) => pids.length > 0)
     .map(({ files, pids }) =>
       fail(files, `left running by a test, and killed now:\n${pids.map(describeProcess).join('\n')}`),

@@ -10,13 +10,13 @@ import { SteadyPuts } from '../harness/steady-puts.ts';
 /** Minimum fraction of put throughput retained during the snapshot transfer. */
 const minRetainedThroughput = 0.5;
 /**
- * Seven 64 MiB write buffers: the four tables that trigger a LevelDB compaction, the entries retained for lagging
- * members, LevelDB's own log, and the table being written.
+ * Limit on a member's log size, in LevelDB write buffers of 64 MiB. Four tables accumulate before a compaction. The
+ * entries retained for lagging members, the write-ahead log and the table being written take one each.
  */
 const maxLogBytes = 7 * 67_108_864;
 const outstanding = 256;
 /** How long to keep measuring after the member has caught up. */
-const afterMs = 10_000;
+const measureAfterMs = 10_000;
 
 export interface CatchUpOptions {
   /** Number of writes that the stopped member misses. */
@@ -44,22 +44,22 @@ export async function measureCatchUp({ directory, progress, writes }: CatchUpOpt
   await cluster.start();
   await using client = await cluster.connect();
   const { leader } = await client.status();
-  const down = cluster.ids.find((id) => id !== leader) as number;
+  const laggingId = cluster.ids.find((id) => id !== leader) as number;
   using log = new LogSizeMonitor(cluster.ids.map((id) => cluster.directoryOf(id)));
-  await cluster.stop(down);
-  progress(`member ${down} stopped; ${writes} puts with ${outstanding} outstanding`);
+  await cluster.stop(laggingId);
+  progress(`member ${laggingId} stopped; ${writes} puts with ${outstanding} outstanding`);
   await using puts = new SteadyPuts(cluster.endpoints, outstanding);
-  const downRate = await puts.rateDuring(puts.acknowledged(writes));
+  const downRate = await puts.rateDuring(puts.waitForPuts(writes));
   progress(`${formatNumber(downRate)} puts/s; restarting the member`);
   const startMs = performance.now();
-  cluster.run(down);
-  const catchingUp = await puts.rateDuring(cluster.ready(down));
+  cluster.run(laggingId);
+  const catchingUp = await puts.rateDuring(cluster.ready(laggingId));
   const catchUpSeconds = (performance.now() - startMs) / 1_000;
   progress(`caught up in ${formatNumber(catchUpSeconds)} s at ${formatNumber(catchingUp)} puts/s`);
-  const after = await puts.rateDuring(sleep(afterMs));
+  const after = await puts.rateDuring(sleep(measureAfterMs));
   const { errors } = await puts.stop();
   // An installed snapshot creates a numbered state directory.
-  const usedSnapshot = readdirSync(cluster.directoryOf(down)).some((name) => /^state-\d+$/.test(name));
+  const usedSnapshot = readdirSync(cluster.directoryOf(laggingId)).some((name) => /^state-\d+$/.test(name));
   return {
     writes,
     fileSystem: runDirectory.fileSystem,
@@ -109,8 +109,8 @@ class LogSizeMonitor implements Disposable {
 }
 
 function directorySize(directory: string): number {
-  return readdirSync(directory).reduce((all, name) => {
+  return readdirSync(directory).reduce((total, name) => {
     // Compaction removes files at any time.
-    return all + (statSync(join(directory, name), { throwIfNoEntry: false })?.size ?? 0);
+    return total + (statSync(join(directory, name), { throwIfNoEntry: false })?.size ?? 0);
   }, 0);
 }

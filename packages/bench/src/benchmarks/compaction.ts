@@ -51,10 +51,10 @@ export interface CompactionReport {
 export async function measureCompaction(options: CompactionOptions): Promise<CompactionReport> {
   const { directory, keys, progress, seconds } = options;
   using runDirectory = new RunDirectory(directory);
-  const filled = join(runDirectory.path, 'filled');
+  const filledDirectory = join(runDirectory.path, 'filled');
   const rows: CompactionRow[] = [];
 
-  const storage = await createStorage(filled);
+  const storage = await createStorage(filledDirectory);
   let fillSeconds: number;
   let checkpointRecordsPerSecond: number;
   try {
@@ -66,7 +66,7 @@ export async function measureCompaction(options: CompactionOptions): Promise<Com
     const startMs = performance.now();
     await checkpoints.fill();
     fillSeconds = (performance.now() - startMs) / 1_000;
-    await waitForQuiet(join(filled, 'state'));
+    await waitForQuiet(join(filledDirectory, 'state'));
 
     progress('idle');
     for (const times of await batches.measureWhile(forSeconds(seconds))) rows.push({ background: 'nothing', ...times });
@@ -82,10 +82,10 @@ export async function measureCompaction(options: CompactionOptions): Promise<Com
     await storage.close();
   }
 
-  const stateBytes = directorySize(join(filled, 'state'));
+  const stateBytes = directorySize(join(filledDirectory, 'state'));
   progress('during a full compaction');
   const compactionSeconds = await measureDuringCompaction(
-    join(filled, 'state'),
+    join(filledDirectory, 'state'),
     join(runDirectory.path, 'other'),
     rows,
   );
@@ -112,9 +112,13 @@ async function createStorage(directory: string): Promise<Storage> {
  * Storage does not expose its database, so this opens the filled state directly and writes to a second member's log.
  * Both still share the background thread, the disk and the event loop.
  */
-async function measureDuringCompaction(state: string, other: string, rows: CompactionRow[]): Promise<number> {
-  const storage = await createStorage(other);
-  const level = new ClassicLevel<Uint8Array, Uint8Array>(state, { keyEncoding: 'view', ...stateOptions });
+async function measureDuringCompaction(
+  stateDirectory: string,
+  logDirectory: string,
+  rows: CompactionRow[],
+): Promise<number> {
+  const storage = await createStorage(logDirectory);
+  const level = new ClassicLevel<Uint8Array, Uint8Array>(stateDirectory, { keyEncoding: 'view', ...stateOptions });
   try {
     await level.open();
     const batches = new LogBatches(storage.log);
@@ -138,19 +142,19 @@ const quietMs = 500;
 const maxSettleMs = 20_000;
 
 /** Waits until the set of files stops changing, which means that background compaction has finished. */
-async function waitForQuiet(state: string): Promise<void> {
+async function waitForQuiet(stateDirectory: string): Promise<void> {
   const untilMs = performance.now() + maxSettleMs;
-  for (let before = ''; performance.now() < untilMs; ) {
-    const now = readdirSync(state).toSorted().join();
-    if (now === before) return;
-    before = now;
+  for (let previousFiles = ''; performance.now() < untilMs; ) {
+    const files = readdirSync(stateDirectory).toSorted().join();
+    if (files === previousFiles) return;
+    previousFiles = files;
     await setTimeout(quietMs);
   }
 }
 
 function once(): () => boolean {
-  let left = 1;
-  return () => left-- > 0;
+  let remaining = 1;
+  return () => remaining-- > 0;
 }
 
 function forSeconds(seconds: number): () => boolean {

@@ -18,7 +18,7 @@ export interface ContendOptions {
   readonly progress: (text: string) => void;
 }
 
-interface Times {
+interface LatencySummary {
   readonly p50Ms: number;
   readonly p99Ms: number;
   readonly count: number;
@@ -28,9 +28,9 @@ export interface ContendReport {
   readonly clients: number;
   readonly fileSystem: string;
   /** Time from calling `release()` until the next holder's `lock()` resolves. */
-  readonly handover: Times;
+  readonly handover: LatencySummary;
   /** Latency of the put that each holder performs. */
-  readonly put: Times;
+  readonly put: LatencySummary;
   readonly ratio: number;
   readonly maxRatio: number;
   readonly granted: number;
@@ -100,13 +100,13 @@ class Contention {
   }
 }
 
-function summarize(ms: readonly number[]): Times {
+function summarize(ms: readonly number[]): LatencySummary {
   return { p50Ms: percentile(ms, 50), p99Ms: percentile(ms, 99), count: ms.length };
 }
 
 export function formatContention(report: ContendReport): string {
   const { clients, fileSystem, granted, handover, checked, put, ratio, violations } = report;
-  const row = (name: string, { count, p50Ms, p99Ms }: Times): readonly string[] => [
+  const row = (name: string, { count, p50Ms, p99Ms }: LatencySummary): readonly string[] => [
     name,
     String(count),
     formatNumber(p50Ms),
@@ -133,10 +133,10 @@ export interface Contender {
 
 /** Opens `count` clients with one session each. */
 async function openContenders(cluster: DevCluster, count: number): Promise<Contender[]> {
-  const next = cluster.clients();
+  const openClient = cluster.clients();
   const contenders: Contender[] = [];
   for (let i = 0; i < count; i++) {
-    const client = await next();
+    const client = await openClient();
     contenders.push({ client, session: await client.session({ ttlMs }) });
   }
   return contenders;
@@ -212,9 +212,10 @@ export class FifoChecker {
 
   /** Records a queue sample. Take it while holding the lock, so that no grant can intervene. */
   queue(waiting: readonly SessionId[]): void {
-    const known = this.#expected;
-    const at = known.findIndex((contender, index) => waiting[index] !== contender);
-    if (at !== -1) this.#violations.push(`${known.join(' ')} should be a prefix of the queue ${waiting.join(' ')}`);
+    const expected = this.#expected;
+    const mismatch = expected.findIndex((contender, index) => waiting[index] !== contender);
+    if (mismatch !== -1)
+      this.#violations.push(`${expected.join(' ')} should be a prefix of the queue ${waiting.join(' ')}`);
     this.#expected = [...waiting];
   }
 

@@ -40,8 +40,8 @@ export async function measureFanOutScaling({
       const path = join(runDirectory.path, `${watchers}-${undelivered}`);
       mkdirSync(path);
       await using cluster = await DevCluster.start(path);
-      const shape = { connections, watchers, undelivered, valueBytes: 256, seconds, warmupSeconds: seconds };
-      results.push({ watchers, undelivered, ...(await measureFanOut(cluster, shape)) });
+      const options = { connections, watchers, undelivered, valueBytes: 256, seconds, warmupSeconds: seconds };
+      results.push({ watchers, undelivered, ...(await measureFanOut(cluster, options)) });
     }
   }
   return { fileSystem: runDirectory.fileSystem, results, met: true };
@@ -59,7 +59,7 @@ export function formatFanOutScaling({ results, fileSystem }: FanOutScalingReport
 
 const key = 'fan-out';
 
-export interface FanOutShape {
+export interface FanOutOptions {
   readonly connections: number;
   /** Total across all connections. */
   readonly watchers: number;
@@ -71,14 +71,14 @@ export interface FanOutShape {
 }
 
 /** Measures event throughput, and the latency from `put()` to each watcher's `for await` loop. */
-export async function measureFanOut(cluster: DevCluster, shape: FanOutShape): Promise<RunResult> {
-  const next = cluster.clients();
-  const writer = await next();
-  const clients = await Promise.all(Array.from({ length: shape.connections }, async () => next()));
+export async function measureFanOut(cluster: DevCluster, options: FanOutOptions): Promise<RunResult> {
+  const openClient = cluster.clients();
+  const writer = await openClient();
+  const clients = await Promise.all(Array.from({ length: options.connections }, async () => openClient()));
   const { revision } = await writer.put(key, '');
-  const fanOut = new FanOut(writer, shape);
+  const fanOut = new FanOut(writer, options);
   const following = Promise.all(
-    Array.from({ length: shape.watchers }, async (_, i) =>
+    Array.from({ length: options.watchers }, async (_, i) =>
       fanOut.follow(clients[i % clients.length] as Client, revision + 1),
     ),
   ).then(() => {
@@ -96,13 +96,13 @@ export async function measureFanOut(cluster: DevCluster, shape: FanOutShape): Pr
 interface Change {
   readonly writtenMs: number;
   /** Number of watchers that have not received the change yet. */
-  left: number;
+  pendingWatchers: number;
   readonly reachedAll: () => void;
 }
 
 class FanOut {
   readonly #writer: Client;
-  readonly #shape: FanOutShape;
+  readonly #options: FanOutOptions;
   #count = 0;
   readonly #byNumber = new Map<number, Change>();
   /** Partly delivered changes, cached so that each value is parsed only once. */
@@ -111,9 +111,9 @@ class FanOut {
   #delays: RecordableHistogram | null = null;
   #stopping = false;
 
-  constructor(writer: Client, shape: FanOutShape) {
+  constructor(writer: Client, options: FanOutOptions) {
     this.#writer = writer;
-    this.#shape = shape;
+    this.#options = options;
   }
 
   async follow(client: Client, from: number): Promise<void> {
@@ -123,14 +123,14 @@ class FanOut {
   }
 
   #onBatch(batch: EventsBatch): void {
-    const change = this.#byRevision.get(batch.revision) ?? this.#read(batch);
+    const change = this.#byRevision.get(batch.revision) ?? this.#parseChange(batch);
     this.#delays?.record(Math.max(1, Math.round((performance.now() - change.writtenMs) * 1_000)));
-    if (--change.left > 0) return;
+    if (--change.pendingWatchers > 0) return;
     this.#byRevision.delete(batch.revision);
     change.reachedAll();
   }
 
-  #read({ events: [event], revision }: EventsBatch): Change {
+  #parseChange({ events: [event], revision }: EventsBatch): Change {
     const number = event?.type === 'put' ? Number.parseInt(event.entry.text(), 10) : Number.NaN;
     const change = this.#byNumber.get(number);
     if (change === undefined) throw new Error(`unexpected or duplicate event at revision ${revision}`);
@@ -140,10 +140,10 @@ class FanOut {
   }
 
   async measure(cluster: DevCluster): Promise<RunResult> {
-    const { seconds, undelivered, warmupSeconds } = this.#shape;
+    const { seconds, undelivered, warmupSeconds } = this.#options;
     // Delivering one change confirms that every watch is established.
-    await this.#change();
-    const writing = Promise.all(Array.from({ length: undelivered }, async () => this.#keepChanging()));
+    await this.#writeChange();
+    const writing = Promise.all(Array.from({ length: undelivered }, async () => this.#writeUntilStopped()));
     await sleep(warmupSeconds * 1_000);
     const delays = createHistogram();
     this.#delays = delays;
@@ -154,16 +154,16 @@ class FanOut {
     return { ...measured, p50Ms: delays.percentile(50) / 1_000, p99Ms: delays.percentile(99) / 1_000, errors: 0 };
   }
 
-  async #keepChanging(): Promise<void> {
-    while (!this.#stopping) await this.#change();
+  async #writeUntilStopped(): Promise<void> {
+    while (!this.#stopping) await this.#writeChange();
   }
 
   /** Writes one change and waits until every watcher has received it. */
-  async #change(): Promise<void> {
+  async #writeChange(): Promise<void> {
     const number = ++this.#count;
-    const { valueBytes, watchers } = this.#shape;
+    const { valueBytes, watchers } = this.#options;
     const reached = new Promise<void>((reachedAll) => {
-      this.#byNumber.set(number, { writtenMs: performance.now(), left: watchers, reachedAll });
+      this.#byNumber.set(number, { writtenMs: performance.now(), pendingWatchers: watchers, reachedAll });
     });
     await this.#writer.put(key, `${number} `.padEnd(valueBytes, 'x'));
     await reached;

@@ -10,7 +10,7 @@ import { formatNumber, formatTable, formatVerdict } from '../harness/format.ts';
 import { CannotRunError, RunDirectory } from '../harness/machine.ts';
 import { percentile } from '../harness/statistics.ts';
 
-/** The ordinary client's p99 during an attack, divided by its p99 before. */
+/** Limit on the ordinary client's p99 during an attack, relative to its p99 before the attack. */
 const maxRatio = 3;
 /** Members that have just started are slow, which would flatter the ratio. */
 const warmUpSeconds = 2;

@@ -13,7 +13,7 @@ const outstanding = 16;
 /** Duration of the baseline measurement. */
 const baselineMs = 5_000;
 const sampleIntervalMs = 100;
-/** Limit per process. Allows for a few hundred pages that V8 has not collected yet. */
+/** Limit on each process's memory growth. Allows for a few hundred result pages that V8 has not collected yet. */
 const maxGrownBytes = 128 * 2 ** 20;
 
 /** The output of the reader process. */

@@ -74,7 +74,7 @@ export async function measureRevisions({ directory, progress, seconds }: Revisio
 }
 
 async function measureSpeed({ endpoints, pids }: ServerCluster, work: WorkloadName, seconds: number): Promise<Speed> {
-  let used = trackUsage([]);
+  let readUsage = trackUsage([]);
   let memberMicros = Number.NaN;
   const { operations, opsPerSecond } = await runLoad({
     work,
@@ -84,8 +84,8 @@ async function measureSpeed({ endpoints, pids }: ServerCluster, work: WorkloadNa
     seconds,
     warmupSeconds: seconds,
     onMeasuredTime: (edge) => {
-      if (edge === 'begin') used = trackUsage(pids);
-      else memberMicros = sum(used().map(({ cpuMicros }) => cpuMicros));
+      if (edge === 'begin') readUsage = trackUsage(pids);
+      else memberMicros = sum(readUsage().map(({ cpuMicros }) => cpuMicros));
     },
   });
   return { perSecond: opsPerSecond, memberMicrosPerOp: memberMicros / operations };

@@ -62,13 +62,13 @@ export async function measureRolling({ directory, rate, progress }: RollingOptio
   await using cluster = await ServerCluster.plan('rolling', runDirectory.path);
   await cluster.start();
   const stopping = new AbortController();
-  const shape = { endpoints: cluster.endpoints, warmupSeconds, signal: stopping.signal };
+  const commonOptions = { endpoints: cluster.endpoints, warmupSeconds, signal: stopping.signal };
   const load = async (putOptions: Partial<LoadOptions>): Promise<[LoadReport, LoadReport, LoadReport]> => {
     const { seconds = maxSeconds } = putOptions;
     return Promise.all([
-      runLoad({ ...shape, ...putOptions, seconds, work: 'put', rate, outstanding, verify: true }),
-      runLoad({ ...shape, seconds, work: 'get', rate, outstanding }),
-      runLoad({ ...shape, seconds, work: 'lock', outstanding: lockers }),
+      runLoad({ ...commonOptions, ...putOptions, seconds, work: 'put', rate, outstanding, verify: true }),
+      runLoad({ ...commonOptions, seconds, work: 'get', rate, outstanding }),
+      runLoad({ ...commonOptions, seconds, work: 'lock', outstanding: lockers }),
     ]);
   };
   progress(`baseline: ${rate} puts/s, ${rate} gets/s and ${lockers} lock clients for ${baselineSeconds} s`);
@@ -120,15 +120,15 @@ async function restartMember(cluster: ServerCluster, operator: Client, id: numbe
   const { leader } = await operator.status();
   const startMs = performance.now();
   await cluster.stop(id);
-  const endedMs = performance.now();
+  const stoppedMs = performance.now();
   cluster.run(id);
   await cluster.ready(id);
   await waitForCatchUp(operator, id);
   return {
     id,
     wasLeader: leader === id,
-    shutdownMs: endedMs - startMs,
-    recoveryMs: performance.now() - endedMs,
+    shutdownMs: stoppedMs - startMs,
+    recoveryMs: performance.now() - stoppedMs,
     problems,
   };
 }

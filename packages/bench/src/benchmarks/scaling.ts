@@ -90,7 +90,7 @@ async function measure(
   valueBytes: number,
   seconds: number,
 ): Promise<{ readonly perSecond: number; readonly cost: PutCost }> {
-  const all: { readonly perSecond: number; readonly cost: PutCost }[] = [];
+  const samples: { readonly perSecond: number; readonly cost: PutCost }[] = [];
   const [leader = 0] = cluster.pids;
   const task = { work: 'put', outstanding, connections: defaultConnections(outstanding), valueBytes, keys } as const;
   for (let run = 0; run < runs; run++) {
@@ -98,19 +98,24 @@ async function measure(
     const result = await loadConclave(cluster, { ...task, seconds, warmupSeconds: seconds / 4 }, (edge) => {
       mainMicros = mainThreadMicros(leader) - (edge === 'begin' ? 0 : mainMicros);
     });
-    const [first = Number.NaN, ...others] = result.members.map(({ cpuMicros }) => cpuMicros / result.report.operations);
+    const [leaderMicros = Number.NaN, ...followerMicros] = result.members.map(
+      ({ cpuMicros }) => cpuMicros / result.report.operations,
+    );
     const cost = {
       members,
       valueBytes,
-      leader: first,
+      leader: leaderMicros,
       leaderMain: mainMicros / result.report.operations,
-      follower: others.length === 0 ? null : others.reduce((sum, value) => sum + value, 0) / others.length,
+      follower:
+        followerMicros.length === 0
+          ? null
+          : followerMicros.reduce((sum, value) => sum + value, 0) / followerMicros.length,
       client: result.clientMicrosPerOp,
     };
-    all.push({ perSecond: result.perSecond, cost });
+    samples.push({ perSecond: result.perSecond, cost });
   }
-  const middle = median(all.map(({ perSecond }) => perSecond));
-  return all.find(({ perSecond }) => perSecond === middle) ?? all[0]!;
+  const medianRate = median(samples.map(({ perSecond }) => perSecond));
+  return samples.find(({ perSecond }) => perSecond === medianRate) ?? samples[0]!;
 }
 
 /** Returns the CPU time of a process's main thread. */

@@ -1,6 +1,6 @@
 // The child process of a Fleet. Arguments: CONNECTIONS SESSIONS TTL_MS ENDPOINT…
 import { type Client, connect, type Lock, type Session } from '@conclave/client';
-import type { FleetRequest, FleetShape, FleetStatus } from './sessions.ts';
+import type { FleetOptions, FleetRequest, FleetStatus } from './sessions.ts';
 
 interface Holder {
   readonly client: Client;
@@ -20,16 +20,19 @@ class SessionPool {
 
   static async open(
     openClient: () => Promise<Client>,
-    { connections, sessions, ttlMs }: FleetShape,
+    { connections, sessions, ttlMs }: FleetOptions,
   ): Promise<SessionPool> {
     const clients: Client[] = [];
     await runConcurrently(connections, async () => {
       clients.push(await openClient());
     });
     const holders: Holder[] = [];
-    await runConcurrently(sessions, async (at) => {
-      const client = clients[at % clients.length] as Client;
-      const session = await client.session({ ttlMs, metadata: { host: `host-${at % clients.length}`, pid: `${at}` } });
+    await runConcurrently(sessions, async (index) => {
+      const client = clients[index % clients.length] as Client;
+      const session = await client.session({
+        ttlMs,
+        metadata: { host: `host-${index % clients.length}`, pid: `${index}` },
+      });
       holders.push({ client, session, lock: await client.lock(`fleet/${session.id}`, { session }) });
     });
     return new SessionPool(holders);
@@ -44,10 +47,10 @@ class SessionPool {
   }
 
   /** Counts the locks that the cluster no longer considers held. */
-  async notHeld(): Promise<number> {
+  async countNotHeld(): Promise<number> {
     let missing = 0;
-    await runConcurrently(this.#holders.length, async (at) => {
-      const { client, lock } = this.#holders[at] as Holder;
+    await runConcurrently(this.#holders.length, async (index) => {
+      const { client, lock } = this.#holders[index] as Holder;
       if (lock.signal.aborted) missing++;
       else if (!(await client.txn({ if: [lock.guard()], then: [] })).ok) missing++;
     });
@@ -55,10 +58,10 @@ class SessionPool {
   }
 }
 
-async function runConcurrently(count: number, work: (at: number) => Promise<void>): Promise<void> {
+async function runConcurrently(count: number, work: (index: number) => Promise<void>): Promise<void> {
   let next = 0;
   const worker = async (): Promise<void> => {
-    for (let at = next++; at < count; at = next++) await work(at);
+    for (let index = next++; index < count; index = next++) await work(index);
   };
   await Promise.all(Array.from({ length: Math.min(concurrency, count) }, worker));
 }
@@ -79,7 +82,7 @@ process.on('message', (request: FleetRequest) => {
   const collectStatus = async (): Promise<FleetStatus> => ({
     lost: fleet.lost,
     minRemainingMs: fleet.minRemainingMs,
-    notHeld: request === 'verify' ? await fleet.notHeld() : 0,
+    notHeld: request === 'verify' ? await fleet.countNotHeld() : 0,
   });
   collectStatus().then(
     (status) => process.send?.(status),

@@ -21,14 +21,14 @@ const settleTtls = 1;
 const watchedTtls = 2;
 const sampleIntervalMs = 250;
 
-export interface SessionsOptions extends FleetShape {
+export interface SessionsOptions extends FleetOptions {
   /** Length of the measurement window. */
   readonly seconds: number;
   readonly directory: string;
   readonly progress: (text: string) => void;
 }
 
-export interface SessionsReport extends FleetShape {
+export interface SessionsReport extends FleetOptions {
   readonly seconds: number;
   readonly fileSystem: string;
   readonly openSeconds: number;
@@ -48,18 +48,18 @@ export interface SessionsReport extends FleetShape {
 
 /** Measures the CPU cost of idle sessions and checks that they survive a leader crash. */
 export async function measureSessions(options: SessionsOptions): Promise<SessionsReport> {
-  const { directory, progress, seconds, ...shape } = options;
+  const { directory, progress, seconds, ...fleetOptions } = options;
   using runDirectory = new RunDirectory(directory);
   await using cluster = await DevCluster.start(runDirectory.path);
   await warmUp(cluster);
   progress(`measuring idle members for ${seconds} s`);
   const idlePercent = sum(await measureCpu(seconds, cluster.pids));
-  progress(`opening ${shape.sessions} sessions over ${shape.connections} connections`);
+  progress(`opening ${fleetOptions.sessions} sessions over ${fleetOptions.connections} connections`);
   const startMs = performance.now();
-  using fleet = await Fleet.open(cluster.endpoints, shape);
+  using fleet = await Fleet.open(cluster.endpoints, fleetOptions);
   const openSeconds = (performance.now() - startMs) / 1_000;
   progress(`opened in ${formatNumber(openSeconds)} s`);
-  await sleep(settleTtls * shape.ttlMs);
+  await sleep(settleTtls * fleetOptions.ttlMs);
   progress(`measuring for ${seconds} s`);
   const members = cluster.pids.length;
   const percents = await measureCpu(seconds, [...cluster.pids, ...fleet.pids]);
@@ -69,7 +69,7 @@ export async function measureSessions(options: SessionsOptions): Promise<Session
   );
   process.kill(cluster.pids[0] as number, 'SIGKILL');
   let minRemainingMs = Number.POSITIVE_INFINITY;
-  const untilMs = performance.now() + watchedTtls * shape.ttlMs;
+  const untilMs = performance.now() + watchedTtls * fleetOptions.ttlMs;
   while (performance.now() < untilMs) {
     await sleep(sampleIntervalMs);
     minRemainingMs = Math.min(minRemainingMs, (await fleet.query('status')).minRemainingMs);
@@ -77,7 +77,7 @@ export async function measureSessions(options: SessionsOptions): Promise<Session
   const { lost, notHeld } = await fleet.query('verify');
   const corePercent = sum(memberPercents);
   return {
-    ...shape,
+    ...fleetOptions,
     seconds,
     fileSystem: runDirectory.fileSystem,
     openSeconds,
@@ -118,7 +118,7 @@ export function formatSessions(report: SessionsReport): string {
   ].join('\n');
 }
 
-export interface FleetShape {
+export interface FleetOptions {
   readonly connections: number;
   readonly sessions: number;
   readonly ttlMs: number;
@@ -147,7 +147,7 @@ const semiSpaceMiB = 64;
 class Fleet implements Disposable {
   readonly #children: readonly ChildProcess[];
 
-  static async open(endpoints: readonly string[], { connections, sessions, ttlMs }: FleetShape): Promise<Fleet> {
+  static async open(endpoints: readonly string[], { connections, sessions, ttlMs }: FleetOptions): Promise<Fleet> {
     const count = Math.min(maxProcesses, connections);
     const children = Array.from({ length: count }, (_, i) => {
       const args = [splitEvenly(connections, count, i), splitEvenly(sessions, count, i), ttlMs].map(String);
@@ -193,8 +193,8 @@ class Fleet implements Disposable {
   }
 }
 
-function splitEvenly(all: number, parts: number, at: number): number {
-  return Math.floor((all * (at + 1)) / parts) - Math.floor((all * at) / parts);
+function splitEvenly(total: number, parts: number, index: number): number {
+  return Math.floor((total * (index + 1)) / parts) - Math.floor((total * index) / parts);
 }
 
 /** Rejects if the child exits first. */

@@ -47,7 +47,7 @@ export async function measureSnapshot({
 }: SnapshotOptions): Promise<SnapshotReport> {
   using runDirectory = new RunDirectory(directory);
   const file = join(runDirectory.path, 'saved.snapshot');
-  const old = await saveUnderLoad({ directory: runDirectory.path, file, keys, progress, seconds });
+  const backup = await saveUnderLoad({ directory: runDirectory.path, file, keys, progress, seconds });
   progress('restoring the snapshot into a new cluster');
   await using cluster = await ServerCluster.plan('restored', runDirectory.path);
   const restoring = cluster.ids.map(async (id) => conclave('snapshot', 'restore', file, ...cluster.identityFlags(id)));
@@ -60,7 +60,7 @@ export async function measureSnapshot({
   const hasLastKey = (await client.get(lastKey)) !== null;
   const { revision: nextRevision } = await client.put(lastKey, 'and after');
   return {
-    ...old,
+    ...backup,
     fileSystem: runDirectory.fileSystem,
     loadAverage: loadavg()[0] ?? Number.NaN,
     restoreSeconds,
@@ -69,14 +69,14 @@ export async function measureSnapshot({
     restored,
     nextRevision,
     met: {
-      rate: retainedThroughput(old) >= minRetainedThroughput && old.errors === 0,
-      contents: hasLastKey && restored.keys === keys && restored.digest === old.saved.digest,
-      revision: nextRevision > old.lastRevision,
+      rate: retainedThroughput(backup) >= minRetainedThroughput && backup.errors === 0,
+      contents: hasLastKey && restored.keys === keys && restored.digest === backup.saved.digest,
+      revision: nextRevision > backup.lastRevision,
     },
   };
 }
 
-type Saved = Pick<
+type BackupResult = Pick<
   SnapshotReport,
   'fillSeconds' | 'saveSeconds' | 'fileBytes' | 'before' | 'during' | 'after' | 'errors' | 'saved' | 'lastRevision'
 >;
@@ -87,7 +87,7 @@ async function saveUnderLoad({
   keys,
   progress,
   seconds,
-}: SnapshotOptions & { readonly file: string }): Promise<Saved> {
+}: SnapshotOptions & { readonly file: string }): Promise<BackupResult> {
   await using cluster = await ServerCluster.plan('saved', directory);
   await cluster.start();
   await using client = await cluster.connect();
@@ -112,12 +112,12 @@ async function timeSeconds(work: Promise<unknown>): Promise<number> {
 
 export function formatSnapshot(report: SnapshotReport): string {
   const { after, before, during, fillSeconds, met, restored, restoreSeconds, saved } = report;
-  const all = [before, during, after];
+  const phases = [before, during, after];
   return [
     `${saved.keys} keys of 256 bytes, written in ${formatNumber(fillSeconds)} s; file system ${report.fileSystem}; load average ${formatNumber(report.loadAverage)}`,
     `saved in ${formatNumber(report.saveSeconds)} s: ${formatNumber(report.fileBytes / 2 ** 20)} MiB; restored for three members at once in ${formatNumber(restoreSeconds)} s; the new cluster was ready after ${formatNumber(report.startSeconds)} s`,
-    `puts/s before, during and after: ${all.map(({ perSecond }) => formatNumber(perSecond)).join(', ')}; ${report.errors} failed`,
-    `CPU of all members, % of one core: ${all.map(({ memberPercent }) => formatNumber(memberPercent)).join(', ')}`,
+    `puts/s before, during and after: ${phases.map(({ perSecond }) => formatNumber(perSecond)).join(', ')}; ${report.errors} failed`,
+    `CPU of all members, % of one core: ${phases.map(({ memberPercent }) => formatNumber(memberPercent)).join(', ')}`,
     `throughput retained: ${formatNumber(100 * retainedThroughput(report))}%, at least ${100 * report.minRetainedThroughput}%: ${formatVerdict(met.rate)}`,
     `restored: ${restored.keys} keys, digest ${restored.digest.slice(0, 16)}, expected ${saved.digest.slice(0, 16)}: ${formatVerdict(met.contents)}`,
     `next revision ${report.nextRevision}, must exceed ${report.lastRevision}: ${formatVerdict(met.revision)}`,

@@ -36,17 +36,17 @@ export async function measureSoak({ directory, operations, progress }: SoakOptio
   using runDirectory = new RunDirectory(directory);
   await using cluster = await DevCluster.start(runDirectory.path);
   let unhandledRejections = 0;
-  const count = (): void => void unhandledRejections++;
-  process.on('unhandledRejection', count);
+  const countRejection = (): void => void unhandledRejections++;
+  process.on('unhandledRejection', countRejection);
   const before = process.getActiveResourcesInfo();
   const client = await connect({ endpoints: cluster.endpoints });
   const { signal } = new AbortController();
   const heap: number[] = [];
   const startMs = performance.now();
   for (let round = 0; round < rounds; round++) {
-    let left = Math.ceil(operations / rounds);
-    const worker = async (at: number): Promise<void> => {
-      while (left-- > 0) await operate(client, at, left, signal);
+    let remaining = Math.ceil(operations / rounds);
+    const worker = async (workerId: number): Promise<void> => {
+      while (remaining-- > 0) await operate(client, workerId, remaining, signal);
     };
     await Promise.all(Array.from({ length: outstanding }, async (_, i) => worker(i)));
     heap.push(await measureHeap());
@@ -57,11 +57,11 @@ export async function measureSoak({ directory, operations, progress }: SoakOptio
   const seconds = (performance.now() - startMs) / 1_000;
   await client.close();
   await measureHeap();
-  process.off('unhandledRejection', count);
+  process.off('unhandledRejection', countRejection);
   const leftBehind = process.getActiveResourcesInfo();
   for (const resource of before) if (leftBehind.includes(resource)) leftBehind.splice(leftBehind.indexOf(resource), 1);
-  const grown = (heap.at(-1) ?? 0) - (heap[warmupRounds - 1] ?? 0);
-  const bytesPerOperation = grown / (operations * (1 - warmupRounds / rounds));
+  const grownBytes = (heap.at(-1) ?? 0) - (heap[warmupRounds - 1] ?? 0);
+  const bytesPerOperation = grownBytes / (operations * (1 - warmupRounds / rounds));
   return {
     operations,
     seconds,
@@ -74,12 +74,12 @@ export async function measureSoak({ directory, operations, progress }: SoakOptio
 }
 
 /** Expensive operations run less often, so that each kind takes a similar share of the time. */
-async function operate(client: Client, worker: number, turn: number, signal: AbortSignal): Promise<void> {
-  const key = `soak/${turn % keys}`;
-  const kind = turn % 100;
+async function operate(client: Client, worker: number, iteration: number, signal: AbortSignal): Promise<void> {
+  const key = `soak/${iteration % keys}`;
+  const kind = iteration % 100;
   if (kind < 50) await client.get(key, { signal });
-  else if (kind < 80) await client.put(key, `${turn}`, { signal });
-  else if (kind < 90) await client.put(key, `${turn}`, { ifRevision: 1 });
+  else if (kind < 80) await client.put(key, `${iteration}`, { signal });
+  else if (kind < 90) await client.put(key, `${iteration}`, { ifRevision: 1 });
   else if (kind < 94) await client.txn({ then: [{ put: key, value: 'v' }, { get: key }] });
   else if (kind < 96) await client.withLock(`soak/${worker}`, async (lock) => lock.assertHeld(), { signal });
   // Exercise cancellation and timeouts too.
@@ -96,7 +96,7 @@ async function operate(client: Client, worker: number, turn: number, signal: Abo
 async function measureHeap(): Promise<number> {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;
-  for (let times = 0; times < 2; times++) {
+  for (let pass = 0; pass < 2; pass++) {
     await new Promise((resolve) => setImmediate(resolve));
     collect();
   }

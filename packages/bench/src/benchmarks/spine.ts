@@ -86,30 +86,30 @@ export async function measureSpine({ directory, progress, seconds }: SpineOption
     rows.push(buildRow(task('get', outstanding), [await loadConclave(cluster, task('get', outstanding))]));
   }
   progress('syncs');
-  const counted = await countSyncs(cluster.pids, async () =>
+  const syncs = await countSyncs(cluster.pids, async () =>
     loadConclave(cluster, { ...task('put', 256), seconds: syncSeconds, warmupSeconds: 0 }),
   );
-  return buildReport(runDirectory.fileSystem, appends, median(barePathsMs), rows, counted);
+  return buildReport(runDirectory.fileSystem, appends, median(barePathsMs), rows, syncs);
 }
 
 function buildRow({ outstanding, work }: Task, runs: readonly ConclaveRunResult[]): SpineRow {
   const medianBy = (select: (run: ConclaveRunResult) => number): number => median(runs.map(select));
-  const writes = work === 'put';
-  const written = (run: ConclaveRunResult): number =>
-    run.members.reduce((all, { writtenBytes }) => all + (writtenBytes ?? Number.NaN), 0) / run.report.operations;
-  const bytes = medianBy(written);
+  const isWrite = work === 'put';
+  const bytesPerOperation = (run: ConclaveRunResult): number =>
+    run.members.reduce((total, { writtenBytes }) => total + (writtenBytes ?? Number.NaN), 0) / run.report.operations;
+  const bytes = medianBy(bytesPerOperation);
   return {
     work,
     outstanding,
     perSecond: medianBy(({ perSecond }) => perSecond),
     p50Ms: medianBy(({ p50Ms }) => p50Ms),
     p99Ms: medianBy(({ p99Ms }) => p99Ms),
-    errors: runs.reduce((all, { errors }) => all + errors, 0),
+    errors: runs.reduce((total, { errors }) => total + errors, 0),
     clientMicrosPerOp: medianBy(({ clientMicrosPerOp }) => clientMicrosPerOp),
-    memberMicrosPerOp: [0, 1, 2].map((at) =>
-      medianBy(({ members, report }) => (members[at]?.cpuMicros ?? Number.NaN) / report.operations),
+    memberMicrosPerOp: [0, 1, 2].map((index) =>
+      medianBy(({ members, report }) => (members[index]?.cpuMicros ?? Number.NaN) / report.operations),
     ),
-    diskBytesPerOp: writes && !Number.isNaN(bytes) ? bytes : null,
+    diskBytesPerOp: isWrite && !Number.isNaN(bytes) ? bytes : null,
   };
 }
 
@@ -118,7 +118,7 @@ function buildReport(
   appends: readonly BareAppend[],
   barePathMs: number,
   rows: readonly SpineRow[],
-  counted: { readonly perSecond: readonly (number | null)[]; readonly result: ConclaveRunResult },
+  syncs: { readonly perSecond: readonly (number | null)[]; readonly result: ConclaveRunResult },
 ): SpineReport {
   const medianBy = (select: (append: BareAppend) => number): number => median(appends.map(select));
   const bareAppend: BareAppend = {
@@ -127,17 +127,17 @@ function buildReport(
   };
   const putsPerSecondAt256 =
     rows.find(({ outstanding, work }) => work === 'put' && outstanding === 256)?.perSecond ?? 0;
-  const atOne = rows.find(({ outstanding, work }) => work === 'put' && outstanding === 1);
-  const ratioToBareAppend = (atOne?.p50Ms ?? Number.NaN) / bareAppend.file.p50Ms;
-  const [leaderSyncs = null] = counted.perSecond;
+  const singlePutRow = rows.find(({ outstanding, work }) => work === 'put' && outstanding === 1);
+  const ratioToBareAppend = (singlePutRow?.p50Ms ?? Number.NaN) / bareAppend.file.p50Ms;
+  const [leaderSyncs = null] = syncs.perSecond;
   const met = putsPerSecondAt256 >= targets.putsPerSecondAt256 && ratioToBareAppend < targets.maxRatioToBareAppend;
   return {
     fileSystem,
     bareAppend,
     barePathMs,
     rows,
-    syncsPerSecond: counted.perSecond,
-    putsPerSync: leaderSyncs === null ? null : counted.result.perSecond / leaderSyncs,
+    syncsPerSecond: syncs.perSecond,
+    putsPerSync: leaderSyncs === null ? null : syncs.result.perSecond / leaderSyncs,
     putsPerSecondAt256,
     ratioToBareAppend,
     targets,

@@ -55,7 +55,7 @@ export async function measureTransfers({ directory, rounds, progress }: Transfer
       await sleep(windowMs);
       gapsMs[event].push(longestGapAfter(writers.acknowledgedMs, startMs, performance.now()));
       const stopped = await triggered;
-      // Keep only the last acknowledgment, where the next window's first gap starts.
+      // Keep only the last acknowledgement, where the next window's first gap starts.
       writers.acknowledgedMs.splice(0, writers.acknowledgedMs.length - 1);
       if (stopped === null) continue;
       cluster.run(stopped);
@@ -107,12 +107,12 @@ export function formatTransfers({ fileSystem, gapsMs, loadAverage, met }: Transf
 
 const connections = 8;
 
-/** A closed-loop put load that records the time of every acknowledgment. */
+/** A closed-loop put load that records the time of every acknowledgement. */
 class Writers implements AsyncDisposable {
   readonly acknowledgedMs: number[] = [];
   readonly #clients: readonly Client[];
   readonly #loops: Promise<unknown>;
-  #isOver = false;
+  #isStopped = false;
 
   static async start(endpoints: readonly string[]): Promise<Writers> {
     const clients: Client[] = [];
@@ -132,7 +132,7 @@ class Writers implements AsyncDisposable {
 
   async #write(client: Client, key: string): Promise<void> {
     const value = 'x'.repeat(256);
-    while (!this.#isOver) {
+    while (!this.#isStopped) {
       await client.put(key, value);
       this.acknowledgedMs.push(performance.now());
     }
@@ -140,12 +140,12 @@ class Writers implements AsyncDisposable {
 
   /** Rejects when a put failed. */
   async stop(): Promise<void> {
-    this.#isOver = true;
+    this.#isStopped = true;
     await this.#loops;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#isOver = true;
+    this.#isStopped = true;
     await Promise.all(this.#clients.map(async (client) => client.close()));
   }
 }

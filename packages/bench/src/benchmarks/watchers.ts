@@ -48,7 +48,7 @@ export interface WatchersReport {
   readonly met: { readonly everyChange: boolean; readonly caughtUp: boolean; readonly puts: boolean };
 }
 
-/** Measures how many watchers, including a stalled connection, affect an unrelated put load. */
+/** Measures the effect of many watchers, some on a stalled connection, on an unrelated put load. */
 export async function measureWatchers(options: WatchersOptions): Promise<WatchersReport> {
   const { connections, directory, rate, progress, seconds, watches } = options;
   using runDirectory = new RunDirectory(directory);
@@ -58,33 +58,33 @@ export async function measureWatchers(options: WatchersOptions): Promise<Watcher
   const baseline = await load(cluster, rate, seconds);
   await using writer = await connect({ endpoints: cluster.endpoints });
   const { revision } = await writer.put(key, '0 0');
-  const shape = { key, from: revision + 1, watches, endpoints: cluster.endpoints };
+  const groupOptions = { key, from: revision + 1, watches, endpoints: cluster.endpoints };
   progress(`${connections * watches} watchers over ${connections} connections`);
-  using group = await WatcherGroup.start({ ...shape, connections: connections - 1 });
-  using stalled = await WatcherGroup.start({ ...shape, connections: 1 });
-  const changing = new ChangeWriter(writer);
-  await waitUntil(group, () => changing.count > 0);
+  using group = await WatcherGroup.start({ ...groupOptions, connections: connections - 1 });
+  using stalled = await WatcherGroup.start({ ...groupOptions, connections: 1 });
+  const changeWriter = new ChangeWriter(writer);
+  await waitUntil(group, () => changeWriter.count > 0);
   await group.query('begin');
   stalled.stopReading();
   progress(`repeating the load with watchers, ${watches} of them on a stalled connection`);
-  const [countBefore, loadedMs] = [changing.count, performance.now()];
+  const [countBefore, loadStartMs] = [changeWriter.count, performance.now()];
   const withWatchers = await load(cluster, rate, seconds);
-  const madePerSecond = (changing.count - countBefore) / ((performance.now() - loadedMs) / 1_000);
-  await changing.stop();
-  const all = async (): Promise<DeliveryStats> =>
-    waitUntil(group, async () => (await group.query('status')).slowest >= changing.count);
-  const seen = await all();
+  const achievedRate = (changeWriter.count - countBefore) / ((performance.now() - loadStartMs) / 1_000);
+  await changeWriter.stop();
+  const waitForDelivery = async (): Promise<DeliveryStats> =>
+    waitUntil(group, async () => (await group.query('status')).slowest >= changeWriter.count);
+  const seen = await waitForDelivery();
   const startMs = performance.now();
   stalled.resumeReading();
-  const stopped = await waitUntil(stalled, async () => (await stalled.query('status')).slowest >= changing.count);
+  const stopped = await waitUntil(stalled, async () => (await stalled.query('status')).slowest >= changeWriter.count);
   const caughtUpMs = performance.now() - startMs;
   return {
     watchers: connections * watches,
     connections,
     seconds,
     fileSystem: runDirectory.fileSystem,
-    changes: changing.count,
-    changesPerSecond: madePerSecond,
+    changes: changeWriter.count,
+    changesPerSecond: achievedRate,
     seen,
     stopped,
     caughtUpMs,
@@ -92,8 +92,8 @@ export async function measureWatchers(options: WatchersOptions): Promise<Watcher
     withWatchers: withWatchers.puts,
     memberPercents: { baseline: baseline.memberPercents, withWatchers: withWatchers.memberPercents },
     met: {
-      everyChange: seen.outOfOrder === 0 && seen.slowest === changing.count,
-      caughtUp: stopped.outOfOrder === 0 && stopped.slowest === changing.count,
+      everyChange: seen.outOfOrder === 0 && seen.slowest === changeWriter.count,
+      caughtUp: stopped.outOfOrder === 0 && stopped.slowest === changeWriter.count,
       puts:
         withWatchers.puts.opsPerSecond >= minRetainedThroughput * baseline.puts.opsPerSecond &&
         withWatchers.puts.p99Ms <= maxP99Factor * baseline.puts.p99Ms,
@@ -126,9 +126,9 @@ class ChangeWriter {
   }
 }
 
-async function waitUntil(group: WatcherGroup, isTrue: () => boolean | Promise<boolean>): Promise<DeliveryStats> {
+async function waitUntil(group: WatcherGroup, condition: () => boolean | Promise<boolean>): Promise<DeliveryStats> {
   const untilMs = performance.now() + catchUpMs;
-  while (!(await isTrue()) && performance.now() < untilMs) await sleep(pollMs);
+  while (!(await condition()) && performance.now() < untilMs) await sleep(pollMs);
   return group.query('status');
 }
 

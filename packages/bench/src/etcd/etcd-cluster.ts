@@ -51,19 +51,19 @@ export class EtcdCluster implements AsyncDisposable {
   static async #startOnce(directory: string, timing: Timing | null): Promise<EtcdCluster> {
     await mkdir(directory, { recursive: true });
     const ports = await freePorts(2 * memberCount);
-    const client = (at: number): string => `http://${host}:${ports[at]}`;
-    const peer = (at: number): string => `http://${host}:${ports[memberCount + at]}`;
-    const all = Array.from({ length: memberCount }, (_, i) => i);
-    const initial = all.map((at) => `m${at}=${peer(at)}`).join(',');
-    const members = all.map((at): Member => {
+    const clientUrl = (index: number): string => `http://${host}:${ports[index]}`;
+    const peerUrl = (index: number): string => `http://${host}:${ports[memberCount + index]}`;
+    const indexes = Array.from({ length: memberCount }, (_, i) => i);
+    const initialCluster = indexes.map((index) => `m${index}=${peerUrl(index)}`).join(',');
+    const members = indexes.map((index): Member => {
       const flags = {
-        name: `m${at}`,
-        'data-dir': join(directory, `etcd-${at}`),
-        'listen-client-urls': client(at),
-        'advertise-client-urls': client(at),
-        'listen-peer-urls': peer(at),
-        'initial-advertise-peer-urls': peer(at),
-        'initial-cluster': initial,
+        name: `m${index}`,
+        'data-dir': join(directory, `etcd-${index}`),
+        'listen-client-urls': clientUrl(index),
+        'advertise-client-urls': clientUrl(index),
+        'listen-peer-urls': peerUrl(index),
+        'initial-advertise-peer-urls': peerUrl(index),
+        'initial-cluster': initialCluster,
         'initial-cluster-state': 'new',
         'quota-backend-bytes': String(quotaBytes),
         logger: 'zap',
@@ -74,8 +74,8 @@ export class EtcdCluster implements AsyncDisposable {
         }),
       };
       const args = Object.entries(flags).flatMap(([name, value]) => [`--${name}`, value]);
-      const start = (): RunningProcess => new RunningProcess(command, args, join(directory, `etcd-${at}.log`));
-      return { url: client(at), start, running: start() };
+      const start = (): RunningProcess => new RunningProcess(command, args, join(directory, `etcd-${index}.log`));
+      return { url: clientUrl(index), start, running: start() };
     });
     try {
       const leader = await waitForLeader(members);
@@ -147,15 +147,16 @@ export class EtcdCluster implements AsyncDisposable {
 async function waitForLeader(members: readonly Member[]): Promise<Member> {
   const endMs = performance.now() + readyTimeoutMs;
   for (;;) {
-    const ended = members.find(({ running }) => running.hasExited);
-    if (ended !== undefined) throw new Error(`an etcd member exited:\n${ended.running.logTail}`);
+    const exited = members.find(({ running }) => running.hasExited);
+    if (exited !== undefined) throw new Error(`an etcd member exited:\n${exited.running.logTail}`);
     try {
       const statuses = await Promise.all(
         members.map(async ({ url }) => (await post(url, 'maintenance/status', {})) as Status),
       );
-      const at = statuses.findIndex(({ header, leader }) => leader === header.member_id);
-      const leader = members[at];
-      if (leader !== undefined && statuses.every((status) => status.leader === statuses[at]?.leader)) return leader;
+      const leaderIndex = statuses.findIndex(({ header, leader }) => leader === header.member_id);
+      const leader = members[leaderIndex];
+      if (leader !== undefined && statuses.every((status) => status.leader === statuses[leaderIndex]?.leader))
+        return leader;
     } catch (error) {
       if (performance.now() > endMs) throw new Error('etcd was not ready in time', { cause: error });
     }

@@ -49,8 +49,8 @@ export class EtcdLoad {
   /** For a contended lock, reports handover latency instead of operation latency. */
   async measure(cluster: EtcdCluster, work: string, size: RunSize, flags: Flags): Promise<RunResult> {
     const { keys, seconds, valueBytes, warmupSeconds } = size;
-    const span = { keys, val: valueBytes, dur: `${seconds}s`, warm: `${warmupSeconds}s` };
-    const result = await this.run<EbenchResult>(cluster, work, { ...span, ...flags });
+    const sizeFlags = { keys, val: valueBytes, dur: `${seconds}s`, warm: `${warmupSeconds}s` };
+    const result = await this.run<EbenchResult>(cluster, work, { ...sizeFlags, ...flags });
     return {
       perSecond: result.ops_s,
       p50Ms: result.handover_p50_ms ?? result.p50_ms,
@@ -68,8 +68,8 @@ export class EtcdLoad {
 
   /** Runs a subcommand and parses its output. */
   async run<T>(cluster: EtcdCluster, work: string, flags: Flags): Promise<T> {
-    const all: Flags = { ...flags, endpoints: cluster.endpoints.join(','), pids: cluster.pids.join(',') };
-    const args = Object.entries(all).flatMap(([name, value]) => [`-${name}`, String(value)]);
+    const allFlags: Flags = { ...flags, endpoints: cluster.endpoints.join(','), pids: cluster.pids.join(',') };
+    const args = Object.entries(allFlags).flatMap(([name, value]) => [`-${name}`, String(value)]);
     const result = await runCommand(this.#binary, [work, ...args]);
     return JSON.parse(result.trim().split('\n').at(-1) ?? '') as T;
   }

@@ -10,7 +10,7 @@ import { atMost, evaluate, type Row } from './rows.ts';
 /** These are the defaults of both systems, pinned so that they stay equal. */
 const timing: Timing = { heartbeatMs: 100, electionMs: 1_000 };
 
-/** Two per member. The etcd writers time out after 100 ms and retry. The Conclave SDK retries on its own. */
+/** Two writers per member. The etcd writers time out after 100 ms and retry. The Conclave SDK retries on its own. */
 const writers = 6;
 const pauseMs = 5;
 const beforeKillMs = 1_000;
@@ -42,8 +42,8 @@ export async function compareFailovers({ directory, generator, rounds, progress 
 
 async function measureConclave(directory: string): Promise<number> {
   await using cluster = await DevCluster.start(createDirectory(directory), { timing });
-  const next = cluster.clients();
-  const clients = await Promise.all(Array.from({ length: writers }, async () => next()));
+  const openClient = cluster.clients();
+  const clients = await Promise.all(Array.from({ length: writers }, async () => openClient()));
   const acknowledgedMs: number[] = [];
   const stopping = new AbortController();
   const writing = clients.map(async (client, i) => {

@@ -9,7 +9,7 @@ import { measureFor, type RunResult } from '../harness/load.ts';
 /** Longer than any run. */
 const ttlMs = 300_000;
 
-export interface KeepalivesShape {
+export interface KeepalivesOptions {
   readonly connections: number;
   /** Total across all connections. */
   readonly leases: number;
@@ -22,18 +22,18 @@ export interface KeepalivesShape {
  * Measures lease renewal throughput in a closed loop. Uses the raw protocol, like the etcd load generator, so that the
  * client is not the bottleneck.
  */
-export async function measureKeepalives(cluster: DevCluster, shape: KeepalivesShape): Promise<RunResult> {
-  const { connections, seconds, batchSize, warmupSeconds } = shape;
-  const leases = await grantLeases(cluster, shape.leases);
+export async function measureKeepalives(cluster: DevCluster, options: KeepalivesOptions): Promise<RunResult> {
+  const { connections, seconds, batchSize, warmupSeconds } = options;
+  const leases = await grantLeases(cluster, options.leases);
   const latencies = createHistogram();
   let fail: (error: Error) => void = () => {};
   const failed = new Promise<never>((_resolve, reject) => {
     fail = reject;
   });
   const streams = Array.from({ length: connections }, (_, i) => {
-    const own = leases.filter((_lease, index) => index % connections === i);
-    const groups = Array.from({ length: Math.ceil(own.length / batchSize) }, (_group, index) =>
-      own.slice(index * batchSize, (index + 1) * batchSize),
+    const streamLeases = leases.filter((_lease, index) => index % connections === i);
+    const groups = Array.from({ length: Math.ceil(streamLeases.length / batchSize) }, (_group, index) =>
+      streamLeases.slice(index * batchSize, (index + 1) * batchSize),
     );
     return new KeepaliveStream(cluster.endpoints[i % cluster.endpoints.length] as string, groups, latencies, fail);
   });
@@ -82,7 +82,7 @@ class KeepaliveStream {
             sessions: [],
           },
         ]),
-      received: (frame) => this.#received(frame),
+      received: (frame) => this.#onFrame(frame),
       closed: (reason) => fail(new Error(`keepalive connection closed: ${reason}`)),
     });
   }
@@ -92,7 +92,7 @@ class KeepaliveStream {
   }
 
   /** Renews all groups acknowledged by this frame in a single new frame. */
-  #received(frame: Uint8Array): void {
+  #onFrame(frame: Uint8Array): void {
     const due: number[] = [];
     for (const message of decodeMemberFrame(frame)) {
       if (message.type === 'welcome') due.push(...this.#groups.keys());

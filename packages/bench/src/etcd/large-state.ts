@@ -42,7 +42,7 @@ export async function compareLargeStates(
   const etcd = await measureEtcd(options);
   options.progress(`${keys} keys in Conclave`);
   const ours = await measureConclave(options);
-  const own = ({ memories }: LargeState): string =>
+  const formatAnonymousMemory = ({ memories }: LargeState): string =>
     memories.map(({ anonymousBytes }) => formatNumber(anonymousBytes / mib)).join(', ');
   const rows = [
     ...evaluate(
@@ -67,7 +67,7 @@ export async function compareLargeStates(
     ),
   ];
   const notes = [
-    `MiB per member, excluding mapped files: Conclave ${own(ours)}; etcd ${own(etcd)}`,
+    `MiB per member, excluding mapped files: Conclave ${formatAnonymousMemory(ours)}; etcd ${formatAnonymousMemory(etcd)}`,
     `snapshot duration under load: Conclave ${formatNumber(ours.saveSeconds)} s; etcd ${formatNumber(etcd.saveSeconds)} s`,
   ];
   return { rows, notes };

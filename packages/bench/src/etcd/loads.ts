@@ -60,7 +60,7 @@ export async function compareLoads(options: LoadsOptions): Promise<LoadsReport> 
         size,
         comparison.hasSlowSetup === true ? slowSetupRounds : rounds,
       );
-      errors += [...runs.ours, ...runs.etcd].reduce((all, run) => all + run.errors, 0);
+      errors += [...runs.ours, ...runs.etcd].reduce((total, run) => total + run.errors, 0);
       rows.push(...evaluate(comparison.criteria, runs.ours, runs.etcd));
       measurements.push({ name: comparison.name, ours: medianResult(runs.ours), etcd: medianResult(runs.etcd) });
       if (comparison.note !== undefined) notes.push(await comparison.note(systems, size));
@@ -105,19 +105,19 @@ function medianResult(runs: readonly RunResult[]): RunResult {
 async function measureIdleCpu({ etcd, ours }: Systems): Promise<string> {
   const percents = [ours, etcd].map(({ pids }) => trackCpuPercent(pids));
   await sleep(idleSeconds * 1_000);
-  const [own, other] = percents.map((read) => formatNumber(sum(read())));
-  return `idle CPU of all members, as a share of one core: Conclave ${own}%, etcd ${other}%`;
+  const [conclavePercent, etcdPercent] = percents.map((read) => formatNumber(sum(read())));
+  return `idle CPU of all members, as a share of one core: Conclave ${conclavePercent}%, etcd ${etcdPercent}%`;
 }
 
 async function compareSyncs({ etcd, generator, ours }: Systems, size: RunSize): Promise<string> {
   const load = { outstanding: 256, connections: 16 };
-  const own = await countSyncs(ours.pids, async () =>
+  const conclaveSyncs = await countSyncs(ours.pids, async () =>
     loadConclave(ours, { ...size, ...load, ...prefilledKeys, work: 'put' }),
   );
-  const other = await countSyncs(etcd.pids, async () =>
+  const etcdSyncs = await countSyncs(etcd.pids, async () =>
     generator.measure(etcd, 'put', size, { out: load.outstanding, conns: load.connections }),
   );
-  const list = ({ perSecond }: typeof own | typeof other): string =>
+  const formatRates = ({ perSecond }: typeof conclaveSyncs | typeof etcdSyncs): string =>
     perSecond.map((value) => formatNumber(value)).join(', ');
-  return `syncs per second of each member, leader first, ${load.outstanding} puts outstanding, under strace: Conclave ${list(own)}; etcd ${list(other)}`;
+  return `syncs per second of each member, leader first, ${load.outstanding} puts outstanding, under strace: Conclave ${formatRates(conclaveSyncs)}; etcd ${formatRates(etcdSyncs)}`;
 }

@@ -36,14 +36,14 @@ export function atMost<M>(work: string, target: number, select: Criterion<M>['se
 /** Evaluates each criterion. `ours[n]` and `etcd[n]` must come from back-to-back runs. */
 export function evaluate<M>(criteria: readonly Criterion<M>[], ours: readonly M[], etcd: readonly M[]): Row[] {
   return criteria.map(({ better, isRatio = false, select, target, work }) => {
-    const a = ours.map(select);
-    const b = etcd.map(select);
-    const ratios = isRatio ? a : a.map((value, i) => value / (b[i] ?? Number.NaN));
-    const ratio = isRatio ? median(a) : median(a) / median(b);
+    const conclaveValues = ours.map(select);
+    const etcdValues = etcd.map(select);
+    const ratios = isRatio ? conclaveValues : conclaveValues.map((value, i) => value / (etcdValues[i] ?? Number.NaN));
+    const ratio = isRatio ? median(conclaveValues) : median(conclaveValues) / median(etcdValues);
     return {
       work,
-      ours: round(median(a)),
-      etcd: round(median(b)),
+      ours: round(median(conclaveValues)),
+      etcd: round(median(etcdValues)),
       ratio: round(ratio),
       min: round(Math.min(...ratios)),
       max: round(Math.max(...ratios)),

@@ -123,15 +123,15 @@ export function formatComparison(report: SideBySideReport): string {
     formatVerdict(row.met),
   ]);
   const missed = rows.filter(({ met }) => !met).length;
-  const both = (ours: RunResult, etcd: RunResult, name: keyof RunResult): string =>
+  const formatPair = (ours: RunResult, etcd: RunResult, name: keyof RunResult): string =>
     `${formatNumber(ours[name])} / ${formatNumber(etcd[name])}`;
   const details = measurements.map(({ etcd, name, ours }) => [
     name,
-    both(ours, etcd, 'perSecond'),
-    both(ours, etcd, 'p50Ms'),
-    both(ours, etcd, 'p99Ms'),
-    both(ours, etcd, 'serverMicrosPerOp'),
-    both(ours, etcd, 'clientMicrosPerOp'),
+    formatPair(ours, etcd, 'perSecond'),
+    formatPair(ours, etcd, 'p50Ms'),
+    formatPair(ours, etcd, 'p99Ms'),
+    formatPair(ours, etcd, 'serverMicrosPerOp'),
+    formatPair(ours, etcd, 'clientMicrosPerOp'),
   ]);
   const head = ['Conclave / etcd', 'ops/s', 'p50 ms', 'p99 ms', 'members, CPU µs/op', 'client, CPU µs/op'];
   return [

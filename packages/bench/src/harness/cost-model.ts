@@ -63,7 +63,7 @@ function followerFactors({ valueBytes }: Shape): number[] {
 }
 
 function dotProduct(factors: readonly number[], weights: readonly number[]): number {
-  return factors.reduce((all, factor, at) => all + factor * weights[at]!, 0);
+  return factors.reduce((total, factor, i) => total + factor * weights[i]!, 0);
 }
 
 /** Predicts throughput when the members and the client share `cores` saturated cores. */
@@ -99,17 +99,17 @@ export function leastSquares(observations: readonly Observation[]): number[] {
 /** Solves an augmented matrix by Gauss-Jordan elimination with partial pivoting. */
 function solve(rows: number[][]): number[] {
   const largest = Math.max(...rows.flat().map(Math.abs));
-  for (let at = 0; at < rows.length; at++) {
+  for (let column = 0; column < rows.length; column++) {
     const pivot = rows.reduce(
-      (best, row, i) => (i >= at && Math.abs(row[at]!) > Math.abs(rows[best]![at]!) ? i : best),
-      at,
+      (best, row, i) => (i >= column && Math.abs(row[column]!) > Math.abs(rows[best]![column]!) ? i : best),
+      column,
     );
-    [rows[at], rows[pivot]] = [rows[pivot]!, rows[at]!];
-    const divisor = rows[at]![at]!;
+    [rows[column], rows[pivot]] = [rows[pivot]!, rows[column]!];
+    const divisor = rows[column]![column]!;
     if (Math.abs(divisor) <= largest * 1e-12) throw new RangeError('the factors are linearly dependent');
-    rows[at] = rows[at]!.map((value) => value / divisor);
+    rows[column] = rows[column]!.map((value) => value / divisor);
     rows.forEach((row, i) => {
-      if (i !== at) rows[i] = row.map((value, j) => value - row[at]! * rows[at]![j]!);
+      if (i !== column) rows[i] = row.map((value, j) => value - row[column]! * rows[column]![j]!);
     });
   }
   return rows.map((row) => row.at(-1)!);

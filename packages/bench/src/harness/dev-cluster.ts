@@ -44,9 +44,9 @@ export class DevCluster implements AsyncDisposable {
 
   static async start(directory: string, { members: count = 3, timing }: ClusterOptions = {}): Promise<DevCluster> {
     const data = join(directory, 'conclave');
-    const times =
+    const timingFlags =
       timing === undefined ? [] : ['--heartbeat-ms', `${timing.heartbeatMs}`, '--election-ms', `${timing.electionMs}`];
-    const args = [command, 'dev', '--port', '0', '--json', '--data', data, '--members', `${count}`, ...times];
+    const args = [command, 'dev', '--port', '0', '--json', '--data', data, '--members', `${count}`, ...timingFlags];
     const dev = new RunningProcess(process.execPath, args, join(directory, 'conclave.log'));
     try {
       const { endpoints } = JSON.parse(await dev.firstLine()) as { readonly endpoints: readonly string[] };

@@ -45,19 +45,19 @@ export async function loadConclave(
   task: Task & Partial<typeof prefilledKeys>,
   onMeasuredTime: (edge: 'begin' | 'end') => void = () => {},
 ): Promise<ConclaveRunResult> {
-  let used = trackUsage([]);
+  let readUsage = trackUsage([]);
   let members: readonly Usage[] = [];
   const report = await runLoad({
     ...task,
     endpoints: cluster.endpoints,
     connect: cluster.clients(),
     onMeasuredTime: (edge) => {
-      if (edge === 'begin') used = trackUsage(cluster.pids);
-      else members = used();
+      if (edge === 'begin') readUsage = trackUsage(cluster.pids);
+      else members = readUsage();
       onMeasuredTime(edge);
     },
   });
-  const cpuMicros = members.reduce((all, member) => all + member.cpuMicros, 0);
+  const cpuMicros = members.reduce((total, member) => total + member.cpuMicros, 0);
   return {
     perSecond: report.opsPerSecond,
     p50Ms: report.p50Ms,
@@ -81,11 +81,11 @@ export async function warmUp(cluster: DevCluster): Promise<void> {
 /** Writes every key once. */
 export async function fillKeys(cluster: DevCluster, { keys, valueBytes }: RunSize): Promise<void> {
   const shortest = { outstanding: 64, seconds: 0.01, warmupSeconds: 0 };
-  const kept = { ...prefilledKeys, filled: false };
+  const keyOptions = { ...prefilledKeys, filled: false };
   await runLoad({
     work: 'get',
     ...shortest,
-    ...kept,
+    ...keyOptions,
     keys,
     valueBytes,
     endpoints: cluster.endpoints,
@@ -99,13 +99,13 @@ export async function measureFor(
   seconds: number,
   operations: () => number,
 ): Promise<Pick<RunResult, 'perSecond' | 'serverMicrosPerOp' | 'clientMicrosPerOp'>> {
-  const [startMs, used] = [performance.now(), trackUsage([process.pid, ...pids])];
+  const [startMs, readUsage] = [performance.now(), trackUsage([process.pid, ...pids])];
   await sleep(seconds * 1_000);
-  const tookSeconds = (performance.now() - startMs) / 1_000;
+  const elapsedSeconds = (performance.now() - startMs) / 1_000;
   const count = operations();
-  const [clientMicros = Number.NaN, ...memberMicros] = used().map(({ cpuMicros }) => cpuMicros);
+  const [clientMicros = Number.NaN, ...memberMicros] = readUsage().map(({ cpuMicros }) => cpuMicros);
   return {
-    perSecond: count / tookSeconds,
+    perSecond: count / elapsedSeconds,
     serverMicrosPerOp: sum(memberMicros) / count,
     clientMicrosPerOp: clientMicros / count,
   };

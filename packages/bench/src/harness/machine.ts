@@ -48,16 +48,16 @@ interface Mount {
 function findMount(path: string): Mount {
   if (!existsSync('/proc/self/mounts'))
     throw new CannotRunError('benchmarks require Linux: /proc/self/mounts is missing');
-  let found: Mount = { device: 'unknown', type: 'unknown' };
+  let mount: Mount = { device: 'unknown', type: 'unknown' };
   let longest = -1;
   for (const line of readFileSync('/proc/self/mounts', 'utf8').split('\n')) {
-    const [device = '', point = '', type = ''] = line.split(' ');
-    const isAbove = path === point || path.startsWith(point === '/' ? '/' : `${point}/`);
-    if (point === '' || !isAbove || point.length < longest) continue;
-    longest = point.length;
-    found = { device, type };
+    const [device = '', mountPoint = '', type = ''] = line.split(' ');
+    const containsPath = path === mountPoint || path.startsWith(mountPoint === '/' ? '/' : `${mountPoint}/`);
+    if (mountPoint === '' || !containsPath || mountPoint.length < longest) continue;
+    longest = mountPoint.length;
+    mount = { device, type };
   }
-  return found;
+  return mount;
 }
 
 /** Binds all ports before releasing any, so that they are distinct. */

@@ -12,7 +12,7 @@ export interface Usage {
 
 let ticks = 0;
 
-/** Clock ticks of /proc per second. */
+/** Returns the number of clock ticks per second. /proc reports CPU time in ticks. */
 export function ticksPerSecond(): number {
   if (ticks === 0) ticks = Number(execFileSync('getconf', ['CLK_TCK'], { encoding: 'utf8' }));
   return ticks;
@@ -26,10 +26,10 @@ export function trackUsage(pids: readonly number[]): () => readonly Usage[] {
 
 /** Like `trackUsage`, but reports CPU as a percentage of one core. */
 export function trackCpuPercent(pids: readonly number[]): () => readonly number[] {
-  const [startMs, used] = [performance.now(), trackUsage(pids)];
+  const [startMs, readUsages] = [performance.now(), trackUsage(pids)];
   return () => {
-    const tookMicros = (performance.now() - startMs) * 1_000;
-    return used().map(({ cpuMicros }) => (100 * cpuMicros) / tookMicros);
+    const elapsedMicros = (performance.now() - startMs) * 1_000;
+    return readUsages().map(({ cpuMicros }) => (100 * cpuMicros) / elapsedMicros);
   };
 }
 
@@ -50,16 +50,16 @@ function readUsage(pid: number): Usage {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
   // Skip the process name, which can contain spaces and parentheses.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  const used = Number(fields[11]) + Number(fields[12]);
-  return { cpuMicros: (used / ticksPerSecond()) * 1_000_000, writtenBytes: writtenBytes(pid) };
+  const cpuTicks = Number(fields[11]) + Number(fields[12]);
+  return { cpuMicros: (cpuTicks / ticksPerSecond()) * 1_000_000, writtenBytes: writtenBytes(pid) };
 }
 
 function difference(before: Usage, after: Usage): Usage {
-  const { writtenBytes: then } = before;
-  const { writtenBytes: now } = after;
+  const { writtenBytes: bytesBefore } = before;
+  const { writtenBytes: bytesAfter } = after;
   return {
     cpuMicros: after.cpuMicros - before.cpuMicros,
-    writtenBytes: then === null || now === null ? null : now - then,
+    writtenBytes: bytesBefore === null || bytesAfter === null ? null : bytesAfter - bytesBefore,
   };
 }
 

@@ -64,10 +64,10 @@ export class RunningProcess {
 
   async stop(signal: 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<void> {
     if (this.hasExited || this.#child.pid === undefined) return;
-    const ended = once(this.#child, 'exit');
+    const exited = once(this.#child, 'exit');
     this.#child.kill(signal);
     const timer = setTimeout(() => this.#child.kill('SIGKILL'), stopTimeoutMs);
-    await ended;
+    await exited;
     clearTimeout(timer);
   }
 }

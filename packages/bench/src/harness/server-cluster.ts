@@ -50,11 +50,11 @@ export class ServerCluster implements AsyncDisposable {
 
   /** Returns the flags that identify a member to `conclave server` and `conclave snapshot restore`. */
   identityFlags(id: number): readonly string[] {
-    const founders = this.ids.flatMap((peer) => [
+    const memberFlags = this.ids.flatMap((peer) => [
       '--member',
       `${peer}=${this.#clientUrl(peer)},ws://127.0.0.1:${this.#ports[memberCount + peer - 1]}`,
     ]);
-    return ['--data', this.directoryOf(id), '--id', `${id}`, '--cluster', this.#name, ...founders];
+    return ['--data', this.directoryOf(id), '--id', `${id}`, '--cluster', this.#name, ...memberFlags];
   }
 
   async connect(): Promise<Client> {
@@ -132,8 +132,8 @@ export async function waitForCatchUp(operator: Client, id: number): Promise<void
   const endMs = performance.now() + catchUpTimeoutMs;
   for (;;) {
     const { members } = await operator.status();
-    const own = members.find((member) => member.id === id)?.applied ?? Number.NEGATIVE_INFINITY;
-    if (members.every(({ applied }) => applied !== null && own >= applied - maxLagEntries)) return;
+    const memberApplied = members.find((member) => member.id === id)?.applied ?? Number.NEGATIVE_INFINITY;
+    if (members.every(({ applied }) => applied !== null && memberApplied >= applied - maxLagEntries)) return;
     if (performance.now() > endMs) throw new Error(`member ${id} did not catch up within ${catchUpTimeoutMs} ms`);
     await sleep(catchUpPollMs);
   }

@@ -6,18 +6,18 @@ export function median(values: readonly number[]): number {
 /** Interpolates linearly between ranks. Returns NaN for an empty list. */
 export function percentile(values: readonly number[], percent: number): number {
   const sorted = values.toSorted((a, b) => a - b);
-  const at = ((sorted.length - 1) * percent) / 100;
-  const below = sorted[Math.floor(at)];
-  const above = sorted[Math.ceil(at)];
+  const rank = ((sorted.length - 1) * percent) / 100;
+  const below = sorted[Math.floor(rank)];
+  const above = sorted[Math.ceil(rank)];
   if (below === undefined || above === undefined) return Number.NaN;
-  return below + (above - below) * (at - Math.floor(at));
+  return below + (above - below) * (rank - Math.floor(rank));
 }
 
 export function sum(values: readonly number[]): number {
-  return values.reduce((all, value) => all + value, 0);
+  return values.reduce((total, value) => total + value, 0);
 }
 
-/** Returns the longest gap between acknowledgments that ends after `disruptionMs`, counting up to `endMs`. */
+/** Returns the longest gap between acknowledgements that ends after `disruptionMs`, counting up to `endMs`. */
 export function longestGapAfter(acknowledgedMs: readonly number[], disruptionMs: number, endMs: number): number {
   let longestMs = 0;
   let lastMs: number | null = null;
@@ -31,23 +31,23 @@ export function longestGapAfter(acknowledgedMs: readonly number[], disruptionMs:
 /** Tracks the longest time that a sampled counter did not grow. */
 export class StallTracker {
   #count = 0;
-  #grewMs = 0;
+  #lastIncreaseMs = 0;
   #nowMs = 0;
   #longestMs = 0;
 
   sample(count: number, nowMs: number): void {
     this.#nowMs = nowMs;
-    this.#longestMs = Math.max(this.#longestMs, nowMs - this.#grewMs);
+    this.#longestMs = Math.max(this.#longestMs, nowMs - this.#lastIncreaseMs);
     if (count === this.#count) return;
     this.#count = count;
-    this.#grewMs = nowMs;
+    this.#lastIncreaseMs = nowMs;
   }
 
   /** Returns the longest stall since the previous call and starts a new interval. */
   takeMs(): number {
     const longestMs = this.#longestMs;
     this.#longestMs = 0;
-    this.#grewMs = this.#nowMs;
+    this.#lastIncreaseMs = this.#nowMs;
     return longestMs;
   }
 }

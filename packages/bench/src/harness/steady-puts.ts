@@ -11,12 +11,12 @@ const progressMs = 100;
 /** A closed-loop background load whose throughput can be sampled over any interval. */
 export class SteadyPuts implements AsyncDisposable {
   readonly #stopping = new AbortController();
-  readonly #ended: Promise<LoadReport>;
+  readonly #report: Promise<LoadReport>;
   /** The latest progress report, up to `progressMs` old. */
-  #seen = { operations: 0, elapsedMs: 0 };
+  #progress = { operations: 0, elapsedMs: 0 };
 
   constructor(endpoints: readonly string[], outstanding: number) {
-    this.#ended = runLoad({
+    this.#report = runLoad({
       work: 'put',
       endpoints,
       outstanding,
@@ -25,36 +25,36 @@ export class SteadyPuts implements AsyncDisposable {
       signal: this.#stopping.signal,
       progressMs,
       onProgress: ({ elapsedMs, operations, phase }) => {
-        if (phase === 'warm-up' || phase === 'measure') this.#seen = { operations, elapsedMs };
+        if (phase === 'warm-up' || phase === 'measure') this.#progress = { operations, elapsedMs };
       },
     });
     // stop() reports the error.
-    this.#ended.catch(() => {});
+    this.#report.catch(() => {});
   }
 
   /** Returns the puts per second while `work` is pending. */
   async rateDuring(work: Promise<unknown>): Promise<number> {
-    const before = this.#seen;
+    const before = this.#progress;
     await work;
     // Wait for a progress report that covers the end of the work.
     await sleep(progressMs);
-    return ((this.#seen.operations - before.operations) / (this.#seen.elapsedMs - before.elapsedMs)) * 1_000;
+    return ((this.#progress.operations - before.operations) / (this.#progress.elapsedMs - before.elapsedMs)) * 1_000;
   }
 
   /** Waits until `operations` puts have been acknowledged in total. Rejects if the load ends first. */
-  async acknowledged(operations: number): Promise<void> {
-    const early = this.#ended.then(() => {
+  async waitForPuts(operations: number): Promise<void> {
+    const endedEarly = this.#report.then(() => {
       throw new Error(`the load ended before reaching ${operations} puts`);
     });
-    while (this.#seen.operations < operations) await Promise.race([sleep(progressMs), early]);
+    while (this.#progress.operations < operations) await Promise.race([sleep(progressMs), endedEarly]);
     // From here on, the end of the load is not an error.
-    early.catch(() => {});
+    endedEarly.catch(() => {});
   }
 
   /** Rejects if the load failed. */
   async stop(): Promise<LoadReport> {
     this.#stopping.abort();
-    return this.#ended;
+    return this.#report;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -36,7 +36,7 @@ export class LogBatches {
     const times = batchSizes.map((entries) => ({ entries, ms: [] as number[] }));
     while (shouldContinue()) {
       for (const { entries, ms } of times) {
-        const job = this.#next(entries);
+        const job = this.#createJob(entries);
         const startMs = performance.now();
         await this.#log.persist([job]);
         ms.push(performance.now() - startMs);
@@ -51,7 +51,7 @@ export class LogBatches {
     }));
   }
 
-  #next(count: number): PersistJob {
+  #createJob(count: number): PersistJob {
     const first = this.#tail + 1;
     const entries: Entry[] = Array.from({ length: count }, (_, i) => {
       return { index: (first + i) as Index, term, kind: entryKind, data: this.#data };

@@ -5,7 +5,7 @@ import { type DeliveryStats, monotonicMs } from './watcher-group.ts';
 const [key = '', from, connections, watches, ...endpoints] = process.argv.slice(2);
 
 /** The last sequence number received by each watcher. */
-const last: number[] = [];
+const lastSequences: number[] = [];
 /** A histogram with one bucket per millisecond. */
 const latencies = new Float64Array(60_001);
 let outOfOrder = 0;
@@ -14,7 +14,7 @@ let delivered = 0;
 /** Caches the last parsed change, to keep parsing out of the measurement. */
 let change = { revision: 0, number: 0, writtenMs: 0 };
 
-function handle(at: number, batch: WatchBatch): void {
+function handle(watcher: number, batch: WatchBatch): void {
   if (batch.type !== 'events') return;
   const { revision } = batch;
   if (change.revision !== revision) {
@@ -22,16 +22,16 @@ function handle(at: number, batch: WatchBatch): void {
     const [number = 0, writtenMs = 0] = event?.type === 'put' ? event.entry.text().split(' ').map(Number) : [];
     change = { revision, number, writtenMs };
   }
-  if (change.number !== (last[at] ?? 0) + 1) outOfOrder++;
-  last[at] = change.number;
+  if (change.number !== (lastSequences[watcher] ?? 0) + 1) outOfOrder++;
+  lastSequences[watcher] = change.number;
   delivered++;
   const bucket = Math.min(latencies.length - 1, Math.max(0, Math.round(monotonicMs() - change.writtenMs)));
   latencies[bucket] = (latencies[bucket] ?? 0) + 1;
 }
 
 function percentile(share: number): number {
-  let left = delivered * share;
-  return latencies.findIndex((count) => (left -= count) <= 0);
+  let remaining = delivered * share;
+  return latencies.findIndex((count) => (remaining -= count) <= 0);
 }
 
 const clients = await Promise.all(
@@ -41,9 +41,9 @@ const clients = await Promise.all(
 );
 for (const client of clients) {
   for (let count = 0; count < Number(watches); count++) {
-    const at = last.push(0) - 1;
+    const watcher = lastSequences.push(0) - 1;
     client
-      .watch(key, (batch) => handle(at, batch), { from: Number(from), progressMs: null })
+      .watch(key, (batch) => handle(watcher, batch), { from: Number(from), progressMs: null })
       .done.catch((error) => {
         console.error(error);
         process.exit(1);
@@ -56,14 +56,14 @@ process.on('message', (request) => {
     latencies.fill(0);
     delivered = 0;
   }
-  const seen: DeliveryStats = {
+  const stats: DeliveryStats = {
     delivered,
     outOfOrder,
-    slowest: Math.min(...last),
+    slowest: Math.min(...lastSequences),
     p50Ms: percentile(0.5),
     p99Ms: percentile(0.99),
   };
-  process.send?.(seen);
+  process.send?.(stats);
 });
 process.on('disconnect', () => process.exit());
 process.send?.('ready');

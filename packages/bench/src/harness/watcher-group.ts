@@ -51,8 +51,8 @@ export class WatcherGroup implements Disposable {
 
   async query(request: 'begin' | 'status'): Promise<DeliveryStats> {
     this.#child.send(request);
-    const [seen] = (await once(this.#child, 'message')) as [DeliveryStats];
-    return seen;
+    const [stats] = (await once(this.#child, 'message')) as [DeliveryStats];
+    return stats;
   }
 
   /** Freezes the process, so that its sockets stay open but are not read. */

@@ -20,8 +20,9 @@ export interface Verdict {
   readonly what: string;
   /** The invariants that caught the bug and their counts, most frequent first. */
   readonly caughtBy: readonly (readonly [string, number])[];
-  /** Number of searches that finished within the budget. `caught` of them found the bug. */
+  /** Number of searches that finished within the budget. */
   readonly tried: number;
+  /** Number of searches that found the bug. */
   readonly caught: number;
   /** Median number of seeds a search needed. An unsuccessful search counts as infinity. */
   readonly medianSeeds: number;
@@ -44,16 +45,16 @@ const control = { name: 'control', edits: [] };
 
 /** Plants each bug in its own copy of the sources and searches for a failing seed, one bug per core at a time. */
 export async function runBank(options: BankOptions, onVerdict: (verdict: Verdict) => void): Promise<BankReport> {
-  const began = performance.now();
+  const startMs = performance.now();
   const from = options.from ?? randomInt(largestStart);
   const { budgetMs, maxSeeds, faultPhaseMs } = options;
   // Space the starting seeds so that even the longest searches do not overlap.
-  const distance = maxSeeds * Math.max(1, ...options.bugs.map(({ patience = 1 }) => patience));
-  const starts = Array.from({ length: options.starts }, (_, nth) => from + nth * distance);
+  const distance = maxSeeds * Math.max(1, ...options.bugs.map(({ budgetFactor = 1 }) => budgetFactor));
+  const starts = Array.from({ length: options.starts }, (_, i) => from + i * distance);
   const plan: SearchPlan = { starts, maxSeeds, faultPhaseMs, budgetMs };
   const verdicts: Verdict[] = [];
   let controlResult: BankReport['control'] = { seeds: 0, failure: null };
-  const work = [
+  const tasks = [
     // If unpatched sources fail too, a failure with a planted bug proves nothing.
     async (): Promise<void> => {
       controlResult = summarizeControl(await search(control, { ...plan, maxSeeds: Math.min(maxSeeds, controlSeeds) }));
@@ -64,17 +65,17 @@ export async function runBank(options: BankOptions, onVerdict: (verdict: Verdict
       onVerdict(verdict);
     }),
   ];
-  await Promise.all(Array.from({ length: availableParallelism() }, () => drain(work)));
-  const rank = new Map(options.bugs.map(({ name }, at) => [name, at]));
+  await Promise.all(Array.from({ length: availableParallelism() }, () => drain(tasks)));
+  const rank = new Map(options.bugs.map(({ name }, i) => [name, i]));
   verdicts.sort((a, b) => (rank.get(a.bug) ?? 0) - (rank.get(b.bug) ?? 0));
-  return { from, verdicts, control: controlResult, seconds: (performance.now() - began) / 1_000 };
+  return { from, verdicts, control: controlResult, seconds: (performance.now() - startMs) / 1_000 };
 }
 
 /** Number of seeds the control runs per starting seed. */
 const controlSeeds = 5;
 
-async function drain(work: (() => Promise<void>)[]): Promise<void> {
-  for (let next = work.shift(); next !== undefined; next = work.shift()) await next();
+async function drain(tasks: (() => Promise<void>)[]): Promise<void> {
+  for (let next = tasks.shift(); next !== undefined; next = tasks.shift()) await next();
 }
 
 async function evaluate(bug: Bug, plan: SearchPlan): Promise<Verdict> {
@@ -89,23 +90,26 @@ async function evaluate(bug: Bug, plan: SearchPlan): Promise<Verdict> {
 }
 
 /** Summarizes the finished searches. The bug counts as caught if more than half of them found it. */
-export function summarizeSearches({ name, what }: Pick<Bug, 'name' | 'what'>, found: readonly SearchResult[]): Verdict {
-  const caught = found.filter((result) => result.caught !== null);
+export function summarizeSearches(
+  { name, what }: Pick<Bug, 'name' | 'what'>,
+  results: readonly SearchResult[],
+): Verdict {
+  const caught = results.filter((result) => result.caught !== null);
   const counts = new Map<string, number>();
   for (const result of caught) counts.set(result.caught?.by ?? '', (counts.get(result.caught?.by ?? '') ?? 0) + 1);
   const medianSeeds = medianOf(
-    found.map((result) => (result.caught === null ? Number.POSITIVE_INFINITY : result.seeds)),
+    results.map((result) => (result.caught === null ? Number.POSITIVE_INFINITY : result.seeds)),
   );
   return {
     bug: name,
     what,
     caughtBy: [...counts].toSorted((a, b) => b[1] - a[1]),
-    tried: found.length,
+    tried: results.length,
     caught: caught.length,
     medianSeeds,
     example: caught[0]?.caught ?? null,
     missed:
-      medianSeeds < Number.POSITIVE_INFINITY ? null : `found from ${caught.length} of ${found.length} starting seeds`,
+      medianSeeds < Number.POSITIVE_INFINITY ? null : `found from ${caught.length} of ${results.length} starting seeds`,
   };
 }
 
@@ -115,7 +119,7 @@ function medianOf(numbers: readonly number[]): number {
   return ascending[Math.floor(ascending.length / 2)] ?? Number.POSITIVE_INFINITY;
 }
 
-function summarizeControl(found: readonly SearchResult[]): BankReport['control'] {
-  const seeds = found.reduce((sum, result) => sum + result.seeds, 0);
-  return { seeds, failure: found.find((result) => result.caught !== null)?.caught ?? null };
+function summarizeControl(results: readonly SearchResult[]): BankReport['control'] {
+  const seeds = results.reduce((sum, result) => sum + result.seeds, 0);
+  return { seeds, failure: results.find((result) => result.caught !== null)?.caught ?? null };
 }

@@ -28,7 +28,7 @@ export interface Bug {
   /** Restricts the search to one kind of run. */
   readonly onlyWith?: Precondition;
   /** Multiplies the search budget for a bug that rarely shows. Defaults to 1. */
-  readonly patience?: number;
+  readonly budgetFactor?: number;
   /** The simulation level. Defaults to core alone. */
   readonly level?: 'whole members';
 }

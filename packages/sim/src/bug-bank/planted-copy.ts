@@ -54,15 +54,15 @@ export function patchedSources(bug: string, edits: readonly Edit[]): Map<string,
   return patched;
 }
 
-/** Returns the package and all packages of the workspace that it needs at run time. */
-function withDependencies(name: string, found: Set<string> = new Set()): Set<string> {
-  if (found.has(name)) return found;
-  found.add(name);
+/** Returns the package and its transitive runtime dependencies within the workspace. */
+function withDependencies(name: string, visited: Set<string> = new Set()): Set<string> {
+  if (visited.has(name)) return visited;
+  visited.add(name);
   const manifest = readFileSync(join(repository, 'packages', name, 'package.json'), 'utf8');
   const { dependencies = {} } = JSON.parse(manifest) as { readonly dependencies?: Readonly<Record<string, string>> };
   for (const dependency of Object.keys(dependencies)) {
-    const [, own] = /^@conclave\/(.+)$/.exec(dependency) ?? [];
-    if (own !== undefined) withDependencies(own, found);
+    const [, workspaceName] = /^@conclave\/(.+)$/.exec(dependency) ?? [];
+    if (workspaceName !== undefined) withDependencies(workspaceName, visited);
   }
-  return found;
+  return visited;
 }

@@ -7,19 +7,20 @@ import { type Settings, settingsFor } from '../swarm.ts';
 import type { Precondition } from './bug.ts';
 import type { Replay, SearchPlan, SearchResult } from './search.ts';
 
-const ofCore = (holds: (settings: Settings) => boolean) => (seed: number, faultPhaseMs: number) =>
-  holds(settingsFor(seed, null, faultPhaseMs));
-const ofMembers = (holds: (settings: MemberRunSettings) => boolean) => (seed: number, faultPhaseMs: number) =>
-  holds(memberSettingsFor(seed, null, faultPhaseMs));
+const corePrecondition = (predicate: (settings: Settings) => boolean) => (seed: number, faultPhaseMs: number) =>
+  predicate(settingsFor(seed, null, faultPhaseMs));
+const memberPrecondition =
+  (predicate: (settings: MemberRunSettings) => boolean) => (seed: number, faultPhaseMs: number) =>
+    predicate(memberSettingsFor(seed, null, faultPhaseMs));
 
 /** Decides from a seed's settings, without running it, whether it meets a precondition. */
 const preconditions: Readonly<Record<Precondition, (seed: number, faultPhaseMs: number) => boolean>> = {
-  'stale leaders with leases': ofCore(
+  'stale leaders with leases': corePrecondition(
     ({ faults, membership }) => membership.leaseReads && faults.leaderFaults.includes('freeze'),
   ),
-  'leader churn': ofCore(({ faults }) => faults.leaderEveryMs <= 300),
-  'busy clients': ofCore(({ load }) => load.operationsPerSecond >= 400),
-  'severed leaders': ofMembers(
+  'leader churn': corePrecondition(({ faults }) => faults.leaderEveryMs <= 300),
+  'busy clients': corePrecondition(({ load }) => load.operationsPerSecond >= 400),
+  'severed leaders': memberPrecondition(
     ({ electionMs, members, operator, staleLeaderEveryMs }) =>
       members >= 3 && !operator.leaseReads && electionMs >= 400 && staleLeaderEveryMs < Number.POSITIVE_INFINITY,
   ),
@@ -27,18 +28,18 @@ const preconditions: Readonly<Record<Precondition, (seed: number, faultPhaseMs: 
 
 const task = JSON.parse(process.argv[2] ?? '') as SearchPlan | Replay;
 // Exit if the parent process dies.
-const orphaned = (): never => process.exit(1);
-process.once('disconnect', orphaned);
+const onOrphaned = (): never => process.exit(1);
+process.once('disconnect', onOrphaned);
 if ('seed' in task) await replay(task);
 else await search(task);
-process.off('disconnect', orphaned);
+process.off('disconnect', onOrphaned);
 process.disconnect();
 
 async function search(plan: SearchPlan): Promise<void> {
   for (const start of plan.starts) {
-    const found = await searchFrom(start, plan);
-    if (found === null) return;
-    process.send?.(found);
+    const result = await searchFrom(start, plan);
+    if (result === null) return;
+    process.send?.(result);
   }
 }
 

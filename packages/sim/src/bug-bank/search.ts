@@ -33,22 +33,22 @@ const graceMs = 30_000;
 
 /** Returns the results of the searches that finished within the budget. Throws if the worker crashes or hangs. */
 export async function search(
-  bug: Pick<Bug, 'name' | 'edits' | 'onlyWith' | 'patience' | 'level'>,
+  bug: Pick<Bug, 'name' | 'edits' | 'onlyWith' | 'budgetFactor' | 'level'>,
   options: Omit<SearchPlan, 'onlyWith' | 'level'>,
 ): Promise<SearchResult[]> {
   using copy = new PlantedCopy(bug.name, bug.edits);
-  const { name: _name, edits: _edits, patience: factor = 1, ...where } = bug;
+  const { name: _name, edits: _edits, budgetFactor: factor = 1, ...runFilter } = bug;
   const plan: SearchPlan = {
-    ...where,
+    ...runFilter,
     ...options,
     maxSeeds: factor * options.maxSeeds,
     budgetMs: factor * options.budgetMs,
   };
-  const found: SearchResult[] = [];
+  const results: SearchResult[] = [];
   const timeoutMs = wallClockFactor * plan.budgetMs + graceMs;
-  const { code, stderr } = await runIn(copy, plan, (result) => found.push(result), timeoutMs);
+  const { code, stderr } = await runIn(copy, plan, (result) => results.push(result), timeoutMs);
   if (code !== 0) throw new Error(`${bug.name}: the worker exited with ${code}: ${stderr}`);
-  return found;
+  return results;
 }
 
 /** Runs one seed with the bug planted and prints the result. Returns the exit code. */
@@ -63,7 +63,7 @@ export async function replay(bug: Bug, seed: Omit<Replay, 'level'>): Promise<num
 async function runIn(
   { directory }: PlantedCopy,
   plan: SearchPlan | Replay,
-  onResult: (found: SearchResult) => void,
+  onResult: (result: SearchResult) => void,
   timeoutMs: number | null,
 ): Promise<{ readonly code: number | string | null; readonly stderr: string }> {
   const program = join(directory, 'packages/sim/src/bug-bank/search.process.ts');

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Edit } from './bug.ts';
 import { bugs } from './bugs.ts';
-import { brokenBugs } from './type-check.ts';
+import { findBrokenBugs } from './type-check.ts';
 
 test('every planted bug applies to the sources and compiles', async () => {
-  const broken = [...(await brokenBugs(bugs))].map(([name, errors]) => `${name}:\n${errors}`);
+  const broken = [...(await findBrokenBugs(bugs))].map(([name, errors]) => `${name}:\n${errors}`);
   assert.equal(broken.length, 0, `update the patches of these bugs:\n\n${broken.join('\n')}`);
 });
 
@@ -15,7 +15,7 @@ test('the type check reports a missing method, a cast that hides one, and a stal
     edits: [{ file: 'core/src/quorum.ts', find, replace }],
   });
   const valid = { name: 'valid', edits: [{ file: 'core/src/log.ts', find: 'export class', replace: 'export  class' }] };
-  const broken = await brokenBugs([
+  const broken = await findBrokenBugs([
     valid,
     bug('calls a missing method', 'size.half()'),
     bug('hides a missing method', '(size as never as { half(): number }).half()'),

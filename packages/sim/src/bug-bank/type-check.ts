@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { type Bug, PatchDoesNotApply } from './bug.ts';
 import { PlantedCopy, patchedSources, repository } from './planted-copy.ts';
 
-type Planted = Pick<Bug, 'name' | 'edits'>;
+type Patch = Pick<Bug, 'name' | 'edits'>;
 
 /** As strict as the workspace, except that a bug may leave something unused. */
 const configuration = {
@@ -29,46 +29,45 @@ const configuration = {
 };
 
 /**
- * Compiles the sources with the bugs in them. Returns the errors of the bugs that do not compile or whose patches do
- * not apply, by name.
+ * Type-checks the patched sources. Returns the errors by bug name, for each patch that does not apply or compile.
  *
  * A compilation takes about two seconds of CPU time, so non-overlapping patches are compiled together. They are
  * compiled one by one only if that fails.
  */
-export async function brokenBugs(bugs: readonly Planted[]): Promise<Map<string, string>> {
+export async function findBrokenBugs(bugs: readonly Patch[]): Promise<Map<string, string>> {
   const broken = new Map<string, string>();
   const applicable = bugs.filter((bug) => {
     const error = findConflict([bug]) ?? findUnsafeCast(bug);
     if (error !== null) broken.set(bug.name, error);
     return error === null;
   });
-  for (const group of groupsOf(applicable)) {
+  for (const group of groupCompatible(applicable)) {
     const errors = await compile(group);
     if (errors === '') continue;
     const unrelated = await compile([]);
     if (unrelated !== '') throw new Error(`the sources do not compile without a planted bug:\n${unrelated}`);
-    // The compiler nearly always reports an error in a file that the bug changes. If not, every bug of the group can be
-    // the cause.
-    const near = group.filter(({ edits }) => edits.some(({ file }) => errors.includes(`packages/${file}(`)));
-    const found = await compileEach(near);
-    for (const [name, own] of found.length > 0 ? found : await compileEach(group)) broken.set(name, own);
+    // Errors are nearly always in a patched file, so try those bugs first. Otherwise, try the whole group.
+    const suspects = group.filter(({ edits }) => edits.some(({ file }) => errors.includes(`packages/${file}(`)));
+    const failures = await compileEach(suspects);
+    for (const [name, bugErrors] of failures.length > 0 ? failures : await compileEach(group))
+      broken.set(name, bugErrors);
   }
   return broken;
 }
 
 /** Returns the names and errors of the bugs that do not compile alone. */
-async function compileEach(bugs: readonly Planted[]): Promise<(readonly [name: string, errors: string])[]> {
-  const found: (readonly [string, string])[] = [];
+async function compileEach(bugs: readonly Patch[]): Promise<(readonly [name: string, errors: string])[]> {
+  const failures: (readonly [string, string])[] = [];
   for (const bug of bugs) {
     const errors = await compile([bug]);
-    if (errors !== '') found.push([bug.name, errors]);
+    if (errors !== '') failures.push([bug.name, errors]);
   }
-  return found;
+  return failures;
 }
 
 /** Divides the bugs into groups that can be planted into one copy. */
-function groupsOf(bugs: readonly Planted[]): Planted[][] {
-  const groups: Planted[][] = [];
+function groupCompatible(bugs: readonly Patch[]): Patch[][] {
+  const groups: Patch[][] = [];
   for (const bug of bugs) {
     const group = groups.find((others) => findConflict([...others, bug]) === null);
     if (group === undefined) groups.push([bug]);
@@ -78,20 +77,20 @@ function groupsOf(bugs: readonly Planted[]): Planted[][] {
 }
 
 /** Returns why the bugs cannot be planted into one copy, or null if they can. */
-function findConflict(bugs: readonly Planted[]): string | null {
+function findConflict(bugs: readonly Patch[]): string | null {
   const edits = bugs.flatMap((bug) => bug.edits);
   try {
     const sources = patchedSources(namesOf(bugs), edits);
-    const lost = edits.find(({ file, replace }) => sources.get(file)?.includes(replace) !== true);
-    return lost === undefined ? null : `${lost.file}: another patch changes the same text`;
+    const overwritten = edits.find(({ file, replace }) => sources.get(file)?.includes(replace) !== true);
+    return overwritten === undefined ? null : `${overwritten.file}: another patch changes the same text`;
   } catch (error) {
     if (error instanceof PatchDoesNotApply) return error.message;
     throw error;
   }
 }
 
-/** Returns an error if the compiler could not check the patch, because it casts to or from any type. */
-function findUnsafeCast({ edits }: Planted): string | null {
+/** Returns an error if the patch evades the type check with a cast or a compiler directive. */
+function findUnsafeCast({ edits }: Patch): string | null {
   for (const { file, find, replace } of edits) {
     const [cast] = replace.match(/\bas (any|never|unknown)\b|: any\b|@ts-\w+/) ?? [];
     if (cast !== undefined && !find.includes(cast)) return `${file}: "${cast}" in the patch turns off the type check`;
@@ -99,22 +98,22 @@ function findUnsafeCast({ edits }: Planted): string | null {
   return null;
 }
 
-/** Returns the errors of the compiler, or an empty string. */
-async function compile(bugs: readonly Planted[]): Promise<string> {
+/** Returns the compiler's errors, or an empty string if there are none. */
+async function compile(bugs: readonly Patch[]): Promise<string> {
   using copy = new PlantedCopy(
     namesOf(bugs),
     bugs.flatMap(({ edits }) => edits),
   );
   writeFileSync(join(copy.directory, 'tsconfig.json'), JSON.stringify(configuration));
   const compiler = join(repository, 'node_modules/.bin/tsc');
-  // The copy must exist until the compiler has ended.
+  // Await here, so that the copy is not disposed before the compiler exits.
   return await new Promise((resolve, reject) => {
     execFile(
       compiler,
       ['--singleThreaded', '--project', copy.directory],
       { cwd: copy.directory },
       (error, stdout, stderr) => {
-        // The compiler prints type errors to standard output. Without them it has failed in another way.
+        // Type errors go to stdout. A failure without any means that the compiler itself did not run properly.
         if (error !== null && stdout === '') reject(new Error(`${error.message}\n${stderr}`));
         else resolve(stdout);
       },
@@ -122,6 +121,6 @@ async function compile(bugs: readonly Planted[]): Promise<string> {
   });
 }
 
-function namesOf(bugs: readonly Planted[]): string {
+function namesOf(bugs: readonly Patch[]): string {
   return bugs.map(({ name }) => name).join(', ');
 }

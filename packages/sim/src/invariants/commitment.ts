@@ -12,14 +12,14 @@ import { isQuorum } from './quorum.ts';
 export class Commitment implements Observer {
   readonly name = 'commitment';
   readonly #ledger: Ledger;
-  readonly #seen = new Map<number, number>();
+  readonly #checkedIndexes = new Map<number, number>();
 
   constructor(ledger: Ledger) {
     this.#ledger = ledger;
   }
 
   onStart(host: Host): void {
-    this.#seen.set(host.id, 0);
+    this.#checkedIndexes.set(host.id, 0);
   }
 
   /** Checks after every input, because the next one may change the configuration that the leader used. */
@@ -35,15 +35,15 @@ export class Commitment implements Observer {
     if (state === undefined) return;
     const chain = this.#ledger.memoryOf(host.id);
     const { committed } = this.#ledger;
-    for (let index = (this.#seen.get(host.id) ?? 0) + 1; index <= state.log.committed; index++) {
-      const mine = chain[index];
+    for (let index = (this.#checkedIndexes.get(host.id) ?? 0) + 1; index <= state.log.committed; index++) {
+      const hash = chain[index];
       assertInvariant(
-        committed[index]?.chain === mine,
+        committed[index]?.chain === hash,
         this.name,
         () => `${host.id} committed a conflicting entry at ${index}`,
       );
     }
-    this.#seen.set(host.id, state.log.committed);
+    this.#checkedIndexes.set(host.id, state.log.committed);
   }
 
   #recordCommit(host: Host, index: number, configuration: Configuration): void {

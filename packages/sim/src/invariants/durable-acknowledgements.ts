@@ -23,8 +23,8 @@ export class DurableAcknowledgements implements Observer {
   onEnd(hosts: readonly Host[]): void {
     for (const [index, chain] of this.#acknowledged) {
       for (const host of currentMembers(hosts)) {
-        const kept = this.#ledger.diskOf(host.id)[index] === chain;
-        assertInvariant(kept, this.name, () => `write ${index} is missing on the disk of ${host.id}`);
+        const isOnDisk = this.#ledger.diskOf(host.id)[index] === chain;
+        assertInvariant(isOnDisk, this.name, () => `write ${index} is missing on the disk of ${host.id}`);
       }
     }
   }

@@ -31,11 +31,11 @@ export class DurableBeforeSent implements Observer {
       this.name,
       () => `${host.id} restarted in a term before ${reported.term}`,
     );
-    const kept =
+    const isRetained =
       acknowledged.term > reported.acknowledgedTerm ||
       (acknowledged.term === reported.acknowledgedTerm && acknowledged.index >= reported.acknowledgedIndex);
     assertInvariant(
-      kept,
+      isRetained,
       this.name,
       () => `${host.id} lost acknowledged state in a crash: ${JSON.stringify(reported)}`,
     );
@@ -104,10 +104,10 @@ export class DurableBeforeSent implements Observer {
   }
 
   #reportedBy(host: Host): Reported {
-    const known = this.#reported.get(host.id);
-    if (known !== undefined) return known;
-    const none = { term: 0, acknowledgedTerm: 0, acknowledgedIndex: 0 };
-    this.#reported.set(host.id, none);
-    return none;
+    const existing = this.#reported.get(host.id);
+    if (existing !== undefined) return existing;
+    const initial = { term: 0, acknowledgedTerm: 0, acknowledgedIndex: 0 };
+    this.#reported.set(host.id, initial);
+    return initial;
   }
 }

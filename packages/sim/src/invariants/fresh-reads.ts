@@ -7,25 +7,25 @@ import { assertInvariant } from '../violation.ts';
  */
 export class FreshReads implements Observer {
   readonly name = 'reads are fresh';
-  #known = 0;
-  readonly #floors = new Map<number, number>();
+  #highestObserved = 0;
+  readonly #minIndexes = new Map<number, number>();
 
   onWriteAcknowledged(index: number): void {
-    this.#known = Math.max(this.#known, index);
+    this.#highestObserved = Math.max(this.#highestObserved, index);
   }
 
   onReadStart(read: number): void {
-    this.#floors.set(read, this.#known);
+    this.#minIndexes.set(read, this.#highestObserved);
   }
 
   onReadServed(read: number, appliedIndex: number): void {
-    const floor = this.#floors.get(read) ?? 0;
+    const minIndex = this.#minIndexes.get(read) ?? 0;
     assertInvariant(
-      appliedIndex >= floor,
+      appliedIndex >= minIndex,
       this.name,
-      () => `read ${read} saw index ${appliedIndex}, but a client had already seen ${floor}`,
+      () => `read ${read} saw index ${appliedIndex}, but a client had already seen ${minIndex}`,
     );
-    this.#floors.delete(read);
-    this.#known = Math.max(this.#known, appliedIndex);
+    this.#minIndexes.delete(read);
+    this.#highestObserved = Math.max(this.#highestObserved, appliedIndex);
   }
 }

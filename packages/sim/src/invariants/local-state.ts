@@ -16,8 +16,8 @@ export class LocalState implements Observer {
     const last = this.#last.get(host.id);
     if (raft === undefined || last === undefined) return;
     const { durability, log } = raft;
-    const check = (condition: boolean, what: string): void =>
-      assertInvariant(condition, this.name, () => `member ${host.id} in term ${raft.term} violates: ${what}`);
+    const check = (condition: boolean, rule: string): void =>
+      assertInvariant(condition, this.name, () => `member ${host.id} in term ${raft.term} violates: ${rule}`);
 
     check(raft.term >= last.term, 'the term never decreases');
     check(log.committed >= last.committed, 'the commit index never decreases');

@@ -8,7 +8,7 @@ import { assertInvariant } from '../violation.ts';
 export class LogMatching implements Observer {
   readonly name = 'log matching';
   readonly #ledger: Ledger;
-  /** By index, then term: the chain that every log with such an entry must have. */
+  /** The expected hash of the log up to each entry, by index and then by term. */
   readonly #chains: Map<number, number>[] = [];
 
   constructor(ledger: Ledger) {

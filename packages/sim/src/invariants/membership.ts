@@ -12,7 +12,7 @@ import type { Observer } from '../observer.ts';
 import { assertInvariant } from '../violation.ts';
 import { disjointQuorums, isQuorum } from './quorum.ts';
 
-interface Step {
+interface LoggedConfiguration {
   readonly index: number;
   readonly configuration: Configuration;
 }
@@ -23,39 +23,41 @@ interface Step {
  */
 export class Configurations implements Observer {
   readonly name = 'configurations';
-  readonly #steps = new Map<MemberId, Step[]>();
+  readonly #histories = new Map<MemberId, LoggedConfiguration[]>();
   readonly #compared = new Set<string>();
 
   onStart(host: Host): void {
     const { checkpoint, entries } = host.disk;
-    const steps: Step[] = [{ index: checkpoint.position.index, configuration: checkpoint.configuration }];
-    this.#steps.set(host.id, steps);
+    const history: LoggedConfiguration[] = [
+      { index: checkpoint.position.index, configuration: checkpoint.configuration },
+    ];
+    this.#histories.set(host.id, history);
     this.#add(
-      steps,
+      history,
       entries.filter((entry) => entry.index > checkpoint.position.index),
     );
-    this.#checkCurrent(host, steps);
+    this.#checkCurrent(host, history);
   }
 
   onOutput(host: Host, { persist }: Output): void {
-    let steps = this.#steps.get(host.id) ?? [];
+    let history = this.#histories.get(host.id) ?? [];
     if (persist === null) return;
     if (persist.snapshot !== null) {
-      steps = [{ index: persist.snapshot.position.index, configuration: persist.snapshot.configuration }];
-      this.#steps.set(host.id, steps);
+      history = [{ index: persist.snapshot.position.index, configuration: persist.snapshot.configuration }];
+      this.#histories.set(host.id, history);
     }
     const first = persist.entries[0]?.index ?? Number.POSITIVE_INFINITY;
-    while (steps.length > 1 && (steps.at(-1)?.index ?? 0) >= first) steps.pop();
-    this.#add(steps, persist.entries);
-    this.#checkCurrent(host, steps);
+    while (history.length > 1 && (history.at(-1)?.index ?? 0) >= first) history.pop();
+    this.#add(history, persist.entries);
+    this.#checkCurrent(host, history);
   }
 
-  #add(steps: Step[], entries: readonly Entry[]): void {
+  #add(history: LoggedConfiguration[], entries: readonly Entry[]): void {
     for (const entry of entries) {
       if (entry.kind !== EntryKind.Configuration) continue;
       const { configuration } = decodeConfiguration(entry.data);
-      this.#checkIntersection(steps.at(-1)?.configuration, configuration, entry.index);
-      steps.push({ index: entry.index, configuration });
+      this.#checkIntersection(history.at(-1)?.configuration, configuration, entry.index);
+      history.push({ index: entry.index, configuration });
     }
   }
 
@@ -73,15 +75,19 @@ export class Configurations implements Observer {
     );
   }
 
-  #checkCurrent(host: Host, steps: readonly Step[]): void {
+  #checkCurrent(host: Host, history: readonly LoggedConfiguration[]): void {
     const raft = host.node?.state;
-    const last = steps.at(-1);
+    const last = history.at(-1);
     if (raft === undefined || last === undefined) return;
-    const [expected, found] = [last.configuration, raft.configuration].map((value) => JSON.stringify(value));
-    assertInvariant(expected === found, this.name, () => `${host.id} uses ${found}, but its log has ${expected}`);
+    const [expected, actual] = [last.configuration, raft.configuration].map((value) => JSON.stringify(value));
+    assertInvariant(expected === actual, this.name, () => `${host.id} uses ${actual}, but its log has ${expected}`);
     if (raft.role !== 'leader') return;
-    const open = steps.filter((step) => step.index > raft.log.committed).length;
-    assertInvariant(open <= 1, this.name, () => `leader ${host.id} has ${open} changes that are not committed`);
+    const uncommitted = history.filter((logged) => logged.index > raft.log.committed).length;
+    assertInvariant(
+      uncommitted <= 1,
+      this.name,
+      () => `leader ${host.id} has ${uncommitted} changes that are not committed`,
+    );
   }
 }
 

@@ -10,12 +10,12 @@ function isMoreThanHalf(voters: readonly MemberId[], members: ReadonlySet<Member
 }
 
 /** Returns a quorum of each configuration such that the two are disjoint, or null if all quorums intersect. */
-export function disjointQuorums(one: Configuration, other: Configuration): [MemberId[], MemberId[]] | null {
-  const all = [...new Set([...one.voters, ...one.votersOutgoing, ...other.voters, ...other.votersOutgoing])];
-  for (let bits = 0; bits < 2 ** all.length; bits++) {
-    const inside = all.filter((_member, i) => (bits >> i) & 1);
-    const outside = all.filter((_member, i) => !((bits >> i) & 1));
-    if (isQuorum(one, new Set(inside)) && isQuorum(other, new Set(outside))) return [inside, outside];
+export function disjointQuorums(first: Configuration, second: Configuration): [MemberId[], MemberId[]] | null {
+  const voters = [...new Set([...first.voters, ...first.votersOutgoing, ...second.voters, ...second.votersOutgoing])];
+  for (let bits = 0; bits < 2 ** voters.length; bits++) {
+    const inside = voters.filter((_member, i) => (bits >> i) & 1);
+    const outside = voters.filter((_member, i) => !((bits >> i) & 1));
+    if (isQuorum(first, new Set(inside)) && isQuorum(second, new Set(outside))) return [inside, outside];
   }
   return null;
 }

@@ -22,7 +22,7 @@ const abortShare = 0.05;
 const maxAbortMs = 300;
 
 /** Errors that a correct application can receive while faults are injected. */
-const expected: ReadonlySet<ConclaveErrorCode> = new Set<ConclaveErrorCode>([
+const expectedCodes: ReadonlySet<ConclaveErrorCode> = new Set<ConclaveErrorCode>([
   'CANCELLED',
   'CLIENT_CLOSED',
   'COMPACTED',
@@ -33,9 +33,13 @@ const expected: ReadonlySet<ConclaveErrorCode> = new Set<ConclaveErrorCode>([
   'SESSION_EXPIRED',
 ]);
 
-/** Returns `error` if faults can explain it or its code is in `also`. Throws a Violation otherwise. */
-export function expectedError(error: unknown, name: string, also: readonly ConclaveErrorCode[] = []): ConclaveError {
-  if (ConclaveError.is(error) && (expected.has(error.code) || also.includes(error.code))) return error;
+/** Returns `error` if faults can explain it or its code is in `extraCodes`. Throws a Violation otherwise. */
+export function expectedError(
+  error: unknown,
+  name: string,
+  extraCodes: readonly ConclaveErrorCode[] = [],
+): ConclaveError {
+  if (ConclaveError.is(error) && (expectedCodes.has(error.code) || extraCodes.includes(error.code))) return error;
   throw new Violation(
     'no unexpected errors',
     `${name} failed with ${error instanceof Error ? error.stack : String(error)}`,
@@ -48,7 +52,7 @@ export class Calls {
   readonly #observers: readonly MemberObserver[];
   readonly #random: Random;
   /** The highest revision that any linearizable call has returned. */
-  #floor = 0;
+  #clusterRevision = 0;
 
   readonly #index: () => number;
 
@@ -73,27 +77,36 @@ export class Calls {
   ): Promise<CallResult | null> {
     const id = ++this.counts.calls;
     const index = this.#index();
-    const call: Call = { id, client, action, consistency, value, index, floor: this.#floor, seen: client.seen };
+    const call: Call = {
+      id,
+      client,
+      action,
+      consistency,
+      value,
+      index,
+      clusterRevision: this.#clusterRevision,
+      clientRevision: client.seenRevision,
+    };
     client.pending++;
     try {
       const result = await invoke(await client.client(), options);
       this.counts.succeeded++;
       for (const observer of this.#observers) observer.onResult?.(call, result);
       if (result.revision !== null) {
-        client.seen = Math.max(client.seen, result.revision);
-        if (consistency === 'linearizable') this.#floor = Math.max(this.#floor, result.revision);
+        client.seenRevision = Math.max(client.seenRevision, result.revision);
+        if (consistency === 'linearizable') this.#clusterRevision = Math.max(this.#clusterRevision, result.revision);
       }
       return result;
     } catch (error) {
       if (error instanceof Violation) throw error;
-      this.#failed(call, expectedError(error, `${describe(call)},`));
+      this.#recordFailure(call, expectedError(error, `${describe(call)},`));
       return null;
     } finally {
       client.pending--;
     }
   }
 
-  #failed(call: Call, { outcome }: ConclaveError): void {
+  #recordFailure(call: Call, { outcome }: ConclaveError): void {
     if (outcome === 'unknown') {
       this.counts.unknown++;
       return;

@@ -40,7 +40,7 @@ export class Checkers {
   readonly history: LockHistory;
   readonly watches: Watches;
   readonly #fences = new Fences();
-  readonly #leases: SessionExpiry;
+  readonly #sessionExpiry: SessionExpiry;
   readonly #elections: Elections;
   readonly #epochs: Epochs;
   readonly #guards: Guards;
@@ -58,20 +58,20 @@ export class Checkers {
     const history = new LockHistory(observers);
     this.history = history;
     this.watches = new Watches(this.keys, readers);
-    this.#leases = new SessionExpiry(clients);
+    this.#sessionExpiry = new SessionExpiry(clients);
     this.#elections = new Elections(history, elections);
     this.#epochs = new Epochs(history);
     this.#guards = new Guards(history);
     this.#inspections = new Inspections(() => oracle.index);
-    observers.push(history, this.keys, new ExactlyOnce(), this.#deduplication, this.#leases, this.watches);
+    observers.push(history, this.keys, new ExactlyOnce(), this.#deduplication, this.#sessionExpiry, this.watches);
     observers.push(new Exclusion(), new GrantOrder(), this.#fences, new Holds(clients, history), new Releases(history));
     observers.push(new EndedSessions(history), this.#epochs, this.#guards, this.#elections, this.#inspections);
   }
 
-  get seen(): CheckCounts {
+  get counts(): CheckCounts {
     return {
       grants: this.#fences.grants,
-      expired: this.#leases.expired,
+      expired: this.#sessionExpiry.expired,
       observed: this.#elections.observed,
       repeated: this.#deduplication.repeats,
       fenced: this.#epochs.fenced,

@@ -49,7 +49,7 @@ export class ClientProcess {
   /** The sessions and holds this client believes it has. During a pause, each maps to its local expiry time. */
   readonly #claims = new Map<Claim, number>();
   /** The highest revision this client has seen. */
-  seen = 0;
+  seenRevision = 0;
   /** Number of calls in flight. */
   pending = 0;
   /** Number of lock, semaphore and election intents that are waiting or holding. */
@@ -108,13 +108,13 @@ export class ClientProcess {
           const cancel = this.process.after(refusalDelayMs, () => events.closed('refused'));
           return { send: () => {}, close: cancel };
         }
-        let isNew = true;
+        let isFirstFrame = true;
         const socket = new SimulatedSocket(host, this.process, this.#world.sockets, {
           ...events,
           received: (frame) => {
             events.received(frame);
-            if (isNew) this.#maybePauseAfterWelcome();
-            isNew = false;
+            if (isFirstFrame) this.#maybePauseAfterWelcome();
+            isFirstFrame = false;
           },
         });
         this.#sockets.add(socket);

@@ -16,7 +16,7 @@ export interface SocketWorld {
 /** A member notices a lost connection within this time. */
 const maxNoticeMs = 600;
 /** Probability that a client sees a reset. Otherwise it must detect the loss itself. */
-const noticeShare = 0.6;
+const resetProbability = 0.6;
 
 /** An ordered connection between a client and a member, which the network can stall or lose. */
 export class SimulatedSocket implements Socket {
@@ -30,7 +30,7 @@ export class SimulatedSocket implements Socket {
   /** Set once the network drops all traffic on this connection. */
   #isLost = false;
   #isMemberClosed = false;
-  #memberReads = true;
+  #isMemberReading = true;
   #toMemberAt = 0;
   #toClientAt = 0;
   /** Deliveries queued while the member has paused reading. */
@@ -74,8 +74,8 @@ export class SimulatedSocket implements Socket {
   lose(): void {
     const { random, scheduler } = this.#world;
     this.#isLost = true;
-    if (random.chance(noticeShare)) this.#scheduleReset();
-    scheduler.after(random.between(0, maxNoticeMs), () => this.#inMember(() => this.#closedByClient()));
+    if (random.chance(resetProbability)) this.#scheduleReset();
+    scheduler.after(random.between(0, maxNoticeMs), () => this.#runInMember(() => this.#closedByClient()));
   }
 
   /** Delays all traffic, as TCP retransmissions would. */
@@ -88,7 +88,7 @@ export class SimulatedSocket implements Socket {
   /** Handles a member's crash, which either resets the connection or leaves it silent. */
   onHostCrash(host: MemberHost): void {
     if (this.#host !== host || !this.isOpen || host.incarnation === this.#incarnation) return;
-    if (this.#world.random.chance(noticeShare)) this.#scheduleReset();
+    if (this.#world.random.chance(resetProbability)) this.#scheduleReset();
     else this.#isLost = true;
   }
 
@@ -98,14 +98,14 @@ export class SimulatedSocket implements Socket {
     scheduler.at(this.#toMemberAt, () => {
       if (this.#isLost) return;
       if (this.#host.incarnation !== this.#incarnation || !this.#host.isUp) return this.#scheduleReset();
-      this.#inMember(() => {
-        if (this.#memberReads) action();
+      this.#runInMember(() => {
+        if (this.#isMemberReading) action();
         else this.#unread.push(action);
       });
     });
   }
 
-  #inMember(action: () => void): void {
+  #runInMember(action: () => void): void {
     if (this.#host.incarnation === this.#incarnation) this.#host.enter('arrivals', action);
   }
 
@@ -142,11 +142,11 @@ export class SimulatedSocket implements Socket {
   }
 
   #memberSide(): ClientSocket {
-    const check = (what: string): void =>
+    const assertOpen = (operation: string): void =>
       assertInvariant(
         !this.#isMemberClosed,
         'no use of closed sockets',
-        () => `member ${this.#host.id}: ${what} on a closed socket`,
+        () => `member ${this.#host.id}: ${operation} on a closed socket`,
       );
     const buffered = (): number => this.#bufferedBytes;
     return {
@@ -154,7 +154,7 @@ export class SimulatedSocket implements Socket {
         return buffered();
       },
       send: (frame) => {
-        check('send');
+        assertOpen('send');
         this.#bufferedBytes += frame.length;
         this.#toClient(() => {
           const { scheduler, trace } = this.#world;
@@ -165,15 +165,15 @@ export class SimulatedSocket implements Socket {
         });
       },
       pause: () => {
-        check('pause');
-        this.#memberReads = false;
+        assertOpen('pause');
+        this.#isMemberReading = false;
       },
       resume: () => {
-        check('resume');
-        this.#memberReads = true;
+        assertOpen('resume');
+        this.#isMemberReading = true;
         this.#world.scheduler.after(0, () =>
-          this.#inMember(() => {
-            while (this.#memberReads) {
+          this.#runInMember(() => {
+            while (this.#isMemberReading) {
               const action = this.#unread.shift();
               if (action === undefined) return;
               action();

@@ -85,29 +85,35 @@ export class Holders {
 
   /** Holds a lock twice under the client's default session, where `perform` can replay the first release. */
   async #holdInDefaultSession(client: ClientProcess): Promise<void> {
-    const old = await this.#runIntent(client, exclusiveIntent(defaultSessionLock, false), {}, []);
-    if (old === null || this.#isStopped || !this.#world.random.chance(0.7)) return;
-    await this.#runIntent(client, exclusiveIntent(defaultSessionLock, this.#world.random.chance(0.5)), {}, [], old);
+    const staleHold = await this.#runIntent(client, exclusiveIntent(defaultSessionLock, false), {}, []);
+    if (staleHold === null || this.#isStopped || !this.#world.random.chance(0.7)) return;
+    await this.#runIntent(
+      client,
+      exclusiveIntent(defaultSessionLock, this.#world.random.chance(0.5)),
+      {},
+      [],
+      staleHold,
+    );
   }
 
-  /** Acquires, uses and releases a hold. Returns null if that failed. `old` is an earlier hold to release again. */
+  /** Acquires, uses and releases a hold, and replays the release of `staleHold`. Returns null on failure. */
   async #runIntent(
     client: ClientProcess,
     intent: Intent,
     fixedOptions: HoldOptions | null,
-    kept: readonly Holding[],
-    old: Holding | null = null,
+    outerHolds: readonly Holding[],
+    staleHold: Holding | null = null,
   ): Promise<Holding | null> {
     this.counts.intents++;
     const priority = this.#randomPriority();
     try {
       const options = { ...(fixedOptions ?? (await this.#randomOptions(client))), priority };
       const held = await intent.acquire(await client.client(), options);
-      if (held !== null) return await this.#useHold(client, held, options, kept, old);
+      if (held !== null) return await this.#useHold(client, held, options, outerHolds, staleHold);
     } catch (error) {
       // A request that jumps the queue can close a cycle even if it holds nothing.
-      const also: ConclaveErrorCode[] = kept.length > 0 || priority > 0 ? ['DEADLOCK'] : [];
-      if (expectedError(error, `a hold of ${client.name}`, also).code === 'DEADLOCK') this.counts.deadlocks++;
+      const extraCodes: ConclaveErrorCode[] = outerHolds.length > 0 || priority > 0 ? ['DEADLOCK'] : [];
+      if (expectedError(error, `a hold of ${client.name}`, extraCodes).code === 'DEADLOCK') this.counts.deadlocks++;
     }
     this.counts.denied++;
     return null;
@@ -140,8 +146,8 @@ export class Holders {
     client: ClientProcess,
     held: Lock | SingleLock | Leadership,
     options: HoldOptions,
-    kept: readonly Holding[],
-    old: Holding | null,
+    outerHolds: readonly Holding[],
+    staleHold: Holding | null,
   ): Promise<Holding> {
     const { random, settings } = this.#world;
     this.counts.holds++;
@@ -153,13 +159,14 @@ export class Holders {
     for (const observer of this.#world.observers) observer.onHold?.(claim);
     await this.#sleepWhileHolding(client);
     // In another session, the old sequence number could identify a live request.
-    if (old !== null && old.id.session === id.session) await this.#releaseStale(client, old, held);
+    if (staleHold !== null && staleHold.id.session === id.session) await this.#releaseStale(client, staleHold, held);
     const roll = random.next();
     if (roll < 0.25) await this.#writeGuarded(client, holding);
     else if (roll < 0.5 && 'proclaim' in held) await this.#proclaim(client, held);
-    else if (roll < 0.5 + settings.nestedShare && kept.length + 1 < maxNesting && !this.#isStopped)
-      await this.#acquireNested(client, [...kept, holding]);
-    else if ('upgrade' in held && random.chance(settings.convertShare)) await this.#changeMode(client, held, kept);
+    else if (roll < 0.5 + settings.nestedShare && outerHolds.length + 1 < maxNesting && !this.#isStopped)
+      await this.#acquireNested(client, [...outerHolds, holding]);
+    else if ('upgrade' in held && random.chance(settings.convertShare))
+      await this.#changeMode(client, held, outerHolds);
     await this.#sleepWhileHolding(client);
     await this.#release(client, holding);
     return holding;
@@ -171,25 +178,25 @@ export class Holders {
   }
 
   /** Acquires another hold while keeping the current ones. This can form a cycle, which the cluster must detect. */
-  async #acquireNested(client: ClientProcess, kept: readonly Holding[]): Promise<void> {
+  async #acquireNested(client: ClientProcess, outerHolds: readonly Holding[]): Promise<void> {
     const { random, settings } = this.#world;
-    const [first] = kept;
+    const [first] = outerHolds;
     if (first === undefined) return;
     const intent = randomIntent(random, settings, this.counts.intents);
     const { session, ttlMs } = first.options;
     const owner = session === undefined ? { ...(ttlMs !== undefined && { ttlMs }) } : { session };
     const timeout = intent.detectsDeadlock ? {} : { timeoutMs: random.between(0, settings.maxHoldMs) };
     const heldLocks: Held[] = [];
-    for (const { held } of kept) if (!held.signal.aborted) heldLocks.push(held);
+    for (const { held } of outerHolds) if (!held.signal.aborted) heldLocks.push(held);
     this.counts.nested++;
-    await this.#runIntent(client, intent, { ...owner, ...timeout, heldLocks }, kept);
+    await this.#runIntent(client, intent, { ...owner, ...timeout, heldLocks }, outerHolds);
   }
 
   /** Upgrades or downgrades the lock up to three times. After a failure the holder continues in its current mode. */
-  async #changeMode(client: ClientProcess, lock: SingleLock, kept: readonly Holding[]): Promise<void> {
+  async #changeMode(client: ClientProcess, lock: SingleLock, outerHolds: readonly Holding[]): Promise<void> {
     const { random, settings } = this.#world;
     const heldLocks: Held[] = [];
-    for (const { held } of kept) if (!held.signal.aborted) heldLocks.push(held);
+    for (const { held } of outerHolds) if (!held.signal.aborted) heldLocks.push(held);
     const timeout = random.chance(0.5) ? { timeoutMs: random.between(0, settings.maxHoldMs) } : {};
     try {
       for (let changes = random.integer(1, 4); changes > 0 && !this.#isStopped; changes--) {
@@ -205,8 +212,8 @@ export class Holders {
         await this.#sleepWhileHolding(client);
       }
     } catch (error) {
-      const also = ['DEADLOCK'] as const;
-      if (expectedError(error, `a lock conversion of ${client.name}`, also).code === 'DEADLOCK')
+      const extraCodes = ['DEADLOCK'] as const;
+      if (expectedError(error, `a lock conversion of ${client.name}`, extraCodes).code === 'DEADLOCK')
         this.counts.deadlocks++;
     }
   }

@@ -94,9 +94,9 @@ export class MemberHost {
     this.#disk = new MemoryDisk({ onWrite: (write) => this.#write(write) });
     const storeUuid = `00000000-0000-4000-8000-${settings.id.toString().padStart(12, '0')}`;
     this.isFounder = settings.joinSecret === null;
-    const own = settings.members.find(({ id }) => id === settings.id);
-    this.clientUrl = own?.clientUrl ?? '';
-    this.peerUrl = own?.peerUrl ?? '';
+    const address = settings.members.find(({ id }) => id === settings.id);
+    this.clientUrl = address?.clientUrl ?? '';
+    this.peerUrl = address?.peerUrl ?? '';
     initMemoryStorage(this.#disk, { clusterId: settings.clusterId, memberId: settings.id, storeUuid, configuration });
   }
 
@@ -170,7 +170,7 @@ export class MemberHost {
     const first = (this.#base + 1) as Index;
     this.#entries = tail < first ? [] : [...(await storage.log.read(first, tail, Number.POSITIVE_INFINITY))];
     this.#reportedIndex = storage.state.checkpointed?.position.index ?? 0;
-    const store = this.#observed(storage);
+    const store = this.#wrapStorage(storage);
     return Member.open(this.#settings, this.#environment(store), storage.storeUuid);
   }
 
@@ -188,7 +188,7 @@ export class MemberHost {
 
   pause(durationMs: number): void {
     this.#pausedUntil = Math.max(this.#pausedUntil, this.#world.scheduler.now + durationMs);
-    this.#at(this.#pausedUntil, () => this.#resume());
+    this.#schedule(this.#pausedUntil, () => this.#resume());
   }
 
   resume(): void {
@@ -219,7 +219,7 @@ export class MemberHost {
     this.#reportApplied();
   }
 
-  #at(timeMs: number, action: () => void): ScheduledEvent {
+  #schedule(timeMs: number, action: () => void): ScheduledEvent {
     const incarnation = this.#incarnation;
     return this.#world.scheduler.at(timeMs, () => {
       if (incarnation === this.#incarnation) action();
@@ -228,14 +228,14 @@ export class MemberHost {
 
   #after(delayMs: number, run: () => void): Cancel {
     const { scheduler } = this.#world;
-    let isCancelled = false;
-    const due = this.#at(this.clock.trueTime(this.clock.now() + delayMs), () =>
+    let isCanceled = false;
+    const due = this.#schedule(this.clock.trueTime(this.clock.now() + delayMs), () =>
       this.enter('timers', () => {
-        if (!isCancelled) run();
+        if (!isCanceled) run();
       }),
     );
     return () => {
-      isCancelled = true;
+      isCanceled = true;
       scheduler.cancel(due);
     };
   }
@@ -244,7 +244,7 @@ export class MemberHost {
     this.#soon.push(run);
     if (this.#soon.length > 1) return;
     const { scheduler, settings } = this.#world;
-    this.#at(scheduler.now + this.#random.between(0, settings.maxTurnMs), this.#enterTurn);
+    this.#schedule(scheduler.now + this.#random.between(0, settings.maxTurnMs), this.#enterTurn);
   }
 
   readonly #enterTurn = (): void => this.enter('timers', this.#turn);
@@ -288,11 +288,11 @@ export class MemberHost {
     };
   }
 
-  #observed(storage: Storage): Store {
-    let seen = { of: storage.state, state: this.#observedState(storage.state) };
-    const observedState = (state: StateStore): StateStore => this.#observedState(state);
+  #wrapStorage(storage: Storage): Store {
+    let cached = { of: storage.state, state: this.#wrapState(storage.state) };
+    const wrapState = (state: StateStore): StateStore => this.#wrapState(state);
     return {
-      log: this.#observedLog(storage.log),
+      log: this.#wrapLog(storage.log),
       snapshots: trackSnapshots(storage.snapshots, this.#world.microtasks, () => this.counts.exports++),
       space: async () => {
         this.#world.microtasks.touch();
@@ -303,13 +303,13 @@ export class MemberHost {
         return storage.restoreReserve();
       },
       get state() {
-        if (seen.of !== storage.state) seen = { of: storage.state, state: observedState(storage.state) };
-        return seen.state;
+        if (cached.of !== storage.state) cached = { of: storage.state, state: wrapState(storage.state) };
+        return cached.state;
       },
     };
   }
 
-  #observedLog(log: LogStore): LogStore {
+  #wrapLog(log: LogStore): LogStore {
     const { microtasks } = this.#world;
     return {
       recovered: log.recovered,
@@ -344,7 +344,7 @@ export class MemberHost {
     };
   }
 
-  #observedState(state: StateStore): StateStore {
+  #wrapState(state: StateStore): StateStore {
     const { microtasks, oracle } = this.#world;
     return {
       get checkpointed() {
@@ -379,8 +379,8 @@ export class MemberHost {
     const { microtasks, scheduler, trace } = this.#world;
     this.counts.writes++;
     const willFail = !this.#isReliable && scheduler.now >= this.#nextWriteError;
-    const at = this.#completionTime();
-    this.#at(at, () =>
+    const completionMs = this.#completionTime();
+    this.#schedule(completionMs, () =>
       this.enter('arrivals', () => {
         microtasks.touch();
         trace.record(
@@ -412,12 +412,12 @@ export class MemberHost {
 }
 
 /** Matched by name, because importing the error classes would load the real storage engine. */
-const damageErrors: ReadonlySet<string> = new Set(['DamagedStateError', 'StorageError']);
+const corruptionErrors: ReadonlySet<string> = new Set(['DamagedStateError', 'StorageError']);
 
-/** Turns a report of damaged storage into a Violation, since simulated disks never lose synced data. */
+/** Turns a corruption error into a Violation, since simulated disks never lose synced data. */
 function toViolation(error: unknown, member: MemberId): unknown {
-  const isDamage = error instanceof Error && damageErrors.has(error.name);
-  return isDamage ? new Violation('members start from their disks', `member ${member}: ${error.message}`) : error;
+  const isCorruption = error instanceof Error && corruptionErrors.has(error.name);
+  return isCorruption ? new Violation('members start from their disks', `member ${member}: ${error.message}`) : error;
 }
 
 function describeCauses(error: unknown): string {

@@ -17,7 +17,7 @@ const sharedShare = 0.5;
 const tryShare = 0.2;
 
 /** Picks a random intent. There are few names, so contention is high. */
-export function randomIntent(random: Random, { locks, permits, intentKinds }: ClientSettings, nth: number): Intent {
+export function randomIntent(random: Random, { locks, permits, intentKinds }: ClientSettings, serial: number): Intent {
   const kind = random.pick(intentKinds);
   const name = `l${random.integer(0, locks)}`;
   const mode: LockMode = random.chance(sharedShare) ? 'shared' : 'exclusive';
@@ -61,7 +61,7 @@ export function randomIntent(random: Random, { locks, permits, intentKinds }: Cl
       return {
         kind,
         detectsDeadlock: true,
-        acquire: async (sdk, options) => sdk.election(name).campaign(`leader ${nth}`, options),
+        acquire: async (sdk, options) => sdk.election(name).campaign(`leader ${serial}`, options),
       };
   }
 }

@@ -14,7 +14,7 @@ interface World {
   readonly history: LockHistory;
 }
 
-const nowShare = 0.3;
+const immediateRevokeShare = 0.3;
 
 /** An administrator who inspects locks and revokes other clients' holds and sessions. */
 export class LockAdmin {
@@ -40,9 +40,9 @@ export class LockAdmin {
   #pickHold(): LoggedRequest | null {
     const { clients, history, random } = this.#world;
     const holds = [...history.locks.values()].flatMap(({ holders }) => [...holders]);
-    const silent = clients.filter(({ hasConnection, isReady }) => !isReady || !hasConnection);
-    const theirs = new Set(silent.flatMap((client) => [...client.claimedSessions()]));
-    const stuck = holds.filter(({ session, state }) => state === 'held' && theirs.has(session));
+    const unresponsive = clients.filter(({ hasConnection, isReady }) => !isReady || !hasConnection);
+    const unresponsiveSessions = new Set(unresponsive.flatMap((client) => [...client.claimedSessions()]));
+    const stuck = holds.filter(({ session, state }) => state === 'held' && unresponsiveSessions.has(session));
     if (stuck.length > 0 && random.chance(0.7)) return random.pick(stuck);
     return holds.length === 0 ? null : random.pick(holds);
   }
@@ -55,7 +55,7 @@ export class LockAdmin {
     this.counts.lockRevocations++;
     const [kind, name] = claim.lock.name.split('/') as [LockKind, string];
     const { fence, sequence, session } = hold;
-    const now = random.chance(nowShare);
+    const now = random.chance(immediateRevokeShare);
     const holder = random.chance(0.5) ? { holder: { session, sequence } } : {};
     await calls.make(client, { action: { type: 'revokeLock' }, value: null }, async (sdk, options) => {
       await revokeLock(sdk, name, { ...options, ...holder, kind, fence, now });

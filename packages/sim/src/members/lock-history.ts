@@ -211,13 +211,13 @@ export class LockHistory implements MemberObserver {
     if (request === null || response.fence === null) return;
     const { outcome } = response;
     if (outcome === 'refused') return;
-    const wanted = request.claims.some(({ lock }) => lock.upgrading.has(request));
+    const wasUpgrading = request.claims.some(({ lock }) => lock.upgrading.has(request));
     for (const { lock } of request.claims) {
       if (outcome === 'queued') lock.upgrading.add(request);
       else lock.upgrading.delete(request);
     }
     if (outcome === 'queued') this.#step('upgrading', request);
-    else if (wanted) this.#step('upgradeEnded', request);
+    else if (wasUpgrading) this.#step('upgradeEnded', request);
     if (outcome !== 'queued' && response.fence !== request.fence)
       this.#convert(request, operation.mode, response.fence);
   }
@@ -244,8 +244,8 @@ export class LockHistory implements MemberObserver {
   }
 
   #session(id: number): LoggedSession {
-    const known = this.sessions.get(id);
-    if (known !== undefined) return known;
+    const existing = this.sessions.get(id);
+    if (existing !== undefined) return existing;
     const session = { epoch: 0, alive: true };
     this.sessions.set(id, session);
     return session;
@@ -295,8 +295,8 @@ export function formatLockName({ kind, name }: LockName): string {
 }
 
 export function describeRequest({ claims, fence, sequence, session, state }: LoggedRequest): string {
-  const wanted = claims.map(({ count, lock, mode }) => `${count} ${mode} of ${lock.name}`).join(' and ');
-  return `request ${session}:${sequence} (${wanted}, ${state}, fence ${fence})`;
+  const claimList = claims.map(({ count, lock, mode }) => `${count} ${mode} of ${lock.name}`).join(' and ');
+  return `request ${session}:${sequence} (${claimList}, ${state}, fence ${fence})`;
 }
 
 /** Orders requests by descending priority, then by log index. */

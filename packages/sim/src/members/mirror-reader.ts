@@ -6,7 +6,7 @@ import type { MemberObserver, WatchRecord } from './observer.ts';
 
 const meanCheckIntervalMs = 150;
 /** Mean time until a mirror is closed and a new one is opened. */
-const meanLifeMs = 3_000;
+const meanLifetimeMs = 3_000;
 
 /** Deliberately overlapping selectors. */
 const selectors: readonly Selector[] = [{ from: 'k1', to: 'l' }, 'k0', { from: 'k', to: 'k3' }];
@@ -48,21 +48,21 @@ export class MirrorReader {
 
   async #runMirror(): Promise<void> {
     const client = await this.#client.client();
-    const { seen } = this.#client;
+    const { seenRevision } = this.#client;
     await using mirror = await client.mirror(selectors, { timeoutMs: Number.MAX_SAFE_INTEGER });
     // A new mirror must include everything its client has seen, whichever member serves it.
-    this.record.next = seen + 1;
+    this.record.next = seenRevision + 1;
     this.#compare(mirror);
-    mirror.on('change', (change) => this.#changed(mirror, change));
+    mirror.on('change', (change) => this.#onChange(mirror, change));
     const { process } = this.#client;
-    const untilMs = process.clock.now() + this.#random.exponential(meanLifeMs);
+    const untilMs = process.clock.now() + this.#random.exponential(meanLifetimeMs);
     while (process.clock.now() < untilMs || this.#isFinishing) {
       await process.sleep(this.#random.exponential(meanCheckIntervalMs));
       this.#compare(mirror);
-      const wanted = this.#client.seen;
-      await mirror.waitFor(wanted, { timeoutMs: Number.MAX_SAFE_INTEGER });
+      const targetRevision = this.#client.seenRevision;
+      await mirror.waitFor(targetRevision, { timeoutMs: Number.MAX_SAFE_INTEGER });
       this.counts.awaited++;
-      this.record.next = Math.max(this.record.next, wanted + 1);
+      this.record.next = Math.max(this.record.next, targetRevision + 1);
       this.#compare(mirror);
     }
   }
@@ -74,10 +74,10 @@ export class MirrorReader {
     for (const observer of this.#observers) observer.onWatchSnapshot?.(this.record, revision, items);
     this.counts.mirrored++;
     this.record.next = revision + 1;
-    this.#client.seen = Math.max(this.#client.seen, revision);
+    this.#client.seenRevision = Math.max(this.#client.seenRevision, revision);
   }
 
-  #changed(mirror: Mirror, { author, events, revision, synthetic }: MirrorChange): void {
+  #onChange(mirror: Mirror, { author, events, revision, synthetic }: MirrorChange): void {
     if (synthetic === null) {
       const changes = events.map((event) => ({
         key: event.key,

@@ -26,9 +26,9 @@ export interface Call {
   /** The highest index applied on any member. */
   readonly index: number;
   /** The highest revision that a linearizable call had returned to any client. */
-  readonly floor: number;
+  readonly clusterRevision: number;
   /** The highest revision that this client had seen. */
-  readonly seen: number;
+  readonly clientRevision: number;
 }
 
 /** A key with its value and modification revision. */
@@ -65,7 +65,7 @@ export interface MemberObserver {
   onLockChange?(entry: LockEntry): void;
   onResult?(call: Call, result: CallResult): void;
   /** A write was acknowledged to a rogue client, which bypasses the SDK. */
-  onAcknowledged?(who: string, value: string): void;
+  onAcknowledged?(clientName: string, value: string): void;
   /** The SDK reported that the call had no effect. */
   onRejected?(call: Call): void;
   /** The SDK returned a hold to the application. */
@@ -111,5 +111,5 @@ export interface LeaderRecord {
   readonly name: string;
   readonly lock: string;
   /** The positions in the election's history that the observer may be at. A state can occur more than once. */
-  seen: readonly number[];
+  positions: readonly number[];
 }

@@ -138,28 +138,28 @@ export class MemberOperator implements MemberObserver {
       'wipe',
       'leases',
     ] as const);
-    const other = this.#pickOther();
+    const target = this.#pickTarget();
     switch (kind) {
       case 'add':
         return this.#add(sdk);
       case 'promote':
-        return this.#setRole(sdk, other, 'voter');
+        return this.#setRole(sdk, target, 'voter');
       case 'demote':
-        return this.#setRole(sdk, other, 'learner');
+        return this.#setRole(sdk, target, 'learner');
       case 'remove':
-        return this.#setRole(sdk, other, 'removed');
+        return this.#setRole(sdk, target, 'removed');
       case 'replace':
         await this.#add(sdk);
-        return this.#setRole(sdk, other, 'removed');
+        return this.#setRole(sdk, target, 'removed');
       case 'wipe':
-        return this.#wipe(other);
+        return this.#wipe(target);
       case 'leases':
         this.#leaseReads = !this.#leaseReads;
         return this.#perform(sdk, { type: 'clusterSet', leaseReads: this.#leaseReads });
     }
   }
 
-  #pickOther(): MemberHost | null {
+  #pickTarget(): MemberHost | null {
     const [, ...others] = this.#world.hosts.filter(({ isPresent }) => isPresent);
     return others.length === 0 ? null : this.#world.random.pick(others);
   }

@@ -52,24 +52,24 @@ export class Oracle {
 
   /** Records that `member` applied `entry`, and checks it against the history. */
   recordApplied(member: MemberId, entry: Entry, atMs: number): void {
-    const known = this.log[entry.index - 1];
-    if (known === undefined) return this.#apply(entry, atMs);
-    const isSame = known.term === entry.term && known.kind === entry.kind && sameBytes(known.data, entry.data);
+    const recorded = this.log[entry.index - 1];
+    if (recorded === undefined) return this.#apply(entry, atMs);
+    const isSame = recorded.term === entry.term && recorded.kind === entry.kind && sameBytes(recorded.data, entry.data);
     assertInvariant(isSame, agreement, () => `member ${member} applied a different entry at ${entry.index}`);
   }
 
-  /** Checks a member's checkpoint. One from a lagging member is skipped if the oracle has no digest at its index. */
+  /** Compares a member's checkpoint with the oracle's digest at that index. Does nothing if there is no such digest. */
   checkpointed(member: MemberId, index: number, digest: Uint8Array): void {
     const view = new DataView(digest.buffer, digest.byteOffset, digest.byteLength);
-    const theirs = describe({ count: view.getUint32(0), high: view.getUint32(4), low: view.getUint32(8) });
+    const actual = describe({ count: view.getUint32(0), high: view.getUint32(4), low: view.getUint32(8) });
     if (index === this.index) this.#checkpoint();
-    const ours = this.#digests.get(index);
-    if (ours === undefined) return;
+    const expected = this.#digests.get(index);
+    if (expected === undefined) return;
     this.compared++;
     assertInvariant(
-      ours === theirs,
+      expected === actual,
       agreement,
-      () => `member ${member} has digest ${theirs} at ${index}, expected ${ours}`,
+      () => `member ${member} has digest ${actual} at ${index}, expected ${expected}`,
     );
   }
 
@@ -106,10 +106,10 @@ function decode(command: Uint8Array): AppliedEntry['command'] {
 
 function changeOf(event: KeyEvent): Change {
   if (event.type === 'delete') return { key: textOf(event.key), value: null };
-  return { key: textOf(event.entry.key), value: textOf(event.entry.value ?? none) };
+  return { key: textOf(event.entry.key), value: textOf(event.entry.value ?? emptyBytes) };
 }
 
-const none: Uint8Array = new Uint8Array();
+const emptyBytes: Uint8Array = new Uint8Array();
 
 export function textOf(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');

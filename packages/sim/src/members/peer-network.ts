@@ -23,7 +23,7 @@ const maxReconnectMs = 80;
 /** Mean time that a connection hangs on a cut link before it breaks. */
 const meanHangMs = 1_500;
 /** Maximum stall of the bulk channel. Heartbeats and renewals still pass, but entries do not. */
-const maxClogMs = 4_000;
+const maxBulkStallMs = 4_000;
 /** Exceeds every member ID, so that a pair of IDs fits in one map key. */
 const maxMembers = 1_000;
 
@@ -91,11 +91,15 @@ export class PeerNetwork {
   /** Links a new host to the existing ones. */
   join(host: MemberHost, others: readonly MemberHost[]): void {
     for (const other of others) {
-      const link: Link = { connection: 0, isConnecting: false, sides: [sideOf(other, host), sideOf(host, other)] };
+      const link: Link = {
+        connection: 0,
+        isConnecting: false,
+        sides: [createDirection(other, host), createDirection(host, other)],
+      };
       this.#links.push(link);
       for (const side of link.sides) this.#directions.set(side.from.id * maxMembers + side.to.id, { link, side });
       this.#scheduleBreak(link);
-      this.#scheduleClog(link);
+      this.#scheduleBulkStall(link);
     }
   }
 
@@ -165,28 +169,28 @@ export class PeerNetwork {
     });
   }
 
-  #scheduleClog(link: Link): void {
+  #scheduleBulkStall(link: Link): void {
     const { random, scheduler, settings } = this.#world;
     if (settings.bulkStallEveryMs === Number.POSITIVE_INFINITY) return;
     scheduler.after(random.exponential(settings.bulkStallEveryMs), () => {
       if (this.#isReliable || isDead(link)) return;
       this.counts.clogged++;
       const { arrivesAt } = random.pick(link.sides);
-      arrivesAt.bulk = Math.max(arrivesAt.bulk, scheduler.now + random.between(0, maxClogMs));
-      this.#scheduleClog(link);
+      arrivesAt.bulk = Math.max(arrivesAt.bulk, scheduler.now + random.between(0, maxBulkStallMs));
+      this.#scheduleBulkStall(link);
     });
   }
 
   #send(from: MemberId, to: MemberId, channel: Channel, frame: Uint8Array): boolean {
     const { random, settings } = this.#world;
-    const found = this.#direction(from, to);
-    if (found === null || !found.side.open) return false;
+    const direction = this.#direction(from, to);
+    if (direction === null || !direction.side.open) return false;
     if (!this.#isReliable && random.chance(settings.dropRate)) {
       this.counts.dropped++;
       return false;
     }
     this.counts.frames++;
-    const { link, side } = found;
+    const { link, side } = direction;
     const { connection } = link;
     if (!this.#isCut(from, to)) this.#transmit(link, side, channel, frame);
     else
@@ -280,7 +284,7 @@ export class PeerNetwork {
     const { microtasks, random, scheduler, settings } = this.#world;
     const connection = ++link.connection;
     let count = 0;
-    const admitted = (isAdmitted: boolean): void => {
+    const onAdmission = (isAdmitted: boolean): void => {
       if (!isAdmitted || link.connection !== connection) return;
       count++;
       if (count === link.sides.length) this.#open(link);
@@ -294,7 +298,7 @@ export class PeerNetwork {
           to.enter('arrivals', () => {
             if (link.connection !== connection || to.member === null) return;
             microtasks.touch();
-            void this.#admit(to.member, from, hello).then((isAdmitted) => admitted(isAdmitted));
+            void this.#admit(to.member, from, hello).then((isAdmitted) => onAdmission(isAdmitted));
           });
         });
       });
@@ -347,6 +351,6 @@ function isDead({ sides }: Link): boolean {
   return sides.some(({ from }) => !from.isPresent);
 }
 
-function sideOf(from: MemberHost, to: MemberHost): Direction {
+function createDirection(from: MemberHost, to: MemberHost): Direction {
   return { from, to, open: false, opened: 0, arrivesAt: { control: 0, bulk: 0, snapshot: 0 }, held: [] };
 }

@@ -43,23 +43,23 @@ export function startReaders(
 }
 
 export function countReaders(readers: readonly Reader[]): ReaderCounts {
-  const all = { snapshots: 0, compacted: 0, mirrored: 0, resynced: 0, awaited: 0 };
+  const totals = { snapshots: 0, compacted: 0, mirrored: 0, resynced: 0, awaited: 0 };
   for (const { counts } of readers) {
-    for (const [what, count] of Object.entries(counts)) all[what as keyof ReaderCounts] += count;
+    for (const [name, count] of Object.entries(counts)) totals[name as keyof ReaderCounts] += count;
   }
-  return all;
+  return totals;
 }
 
 /** Observes an election until the client closes, and reports each leader to the invariants. */
 function observeElection(client: ClientProcess, election: string, observers: readonly MemberObserver[]): void {
-  const record: LeaderRecord = { name: client.name, lock: `election/${election}`, seen: [] };
+  const record: LeaderRecord = { name: client.name, lock: `election/${election}`, positions: [] };
   client.process.spawn(async () => {
     const sdk = await client.client();
     try {
       for await (const leader of sdk.election(election).observe()) {
         const { fence, gap, session } = leader ?? { fence: 0, gap: false, session: null };
-        const shown = leader === null ? null : { fence, session, value: leader.text() };
-        for (const observer of observers) observer.onLeaderObserved?.(record, shown, gap);
+        const observed = leader === null ? null : { fence, session, value: leader.text() };
+        for (const observer of observers) observer.onLeaderObserved?.(record, observed, gap);
       }
     } catch (error) {
       if (!ConclaveError.is(error, 'CLIENT_CLOSED')) throw error;

@@ -69,8 +69,8 @@ interface Connection {
 
 /** Maximum number of open connections, including superseded ones. */
 const maxConnections = 4;
-/** Maximum number of mutations kept for resending. */
-const maxRemembered = 24;
+/** Maximum number of mutations retained for resending. */
+const maxRetained = 24;
 const keys = 3;
 /** Fraction of connections that use the session without presenting its secret. */
 const unauthenticatedShare = 0.1;
@@ -205,7 +205,7 @@ export class RogueClient {
       const [status] = message.sessions;
       if (status?.session === this.#session && status.ttlMs !== null)
         this.#confirmedEpoch = Math.max(this.#confirmedEpoch, connection.epoch);
-      // Start over if the session is gone. On an older connection, a null TTL may only mean that it has moved.
+      // Start over if the session has ended. On an older connection, a null TTL may only mean that it has moved.
       if (status?.session === this.#session && status.ttlMs === null && connection.epoch === this.#epoch)
         this.#resetSession();
       else if (this.#session === null && connection.epoch === 0) this.#open(connection);
@@ -256,10 +256,10 @@ export class RogueClient {
     const { counts, random, settings } = this.#world;
     const newest = this.#current;
     if (newest === undefined || this.#session === null) return;
-    const old = this.#connections.filter(
+    const superseded = this.#connections.filter(
       (connection) => connection !== newest && connection.isReady && !connection.isClosed,
     );
-    const connection = old.length > 0 && random.chance(settings.oldShare) ? random.pick(old) : newest;
+    const connection = superseded.length > 0 && random.chance(settings.oldShare) ? random.pick(superseded) : newest;
     if (connection.isUnauthenticated) counts.unauthenticated++;
     else if (connection !== newest) counts.late++;
     if (this.#sent.length > 0 && random.chance(0.3)) {
@@ -279,14 +279,14 @@ export class RogueClient {
     const encoded = encodeOperation(operation);
     const sent: SentMutation = { sequence: this.#sequence++, operation, encoded, isComplete: false };
     this.#sent.push(sent);
-    if (this.#sent.length > maxRemembered) this.#acknowledge();
+    if (this.#sent.length > maxRetained) this.#acknowledge();
     return sent;
   }
 
-  /** Acknowledges the oldest completed mutations, up to half of those kept. */
+  /** Acknowledges the oldest completed mutations, up to half of those retained. */
   #acknowledge(): void {
     const firstPending = this.#sent.findIndex(({ isComplete }) => !isComplete);
-    const count = Math.min(maxRemembered / 2, firstPending === -1 ? this.#sent.length : firstPending);
+    const count = Math.min(maxRetained / 2, firstPending === -1 ? this.#sent.length : firstPending);
     // Always drop at least one, even without a response. The cluster must reject it if it arrives later.
     this.#sent.splice(0, Math.max(1, count));
     this.#acknowledgedBelow = this.#sent[0]?.sequence ?? this.#sequence;

@@ -60,9 +60,9 @@ export async function simulateMembers(
     // Run in a macrotask, because microtasks cannot be drained from inside a microtask.
     setImmediate(() => {
       const run = new MemberRun(seed, settings, print);
-      const rejected = (error: unknown): void =>
+      const onUnhandledRejection = (error: unknown): void =>
         run.fail(new Violation('no unexpected errors', `unhandled: ${String(error)}`));
-      process.on('unhandledRejection', rejected);
+      process.on('unhandledRejection', onUnhandledRejection);
       try {
         run.runUntil(settings.faultPhaseMs);
         run.stopFaults();
@@ -73,7 +73,7 @@ export async function simulateMembers(
       } catch (error) {
         reject(error);
       } finally {
-        process.off('unhandledRejection', rejected);
+        process.off('unhandledRejection', onUnhandledRejection);
       }
     });
   });
@@ -103,8 +103,7 @@ class MemberRun {
   readonly #operator: MemberOperator;
   readonly #clientRandom: Random;
   #clientCount = 0;
-  /** Set once fault injection has stopped. */
-  #isCalm = false;
+  #areFaultsStopped = false;
   readonly #rogues: RogueClient[] = [];
   readonly #rogueCounts: RogueCounts = { moves: 0, late: 0, unauthenticated: 0, resent: 0, acknowledged: 0 };
   #rogueValues = 0;
@@ -126,7 +125,7 @@ class MemberRun {
     this.#print = print;
     this.#network = new PeerNetwork({ scheduler, microtasks, random: random.fork('network'), trace, settings, fail });
     this.#hostRandom = random.fork('hosts');
-    this.#createFounders();
+    this.#createInitialMembers();
     this.#network.connect(this.#hosts);
     for (const host of this.#hosts) host.start();
     const clients = this.#clients;
@@ -171,7 +170,7 @@ class MemberRun {
     });
     this.#observers.push(this.#operator);
     for (let count = 0; count < settings.clients.count; count++) this.#addClient();
-    for (let nth = 1; nth <= settings.rogues.count; nth++) this.#addRogue(nth, random.fork(`rogue ${nth}`));
+    for (let id = 1; id <= settings.rogues.count; id++) this.#addRogue(id, random.fork(`rogue ${id}`));
     const cluster = { hosts: this.#hosts, network: this.#network, clients };
     this.#nemesis = new Nemesis(cluster, scheduler, random.fork('nemesis'), settings.faults);
     const timing = { everyMs: settings.staleLeaderEveryMs, electionMs: settings.electionMs };
@@ -183,10 +182,10 @@ class MemberRun {
     this.#failure ??= error;
   }
 
-  #createFounders(): void {
+  #createInitialMembers(): void {
     const ids = Array.from({ length: this.#settings.members }, (_, i) => (i + 1) as MemberId);
-    const founders = ids.map((id) => ({ id, name: `m${id}`, clientUrl: `ws://m${id}:1`, peerUrl: `ws://p${id}:1` }));
-    for (const id of ids) this.#hosts.push(this.#makeHost(id, founders, configurationOf(ids), null));
+    const addresses = ids.map((id) => ({ id, name: `m${id}`, clientUrl: `ws://m${id}:1`, peerUrl: `ws://p${id}:1` }));
+    for (const id of ids) this.#hosts.push(this.#createHost(id, addresses, configurationOf(ids), null));
   }
 
   /** Starts a new member, which knows its peers' addresses but has no configuration. */
@@ -197,26 +196,26 @@ class MemberRun {
       clientUrl: host.clientUrl,
       peerUrl: host.peerUrl,
     }));
-    const own = { id, name: `member-${id}`, clientUrl, peerUrl };
-    const host = this.#makeHost(id, [...others, own], emptyConfiguration, joinSecret);
+    const address = { id, name: `member-${id}`, clientUrl, peerUrl };
+    const host = this.#createHost(id, [...others, address], emptyConfiguration, joinSecret);
     this.#network.join(host, this.#hosts);
     this.#hosts.push(host);
     // A member added during the fault phase may start after it.
-    if (this.#isCalm) host.becomeReliable();
+    if (this.#areFaultsStopped) host.becomeReliable();
     host.start();
   }
 
-  #makeHost(
+  #createHost(
     id: MemberId,
     members: readonly MemberAddress[],
     configuration: Configuration,
     joinSecret: Uint8Array | null,
   ): MemberHost {
     const { electionMs, faults, heartbeatMs, keptLog, leaseCheckpoints } = this.#settings;
-    const own = this.#hostRandom.fork(`host ${id}`);
+    const random = this.#hostRandom.fork(`host ${id}`);
     const limits = { electionMs, heartbeatMs, keptLog, leaseCheckpoints };
     const settings = { id, clusterId: 'sim', members, peerUrl: null, joinSecret, ...limits, pid: null };
-    return new MemberHost(settings, configuration, this.#clock(own, faults.clockDrift), own, {
+    return new MemberHost(settings, configuration, this.#createClock(random, faults.clockDrift), random, {
       scheduler: this.#scheduler,
       microtasks: this.#microtasks,
       trace: this.#trace,
@@ -240,7 +239,7 @@ class MemberRun {
     });
   }
 
-  #clock(random: Random, drift: number): Clock {
+  #createClock(random: Random, drift: number): Clock {
     return new Clock(this.#scheduler, random.between(1 - drift, 1 + drift), random.between(0, 1e6));
   }
 
@@ -249,7 +248,7 @@ class MemberRun {
     const scheduler = this.#scheduler;
     const name = `c${++this.#clientCount}`;
     const random = this.#clientRandom.fork(name);
-    const clock = this.#clock(random, faults.clockDrift);
+    const clock = this.#createClock(random, faults.clockDrift);
     const client = new ClientProcess(name, random.pick(clients.ttlsMs), clock, random, {
       scheduler,
       microtasks: this.#microtasks,
@@ -265,24 +264,24 @@ class MemberRun {
     this.#workload.begin(client);
   }
 
-  #addRogue(nth: number, random: Random): void {
+  #addRogue(id: number, random: Random): void {
     const { faults, meanDelayMs, minDelayMs, rogues } = this.#settings;
     const scheduler = this.#scheduler;
-    const clock = this.#clock(random, faults.clockDrift);
+    const clock = this.#createClock(random, faults.clockDrift);
     const process = new VirtualProcess(
       scheduler,
       () => this.#microtasks.touch(),
       clock,
       (error) => this.fail(error),
     );
-    const rogue = new RogueClient(`rogue ${nth}`, process, {
+    const rogue = new RogueClient(`rogue ${id}`, process, {
       settings: rogues,
       random: random.fork('work'),
       hosts: this.#hosts,
       sockets: { scheduler, random: random.fork('socket'), trace: this.#trace, minDelayMs, meanDelayMs },
       observers: this.#observers,
       counts: this.#rogueCounts,
-      nextValue: () => `v${nth}-${++this.#rogueValues}`,
+      nextValue: () => `v${id}-${++this.#rogueValues}`,
     });
     this.#rogues.push(rogue);
   }
@@ -290,11 +289,11 @@ class MemberRun {
   #replace(client: ClientProcess): void {
     client.kill();
     this.#clients.splice(this.#clients.indexOf(client), 1);
-    this.#count(client);
+    this.#addClientCounts(client);
     this.#addClient();
   }
 
-  #count({ counts }: ClientProcess): void {
+  #addClientCounts({ counts }: ClientProcess): void {
     this.#clientCounts.connections += counts.connections;
     this.#clientCounts.sessions += counts.sessions;
     this.#clientCounts.sessionsLost += counts.sessionsLost;
@@ -311,7 +310,7 @@ class MemberRun {
 
   /** Stops the faults and the workload. */
   stopFaults(): void {
-    this.#isCalm = true;
+    this.#areFaultsStopped = true;
     this.#workload.stop();
     this.#operator.stop();
     this.#nemesis.stop();
@@ -381,7 +380,7 @@ class MemberRun {
         () => `${client.name}: closed=${!open.has(client)}, connected=${client.hasConnection}, timers=${timersRunning}`,
       );
     }
-    for (const client of this.#clients.splice(0)) this.#count(client);
+    for (const client of this.#clients.splice(0)) this.#addClientCounts(client);
     for (const { checkpoint, id } of this.#hosts) {
       const { digest, position } = checkpoint ?? {};
       if (position?.index === this.#oracle.index && digest !== undefined)
@@ -420,7 +419,8 @@ class MemberRun {
   }
 
   report(): MemberRunReport {
-    const sum = (of: (host: MemberHost) => number): number => this.#hosts.reduce((total, host) => total + of(host), 0);
+    const sum = (select: (host: MemberHost) => number): number =>
+      this.#hosts.reduce((total, host) => total + select(host), 0);
     return {
       hash: this.#trace.hash,
       simulatedMs: this.#scheduler.now,
@@ -441,7 +441,7 @@ class MemberRun {
       rogues: this.#rogueCounts,
       load: { ...this.#calls.counts, ...this.#holders.counts, ...this.#lockAdmin.counts, ...this.#workload.counts },
       seen: {
-        ...this.#checkers.seen,
+        ...this.#checkers.counts,
         ...this.#clientCounts,
         ...countReaders(this.#readers),
         compared: this.#oracle.compared,

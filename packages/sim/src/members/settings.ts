@@ -61,7 +61,7 @@ export interface ClientSettings {
   /** Fraction of operations that acquire a lock, permit or leadership. */
   readonly intentShare: number;
   readonly intentKinds: readonly IntentKind[];
-  /** Controls how often a holder acquires a nested hold. */
+  /** Probability of acquiring a nested hold. Locks and permits add it to a base probability of 0.25. */
   readonly nestedShare: number;
   /** Probability that the holder of a single lock upgrades or downgrades it. */
   readonly convertShare: number;
@@ -90,9 +90,9 @@ const maxClockDrift = 0.004;
 export function memberSettingsFor(seed: number, members: number | null, faultPhaseMs: number): MemberRunSettings {
   const random = new Random(seed).fork('members');
   const never = Number.POSITIVE_INFINITY;
-  const calm = random.chance(0.08);
+  const isFaultFree = random.chance(0.08);
   const sometimes = (probability: number, low: number, high: number): number =>
-    !calm && random.chance(probability) ? random.between(low, high) : never;
+    !isFaultFree && random.chance(probability) ? random.between(low, high) : never;
   const heartbeatMs = random.pick([20, 50, 100]);
   const operator = random.fork('operator');
   const founders = members ?? random.pick([1, 2, 3, 3, 3, 3, 3, 5, 5, 7]);
@@ -111,9 +111,9 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
     maxTurnMs: random.fork('turns').pick([0.2, 1, 3]),
     minDelayMs: random.between(0.05, 1),
     meanDelayMs: random.pick([0.2, 1, 4]),
-    dropRate: !calm && random.chance(0.3) ? random.between(0, 0.02) : 0,
+    dropRate: !isFaultFree && random.chance(0.3) ? random.between(0, 0.02) : 0,
     linkBreakEveryMs: sometimes(0.5, 300, 5_000),
-    bulkStallEveryMs: calm ? never : random.fork('clogs').pick([1_000, 5_000, never, never]),
+    bulkStallEveryMs: isFaultFree ? never : random.fork('clogs').pick([1_000, 5_000, never, never]),
     clientBreakEveryMs: sometimes(0.7, 500, 10_000),
     disk: {
       minWriteMs: random.between(0.05, 1),
@@ -125,7 +125,7 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
     writeErrorEveryMs: sometimes(0.15, 5_000, 30_000),
     faults: {
       leaderFaults,
-      leaderEveryMs: calm ? never : random.pick([500, 1_500, 4_000, never]),
+      leaderEveryMs: isFaultFree ? never : random.pick([500, 1_500, 4_000, never]),
       crashEveryMs: sometimes(0.6, 800, 8_000),
       crashAllEveryMs: sometimes(0.2, 5_000, 20_000),
       maxDownMs: random.pick([50, 500, 3_000]),
@@ -149,8 +149,8 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
       maxHoldMs: random.pick([20, 300, 1_500, 4_000]),
       pauseEveryMs: sometimes(0.6, 1_500, 10_000),
       maxPauseMs: random.pick([500, 4_000]),
-      pauseAfterElectionShare: calm ? 0 : random.pick([0, 0.5]),
-      targetedPauses: targetedPauseSettings(random.fork('pauses'), calm),
+      pauseAfterElectionShare: isFaultFree ? 0 : random.pick([0, 0.5]),
+      targetedPauses: targetedPauseSettings(random.fork('pauses'), isFaultFree),
       maxValueBytes: random.pick([24, 300, 3_000, 30_000]),
       compactShare: random.pick([0, 0, 0.01, 0.05]),
       adminShare: random.fork('breaks').pick([0, 0.02, 0.08]),
@@ -162,8 +162,8 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
   };
 }
 
-function targetedPauseSettings(random: Random, calm: boolean): TargetedPauses {
-  if (calm) return { afterSendShare: 0, afterWelcomeShare: 0 };
+function targetedPauseSettings(random: Random, isFaultFree: boolean): TargetedPauses {
+  if (isFaultFree) return { afterSendShare: 0, afterWelcomeShare: 0 };
   return { afterSendShare: random.pick([0, 0, 0.02, 0.15]), afterWelcomeShare: random.pick([0, 0, 0.3]) };
 }
 
@@ -260,6 +260,6 @@ export function steadySettings(faultPhaseMs: number): MemberRunSettings {
 }
 
 function checkpointSchedule(random: Random): LeaseCheckpointSchedule {
-  const often = { aboveTtlMs: 1_000, everyMs: random.between(50, 500), quietAfterMs: random.pick([1_000, 60_000]) };
-  return random.chance(0.7) ? often : { ...often, aboveTtlMs: Number.POSITIVE_INFINITY };
+  const schedule = { aboveTtlMs: 1_000, everyMs: random.between(50, 500), quietAfterMs: random.pick([1_000, 60_000]) };
+  return random.chance(0.7) ? schedule : { ...schedule, aboveTtlMs: Number.POSITIVE_INFINITY };
 }

@@ -20,7 +20,7 @@ const meanClientDelayMs = 30;
 
 /**
  * Injects faults that leave a deposed leader serving clients. Most clients then pause for about one TTL, so that they
- * rely on whatever that leader last told them.
+ * rely on that leader's last renewal.
  */
 export class StaleLeader {
   readonly counts: { staleLeaders: number; severedLeaders: number } = { staleLeaders: 0, severedLeaders: 0 };

@@ -135,6 +135,6 @@ export class WatchReader {
         record.next = batch.revision + 1;
         break;
     }
-    this.#client.seen = Math.max(this.#client.seen, batch.revision);
+    this.#client.seenRevision = Math.max(this.#client.seenRevision, batch.revision);
   }
 }

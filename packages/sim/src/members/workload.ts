@@ -109,13 +109,13 @@ export class Workload implements MemberObserver {
     const { compactShare, adminShare, intentShare } = this.#world.settings;
     const { holders, lockAdmin, random } = this.#world;
     let roll = random.next();
-    const isNext = (share: number): boolean => {
+    const isChosen = (share: number): boolean => {
       roll -= share;
       return roll < 0;
     };
-    if (isNext(compactShare)) return this.#compact(client);
-    if (isNext(adminShare)) return lockAdmin.operate(client);
-    if (isNext(intentShare)) return client.intents < maxIntents ? holders.hold(client) : this.#put(client);
+    if (isChosen(compactShare)) return this.#compact(client);
+    if (isChosen(adminShare)) return lockAdmin.operate(client);
+    if (isChosen(intentShare)) return client.intents < maxIntents ? holders.hold(client) : this.#put(client);
     return this.#runKeyOperation(client);
   }
 
@@ -130,18 +130,18 @@ export class Workload implements MemberObserver {
     return this.#list(client, 'local');
   }
 
-  #key(): string {
+  #randomKey(): string {
     return `k${this.#world.random.integer(0, this.#world.settings.keys)}`;
   }
 
-  #value(): string {
+  #uniqueValue(): string {
     const { calls, random, settings } = this.#world;
     return `${calls.nextValue}.${'x'.repeat(random.integer(0, settings.maxValueBytes))}`;
   }
 
   async #put(client: ClientProcess, options?: object): Promise<CallResult | null> {
-    const key = this.#key();
-    const value = this.#value();
+    const key = this.#randomKey();
+    const value = this.#uniqueValue();
     const invoke = async (sdk: Client, callOptions: object): Promise<CallResult> => {
       const { revision } = await sdk.put(key, value, callOptions);
       return { revision, wrote: true, items: null };
@@ -151,17 +151,17 @@ export class Workload implements MemberObserver {
 
   async #swap(client: ClientProcess): Promise<CallResult | null> {
     const { calls, keys, random } = this.#world;
-    const key = this.#key();
-    const value = this.#value();
+    const key = this.#randomKey();
+    const value = this.#uniqueValue();
     const ifRevision = keys.revisionOf(key, random.chance(0.7));
     return calls.make(client, { action: { type: 'swap', key, ifRevision }, value }, async (sdk, options) => {
-      const done = await sdk.put(key, value, { ...options, ifRevision });
-      return { revision: done.revision, wrote: done.ok, items: done.ok ? null : itemsOf([done.current]) };
+      const result = await sdk.put(key, value, { ...options, ifRevision });
+      return { revision: result.revision, wrote: result.ok, items: result.ok ? null : itemsOf([result.current]) };
     });
   }
 
   async #delete(client: ClientProcess): Promise<CallResult | null> {
-    const key = this.#key();
+    const key = this.#randomKey();
     return this.#world.calls.make(client, { action: { type: 'delete', key }, value: null }, async (sdk, options) => {
       const { deleted, revision } = await sdk.delete(key, options);
       return { revision, wrote: deleted > 0, items: deleted > 0 ? null : [] };
@@ -173,7 +173,7 @@ export class Workload implements MemberObserver {
     consistency: 'linearizable' | 'local',
     options?: object,
   ): Promise<CallResult | null> {
-    const key = this.#key();
+    const key = this.#randomKey();
     const invoke = async (sdk: Client, callOptions: object): Promise<CallResult> => {
       const { entry, revision } = await sdk.read(key, { ...callOptions, consistency });
       return { revision, wrote: false, items: itemsOf([entry]) };

@@ -16,9 +16,9 @@ export class CommandLine {
     }
   }
 
-  word(what: string): string {
+  word(label: string): string {
     const word = this.#words.shift();
-    if (word === undefined) throw new Error(`${this.name}: ${what} is missing`);
+    if (word === undefined) throw new Error(`${this.name}: ${label} is missing`);
     return word;
   }
 
@@ -29,9 +29,9 @@ export class CommandLine {
 
   /** Consumes the positional `word` and returns whether it was present. */
   flag(word: string): boolean {
-    const at = this.#words.indexOf(word);
-    if (at !== -1) this.#words.splice(at, 1);
-    return at !== -1;
+    const index = this.#words.indexOf(word);
+    if (index !== -1) this.#words.splice(index, 1);
+    return index !== -1;
   }
 
   member(): MemberId {
@@ -71,13 +71,14 @@ export class CommandLine {
   }
 
   end(): void {
-    const left = [...this.#words, ...this.#values.keys()];
-    if (left.length > 0) throw new Error(`${this.name} does not take ${left.join(', ')}`);
+    const unused = [...this.#words, ...this.#values.keys()];
+    if (unused.length > 0) throw new Error(`${this.name} does not take ${unused.join(', ')}`);
   }
 
-  #number(what: string, text: string): number {
+  #number(label: string, text: string): number {
     const number = Number(text);
-    if (text === '' || !Number.isFinite(number)) throw new Error(`${this.name}: ${what} must be a number, not ${text}`);
+    if (text === '' || !Number.isFinite(number))
+      throw new Error(`${this.name}: ${label} must be a number, not ${text}`);
     return number;
   }
 }

@@ -74,9 +74,9 @@ export const commands: Readonly<Record<string, Command>> = {
     for (const id of line.members()) world.member(id).isDiskStalled = false;
   },
   crash: (world, line) => {
-    const kept = line.number('keep') ?? 0;
+    const survivingWrites = line.number('keep') ?? 0;
     for (const id of line.members()) {
-      world.member(id).flush(kept);
+      world.member(id).flush(survivingWrites);
       world.member(id).crash();
     }
   },
@@ -163,12 +163,12 @@ function createEntry(index: number, term: number): Entry {
 }
 
 function parseOptions(line: CommandLine): Omit<RaftOptions, 'id'> {
-  const chosen = line.rest().map(([key, value]) => {
+  const overrides = line.rest().map(([key, value]) => {
     const name = key.replaceAll(/-([a-z])/g, (_, letter: string) => letter.toUpperCase());
     if (!Object.hasOwn(defaultOptions, name)) throw new Error(`${line.name} does not take ${key}`);
     return [name, Number(value)] as const;
   });
-  return { ...defaultOptions, ...Object.fromEntries(chosen) };
+  return { ...defaultOptions, ...Object.fromEntries(overrides) };
 }
 
 /** Proposes one entry per word, as a single batch. `bytes=` pads each entry. */

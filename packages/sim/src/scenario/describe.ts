@@ -97,8 +97,8 @@ export function describeJob(job: PersistJob): string {
 }
 
 export function describeLeadership({ leader, role, term }: Leadership): string {
-  const of = role === 'follower' ? ` leader=${leader ?? '-'}` : '';
-  return `${role} term=${term}${of}`;
+  const leaderText = role === 'follower' ? ` leader=${leader ?? '-'}` : '';
+  return `${role} term=${term}${leaderText}`;
 }
 
 export function describeFailure({ detail, leaderHint, reason, what }: Failure, name: string): string {

@@ -10,7 +10,7 @@ export interface Line {
   readonly text: string;
 }
 
-/** How a snapshot transfer ends. An `unreported` one arrives and a `lost` one does not, but neither is reported. */
+/** How a snapshot transfer ends. The sender gets no result for `unreported` (delivered) or `lost` (not delivered). */
 export type StreamEnd = 'sent' | 'failed' | 'unreported' | 'lost';
 
 /** Selects in-flight messages. A null field matches any message. */
@@ -84,14 +84,14 @@ export class World implements ScenarioEnvironment {
   stabilize(ids: readonly MemberId[]): void {
     for (let round = 0; round < maxRounds; round++) {
       const members = ids.map((id) => this.member(id)).filter((member) => !member.isPaused);
-      let moved = false;
-      for (const member of members) if (this.#completeIo(member)) moved = true;
+      let madeProgress = false;
+      for (const member of members) if (this.#completeIo(member)) madeProgress = true;
       for (const { id } of members) {
         const arrived = this.take({ to: id, from: null, type: null, count: Number.POSITIVE_INFINITY });
         for (const message of arrived) this.deliver(message);
-        if (arrived.length > 0) moved = true;
+        if (arrived.length > 0) madeProgress = true;
       }
-      if (!moved) return;
+      if (!madeProgress) return;
     }
     throw new Error(`the cluster did not stabilize within ${maxRounds} rounds`);
   }

@@ -10,7 +10,7 @@ import { Proxy } from '../processes/proxy.ts';
 import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
-/** A cluster whose three advertised addresses accept connections and never answer. */
+/** A cluster whose three advertised addresses accept connections and never respond. */
 let hidden: TestCluster;
 /** A cluster that advertises the address of `local`, as a remote cluster on 127.0.0.1 can. */
 let remote: TestCluster;
@@ -122,7 +122,7 @@ test('status describes the cluster behind the tunnel, not another cluster at an 
   await using tunnel = await proxyTo(remote);
   await using client = await connectThrough(tunnel);
   const { clusterId, revision } = await client.status();
-  // The command prefers the higher revision among otherwise equal answers.
+  // The command prefers the higher revision among otherwise equal responses.
   await using writer = await local.connect();
   for (let count = 0; count <= revision; count++) await writer.put('ahead', `${count}`);
   const { stdout } = await runConclave(['status', '--json', '--endpoints', urlOf(tunnel)]);

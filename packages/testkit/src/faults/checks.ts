@@ -18,7 +18,7 @@ export interface Findings {
 export interface History {
   readonly records: readonly HistoryRecord[];
   readonly options?: CheckOptions;
-  /** Checkers that have no input in this workload. Every other one must find records to check. */
+  /** Checkers that have no input in this workload. All others must find records to check. */
   readonly unusedCheckers?: readonly string[];
 }
 

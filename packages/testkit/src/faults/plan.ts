@@ -9,7 +9,7 @@ export interface Step {
   readonly target: Target;
   /** Offset from the start of the round. */
   readonly startMs: number;
-  /** Time until the fault is healed, or `null` to keep it until the workload has made progress despite it. */
+  /** Time until the fault is healed. If `null`, the fault lasts until the workload has made progress. */
   readonly durationMs: number | null;
   /** Seed for the fault's own choices, such as a direction or a delay. */
   readonly seed: number;
@@ -116,7 +116,7 @@ const stormGroups: readonly FaultGroup[] = [
 ];
 
 function* generateStorms(random: Random): Generator<Round, never> {
-  const groups = stormGroups.map((group) => ({ ...group, deck: random.turns(group.faults) }));
+  const groups = stormGroups.map((group) => ({ ...group, deck: random.shuffledCycle(group.faults) }));
   for (;;) {
     const steps = groups.flatMap(({ deck, durationMs, leaderProbability, perRound }) =>
       Array.from({ length: random.integer(...perRound) }, () => {
@@ -133,7 +133,7 @@ function* generateStorms(random: Random): Generator<Round, never> {
 }
 
 function* generateFailovers(random: Random): Generator<Round, never> {
-  const deck = random.turns(failoverFaults);
+  const deck = random.shuffledCycle(failoverFaults);
   for (;;) {
     const fault = deck.next().value;
     const target = fault === 'kill' || random.chance(0.5) ? 'leader' : 'busiest follower';
@@ -142,7 +142,7 @@ function* generateFailovers(random: Random): Generator<Round, never> {
 }
 
 function* generateHolderFaults(random: Random): Generator<Round, never> {
-  const deck = random.turns(holderFaults);
+  const deck = random.shuffledCycle(holderFaults);
   for (;;) {
     const step = createStep(random, deck.next().value);
     yield random.chance(0.25) ? [step, createStep(random, 'kill', { target: 'leader' })] : [step];

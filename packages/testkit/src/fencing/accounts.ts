@@ -9,8 +9,8 @@ import * as sqlite from '../../../../docs/examples/fencing/sqlite.ts';
 import { type FencedBy, StaleFence } from '../../../../docs/examples/fencing/stale-fence.ts';
 
 export interface Account extends AsyncDisposable {
-  /** Writes with the recipe, or throws `StaleFence`. Calls `between` just before the recipe's write step. */
-  write(lock: FencedBy, text: string, between?: () => void): Promise<void>;
+  /** Writes with the recipe, or throws `StaleFence`. Calls `beforeWrite` just before the recipe's write step. */
+  write(lock: FencedBy, text: string, beforeWrite?: () => void): Promise<void>;
   /** Writes without fencing. */
   overwrite(text: string): Promise<void>;
   read(): Promise<string | null>;
@@ -41,9 +41,9 @@ function sqliteAccount(file: string): Account {
   sqlite.createFences(database);
   const put = (text: string): void => void database.run('INSERT OR REPLACE INTO accounts VALUES (1, ?)', [text]);
   return {
-    write: async (lock, text, between) =>
+    write: async (lock, text, beforeWrite) =>
       sqlite.withFence(database, lock, () => {
-        between?.();
+        beforeWrite?.();
         put(text);
       }),
     overwrite: async (text) => put(text),
@@ -60,9 +60,9 @@ async function postgresAccount(connectionString: string): Promise<Account> {
   await pool.query(postgres.createFences);
   const put = `INSERT INTO accounts VALUES (1, $1) ON CONFLICT (id) DO UPDATE SET text = excluded.text`;
   return {
-    write: async (lock, text, between) =>
+    write: async (lock, text, beforeWrite) =>
       postgres.withFence(pool, lock, async (client) => {
-        between?.();
+        beforeWrite?.();
         await client.query(put, [text]);
       }),
     overwrite: async (text) => void (await pool.query(put, [text])),
@@ -81,9 +81,9 @@ async function redisAccount(url: string): Promise<Account> {
   await redis.connect();
   const key = '{account}:text';
   return {
-    write: async (lock, text, between) => {
+    write: async (lock, text, beforeWrite) => {
       await getFenced(redis, lock, 'text');
-      between?.();
+      beforeWrite?.();
       await setFenced(redis, lock, 'text', text);
     },
     overwrite: async (text) => void (await redis.set(key, text)),
@@ -99,8 +99,8 @@ function httpAccount(url: string): Account {
     return response.status;
   };
   return {
-    write: async (lock, text, between) => {
-      between?.();
+    write: async (lock, text, beforeWrite) => {
+      beforeWrite?.();
       const status = await put(text, lock.fence);
       if (status === 409) throw new StaleFence(lock);
       if (status !== 204) throw new Error(`PUT ${url}: ${status}`);
@@ -121,9 +121,9 @@ function httpAccount(url: string): Account {
 function objectAccount(url: string): Account {
   const store = objectStoreAt(url);
   return {
-    write: async (lock, text, between) => {
+    write: async (lock, text, beforeWrite) => {
       await updateFenced<string>(store, lock, 'account', () => {
-        between?.();
+        beforeWrite?.();
         return text;
       });
     },

@@ -64,11 +64,11 @@ function put(
   content: string,
   headers: IncomingHttpHeaders,
 ): 200 | 404 | 412 {
-  const present = objects.get(key);
+  const existing = objects.get(key);
   const match = headers['if-match'];
-  if (match !== undefined && present === undefined) return 404;
-  if (match !== undefined && present?.etag !== match) return 412;
-  if (headers['if-none-match'] === '*' && present !== undefined) return 412;
+  if (match !== undefined && existing === undefined) return 404;
+  if (match !== undefined && existing?.etag !== match) return 412;
+  if (headers['if-none-match'] === '*' && existing !== undefined) return 412;
   const etag = `"${createHash('md5').update(content).digest('hex')}"`;
   const metadata = Object.fromEntries(
     Object.entries(headers).flatMap(([name, value]) =>

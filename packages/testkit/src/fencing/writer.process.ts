@@ -5,7 +5,7 @@ import { connect } from '@conclave/client';
 import { StaleFence } from '../../../../docs/examples/fencing/stale-fence.ts';
 import { type Kind, openAccount } from './accounts.ts';
 
-const [kind = '', location = '', ttlMs = '', fencing, place] = process.argv.slice(2);
+const [kind = '', location = '', ttlMs = '', fencing, pausePoint] = process.argv.slice(2);
 const stop = (): void => {
   console.log('stops');
   process.kill(process.pid, 'SIGSTOP');
@@ -15,9 +15,9 @@ await using account = await openAccount(kind as Kind, location);
 await using client = await connect({ endpoints: (process.env['CONCLAVE_ENDPOINTS'] ?? '').split(',') });
 const lock = await client.lock('account', { ttlMs: Number(ttlMs) });
 lock.assertHeld();
-if (place === 'before') stop();
+if (pausePoint === 'before') stop();
 try {
-  if (fencing === 'fenced') await account.write(lock, 'late', place === 'between' ? stop : undefined);
+  if (fencing === 'fenced') await account.write(lock, 'late', pausePoint === 'between' ? stop : undefined);
   else await account.overwrite('late');
   console.log('written');
 } catch (error) {

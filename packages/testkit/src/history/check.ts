@@ -37,7 +37,7 @@ function main(): number {
   for (const verdict of checkHistory(records, options)) {
     console.log(`${verdict.checker}: ${verdict.checked} checked, ${verdict.violations.length} violations`);
     for (const { rule, message } of verdict.violations) console.log(`  [${rule}] ${message.replaceAll('\n', '\n  ')}`);
-    for (const what of verdict.undecided) console.log(`  [undecided] ${what}`);
+    for (const reason of verdict.undecided) console.log(`  [undecided] ${reason}`);
     violations += verdict.violations.length;
     undecided += verdict.undecided.length;
   }

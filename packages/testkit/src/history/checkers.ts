@@ -28,7 +28,7 @@ export class HistoryViolation extends Error {
 export function assertHistory(records: readonly HistoryRecord[], options: CheckOptions = {}): void {
   const report = checkHistory(records, options).flatMap(({ checker, violations, undecided }) => [
     ...violations.map(({ rule, message }) => `${checker} (${rule}): ${message}`),
-    ...undecided.map((what) => `${checker} (undecided): ${what}`),
+    ...undecided.map((reason) => `${checker} (undecided): ${reason}`),
   ]);
   if (report.length > 0) throw new HistoryViolation(report.join('\n'));
 }

@@ -9,8 +9,8 @@ export function checkFences(records: readonly HistoryRecord[]): Verdict {
   const byResource = new Map<string, Use[]>();
   for (const use of uses) byResource.set(use.key, [...(byResource.get(use.key) ?? []), use]);
   const violations: Violation[] = [...checkTokensIssued(uses, records)];
-  for (const [resource, used] of byResource) {
-    for (const { rule, message } of checkTokenOrder(used))
+  for (const [resource, resourceUses] of byResource) {
+    for (const { rule, message } of checkTokenOrder(resourceUses))
       violations.push({ rule, message: `${resource}: ${message}` });
   }
   return { checker: 'fences', checked: uses.length, violations, undecided: [] };
@@ -39,16 +39,16 @@ function* checkTokenOrder(uses: readonly Use[]): Generator<Violation> {
 /** Reports uses of a token that no acquire can have returned. */
 function* checkTokensIssued(uses: readonly Use[], records: readonly HistoryRecord[]): Generator<Violation> {
   const issued = new Set<string>();
-  const unanswered = new Set<string>();
+  const ownersWithUnknownOutcome = new Set<string>();
   for (const record of records) {
     if (record.op !== 'acquire') continue;
     if (record.status === 'ok') issued.add(`${record.out.token} ${record.in.owner}`);
-    if (record.status === 'unknown') unanswered.add(record.in.owner);
+    if (record.status === 'unknown') ownersWithUnknownOutcome.add(record.in.owner);
   }
   // A test of fences alone may record no acquires.
   if (issued.size === 0) return;
   for (const use of uses) {
-    if (issued.has(`${use.in.token} ${use.in.owner}`) || unanswered.has(use.in.owner)) continue;
+    if (issued.has(`${use.in.token} ${use.in.owner}`) || ownersWithUnknownOutcome.has(use.in.owner)) continue;
     yield { rule: 'token-invented', message: `a token was used but never issued\n${formatRecords([use])}` };
   }
 }

@@ -86,13 +86,13 @@ function findPhantomReads(history: KeyHistory): { reads: Set<KeyRecord>; violati
     if (writtenNs !== undefined && writtenNs <= record.return_ns) continue;
     reads.add(record);
     const failed = failedWrites.get(canonical(seen));
-    const why =
+    const reason =
       writtenNs !== undefined
         ? 'before it was written'
         : failed !== undefined
           ? `that only a failed operation tried to write:\n  ${formatRecord(failed)}`
           : 'that was never written';
-    violations.push({ rule: 'never-written', message: `a value was read ${why}\n  ${formatRecord(record)}` });
+    violations.push({ rule: 'never-written', message: `a value was read ${reason}\n  ${formatRecord(record)}` });
   }
   return { reads, violations };
 }
@@ -116,16 +116,16 @@ function valueSeen(record: KeyRecord): Json | undefined {
 function explain(key: string, records: readonly KeyRecord[], init: Json, maxConfigurations: number): string {
   const failsFrom =
     (state: number) =>
-    (some: readonly KeyRecord[]): boolean =>
-      search(movesOfKey(some, init), state, maxConfigurations).kind === 'impossible';
-  const beginning = shortestFailingPrefix(records, failsFrom(stateOf(init)));
+    (subset: readonly KeyRecord[]): boolean =>
+      search(movesOfKey(subset, init), state, maxConfigurations).kind === 'impossible';
+  const prefix = shortestFailingPrefix(records, failsFrom(stateOf(init)));
   const fromAnything = failsFrom(anything);
-  const failsFromAnyState = fromAnything(beginning);
+  const failsFromAnyState = fromAnything(prefix);
   const fails = failsFromAnyState ? fromAnything : failsFrom(stateOf(init));
-  const window = failsFromAnyState ? shortestFailingSuffix(beginning, fails) : beginning;
+  const window = failsFromAnyState ? shortestFailingSuffix(prefix, fails) : prefix;
   const writes = window.filter(isWrite);
   const reads = window.filter((record) => record.op === 'get');
-  const neededReads = shrink(reads, (some) => fails([...writes, ...some]));
+  const neededReads = shrink(reads, (subset) => fails([...writes, ...subset]));
   // Try to drop writes with an unknown outcome that no operation observed.
   const seen = new Set([...writes, ...neededReads].map((record) => canonical(valueSeen(record) ?? null)));
   const needed = writes.filter(

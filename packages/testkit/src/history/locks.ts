@@ -20,20 +20,20 @@ export function checkLocks(records: readonly HistoryRecord[], options: LockOptio
   const violations: Violation[] = [];
   const undecided: string[] = [];
   let checked = 0;
-  for (const [lock, all] of lockHistories(records)) {
-    checked += all.length;
-    const acquired = all.filter(isAcquired).toSorted((a, b) => a.call_ns - b.call_ns);
-    const tokenViolations = [...checkTokensGrow(acquired), ...checkTokensIssued(all)];
+  for (const [lock, history] of lockHistories(records)) {
+    checked += history.length;
+    const acquired = history.filter(isAcquired).toSorted((a, b) => a.call_ns - b.call_ns);
+    const tokenViolations = [...checkTokensGrow(acquired), ...checkTokensIssued(history)];
     violations.push(...tokenViolations.map(({ rule, message }) => ({ rule, message: `${lock}: ${message}` })));
-    violations.push(...checkLossNotifications(acquired, all, records, options.stoppedClients ?? new Set()));
+    violations.push(...checkLossNotifications(acquired, history, records, options.stoppedClients ?? new Set()));
     // The search orders holds by token, so it needs valid tokens.
     if (tokenViolations.length > 0) continue;
-    const fails = (some: readonly LockRecord[]): boolean =>
-      search(movesOfLock(some), 0, maxConfigurations).kind === 'impossible';
-    const outcome = search(movesOfLock(all), 0, maxConfigurations);
+    const fails = (subset: readonly LockRecord[]): boolean =>
+      search(movesOfLock(subset), 0, maxConfigurations).kind === 'impossible';
+    const outcome = search(movesOfLock(history), 0, maxConfigurations);
     if (outcome.kind === 'undecided')
       undecided.push(`${lock}: undecided after ${outcome.configurations} configurations`);
-    if (outcome.kind === 'impossible') violations.push(explain(lock, all, fails));
+    if (outcome.kind === 'impossible') violations.push(explain(lock, history, fails));
   }
   return { checker: 'locks', checked, violations, undecided };
 }
@@ -59,9 +59,12 @@ function* checkTokensGrow(acquired: readonly Acquired[]): Generator<Violation> {
   let returned = 0;
   let largest: Acquired | undefined;
   for (const next of acquired) {
-    const twin = byToken.get(next.out.token);
-    if (twin !== undefined) {
-      yield { rule: 'token-reused', message: `two holds have token ${next.out.token}\n${formatRecords([twin, next])}` };
+    const duplicate = byToken.get(next.out.token);
+    if (duplicate !== undefined) {
+      yield {
+        rule: 'token-reused',
+        message: `two holds have token ${next.out.token}\n${formatRecords([duplicate, next])}`,
+      };
     }
     byToken.set(next.out.token, next);
     for (; returned < byReturn.length; returned++) {
@@ -111,33 +114,36 @@ interface KnownHold {
   callNs: number;
   returnNs: number;
   /** The acquire's response was lost. No client relies on this hold, so it may end at any time. */
-  readonly unanswered: boolean;
+  readonly isUnacknowledged: boolean;
 }
 
-/** The state is twice the token rank of the latest hold, plus 1 while it is held. Ranks can only increase. */
+/**
+ * Translates a lock's records into moves. Holds are ranked by token and must be granted in that order. The state is `2
+ * * rank + 1` during a hold and `2 * rank` after it.
+ */
 function movesOfLock(records: readonly LockRecord[]): Move[] {
   const holds = knownHolds(records);
   const rankOf = new Map(holds.map((hold, index) => [holdId(hold.owner, hold.token), index + 1]));
   const moves: Move[] = [];
-  const required = (callNs: number, returnNs: number, apply: Move['apply'], isRead = false): void => {
+  const addRequired = (callNs: number, returnNs: number, apply: Move['apply'], isRead = false): void => {
     moves.push({ callNs, returnNs, optionalEffect: undefined, isRead, apply });
   };
-  const mayEnd = (rank: number, callNs: number): void => {
+  const addOptionalEnd = (rank: number, callNs: number): void => {
     const held = 2 * rank + 1;
     const apply: Move['apply'] = (state) => (state === held ? 2 * rank : undefined);
     const returnNs = Number.POSITIVE_INFINITY;
     moves.push({ callNs, returnNs, optionalEffect: `end ${rank}`, isRead: false, onlyFrom: held, apply });
   };
-  for (const [index, { callNs, returnNs, unanswered }] of holds.entries()) {
+  for (const [index, { callNs, returnNs, isUnacknowledged }] of holds.entries()) {
     const rank = index + 1;
-    required(callNs, returnNs, (state) => (state % 2 === 0 && state < 2 * rank ? 2 * rank + 1 : undefined));
-    if (unanswered) mayEnd(rank, callNs);
+    addRequired(callNs, returnNs, (state) => (state % 2 === 0 && state < 2 * rank ? 2 * rank + 1 : undefined));
+    if (isUnacknowledged) addOptionalEnd(rank, callNs);
   }
   for (const record of records) {
     if (record.op === 'lapse') {
       const { owner, token } = record.in;
       for (const [index, hold] of holds.entries()) {
-        if (hold.owner === owner && (token ?? hold.token) === hold.token) mayEnd(index + 1, record.call_ns);
+        if (hold.owner === owner && (token ?? hold.token) === hold.token) addOptionalEnd(index + 1, record.call_ns);
       }
       continue;
     }
@@ -146,7 +152,7 @@ function movesOfLock(records: readonly LockRecord[]): Move[] {
       const rank = rankOf.get(holdId(record.in.owner, record.in.token));
       if (rank === undefined) continue;
       if (record.status !== 'ok') {
-        mayEnd(rank, record.call_ns);
+        addOptionalEnd(rank, record.call_ns);
         continue;
       }
       const [held, free] = [2 * rank + 1, 2 * rank];
@@ -155,12 +161,12 @@ function movesOfLock(records: readonly LockRecord[]): Move[] {
         if (released) return state === held ? free : undefined;
         return state === held ? undefined : state;
       };
-      required(record.call_ns, record.return_ns, apply, !released);
+      addRequired(record.call_ns, record.return_ns, apply, !released);
     } else if (record.status === 'ok') {
       const { owner, token } = record.out;
       const rank = owner === undefined || token === undefined ? undefined : rankOf.get(holdId(owner, token));
       const isExplained = (state: number): boolean => (rank === undefined ? state % 2 === 0 : state === 2 * rank + 1);
-      required(record.call_ns, record.return_ns, (state) => (isExplained(state) ? state : undefined), true);
+      addRequired(record.call_ns, record.return_ns, (state) => (isExplained(state) ? state : undefined), true);
     }
   }
   return moves;
@@ -173,24 +179,24 @@ function knownHolds(records: readonly LockRecord[]): KnownHold[] {
     const { owner } = record.in;
     const { token } = record.out;
     const [callNs, returnNs] = [record.call_ns, record.return_ns];
-    holds.set(holdId(owner, token), { owner, token, callNs, returnNs, unanswered: false });
+    holds.set(holdId(owner, token), { owner, token, callNs, returnNs, isUnacknowledged: false });
   }
   for (const record of records) {
-    const seen = provenHold(record);
-    if (seen === undefined) continue;
-    const known = holds.get(holdId(seen.owner, seen.token));
-    if (known?.unanswered === true) known.returnNs = Math.min(known.returnNs, seen.byNs);
+    const proven = provenHold(record);
+    if (proven === undefined) continue;
+    const known = holds.get(holdId(proven.owner, proven.token));
+    if (known?.isUnacknowledged === true) known.returnNs = Math.min(known.returnNs, proven.byNs);
     if (known !== undefined) continue;
-    const calls = possibleGrants(records, seen.owner).map(({ call_ns }) => call_ns);
+    const calls = possibleGrants(records, proven.owner).map(({ call_ns }) => call_ns);
     if (calls.length === 0) continue;
-    const { owner, token, byNs: returnNs } = seen;
-    holds.set(holdId(owner, token), { owner, token, callNs: Math.min(...calls), returnNs, unanswered: true });
+    const { owner, token, byNs: returnNs } = proven;
+    holds.set(holdId(owner, token), { owner, token, callNs: Math.min(...calls), returnNs, isUnacknowledged: true });
   }
   const ordered = [...holds.values()].toSorted((a, b) => a.token - b.token);
-  // Any of the owner's unanswered acquires may have created the hold, but only after all holds with smaller tokens.
+  // Any of the owner's unacknowledged acquires may have created the hold, but only after all holds with smaller tokens.
   let latestCallNs = 0;
   for (const hold of ordered) {
-    if (hold.unanswered) hold.callNs = Math.max(hold.callNs, latestCallNs);
+    if (hold.isUnacknowledged) hold.callNs = Math.max(hold.callNs, latestCallNs);
     latestCallNs = Math.max(latestCallNs, hold.callNs);
   }
   return ordered;
@@ -200,7 +206,7 @@ function knownHolds(records: readonly LockRecord[]): KnownHold[] {
 function explain(
   lock: string,
   records: readonly LockRecord[],
-  fails: (some: readonly LockRecord[]) => boolean,
+  fails: (subset: readonly LockRecord[]) => boolean,
 ): Violation {
   const groups = new Map<string, LockRecord[]>();
   for (const record of shortestFailingPrefix(records, fails)) {
@@ -208,7 +214,7 @@ function explain(
     const group = hold === undefined ? groupOf(record) : holdId(hold.owner, hold.token);
     groups.set(group, [...(groups.get(group) ?? []), record]);
   }
-  const shown = shrink([...groups.values()], (some) => fails(some.flat())).flat();
+  const shown = shrink([...groups.values()], (subset) => fails(subset.flat())).flat();
   const rule = shown.filter(isAcquired).length > 1 ? 'two-holders' : 'not-a-lock';
   return { rule, message: `${lock}: no order of holds explains these operations\n${formatRecords(shown)}` };
 }
@@ -245,15 +251,15 @@ function* checkLossNotifications(
   for (const [index, hold] of byToken.entries()) {
     const next = byToken[index + 1];
     if (next === undefined || stopped.has(hold.client)) continue;
-    const own = holdId(hold.in.owner, hold.out.token);
+    const id = holdId(hold.in.owner, hold.out.token);
     const deadlineNs = next.return_ns;
-    if ((released.get(own) ?? Number.POSITIVE_INFINITY) <= deadlineNs) continue;
+    if ((released.get(id) ?? Number.POSITIVE_INFINITY) <= deadlineNs) continue;
     if (crashes.some(({ client, call_ns }) => client === hold.client && call_ns <= deadlineNs)) continue;
-    const notification = lost.get(own);
+    const notification = lost.get(id);
     if (notification !== undefined && notification.call_ns <= deadlineNs) continue;
-    const what = notification === undefined ? 'was never notified' : 'was notified too late';
+    const problem = notification === undefined ? 'was never notified' : 'was notified too late';
     const shown = formatRecords(notification === undefined ? [hold, next] : [hold, next, notification]);
-    yield { rule: 'lost-late', message: `${hold.key}: a holder ${what} that it lost the lock\n${shown}` };
+    yield { rule: 'lost-late', message: `${hold.key}: a holder ${problem} that it lost the lock\n${shown}` };
   }
 }
 

@@ -50,7 +50,7 @@ const operations: Readonly<Record<string, { readonly in: Shape; readonly out: Sh
 };
 
 /** Records written by the harness and by watches. */
-const others: Readonly<Record<string, { readonly fields: Shape; readonly in?: Shape }>> = {
+const otherRecords: Readonly<Record<string, { readonly fields: Shape; readonly in?: Shape }>> = {
   init: { fields: { key: text }, in: { value: present } },
   lapse: {
     fields: { key: text, call_ns: number, status: onlyUnknown },
@@ -87,34 +87,34 @@ export function parseHistory(content: string, name: string): HistoryRecord[] {
   const lines = content.split('\n');
   for (const [index, line] of lines.entries()) {
     if (line.trim() === '') continue;
-    const where = `${name}, line ${index + 1}`;
+    const location = `${name}, line ${index + 1}`;
     let value: unknown;
     try {
       value = JSON.parse(line);
     } catch (cause) {
       const torn = index === lines.length - 1 ? ' (the last line may be truncated)' : '';
-      throw new HistoryError(`${where}: not JSON${torn}`, { cause });
+      throw new HistoryError(`${location}: not JSON${torn}`, { cause });
     }
-    records.push(validateRecord(value, where));
+    records.push(validateRecord(value, location));
   }
   return records;
 }
 
-function validateRecord(value: unknown, where: string): HistoryRecord {
-  const record = expectObject(value, where, 'record');
+function validateRecord(value: unknown, location: string): HistoryRecord {
+  const record = expectObject(value, location, 'record');
   const op = record['op'];
-  if (typeof op !== 'string') throw new HistoryError(`${where}: op must be a string, got ${formatValue(op)}`);
+  if (typeof op !== 'string') throw new HistoryError(`${location}: op must be a string, got ${formatValue(op)}`);
   const operation = Object.hasOwn(operations, op) ? operations[op] : undefined;
-  if (operation !== undefined) return validateOperation(record, operation, op, where);
-  const other = Object.hasOwn(others, op) ? others[op] : undefined;
+  if (operation !== undefined) return validateOperation(record, operation, op, location);
+  const other = Object.hasOwn(otherRecords, op) ? otherRecords[op] : undefined;
   if (other === undefined) {
-    const known = [...Object.keys(operations), ...Object.keys(others)].join(', ');
-    throw new HistoryError(`${where}: op ${formatValue(op)} is not one of ${known}`);
+    const known = [...Object.keys(operations), ...Object.keys(otherRecords)].join(', ');
+    throw new HistoryError(`${location}: op ${formatValue(op)} is not one of ${known}`);
   }
-  expectShape(other.fields, record, '', where);
-  if (other.in !== undefined) expectShape(other.in, expectObject(record['in'], where, 'in'), 'in.', where);
+  expectShape(other.fields, record, '', location);
+  if (other.in !== undefined) expectShape(other.in, expectObject(record['in'], location, 'in'), 'in.', location);
   if ((op === 'event' || op === 'wevent') && record['type'] === 'put') {
-    expectShape({ value: present }, record, '', where);
+    expectShape({ value: present }, record, '', location);
   }
   return record as never;
 }
@@ -123,19 +123,19 @@ function validateOperation(
   record: Readonly<Record<string, unknown>>,
   shape: { readonly in: Shape; readonly out: Shape },
   op: string,
-  where: string,
+  location: string,
 ): HistoryRecord {
   const key = op === 'renew' ? nothing : text;
-  expectShape({ client: text, key, status, call_ns: number, return_ns: optional(number) }, record, '', where);
-  const input = expectObject(record['in'] ?? {}, where, 'in');
-  expectShape(shape.in, input, 'in.', where);
+  expectShape({ client: text, key, status, call_ns: number, return_ns: optional(number) }, record, '', location);
+  const input = expectObject(record['in'] ?? {}, location, 'in');
+  expectShape(shape.in, input, 'in.', location);
   if (record['status'] === 'ok') {
-    expectShape({ return_ns: number }, record, '', where);
-    const out = expectObject(record['out'] ?? {}, where, 'out');
-    expectShape(shape.out, out, 'out.', where);
+    expectShape({ return_ns: number }, record, '', location);
+    const out = expectObject(record['out'] ?? {}, location, 'out');
+    expectShape(shape.out, out, 'out.', location);
     if ((record['return_ns'] as number) < (record['call_ns'] as number)) {
       throw new HistoryError(
-        `${where}: return_ns ${formatValue(record['return_ns'])} is before call_ns ${formatValue(record['call_ns'])}`,
+        `${location}: return_ns ${formatValue(record['return_ns'])} is before call_ns ${formatValue(record['call_ns'])}`,
       );
     }
     return { ...record, in: input, out } as never;
@@ -143,16 +143,16 @@ function validateOperation(
   return { ...record, in: input } as never;
 }
 
-function expectObject(value: unknown, where: string, field: string): Readonly<Record<string, unknown>> {
+function expectObject(value: unknown, location: string, field: string): Readonly<Record<string, unknown>> {
   if (value !== null && typeof value === 'object' && !Array.isArray(value)) return value as Record<string, unknown>;
-  throw new HistoryError(`${where}: ${field} must be an object, got ${formatValue(value)}`);
+  throw new HistoryError(`${location}: ${field} must be an object, got ${formatValue(value)}`);
 }
 
-function expectShape(shape: Shape, value: Readonly<Record<string, unknown>>, path: string, where: string): void {
+function expectShape(shape: Shape, value: Readonly<Record<string, unknown>>, path: string, location: string): void {
   for (const [field, rule] of Object.entries(shape)) {
     const expected = rule(value[field]);
     if (expected === undefined) continue;
-    throw new HistoryError(`${where}: ${path}${field} must be ${expected}, got ${formatValue(value[field])}`);
+    throw new HistoryError(`${location}: ${path}${field} must be ${expected}, got ${formatValue(value[field])}`);
   }
 }
 

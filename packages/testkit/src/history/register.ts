@@ -9,19 +9,19 @@ export const absent = 0;
 /** Initial state of a window that starts mid-history. It matches any value. */
 export const anything = -1;
 /** Stands for all values that were written with an unknown outcome and never observed. */
-const unseen = -2;
+const unobserved = -2;
 
 /** Assigns an ID to each distinct value. */
 class ValueIds {
-  readonly #numbers = new Map<string, number>();
+  readonly #ids = new Map<string, number>();
 
   idOf(value: Json): number {
     if (value === null) return absent;
     const text = canonical(value);
-    const known = this.#numbers.get(text);
-    if (known !== undefined) return known;
-    this.#numbers.set(text, this.#numbers.size + 1);
-    return this.#numbers.size;
+    const existing = this.#ids.get(text);
+    if (existing !== undefined) return existing;
+    this.#ids.set(text, this.#ids.size + 1);
+    return this.#ids.size;
   }
 }
 
@@ -39,20 +39,20 @@ export function movesOfKey(records: readonly KeyRecord[], init: Json): Move[] {
   const writers = new Map<number, number>([[values.idOf(init), 1]]);
   /** Values that a swap expects. They must stay distinct even if they were never observed. */
   const expectedValues = new Set<number>();
-  let unseenWritesMatter = false;
+  let unobservedWritesMatter = false;
 
   const observe = (value: Json | undefined, byNs: number): void => {
     if (value === undefined || value === null) return;
-    const number = values.idOf(value);
-    seenByNs.set(number, Math.min(seenByNs.get(number) ?? Number.POSITIVE_INFINITY, byNs));
+    const id = values.idOf(value);
+    seenByNs.set(id, Math.min(seenByNs.get(id) ?? Number.POSITIVE_INFINITY, byNs));
   };
   const unknown: UnknownWrite[] = [];
 
   for (const record of records) {
     if (record.status === 'fail') continue;
     if (record.op === 'put' || record.op === 'cas') {
-      const number = values.idOf(record.in.value);
-      writers.set(number, (writers.get(number) ?? 0) + 1);
+      const id = values.idOf(record.in.value);
+      writers.set(id, (writers.get(id) ?? 0) + 1);
       if (record.op === 'cas') expectedValues.add(values.idOf(record.in.expect));
       if (record.status === 'unknown') unknown.push(record);
     }
@@ -70,11 +70,11 @@ export function movesOfKey(records: readonly KeyRecord[], init: Json): Move[] {
         break;
       case 'cas':
         if (record.out.swapped) observe(record.in.expect, record.return_ns);
-        else if (record.out.value === undefined) unseenWritesMatter = true;
+        else if (record.out.value === undefined) unobservedWritesMatter = true;
         else observe(record.out.value, record.return_ns);
         break;
       case 'delete':
-        unseenWritesMatter ||= record.out.existed === true;
+        unobservedWritesMatter ||= record.out.existed === true;
         break;
     }
     const apply = effectOf(record, values);
@@ -84,27 +84,27 @@ export function movesOfKey(records: readonly KeyRecord[], init: Json): Move[] {
     }
   }
 
-  const certain = findAppliedWrites(unknown, values, writers, observe, seenByNs);
+  const applied = findAppliedWrites(unknown, values, writers, observe, seenByNs);
   for (const record of unknown) {
     const value = values.idOf(record.in.value);
     const hidden = !seenByNs.has(value) && !expectedValues.has(value);
     const expect = record.op === 'cas' ? values.idOf(record.in.expect) : undefined;
-    const becomes = hidden ? unseen : value;
+    const nextState = hidden ? unobserved : value;
     const apply = (state: number): number | undefined => {
       if (expect !== undefined && state !== anything && state !== expect) return undefined;
-      return becomes;
+      return nextState;
     };
-    if (certain.has(record)) {
+    if (applied.has(record)) {
       const returnNs = seenByNs.get(value) as number;
       moves.push({ callNs: record.call_ns, returnNs, optionalEffect: undefined, isRead: false, apply });
-    } else if (!hidden || unseenWritesMatter) {
-      moves.push(optionalMove(record.call_ns, `${expect ?? ''}>${becomes}`, apply));
+    } else if (!hidden || unobservedWritesMatter) {
+      moves.push(optionalMove(record.call_ns, `${expect ?? ''}>${nextState}`, apply));
     }
   }
   return moves;
 }
 
-/** Returns the unknown writes that must have taken effect: observed ones, and those that such a swap depended on. */
+/** Returns the unknown writes that must have taken effect, because a read or an applied swap saw their value. */
 function findAppliedWrites(
   unknown: readonly UnknownWrite[],
   values: ValueIds,
@@ -112,20 +112,20 @@ function findAppliedWrites(
   observe: (value: Json, byNs: number) => void,
   seenByNs: ReadonlyMap<number, number>,
 ): Set<UnknownWrite> {
-  const certain = new Set<UnknownWrite>();
-  let grown = true;
-  while (grown) {
-    grown = false;
+  const applied = new Set<UnknownWrite>();
+  let hasGrown = true;
+  while (hasGrown) {
+    hasGrown = false;
     for (const record of unknown) {
       const value = values.idOf(record.in.value);
-      const seen = seenByNs.get(value);
-      if (certain.has(record) || seen === undefined || writers.get(value) !== 1) continue;
-      certain.add(record);
-      if (record.op === 'cas') observe(record.in.expect, seen);
-      grown = true;
+      const seenNs = seenByNs.get(value);
+      if (applied.has(record) || seenNs === undefined || writers.get(value) !== 1) continue;
+      applied.add(record);
+      if (record.op === 'cas') observe(record.in.expect, seenNs);
+      hasGrown = true;
     }
   }
-  return certain;
+  return applied;
 }
 
 function optionalMove(callNs: number, optionalEffect: string, apply: Move['apply']): Move {
@@ -160,8 +160,8 @@ function effectOf(record: Extract<KeyRecord, { status: 'ok' }>, values: ValueIds
       const { swapped, value: reported } = record.out;
       if (swapped) return (state) => (matches(state, expect) ? value : undefined);
       if (reported === undefined) return (state) => (state === expect ? undefined : state);
-      const found = values.idOf(reported);
-      return (state) => (found !== expect && matches(state, found) ? found : undefined);
+      const actual = values.idOf(reported);
+      return (state) => (actual !== expect && matches(state, actual) ? actual : undefined);
     }
     case 'delete': {
       const { existed } = record.out;

@@ -129,11 +129,11 @@ function* checkAgainstTruth(
     ({ key, value }) => `${key} ${canonical(value ?? null)}`,
   );
   const deletes = new Set(truth.filter(({ type }) => type === 'delete').map(({ rev, key }) => `${rev} ${key}`));
-  const known = new Map<string, { possible: number; records: HistoryRecord[] }>();
+  const writersByValue = new Map<string, { possible: number; records: HistoryRecord[] }>();
   const keys = new Set<string>();
   for (const record of records) {
     if (record.op === 'init') {
-      known.set(`${record.key} ${canonical(record.in.value)}`, { possible: 1, records: [record] });
+      writersByValue.set(`${record.key} ${canonical(record.in.value)}`, { possible: 1, records: [record] });
     }
     if (!isKeyRecord(record)) continue;
     keys.add(record.key);
@@ -142,18 +142,18 @@ function* checkAgainstTruth(
     }
     if (record.op !== 'put' && record.op !== 'cas') continue;
     const name = `${record.key} ${canonical(record.in.value)}`;
-    const writers = known.get(name) ?? { possible: 0, records: [] };
-    known.set(name, writers);
+    const writers = writersByValue.get(name) ?? { possible: 0, records: [] };
+    writersByValue.set(name, writers);
     writers.records.push(record);
     if (record.status === 'fail' || (record.status === 'ok' && !changedKey(record))) continue;
     writers.possible++;
     if (record.status !== 'ok' || (record.out.rev ?? truthFrom) < truthFrom) continue;
     const { rev } = record.out;
-    const found = putsOf.get(name) ?? [];
-    if (!found.some((event) => rev === undefined || event.rev === rev)) yield missingWrite(record);
+    const puts = putsOf.get(name) ?? [];
+    if (!puts.some((event) => rev === undefined || event.rev === rev)) yield missingWrite(record);
   }
   for (const [name, events] of putsOf) {
-    const writers = known.get(name);
+    const writers = writersByValue.get(name);
     const event = events[0] as EventRecord;
     // Skip keys that no recorded client used, and values written before the dump starts.
     if (!keys.has(event.key) || (writers === undefined && truthFrom > 1 && event.rev <= truthFrom)) continue;

@@ -52,9 +52,9 @@ export const defaultMaxConfigurations = 1_000_000;
 export function search(moves: readonly Move[], initial: number, maxConfigurations: number): Outcome {
   const required = moves.filter((move) => move.optionalEffect === undefined).toSorted(byCall);
   const effects = new Effects(moves);
-  const seen = new Configurations();
-  const none = effects.groups.map(() => 0);
-  const stack: Frame[] = [frameAt(required, effects, 0, [], none, initial)];
+  const visited = new Configurations();
+  const noneSpent = effects.groups.map(() => 0);
+  const stack: Frame[] = [frameAt(required, effects, 0, [], noneSpent, initial)];
   let configurations = 1;
 
   while (stack.length > 0) {
@@ -70,7 +70,7 @@ export function search(moves: readonly Move[], initial: number, maxConfiguration
     else if (choice.required === done) [done, ahead] = skipDone(done + 1, ahead);
     else ahead = [...ahead, choice.required].toSorted((a, b) => a - b);
 
-    if (!seen.add(`${done} ${choice.state} ${ahead.join(' ')}`, spent)) continue;
+    if (!visited.add(`${done} ${choice.state} ${ahead.join(' ')}`, spent)) continue;
     if (++configurations > maxConfigurations) return { kind: 'undecided', configurations };
     stack.push(frameAt(required, effects, done, ahead, spent, choice.state));
   }
@@ -176,17 +176,17 @@ function byCall(a: Move, b: Move): number {
 class Configurations {
   readonly #spentBy = new Map<string, (readonly number[])[]>();
 
-  /** Returns false if the configuration was already reached with no more optional moves. */
+  /** Returns false if the configuration was already reached with the same optional moves or a subset of them. */
   add(configuration: string, spent: readonly number[]): boolean {
-    const known = this.#spentBy.get(configuration);
-    if (known === undefined) {
+    const previous = this.#spentBy.get(configuration);
+    if (previous === undefined) {
       this.#spentBy.set(configuration, [spent]);
       return true;
     }
-    if (known.some((other) => isAtMost(other, spent))) return false;
-    const kept = known.filter((other) => !isAtMost(spent, other));
-    kept.push(spent);
-    this.#spentBy.set(configuration, kept);
+    if (previous.some((other) => isAtMost(other, spent))) return false;
+    const minimal = previous.filter((other) => !isAtMost(spent, other));
+    minimal.push(spent);
+    this.#spentBy.set(configuration, minimal);
     return true;
   }
 }

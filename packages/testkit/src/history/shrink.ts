@@ -18,13 +18,13 @@ export function shortestFailingPrefix<R extends Timed>(
   let failing = returns.length - 1;
   while (failing - passing > 1) {
     const middle = (failing + passing) >> 1;
-    if (fails(knownAt(records, returns[middle] as number))) failing = middle;
+    if (fails(truncateAt(records, returns[middle] as number))) failing = middle;
     else passing = middle;
   }
-  return knownAt(records, returns[failing] ?? Number.POSITIVE_INFINITY);
+  return truncateAt(records, returns[failing] ?? Number.POSITIVE_INFINITY);
 }
 
-function knownAt<R extends Timed>(records: readonly R[], ns: number): R[] {
+function truncateAt<R extends Timed>(records: readonly R[], ns: number): R[] {
   return records
     .filter((record) => record.call_ns <= ns)
     .map((record) => {
@@ -40,37 +40,37 @@ export function shortestFailingSuffix<R extends Timed>(
   fails: (records: readonly R[]) => boolean,
 ): R[] {
   const successful = records.filter((record) => 'out' in record).toSorted((a, b) => a.call_ns - b.call_ns);
-  const quiet: number[] = [];
+  const idleTimesNs: number[] = [];
   let lastReturnNs = Number.NEGATIVE_INFINITY;
   for (const record of successful) {
-    if (record.call_ns > lastReturnNs) quiet.push(record.call_ns);
+    if (record.call_ns > lastReturnNs) idleTimesNs.push(record.call_ns);
     if ('return_ns' in record) lastReturnNs = Math.max(lastReturnNs, record.return_ns ?? lastReturnNs);
   }
-  const from = (ns: number): R[] => records.filter((record) => !('out' in record) || record.call_ns >= ns);
+  const suffixFrom = (ns: number): R[] => records.filter((record) => !('out' in record) || record.call_ns >= ns);
   let failing = -1;
-  let passing = quiet.length;
+  let passing = idleTimesNs.length;
   while (passing - failing > 1) {
     const middle = (failing + passing) >> 1;
-    if (fails(from(quiet[middle] as number))) failing = middle;
+    if (fails(suffixFrom(idleTimesNs[middle] as number))) failing = middle;
     else passing = middle;
   }
-  return failing < 0 ? [...records] : from(quiet[failing] as number);
+  return failing < 0 ? [...records] : suffixFrom(idleTimesNs[failing] as number);
 }
 
 /** Removes as many groups as possible while the rest still fails, large chunks first (delta debugging). */
 export function shrink<G>(groups: readonly G[], fails: (groups: readonly G[]) => boolean): G[] {
-  let kept = [...groups];
-  let chunkSize = kept.length >> 1;
+  let remaining = [...groups];
+  let chunkSize = remaining.length >> 1;
   let attempts = 0;
   while (chunkSize >= 1) {
     let start = 0;
-    while (start < kept.length && attempts < maxAttempts) {
-      const without = [...kept.slice(0, start), ...kept.slice(start + chunkSize)];
+    while (start < remaining.length && attempts < maxAttempts) {
+      const without = [...remaining.slice(0, start), ...remaining.slice(start + chunkSize)];
       attempts++;
-      if (fails(without)) kept = without;
+      if (fails(without)) remaining = without;
       else start += chunkSize;
     }
     chunkSize >>= 1;
   }
-  return kept;
+  return remaining;
 }

@@ -20,12 +20,12 @@ export function collectDumps(records: readonly HistoryRecord[]): Dump[] {
 }
 
 export function checkTruth(records: readonly HistoryRecord[]): Verdict {
-  const all = collectDumps(records);
+  const dumps = collectDumps(records);
   const violations: Violation[] = [];
-  for (const dump of all) violations.push(...checkWellFormed(dump));
-  const [first, ...rest] = all;
+  for (const dump of dumps) violations.push(...checkWellFormed(dump));
+  const [first, ...rest] = dumps;
   for (const other of rest) violations.push(...compareDumps(first as Dump, other));
-  const checked = all.reduce((sum, { events }) => sum + events.length, 0);
+  const checked = dumps.reduce((sum, { events }) => sum + events.length, 0);
   return { checker: 'truth', checked, violations, undecided: [] };
 }
 

@@ -163,10 +163,10 @@ class StreamChecker {
     const missing = this.#expected.slice(this.#delivered, index).find(({ rev }) => rev > (this.#compactRev ?? -1));
     this.#delivered = index + 1;
     if (missing === undefined) return;
-    const torn = missing.rev === event.rev;
+    const isSplit = missing.rev === event.rev;
     this.#report(
-      torn ? 'watch-split' : 'watch-gap',
-      torn ? 'a revision is missing this event' : 'the watch skipped this event',
+      isSplit ? 'watch-split' : 'watch-gap',
+      isSplit ? 'a revision is missing this event' : 'the watch skipped this event',
       missing,
       event,
     );
@@ -180,10 +180,10 @@ class StreamChecker {
   }
 
   /** Checks that all events up to `rev` have been delivered. */
-  #settle(rev: number, rule: string, what: string, record: WatchStreamRecord): void {
+  #settle(rev: number, rule: string, problem: string, record: WatchStreamRecord): void {
     const next = this.#expected?.[this.#delivered];
     if (next !== undefined && next.rev <= rev && next.rev > (this.#compactRev ?? -1))
-      this.#report(rule, what, next, record);
+      this.#report(rule, problem, next, record);
     this.#skipTo(rev);
     this.#settledRev = Math.max(this.#settledRev, rev);
   }
@@ -192,8 +192,8 @@ class StreamChecker {
   #checkCompaction(compactRev: number, record: WatchStreamRecord): void {
     const needed = Math.max(this.#settledRev, this.#current?.rev ?? 0) + 1;
     if (compactRev < needed) {
-      const what = `the watch failed on a compaction up to ${compactRev}, but it needed only ${needed} and later`;
-      this.#report('compaction-untrue', what, record);
+      const problem = `the watch failed on a compaction up to ${compactRev}, but it needed only ${needed} and later`;
+      this.#report('compaction-untrue', problem, record);
       return;
     }
     const next = this.#expected?.[this.#delivered];
@@ -227,19 +227,22 @@ class StreamChecker {
     while ((this.#expected[this.#delivered]?.rev ?? Number.POSITIVE_INFINITY) <= rev) this.#delivered++;
   }
 
-  #report(rule: string, what: string, ...shown: readonly HistoryRecord[]): void {
-    this.violations.push({ rule, message: [what, ...shown.map((record) => `  ${formatRecord(record)}`)].join('\n') });
+  #report(rule: string, problem: string, ...shown: readonly HistoryRecord[]): void {
+    this.violations.push({
+      rule,
+      message: [problem, ...shown.map((record) => `  ${formatRecord(record)}`)].join('\n'),
+    });
   }
 }
 
 /** Maps each event to its previous value. In a compacted dump, that is unknown for the first event of each key. */
 function previousValues(truth: readonly EventRecord[], truthFrom: number): Map<string, Json> {
-  const present = new Map<string, Json>();
+  const currentValues = new Map<string, Json>();
   const previous = new Map<string, Json>();
   for (const event of truth) {
-    const before = present.get(event.key) ?? (truthFrom === 1 || present.has(event.key) ? null : undefined);
+    const before = currentValues.get(event.key) ?? (truthFrom === 1 || currentValues.has(event.key) ? null : undefined);
     if (before !== undefined) previous.set(eventId(event), before);
-    present.set(event.key, event.type === 'put' ? (event.value ?? null) : null);
+    currentValues.set(event.key, event.type === 'put' ? (event.value ?? null) : null);
   }
   return previous;
 }

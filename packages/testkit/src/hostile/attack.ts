@@ -16,10 +16,7 @@ export interface Target {
   readonly signal: AbortSignal;
   /** Open connections of the attack, which are closed when it is over. */
   readonly sockets: Set<Socket>;
-  /**
-   * Counts what the attack did, such as requests sent, so that a test can tell a repelled attack from one that never
-   * ran.
-   */
+  /** Increments a counter, such as requests sent. Tests use the counters to verify that the attack ran. */
   readonly count: (label: string, by?: number) => void;
 }
 

@@ -42,7 +42,7 @@ export class Attacker implements Disposable {
     return this.#report?.counts ?? {};
   }
 
-  /** Attacks until `work` settles. Then all connections of the attack are closed. */
+  /** Attacks until `work` settles, then closes the attack's connections. */
   async during<T>(request: AttackRequest, work: () => Promise<T>): Promise<T> {
     this.#report = null;
     this.#process.send(request);

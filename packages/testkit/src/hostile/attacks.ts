@@ -15,8 +15,8 @@ export const attacks: readonly Attack[] = modules.flatMap((module) =>
 );
 
 export function findAttack(name: string): Attack {
-  const found = attacks.find((attack) => attack.name === name);
-  if (found === undefined)
+  const match = attacks.find((attack) => attack.name === name);
+  if (match === undefined)
     throw new Error(`unknown attack ${name}, expected one of: ${attacks.map((attack) => attack.name).join(', ')}`);
-  return found;
+  return match;
 }

@@ -122,7 +122,7 @@ export class RawConnection {
     this.socket = socket;
   }
 
-  /** Completes the WebSocket upgrade and the handshake. Resolves to `null` if the member refuses either. */
+  /** Completes the WebSocket upgrade and the handshake. Resolves to `null` if the member rejects either. */
   static async open(target: Target, port: number): Promise<RawConnection | null> {
     const connection = await RawConnection.upgrade(target, port);
     if (connection === null) return null;
@@ -171,18 +171,17 @@ export class RawConnection {
     return responses;
   }
 
-  /** Sends the same bytes as fast as the member takes them, until the connection closes, and calls `sent` each time. */
-  async flood(bytes: Uint8Array, sent: () => void): Promise<void> {
-    while (await write(this.socket, bytes)) sent();
+  /** Sends the same bytes as fast as the member reads them, until the connection closes. */
+  async flood(bytes: Uint8Array, onSent: () => void): Promise<void> {
+    while (await write(this.socket, bytes)) onSent();
   }
 
-  /** Discards everything that the member sends, at the lowest cost. */
+  /** Discards incoming data without parsing it. */
   discard(): void {
     this.socket.removeAllListeners('data');
     this.socket.resume();
   }
 
-  /** Reads nothing from now on. */
   stopReading(): void {
     this.socket.removeAllListeners('data');
     this.socket.pause();
@@ -211,10 +210,11 @@ export class RawConnection {
     for (;;) {
       const buffer = this.#received;
       if (buffer.length < 2) return;
-      const short = (buffer[1] ?? 0) & ~maskBit;
-      const start = short < 126 ? 2 : short === 126 ? 4 : 10;
+      const shortLength = (buffer[1] ?? 0) & ~maskBit;
+      const start = shortLength < 126 ? 2 : shortLength === 126 ? 4 : 10;
       if (buffer.length < start) return;
-      const length = short < 126 ? short : short === 126 ? buffer.readUInt16BE(2) : buffer.readUIntBE(4, 6);
+      const length =
+        shortLength < 126 ? shortLength : shortLength === 126 ? buffer.readUInt16BE(2) : buffer.readUIntBE(4, 6);
       if (buffer.length < start + length) return;
       const payload = buffer.subarray(start, start + length);
       this.#received = buffer.subarray(start + length);

@@ -45,23 +45,23 @@ export function installPacked(folder: string): void {
 
 /** Returns the folder of each third-party runtime dependency of the public packages, by name. */
 function thirdPartyPackages(): ReadonlyMap<string, string> {
-  const found = new Map<string, string>();
+  const folders = new Map<string, string>();
   const visit = (folder: string): void => {
     for (const name of Object.keys(manifestOf(folder).dependencies ?? {})) {
-      if (name.startsWith('@conclave/') || found.has(name)) continue;
+      if (name.startsWith('@conclave/') || folders.has(name)) continue;
       const source = resolvePackage(name, folder);
-      found.set(name, source);
+      folders.set(name, source);
       visit(source);
     }
   };
   for (const name of publicPackages) visit(join(root, 'packages', name));
-  return found;
+  return folders;
 }
 
 /** Finds a package as Node.js does, searching upward from `folder`. */
 function resolvePackage(name: string, folder: string): string {
-  const place = join(folder, 'node_modules', name);
-  if (existsSync(place)) return realpathSync(place);
+  const candidate = join(folder, 'node_modules', name);
+  if (existsSync(candidate)) return realpathSync(candidate);
   if (folder === dirname(folder)) throw new Error(`${name} is not installed`);
   return resolvePackage(name, dirname(folder));
 }

@@ -25,7 +25,7 @@ test('members that are low on disk space accept deletes but no puts until space 
   await using client = await cluster.connect();
   await client.put('k', 'before');
 
-  // With one low disk, leadership moves to a member that has space.
+  // If only the leader is low on space, leadership moves to another member.
   const low = await cluster.leader();
   byMember.get(low)?.fillExcept(remainingBytes);
   const next = await cluster.leader(low);

@@ -7,7 +7,7 @@ import { type TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { KeyClient, keyPrefix } from '../workers/key-client.ts';
 import { LockContender } from '../workers/lock-contender.ts';
-import { dumpTruth, RecordedWatch } from '../workers/recorded-watch.ts';
+import { RecordedWatch, recordFinalHistory } from '../workers/recorded-watch.ts';
 
 const shortTimeoutMs = 700;
 const longTimeoutMs = 20_000;
@@ -69,8 +69,8 @@ export class RecordedLoad implements AsyncDisposable {
   }
 
   /**
-   * Sets up the worst moment to kill a member. Its responses are held back while one write of each identity type has
-   * been applied. After the kill, those writes must be deduplicated and the member's watch must resume without a gap.
+   * Sets up the worst moment to kill a member: one write of each identity type is applied, but its response is held
+   * back. After the kill, those writes must be deduplicated and the member's watch must resume without a gap.
    * Call `acknowledged` after the kill to wait for the retries.
    */
   async strand(id: number): Promise<{ readonly acknowledged: () => Promise<void> }> {
@@ -125,7 +125,7 @@ export class RecordedLoad implements AsyncDisposable {
     const revision = (await first?.put(`${keyPrefix}end`, longTimeoutMs)) ?? 0;
     for (const watch of this.#watches.splice(0)) await watch.end(revision);
     for (const id of members) {
-      await dumpTruth(this.recorder, `member ${id}`, this.#cluster.endpoint(id), keyPrefix, revision);
+      await recordFinalHistory(this.recorder, `member ${id}`, this.#cluster.endpoint(id), keyPrefix, revision);
     }
     this.recorder.close();
     assertHistory(this.recorder.records);

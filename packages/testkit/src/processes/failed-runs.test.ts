@@ -51,7 +51,7 @@ interface NestedRun {
 }
 
 /**
- * Starts the runner on one test with this body. When the runner repeats the failed file, the test fails immediately, so
+ * Starts the runner on one test with this body. When the runner retries the failed file, the test fails immediately, so
  * the reported resources are those of the first attempt.
  */
 function startRun(folder: string, body: string, ...flags: readonly string[]): NestedRun {

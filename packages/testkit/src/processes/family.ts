@@ -37,10 +37,7 @@ export function startFamily(family: string = newFamily()): string {
   return family;
 }
 
-/**
- * Returns the ids of the running processes that belong to all of the families, without this process. A zombie has no
- * environment any more, so it is not among them.
- */
+/** Returns the pids that belong to all of the families. Excludes this process and zombies. */
 export function findProcesses(...families: readonly string[]): number[] {
   const isMember = (environment: string): boolean => {
     const value = new RegExp(`(?:^|[\\0 ])${variable}=([^\\0 ]*)`).exec(environment)?.[1];

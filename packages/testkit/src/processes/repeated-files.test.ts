@@ -1,4 +1,4 @@
-// The runner repeats a failed file once, alone. Each test here starts the runner in a small workspace of its own.
+// The runner retries a failed file once, alone. Each test here starts the runner in its own small workspace.
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -25,7 +25,7 @@ interface Run {
 
 /**
  * Runs test files that are given as the bodies of their modules. In a body, `isFirst` is true until the file is
- * repeated, `failurePrinted()` resolves when the runner has printed a failure, and `test`, `assert` and `spawn` are
+ * retried, `failurePrinted()` resolves when the runner has printed a failure, and `test`, `assert` and `spawn` are
  * imported.
  */
 async function runFiles(files: Readonly<Record<string, string>>): Promise<Run> {
@@ -56,7 +56,7 @@ ${body}
 `,
     );
   }
-  // The runner refuses to run inside a test process.
+  // node:test does not start a run inside a test process.
   await using runner = new Child([...nodeFlags, join(workspace.path, 'packages/testkit/bin/run-tests.mjs')], {
     env: { NODE_TEST_CONTEXT: undefined, CONCLAVE_REQUIRE: undefined },
     cwd: workspace.path,
@@ -74,7 +74,7 @@ ${body}
   };
 }
 
-test('a test that fails once passes when its file is repeated, and is listed as flaky before the counts', {
+test('a test that fails once and passes on retry is listed as flaky before the totals', {
   timeout,
 }, async () => {
   const { code, lines, loaded } = await runFiles({
@@ -91,7 +91,9 @@ test('left out', { skip: 'a reason' }, () => {});`,
   assert.equal(code, 0);
 });
 
-test('a file that fails again fails the run, which prints both failures and counts the last', { timeout }, async () => {
+test('a file that fails twice fails the run, and both failures are printed but only one is counted', {
+  timeout,
+}, async () => {
   const { code, lines } = await runFiles({
     [`${separate}/a.test.ts`]: `
 test('one', () => assert.equal(isFirst, false, 'the first failure'));
@@ -103,7 +105,7 @@ test('two', () => assert.equal(isFirst, true, 'the second failure'));`,
   assert.equal(code, 1);
 });
 
-test('a test that failed and is skipped when its file is repeated has not passed', { timeout }, async () => {
+test('a test that fails and is skipped on retry still counts as failed', { timeout }, async () => {
   const { code, lines } = await runFiles({
     [`${separate}/a.test.ts`]: `
 test('gone', { skip: !isFirst }, () => assert.fail('the first failure'));
@@ -117,7 +119,7 @@ test('other', () => {});`,
   assert.equal(code, 1);
 });
 
-test('a file that shared its process is repeated without the others', { timeout }, async () => {
+test('a file that shared its process is retried alone', { timeout }, async () => {
   const { code, lines, loaded } = await runFiles({
     [`${shared}/a.test.ts`]: `globalThis.disturbed = true;\ntest('disturbs', () => {});`,
     [`${shared}/b.test.ts`]: `test('is disturbed', () => assert.equal(globalThis.disturbed, undefined));`,
@@ -133,7 +135,9 @@ test('a file that shared its process is repeated without the others', { timeout 
   assert.equal(code, 0);
 });
 
-test('after a crash all files of the process are repeated, also if a test had failed before', { timeout }, async () => {
+test('after a crash, all files in the process are retried, even if a test had already failed', {
+  timeout,
+}, async () => {
   const { code, lines, loaded } = await runFiles({
     [`${shared}/a.test.ts`]: `test('fails', () => assert.equal(isFirst, false, 'the first failure'));`,
     [`${shared}/b.test.ts`]: `
@@ -156,7 +160,7 @@ test('crashes', async () => {
   assert.equal(code, 0);
 });
 
-test('a process that is left running is the failure of its file', { timeout }, async () => {
+test('a leaked process fails the file that started it', { timeout }, async () => {
   const { code, lines } = await runFiles({
     [`${separate}/a.test.ts`]: `
 test('leaves a process', () => {
@@ -172,7 +176,7 @@ test('leaves a process', () => {
   assert.equal(code, 0);
 });
 
-test('no file is repeated if more fail than the limit', { timeout }, async () => {
+test('no file is retried if too many fail', { timeout }, async () => {
   const names = Array.from({ length: 25 }, (_, nth) => `${shared}/${nth}.test.ts`);
   const body = `test('broken', () => assert.fail('broken'));`;
   const { code, lines, loaded } = await runFiles(Object.fromEntries(names.map((name) => [name, body])));

@@ -23,7 +23,7 @@ export interface ClusterOptions {
   /** Overrides the data directory of an initial member. */
   readonly directoryOf?: (id: number) => string | undefined;
   readonly logLevel?: 'info' | 'warn';
-  /** Limit of open files of each member process (`ulimit -n`). */
+  /** Open file limit for each member process (`ulimit -n`). */
   readonly maxOpenFiles?: number;
   /** Additional environment variables for the members. */
   readonly env?: Readonly<Record<string, string>>;
@@ -91,9 +91,9 @@ export class TestCluster implements AsyncDisposable {
     this.#specs = specs;
     this.#env = env;
     this.#maxOpenFiles = maxOpenFiles;
-    const times = ['--heartbeat-ms', `${heartbeatMs}`, '--election-ms', `${electionMs}`];
+    const timingFlags = ['--heartbeat-ms', `${heartbeatMs}`, '--election-ms', `${electionMs}`];
     const origins = allowOrigin === undefined ? [] : ['--allow-origin', allowOrigin];
-    this.#commonFlags = [...times, ...origins, '--log-level', logLevel];
+    this.#commonFlags = [...timingFlags, ...origins, '--log-level', logLevel];
   }
 
   /** Starts all members and waits for a leader. */
@@ -277,8 +277,9 @@ export class TestCluster implements AsyncDisposable {
         const views = await Promise.all(
           [...this.#running.keys()].map(async (id) => [id, await this.#leaderSeenBy(id)] as const),
         );
-        const leader = views.find(([id, seen]) => id === seen && id !== except)?.[0];
-        return leader !== undefined && 2 * views.filter(([, seen]) => seen === leader).length > this.#specs.length
+        const leader = views.find(([id, reportedLeader]) => id === reportedLeader && id !== except)?.[0];
+        return leader !== undefined &&
+          2 * views.filter(([, reportedLeader]) => reportedLeader === leader).length > this.#specs.length
           ? leader
           : null;
       },
@@ -290,7 +291,7 @@ export class TestCluster implements AsyncDisposable {
   /** Returns the first of these members that considers itself the leader, without waiting. It may be stale. */
   async leaderAmong(ids: readonly number[]): Promise<number | null> {
     const views = await Promise.all(ids.map(async (id) => [id, await this.#leaderSeenBy(id)] as const));
-    return views.find(([id, seen]) => id === seen)?.[0] ?? null;
+    return views.find(([id, reportedLeader]) => id === reportedLeader)?.[0] ?? null;
   }
 
   async followers(): Promise<number[]> {

@@ -19,9 +19,9 @@ export async function commandLinePage(): Promise<string> {
     `${code}`,
     exitDescriptions[name as keyof typeof exitCode],
   ]);
-  const others = ['other', 'The exit code of the COMMAND run by `lock`, `elect` or `once`'];
+  const otherCodes = ['other', 'The exit code of the COMMAND run by `lock`, `elect` or `once`'];
   const sections = (await allCommands()).map(sectionOf);
-  return `${[head, table(['Code', 'Meaning'], [...codes, others]), ...sections].join('\n\n')}\n`;
+  return `${[head, table(['Code', 'Meaning'], [...codes, otherCodes]), ...sections].join('\n\n')}\n`;
 }
 
 function sectionOf({ name, options, summary, usage }: Command): string {
@@ -29,8 +29,8 @@ function sectionOf({ name, options, summary, usage }: Command): string {
   const flags = Object.entries(options).map(([long, option]) => {
     return [`\`${formatFlag(long, option)}\``, option.default ?? '', describeFlag(option)];
   });
-  const all = flags.length === 0 ? [] : [table(['Flag', 'Default', 'Meaning'], flags)];
-  return [`## conclave ${name}`, text, ...all].join('\n\n');
+  const flagTable = flags.length === 0 ? [] : [table(['Flag', 'Default', 'Meaning'], flags)];
+  return [`## conclave ${name}`, text, ...flagTable].join('\n\n');
 }
 
 function table(names: readonly string[], rows: readonly (readonly string[])[]): string {

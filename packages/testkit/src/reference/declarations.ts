@@ -20,29 +20,29 @@ export function exportsOf(entry: string): readonly Declaration[] {
   const statements = [...text.matchAll(/^export (?:type )?\{(?<names>[^}]*)\} from '(?<from>[^']+)';/gm)];
   const named = statements.flatMap(({ groups }) => {
     const file = fileOf(groups?.['from'] ?? '', entry);
-    const found = new Map(exportsOf(file).map((declaration) => [declaration.name, declaration]));
+    const byName = new Map(exportsOf(file).map((declaration) => [declaration.name, declaration]));
     const names = (groups?.['names'] ?? '').split(',').map((name) => name.replace(/^\s*type /, '').trim());
     return names.filter(Boolean).map((name) => {
-      const declaration = found.get(name);
+      const declaration = byName.get(name);
       if (declaration === undefined) throw new Error(`${entry}: ${name} is not declared in ${file}`);
       return declaration;
     });
   });
-  const whole = [...text.matchAll(/^export (?:type )?\* from '(?<from>[^']+)';/gm)];
-  const all = whole.flatMap(({ groups }) => exportsOf(fileOf(groups?.['from'] ?? '', entry)));
-  return [...declarationsOf(text), ...named, ...all];
+  const starExports = [...text.matchAll(/^export (?:type )?\* from '(?<from>[^']+)';/gm)];
+  const reexported = starExports.flatMap(({ groups }) => exportsOf(fileOf(groups?.['from'] ?? '', entry)));
+  return [...declarationsOf(text), ...named, ...reexported];
 }
 
 function fileOf(specifier: string, importer: string): string {
-  const ours = /^@conclave\/(?<name>[\w-]+)$/.exec(specifier)?.groups?.['name'];
-  if (ours !== undefined) return join(root, 'packages', ours, 'dist/index.d.ts');
+  const packageName = /^@conclave\/(?<name>[\w-]+)$/.exec(specifier)?.groups?.['name'];
+  if (packageName !== undefined) return join(root, 'packages', packageName, 'dist/index.d.ts');
   return join(dirname(importer), specifier.replace(/\.ts$/, '.d.ts'));
 }
 
 const head = /^export (?:declare )?(?:abstract )?(?<kind>interface|type|class|function|const) (?<name>\w+)/;
 
 function declarationsOf(text: string): readonly Declaration[] {
-  const found: Declaration[] = [];
+  const declarations: Declaration[] = [];
   const lines = text.split('\n');
   let comment: string[] = [];
   for (let i = 0; i < lines.length; i++) {
@@ -60,13 +60,13 @@ function declarationsOf(text: string): readonly Declaration[] {
       const isValue = kind !== 'interface' && kind !== 'type';
       const code = body.map(reindent).join('\n');
       // A protocol type is followed by its schema, a constant of the same name that is not public.
-      const isSchema = kind === 'const' && found.at(-1)?.name === name;
-      if (!isSchema) found.push({ name, isValue, comment: stripDelimiters(comment), text: code });
+      const isSchema = kind === 'const' && declarations.at(-1)?.name === name;
+      if (!isSchema) declarations.push({ name, isValue, comment: stripDelimiters(comment), text: code });
       i = end;
     }
     comment = [];
   }
-  return found;
+  return declarations;
 }
 
 /** Returns the index of the last line of the declaration that begins at `start`. */

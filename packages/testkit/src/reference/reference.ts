@@ -24,12 +24,12 @@ export function fileOf(entry: EntryName): string {
 /** Renders the reference page of an entry point as Markdown. */
 export function pageOf(entry: EntryName): string {
   const path = entry === 'index' ? 'index' : entry === 'testing' ? 'testing/index' : entry;
-  const found = exportsOf(join(root, 'packages/client/dist', `${path}.d.ts`));
+  const declarations = exportsOf(join(root, 'packages/client/dist', `${path}.d.ts`));
   const name = entry === 'index' ? '@conclave/client' : `@conclave/client/${entry}`;
   const note = 'Generated from the type declarations by `npm run reference`.';
   // Functions and classes come first, then `Client`, then the other types.
   const rank = (declaration: Declaration): number => (declaration.isValue ? 0 : declaration.name === 'Client' ? 1 : 2);
-  const sections = found.toSorted((a, b) => rank(a) - rank(b)).map(sectionOf);
+  const sections = declarations.toSorted((a, b) => rank(a) - rank(b)).map(sectionOf);
   return `${[`# ${name}`, entries[entry], note, ...sections].join('\n\n')}\n`;
 }
 

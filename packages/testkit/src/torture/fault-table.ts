@@ -21,7 +21,7 @@ export function parseFaults(document: string): Fault[] {
 export function outcomeOf({ test }: Fault, outcomes: ReadonlyMap<string, Outcome>): Outcome {
   const literal = test.split(/\$\{[^}]*\}/).map((part) => part.replaceAll(/[.*+?^$()[\]{}|\\]/g, String.raw`\$&`));
   const pattern = new RegExp(`^${literal.join('.*')}$`);
-  const found = [...outcomes].flatMap(([name, outcome]) => (pattern.test(name) ? [outcome] : []));
-  const worst = found.find((outcome) => outcome === 'FAILED') ?? found.find((outcome) => outcome !== 'passed');
-  return worst ?? found[0] ?? 'not run';
+  const matching = [...outcomes].flatMap(([name, outcome]) => (pattern.test(name) ? [outcome] : []));
+  const worst = matching.find((outcome) => outcome === 'FAILED') ?? matching.find((outcome) => outcome !== 'passed');
+  return worst ?? matching[0] ?? 'not run';
 }

@@ -41,8 +41,8 @@ const faults = parseFaults(readFileSync(join(root, 'docs/durability.md'), 'utf8'
 const rows = faults.map((fault): readonly [Fault, Outcome] => [fault, outcomeOf(fault, outcomes)]);
 for (const [{ fault, result }, outcome] of rows) console.log(`| ${fault} | ${result} | ${outcome} |`);
 
-const all = [...outcomes.values(), ...rows.map(([, outcome]) => outcome)];
-const failed = all.filter((outcome) => outcome === 'FAILED' || outcome === 'not run').length;
+const allOutcomes = [...outcomes.values(), ...rows.map(([, outcome]) => outcome)];
+const failed = allOutcomes.filter((outcome) => outcome === 'FAILED' || outcome === 'not run').length;
 const skipped = [...outcomes.values()].filter((outcome) => outcome.startsWith('skipped')).length;
 console.log(
   `\n${outcomes.size - skipped} tests in ${files.length} files, ${skipped} skipped, ${failed} rows or tests failed`,

@@ -31,45 +31,45 @@ export class RecordedWorld extends WatchWorld {
 /** A watch that resumes at the oldest retained revision after a compaction error. */
 export class RecordedStream {
   readonly records: HistoryRecord[];
-  readonly #watching: WatchConnection;
+  readonly #connection: WatchConnection;
   readonly #options: Partial<WatchCreate>;
   readonly #name: string;
   #id: number;
-  #read = 0;
-  #next: number;
+  #messagesRead = 0;
+  #nextRevision: number;
   #batch = 0;
 
   constructor(
-    watching: WatchConnection,
+    connection: WatchConnection,
     id: number,
     watch: Omit<WatchRecord, 'op' | 'watch'>,
     options: Partial<WatchCreate>,
   ) {
-    this.#watching = watching;
+    this.#connection = connection;
     this.#id = id;
     this.#name = `${id}`;
     this.#options = options;
-    this.#next = watch.start_rev;
+    this.#nextRevision = watch.start_rev;
     this.records = [{ op: 'watch', watch: this.#name, ...watch }];
     this.#create();
   }
 
   #create(): void {
-    this.#watching.watch(this.#id, { ...this.#options, from: { at: 'revision', revision: this.#next } });
+    this.#connection.watch(this.#id, { ...this.#options, from: { at: 'revision', revision: this.#nextRevision } });
   }
 
   credit(bytes: number): void {
-    this.#watching.client.credit({ type: 'watchCredit', watch: this.#id, bytes });
+    this.#connection.client.credit({ type: 'watchCredit', watch: this.#id, bytes });
   }
 
   requestProgress(revision: number): void {
-    this.#watching.client.progress({ type: 'progressRequest', watches: [this.#id], revision });
+    this.#connection.client.progress({ type: 'progressRequest', watches: [this.#id], revision });
   }
 
   /** Records the messages received since the last call. */
   read(): void {
     const watch = this.#name;
-    for (const message of this.#watching.messages.slice(this.#read)) {
+    for (const message of this.#connection.messages.slice(this.#messagesRead)) {
       if (message.type === 'watchEvents' && message.watches.includes(this.#id)) {
         const { events, revision: rev } = decodeEvents(message.bytes);
         this.#batch++;
@@ -77,20 +77,20 @@ export class RecordedStream {
           const prev = this.#options.previous === true ? { prev: textOf(event.previous?.value) } : {};
           this.records.push({ op: 'wevent', watch, rev, batch: this.#batch, ...changeOf(event), ...prev });
         }
-        this.#next = rev + 1;
+        this.#nextRevision = rev + 1;
       } else if (message.type === 'watchProgress' && message.watches.includes(this.#id)) {
         this.records.push({ op: 'wprogress', watch, rev: message.revision });
-        this.#next = Math.max(this.#next, message.revision + 1);
+        this.#nextRevision = Math.max(this.#nextRevision, message.revision + 1);
       } else if (message.type === 'watchEnded' && message.watch === this.#id) {
         const oldest = Number(message.error?.details['oldest']);
         this.records.push({ op: 'wcompacted', watch, compact_rev: oldest - 1 });
         this.records.push({ op: 'wresume', watch, start_rev: oldest });
-        this.#next = oldest;
+        this.#nextRevision = oldest;
         this.#id += 1_000;
         this.#create();
       }
     }
-    this.#read = this.#watching.messages.length;
+    this.#messagesRead = this.#connection.messages.length;
   }
 
   end(revision: number): void {

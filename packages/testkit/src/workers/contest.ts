@@ -11,7 +11,7 @@ import { temporaryDirectory } from '../processes/temporary-directory.ts';
 import { type TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { checkGuardedWrites } from './guarded-writes.ts';
-import { dumpTruth } from './recorded-watch.ts';
+import { recordFinalHistory } from './recorded-watch.ts';
 import { Worker, type WorkerConfig } from './worker.ts';
 
 export interface ContestOptions extends Pick<WorkerConfig, 'kind' | 'subject' | 'ttlMs'> {
@@ -127,9 +127,9 @@ export class Contest implements AsyncDisposable {
     const key = this.guardedKey;
     await using client = await this.#cluster.connect();
     const { revision } = await client.put(`${key}/end`, '');
-    const truth = new HistoryRecorder();
-    await dumpTruth(truth, 'a member', this.#cluster.endpoints[0] ?? '', key, revision);
-    const events = truth.records.filter((record) => record.op === 'event' && record.key === key);
+    const recorder = new HistoryRecorder();
+    await recordFinalHistory(recorder, 'a member', this.#cluster.endpoints[0] ?? '', key, revision);
+    const events = recorder.records.filter((record) => record.op === 'event' && record.key === key);
     return checkGuardedWrites(puts, events);
   }
 

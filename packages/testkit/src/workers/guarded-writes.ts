@@ -4,10 +4,13 @@ import type { HistoryRecord, OperationRecord } from '../history/record.ts';
  * Checks the writes to a key that is guarded by a lock, and returns the violations. Each acknowledged write must be
  * applied once, no rejected write may be applied, and fences must not decrease.
  *
- * @param truth All changes to the key in log order. Each value starts with the writer's fence.
+ * @param events All changes to the key in log order. Each value starts with the writer's fence.
  */
-export function checkGuardedWrites(puts: readonly OperationRecord<'put'>[], truth: readonly HistoryRecord[]): string[] {
-  const values = truth.flatMap((event) =>
+export function checkGuardedWrites(
+  puts: readonly OperationRecord<'put'>[],
+  events: readonly HistoryRecord[],
+): string[] {
+  const values = events.flatMap((event) =>
     event.op === 'event' && event.type === 'put' ? [asString(event.value)] : [],
   );
   const counts = new Map<string, number>();

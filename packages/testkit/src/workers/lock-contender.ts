@@ -113,7 +113,7 @@ export class LockContender {
     const release = this.#recorder.begin(this.name, 'release', key, { owner, token });
     try {
       await lock.release({ timeoutMs: 60_000 });
-      // release() also resolves if the session has expired, and then it does not prove that the cluster released.
+      // release() also resolves if the session has expired, in which case the outcome is unknown.
       if (session.state === 'active' || session.state === 'jeopardy') release.ok({ released: true });
       else release.unknown(`its session is ${session.state}`);
     } catch (error) {

@@ -80,7 +80,7 @@ export class RecordedWatch {
 }
 
 /** Records all events up to `revision` from the history of the member at `endpoint`. */
-export async function dumpTruth(
+export async function recordFinalHistory(
   recorder: HistoryRecorder,
   name: string,
   endpoint: string,

@@ -61,9 +61,9 @@ async function hold(session: Session, owner: string): Promise<void> {
 /** Records a lower bound for the last renewal, so that the earliest legal expiry is known even after SIGKILL. */
 function recordRenewal(session: Session, owner: string): void {
   const now = recorder.nowNs();
-  const leftMs = session.remainingMs();
-  if (leftMs === 0) return;
-  const call_ns = Math.round(now - Math.max(0, ttlMs - leftMs) * nsPerMs);
+  const remainingMs = session.remainingMs();
+  if (remainingMs === 0) return;
+  const call_ns = Math.round(now - Math.max(0, ttlMs - remainingMs) * nsPerMs);
   recorder.append({
     op: 'renew',
     client: owner,

@@ -211,7 +211,7 @@ const planted: readonly Bug[] = [
     what: 'a leader renews leases without confirming its leadership',
     seenIn: 'etcd #15247',
     onlyWith: 'severed leaders',
-    patience: 8,
+    budgetFactor: 8,
     edits: [
       {
         file: 'member/src/leader/lessor.ts',
@@ -225,7 +225,7 @@ const planted: readonly Bug[] = [
     what: "a client counts its session's TTL from the response instead of the request",
     seenIn: 'Chubby §2.8; etcd clientv3 keepalives',
     // Writes also confirm a session, so this needs a late keepalive response on a mostly idle session.
-    patience: 4,
+    budgetFactor: 4,
     edits: [
       {
         file: 'client/src/session/liveness.ts',

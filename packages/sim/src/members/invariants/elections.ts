@@ -76,8 +76,8 @@ export class Elections implements MemberObserver {
   }
 
   #statesOf(election: string): ElectionState[] {
-    const known = this.#states.get(election);
-    if (known !== undefined) return known;
+    const existing = this.#states.get(election);
+    if (existing !== undefined) return existing;
     // An election starts without a leader.
     const states: ElectionState[] = [null];
     this.#states.set(election, states);
@@ -91,21 +91,24 @@ export class Elections implements MemberObserver {
   onLeaderObserved(record: LeaderRecord, leader: ElectionState, gap: boolean): void {
     this.observed++;
     const states = this.#statesOf(record.lock);
-    const matchesAt = (at: number): boolean => at < states.length && isSame(states[at] ?? null, leader);
-    const [first] = record.seen;
+    const matchesAt = (position: number): boolean =>
+      position < states.length && isSame(states[position] ?? null, leader);
+    const [first] = record.positions;
     // After a gap, the observer may see its last state again.
     const mayJump = first === undefined || gap || (leader === null && this.#isCompacted);
-    const candidates = mayJump ? Array.from(states.keys()).slice(first ?? 0) : record.seen.map((at) => at + 1);
-    const seen = candidates.filter(matchesAt);
-    const describeAt = (at: number): string => `#${at} (${formatState(states[at] ?? null)})`;
+    const candidates = mayJump
+      ? Array.from(states.keys()).slice(first ?? 0)
+      : record.positions.map((position) => position + 1);
+    const positions = candidates.filter(matchesAt);
+    const describeAt = (position: number): string => `#${position} (${formatState(states[position] ?? null)})`;
     assertInvariant(
-      seen.length > 0,
+      positions.length > 0,
       this.name,
       () =>
-        `${record.name} saw ${formatState(leader)} in ${record.lock} after ${record.seen.map(describeAt).join(' or ')}, ` +
+        `${record.name} saw ${formatState(leader)} in ${record.lock} after ${record.positions.map(describeAt).join(' or ')}, ` +
         `expected ${describeAt(candidates[0] ?? -1)}`,
     );
-    record.seen = seen;
+    record.positions = positions;
   }
 }
 

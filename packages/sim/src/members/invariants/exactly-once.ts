@@ -6,7 +6,7 @@ import type { AppliedEntry } from '../oracle.ts';
 /** Each call's unique value is written at most once: exactly once if acknowledged, and never if rejected. */
 export class ExactlyOnce implements MemberObserver {
   readonly name = 'exactly once';
-  readonly #seen = new Set<string>();
+  readonly #appliedValues = new Set<string>();
   readonly #acknowledged: { readonly by: string; readonly value: string }[] = [];
   readonly #rejected: { readonly call: Call; readonly value: string }[] = [];
 
@@ -14,8 +14,8 @@ export class ExactlyOnce implements MemberObserver {
     for (const { value } of changes) {
       // Skip election values, which are not written by calls and may repeat.
       if (value === null || !isCallValue(value)) continue;
-      assertInvariant(!this.#seen.has(value), this.name, () => `${value} was written twice`);
-      this.#seen.add(value);
+      assertInvariant(!this.#appliedValues.has(value), this.name, () => `${value} was written twice`);
+      this.#appliedValues.add(value);
     }
   }
 
@@ -35,10 +35,14 @@ export class ExactlyOnce implements MemberObserver {
 
   onEnd(): void {
     for (const { by, value } of this.#acknowledged) {
-      assertInvariant(this.#seen.has(value), this.name, () => `${by}: ${value} was acknowledged but never applied`);
+      assertInvariant(
+        this.#appliedValues.has(value),
+        this.name,
+        () => `${by}: ${value} was acknowledged but never applied`,
+      );
     }
     for (const { call, value } of this.#rejected) {
-      assertInvariant(!this.#seen.has(value), this.name, () => `${describe(call)} was rejected but applied`);
+      assertInvariant(!this.#appliedValues.has(value), this.name, () => `${describe(call)} was rejected but applied`);
     }
   }
 }

@@ -25,9 +25,9 @@ export class GrantOrder implements MemberObserver {
       if (type === 'granted' && !isSuccessor) this.#checkNoWaiterAhead(request, entry.index);
       if (type === 'granted') this.#checkNoPendingUpgrade(request, entry.index);
       if (type !== 'refused') continue;
-      const isTurn = request.claims.every((claim) => isGrantable(comesFirst(request, claim.lock), claim));
+      const canGrant = request.claims.every((claim) => isGrantable(comesFirst(request, claim.lock), claim));
       assertInvariant(
-        !isTurn,
+        !canGrant,
         this.name,
         () => `${describeRequest(request)} was grantable but rejected at ${entry.index}`,
       );
@@ -75,8 +75,8 @@ export class GrantOrder implements MemberObserver {
   }
 }
 
-function isGrantable(isTurn: boolean, claim: LoggedClaim): boolean {
-  return isTurn && claim.lock.upgrading.size === 0 && hasRoom(claim);
+function isGrantable(isFirstInQueue: boolean, claim: LoggedClaim): boolean {
+  return isFirstInQueue && claim.lock.upgrading.size === 0 && hasRoom(claim);
 }
 
 function comesFirst(request: LoggedRequest, { queue }: LoggedLock): boolean {

@@ -74,15 +74,15 @@ export class Holds implements MemberObserver {
   }
 }
 
-/** Returns whether two requests conflict. Permits conflict only if `all` together exceed the limit. */
-function conflicts(granted: LoggedRequest, other: LoggedRequest, all: ReadonlySet<LoggedRequest>): boolean {
+/** Returns whether two requests conflict. Permits conflict only if the holders together exceed the limit. */
+function conflicts(granted: LoggedRequest, other: LoggedRequest, holders: ReadonlySet<LoggedRequest>): boolean {
   return granted.claims.some((claim) =>
-    other.claims.some((theirs) => {
-      if (theirs.lock.name !== claim.lock.name) return false;
-      if (!sharesWith(claim, theirs)) return true;
+    other.claims.some((otherClaim) => {
+      if (otherClaim.lock.name !== claim.lock.name) return false;
+      if (!sharesWith(claim, otherClaim)) return true;
       if (claim.mode !== 'permits') return false;
-      let taken = all.has(granted) ? 0 : claim.count;
-      for (const request of all) {
+      let taken = holders.has(granted) ? 0 : claim.count;
+      for (const request of holders) {
         for (const { count, lock } of request.claims) if (lock.name === claim.lock.name) taken += count;
       }
       return taken > claim.lock.limit;

@@ -9,7 +9,7 @@ interface Version {
   readonly text: string;
 }
 
-/** Minimum number of states kept per lock. No call stays in flight for longer. */
+/** Minimum number of states retained per lock. A lock never changes this often during one call. */
 const maxVersions = 4_096;
 
 /** Inspecting a lock returns the holders and queue it had at some moment during the call. */

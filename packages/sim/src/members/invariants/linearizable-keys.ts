@@ -10,8 +10,8 @@ interface Version {
 }
 
 /**
- * Key operations are linearizable. Revisions give a total order, so no search is needed: a result must match the state
- * at its revision, which must not precede any call that completed earlier.
+ * Key operations are linearizable. Revisions give a total order, so no search is needed. A result must match the state
+ * at its revision, and that revision must be at least as high as any returned before the call began.
  */
 export class LinearizableKeys implements MemberObserver {
   readonly name = 'keys are linearizable';
@@ -45,7 +45,7 @@ export class LinearizableKeys implements MemberObserver {
     if (action.type === 'swap') this.#checkCompare(call, action, revision, wrote);
     if (wrote) this.#checkWrite(call, revision);
     if (items !== null) this.#checkRead(call, revision, items);
-    const floor = call.consistency === 'local' ? call.seen : call.floor;
+    const floor = call.consistency === 'local' ? call.clientRevision : call.clusterRevision;
     assertInvariant(
       wrote ? revision > floor : revision >= floor,
       this.name,

@@ -44,8 +44,8 @@ export class Releases implements MemberObserver {
     if (response.type === 'lockCancel') this.#canceled.add(`${identity.session}/${operation.sequence}`);
     const request = this.#history.request(identity.session, operation.sequence);
     if (request === null) return;
-    const isOther = operation.type === 'lockRelease' && request.fence !== operation.fence;
-    const hasEnded = request.state === 'over' || request.state === 'delayed' || isOther;
+    const isFenceMismatch = operation.type === 'lockRelease' && request.fence !== operation.fence;
+    const hasEnded = request.state === 'over' || request.state === 'delayed' || isFenceMismatch;
     assertInvariant(
       hasEnded,
       this.name,

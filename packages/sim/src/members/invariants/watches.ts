@@ -57,13 +57,13 @@ export class Watches implements MemberObserver {
       () => `${watch.name} got revision ${revision}, expected ${watch.next} or later`,
     );
     this.#checkNoGap(watch, revision - 1);
-    const past = this.#history[this.#positionOf(revision)];
-    const expected = past?.revision === revision ? past.changes.filter(({ key }) => watch.selects(key)) : [];
+    const recorded = this.#history[this.#positionOf(revision)];
+    const expected = recorded?.revision === revision ? recorded.changes.filter(({ key }) => watch.selects(key)) : [];
     const matches =
-      past?.author === author &&
+      recorded?.author === author &&
       expected.length === changes.length &&
-      expected.every(({ key, previous, value }, at) => {
-        const reported = changes[at];
+      expected.every(({ key, previous, value }, i) => {
+        const reported = changes[i];
         if (reported?.key !== key || reported.value !== value) return false;
         const isCompacted = reported.previous === null && revision <= this.#compacted;
         return reported.previous === undefined || reported.previous === previous || isCompacted;
@@ -103,13 +103,13 @@ export class Watches implements MemberObserver {
     const maySkip = watch.resyncsByDiff && watch.next <= this.#compacted;
     const created = new Map<string, number>();
     for (let i = this.#positionOf(watch.next); i < this.#history.length; i++) {
-      const past = this.#history[i];
-      if (past === undefined || past.revision > upTo) break;
-      for (const { key, previous, value } of past.changes) {
+      const recorded = this.#history[i];
+      if (recorded === undefined || recorded.revision > upTo) break;
+      for (const { key, previous, value } of recorded.changes) {
         if (!watch.selects(key)) continue;
         if (value === null && created.has(key)) created.delete(key);
-        else if (maySkip && (previous === null || created.has(key))) created.set(key, past.revision);
-        else this.#failMissed(watch, past.revision, upTo);
+        else if (maySkip && (previous === null || created.has(key))) created.set(key, recorded.revision);
+        else this.#failMissed(watch, recorded.revision, upTo);
       }
     }
     for (const revision of created.values()) this.#failMissed(watch, revision, upTo);
@@ -142,6 +142,6 @@ export class Watches implements MemberObserver {
 }
 
 function formatChanges(changes: readonly Change[]): string {
-  const short = (value: string | null | undefined): string => value?.slice(0, 20) ?? 'nothing';
-  return changes.map(({ key, previous, value }) => `${key} ${short(value)} after ${short(previous)}`).join();
+  const abbreviate = (value: string | null | undefined): string => value?.slice(0, 20) ?? 'nothing';
+  return changes.map(({ key, previous, value }) => `${key} ${abbreviate(value)} after ${abbreviate(previous)}`).join();
 }

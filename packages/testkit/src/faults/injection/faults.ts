@@ -143,6 +143,6 @@ function betweenHalves(ids: readonly number[]): Route[] {
 }
 
 function shuffle(ids: readonly number[], random: Random): number[] {
-  const deck = random.turns(ids);
+  const deck = random.shuffledCycle(ids);
   return ids.map(() => deck.next().value);
 }

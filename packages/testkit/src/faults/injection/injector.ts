@@ -52,7 +52,7 @@ export class Injector {
     return Promise.all(steps);
   }
 
-  /** Returns the function that heals the fault if it is still in effect, which is the case without a duration. */
+  /** Runs one step. If it has no duration, leaves the fault in effect and returns the function that heals it. */
   async #runStep({ durationMs, fault, seed, startMs, target }: Step): Promise<Heal | null> {
     await delay(startMs);
     const elapsed = delay(durationMs ?? 0);

@@ -84,11 +84,11 @@ export function measureLatency(
       return sentNs === undefined || kind === 'polled' ? [] : [(atNs - sentNs) / 1e6];
     }),
   );
-  const all = bySubscriber.flat();
+  const latenciesMs = bySubscriber.flat();
   return {
-    count: all.length,
-    medianMs: percentile(all, 50),
-    p99Ms: percentile(all, 99),
+    count: latenciesMs.length,
+    medianMs: percentile(latenciesMs, 50),
+    p99Ms: percentile(latenciesMs, 99),
     worstMedianMs: Math.max(...bySubscriber.map((latencies) => percentile(latencies, 50))),
   };
 }

@@ -6,7 +6,7 @@ import type { HistoryRecord } from '../../history/record.ts';
 import { HistoryRecorder } from '../../history/recorder.ts';
 import { KeyClient, keyPrefix } from '../../workers/key-client.ts';
 import { LockContender } from '../../workers/lock-contender.ts';
-import { dumpTruth, RecordedWatch } from '../../workers/recorded-watch.ts';
+import { RecordedWatch, recordFinalHistory } from '../../workers/recorded-watch.ts';
 import type { Check } from '../checks.ts';
 import type { Workload, WorkloadContext } from '../workload.ts';
 
@@ -51,7 +51,7 @@ export async function startMixedWorkload(context: WorkloadContext): Promise<Work
       const revision = (await keyClients[0]?.put(`${keyPrefix}end`, longTimeoutMs)) ?? 0;
       for (const watch of watches) await watch.end(revision);
       for (const id of cluster.ids)
-        await dumpTruth(recorder, `member ${id}`, cluster.endpoint(id), keyPrefix, revision);
+        await recordFinalHistory(recorder, `member ${id}`, cluster.endpoint(id), keyPrefix, revision);
       return {
         checks: await Promise.all(counters.map(async (counter) => counter.check())),
         stats: { 'longest gap between puts (ms)': findLongestGapMs(recorder.records) },

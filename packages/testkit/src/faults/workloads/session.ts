@@ -5,7 +5,7 @@ import type { Check } from '../checks.ts';
 import type { Workload, WorkloadContext } from '../workload.ts';
 
 const prefix = 'session/';
-/** Write n goes to key n modulo this, which bounds the size of the store in a long run. */
+/** Writes cycle through this many keys, which bounds the size of the store in a long run. */
 const keyCount = 100_000;
 /** The SDK's default TTL, so that the lock and the writes share a session. */
 const ttlMs = 15_000;

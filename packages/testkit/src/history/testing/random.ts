@@ -30,10 +30,10 @@ export class Random {
   }
 
   /** Yields the items forever, reshuffled for each round. */
-  *turns<T>(items: readonly T[]): Generator<T, never> {
+  *shuffledCycle<T>(items: readonly T[]): Generator<T, never> {
     for (;;) {
-      const left = [...items];
-      while (left.length > 0) yield* left.splice(this.integer(0, left.length - 1), 1);
+      const remaining = [...items];
+      while (remaining.length > 0) yield* remaining.splice(this.integer(0, remaining.length - 1), 1);
     }
   }
 }

@@ -59,12 +59,12 @@ function simulateHold(
   use(return_ns + 1, true);
   if (random.chance(0.5)) observe(return_ns + 300, hold);
   if (random.chance(0.2)) {
-    const tried = { owner: 'other', ttl_ns: ttlNs };
+    const failedInput = { owner: 'other', ttl_ns: ttlNs };
     records.push({
       client: 'x',
       op: 'acquire',
       key,
-      in: tried,
+      in: failedInput,
       call_ns: nowNs + 500,
       return_ns: nowNs + 600,
       status: 'fail',
@@ -78,30 +78,30 @@ function simulateHold(
     records.push({ ...renewal, call_ns: renewedNs, return_ns: renewedNs + 50, status: 'ok', out: {} });
   }
   const releaseNs = Math.max(renewedNs, return_ns) + 1_000;
-  const way = random.next();
-  if (way < 0.5) {
+  const roll = random.next();
+  if (roll < 0.5) {
     const effectNs = releaseNs + random.integer(100, 300);
     const returnNs = effectNs + random.integer(1, 600);
     const response = { return_ns: returnNs, status: 'ok', out: { released: true } } as const;
     records.push({ client, op: 'release', key, in: hold, call_ns: releaseNs, ...response });
     if (random.chance(0.2)) {
-      const again = {
+      const secondRelease = {
         call_ns: returnNs + 10,
         return_ns: returnNs + 20,
         status: 'ok',
         out: { released: false },
       } as const;
-      records.push({ client, op: 'release', key, in: hold, ...again });
+      records.push({ client, op: 'release', key, in: hold, ...secondRelease });
     }
     return effectNs + random.integer(1, 300);
   }
-  if (way < 0.65) {
+  if (roll < 0.65) {
     records.push({ client, op: 'release', key, in: hold, call_ns: releaseNs, status: 'unknown' });
     return releaseNs + random.integer(500, 2_000);
   }
   const lapseNs = renewedNs + ttlNs;
   records.push({ op: 'lapse', key, in: hold, call_ns: lapseNs, status: 'unknown' });
-  if (way < 0.8) records.push({ op: 'crash', client, call_ns: lapseNs - 3_000 });
+  if (roll < 0.8) records.push({ op: 'crash', client, call_ns: lapseNs - 3_000 });
   else records.push({ client, op: 'lost', key, in: hold, call_ns: lapseNs - random.integer(1, 500) });
   return lapseNs + random.integer(1, 5_000);
 }

@@ -57,7 +57,7 @@ export function simulateStore(seed: number, settings: StoreSettings): StoreHisto
     const { client, callNs: call_ns, returnNs: return_ns, status } = plan;
     const takesEffect = status === 'ok' || (status === 'unknown' && random.chance(0.5));
     const revisionField = (rev: number): { rev?: number } => (settings.withRevisions ? { rev } : {});
-    const end = (op: KeyOperationName, key: string, input: object, out: object): void => {
+    const recordOperation = (op: KeyOperationName, key: string, input: object, out: object): void => {
       const response = status === 'ok' ? { out, status, return_ns } : { status, return_ns };
       records.push({ client, op, key, in: input, call_ns, ...response } as OperationRecord);
     };
@@ -67,37 +67,42 @@ export function simulateStore(seed: number, settings: StoreSettings): StoreHisto
       return value;
     };
     const key = random.pick(keys);
-    const found = values.get(key) ?? null;
-    const kind = random.next();
-    if (kind < 0.4) {
-      end('get', key, {}, { value: found, ...revisionField(revision - 1) });
-    } else if (kind < 0.45) {
-      end('get_stale', key, {}, { value: found });
-    } else if (kind < 0.7) {
+    const current = values.get(key) ?? null;
+    const roll = random.next();
+    if (roll < 0.4) {
+      recordOperation('get', key, {}, { value: current, ...revisionField(revision - 1) });
+    } else if (roll < 0.45) {
+      recordOperation('get_stale', key, {}, { value: current });
+    } else if (roll < 0.7) {
       const value = newValue(key);
       if (takesEffect) change(key, revision++, value);
-      end('put', key, { value }, { ...revisionField(revision - 1), ...(random.chance(0.3) && { prev: found }) });
-    } else if (kind < 0.85) {
-      const expect = random.chance(0.6) ? found : random.pick([null, ...(everWritten.get(key) ?? [])]);
-      const swapped = JSON.stringify(expect) === JSON.stringify(found);
+      recordOperation(
+        'put',
+        key,
+        { value },
+        { ...revisionField(revision - 1), ...(random.chance(0.3) && { prev: current }) },
+      );
+    } else if (roll < 0.85) {
+      const expect = random.chance(0.6) ? current : random.pick([null, ...(everWritten.get(key) ?? [])]);
+      const swapped = JSON.stringify(expect) === JSON.stringify(current);
       const value = newValue(key);
       if (takesEffect && swapped) change(key, revision++, value);
-      const reported = random.chance(0.5) && { value: swapped ? value : found };
-      end('cas', key, { expect, value }, { swapped, ...revisionField(revision - 1), ...reported });
-    } else if (kind < 0.92) {
-      if (takesEffect && found !== null) change(key, revision++, null);
-      end(
+      const reported = random.chance(0.5) && { value: swapped ? value : current };
+      recordOperation('cas', key, { expect, value }, { swapped, ...revisionField(revision - 1), ...reported });
+    } else if (roll < 0.92) {
+      if (takesEffect && current !== null) change(key, revision++, null);
+      recordOperation(
         'delete',
         key,
         {},
-        { ...(random.chance(0.5) && { existed: found !== null }), ...revisionField(revision - 1) },
+        { ...(random.chance(0.5) && { existed: current !== null }), ...revisionField(revision - 1) },
       );
     } else {
       const txn = `t${++unique}`;
-      for (const each of new Set([key, random.pick(keys), random.pick(keys)])) {
-        const value = newValue(each);
-        if (takesEffect) change(each, revision, value);
-        end('put', each, { value, txn }, revisionField(revision));
+      for (const txnKey of new Set([key, random.pick(keys), random.pick(keys)])) {
+        const value = newValue(txnKey);
+        if (takesEffect) change(txnKey, revision, value);
+        recordOperation('put', txnKey, { value, txn }, revisionField(revision));
       }
       if (takesEffect) revision++;
     }

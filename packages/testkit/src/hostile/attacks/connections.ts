@@ -52,26 +52,26 @@ export const reconnectStorm: Attack = {
   run: async (target) => useConnections(target, 20, ({ socket }) => void socket.resetAndDestroy()),
 };
 
-interface HalfFrame {
+interface PartialFrameOptions {
   readonly connections: number;
   /** Just below the port's frame size limit. */
   readonly frameBytes: number;
   readonly subprotocol: string;
 }
 
-async function sendHalf(
+async function sendPartialFrames(
   target: Target,
   ports: readonly number[],
-  { connections, frameBytes, subprotocol }: HalfFrame,
+  { connections, frameBytes, subprotocol }: PartialFrameOptions,
 ): Promise<void> {
-  const half = webSocketFrame(Buffer.alloc(frameBytes)).subarray(0, -1);
+  const partialFrame = webSocketFrame(Buffer.alloc(frameBytes)).subarray(0, -1);
   const runConnection = async (port: number): Promise<void> => {
     while (!target.signal.aborted) {
       const connection = await RawConnection.upgrade(target, port, subprotocol);
       if (connection === null) await pause(target, retryMs);
       else {
         connection.discard();
-        if (await write(connection.socket, half)) target.count('half-sent frames');
+        if (await write(connection.socket, partialFrame)) target.count('half-sent frames');
         await waitForClose(connection.socket);
       }
     }
@@ -83,9 +83,9 @@ export const halfSentClientFrames: Attack = {
   name: 'half-sent-client-frames',
   summary: 'sends all but the last byte of a 2 MB frame on each of 300 connections to each member',
   run: async (target) => {
-    const half = { connections: 300, frameBytes: 2_000_000, subprotocol: 'conclave.v1' };
+    const options = { connections: 300, frameBytes: 2_000_000, subprotocol: 'conclave.v1' };
     const ports = target.members.map(({ clientPort }) => clientPort);
-    await sendHalf(target, ports, half);
+    await sendPartialFrames(target, ports, options);
   },
 };
 
@@ -93,9 +93,9 @@ export const halfSentPeerFrames: Attack = {
   name: 'half-sent-peer-frames',
   summary: 'sends all but the last byte of a 64 MB frame on each of 10 connections to the peer port of each member',
   run: async (target) => {
-    const half = { connections: 10, frameBytes: 64_000_000, subprotocol: 'conclave-peer.v1' };
+    const options = { connections: 10, frameBytes: 64_000_000, subprotocol: 'conclave-peer.v1' };
     const ports = target.members.map(({ peerPort }) => peerPort);
-    await sendHalf(target, ports, half);
+    await sendPartialFrames(target, ports, options);
   },
 };
 

@@ -61,7 +61,7 @@ async function keepOpen(
   );
 }
 
-export const unreadHttpAnswers: Attack = {
+export const unreadHttpResponses: Attack = {
   name: 'unread-http-answers',
   summary: 'requests 200 lists on each of 30 HTTP connections to each member and reads nothing',
   run: async (target) =>
@@ -87,7 +87,7 @@ export const halfSentHeaders: Attack = {
 };
 
 const bodyBytes = 1_400_000;
-const allButOne = Buffer.alloc(bodyBytes - 1, ' ');
+const partialBody = Buffer.alloc(bodyBytes - 1, ' ');
 
 export const halfSentBodies: Attack = {
   name: 'half-sent-bodies',
@@ -101,7 +101,7 @@ export const halfSentBodies: Attack = {
         `Content-Length: ${bodyBytes}`,
       ];
       socket.resume().write(`${head.join('\r\n')}\r\n\r\n`);
-      if (await write(socket, allButOne)) target.count('bodies');
+      if (await write(socket, partialBody)) target.count('bodies');
       await waitForClose(socket);
     }),
 };

@@ -1,4 +1,4 @@
-// Floods of frames and messages that the request window does not count, or counts too low.
+// Floods of frames and messages that the request window ignores or undercounts.
 import { randomBytes } from 'node:crypto';
 import { type ClientMessage, encodeOperation, wireLimits } from '@conclave/protocol';
 import type { Attack, Target } from '../attack.ts';

@@ -1,4 +1,4 @@
-// Reads that cost the client a few bytes and the member much work or memory.
+// Reads that are cheap to send but cost the member a lot of CPU or memory.
 import { encodeOperation, type Operation, type Range, wireLimits } from '@conclave/protocol';
 import type { Attack } from '../attack.ts';
 import { encodeFrame, type Request, useConnections } from '../raw-connection.ts';

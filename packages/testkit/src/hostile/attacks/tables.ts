@@ -99,7 +99,7 @@ function acquire(name: string): LockAcquire {
   };
 }
 
-/** Requests locks with `sessionCount` sessions until the cluster refuses a whole frame. */
+/** Requests locks with `sessionCount` sessions until the cluster rejects a whole frame. */
 async function waitForLocks(target: Target, sessionCount: number, nameOf: (sequence: number) => string): Promise<void> {
   const runConnection = async (port: number): Promise<void> => {
     const connection = await RawConnection.open(target, port);

@@ -25,8 +25,8 @@ export const unreadPongs: Attack = {
 };
 
 /**
- * A WebSocket library keeps each fragment until the message is complete. If it keeps a view of the chunk in which the
- * fragment arrived, one byte holds 64 KiB.
+ * A WebSocket library retains each fragment until the message is complete. If a fragment is a view of the chunk in
+ * which it arrived, one byte pins 64 KiB.
  */
 export const tinyFragments: Attack = {
   name: 'tiny-fragments',
