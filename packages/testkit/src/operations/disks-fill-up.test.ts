@@ -86,7 +86,7 @@ async function readCheckAlarms(cluster: TestCluster): Promise<AlarmKind[]> {
 
 async function readStatusAlarms(cluster: TestCluster): Promise<AlarmKind[]> {
   const { stdout } = await runConclave(['status'], { env: cluster.environment });
-  return watched.filter((kind) => stdout.includes(`${kind} of member`));
+  return watched.filter((kind) => stdout.includes(`${kind} on member`));
 }
 
 async function readMetricAlarms(cluster: TestCluster): Promise<AlarmKind[]> {

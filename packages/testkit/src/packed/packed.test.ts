@@ -1,6 +1,6 @@
 // Tests the public packages as users get them: packed, installed by npm, and used from a separate project.
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
@@ -58,7 +58,6 @@ test('every entry point of every package can be imported', () => {
 
 /** Writes the code samples of the docs into the project. A first line such as `// name.ts` sets the file name. */
 function writeSamples(): string[] {
-  symlinkSync(join(root, 'node_modules/zod'), join(project.path, 'node_modules/zod'));
   const pages = readdirSync(join(root, 'docs')).filter((name) => name.endsWith('.md'));
   return ['README.md', 'packages/client/README.md', ...pages.map((name) => `docs/${name}`)].flatMap((page, i) => {
     const blocks = [
