@@ -65,7 +65,7 @@ export function parseReason(parsed: Arguments): { readonly reason?: string } {
   return reason === undefined ? {} : { reason };
 }
 
-/** Connects, runs `work` and disconnects. Uses idempotency keys by default, which saves opening a session. */
+/** Connects, runs `work` and disconnects. Uses idempotency keys by default, to avoid opening a session. */
 export async function withClient<T>(
   parsed: Arguments,
   work: (client: Client) => Promise<T>,
@@ -112,7 +112,7 @@ export function parseKey(parsed: Arguments, text: string): string | Uint8Array {
 }
 
 /** Returns the JSON fields that echo a name argument in its original encoding. */
-export function jsonArgument(
+export function toJsonNameFields(
   parsed: Arguments,
   name: string,
 ): { readonly name: string; readonly nameEncoding?: 'base64' } {

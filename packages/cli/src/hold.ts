@@ -1,6 +1,6 @@
 // The flow shared by `lock` and `elect`: acquire, hold until the child exits or a signal arrives, release.
 import type { Client, Held, LockOptions, Session } from '@conclave/client';
-import { ConclaveError, clientOptions, jsonArgument, parseTimeout, withClient } from './client.ts';
+import { ConclaveError, clientOptions, parseTimeout, toJsonNameFields, withClient } from './client.ts';
 import type { Arguments, Option } from './command.ts';
 import { exitCode, onTerminationSignal, UsageError } from './exit.ts';
 import { escapeControls, printError, printJson } from './output.ts';
@@ -170,7 +170,7 @@ async function acquire<H extends Held>(
 
 /** Prints to stderr if there is a child, because stdout belongs to it. */
 function announce<H extends Held>(parsed: Arguments, { fence }: H, { extraJson, name }: HoldTarget<H>): void {
-  const data = { ...jsonArgument(parsed, name), fence, ...extraJson };
+  const data = { ...toJsonNameFields(parsed, name), fence, ...extraJson };
   const line = parsed.flag('json') ? JSON.stringify(data) : `${name} is held, fence ${fence}`;
   if (parsed.childCommand.length > 0) printError(line);
   else if (parsed.flag('json')) printJson(data);

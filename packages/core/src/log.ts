@@ -212,7 +212,7 @@ export class RaftLog {
     while (this.#windowStart <= index) this.#releaseOldest();
     this.#terms.compactTo(index);
     this.#size.compactTo(index);
-    this.#copyIfMostlyReleased();
+    this.#trimReleasedSlots();
   }
 
   /**
@@ -247,7 +247,7 @@ export class RaftLog {
     while (this.#windowBytes > maxBytes && this.#windowStart <= this.#applied && this.#windowStart < keepFrom) {
       this.#releaseOldest();
     }
-    this.#copyIfMostlyReleased();
+    this.#trimReleasedSlots();
   }
 
   #releaseOldest(): void {
@@ -257,8 +257,8 @@ export class RaftLog {
     this.#windowStart = (this.#windowStart + 1) as Index;
   }
 
-  /** Drops the released slots once they are over half of the array, which keeps eviction amortized O(1). */
-  #copyIfMostlyReleased(): void {
+  /** Drops the released slots once they make up over half of the array, which keeps eviction amortized O(1). */
+  #trimReleasedSlots(): void {
     if (this.#released <= Math.max(minReleasedSlots, this.#entries.length / 2)) return;
     this.#entries = this.#entries.slice(this.#released);
     this.#released = 0;

@@ -43,7 +43,7 @@ function findUncovered({ shape }: Schema, file: string): unknown[] {
   return shape.variants.map((variant) => variant.shape.tag?.name).filter((name) => !covered.has(name));
 }
 
-/** A sample is an operation or a result, a frame of messages, or the events of a revision. */
+/** Returns the variant names in a sample, such as an operation, a frame of messages or a revision's events. */
 function typesIn(sample: unknown): unknown[] {
   if (Array.isArray(sample)) return sample.flatMap(typesIn);
   const { about, events, type = about } = sample as Readonly<Record<'about' | 'events' | 'type', unknown>>;

@@ -123,7 +123,7 @@ export function agreedLeader(hosts: readonly Host[]): Host | null {
   const id = hosts[0]?.leader ?? null;
   const term = hosts[0]?.node?.state.term;
   const agreed = hosts.every((host) => host.leader === id && host.node?.state.term === term);
-  return agreed ? (hosts.find((host) => host.id === id && host.leads) ?? null) : null;
+  return agreed ? (hosts.find((host) => host.id === id && host.isLeader) ?? null) : null;
 }
 
 /** Returns the cluster's members according to the host with the highest commit index. */

@@ -77,7 +77,7 @@ export class Host extends Driver {
     return this.node !== null;
   }
 
-  get leads(): boolean {
+  get isLeader(): boolean {
     return this.node?.state.role === 'leader';
   }
 

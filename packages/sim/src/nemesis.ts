@@ -13,7 +13,7 @@ export interface FaultTarget {
   readonly id: number;
   readonly isUp: boolean;
   /** Whether the process considers itself the leader. */
-  readonly leads: boolean;
+  readonly isLeader: boolean;
   start(): void;
   crash(): void;
   pause(durationMs: number): void;
@@ -121,7 +121,7 @@ export class Nemesis implements Observer {
   }
 
   #disruptLeader(): void {
-    const leaders = this.#cluster.hosts.filter((host) => host.leads);
+    const leaders = this.#cluster.hosts.filter((host) => host.isLeader);
     if (leaders.length === 0) return;
     const leader = this.#random.pick(leaders);
     const kind = this.#random.pick(this.#settings.leaderFaults);
@@ -153,7 +153,7 @@ export class Nemesis implements Observer {
     this.#cluster.network.cut(leader.id, challenger.id);
     this.#cluster.network.cut(challenger.id, leader.id);
     this.#scheduler.after(this.#random.between(0, this.#settings.maxPauseMs), () => {
-      if (this.#stopped || !leader.leads) return;
+      if (this.#stopped || !leader.isLeader) return;
       this.#freeze(leader);
       for (const other of others) if (other.isUp) this.#crash(other);
     });

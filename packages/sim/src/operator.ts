@@ -40,7 +40,7 @@ export class Operator {
     if (meanMs === Number.POSITIVE_INFINITY) return;
     this.#scheduler.after(this.#random.exponential(meanMs), () => {
       if (this.#stopped) return;
-      const leaders = this.#hosts.filter((host) => host.leads);
+      const leaders = this.#hosts.filter((host) => host.isLeader);
       if (leaders.length > 0) action(this.#random.pick(leaders));
       this.#every(meanMs, action);
     });

@@ -17,7 +17,7 @@ import { type Sweep, sweep } from './keys/compaction.ts';
 import { type HistoryPage, historyPage, historyPageInSteps } from './keys/history.ts';
 import { isRetentionDue } from './keys/retention.ts';
 import { describeMembership, type Membership } from './members.ts';
-import { everyKey } from './mvcc/key-bytes.ts';
+import { allUserKeys } from './mvcc/key-bytes.ts';
 import type { ValueSource } from './mvcc/value-cache.ts';
 import { createCompactionCheck, oldestRead, runQuery, runQueryInSteps } from './query.ts';
 import { estimateResponseBytes } from './response-size.ts';
@@ -121,7 +121,7 @@ export class StateMachine {
     let [holds, sessions] = [0, 0];
     for (const lease of leases.values()) if (isSession(lease)) sessions += 1;
     for (const { holders } of locks.valuesArray()) for (const { isDelayed } of holders) if (!isDelayed) holds += 1;
-    return { keys: keys.count(everyKey), leases: leases.size - sessions, sessions, holds };
+    return { keys: keys.count(allUserKeys), leases: leases.size - sessions, sessions, holds };
   }
 
   get incarnation(): number {

@@ -6,9 +6,9 @@ import { temporaryDirectory } from './torture/directories.ts';
 
 test('the README example works', async (context) => {
   const directory = await temporaryDirectory(context);
-  const owner = { directory, clusterId: 'orders', memberId: member(3), reserveBytes: 1000 };
-  await initStorage({ ...owner, configuration: founders });
-  const storage = await openStorage(owner);
+  const options = { directory, clusterId: 'orders', memberId: member(3), reserveBytes: 1000 };
+  await initStorage({ ...options, configuration: founders });
+  const storage = await openStorage(options);
   assert.equal(storage.log.recovered.tail, 0);
   await storage.log.persist([job({ term: 1, entries: entries(1, 3, 1) })]);
   assert.equal((await storage.log.read(index(1), index(3), 1_000_000)).length, 3);

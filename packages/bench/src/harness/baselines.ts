@@ -24,7 +24,7 @@ export interface BareAppend {
 
 /** Measures each kind of append for `seconds`. */
 export async function measureBareAppend(directory: string, seconds: number): Promise<BareAppend> {
-  return { file: await appendToFile(directory, seconds), level: await putIntoLevel(directory, seconds) };
+  return { file: await appendToFile(directory, seconds), level: await putIntoLevelDb(directory, seconds) };
 }
 
 const sync = promisify(fdatasync);
@@ -43,7 +43,7 @@ async function appendToFile(directory: string, seconds: number): Promise<AppendT
   }
 }
 
-async function putIntoLevel(directory: string, seconds: number): Promise<AppendTimes> {
+async function putIntoLevelDb(directory: string, seconds: number): Promise<AppendTimes> {
   const level = new ClassicLevel<string, Uint8Array>(join(directory, 'bare-level'), { valueEncoding: 'view' });
   await level.open();
   const record = new Uint8Array(recordBytes).fill(0x72);

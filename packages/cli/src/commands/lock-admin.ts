@@ -10,7 +10,7 @@ import {
   listLocks,
   revokeLock,
 } from '@conclave/client/admin';
-import { jsonArgument, parseKey, parseReason, parseTimeout, withClient } from '../client.ts';
+import { parseKey, parseReason, parseTimeout, toJsonNameFields, withClient } from '../client.ts';
 import { type Arguments, expectArgument, expectNoArguments } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
 import { formatKey, jsonBytes, printError, printJson, printLine, printTable } from '../output.ts';
@@ -160,7 +160,7 @@ export async function forceRelease(parsed: Arguments): Promise<number> {
     }
     const { revoked, delayMs } = await revokeOne(parsed, client, name, fence, options);
     if (!revoked) return reportNotHeld(parsed, name, fence);
-    if (parsed.flag('json')) printJson({ ...jsonArgument(parsed, name), fence, revoked, delayMs });
+    if (parsed.flag('json')) printJson({ ...toJsonNameFields(parsed, name), fence, revoked, delayMs });
     else printReleased(name, fence, delayMs);
     return exitCode.ok;
   });
@@ -196,7 +196,7 @@ async function revokeAll(
     const { revoked, delayMs } = await revokeOne(parsed, client, name, fence, options);
     if (revoked) released.push({ fence, delayMs });
   }
-  if (parsed.flag('json')) printJson({ ...jsonArgument(parsed, name), released });
+  if (parsed.flag('json')) printJson({ ...toJsonNameFields(parsed, name), released });
   else for (const { delayMs, fence } of released) printReleased(name, fence, delayMs);
   if (released.length > 0) return exitCode.ok;
   printError(`conclave lock: ${name} is not held`);
@@ -213,7 +213,7 @@ function activeFences({ holders }: LockInfo): number[] {
 }
 
 function reportNotHeld(parsed: Arguments, name: string, fence: number | null): number {
-  if (parsed.flag('json')) printJson({ ...jsonArgument(parsed, name), fence, revoked: false, delayMs: 0 });
+  if (parsed.flag('json')) printJson({ ...toJsonNameFields(parsed, name), fence, revoked: false, delayMs: 0 });
   printError(`conclave lock: ${name} is not held${fence === null ? '' : ` with fence ${fence}`}`);
   return exitCode.negative;
 }

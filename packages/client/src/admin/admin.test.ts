@@ -20,7 +20,7 @@ test('inspectLock shows the holders, waiters and past holds', async (context) =>
   const { client: other } = await harness.client();
   const { client: operator } = await harness.client({ identity: 'idempotency-key' });
   const lock = await client.lock('orders/42');
-  const next = other.lock('orders/42');
+  const pendingLock = other.lock('orders/42');
   await until(async () => (await inspectLock(operator, 'orders/42')).waiting === 1);
   const info = await inspectLock(operator, 'orders/42');
   assert.deepEqual(
@@ -31,7 +31,7 @@ test('inspectLock shows the holders, waiters and past holds', async (context) =>
   assert.deepEqual([holder?.isSession, holder?.holds, holder?.metadata['host']], [true, 1, 'a']);
   const revoked = await revokeLock(operator, 'orders/42', { fence: lock.fence, now: true, reason: 'stuck' });
   assert.deepEqual(revoked, { revoked: true, delayMs: 0 });
-  const granted = await next;
+  const granted = await pendingLock;
   const after = await inspectLock(operator, 'orders/42');
   assert.deepEqual(
     after.past.map(({ end, fence, session }) => [end, fence, session]),
@@ -49,11 +49,11 @@ test('listLocks lists held locks by kind', async (context) => {
   await client.lock('a', { mode: 'shared' });
   await client.semaphore('s', { permits: 4 }).acquire({ count: 3 });
   await client.election('e').campaign('me');
-  const named: string[] = [];
+  const listed: string[] = [];
   for (const kind of ['lock', 'semaphore', 'election'] as const) {
-    for await (const lock of listLocks(client, { kind })) named.push(`${lock.kind} ${lock.name} ${lock.holder?.mode}`);
+    for await (const lock of listLocks(client, { kind })) listed.push(`${lock.kind} ${lock.name} ${lock.holder?.mode}`);
   }
-  assert.deepEqual(named, ['lock a shared', 'lock b exclusive', 'semaphore s permits', 'election e exclusive']);
+  assert.deepEqual(listed, ['lock a shared', 'lock b exclusive', 'semaphore s permits', 'election e exclusive']);
   const rest: string[] = [];
   for await (const { name } of listLocks(client, { after: 'a' })) rest.push(name);
   assert.deepEqual(rest, ['b']);
@@ -101,18 +101,18 @@ test('leaseTimesLeft works through any member and does not renew the lease', asy
   const lease = await grantLease(client, { ttlMs: 60_000 });
   const session = await client.session({ ttlMs: 10_000 });
   const leases = [lease, session.id, lease + 1_000];
-  let before = 60_001;
+  let previousLeft = 60_001;
   for (const endpoint of harness.cluster.endpoints) {
     const { client: other } = await harness.client({ endpoints: [endpoint] });
     // If the query renewed the lease, the remaining time would never decrease.
     await until(async () => {
       const [left = null, sessionLeft = null, unknownLeft] = await leaseTimesLeft(other, leases);
-      assert.ok(left !== null && left <= before && left > 50_000, `${left} after ${before}`);
+      assert.ok(left !== null && left <= previousLeft && left > 50_000, `${left} after ${previousLeft}`);
       assert.ok(sessionLeft !== null && sessionLeft <= 10_000, `${sessionLeft}`);
       assert.equal(unknownLeft, null);
-      const isLess = left < before - 1;
-      if (isLess) before = left;
-      return isLess;
+      const hasDecreased = left < previousLeft - 1;
+      if (hasDecreased) previousLeft = left;
+      return hasDecreased;
     });
   }
   assert.deepEqual(await leaseTimesLeft(client, []), []);

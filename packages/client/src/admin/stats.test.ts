@@ -17,8 +17,8 @@ test('the samples and clients of every member are available through any member',
     const reporting = members.filter(({ minutes }) => minutes.length > 0);
     if (reporting.length === 3) break;
   }
-  const sum = async (of: (sample: MemberSample) => number, member: number): Promise<number> =>
-    (await memberStats(operator, { member })).reduce((all, sample) => all + of(sample), 0);
+  const sum = async (select: (sample: MemberSample) => number, member: number): Promise<number> =>
+    (await memberStats(operator, { member })).reduce((all, sample) => all + select(sample), 0);
   await until(async () => (await sum(({ reads }) => reads.count, 1)) === 1);
   assert.deepEqual([await sum(({ writes }) => writes.count, 1), await sum(({ writes }) => writes.count, 3)], [10, 0]);
   assert.equal((await sum(({ events }) => events, 1)) >= 1, true);

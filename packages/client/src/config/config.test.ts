@@ -74,11 +74,11 @@ test('an update is visible when it resolves, carries author and reason, and is s
     changes.push([previous.perSecond, value.perSecond, author, reason]),
   );
   // Updating a default creates the document, even without a change.
-  const first = await limits.update((now) => now, { reason: 'begin' });
+  const first = await limits.update((current) => current, { reason: 'begin' });
   assert.deepEqual([limits.revision, (await client.get('config/l'))?.text()], [first, '{"perSecond":1}']);
   const second = await limits.update(() => ({ perSecond: 2 }), { reason: 'more' });
   assert.deepEqual([limits.value.perSecond, limits.revision], [2, second]);
-  assert.equal(await limits.update((now) => now), second);
+  assert.equal(await limits.update((current) => current), second);
   assert.equal((await client.get('config/l'))?.version, 2);
   assert.deepEqual(changes, [
     [1, 1, 'ann', 'begin'],

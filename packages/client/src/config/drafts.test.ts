@@ -46,19 +46,19 @@ test('only the changed value is written: digits, unknown fields, escapes, order 
     '\ufeff{\r\n\t"account" : 9007199254740993,\r\n\t"limit": 1.50, "_new": {"x":1e400},\r\n\t"e": "\\u0041\\/"\r\n}\r\n';
   const expected = text.replace('1.50', '2');
   assert.equal(
-    edit(text, (now: Limits) => ({ ...now, limit: 2 })),
+    edit(text, (current: Limits) => ({ ...current, limit: 2 })),
     expected,
   );
   assert.equal(
-    edit(text, (now: Limits) => void (now.limit = 2)),
+    edit(text, (current: Limits) => void (current.limit = 2)),
     expected,
   );
   assert.equal(
-    edit(text, (now: Limits) => structuredClone({ ...now, limit: 2 })),
+    edit(text, (current: Limits) => structuredClone({ ...current, limit: 2 })),
     expected,
   );
   assert.equal(
-    edit(text, (now: Limits) => now),
+    edit(text, (current: Limits) => current),
     text,
   );
 });
@@ -78,7 +78,7 @@ test('new fields and elements follow the formatting of their neighbors', () => {
     '{\n  "a": {\n    "b": [],\n    "c": []\n  }\n}\n',
   );
   assert.equal(
-    edit('{"a": [1]}', (now: { a: unknown[]; b?: number }) => ({ a: [...now.a, 2, [3, 4]], b: 5 })),
+    edit('{"a": [1]}', (current: { a: unknown[]; b?: number }) => ({ a: [...current.a, 2, [3, 4]], b: 5 })),
     '{"a": [1, 2, [3, 4]], "b": 5}',
   );
   assert.equal(
@@ -98,22 +98,28 @@ const b = '{"host":"b", "port":2, "_secret":"B"}';
 const hosts = `{"hosts":[${a}, ${b}]}`;
 
 test('hidden data follows the elements that the callback keeps, moves, copies or changes', () => {
-  const changes: [(now: Hosts) => unknown, string][] = [
-    [(now) => void now.hosts.push(now.hosts.shift() as Host), `${b}, ${a}`],
-    [(now) => ({ hosts: now.hosts.filter(({ host }) => host !== 'a') }), b],
+  const changes: [(current: Hosts) => unknown, string][] = [
+    [(current) => void current.hosts.push(current.hosts.shift() as Host), `${b}, ${a}`],
+    [(current) => ({ hosts: current.hosts.filter(({ host }) => host !== 'a') }), b],
     [
-      (now) => ({ hosts: now.hosts.map((host) => ({ ...host, port: host.port + 7 })) }),
+      (current) => ({ hosts: current.hosts.map((host) => ({ ...host, port: host.port + 7 })) }),
       `${a.replace('1', '8')}, ${b.replace('2', '9')}`,
     ],
-    [(now) => ({ hosts: now.hosts.slice(1).map((host) => ({ ...host, host: 'c' })) }), b.replace('"b"', '"c"')],
-    [(now) => ({ hosts: [{ host: 'c', port: 3 }, ...now.hosts] }), `{"host":"c","port":3}, ${a}, ${b}`],
-    [(now) => ({ hosts: [...now.hosts, { ...now.hosts[0], host: 'c' }] }), `${a}, ${b}, ${a.replace('"a"', '"c"')}`],
-    [(now) => ({ hosts: structuredClone(now.hosts).toReversed() }), `${b}, ${a}`],
-    [(now) => void (now.hosts.shift(), Object.assign(now.hosts[0] as Host, { port: 9 })), b.replace('2', '9')],
+    [(current) => ({ hosts: current.hosts.slice(1).map((host) => ({ ...host, host: 'c' })) }), b.replace('"b"', '"c"')],
+    [(current) => ({ hosts: [{ host: 'c', port: 3 }, ...current.hosts] }), `{"host":"c","port":3}, ${a}, ${b}`],
+    [
+      (current) => ({ hosts: [...current.hosts, { ...current.hosts[0], host: 'c' }] }),
+      `${a}, ${b}, ${a.replace('"a"', '"c"')}`,
+    ],
+    [(current) => ({ hosts: structuredClone(current.hosts).toReversed() }), `${b}, ${a}`],
+    [
+      (current) => void (current.hosts.shift(), Object.assign(current.hosts[0] as Host, { port: 9 })),
+      b.replace('2', '9'),
+    ],
   ];
   for (const [change, expected] of changes) {
-    const written = edit(hosts, (now: Hosts) => {
-      const returned = change(now);
+    const written = edit(hosts, (current: Hosts) => {
+      const returned = change(current);
       return Array.isArray(returned) ? undefined : returned;
     });
     assert.equal(written, `{"hosts":[${expected}]}`, change.toString());
@@ -123,7 +129,7 @@ test('hidden data follows the elements that the callback keeps, moves, copies or
 test('elements that look equal to the callback can change places', () => {
   const text = '[{"a":1,"_x":1}, {"a":1,"_x":2}]';
   assert.equal(
-    edit(text, (now: object[]) => now.toReversed()),
+    edit(text, (current: object[]) => current.toReversed()),
     '[{"a":1,"_x":2}, {"a":1,"_x":1}]',
   );
   assert.equal(
@@ -141,7 +147,7 @@ test('an object that moves to another field keeps its own hidden data', () => {
     `{"first":${b},"second":${a}}`,
   );
   assert.equal(
-    edit(text, (now: Pair) => ({ ...now, third: now.first })),
+    edit(text, (current: Pair) => ({ ...current, third: current.first })),
     `{"first":${a},"second":${b},"third":${a}}`,
   );
   const two = new Drafts([
@@ -164,7 +170,7 @@ test('rebuilt elements are matched by value, id, key or name, and rejected if th
   rejects(text, () => [{ id: 3, limit: 0 }], '/0');
   rejects(
     hosts,
-    (now: Hosts) => ({ hosts: now.hosts.map(({ host, port }) => ({ host, port: port + 1 })) }),
+    (current: Hosts) => ({ hosts: current.hosts.map(({ host, port }) => ({ host, port: port + 1 })) }),
     '/hosts/0',
   );
   rejects(
@@ -187,25 +193,25 @@ test('numbers that JavaScript rounds keep their digits, and are never copied in 
   const text = '{"n":[9007199254740993,9007199254740992,5],"big":1e400,"tiny":0.12345678901234567890}';
   type Numbers = { n: number[]; big: number; tiny: number; copy?: number };
   assert.equal(
-    edit(text, (now: Numbers) => ({ ...now, n: now.n.slice(0, 2) })),
+    edit(text, (current: Numbers) => ({ ...current, n: current.n.slice(0, 2) })),
     text.replace(',5', ''),
   );
   assert.equal(
-    edit(text, (now: Numbers) => ({ ...now, tiny: 1 })),
+    edit(text, (current: Numbers) => ({ ...current, tiny: 1 })),
     text.replace('0.12345678901234567890', '1'),
   );
-  rejects(text, (now: Numbers) => ({ ...now, n: now.n.slice(1) }), '/n');
-  rejects(text, (now: Numbers) => ({ ...now, copy: now.n[0] }), '/copy');
-  rejects(text, (now: Numbers) => ({ ...now, copy: now.tiny }), '/copy');
-  rejects(text, (now: Numbers) => ({ ...now, copy: now.big }), '/copy');
+  rejects(text, (current: Numbers) => ({ ...current, n: current.n.slice(1) }), '/n');
+  rejects(text, (current: Numbers) => ({ ...current, copy: current.n[0] }), '/copy');
+  rejects(text, (current: Numbers) => ({ ...current, copy: current.tiny }), '/copy');
+  rejects(text, (current: Numbers) => ({ ...current, copy: current.big }), '/copy');
   assert.equal(
-    edit('{"x":0.10000000000000001}', (now: Numbers) => ({ ...now, copy: 0.1 })),
+    edit('{"x":0.10000000000000001}', (current: Numbers) => ({ ...current, copy: 0.1 })),
     '{"x":0.10000000000000001,"copy":0.1}',
   );
 });
 
 test('a new value that JSON cannot represent is rejected with its path', () => {
-  const given = (value: unknown) => (now: Limits) => ({ ...now, extra: { deep: [value] } });
+  const given = (value: unknown) => (current: Limits) => ({ ...current, extra: { deep: [value] } });
   const values = [undefined, NaN, Infinity, -Infinity, 5n, Symbol('s'), () => 1, new Map([[1, 2]]), new Set([1])];
   const objects = [
     /a/,
@@ -225,17 +231,17 @@ test('a new value that JSON cannot represent is rejected with its path', () => {
     '{"limit":1}',
   );
   assert.equal(
-    edit('{"limit":1}', (now: Limits) => ({ ...now, extra: new Date(0) })),
+    edit('{"limit":1}', (current: Limits) => ({ ...current, extra: new Date(0) })),
     '{"limit":1,"extra":"1970-01-01T00:00:00.000Z"}',
   );
   const collected: Read = (value) => ({ ...(value as Limits), extra: new Set((value as { extra: number[] }).extra) });
   const text = '{"limit":1,"extra":[1]}';
   assert.equal(
-    edit(text, (now: Limits) => ({ ...now, limit: 2 }), collected),
+    edit(text, (current: Limits) => ({ ...current, limit: 2 }), collected),
     '{"limit":2,"extra":[1]}',
   );
   rejects(text, ({ extra }: { extra: Set<number> }) => void extra.add(2), '/extra', collected);
-  const circular = (now: Limits): void => void (now.extra = now);
+  const circular = (current: Limits): void => void (current.extra = current);
   assert.throws(() => edit('{"limit":1}', circular), { code: 'INVALID_ARGUMENT' });
 });
 
@@ -253,11 +259,11 @@ test('-0 equals 0, and is written as 0', () => {
 test('a field named __proto__ is treated like any other', () => {
   const text = '{"__proto__":{"a":1,"_b":2},"limit":1}';
   assert.equal(
-    edit(text, (now: Limits) => ({ ...now, limit: 2 })),
+    edit(text, (current: Limits) => ({ ...current, limit: 2 })),
     text.replace('"limit":1', '"limit":2'),
   );
-  const changed = edit(text, (now: object) => {
-    const inner = Object.getOwnPropertyDescriptor(now, '__proto__')?.value as { a: number };
+  const changed = edit(text, (current: object) => {
+    const inner = Object.getOwnPropertyDescriptor(current, '__proto__')?.value as { a: number };
     inner.a = 3;
   });
   assert.equal(changed, text.replace('"a":1', '"a":3'));
@@ -267,11 +273,11 @@ test('a field named __proto__ is treated like any other', () => {
 test('with duplicate field names, a change affects the last one and a removal affects all', () => {
   const text = '{"limit":1,"limit":2,"b":3}';
   assert.equal(
-    edit(text, (now: Limits) => ({ ...now, limit: now.limit + 5 })),
+    edit(text, (current: Limits) => ({ ...current, limit: current.limit + 5 })),
     '{"limit":1,"limit":7,"b":3}',
   );
   assert.equal(
-    edit(text, (now: { limit?: number }) => void delete now.limit),
+    edit(text, (current: { limit?: number }) => void delete current.limit),
     '{"b":3}',
   );
 });
@@ -279,11 +285,11 @@ test('with duplicate field names, a change affects the last one and a removal af
 test('schemas may transform values, but a change that does not survive a round trip is rejected', () => {
   const defaults: Read = (value) => ({ burst: 9, ...(value as Limits) });
   assert.equal(
-    edit('{"limit":1}', (now: Limits) => ({ ...now, limit: 2 }), defaults),
+    edit('{"limit":1}', (current: Limits) => ({ ...current, limit: 2 }), defaults),
     '{"limit":2}',
   );
   assert.equal(
-    edit('{"limit":1}', (now: Limits) => ({ ...now, burst: 3 }), defaults),
+    edit('{"limit":1}', (current: Limits) => ({ ...current, burst: 3 }), defaults),
     '{"limit":1,"burst":3}',
   );
   rejects('{"limit":1}', () => ({ limit: 1 }), '/burst', defaults);
@@ -291,7 +297,7 @@ test('schemas may transform values, but a change that does not survive a round t
   const dated: Read = (value) => ({ at: new Date((value as { at: string }).at), n: 1 });
   const day = '{"at":"2026-01-01"}';
   assert.equal(
-    edit(day, (now) => now, dated),
+    edit(day, (current) => current, dated),
     day,
   );
   assert.equal(
@@ -305,21 +311,21 @@ test('schemas may transform values, but a change that does not survive a round t
 
   const area: Read = (value) => ({ ...(value as { w: number }), area: (value as { w: number }).w ** 2 });
   assert.equal(
-    edit('{"w":2}', (now: { w: number }) => ({ ...now, w: 3 }), area),
+    edit('{"w":2}', (current: { w: number }) => ({ ...current, w: 3 }), area),
     '{"w":3}',
   );
-  rejects('{"w":2}', (now: { w: number }) => ({ ...now, area: 5 }), '/area', area);
+  rejects('{"w":2}', (current: { w: number }) => ({ ...current, area: 5 }), '/area', area);
 
   const cents: Read = (value) => ({ price: (value as { price: number }).price / 100 });
   rejects('{"price":500}', () => ({ price: 6 }), '/price', cents);
   const sorted: Read = (value) => (value as string[]).toSorted();
   assert.equal(
-    edit('["b","a"]', (now: string[]) => [...now, 'c'], sorted),
+    edit('["b","a"]', (current: string[]) => [...current, 'c'], sorted),
     '["b","a","c"]',
   );
   rejects('["b","a"]', () => ['a', 'x'], '/0', sorted);
   const enabled: Read = (value) => (value as number[]).filter((item) => item > 0);
-  rejects('[0,1]', (now: number[]) => [...now, 2], '', enabled);
+  rejects('[0,1]', (current: number[]) => [...current, 2], '', enabled);
 });
 
 test('error messages state the problem and the remedy', () => {
@@ -350,10 +356,10 @@ test('error messages state the problem and the remedy', () => {
 });
 
 test('a callback that modifies its argument and accidentally returns a scalar is rejected', () => {
-  rejects('[1]', (now: number[]) => now.push(2), '');
-  rejects('{"limit":1}', (now: Limits) => (now.limit = 2), '');
+  rejects('[1]', (current: number[]) => current.push(2), '');
+  rejects('{"limit":1}', (current: Limits) => (current.limit = 2), '');
   assert.equal(
-    edit('1', (now: number) => now + 1),
+    edit('1', (current: number) => current + 1),
     '2',
   );
   assert.equal(
@@ -368,7 +374,7 @@ test('a document that is nested too deeply is rejected', () => {
     () =>
       edit(
         text,
-        (now) => now,
+        (current) => current,
         (value) => value,
       ),
     { code: 'INVALID_ARGUMENT' },
@@ -526,18 +532,18 @@ test('random edits either match the model or are rejected', (context) => {
         const expected = structuredClone(drawn);
         const text = `${space}${print(drawn, space)}${space}`;
         assert.equal(
-          edit(text, (now) => now),
+          edit(text, (current) => current),
           text,
         );
         let written: string;
         try {
-          written = edit(text, (now) => {
+          written = edit(text, (current) => {
             for (const [nth, { action, where, which }] of changes.entries()) {
-              const all = containers(now, expected);
+              const all = containers(current, expected);
               const chosen = all[where % Math.max(1, all.length)];
               if (chosen !== undefined) operate(chosen, which, action, nth);
             }
-            return isCopied ? spread(now) : now;
+            return isCopied ? spread(current) : current;
           });
         } catch (error) {
           assert.equal((error as { code?: string }).code, 'INVALID_ARGUMENT', String(error));

@@ -7,7 +7,7 @@ const documents = {
   limits: { name: 'limits', schema: limitsSchema },
   rollout: { name: 'flags/rollout', schema: numberSchema('percent'), default: { percent: 0 } },
 };
-const put = (limits: number, percent: number): { put: string; value: string }[] => [
+const putBoth = (limits: number, percent: number): { put: string; value: string }[] => [
   { put: 'config/limits', value: JSON.stringify({ perSecond: limits }) },
   { put: 'config/flags/rollout', value: JSON.stringify({ percent }) },
 ];
@@ -26,7 +26,7 @@ test('documents that are written together change together', async (context) => {
     seen.push(value.rollout.percent);
   });
   for (let n = 1; n <= 30; n++) {
-    await writer.txn({ then: put(n, n) });
+    await writer.txn({ then: putBoth(n, n) });
     if (n % 10 === 5) network.current?.cut();
   }
   await until(() => config.value.limits.perSecond === 30);
@@ -39,14 +39,14 @@ test('documents that are written together change together', async (context) => {
 test('no document advances while any of them is invalid', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
-  await client.txn({ then: put(1, 1) });
+  await client.txn({ then: putBoth(1, 1) });
   await using config = await client.config(documents);
   const invalid: unknown[] = [];
   const values: unknown[] = [];
   config.on('invalid', (issues, revision, name) => invalid.push([issues.length, revision, name]));
   config.on('change', ({ value }) => values.push(value));
   const { revision } = await client.txn({
-    then: [put(2, 2)[0]!, { put: 'config/flags/rollout', value: '"all"' }],
+    then: [putBoth(2, 2)[0]!, { put: 'config/flags/rollout', value: '"all"' }],
   });
   await client.put('config/limits', '{"perSecond":3}');
   await client.put('config/flags/rollout', '{"percent":3}');
@@ -59,23 +59,23 @@ test('an update of several documents is atomic and writes only those that change
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
-  await client.txn({ then: put(10, 0) });
+  await client.txn({ then: putBoth(10, 0) });
   await using config = await client.config(documents);
   // Each update moves one unit between the documents, so their sum must stay constant.
-  const move = async (of: typeof client): Promise<void> => {
-    await using own = await of.config(documents);
+  const move = async (writer: typeof client): Promise<void> => {
+    await using writerConfig = await writer.config(documents);
     for (let n = 0; n < 5; n++) {
-      await own.update(({ limits, rollout }) => ({
+      await writerConfig.update(({ limits, rollout }) => ({
         limits: { perSecond: limits.perSecond - 1 },
         rollout: { percent: rollout.percent + 1 },
       }));
-      assert.equal(own.value.limits.perSecond + own.value.rollout.percent, 10);
+      assert.equal(writerConfig.value.limits.perSecond + writerConfig.value.rollout.percent, 10);
     }
   };
   await Promise.all([move(client), move(other)]);
   await until(() => config.value.rollout.percent === 10);
   const before = await client.get('config/flags/rollout');
-  await config.update((now) => ({ ...now, limits: { perSecond: 7 } }));
+  await config.update((current) => ({ ...current, limits: { perSecond: 7 } }));
   assert.equal((await client.get('config/flags/rollout'))?.modRevision, before?.modRevision);
   assert.deepEqual(config.value, { limits: { perSecond: 7 }, rollout: { percent: 10 } });
 });
@@ -83,11 +83,13 @@ test('an update of several documents is atomic and writes only those that change
 test('an update starts from the stored version of each valid document, even while another is invalid', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
-  await client.txn({ then: put(1, 1) });
+  await client.txn({ then: putBoth(1, 1) });
   await using config = await client.config(documents);
   await client.put('config/flags/rollout', 'broken');
   const { revision } = await client.put('config/limits', '{"perSecond":5}');
-  assert.ok((await config.update((now) => ({ ...now, rollout: { percent: now.rollout.percent + 1 } }))) > revision);
+  assert.ok(
+    (await config.update((current) => ({ ...current, rollout: { percent: current.rollout.percent + 1 } }))) > revision,
+  );
   assert.deepEqual(config.value, { limits: { perSecond: 5 }, rollout: { percent: 2 } });
 });
 

@@ -29,8 +29,8 @@ async function typed(client: Client): Promise<void> {
   // @ts-expect-error a field is missing
   await limits.update(() => ({}));
   // @ts-expect-error push returns a number, not a document
-  await (await client.config('hosts', mutable)).update((now) => now.allowed.push('a'));
-  await (await client.config('hosts', mutable)).update((now) => void now.allowed.push('a'));
+  await (await client.config('hosts', mutable)).update((current) => current.allowed.push('a'));
+  await (await client.config('hosts', mutable)).update((current) => void current.allowed.push('a'));
   // @ts-expect-error the value is read-only
   limits.value.perSecond = 5;
 
@@ -40,7 +40,7 @@ async function typed(client: Client): Promise<void> {
   });
   same<typeof several.value.limits, Limits>(true);
   same<typeof several.value.rollout, { readonly percent: number }>(true);
-  await several.update((now) => ({ ...now, rollout: { percent: now.rollout.percent + 1 } }));
+  await several.update((current) => ({ ...current, rollout: { percent: current.rollout.percent + 1 } }));
   // @ts-expect-error the callback must return all documents
   await several.update(({ limits: kept }) => ({ limits: kept }));
   // @ts-expect-error the default has the wrong type

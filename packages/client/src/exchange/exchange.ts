@@ -354,7 +354,7 @@ export class Exchange implements LinkListener {
   }
 
   #traceAttempt(trace: RequestTrace, message: ClientMessage, id: number): void {
-    trace.sent(message);
+    trace.recordAttempt(message);
     const traceparent = this.#link.isTracing ? trace.parent : null;
     if (traceparent !== null) this.#link.send({ type: 'traced', id, traceparent });
   }

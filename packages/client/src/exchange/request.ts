@@ -159,14 +159,14 @@ export class Request {
   markRejected(error: ErrorBody): void {
     if (error.outcome === 'not-applied') this.#attemptsInDoubt--;
     this.rejections++;
-    this.trace?.rejected(error.code);
+    this.trace?.recordRejection(error.code);
     this.#lastError = fromBody(error);
     if (this.spec.blocks !== undefined) this.spec.blocks.lastError = this.#lastError;
   }
 
   complete(result: unknown, stalenessMs: number | null): void {
     if (!this.#settle()) return;
-    this.trace?.ended(null);
+    this.trace?.end(null);
     this.#resolve({ result, stalenessMs, sentMs: this.sentMs, firstSentMs: this.#firstSentMs });
   }
 
@@ -186,7 +186,7 @@ export class Request {
 
   fail(error: unknown): void {
     if (!this.#settle()) return;
-    this.trace?.ended(error);
+    this.trace?.end(error);
     this.#reject(error);
   }
 

@@ -19,7 +19,7 @@ export interface Tracer {
 const clientKind = 2;
 const errorStatus = 2;
 /** The sampled flag of W3C Trace Context. */
-const sampled = 1;
+const sampledFlag = 1;
 
 /** The span of one request, from the call to the response. Each attempt and each transient error is an event. */
 export class RequestTrace {
@@ -35,18 +35,18 @@ export class RequestTrace {
     });
   }
 
-  /** The trace context for members, which add their spans to it. `null` if the request is not sampled. */
+  /** The W3C `traceparent` that members attach their spans to, or `null` if the request is not sampled. */
   get parent(): string | null {
     let parent: string | null = null;
     this.#safely(() => {
       const context = this.#span?.spanContext();
-      if (context === undefined || (context.traceFlags & sampled) === 0) return;
+      if (context === undefined || (context.traceFlags & sampledFlag) === 0) return;
       parent = `00-${context.traceId}-${context.spanId}-01`;
     });
     return parent;
   }
 
-  sent(message: ClientMessage): void {
+  recordAttempt(message: ClientMessage): void {
     const identity = message.type === 'mutate' && message.identity.by === 'session' ? message.identity : null;
     this.#safely(() => {
       if (identity !== null) {
@@ -56,12 +56,12 @@ export class RequestTrace {
     });
   }
 
-  rejected(code: string): void {
+  recordRejection(code: string): void {
     this.#safely(() => this.#span?.addEvent('refused', { code }));
   }
 
-  /** `failure` is `null` on success. */
-  ended(failure: unknown): void {
+  /** Ends the span. `failure` is `null` on success. */
+  end(failure: unknown): void {
     this.#safely(() => {
       if (failure !== null) {
         const { code, message, outcome } = failure as Readonly<Record<string, unknown>>;

@@ -37,20 +37,20 @@ const maxDepth = 100;
 
 /**
  * Returns the changes that turn `before` into `after`, where `null` is a missing document. Ignores formatting, field
- * order and number notation. Compares arrays by index, and text that is not JSON as a whole.
+ * order and number notation. Arrays are compared by index. Invalid JSON is compared as a single string.
  */
 export function differences(before: string | null, after: string | null): Difference[] {
   check('before', before, jsonText);
   check('after', after, jsonText);
   const changes: Difference[] = [];
-  if (before !== after) compare(contentOf(before), contentOf(after), '', 0, changes);
+  if (before !== after) compare(parseContent(before), parseContent(after), '', 0, changes);
   return changes;
 }
 
 /** A JSON value, a string that is not valid JSON, or `undefined` for a missing value. */
 type Content = JsonNode | string | undefined;
 
-function contentOf(text: string | null): Content {
+function parseContent(text: string | null): Content {
   if (text === null) return undefined;
   try {
     return locateJson(text);
@@ -69,7 +69,7 @@ function compare(before: Content, after: Content, path: string, depth: number, c
     return;
   }
   if (typeof before === 'object' && typeof after === 'object') {
-    if (before.kind === 'scalar' && after.kind === 'scalar' && isEqual(textOf(before), textOf(after))) return;
+    if (before.kind === 'scalar' && after.kind === 'scalar' && scalarsEqual(textOf(before), textOf(after))) return;
     if (depth < maxDepth) {
       if (before.kind === 'array' && after.kind === 'array')
         return compareItems(before.items, after.items, path, depth, changes);
@@ -112,7 +112,7 @@ function compareFields(
 }
 
 /** Compares two JSON scalars by exact value, ignoring number notation and string escapes. */
-function isEqual(before: string, after: string): boolean {
+function scalarsEqual(before: string, after: string): boolean {
   if (before === after) return true;
   const [first, second] = [before[0], after[0]];
   if (first === '"') return second === '"' && JSON.parse(before) === JSON.parse(after);

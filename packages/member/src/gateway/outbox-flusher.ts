@@ -14,12 +14,12 @@ const flushesPerClockCheck = 64;
 export class OutboxFlusher implements Corkable {
   readonly #clock: Clock;
   readonly #timers: Timers;
-  /** Unsent bytes of all clients, in blocks. */
+  /** Budget for the unsent data of all clients, in blocks of `bounds.unsentBlockBytes`. */
   readonly unsent: ConnectionShare = new ConnectionShare(bounds.maxUnsentBytes / bounds.unsentBlockBytes);
   /** Outboxes with more than one block of unsent bytes. */
   readonly #backlogged = new Set<Outbox>();
   #waiting: Outbox[] = [];
-  /** A flush is scheduled, or the turn will end with one. */
+  /** True if a flush is scheduled or the turn will end with one. */
   #isFlushPending = false;
   /** Bytes that were added since the last flush. */
   #bytes = 0;
@@ -59,7 +59,7 @@ export class OutboxFlusher implements Corkable {
     this.#timers.soon(() => this.flush());
   }
 
-  added(bytes: number): void {
+  countBytes(bytes: number): void {
     this.#bytes += bytes;
   }
 
@@ -82,7 +82,7 @@ export class OutboxFlusher implements Corkable {
     const untilMs = waiting.length > flushesPerClockCheck ? this.#clock.nowMs() + bounds.flushSliceMs : 0;
     for (const [i, outbox] of waiting.entries()) {
       outbox.flush();
-      // An event may go to ten thousand connections, each of which takes a system call.
+      // Yield when the time slice ends: one event may go to 10,000 connections, at one system call each.
       if ((i + 1) % flushesPerClockCheck !== 0 || this.#clock.nowMs() < untilMs) continue;
       for (const deferred of waiting.slice(i + 1)) this.add(deferred);
       return;

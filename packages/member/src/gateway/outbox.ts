@@ -98,7 +98,7 @@ export class Outbox implements WatchOutbox {
     const isFull = this.#messages.length >= wireLimits.maxFrameMessages;
     if (isFull || this.#bytes + bytes.length > wireLimits.maxMemberFrameBytes - frameHeaderBytes) this.flush();
     if (this.#messages.push(bytes) === 1) this.#flusher.add(this);
-    this.#flusher.added(bytes.length);
+    this.#flusher.countBytes(bytes.length);
     this.#bytes += bytes.length;
     if (message.type !== 'watchEvents') this.#chargedBytes += bytes.length;
     if (this.#bytes > bounds.unsentBlockBytes) this.#updateUsage();

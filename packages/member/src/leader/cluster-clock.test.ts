@@ -17,12 +17,12 @@ function clockAt(clusterTimeMs: number): {
   };
 }
 
-test('cluster time continues from the last applied command on the local clock', () => {
+test('cluster time starts at the last applied command and advances with the local clock', () => {
   const { advance } = clockAt(1_000);
   assert.equal(advance(250), 1_250);
 });
 
-test('commands of earlier leaders move cluster time forward, but never back', () => {
+test('commands from earlier leaders move cluster time forward, but never back', () => {
   const { clock, advance } = clockAt(1_000);
   advance(100);
   clock.advanceTo(3_000);

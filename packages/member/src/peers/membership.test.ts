@@ -31,7 +31,7 @@ class Fixture {
   }
 
   /** Writes through the current leader until `verify` is called. */
-  write(): void {
+  startWriter(): void {
     const write = async (): Promise<void> => {
       for (let i = 0; !this.#stopping.signal.aborted; i++) {
         const key = `k${i}`;
@@ -44,7 +44,7 @@ class Fixture {
   }
 
   /** Waits for ten more acknowledged writes. */
-  async progress(): Promise<void> {
+  async waitForProgress(): Promise<void> {
     const target = this.#acknowledged.length + 10;
     await until(() => this.#acknowledged.length >= target);
   }
@@ -56,14 +56,14 @@ class Fixture {
     const range = { key: bytes('k'), end: bytes('l') };
     for (const id of ids) {
       const client = new RawClient(this.#member(id));
-      const counting = { keysOnly: true, countOnly: true, modifiedSince: null } as const;
+      const countOptions = { keysOnly: true, countOnly: true, modifiedSince: null } as const;
       const found = await client.call({
         type: 'range',
         range,
         revision: null,
         limit: 0,
         order: 'ascending',
-        ...counting,
+        ...countOptions,
       });
       assert.ok(found.type === 'range');
       assert.equal(found.count, this.#acknowledged.length);
@@ -88,7 +88,7 @@ class Fixture {
     }
   }
 
-  /** Adds a member to the table and starts it. */
+  /** Registers a new member and starts it. */
   async add(role: 'voter' | 'learner' = 'voter'): Promise<number> {
     const secret = crypto.getRandomValues(new Uint8Array(16));
     const joinSecretHash = fingerprint(secret);
@@ -105,15 +105,16 @@ class Fixture {
   }
 
   /** Waits until all listed members report exactly this configuration. */
-  async settled(voters: readonly number[], learners: readonly number[] = []): Promise<void> {
-    const wanted = JSON.stringify([voters, learners]);
+  async waitForConfiguration(voters: readonly number[], learners: readonly number[] = []): Promise<void> {
+    const expected = JSON.stringify([voters, learners]);
     await until(() =>
       [...voters, ...learners].every((id) => {
         const members = this.cluster.member(id)?.status.members ?? [];
-        const of = (membership: MembershipState): number[] =>
+        const idsWith = (membership: MembershipState): number[] =>
           members.filter((row) => row.membership === membership).map((row) => row.id);
         return (
-          members.length === voters.length + learners.length && JSON.stringify([of('voter'), of('learner')]) === wanted
+          members.length === voters.length + learners.length &&
+          JSON.stringify([idsWith('voter'), idsWith('learner')]) === expected
         );
       }),
     );
@@ -128,51 +129,51 @@ class Fixture {
 
 test('a cluster grows from one member to five and shrinks to three under load, removing its first leader', async (context) => {
   const fixture = await Fixture.start(context, 1);
-  await fixture.settled([1]);
-  fixture.write();
+  await fixture.waitForConfiguration([1]);
+  fixture.startWriter();
   await fixture.add();
   await fixture.add();
-  await fixture.settled([1, 2, 3]);
-  await fixture.progress();
+  await fixture.waitForConfiguration([1, 2, 3]);
+  await fixture.waitForProgress();
   await fixture.add();
   await fixture.add();
-  await fixture.settled([1, 2, 3, 4, 5]);
-  await fixture.progress();
+  await fixture.waitForConfiguration([1, 2, 3, 4, 5]);
+  await fixture.waitForProgress();
   await fixture.setRole(1, 'removed');
   await fixture.setRole(2, 'removed');
-  await fixture.settled([3, 4, 5]);
-  await fixture.progress();
+  await fixture.waitForConfiguration([3, 4, 5]);
+  await fixture.waitForProgress();
   await fixture.verify([3, 4, 5]);
 });
 
 test('one member is replaced by another while clients write', async (context) => {
   const fixture = await Fixture.start(context, 3);
-  fixture.write();
+  fixture.startWriter();
   const next = await fixture.add();
-  await fixture.settled([1, 2, 3, next]);
+  await fixture.waitForConfiguration([1, 2, 3, next]);
   await fixture.cluster.kill(2);
   await fixture.setRole(2, 'removed');
-  await fixture.settled([1, 3, next]);
-  await fixture.progress();
+  await fixture.waitForConfiguration([1, 3, next]);
+  await fixture.waitForProgress();
   await fixture.verify([1, 3, next]);
 });
 
-test('a leader that is killed in the middle of a change leaves it to the next one', async (context) => {
+test('the next leader completes a membership change if the leader is killed partway through', async (context) => {
   const fixture = await Fixture.start(context, 3);
-  fixture.write();
+  fixture.startWriter();
   for (const step of ['added', 'joint']) {
     const before = fixture.cluster.ids.filter((id) => fixture.cluster.member(id) !== undefined);
     const next = await fixture.add();
     const leader = fixture.cluster.leader ?? 0;
-    const promotion = (): boolean => {
+    const hasPromotionStarted = (): boolean => {
       const { voters, votersOutgoing } = (fixture.cluster.member(leader) as Member).raft.configuration;
       return votersOutgoing.length > 0 || voters.includes(next as MemberId);
     };
-    if (step === 'joint') await until(promotion);
+    if (step === 'joint') await until(hasPromotionStarted);
     await fixture.cluster.kill(leader);
     await fixture.cluster.restart(leader);
-    await fixture.settled([...before, next]);
-    await fixture.progress();
+    await fixture.waitForConfiguration([...before, next]);
+    await fixture.waitForProgress();
   }
   await fixture.verify([1, 2, 3, 4, 5]);
 });
@@ -180,17 +181,17 @@ test('a leader that is killed in the middle of a change leaves it to the next on
 test('a learner can be promoted to voter and demoted again', async (context) => {
   const fixture = await Fixture.start(context, 1);
   const id = await fixture.add('learner');
-  await fixture.settled([1], [id]);
+  await fixture.waitForConfiguration([1], [id]);
   assert.equal(fixture.cluster.member(1)?.status.members.find((row) => row.id === id)?.role, 'learner');
   await fixture.setRole(id, 'voter');
-  await fixture.settled([1, id]);
+  await fixture.waitForConfiguration([1, id]);
   await fixture.setRole(id, 'learner');
-  await fixture.settled([1], [id]);
+  await fixture.waitForConfiguration([1], [id]);
 });
 
 test('the removal of a voter waits until a majority of the remaining voters is reachable', async (context) => {
   const fixture = await Fixture.start(context, 3);
-  await fixture.settled([1, 2, 3]);
+  await fixture.waitForConfiguration([1, 2, 3]);
   const leader = fixture.cluster.leader ?? 0;
   const [live = 0, dead = 0] = fixture.cluster.ids.filter((id) => id !== leader);
   await fixture.cluster.kill(dead);
@@ -201,12 +202,12 @@ test('the removal of a voter waits until a majority of the remaining voters is r
   const { configuration } = (fixture.cluster.member(leader) as Member).raft;
   assert.deepEqual(configuration.voters, [1, 2, 3]);
   await fixture.cluster.restart(dead);
-  await fixture.settled([leader, dead].toSorted((a, b) => a - b));
+  await fixture.waitForConfiguration([leader, dead].toSorted((a, b) => a - b));
 });
 
 test('a removed member redirects its clients and causes no election', async (context) => {
   const fixture = await Fixture.start(context, 3);
-  await fixture.settled([1, 2, 3]);
+  await fixture.waitForConfiguration([1, 2, 3]);
   const leader = fixture.cluster.leader ?? 0;
   const removed = fixture.cluster.ids.find((id) => id !== leader) ?? 0;
   const member = fixture.cluster.member(removed) as Member;
@@ -222,14 +223,14 @@ test('a removed member redirects its clients and causes no election', async (con
   );
   assert.match((await new RawClient(member).wait('goodbye')).error.message, /was removed/);
   const { term } = (fixture.cluster.member(leader) as Member).raft;
-  await fixture.settled(fixture.cluster.ids.filter((id) => id !== removed));
+  await fixture.waitForConfiguration(fixture.cluster.ids.filter((id) => id !== removed));
   await fixture.call({ type: 'put', key: bytes('x'), value: bytes('x'), lease: null, returnPrevious: false });
   assert.equal((fixture.cluster.member(leader) as Member).raft.term, term);
 });
 
 test('a leader change is not broadcast to clients', async (context) => {
   const fixture = await Fixture.start(context, 3);
-  await fixture.settled([1, 2, 3]);
+  await fixture.waitForConfiguration([1, 2, 3]);
   const leader = fixture.cluster.leader ?? 0;
   const clients = fixture.cluster.ids.map((id) => new RawClient(fixture.cluster.member(id) as Member));
   for (const client of clients) await client.wait('welcome');
@@ -244,7 +245,7 @@ test('a leader change is not broadcast to clients', async (context) => {
 
 test('a leader transfers leadership before it is removed', async (context) => {
   const fixture = await Fixture.start(context, 3);
-  await fixture.settled([1, 2, 3]);
+  await fixture.waitForConfiguration([1, 2, 3]);
   const removed = fixture.cluster.leader ?? 0;
   const member = fixture.cluster.member(removed) as Member;
   const roles: string[] = [];
@@ -258,16 +259,16 @@ test('a leader transfers leadership before it is removed', async (context) => {
   await Promise.all([observe(), fixture.setRole(removed, 'removed')]);
   assert.ok(roles.length > 0, 'the joint configuration was not seen');
   assert.ok(!roles.includes('leader'), 'it led the change');
-  await fixture.settled(fixture.cluster.ids.filter((id) => id !== removed));
+  await fixture.waitForConfiguration(fixture.cluster.ids.filter((id) => id !== removed));
 });
 
 test('a member that was removed while it was down learns of that when it restarts', async (context) => {
   const fixture = await Fixture.start(context, 3);
-  await fixture.settled([1, 2, 3]);
+  await fixture.waitForConfiguration([1, 2, 3]);
   const removed = fixture.cluster.ids.find((id) => id !== fixture.cluster.leader) ?? 0;
   await fixture.cluster.kill(removed);
   await fixture.setRole(removed, 'removed');
-  await fixture.settled(fixture.cluster.ids.filter((id) => id !== removed));
+  await fixture.waitForConfiguration(fixture.cluster.ids.filter((id) => id !== removed));
   await fixture.cluster.restart(removed);
   await until(() => fixture.cluster.member(removed)?.removed !== null);
   assert.match(fixture.cluster.member(removed)?.removed ?? '', /says that this member was removed from the cluster/);
@@ -276,17 +277,17 @@ test('a member that was removed while it was down learns of that when it restart
 test('peers reject a member with a wiped disk, and a new member with a wrong join token', async (context) => {
   const fixture = await Fixture.start(context, 3);
   const id = await fixture.add();
-  await fixture.settled([1, 2, 3, id]);
+  await fixture.waitForConfiguration([1, 2, 3, id]);
   await fixture.cluster.wipe(id);
-  const refusedBy = (reason: RegExp): number =>
+  const countRejectingPeers = (reason: RegExp): number =>
     new Set(fixture.cluster.logs.filter(({ message }) => reason.test(message)).map(({ by }) => by)).size;
-  await until(() => refusedBy(/was its disk wiped/) === 3);
+  await until(() => countRejectingPeers(/was its disk wiped/) === 3);
   const next = Math.max(...fixture.cluster.ids) + 1;
   const addresses = { clientUrl: clientUrlOf(next), peerUrl: peerUrlOf(next) };
   const joinSecretHash = new Uint8Array(32);
   await fixture.call({ type: 'memberAdd', name: null, ...addresses, joinSecretHash, role: 'voter' });
   await fixture.cluster.join(next, new Uint8Array(16));
-  await until(() => refusedBy(/missing or wrong join token/) === 3);
+  await until(() => countRejectingPeers(/missing or wrong join token/) === 3);
 });
 
 test('lease reads are turned on and off for the cluster as a whole', async (context) => {

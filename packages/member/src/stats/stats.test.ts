@@ -4,8 +4,8 @@ import { Histogram, HistogramWindow, Meters } from '../meters.ts';
 import { Sampler } from './sampler.ts';
 import { TermHistory } from './term-history.ts';
 
-const within = (value: number | null, of: number, share = 1 / 16): boolean =>
-  value !== null && Math.abs(value - of) <= of * share;
+const within = (value: number | null, expected: number, share = 1 / 16): boolean =>
+  value !== null && Math.abs(value - expected) <= expected * share;
 
 test('quantiles are accurate to 1/16 from a microsecond to half an hour', () => {
   for (const us of [1, 15, 16, 17, 250, 999, 4_097, 1_000_000, 1_800_000_000]) {

@@ -180,7 +180,7 @@ export class UnsyncedWatches {
             continue;
           }
           fanout.add(watch, events);
-          watch.sent(events.length, revision.revision + 1, nowMs);
+          watch.recordSent(events.length, revision.revision + 1, nowMs);
           bytes += events.length;
         }
       }
@@ -230,7 +230,7 @@ export class UnsyncedWatches {
     if (last === undefined) return 0;
     const entries = encodeEntries(result.entries);
     watch.client.outbox.add({ type: 'watchSnapshot', watch: watch.id, revision, entries });
-    watch.sent(entries.length, watch.next, this.#clock.nowMs());
+    watch.recordSent(entries.length, watch.next, this.#clock.nowMs());
     return entries.length;
   }
 

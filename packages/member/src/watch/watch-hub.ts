@@ -135,7 +135,7 @@ export class WatchHub implements Component {
             continue;
           }
           fanout.add(watch, bytes);
-          watch.sent(bytes.length, fanout.revision + 1, nowMs);
+          watch.recordSent(bytes.length, fanout.revision + 1, nowMs);
         }
       }
     }

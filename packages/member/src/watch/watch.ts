@@ -7,7 +7,7 @@ import type { WatchFilter } from './watch-filter.ts';
  * The source of a watch's events.
  *
  * - `snapshot`: the keys as of one revision
- * - `behind`: history
+ * - `behind`: stored history, until the watch catches up
  * - `live`: entries as they are applied
  */
 export type WatchPhase = 'snapshot' | 'behind' | 'live' | 'ended';
@@ -16,8 +16,9 @@ interface Snapshot {
   readonly revision: Revision;
   /** Sorted and disjoint. */
   readonly ranges: readonly KeyRange[];
-  /** Index of the current range, and the last key that was sent from it. */
+  /** Index of the current range. */
   range: number;
+  /** The last key sent from the current range. */
   after: Uint8Array | null;
 }
 
@@ -28,7 +29,7 @@ export class Watch {
   readonly filter: WatchFilter;
   readonly progressMs: number | null;
   readonly onCompaction: WatchCreate['onCompaction'];
-  /** Last revision of the history that the client chose to replay, by starting in the past or withholding credit. */
+  /** Last revision that counts as replay. A client causes a replay by starting in the past or withholding credit. */
   #replayUntil: Revision;
   phase: WatchPhase = 'behind';
   /** All matching events before this revision have been sent. */
@@ -53,7 +54,7 @@ export class Watch {
     this.lastSentMs = nowMs;
   }
 
-  /** True during a snapshot, or history that the client chose to replay. Both are throttled like large reads. */
+  /** True while sending a snapshot or replaying history. Both are throttled like large reads. */
   get isReplaying(): boolean {
     return this.phase === 'snapshot' || this.next <= this.#replayUntil;
   }
@@ -69,7 +70,7 @@ export class Watch {
     this.credit = Math.min(this.credit + bytes, wireLimits.maxCreditBytes);
   }
 
-  sent(bytes: number, next: Revision, nowMs: number): void {
+  recordSent(bytes: number, next: Revision, nowMs: number): void {
     this.credit -= bytes;
     this.next = next;
     this.lastSentMs = nowMs;

@@ -65,7 +65,7 @@ export const ClusterSet = variant('clusterSet', 16, {
 export interface ClusterSetResult extends Infer<typeof ClusterSetResult> {}
 export const ClusterSetResult = variant('clusterSet', 16, { changed: boolean });
 
-/** Lists the desired membership by ID, including recently removed members. */
+/** Lists the desired membership in ID order, including recently removed members. */
 export interface MemberList extends Infer<typeof MemberList> {}
 export const MemberList = variant('members', 37, {});
 
@@ -106,7 +106,7 @@ export const ClusterLevel = variant('clusterLevel', 52, { level: integer(1, 0xff
 
 const urlPattern = /^wss?:\/\/(?:\[[0-9a-f:.]+\]|[a-z0-9._-]+):(?<port>\d{1,5})\/?$/i;
 
-/** Returns why `url` is not a valid member address, or `null` if it is valid. It needs a port and no path. */
+/** Returns why `url` is not a valid member address, or `null` if it is. An address has a port and no path. */
 export function memberUrlProblem(url: string): string | null {
   const port = Number(urlPattern.exec(url)?.groups?.['port'] ?? 0);
   if (port >= 1 && port <= 0xffff) return null;

@@ -49,14 +49,18 @@ test('a key in the path is used verbatim, including dot segments', () => {
 });
 
 test('limit and consistency are checked', () => {
-  const of = (query: string): ReadonlyMap<string, string> => parseParameters(`?${query}`, known);
-  assert.deepEqual([parseLimit(of('')), parseLimit(of('limit=10000'))], [0, 10_000]);
+  const parseQuery = (query: string): ReadonlyMap<string, string> => parseParameters(`?${query}`, known);
+  assert.deepEqual([parseLimit(parseQuery('')), parseLimit(parseQuery('limit=10000'))], [0, 10_000]);
   for (const limit of ['', '0', '-1', '1e3', '10001', '1.5', 'all', '99999999999999999999']) {
-    assert.throws(() => parseLimit(of(`limit=${limit}`)), /limit must be an integer from 1 to 10000, got "/, limit);
+    assert.throws(
+      () => parseLimit(parseQuery(`limit=${limit}`)),
+      /limit must be an integer from 1 to 10000, got "/,
+      limit,
+    );
   }
-  assert.equal(parseConsistency(of('consistency=local')), 'local');
+  assert.equal(parseConsistency(parseQuery('consistency=local')), 'local');
   assert.throws(
-    () => parseConsistency(of('consistency=Local')),
+    () => parseConsistency(parseQuery('consistency=Local')),
     /consistency must be linearizable or local, got "Local"/,
   );
 });

@@ -11,7 +11,7 @@ interface Reported {
 }
 
 /**
- * A vote or acknowledgement is on the sender's disk when it is sent, and is still there after a crash. Modeled on
+ * Checks that a vote or acknowledgement is on the sender's disk when it is sent, and survives a crash. Modeled on
  * TigerBeetle's simulator.
  */
 export class DurableBeforeSent implements Observer {

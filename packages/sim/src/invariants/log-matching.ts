@@ -44,8 +44,12 @@ export class LeaderAppendOnly implements Observer {
     if (persist === null) return;
     const tail = this.#tails.get(host.id) ?? 0;
     const first = persist.entries[0]?.index ?? tail + 1;
-    const leads = host.node?.state.role === 'leader';
-    assertInvariant(!leads || first > tail, this.name, () => `leader ${host.id} overwrote entries ${first}..${tail}`);
+    const isLeader = host.node?.state.role === 'leader';
+    assertInvariant(
+      !isLeader || first > tail,
+      this.name,
+      () => `leader ${host.id} overwrote entries ${first}..${tail}`,
+    );
     this.#tails.set(host.id, persist.tail);
   }
 }

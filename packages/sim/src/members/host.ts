@@ -113,7 +113,7 @@ export class MemberHost {
     return this.#isStarted;
   }
 
-  get leads(): boolean {
+  get isLeader(): boolean {
     return this.#member?.raft.role === 'leader';
   }
 

@@ -52,23 +52,23 @@ export class MirrorReader {
     await using mirror = await client.mirror(selectors, { timeoutMs: Number.MAX_SAFE_INTEGER });
     // A new mirror must include everything its client has seen, whichever member serves it.
     this.record.next = seenRevision + 1;
-    this.#compare(mirror);
+    this.#checkContents(mirror);
     mirror.on('change', (change) => this.#onChange(mirror, change));
     const { process } = this.#client;
     const untilMs = process.clock.now() + this.#random.exponential(meanLifetimeMs);
     while (process.clock.now() < untilMs || this.#isFinishing) {
       await process.sleep(this.#random.exponential(meanCheckIntervalMs));
-      this.#compare(mirror);
+      this.#checkContents(mirror);
       const targetRevision = this.#client.seenRevision;
       await mirror.waitFor(targetRevision, { timeoutMs: Number.MAX_SAFE_INTEGER });
       this.counts.awaited++;
       this.record.next = Math.max(this.record.next, targetRevision + 1);
-      this.#compare(mirror);
+      this.#checkContents(mirror);
     }
   }
 
   /** Checks the mirror's full contents against the history at the mirror's revision. */
-  #compare(mirror: Mirror): void {
+  #checkContents(mirror: Mirror): void {
     const items = mirror.list().map((entry) => ({ key: entry.key, revision: entry.modRevision, value: entry.text() }));
     const { revision } = mirror;
     for (const observer of this.#observers) observer.onWatchSnapshot?.(this.record, revision, items);
@@ -86,6 +86,6 @@ export class MirrorReader {
       for (const observer of this.#observers) observer.onWatchEvents?.(this.record, revision, changes, author);
       this.record.next = revision + 1;
     } else this.counts.resynced++;
-    this.#compare(mirror);
+    this.#checkContents(mirror);
   }
 }

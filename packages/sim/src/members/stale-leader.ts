@@ -45,14 +45,14 @@ export class StaleLeader {
   #scheduleFault(): void {
     this.#scheduler.after(this.#random.exponential(this.#timing.everyMs), () => {
       if (this.#isStopped) return;
-      const leader = this.#cluster.hosts.find((host) => host.leads && !host.isPaused);
+      const leader = this.#cluster.hosts.find((host) => host.isLeader && !host.isPaused);
       if (leader !== undefined && this.#random.chance(0.5)) this.#freeze(leader);
       else if (leader !== undefined) this.#sever(leader);
       this.#scheduleFault();
     });
   }
 
-  /** Pauses the leader until it is replaced and restores its links slightly later, like a VM migration. */
+  /** Pauses the leader until it is replaced, then restores its links slightly later, as in a VM migration. */
   #freeze(leader: MemberHost): void {
     this.counts.staleLeaders++;
     const { clients, hosts, network } = this.#cluster;

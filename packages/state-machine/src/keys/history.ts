@@ -11,7 +11,7 @@ import {
 import { overheadBytes } from '../bounds.ts';
 import type { RevisionOrigin } from '../checkpoint/history-record.ts';
 import { DamagedStateError } from '../errors.ts';
-import { everyKey, fromLatin1, spanOf } from '../mvcc/key-bytes.ts';
+import { allUserKeys, fromLatin1, spanOf } from '../mvcc/key-bytes.ts';
 import {
   countUpTo,
   type KeyNode,
@@ -135,7 +135,7 @@ const changesPerStep = 8;
 /** Returns the changes of one key. The cost does not depend on changes to other keys. */
 export function* queryHistoryInSteps(state: State, { before, key, limit }: HistoryQuery): Steps<HistoryResult> {
   const { revision } = state.counters;
-  const span = key === null ? everyKey : spanOf({ key, end: null });
+  const span = key === null ? allUserKeys : spanOf({ key, end: null });
   const oldest = oldestReadable(state, span);
   const node = key === null ? undefined : state.keys.get(span.low);
   const { more, versions } = collectPage(

@@ -41,9 +41,9 @@ export interface Span {
 }
 
 /** All keys except the reserved ones. */
-export const everyKey: Span = { low: firstUserKey, high: afterLastKey };
+export const allUserKeys: Span = { low: firstUserKey, high: afterLastKey };
 
-/** A range that starts at the empty key skips the reserved keys, which must be requested explicitly. */
+/** Converts a range to a span. A range that starts at the empty key excludes the reserved keys. */
 export function spanOf(range: KeyRange): Span {
   const key = toLatin1(range.key);
   if (range.end === null) return { low: key, high: `${key}\u0000` };

@@ -1,4 +1,4 @@
-// A member must never vote again from a quarantined directory, however its process ended.
+// A member must never vote again from a quarantined directory, no matter how its process exited.
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
@@ -30,7 +30,7 @@ test('a quarantined directory is rejected unchanged, and the error names the rep
       return true;
     });
   }
-  // LevelDB starts a new MANIFEST on every open, so it never opened this database.
+  // LevelDB starts a new MANIFEST on every open, so an unchanged CURRENT file proves that the log was not opened.
   assert.deepEqual(await readFile(join(directory, 'log', 'CURRENT')), manifest);
   await assert.rejects(
     initStorage({ ...identity, directory, configuration: storage.log.recovered.configuration }),
@@ -41,18 +41,18 @@ test('a quarantined directory is rejected unchanged, and the error names the rep
 test('a crash during quarantine leaves the directory unchanged or quarantined', async (context) => {
   const directory = await newDirectory(context);
   const copies = await collectCrashStates(directory, async () => quarantineDirectory(directory, report));
-  const seen = { without: 0, quarantined: 0 };
+  const seen = { unchanged: 0, quarantined: 0 };
   for (const copy of [...copies, directory]) {
     if (existsSync(join(copy, 'member.json.lost'))) {
       seen.quarantined++;
       await assert.rejects(reopen(copy), hasCode('lost-acknowledged'));
     } else {
-      seen.without++;
+      seen.unchanged++;
       await (await reopen(copy)).close();
     }
   }
   // The crash points are before creating the file, before syncing the directory, and at the end.
-  assert.deepEqual(seen, { without: 1, quarantined: 2 });
+  assert.deepEqual(seen, { unchanged: 1, quarantined: 2 });
 });
 
 test('an empty or damaged marker still quarantines the directory', async (context) => {

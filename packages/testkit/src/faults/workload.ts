@@ -1,4 +1,4 @@
-// The interface between the runner and a workload. To add a workload, implement it and list it in options.ts.
+// The interface between the runner and a workload. To add one, implement `Workload` and list it in options.ts.
 import type { TestCluster } from '../processes/test-cluster.ts';
 import type { Contest } from '../workers/contest.ts';
 import type { Worker } from '../workers/worker.ts';

@@ -33,7 +33,7 @@ function listChildSpans(parent: ReadableSpan): string[] {
   return children.map((span) => span.name);
 }
 
-test('a traced call is one trace from the SDK through a follower and the leader to the commit', async (context) => {
+test('one trace follows a call from the SDK through a follower and the leader to the commit', async (context) => {
   const directory = temporaryDirectory();
   context.after(() => directory[Symbol.dispose]());
   const ports = await stablePorts(4);
@@ -55,19 +55,19 @@ test('a traced call is one trace from the SDK through a follower and the leader 
   const follower = members.find(({ id }) => id !== leader);
   assert.ok(follower !== undefined, 'no follower');
   const unsampled = new BasicTracerProvider({ sampler: new AlwaysOffSampler() }).getTracer('test');
-  await using quiet = await connect({ endpoints: [follower.clientUrl], tracer: unsampled });
-  await quiet.put('orders/41', '1');
+  await using unsampledClient = await connect({ endpoints: [follower.clientUrl], tracer: unsampled });
+  await unsampledClient.put('orders/41', '1');
   const tracer = trace.getTracer('test');
   await using client = await connect({ endpoints: [follower.clientUrl], tracer });
   await client.put('orders/42', '1');
   await client.get('orders/42');
-  const [put, served] = [await waitForSpan('conclave put'), await waitForSpan('conclave member put')];
-  assert.equal(served.spanContext().traceId, put.spanContext().traceId);
-  assert.equal(served.parentSpanContext?.spanId, put.spanContext().spanId);
-  assert.equal(served.attributes['conclave.member'], follower.id);
-  assert.deepEqual(listChildSpans(served), ['queue', 'forward', 'commit', 'apply']);
-  const all = exporter.getFinishedSpans().filter(({ name }) => name === served.name);
-  assert.equal(all.length, 1, 'a member created a span for an unsampled request');
-  const [get, read] = [await waitForSpan('conclave get'), await waitForSpan('conclave member range')];
-  assert.equal(read.parentSpanContext?.spanId, get.spanContext().spanId);
+  const [put, memberPut] = [await waitForSpan('conclave put'), await waitForSpan('conclave member put')];
+  assert.equal(memberPut.spanContext().traceId, put.spanContext().traceId);
+  assert.equal(memberPut.parentSpanContext?.spanId, put.spanContext().spanId);
+  assert.equal(memberPut.attributes['conclave.member'], follower.id);
+  assert.deepEqual(listChildSpans(memberPut), ['queue', 'forward', 'commit', 'apply']);
+  const memberPuts = exporter.getFinishedSpans().filter(({ name }) => name === memberPut.name);
+  assert.equal(memberPuts.length, 1, 'a member created a span for an unsampled request');
+  const [get, memberGet] = [await waitForSpan('conclave get'), await waitForSpan('conclave member range')];
+  assert.equal(memberGet.parentSpanContext?.spanId, get.spanContext().spanId);
 });

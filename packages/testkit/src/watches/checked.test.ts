@@ -12,10 +12,10 @@ import { RecordedStream, RecordedWorld } from './recorded-world.ts';
 const keys = ['a/1', 'a/2', 'b/1', 'b/2'];
 const anyKey = fc.constantFrom(...keys);
 
-const selections: readonly [Omit<WatchRecord, 'op' | 'watch' | 'start_rev'>, WatchCreate['selectors']][] = [
+const filters: readonly [Omit<WatchRecord, 'op' | 'watch' | 'start_rev'>, WatchCreate['selectors']][] = [
   [{}, [{ key: key('a'), end: key('') }]],
   [{ prefix: 'a/' }, [{ key: key('a/'), end: key('a0') }]],
-  // Overlapping selectors give each event once.
+  // Each event must be delivered once, even though these selectors overlap.
   [
     { from: 'a/2', to: 'b/2' },
     [
@@ -38,7 +38,7 @@ const step = fc.oneof(
   { weight: 3, arbitrary: fc.tuple(fc.constant('progress' as const), anyKey, fc.nat({ max: 6 })) },
   { weight: 2, arbitrary: fc.tuple(fc.constantFrom('compact', 'sweep', 'checkpoint'), anyKey, fc.nat({ max: 9 })) },
   { weight: 5, arbitrary: fc.tuple(fc.constant('turn' as const), anyKey, fc.constant(0)) },
-  { weight: 2, arbitrary: fc.tuple(fc.constant('pass' as const), anyKey, fc.integer({ min: 1, max: 300 })) },
+  { weight: 2, arbitrary: fc.tuple(fc.constant('advance' as const), anyKey, fc.integer({ min: 1, max: 300 })) },
 );
 
 test('watches deliver every event once, in order and in whole revisions, with correct progress and previous values', () => {
@@ -50,43 +50,43 @@ test('watches deliver every event once, in order and in whole revisions, with co
       const streams: RecordedStream[] = [];
       const write = (operation: Operation): number => world.do(operation);
       let compactedTo = 0;
-      for (const [i, [action, target, number]] of steps.entries()) {
+      for (const [i, [action, target, amount]] of steps.entries()) {
         const { machine } = world.state;
         const stream = streams[i % Math.max(1, streams.length)];
-        if (action === 'put') write(put(target, `${number}`));
+        if (action === 'put') write(put(target, `${amount}`));
         else if (action === 'remove') write(remove(one(target)));
         else if (action === 'txn')
-          write(txn(keys.map((each) => (each === target ? remove(one(each)) : put(each, `${number}`)))));
+          write(txn(keys.map((name) => (name === target ? remove(one(name)) : put(name, `${amount}`)))));
         else if (action === 'turn') world.turn();
-        else if (action === 'pass') world.advance(number);
-        else if (action === 'credit') stream?.credit(number);
+        else if (action === 'advance') world.advance(amount);
+        else if (action === 'credit') stream?.credit(amount);
         else if (action === 'progress')
-          stream?.requestProgress(number === 0 ? 0 : Math.max(0, machine.revision + number - 3));
+          stream?.requestProgress(amount === 0 ? 0 : Math.max(0, machine.revision + amount - 3));
         else if (action === 'checkpoint') world.state.checkpoint();
-        else if (action === 'sweep') machine.sweep(number);
+        else if (action === 'sweep') machine.sweep(amount);
         else if (action === 'compact') {
-          compactedTo = Math.max(compactedTo, machine.revision - number);
+          compactedTo = Math.max(compactedTo, machine.revision - amount);
           if (compactedTo > 0) write(compact(compactedTo));
         } else {
-          const [watch, selectors] = selections[number % selections.length]!;
+          const [watch, selectors] = filters[amount % filters.length]!;
           const types: WatchCreate['events'] = watch.types?.[0] ?? 'all';
-          const progressMs = number % 2 === 0 ? 100 : null;
+          const progressMs = amount % 2 === 0 ? 100 : null;
           // Start at a retained or a future revision.
-          const start = Math.max(1, compactedTo, machine.revision + 4 - (number % 12));
-          const options = { selectors, events: types, previous: true, progressMs, creditBytes: 1 + number * 3 };
+          const start = Math.max(1, compactedTo, machine.revision + 4 - (amount % 12));
+          const options = { selectors, events: types, previous: true, progressMs, creditBytes: 1 + amount * 3 };
           streams.push(
             new RecordedStream(clients[i % 2]!, streams.length + 1, { ...watch, start_rev: start }, options),
           );
         }
-        for (const each of streams) each.read();
+        for (const recorded of streams) recorded.read();
       }
       for (let round = 0; round < 4; round++) {
-        for (const each of streams) each.credit(1_000_000);
+        for (const recorded of streams) recorded.credit(1_000_000);
         world.advance(1_000);
-        for (const each of streams) each.read();
+        for (const recorded of streams) recorded.read();
       }
-      for (const each of streams) each.end(world.state.machine.revision);
-      const records = [...world.truth, ...streams.flatMap((each) => each.records)];
+      for (const recorded of streams) recorded.end(world.state.machine.revision);
+      const records = [...world.truth, ...streams.flatMap((recorded) => recorded.records)];
       const { undecided, violations } = checkWatches(records, { compactedTo });
       assert.deepEqual(
         [violations.map(({ message, rule }) => `${rule} ${message}`), streams.length > 0 ? undecided : []],

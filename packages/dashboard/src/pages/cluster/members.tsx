@@ -23,7 +23,7 @@ interface Selection {
 }
 
 export function Members({ cluster }: { readonly cluster: ClusterStatus }): JSX.Element {
-  const { value: record } = useQuery('members', (signal) => listMembers(client, { signal }));
+  const { value: desired } = useQuery('members', (signal) => listMembers(client, { signal }));
   const { value: deliveries } = useQuery('snapshots', (signal) => snapshotDeliveries(client, { signal }));
   const [selected, setSelected] = useState<Selection | null>(null);
   return (
@@ -52,7 +52,7 @@ export function Members({ cluster }: { readonly cluster: ClusterStatus }): JSX.E
               cluster={cluster}
               member={member}
               delivery={deliveries?.find((delivery) => delivery.member === member.id)}
-              desiredRole={record?.members.find(({ id }) => id === member.id)?.role}
+              desiredRole={desired?.members.find(({ id }) => id === member.id)?.role}
               onAction={(action) => setSelected({ action, member })}
             />
           ))}
@@ -165,8 +165,8 @@ function Actions({ member, onAction, desiredRole }: Omit<RowProps, 'cluster' | '
   ];
   return (
     <>
-      {actions.map(([action, text, isPossible]) =>
-        isPossible ? (
+      {actions.map(([action, text, isAvailable]) =>
+        isAvailable ? (
           <button
             key={action}
             type="button"

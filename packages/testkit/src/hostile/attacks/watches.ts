@@ -5,7 +5,7 @@ import { encodeFrame, type Request, useConnections, write } from '../raw-connect
 import { mutate } from './mutation.ts';
 
 const busyPrefix = Buffer.from('hostile-watch/');
-const everyKey = { key: new Uint8Array(), end: new Uint8Array() };
+const allUserKeys = { key: new Uint8Array(), end: new Uint8Array() };
 
 function buildWatch(id: number, options: Pick<WatchCreate, 'selectors' | 'from'>): WatchCreate {
   return {
@@ -83,7 +83,7 @@ export const watchChurn: Attack = {
     'creates and cancels watches that begin with a snapshot as fast as possible, on 4 connections to each member',
   run: async (target) => {
     const messages = Array.from({ length: wireLimits.maxFrameMessages / 2 }, (_, index): ClientMessage[] => [
-      buildWatch(index + 1, { selectors: [everyKey], from: { at: 'snapshot' } }),
+      buildWatch(index + 1, { selectors: [allUserKeys], from: { at: 'snapshot' } }),
       { type: 'watchCancel', watch: index + 1 },
     ]);
     const frame = encodeFrame(...messages.flat());
@@ -98,7 +98,10 @@ export const historyReplays: Attack = {
   name: 'history-replays',
   summary: 'creates 4,096 watches that begin at early revisions on each of 4 connections to each member',
   run: async (target) => {
-    const frames = allWatches((id) => ({ selectors: [everyKey], from: { at: 'revision', revision: 1 + (id % 500) } }));
+    const frames = allWatches((id) => ({
+      selectors: [allUserKeys],
+      from: { at: 'revision', revision: 1 + (id % 500) },
+    }));
     await useConnections(target, 4, async (connection) => {
       connection.discard();
       for (const frame of frames) await write(connection.socket, frame);
