@@ -76,7 +76,7 @@ test('a release refuses to start on a state with a higher level than it supports
   await assert.rejects(
     cluster.restart(1),
     new RegExp(
-      `the cluster is at level ${next}, and this release knows level ${commandVersion}: run the release that wrote`,
+      `the cluster is at level ${next}, but this release supports up to level ${commandVersion}: run the release that wrote`,
     ),
   );
 });

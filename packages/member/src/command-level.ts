@@ -31,7 +31,7 @@ export function assertLevelSupported(level: number, settings: { readonly command
   const { known } = commandsOf(settings);
   if (level <= known) return;
   throw new Error(
-    `the cluster is at level ${level}, and this release knows level ${known}: ` +
+    `the cluster is at level ${level}, but this release supports up to level ${known}: ` +
       'run the release that wrote this state, or a newer one',
   );
 }

@@ -366,7 +366,7 @@ test('listening on a non-loopback address requires --insecure', async () => {
 
 test('invalid options are rejected before the directory is created', async () => {
   const path = join(directory, 'never');
-  await assert.rejects(startMember(optionsFor(path, { id: 2 })), /member 2 is not among the members given: 1/);
+  await assert.rejects(startMember(optionsFor(path, { id: 2 })), /member 2 is not among the configured members: 1/);
   await assert.rejects(startMember(optionsFor(path, { cluster: 'a b' })), /cluster name must be .*, got "a b"/);
   await assert.rejects(startMember(optionsFor(path, { listen: 'here' })), /address must be .*, got "here"/);
   await assert.rejects(startMember(optionsFor(path, { allowHosts: ['a:80'] })), /allowed host must be .*, got "a:80"/);

@@ -230,7 +230,7 @@ async function expectedClusterId(directory: string, { clusterId, joinSecret }: M
 
 function ownAddress({ id, members }: MemberIdentity): MemberAddress {
   const own = members.find((member) => member.id === id);
-  if (own === undefined) throw new OptionError(`member ${id} is not among the members given`);
+  if (own === undefined) throw new OptionError(`member ${id} is not among the configured members`);
   return own;
 }
 

@@ -14,7 +14,7 @@ import type { State } from './state.ts';
  */
 export function reincarnate(state: State, wallTimeMs: number, incarnation: number): void {
   const { counters } = state;
-  invariant(incarnation > counters.incarnation, `incarnation ${incarnation} after ${counters.incarnation}`);
+  invariant(incarnation > counters.incarnation, `incarnation ${incarnation} cannot follow ${counters.incarnation}`);
   const waiting = [...state.leases.values()].flatMap(({ session }) =>
     [...(session?.requests.values() ?? [])].filter(({ isWaiting }) => isWaiting),
   );

@@ -140,8 +140,8 @@ async function runCheck({ endpoints }: ServerCluster): Promise<readonly string[]
     if (error instanceof ExitError && error.code === 1) return error.stdout;
     throw error;
   });
-  const { findings } = JSON.parse(stdout) as { readonly findings: readonly Record<'severity' | 'what', string>[] };
-  return findings.filter(({ severity }) => severity === 'problem').map(({ what }) => what);
+  const { findings } = JSON.parse(stdout) as { readonly findings: readonly Record<'severity' | 'message', string>[] };
+  return findings.filter(({ severity }) => severity === 'problem').map(({ message }) => message);
 }
 
 export function formatRolling(report: RollingReport): string {

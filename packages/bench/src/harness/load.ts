@@ -1,3 +1,9 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type LoadReport, runLoad } from '@conclave/load';
+import type { DevCluster } from './dev-cluster.ts';
+import { trackUsage, type Usage } from './process-usage.ts';
+import { sum } from './statistics.ts';
+
 /** The result of one run, in a form common to Conclave and etcd. */
 export interface RunResult {
   readonly perSecond: number;
@@ -23,12 +29,6 @@ export interface Task extends RunSize {
   readonly outstanding: number;
   readonly connections: number;
 }
-
-import { setTimeout as sleep } from 'node:timers/promises';
-import { type LoadReport, runLoad } from '@conclave/load';
-import type { DevCluster } from './dev-cluster.ts';
-import { trackUsage, type Usage } from './process-usage.ts';
-import { sum } from './statistics.ts';
 
 export interface ConclaveRunResult extends RunResult {
   readonly report: LoadReport;

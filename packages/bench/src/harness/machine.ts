@@ -1,12 +1,12 @@
-/** Invalid usage or a missing prerequisite. The process prints the message and exits with code 2. */
-export class CannotRunError extends Error {
-  override readonly name = 'CannotRunError';
-}
-
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { dirname, join, resolve } from 'node:path';
+
+/** Invalid usage or a missing prerequisite. The process prints the message and exits with code 2. */
+export class CannotRunError extends Error {
+  override readonly name = 'CannotRunError';
+}
 
 /** fdatasync is free on these file systems, which would make the results meaningless. */
 const inMemory: ReadonlySet<string> = new Set(['tmpfs', 'ramfs', 'devtmpfs']);

@@ -143,7 +143,7 @@ async function queryStats<Q extends StatsQuery>(
   const response = await getCore(client).control(label, 'statsRequest', { query: encodeStatsQuery(query) }, options);
   const result = decodeWith(decodeStatsResult, response.result);
   if (result.about === query.about) return result as Extract<StatsResult, { readonly about: Q['about'] }>;
-  throw new ConclaveError('PROTOCOL', `${label}: unexpected result about ${result.about}`);
+  throw new ConclaveError('PROTOCOL', `${label}: unexpected result type ${result.about}`);
 }
 
 function decodeWith<T>(decode: (bytes: Uint8Array) => T, bytes: Uint8Array): T {

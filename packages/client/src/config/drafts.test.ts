@@ -344,7 +344,7 @@ test('error messages state the problem and the remedy', () => {
   );
   assert.equal(
     messageOf(hosts, ({ hosts: [, second] }: Hosts) => ({ hosts: [{ host: 'c', port: 3 }, second] })),
-    'config d: /hosts/0 may be new or a change of the stored /hosts/0, which has data that the callback cannot see. ' +
+    'config d: /hosts/0 either edits or replaces the stored /hosts/0, which has data that the callback cannot see. ' +
       'To change that element, change it in place or copy it with { ...element }. ' +
       'To replace it, remove it in one update and add the new one in another',
   );

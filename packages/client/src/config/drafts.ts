@@ -283,7 +283,7 @@ export class Drafts {
       const isNew = hasKept && identityOf(item) !== null;
       if (lost !== undefined && !isNew) {
         const other = pointer(pathTo(place), stored.indexOf(lost));
-        const reason = `may be new or a change of the stored ${other}, which ${ambiguity.built}`;
+        const reason = `either edits or replaces the stored ${other}, which ${ambiguity.built}`;
         throw invalidAt({ ...place, outer: place, step: index }, reason);
       }
       // A replacement inherits the notation of the old element, unless that element has hidden data.

@@ -102,7 +102,7 @@ export class FrameQueue {
   /** Fails the connection if its frames have waited longer than `maxFrameWaitMs`. */
   expire(nowMs: number): void {
     if (this.#pausedAtMs === null || nowMs - this.#pausedAtMs <= bounds.maxFrameWaitMs) return;
-    const message = `requests of this connection could not be started within ${bounds.maxFrameWaitMs} ms`;
+    const message = `requests on this connection could not be started within ${bounds.maxFrameWaitMs} ms`;
     this.#fail(new ProtocolError('OVERLOADED', message));
   }
 

@@ -95,7 +95,7 @@ export class MembershipReconciler {
       const successor = chooseSuccessor(this.#context, (peer) => !leaving.has(peer));
       if (successor !== null) return this.#transferLeadership(successor);
     }
-    this.#context.log.info({ ...change }, 'changing the members');
+    this.#context.log.info({ ...change }, 'changing the membership');
     this.#replication.changeConfiguration(change, (failure) => {
       this.#isBusy = false;
       if (failure !== null && this.#isRunning) this.#handleRejection(failure);
@@ -115,7 +115,7 @@ export class MembershipReconciler {
     log.info({ successor }, 'transferring leadership before leaving the voters');
     this.#replication.transfers.begin(successor).catch((error: unknown) => {
       if (!this.#isRunning) return;
-      log.warn({ reason: asError(error).message }, 'the leadership transfer failed: leaving the voters as leader');
+      log.warn({ reason: asError(error).message }, 'the leadership transfer failed: leaving the voters anyway');
       this.#hasTransferFailed = true;
       this.#isBusy = false;
       this.reconcile();

@@ -184,7 +184,7 @@ test('a peer that does not support the cluster level is rejected', async () => {
   const handshake = await createHandshake(undefined, 2);
   await assert.rejects(
     handshake.admit(hello({ maxLevel: 1 })),
-    /knows commands up to level 1, and the cluster is at 2/,
+    /supports commands up to level 1, but the cluster is at 2/,
   );
   await handshake.admit(hello({ maxLevel: 2 }));
 });

@@ -138,7 +138,7 @@ export class PeerHandshake {
     }
     this.#checkMembership(hello);
     if (hello.maxLevel < machine.level) {
-      const problem = `knows commands up to level ${hello.maxLevel}, and the cluster is at ${machine.level}`;
+      const problem = `supports commands up to level ${hello.maxLevel}, but the cluster is at ${machine.level}`;
       throw new PeerRefusedError(`member ${memberId} ${problem}: run a newer release`);
     }
     const recorded = store.log.peerStores.get(memberId);

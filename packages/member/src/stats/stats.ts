@@ -109,7 +109,7 @@ export class Stats implements Component, StatsService {
     this.terms.leaderChanged(leader, term, local !== null, clock.wallMs());
     log.info(
       { term, role: raft.status().role, leader },
-      leader === null ? 'there is no leader' : `member ${leader} leads`,
+      leader === null ? 'there is no leader' : `member ${leader} is the leader`,
     );
   }
 

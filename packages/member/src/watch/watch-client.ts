@@ -60,7 +60,7 @@ export class WatchClient {
 
   create(message: WatchCreate): void {
     if (this.#watches.has(message.watch)) {
-      throw new ProtocolError('PROTOCOL', `watchCreate: watch ${message.watch} exists already`);
+      throw new ProtocolError('PROTOCOL', `watchCreate: watch ${message.watch} already exists`);
     }
     if (this.#watches.size >= wireLimits.maxWatchesPerConnection) {
       throw new ProtocolError(
@@ -69,7 +69,7 @@ export class WatchClient {
       );
     }
     if (!this.#share.hasRoom(this.#bytes + estimateMemory(message))) {
-      const reason = `the ${this.#watches.size} watches of this connection take all the memory that its client may use`;
+      const reason = `the ${this.#watches.size} watches on this connection have used up the client's memory quota`;
       const error = toErrorBody(new ProtocolError('OVERLOADED', reason));
       return this.outbox.add({ type: 'watchEnded', watch: message.watch, error });
     }

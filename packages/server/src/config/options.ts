@@ -95,7 +95,7 @@ function foundingIdentity({ cluster, id, members }: FoundingOptions): MemberIden
   const addresses = parseAddresses(members);
   const ids = addresses.map((member) => member.id);
   const own = addresses.find((member) => member.id === id);
-  if (own === undefined) throw new OptionError(`member ${id} is not among the members given: ${ids.join(', ')}`);
+  if (own === undefined) throw new OptionError(`member ${id} is not among the configured members: ${ids.join(', ')}`);
   return {
     clusterId: deriveClusterId(cluster, ids),
     id: own.id,

@@ -42,7 +42,7 @@ export async function readWebFiles(directory: string): Promise<ReadonlyMap<strin
     if (type === undefined) continue;
     const bytes = await readFile(join(directory, name));
     remainingBytes -= bytes.length;
-    if (remainingBytes < 0) throw new OptionError(`dashboard folder ${directory} is larger than ${maxBytes} bytes`);
+    if (remainingBytes < 0) throw new OptionError(`dashboard directory ${directory} is larger than ${maxBytes} bytes`);
     const path = `/${name.replaceAll(sep, '/')}`;
     const digest = createHash('sha256').update(bytes).digest('base64url').slice(0, 22);
     const gzipped = await compress(bytes, { level: 9 });
@@ -50,7 +50,7 @@ export async function readWebFiles(directory: string): Promise<ReadonlyMap<strin
     files.set(path, { type, bytes, gzipped, etag: `"${digest}"`, isImmutable });
   }
   const index = files.get('/index.html');
-  if (index === undefined) throw new OptionError(`dashboard folder ${directory} has no index.html`);
+  if (index === undefined) throw new OptionError(`dashboard directory ${directory} has no index.html`);
   return files.set('/', index);
 }
 
@@ -60,10 +60,10 @@ async function listFiles(directory: string): Promise<string[]> {
     const entries = await readdir(directory, { recursive: true, withFileTypes: true });
     paths = entries.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
   } catch (error) {
-    throw new OptionError(`dashboard folder ${directory} cannot be read`, { cause: error });
+    throw new OptionError(`dashboard directory ${directory} cannot be read`, { cause: error });
   }
   if (paths.length > maxFiles) {
-    throw new OptionError(`dashboard folder ${directory} has ${paths.length} files, limit is ${maxFiles}`);
+    throw new OptionError(`dashboard directory ${directory} has ${paths.length} files, limit is ${maxFiles}`);
   }
   return paths.map((path) => path.slice(directory.length).replace(/^[/\\]/, ''));
 }

@@ -73,7 +73,7 @@ export function readHistory(recordKey: Uint8Array, bytes: Uint8Array): HistoryRe
   const value = isPut ? reader.blob() : noValue;
   reader.end();
   const sub = read32(recordKey, 9);
-  reader.expect((sub === 0) === (origin !== null), 'exactly the first record of a revision must have an origin');
+  reader.expect((sub === 0) === (origin !== null), 'the first record of a revision, and no other, needs an origin');
   const version = new KeyVersion(read64(recordKey, 1), sub, kind, create, versionNumber, lease, value.length, null);
   version.high = reader.hash.high;
   version.low = reader.hash.low;

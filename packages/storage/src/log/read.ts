@@ -83,7 +83,7 @@ export async function readEntries(level: Level, from: Index, to: Index, maxBytes
       if (record.first !== expected) throw missingEntry(expected);
       const continues =
         record.chainBefore === previous.chain.at(-1) && record.entries[0]!.term >= previous.entries.at(-1)!.term;
-      if (!continues) throw corrupt(`entry ${expected} does not continue the one before it`);
+      if (!continues) throw corrupt(`entry ${expected} is inconsistent with the previous entry`);
       needsMore = collector.take(record);
       if (!needsMore) return collector.entries;
       previous = record;
@@ -153,7 +153,7 @@ export async function verifyLog(level: Level, meta: LogMeta): Promise<VerifiedLo
     // The first record may start with compacted entries.
     const skipped = next - record.first;
     const chainBefore = skipped === 0 ? record.chainBefore : record.chain[skipped - 1]!;
-    if (chainBefore !== chain) throw corrupt(`entry ${next} does not continue the one before it`);
+    if (chainBefore !== chain) throw corrupt(`entry ${next} breaks the checksum chain`);
     const retained = record.entries.slice(skipped);
     const previousTerm = terms.at(-1)?.term ?? base.term;
     const { term } = retained[0]!;

@@ -92,7 +92,7 @@ function ClientTable({ clients }: { readonly clients: readonly ConnectedClient[]
             <th>Client</th>
             <th class="wide-only">Address</th>
             <th>Member</th>
-            <th class="number">ConnectedClient for</th>
+            <th class="number">Connected for</th>
             <th class="number">Sessions</th>
             <th class="number">Watches</th>
             <th class="number">Watch lag</th>

@@ -55,7 +55,7 @@ export function MemberDialog({ action, member, onClose }: MemberDialogProps): JS
       onClose={onClose}
       onSubmit={setRole}
     >
-      <p>This cannot be undone. To replace this member, first add the new delivery and wait until it is a voter.</p>
+      <p>This cannot be undone. To replace this member, first add the new one and wait until it is a voter.</p>
       <ReasonField value={reason} onInput={setReason} />
       <TextField label={`Type ${name} to confirm`} value={typed} onInput={setTyped} />
     </Dialog>

@@ -57,7 +57,7 @@ function LockState({ lock, onRelease }: LockStateProps): JSX.Element {
   const { holders, holding, past, permits, queue, waiting } = lock;
   return (
     <div class="body stack">
-      <h3>{permits === null ? 'Holders' : `${formatCount(holding)} holders of ${formatCount(permits)} permits`}</h3>
+      <h3>{permits === null ? 'Holders' : `${formatCount(holding)} holders (${formatCount(permits)} permits)`}</h3>
       {holders.length === 0 ? <p class="muted">None</p> : null}
       <ul class="rows">
         {holders.map((holder) => (
