@@ -93,3 +93,13 @@ test('opening a session bypasses a full queue', async (context) => {
   const first = sent.find((type) => type !== 'hello');
   assert.equal(first, 'sessionOpen');
 });
+
+test('a lost connection leaves the outcome of a leadership transfer unknown, but not that of a read', async () => {
+  const { exchange } = createExchange();
+  const options = { label: 'request', deadline: noDeadline, retry: false };
+  const transfer = exchange.control('transferLeader', { to: null }, options);
+  const read = exchange.control('backupRead', { chunk: 1 }, options);
+  exchange.disconnected();
+  await assert.rejects(transfer, { code: 'UNAVAILABLE', outcome: 'unknown', retryable: false });
+  await assert.rejects(read, { code: 'UNAVAILABLE', outcome: 'not-applied', retryable: true });
+});

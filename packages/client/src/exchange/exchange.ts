@@ -277,8 +277,9 @@ export class Exchange implements LinkListener {
     this.#inFlight.clear();
     this.#welcome = null;
     for (const request of lost) {
-      const { label, retry } = request.spec;
-      if (!retry) request.fail(new ConclaveError('UNAVAILABLE', `${label}: the connection was lost`));
+      const { outcome, spec } = request;
+      if (spec.retry) continue;
+      request.fail(new ConclaveError('UNAVAILABLE', `${spec.label}: the connection was lost`, { outcome }));
     }
     for (const queue of this.#queues) queue.prepend(lost.filter(({ spec }) => spec.retry && spec.queue === queue));
   }

@@ -3,9 +3,12 @@ import { test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Member } from '@conclave/member';
-import { type ClientMessage, encodeClientFrame, encodeOperation } from '@conclave/protocol';
+import { type ClientMessage, decodeClientOperation, encodeClientFrame, encodeOperation } from '@conclave/protocol';
 import { TestCluster } from '../../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';
+import type { MemberContext } from '../component.ts';
+import { type ReadRequest, ScheduledRead } from './reads/scheduled-read.ts';
+import type { Staleness } from './reads/staleness.ts';
 
 setFlagsFromString('--expose-gc');
 const collect = runInNewContext('gc') as () => void;
@@ -72,4 +75,28 @@ test('a small waiting request does not keep the large frame it arrived in alive'
   assert.deepEqual(kept(), []);
   const responses = client.received.filter((result) => 'id' in result && result.id === request.id);
   assert.deepEqual(responses, [], 'the write and the read still wait');
+});
+
+/** Creates a read whose key is a view of a large frame. */
+function scheduleRead(): { readonly read: ScheduledRead; readonly frame: WeakRef<object> } {
+  const operation = encodeOperation(get('k'));
+  const frame = new Uint8Array(1_500_000);
+  frame.set(operation);
+  const query = decodeClientOperation(frame.subarray(0, operation.length));
+  const read = new ScheduledRead({} as MemberContext, {} as Staleness, { query } as ReadRequest, 0);
+  return { read, frame: new WeakRef(frame.buffer) };
+}
+
+test('a read that waits in the scheduler releases its frame on the second sweep', async () => {
+  const { frame, read } = scheduleRead();
+  const isKept: boolean[] = [];
+  for (let sweep = 0; sweep < 3; sweep++) {
+    read.onSweep();
+    // Decoding another operation makes the decoder drop its reference to the frame.
+    decodeClientOperation(encodeOperation(get('other')));
+    await new Promise((resolve) => setImmediate(resolve));
+    collect();
+    isKept.push(frame.deref() !== undefined);
+  }
+  assert.deepEqual(isKept, [true, false, false]);
 });

@@ -65,3 +65,11 @@ test('malformed hosts and malformed or opaque origins are rejected', () => {
     );
   }
 });
+
+test('the page of a member on the IPv6 loopback address may be opened as localhost', () => {
+  const ipv6 = new OriginPolicy(() => ['ws://[::1]:7401', 'ws://[::1]:7402', 'ws://[2001:db8::1]:7403'], {});
+  const check = (origin: string): string | null => ipv6.checkUpgrade({ host: '[::1]:7402', origin });
+  assert.equal(check('http://[::1]:7401'), null);
+  assert.equal(check('http://localhost:7401'), null);
+  assert.match(check('http://localhost:7403') ?? '', /Origin/);
+});

@@ -58,8 +58,8 @@ function matchesDomain(name: string, allowed: string): boolean {
 }
 
 /** Returns the hosts under which a member serves its page. For a loopback address, they include `localhost`. */
-function hostsOf({ host, hostname, port }: URL): string[] {
-  return isLoopback(hostname) ? [host, `localhost:${port}`] : [host];
+function hostsOf({ host, port }: URL): string[] {
+  return isLoopback(hostnameOf(host)) ? [host, `localhost:${port}`] : [host];
 }
 
 function hostnameOf(host: string): string {

@@ -185,7 +185,13 @@ test('a stalled link is terminated once its data would have arrived at the minim
   assert.ok(link.pings >= 20 && link.pings < 30, `dead after ${link.pings} pings`);
 });
 
-test('an active socket is not pinged, and gets the normal timeout once it falls silent', (context) => {
+/** Monitors a fake socket that records its calls. `check` advances time by one ping interval. */
+function watchFakeSocket(context: TestContext): {
+  readonly socket: EventEmitter;
+  readonly transport: { bytesRead: number };
+  readonly calls: readonly string[];
+  readonly check: () => void;
+} {
   context.mock.timers.enable({ apis: ['setInterval', 'setImmediate'] });
   const watch = new LivenessMonitor(liveness);
   context.after(() => watch.close());
@@ -203,6 +209,11 @@ test('an active socket is not pinged, and gets the normal timeout once it falls 
     terminate: () => calls.push('terminate'),
   });
   watch.watch(socket as unknown as WebSocket, transport as Socket);
+  return { socket, transport, calls, check };
+}
+
+test('an active socket is not pinged, and gets the normal timeout once it falls silent', (context) => {
+  const { calls, check, transport } = watchFakeSocket(context);
   for (let checks = 0; checks < 10; checks++) {
     transport.bytesRead++;
     check();
@@ -211,5 +222,16 @@ test('an active socket is not pinged, and gets the normal timeout once it falls 
   check();
   assert.deepEqual(calls, ['ping']);
   check();
+  assert.deepEqual(calls, ['ping', 'terminate']);
+});
+
+test('a pong with an invalid offset does not change the timeout', (context) => {
+  const { calls, check, socket } = watchFakeSocket(context);
+  for (const offset of [-1e9, 1e9, Number.POSITIVE_INFINITY, Number.NaN]) {
+    const data = Buffer.alloc(8);
+    data.writeDoubleBE(offset);
+    socket.emit('pong', data);
+  }
+  for (let checks = 0; checks < 3; checks++) check();
   assert.deepEqual(calls, ['ping', 'terminate']);
 });

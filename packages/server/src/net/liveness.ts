@@ -120,6 +120,7 @@ function encodeOffset(bytesWritten: number): Buffer {
 function onPong(state: SocketState, data: Buffer): void {
   if (data.length !== offsetBytes) return;
   const bytesConfirmed = data.readDoubleBE();
+  if (!Number.isSafeInteger(bytesConfirmed)) return;
   if (bytesConfirmed <= state.bytesConfirmed || bytesConfirmed > state.transport.bytesWritten) return;
   state.bytesConfirmed = bytesConfirmed;
   state.pingOffsets = state.pingOffsets.filter((written) => written > bytesConfirmed);

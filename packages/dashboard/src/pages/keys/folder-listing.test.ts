@@ -80,3 +80,17 @@ test('a refresh picks up added and removed keys in the viewport only', async () 
   await listing.refresh(2_990, listing.items.length - 1);
   assert.deepEqual(names(listing.items.slice(-3)), ['m/', 'z', 'zz']);
 });
+
+test('a refresh finds new keys if the listing is empty or ends before the viewport', async () => {
+  const store = new Store([]);
+  const listing = new FolderListing(encoder.encode(''), store.read);
+  await listing.readTo(100);
+  for (const keys of [
+    ['a', 'b'],
+    ['a', 'b', 'c'],
+  ]) {
+    store.keys = keys;
+    await listing.refresh(10, 30);
+    assert.deepEqual(names(listing.items), keys);
+  }
+});

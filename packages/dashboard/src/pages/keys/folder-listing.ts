@@ -64,11 +64,12 @@ export class FolderListing {
     }
   }
 
-  /** Reloads items `first` through `last`. */
+  /** Reloads items `first` through `last`. The range may lie past the end, even of an empty listing. */
   async refresh(first: number, last: number): Promise<void> {
     if (this.#isReading) return;
     this.#isReading = true;
     try {
+      first = Math.max(0, Math.min(first, this.#items.length - 1));
       const from = first === 0 ? this.#prefix : (this.#items[first]?.start ?? this.#prefix);
       const end = this.#items[last + 1]?.start ?? this.#next;
       const reloaded: Item[] = [];

@@ -79,7 +79,7 @@ export function useFolderListing(prefix: string): LiveFolderListing {
       const count = await client.list({ prefix: parseKey(prefix) }, { countOnly: true, consistency: 'local' });
       keys = count.count;
       const { first, last } = viewport.current;
-      if (listing.items.length > 0) await listing.refresh(first, Math.min(last, listing.items.length - 1));
+      await listing.refresh(first, last);
       await loadMore();
     };
     read.current = () => void attempt(loadMore);

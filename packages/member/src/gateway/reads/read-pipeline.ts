@@ -10,7 +10,6 @@ import type { Staleness } from './staleness.ts';
 export interface PendingRead extends ReadRequest {
   /** Assigned by `submit`. */
   sequence: number;
-  query: ReadRequest['query'];
   /** The oldest revision that the read may see. */
   readonly minRevision: number;
 }

@@ -12,7 +12,8 @@ export type ReadResult =
 
 export interface ReadRequest {
   readonly outbox: Outbox;
-  readonly query: Query | Txn;
+  /** Replaced with a copy if the read has to wait. */
+  query: Query | Txn;
   readonly consistency: 'linearizable' | 'local';
   readonly deadlineMs: number;
   readonly respond: (result: ReadResult) => void;
@@ -26,7 +27,6 @@ export class ScheduledRead implements ScheduledRequest {
   readonly #staleness: Staleness;
   readonly #request: ReadRequest;
   readonly #responseBytes: number;
-  #query: Query | Txn;
   #steps: ReturnType<StateMachine['queryInSteps']> | null = null;
   /** When evaluation began, and the staleness of the state at that time. */
   #readAtMs = 0;
@@ -39,7 +39,6 @@ export class ScheduledRead implements ScheduledRequest {
     this.#context = context;
     this.#staleness = staleness;
     this.#request = request;
-    this.#query = request.query;
     this.#responseBytes = responseBytes;
   }
 
@@ -62,7 +61,7 @@ export class ScheduledRead implements ScheduledRequest {
     const { clock, machine } = this.#context;
     this.#readAtMs = clock.nowMs();
     if (this.#request.consistency === 'local') this.#stalenessMs = this.#staleness.boundMs();
-    return machine.queryInSteps(this.#query);
+    return machine.queryInSteps(this.#request.query);
   }
 
   #end(response: Response): void {
@@ -80,6 +79,6 @@ export class ScheduledRead implements ScheduledRequest {
 
   onSweep(): void {
     // Copy the query so that it does not keep its frame in memory. Most reads complete before their second sweep.
-    if (++this.#sweeps === 2) this.#query = copyViews(this.#query);
+    if (++this.#sweeps === 2) this.#request.query = copyViews(this.#request.query);
   }
 }
