@@ -1,4 +1,5 @@
-// Generators of valid values for property tests, derived from the schemas. Only rules need handwritten generators.
+// Generators of valid values for property tests, derived from the schemas. Only schemas with a custom validation rule
+// need handwritten generators.
 import * as fc from 'fast-check';
 import { CommandHeader } from '../src/command.ts';
 import { ClientMessage, MemberMessage } from '../src/messages/message.ts';
@@ -27,7 +28,7 @@ function fromShape(shape: Shape): fc.Arbitrary<unknown> {
       return integers(shape.min, shape.max);
     case 'bytes': {
       const short = bin(shape.min, Math.min(shape.max, 40));
-      // Lengths around 255 cross from bin 8 to bin 16.
+      // Lengths around 255 cover both MessagePack formats, bin 8 and bin 16.
       return shape.max < 300 ? short : fc.oneof({ arbitrary: short, weight: 4 }, bin(250, 300));
     }
     case 'string':
@@ -65,7 +66,7 @@ function integers(min: number, max = Number.MAX_SAFE_INTEGER): fc.Arbitrary<numb
 }
 
 export function bin(minLength: number, maxLength: number): fc.Arbitrary<Uint8Array> {
-  // Copied, because deepEqual distinguishes the arrays of fast-check from plain ones.
+  // Copied, because deepEqual distinguishes fast-check's arrays from plain ones.
   return fc.uint8Array({ minLength, maxLength }).map((bytes) => new Uint8Array(bytes));
 }
 

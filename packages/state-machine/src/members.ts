@@ -209,9 +209,9 @@ function checkAddresses(state: State, ignoredMember: MemberRecord | null, client
   throw new ProtocolError('INVALID_ARGUMENT', `the client URL and peer URL must differ, got ${clientUrl} for both`);
 }
 
-function countRole(state: State, wanted: Role): number {
+function countRole(state: State, targetRole: Role): number {
   let count = 0;
-  for (const { role } of state.members.values()) if (role === wanted) count += 1;
+  for (const { role } of state.members.values()) if (role === targetRole) count += 1;
   return count;
 }
 

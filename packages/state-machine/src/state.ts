@@ -28,16 +28,17 @@ export interface State {
   readonly pinned: PinnedHistory;
   /** In ID order. */
   readonly leases: Map<LeaseId, Lease>;
-  /** Sessions by secret hash, as a Latin-1 string. */
+  /** Sessions, keyed by the hash of their secret as a Latin-1 string. */
   readonly secrets: Map<string, SessionLease>;
   readonly locks: SortedMap<Lock>;
-  /** Ended holds with a running lock delay, by `requestName`. */
+  /** Ended holds that are still in their lock delay, keyed by `requestName`. */
   readonly delayed: Map<string, LockRequest>;
   readonly past: PastLocks;
   readonly idempotencyKeys: IdempotencyKeys;
   readonly cluster: ClusterRecord;
   /** In ID order. */
   readonly members: Map<number, MemberRecord>;
+  /** Per-client usage of the shared tables. */
   readonly shares: Shares;
   readonly tracker: ChangeTracker;
 }
@@ -78,6 +79,7 @@ export class Counters implements StoredRecord {
   /** Increases with each restore from a backup. History does not continue across incarnations. */
   incarnation = 1;
 
+  /** `high` and `low` are the two halves of the record's checksum. */
   high = 0;
   low = 0;
   stored = false;

@@ -1,4 +1,4 @@
-// Lock operations of the model. After each change, it scans all waiters for one that can be granted.
+// Lock operations of the reference model. After each change, the model scans all waiters for one that can be granted.
 import {
   electionKey,
   type HoldEnd,
@@ -22,7 +22,7 @@ type LockOperation = Extract<
   }
 >;
 
-export function runOnLocks(model: Model, operation: LockOperation): Result | null {
+export function runLockOperation(model: Model, operation: LockOperation): Result | null {
   switch (operation.type) {
     case 'lockAcquire':
       return { type: 'lockAcquire', ...acquire(model, operation), revision: model.currentRevision };
@@ -125,7 +125,7 @@ function acquire(model: Model, operation: LockAcquire): LockState {
   const session = requireSession(model);
   const { claims, heldLocks, lockDelayMs, value, wait } = operation;
   for (const claim of claims) {
-    const limit = limitOf(model, claim.name);
+    const limit = findPermitLimit(model, claim.name);
     if (claim.mode === 'permits' && limit !== null && limit !== claim.limit) {
       throw new ProtocolError('INVALID_ARGUMENT', '');
     }
@@ -171,7 +171,7 @@ function acquire(model: Model, operation: LockAcquire): LockState {
 }
 
 /** Returns the permit limit of a semaphore that is in use, or `null`. */
-function limitOf(model: Model, name: LockName): number | null {
+function findPermitLimit(model: Model, name: LockName): number | null {
   for (const request of model.requests) {
     const claim = claimOf(request, name);
     if (claim?.mode === 'permits') return claim.limit;
@@ -187,7 +187,7 @@ function fits(model: Model, claim: LockClaim): boolean {
   return taken + claim.count <= claim.limit;
 }
 
-function upgraderOf(model: Model, name: LockName): ModelRequest | null {
+function findUpgrader(model: Model, name: LockName): ModelRequest | null {
   return model.occupants(name).find(({ upgrading }) => upgrading) ?? null;
 }
 
@@ -243,7 +243,7 @@ function changeMode(model: Model, hold: ModelRequest, claim: LockClaim): void {
 }
 
 function isNext(model: Model, request: ModelRequest): boolean {
-  if (request.claims.some(({ name }) => upgraderOf(model, name) !== null)) return false;
+  if (request.claims.some(({ name }) => findUpgrader(model, name) !== null)) return false;
   return request.claims.every((claim) => model.queue(claim.name)[0] === request && fits(model, claim));
 }
 
@@ -283,7 +283,7 @@ function grant(model: Model, request: ModelRequest): void {
 
 /**
  * Finds deadlocks without a graph, as an independent check of the detector. It ignores semaphores, then repeatedly
- * releases every hold that no waiter keeps and grants the next request. Any request left over is deadlocked.
+ * releases every hold whose owner is not waiting and grants the next request. Any request left over is deadlocked.
  */
 function hasDeadlock(model: Model): boolean {
   const { requests } = model;
@@ -294,8 +294,7 @@ function hasDeadlock(model: Model): boolean {
   for (;;) {
     const present = model.requests;
     model.requests = present.filter(
-      (candidate) =>
-        candidate.delayMs === 0 && (isWaiting(candidate) || blockingHoldersOf(model, [candidate]).length > 0),
+      (candidate) => candidate.delayMs === 0 && (isWaiting(candidate) || waitersHolding(model, [candidate]).length > 0),
     );
     const next = model.requests.find((candidate) =>
       candidate.upgrading
@@ -312,7 +311,7 @@ function hasDeadlock(model: Model): boolean {
   }
 }
 
-/** A granted request is released immediately. An upgraded hold stays, because another waiter may keep it. */
+/** A granted request is released immediately. An upgraded hold stays, because its owner may still be waiting. */
 function afterGrant(request: ModelRequest): ModelRequest[] {
   const exclusive = request.claims.map(({ name }) => ({ mode: 'exclusive' as const, name }));
   return request.upgrading ? [{ ...request, upgrading: false, claims: exclusive }] : [];
@@ -322,8 +321,8 @@ function isWaiting({ fence, upgrading }: ModelRequest): boolean {
   return fence === 0 || upgrading;
 }
 
-/** Returns the waiting requests that keep one of these holds. */
-function blockingHoldersOf(model: Model, holds: readonly ModelRequest[]): ModelRequest[] {
+/** Returns the waiting requests whose callers own one of these holds while they wait. */
+function waitersHolding(model: Model, holds: readonly ModelRequest[]): ModelRequest[] {
   return model.requests.filter(({ fence, heldLocks, sequence, session, upgrading }) =>
     holds.some((hold) => {
       if (session !== hold.session || !(fence === 0 || upgrading)) return false;

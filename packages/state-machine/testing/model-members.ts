@@ -2,7 +2,7 @@
 import { type Mutation, ProtocolError, type Result } from '@conclave/protocol';
 import type { Model, ModelMember } from './model.ts';
 
-type OnMembers = Extract<
+type MemberOperation = Extract<
   Mutation,
   { type: 'memberAdd' | 'memberUpdate' | 'memberRole' | 'clusterSet' | 'memberSeed' | 'clusterLevel' }
 >;
@@ -10,7 +10,7 @@ type OnMembers = Extract<
 const maxByRole = { voter: 9, learner: 32 };
 const maxRemoved = 64;
 
-export function runOnMembers(model: Model, operation: OnMembers): Result | null {
+export function runMemberOperation(model: Model, operation: MemberOperation): Result | null {
   if (operation.type === 'memberSeed') {
     const ids = operation.members.map(({ member }) => member);
     const isValid = new Set(ids).size === ids.length && operation.members.some(({ role }) => role === 'voter');
@@ -94,14 +94,14 @@ function requireMember(model: Model, member: number): ModelMember {
   return found;
 }
 
-function checkAddresses(model: Model, wanted: ModelMember): void {
-  const others = model.members.filter(({ member, role }) => role !== 'removed' && member !== wanted.member);
+function checkAddresses(model: Model, candidate: ModelMember): void {
+  const others = model.members.filter(({ member, role }) => role !== 'removed' && member !== candidate.member);
   const taken = new Set(others.flatMap(({ clientUrl, peerUrl }) => [clientUrl, peerUrl]));
-  if (taken.has(wanted.clientUrl) || taken.has(wanted.peerUrl) || wanted.clientUrl === wanted.peerUrl) {
+  if (taken.has(candidate.clientUrl) || taken.has(candidate.peerUrl) || candidate.clientUrl === candidate.peerUrl) {
     throw new ProtocolError('INVALID_ARGUMENT', '');
   }
 }
 
-function countRole(model: Model, wanted: ModelMember['role']): number {
-  return model.members.filter(({ role }) => role === wanted).length;
+function countRole(model: Model, targetRole: ModelMember['role']): number {
+  return model.members.filter(({ role }) => role === targetRole).length;
 }

@@ -1,8 +1,8 @@
-// Operation dispatch of the model, with the key and lease operations.
+// Dispatches operations in the reference model, and implements the key and lease operations.
 import { type Compare, type Operation, ProtocolError, type Result, type Txn } from '@conclave/protocol';
 import type { Model } from './model.ts';
-import { currentSession, endRequests, findHolds, runOnLocks } from './model-locks.ts';
-import { runOnMembers } from './model-members.ts';
+import { currentSession, endRequests, findHolds, runLockOperation } from './model-locks.ts';
+import { runMemberOperation } from './model-members.ts';
 import { compareKey, find, inRange, readModel } from './model-store.ts';
 import { hex } from './plain.ts';
 
@@ -30,9 +30,9 @@ export function runInModel(model: Model, operation: Operation): Result | null {
       return { type: 'leaseGrant', lease: model.nextLease++, ttlMs: operation.ttlMs };
     case 'sessionOpen': {
       const secret = hex(operation.secretHash);
-      const known = model.leases.find((lease) => lease.session?.secret === secret);
-      model.isDuplicate = known !== undefined;
-      if (known !== undefined) return { type: 'sessionOpen', session: known.id, ttlMs: known.ttlMs };
+      const existing = model.leases.find((lease) => lease.session?.secret === secret);
+      model.isDuplicate = existing !== undefined;
+      if (existing !== undefined) return { type: 'sessionOpen', session: existing.id, ttlMs: existing.ttlMs };
       const session = { secret, acknowledgedBelow: 1, epoch: 0, metadata: operation.metadata, responses: new Map() };
       model.leases = [...model.leases, { id: model.nextLease, ttlMs: operation.ttlMs, remainingMs: null, session }];
       return { type: 'sessionOpen', session: model.nextLease++, ttlMs: operation.ttlMs };
@@ -80,7 +80,7 @@ export function runInModel(model: Model, operation: Operation): Result | null {
     case 'lockConvert':
     case 'lockDelayEnd':
     case 'proclaim':
-      return runOnLocks(model, operation);
+      return runLockOperation(model, operation);
     case 'compact':
       if (operation.revision > model.revision) throw new ProtocolError('FUTURE_REVISION', '');
       model.compacted = Math.max(model.compacted, operation.revision);
@@ -91,7 +91,7 @@ export function runInModel(model: Model, operation: Operation): Result | null {
     case 'clusterSet':
     case 'memberSeed':
     case 'clusterLevel':
-      return runOnMembers(model, operation);
+      return runMemberOperation(model, operation);
     case 'retentionSet':
     case 'retentionApply':
       throw new Error(`${operation.type} is not modeled; see retention.test.ts`);

@@ -198,7 +198,7 @@ export const nestedLocking: fc.Arbitrary<Intent[]> = fc
         priority,
       })
       .map(({ claims, priority: drawnPriority, slot: at, skipped, what }): Intent => {
-        const wanted = (model: Model): Operation => {
+        const buildOperation = (model: Model): Operation => {
           const session = (at % 5) + 1;
           const kept = listHolds(model, session, skipped);
           const hold = model.requests.find((request) => request.session === session && request.sequence === kept[0]);
@@ -213,7 +213,7 @@ export const nestedLocking: fc.Arbitrary<Intent[]> = fc
             heldLocks: kept.slice(1),
           };
         };
-        return { ...openSession, operation: wanted, identity: 'session', slot: at };
+        return { ...openSession, operation: buildOperation, identity: 'session', slot: at };
       }),
     { minLength: 10, maxLength: 40, size: 'large' },
   )

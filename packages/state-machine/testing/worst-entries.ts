@@ -114,7 +114,7 @@ for (const [locks, waiters] of [
     const first = all.open(2 + Math.ceil((locks * waiters) / perSession));
     for (let i = 0; i < locks; i++) all.do(first, acquire(lock(`${i}`)));
     let sent = 0;
-    for (let each = 0; each < waiters; each++) {
+    for (let waiter = 0; waiter < waiters; waiter++) {
       for (let i = 0; i < locks; i++) all.do(first + 1 + Math.floor(sent++ / perSession), share(lock(`${i}`)));
     }
     return () => all.do(first, { type: 'sessionClose', session: first });
@@ -136,7 +136,7 @@ measure('end of a session with 75 waits for 64 locks each, ahead of 300 waiters'
   const first = all.open(8);
   all.do(first, acquireAll(shared));
   for (let i = 0; i < 75; i++) all.do(first + 1, acquireAll(names));
-  for (let each = 2; each < 6; each++) for (let i = 0; i < 75; i++) all.do(first + each, acquireAll(shared));
+  for (let offset = 2; offset < 6; offset++) for (let i = 0; i < 75; i++) all.do(first + offset, acquireAll(shared));
   return () => all.do(first + 1, { type: 'sessionClose', session: first + 1 });
 });
 

@@ -36,8 +36,8 @@ export interface LogStore {
   /**
    * Writes consecutive jobs as one atomic, synced batch, then writes the anchor, then resolves.
    *
-   * A job's `base` compacts the log, at most up to the last durable checkpoint. A job's `snapshot` switches to a
-   * finished staging: the same batch replaces the log, `Storage.state` becomes the new state, and the old state and its
+   * A job's `base` compacts the log, at most up to the last durable checkpoint. A job's `snapshot` switches to a fully
+   * staged snapshot: the same batch replaces the log, `Storage.state` becomes the new state, and the old state and its
    * exports are closed.
    *
    * Rejects with `no-space` or `write-failed` if the outcome is unknown. Rejects with `misuse`, before writing, if the
@@ -46,21 +46,21 @@ export interface LogStore {
   persist(jobs: readonly PersistJob[]): Promise<void>;
 
   /**
-   * Reads durable entries `from` to `to` inclusive, up to `maxBytes` of data but at least one. Entry data are views
-   * into larger buffers. The result is empty only if a concurrent write removed the entries. Rejects with `corrupt` on
-   * a wrong checksum, index or term.
+   * Reads durable entries `from` to `to` inclusive, up to `maxBytes` of data but at least one entry. Each entry's data
+   * is a view into a larger buffer. The result is empty only if a concurrent write removed the entries. Rejects with
+   * `corrupt` on a wrong checksum, index or term.
    */
   read(from: Index, to: Index, maxBytes: number): Promise<readonly Entry[]>;
 
   /**
    * Durably records a peer's store UUID, and drops those of the permanently removed members in `removed`. Rejects with
-   * `wrong-peer-store` if a different UUID is recorded, or with `too-many-peers`. Neither changes anything.
+   * `wrong-peer-store` if a different UUID is recorded, or with `too-many-peers`. Neither error changes the store.
    */
   notePeerStore(memberId: MemberId, storeUuid: string, removed?: readonly MemberId[]): Promise<void>;
 }
 
 /**
- * First byte of a history key, which continues with a revision u64 and a part u32.
+ * First byte of a history key. It is followed by a u64 revision and a u32 part number.
  *
  * History records are stored in blocks, which makes them cheap to write but imposes rules. Keys are added in increasing
  * order and never overwritten. A record can only be removed by a later checkpoint. Within a checkpoint, removals come
@@ -113,7 +113,7 @@ export interface StateStore {
 
   /**
    * Writes the changes and the checkpoint as one synced batch. Calls must not overlap, and positions must not decrease.
-   * The batch is built in slices, so do not modify the changes until this resolves.
+   * The batch is built incrementally, so do not modify the changes until this resolves.
    */
   checkpoint(next: Checkpoint & { readonly changes: readonly StateChange[] }): Promise<void>;
 
@@ -194,7 +194,7 @@ export interface Space {
   readonly freeBytes: number;
   /** Whether free space is below the low-space watermark. */
   readonly low: boolean;
-  /** `false` if the reserve file was deleted to open on a full disk. */
+  /** `false` if the reserve file was deleted so that the store could open on a full disk. */
   readonly reserveIntact: boolean;
 }
 
@@ -224,7 +224,7 @@ export function compareAcknowledged(a: Acknowledged, b: Acknowledged): number {
   return a.term - b.term || a.index - b.index;
 }
 
-/** Portable `Buffer.compare`. For short keys it also beats the cost of a native call. */
+/** Portable `Buffer.compare`. For short keys it is also faster than the native call. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   const length = Math.min(a.length, b.length);
   for (let i = 0; i < length; i++) {

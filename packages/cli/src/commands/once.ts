@@ -45,7 +45,7 @@ export const once: Command = {
   },
 };
 
-/** Deletes the recorded outcome. A run in progress is not affected and still records its own. */
+/** Deletes the recorded outcome. A run in progress is not affected and still records its outcome. */
 async function forget(parsed: Arguments, name: string): Promise<number> {
   if (parsed.childCommand.length > 0) throw new UsageError('--forget cannot be combined with a command');
   const options = { timeoutMs: parseTimeout(parsed) };

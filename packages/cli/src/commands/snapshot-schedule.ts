@@ -18,7 +18,7 @@ const defaultKeep = 24;
 const maxKeep = 10_000;
 
 /** Only files that match this pattern are ever pruned. */
-const backupName = /^backup-\d{8}T\d{9}Z\.snapshot$/;
+const backupNamePattern = /^backup-\d{8}T\d{9}Z\.snapshot$/;
 const metricsName = 'conclave_backup.prom';
 
 interface BackupResult {
@@ -61,7 +61,7 @@ async function tryBackup(
     const { saved } = await testRestore(unverified, parsed.text('scratch') ?? tmpdir());
     const file = join(directory, name);
     await rename(unverified, file);
-    return { file, keys: saved.keys, revision: saved.revision, removed: await removeOld(directory, keep) };
+    return { file, keys: saved.keys, revision: saved.revision, removed: await pruneBackups(directory, keep) };
   } catch (error) {
     await rm(unverified, { force: true });
     if (error instanceof Error) return error;
@@ -69,10 +69,10 @@ async function tryBackup(
   }
 }
 
-async function removeOld(directory: string, keep: number): Promise<string[]> {
+async function pruneBackups(directory: string, keep: number): Promise<string[]> {
   // The names contain a timestamp, so they sort oldest first.
   const old = (await readdir(directory))
-    .filter((name) => backupName.test(name))
+    .filter((name) => backupNamePattern.test(name))
     .toSorted()
     .slice(0, -keep);
   for (const name of old) await rm(join(directory, name));

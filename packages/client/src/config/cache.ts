@@ -34,8 +34,8 @@ export function encodeCache(
   specs: readonly DocumentSpec[],
   documents: readonly (SavedDocument | null)[],
 ): string {
-  const named = specs.map(({ name }, index) => [name, documents[index] ?? null] as const);
-  return JSON.stringify({ format: formatVersion, savedMs, documents: Object.fromEntries(named) });
+  const entries = specs.map(({ name }, index) => [name, documents[index] ?? null] as const);
+  return JSON.stringify({ format: formatVersion, savedMs, documents: Object.fromEntries(entries) });
 }
 
 /** Parses the cache and validates it against the current schemas. Throws if it is unusable. */

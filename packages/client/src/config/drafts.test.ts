@@ -440,12 +440,13 @@ function hasNestedArrays(value: Model): boolean {
 type Container = [value: Record<string, unknown> | unknown[], model: Exclude<Model, string>];
 
 /** Returns each container that the callback sees, paired with its model. */
-function containers(value: unknown, of: Model, found: Container[] = []): Container[] {
-  if (typeof of === 'string' || typeof value !== 'object' || value === null) return found;
-  found.push([value as unknown[], of]);
-  if ('items' in of) for (const [index, item] of of.items.entries()) containers(Reflect.get(value, index), item, found);
+function containers(value: unknown, node: Model, found: Container[] = []): Container[] {
+  if (typeof node === 'string' || typeof value !== 'object' || value === null) return found;
+  found.push([value as unknown[], node]);
+  if ('items' in node)
+    for (const [index, item] of node.items.entries()) containers(Reflect.get(value, index), item, found);
   else {
-    for (const [name, field] of of.members) {
+    for (const [name, field] of node.members) {
       if (!unknown.test(name)) containers(Object.getOwnPropertyDescriptor(value, name)?.value, field, found);
     }
   }
@@ -464,18 +465,18 @@ const operations = fc.array(
 );
 
 /** Makes the same change to a value and to its model. */
-function operate([value, of]: Container, which: number, action: string, nth: number): void {
-  if (Array.isArray(value) && 'items' in of) {
+function operate([value, node]: Container, which: number, action: string, nth: number): void {
+  if (Array.isArray(value) && 'items' in node) {
     const at = which % Math.max(1, value.length);
     if (action === 'reverse') {
       value.reverse();
-      of.items.reverse();
+      node.items.reverse();
     } else if (action === 'add') {
       value.splice(at, 0, `new ${nth}`);
-      of.items.splice(at, 0, `"new ${nth}"`);
+      node.items.splice(at, 0, `"new ${nth}"`);
     } else if (action === 'replace') {
       value.splice(at, 1, { id: nth + 700, name: 'new' });
-      of.items.splice(at, 1, {
+      node.items.splice(at, 1, {
         members: [
           ['id', `${nth + 700}`],
           ['name', '"new"'],
@@ -483,19 +484,19 @@ function operate([value, of]: Container, which: number, action: string, nth: num
       });
     } else if (value.length > 0) {
       value.splice(at, 1, ...(action === 'set' ? [nth + 70] : []));
-      of.items.splice(at, 1, ...(action === 'set' ? [`${nth + 70}`] : []));
+      node.items.splice(at, 1, ...(action === 'set' ? [`${nth + 70}`] : []));
     }
-  } else if ('members' in of) {
-    const seen = of.members.filter(([name]) => !unknown.test(name));
+  } else if ('members' in node) {
+    const seen = node.members.filter(([name]) => !unknown.test(name));
     const member = seen[which % Math.max(1, seen.length)];
     if (action === 'add') {
       Reflect.set(value, `new ${nth}`, [nth]);
-      of.members.push([`new ${nth}`, { items: [`${nth}`] }]);
+      node.members.push([`new ${nth}`, { items: [`${nth}`] }]);
     } else if (member?.[1] === '"new"') {
       // Keep this marker, or a new element could become equal to a stored one.
     } else if (member !== undefined && action === 'remove') {
       Reflect.deleteProperty(value, member[0]);
-      of.members.splice(of.members.indexOf(member), 1);
+      node.members.splice(node.members.indexOf(member), 1);
     } else if (member !== undefined && action === 'set') {
       Object.defineProperty(value, member[0], {
         value: nth + 70,

@@ -31,7 +31,7 @@ export interface Reply<R> {
  */
 export interface SequenceSlot {
   sequence: number | null;
-  /** Called before the mutation is sent, and therefore before any push can refer to the number. */
+  /** Called before the mutation is sent, and therefore before any server notification can refer to the number. */
   assigned?(sequence: number): void;
 }
 
@@ -64,6 +64,7 @@ export interface RequestSpec {
   readonly hasSequence?: boolean;
   readonly session?: MutationSession | undefined;
   readonly retryWhile?: (() => boolean) | undefined;
+  /** A queue that waits for this request. */
   readonly blocks?: RequestQueue | undefined;
 }
 
@@ -173,7 +174,7 @@ export class Request {
   /** Fails the request with the member's error. The reported outcome covers all attempts (P4). */
   reject(error: ErrorBody): void {
     if (error.outcome === 'not-applied') this.#attemptsInDoubt--;
-    // The state machine does not record LIMIT_EXCEEDED, so another attempt may still succeed.
+    // The state machine does not cache LIMIT_EXCEEDED for deduplication, so another attempt may still succeed.
     const coversAllAttempts = this.spec.mutates && !memberErrors.has(error.code) && error.code !== 'LIMIT_EXCEEDED';
     this.fail(fromBody(error, coversAllAttempts ? error.outcome : this.outcome));
   }

@@ -12,7 +12,7 @@ export interface TimelineOptions {
   readonly fail: (error: Error) => void;
 }
 
-/** Network latency is this minimum plus an exponentially distributed delay with this mean. */
+/** Network latency is `minLatencyMs` plus an exponentially distributed delay with mean `meanLatencyMs`. */
 const minLatencyMs = 0.05;
 const meanLatencyMs = 0.2;
 /** Resolution of the `tick` callback. */

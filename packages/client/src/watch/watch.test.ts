@@ -4,7 +4,7 @@ import { Harness, until } from '../../testing/harness.ts';
 import { ConclaveError } from '../error.ts';
 import type { SnapshotBatch, WatchBatch } from './batch.ts';
 
-test('a watch has no gap and no repeat while members die and connections are cut', async (context) => {
+test('a watch has no gaps or duplicates while members die and connections are cut', async (context) => {
   const harness = await Harness.start(context);
   const { client: writer } = await harness.client();
   const { client: reader, network } = await harness.client();
@@ -91,24 +91,28 @@ test('a watch delivers the complete snapshot first, even an empty one, and then 
   assert.deepEqual([event?.key, event?.previous?.text()], ['k/42', 'not asked for']);
 });
 
-test('a large snapshot comes in several batches within the bound', async (context) => {
+test('a large snapshot arrives in several batches when maxBufferedBytes is small', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const value = new Uint8Array(20_000);
   await Promise.all(Array.from({ length: 100 }, (_, n) => client.put(`k/${`${n}`.padStart(3, '0')}`, value)));
   const watcher = client.watch({ prefix: 'k/' }, { initial: 'snapshot', maxBufferedBytes: 65_536 });
   const keys: string[] = [];
-  const marks: string[] = [];
+  const firstLastFlags: string[] = [];
   for await (const batch of watcher) {
     if (batch.type !== 'snapshot') continue;
     keys.push(...batch.entries.map(({ key }) => key));
-    marks.push(`${batch.first} ${batch.last}`);
+    firstLastFlags.push(`${batch.first} ${batch.last}`);
     if (batch.last) break;
   }
   assert.deepEqual(keys, keys.toSorted());
   assert.equal(new Set(keys).size, 100);
-  assert.equal(marks[0]?.startsWith('true'), true);
-  assert.equal(marks.length > 1 && marks.slice(1).every((mark) => mark.startsWith('false')), true, marks.join());
+  assert.equal(firstLastFlags[0]?.startsWith('true'), true);
+  assert.equal(
+    firstLastFlags.length > 1 && firstLastFlags.slice(1).every((flags) => flags.startsWith('false')),
+    true,
+    firstLastFlags.join(),
+  );
 });
 
 test('a snapshot that is overtaken by a compaction restarts without mixing in old chunks', async (context) => {
@@ -118,7 +122,7 @@ test('a snapshot that is overtaken by a compaction restarts without mixing in ol
   const keys = Array.from({ length: 250 }, (_, n) => `k/${`${n}`.padStart(3, '0')}`);
   await Promise.all(keys.map((key) => client.put(key, value)));
   const watcher = client.watch({ prefix: 'k/' }, { initial: 'snapshot', maxBufferedBytes: 65_536 });
-  const pieces: SnapshotBatch[] = [];
+  const chunks: SnapshotBatch[] = [];
   const { value: initial } = await watcher.next();
   assert.ok(initial?.type === 'snapshot' && initial.first && !initial.last);
   // Delete keys from the first chunks, and compact the snapshot's revision.
@@ -127,14 +131,14 @@ test('a snapshot that is overtaken by a compaction restarts without mixing in ol
   await client.perform({ type: 'compact', revision });
   for await (const batch of watcher) {
     if (batch.type !== 'snapshot') continue;
-    if (batch.first) pieces.length = 0;
-    pieces.push(batch);
+    if (batch.first) chunks.length = 0;
+    chunks.push(batch);
     if (batch.last) break;
   }
-  assert.equal(pieces[0]?.reason, 'compacted');
-  assert.deepEqual(new Set(pieces.map((piece) => piece.revision)), new Set([revision]));
+  assert.equal(chunks[0]?.reason, 'compacted');
+  assert.deepEqual(new Set(chunks.map((chunk) => chunk.revision)), new Set([revision]));
   assert.deepEqual(
-    pieces.flatMap(({ entries }) => entries.map(({ key }) => key)),
+    chunks.flatMap(({ entries }) => entries.map(({ key }) => key)),
     [...keys.slice(50), 'k/last'],
   );
 });
@@ -153,17 +157,17 @@ test('a watch from a compacted revision fails or resyncs, depending on onCompact
   assert.deepEqual(batch?.type === 'snapshot' && [batch.reason, batch.entries[0]?.text()], ['compacted', '2']);
 });
 
-test('break, close and the signal end the watch at the member', async (context) => {
+test('leaving the loop, calling close() or aborting the signal ends the watch on the member', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
   const watches = (): number => harness.cluster.member(1)?.stats.counts.watches ?? -1;
   const controller = new AbortController();
   const aborted = client.watch('k', { signal: controller.signal });
   const closed = client.watch('k');
-  const broken = client.watch('k', { from: 1 });
+  const iterated = client.watch('k', { from: 1 });
   await until(() => watches() === 3);
   await client.put('k', 'v');
-  for await (const batch of broken) if (batch.type === 'events') break;
+  for await (const batch of iterated) if (batch.type === 'events') break;
   await closed.close();
   const next = (async () => {
     for (;;) await aborted.next();
@@ -176,15 +180,15 @@ test('break, close and the signal end the watch at the member', async (context) 
 test('handler calls never overlap, and an exception ends the watch', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
-  let inside = 0;
+  let activeCalls = 0;
   const values: string[] = [];
   const run = client.watch(
     'k',
     async (batch: WatchBatch) => {
-      assert.equal(++inside, 1);
+      assert.equal(++activeCalls, 1);
       if (batch.type === 'events') for (const event of batch.events) values.push(event.key);
       await client.get('k');
-      inside--;
+      activeCalls--;
       if (values.length === 3) throw new Error('three are enough');
     },
     { from: 1 },

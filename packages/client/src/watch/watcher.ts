@@ -37,7 +37,7 @@ export interface WatchOptions {
   /** Milliseconds between progress batches while there are no events, or `null` for none. Default: 5,000. */
   readonly progressMs?: number | null;
   /**
-   * Applies if history that the watch needs was compacted. `throw`, the default, fails with `COMPACTED`. `resync`
+   * What to do if history that the watch needs was compacted. `throw`, the default, fails with `COMPACTED`. `resync`
    * delivers a snapshot and continues from there.
    */
   readonly onCompacted?: 'throw' | 'resync';

@@ -198,15 +198,15 @@ export class MemberCluster {
   }
 
   #setPeers(from: MemberId, peers: readonly PeerRoute[]): void {
-    const wanted = new Set(peers.map(({ id }) => id));
-    this.#routes.set(from, wanted);
+    const peerIds = new Set(peers.map(({ id }) => id));
+    this.#routes.set(from, peerIds);
     for (const other of this.ids) {
-      if (wanted.has(other)) continue;
+      if (peerIds.has(other)) continue;
       this.#open.delete(`${from}>${other}`);
       // The dropped peer redials, and learns the reason from the handshake.
       if (this.#open.delete(`${other}>${from}`)) void this.#dial(other, from);
     }
-    for (const to of wanted) void this.#dial(from, to);
+    for (const to of peerIds) void this.#dial(from, to);
   }
 
   /** Retries until the link is open or no longer wanted. */

@@ -9,13 +9,13 @@ const range: fc.Arbitrary<KeyRange> = fc.record({ key, end: fc.option(key) });
 
 test('a key matches exactly the watches that select it, even after removals', () => {
   fc.assert(
-    fc.property(fc.array(fc.tuple(range, fc.boolean()), { maxLength: 12 }), key, (ranges, wanted) => {
+    fc.property(fc.array(fc.tuple(range, fc.boolean()), { maxLength: 12 }), key, (ranges, changedKey) => {
       const index = new WatchIndex<number>();
       for (const [i, [item]] of ranges.entries()) index.add(item, i);
       for (const [i, [item, isRemoved]] of ranges.entries()) if (isRemoved) index.remove(item, i);
       const found = new Set<number>();
-      index.match(wanted, (watch) => found.add(watch));
-      const expected = ranges.flatMap(([item, isRemoved], at) => (!isRemoved && selects(item, wanted) ? [at] : []));
+      index.match(changedKey, (watch) => found.add(watch));
+      const expected = ranges.flatMap(([item, isRemoved], at) => (!isRemoved && selects(item, changedKey) ? [at] : []));
       assert.deepEqual(found, new Set(expected));
     }),
   );
@@ -26,10 +26,10 @@ test('merged ranges are sorted, disjoint, and select the same keys', () => {
     fc.property(fc.array(range, { maxLength: 8 }), fc.array(key, { maxLength: 20 }), (ranges, keys) => {
       const result = mergeRanges(ranges);
       for (const item of keys) {
-        const times = result.filter((each) => selects(each, item)).length;
-        assert.equal(times, ranges.some((each) => selects(each, item)) ? 1 : 0);
+        const times = result.filter((keyRange) => selects(keyRange, item)).length;
+        assert.equal(times, ranges.some((keyRange) => selects(keyRange, item)) ? 1 : 0);
       }
-      const starts = result.map((each) => toLatin1(each.key));
+      const starts = result.map((keyRange) => toLatin1(keyRange.key));
       assert.deepEqual(starts, starts.toSorted());
     }),
     { numRuns: 1_000 },

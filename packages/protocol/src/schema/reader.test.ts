@@ -35,11 +35,11 @@ function assertRejected(type: Schema, digits: string | Uint8Array, message: RegE
 }
 
 /** Estimates what decoding allocated: one unit per value, plus the length of binary fields. */
-function weight(value: unknown): number {
+function estimateSize(value: unknown): number {
   if (typeof value === 'string') return 1;
   if (value instanceof Uint8Array) return 1 + value.length;
   if (typeof value !== 'object' || value === null) return 1;
-  return Object.values(value).reduce<number>((sum, element) => sum + weight(element), 1);
+  return Object.values(value).reduce<number>((sum, element) => sum + estimateSize(element), 1);
 }
 
 interface Codec {
@@ -66,7 +66,7 @@ function checkDecoders(input: Uint8Array): boolean {
     }
     accepted = true;
     // A single tag byte can decode to several values.
-    assert.ok(weight(value) <= 8 * input.length, 'the decoded value is too large for its input');
+    assert.ok(estimateSize(value) <= 8 * input.length, 'the decoded value is too large for its input');
     assert.deepEqual(decode(encode(value as never)), value);
   }
   return accepted;
@@ -127,9 +127,12 @@ test('the reader accepts what msgpackr writes', () => {
       arbitrary.operation,
       arbitrary.result,
       fc.array(arbitrary.clientMessage, { maxLength: 4 }),
-      (one, other, messages) => {
-        assert.deepEqual(decodeOperation(reencode(encodeOperation(one))), decodeOperation(encodeOperation(one)));
-        assert.deepEqual(decodeResult(reencode(encodeResult(other))), decodeResult(encodeResult(other)));
+      (operation, result, messages) => {
+        assert.deepEqual(
+          decodeOperation(reencode(encodeOperation(operation))),
+          decodeOperation(encodeOperation(operation)),
+        );
+        assert.deepEqual(decodeResult(reencode(encodeResult(result))), decodeResult(encodeResult(result)));
         assert.deepEqual(decodeClientFrame(reencode(encodeClientFrame(messages))), messages);
       },
     ),
@@ -198,7 +201,7 @@ test('attack: bin 32 and str 32 headers of four gigabytes', () => {
   assertRejected(short, 'db 80 00 00 00', /^2147483648 bytes declared, 0 left$/);
 });
 
-test('attack: a header that ends inside its length', () => {
+test('attack: a header that is truncated in its length field', () => {
   for (const header of ['c4', 'c5 00', 'c6 00 00 00']) assertRejected(blob, header, /^unexpected end of input$/);
   for (const header of ['d9', 'da 00', 'db 00 00']) assertRejected(short, header, /^unexpected end of input$/);
   for (const header of ['dc 00', 'dd 00 00 00']) assertRejected(numbers, header, /^unexpected end of input$/);

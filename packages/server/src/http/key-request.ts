@@ -87,7 +87,7 @@ export function parsePutBody(json: Uint8Array): PutBody {
     throw invalid(`ifRevision must be a revision, or 0 if the key must not exist, got ${formatValue(ifRevision)}`);
   }
   return {
-    value: encoding === undefined ? textBytes('value', value) : base64Bytes('value', value),
+    value: encoding === undefined ? encodeUtf8('value', value) : decodeBase64('value', value),
     ifRevision: ifRevision as number | undefined,
   };
 }
@@ -104,7 +104,7 @@ function parseJson(bytes: Uint8Array): unknown {
 function decodeKey(name: string, text: string, parameters: Parameters): Uint8Array {
   const encoding = parameters.get('keyEncoding');
   if (encoding === undefined) return Buffer.from(text);
-  if (encoding === 'base64') return base64Bytes(name, text);
+  if (encoding === 'base64') return decodeBase64(name, text);
   throw invalid(`keyEncoding must be base64 or absent, got ${JSON.stringify(encoding)}`);
 }
 
@@ -117,13 +117,13 @@ function percentDecode(name: string, text: string): string {
   }
 }
 
-function textBytes(name: string, text: string): Uint8Array {
+function encodeUtf8(name: string, text: string): Uint8Array {
   if (!/\p{Surrogate}/u.test(text)) return Buffer.from(text);
   throw invalid(`${name} must not contain unpaired surrogates. For other bytes, use "encoding":"base64"`);
 }
 
 /** Decodes strictly by checking the round trip, because Node.js skips invalid characters. */
-function base64Bytes(name: string, text: string): Uint8Array {
+function decodeBase64(name: string, text: string): Uint8Array {
   const bytes = Buffer.from(text, 'base64');
   if (bytes.toString('base64') === text) return bytes;
   throw invalid(`${name} must be base64 with padding, got ${formatValue(text)}`);

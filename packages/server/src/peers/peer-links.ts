@@ -36,9 +36,9 @@ export class PeerLinks {
   /** Opens and closes links to match the given peers. */
   setPeers(peers: readonly PeerRoute[]): void {
     if (this.#isClosed) return;
-    const wanted = new Set(peers.map(({ id }) => id));
+    const peerIds = new Set(peers.map(({ id }) => id));
     for (const [id, links] of this.#links) {
-      if (wanted.has(id)) continue;
+      if (peerIds.has(id)) continue;
       this.#links.delete(id);
       for (const channel of channels) links[channel].close();
     }

@@ -81,9 +81,9 @@ export class PeerListener {
 
   /** Closes the links from members that are not in `peers`. */
   setPeers(peers: readonly PeerRoute[]): void {
-    const wanted = new Set(peers.map(({ id }) => id));
+    const peerIds = new Set(peers.map(({ id }) => id));
     for (const [socket, peer] of this.#admitted) {
-      if (wanted.has(peer)) continue;
+      if (peerIds.has(peer)) continue;
       const reason = 'one of the two members has left the cluster';
       this.#log.info({ peer, reason }, 'closed a link from a peer');
       closeWebSocket(socket, leftClusterCode, reason);

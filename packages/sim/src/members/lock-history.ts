@@ -116,7 +116,7 @@ export class LockHistory implements MemberObserver {
     this.#touched = new Set();
     this.#recordRequest(entry);
     this.#recordConversion(entry);
-    // Process grants last, because a grant can be notified before the release that enabled it.
+    // Process grants last, because a grant notification can come before the release that enabled it.
     for (const change of deadlines) {
       if (change.type !== 'delayEnded') continue;
       const request = this.request(change.session, change.sequence);
@@ -256,7 +256,7 @@ export class LockHistory implements MemberObserver {
     this.#step('granted', request);
     request.fence = fence;
     request.firstFence = fence;
-    // Leave an ended request ended, so that the invariants detect the invalid grant.
+    // Do not revive an ended request, so that the invariants detect the invalid grant.
     if (request.state === 'over') return;
     request.state = 'held';
     for (const { lock } of request.claims) {
@@ -305,7 +305,7 @@ export function byQueueOrder(a: LoggedRequest, b: LoggedRequest): number {
 }
 
 /** Returns whether the two modes are compatible, ignoring permit limits. */
-export function sharesWith(a: LoggedClaim, b: LoggedClaim): boolean {
+export function areModesCompatible(a: LoggedClaim, b: LoggedClaim): boolean {
   return a.mode === b.mode && a.mode !== 'exclusive';
 }
 

@@ -14,7 +14,7 @@ async function realTable(): Promise<Buffer> {
     for (let i = 0; i < 200; i++) await level.put(`key ${i}`, `value ${i} `.repeat(10));
     await level.compactRange('', '~');
     await level.close();
-    const name = (await readdir(directory)).find((each) => each.endsWith('.ldb'))!;
+    const name = (await readdir(directory)).find((fileName) => fileName.endsWith('.ldb'))!;
     return await readFile(join(directory, name));
   } finally {
     await rm(directory, { recursive: true });

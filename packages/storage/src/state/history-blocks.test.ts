@@ -75,7 +75,7 @@ test('removed records take no more space than live ones', async () => {
   // One record per block stays, so only rewriting can free space.
   const isKept = (number: number): boolean => number % maxBlockRecords === 7;
   for (let at = 0; at < all.length; at += 50) {
-    await write(state, removed(...all.slice(at, at + 50).filter((each) => !isKept(each))));
+    await write(state, removed(...all.slice(at, at + 50).filter((number) => !isKept(number))));
   }
   const left = sum(await sizesOf(level, blocksRange));
   assert.ok(left < whole / 5, `${left} of ${whole} bytes`);
@@ -143,7 +143,7 @@ test('remaining records are found after empty blocks leave the index', async () 
   const count = 2_000 * maxBlockRecords;
   const isKept = (number: number): boolean => number % (10 * maxBlockRecords) === 0;
   await write(state, added(0, count));
-  await write(state, removed(...upTo(count).filter((each) => !isKept(each))));
+  await write(state, removed(...upTo(count).filter((number) => !isKept(number))));
   await write(state, added(count, count + 1));
   const left = upTo(count + 1).filter(isKept);
   for (const number of left) assert.equal(text(state.get(key(number))), `${number}`);

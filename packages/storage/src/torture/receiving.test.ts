@@ -24,9 +24,9 @@ async function runUntil(
   const child = start('./receiver.process.ts', [...args, line], prefix);
   context.after(() => child.kill('SIGKILL'));
   const lines: string[] = [];
-  for await (const each of linesOf(child)) {
-    lines.push(each);
-    if (each !== line) continue;
+  for await (const outputLine of linesOf(child)) {
+    lines.push(outputLine);
+    if (outputLine !== line) continue;
     await then(async () => {
       child.kill('SIGKILL');
       await exited(child);

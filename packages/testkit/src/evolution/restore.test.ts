@@ -41,7 +41,11 @@ test('members restored separately from one backup share their state and cluster 
     const { digest, meta } = exported.head;
     assert.equal(memberId, id);
     stores.add(storeUuid);
-    const state = { digest: Buffer.from(digest).toString('hex'), position: meta.position, of: meta.configuration };
+    const state = {
+      digest: Buffer.from(digest).toString('hex'),
+      position: meta.position,
+      configuration: meta.configuration,
+    };
     seen.push({ clusterId, contents, log, records, voters, ...state });
   }
   assert.equal(stores.size, ids.length);

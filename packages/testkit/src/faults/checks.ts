@@ -22,7 +22,7 @@ export interface History {
   readonly unusedCheckers?: readonly string[];
 }
 
-/** Runs all history checkers. An aborted run lacks the final records, so it may leave questions undecided. */
+/** Runs all history checkers. An aborted run lacks the final records, so its undecided checks are ignored. */
 export function analyzeHistory({ options, records, unusedCheckers = [] }: History, isComplete: boolean): Findings {
   const checks = checkHistory(records, options).map(
     (verdict): Check => ({

@@ -249,16 +249,16 @@ const tinyHistory = fc.array(
 
 function tinyRecords(plan: typeof tinyHistory extends fc.Arbitrary<infer T> ? T : never, unique: boolean): KeyRecord[] {
   return plan
-    .map((each, index) => {
-      const { op, in: input, out } = each.shape;
+    .map((step, index) => {
+      const { op, in: input, out } = step.shape;
       const owned = unique && 'value' in input ? { ...input, value: index + 1 } : input;
       const base = {
         client: `c${index}`,
         op,
         key: 'k',
         in: owned,
-        call_ns: each.call,
-        return_ns: each.call + each.length,
+        call_ns: step.call,
+        return_ns: step.call + step.length,
       };
       const { value: found, ...rest } = out as { value?: Json };
       // A successful swap reports the written value, which the brute-force checker ignores.
@@ -266,7 +266,7 @@ function tinyRecords(plan: typeof tinyHistory extends fc.Arbitrary<infer T> ? T 
         op === 'cas' && (out as { swapped: boolean }).swapped
           ? rest
           : { ...rest, ...(found !== undefined && { value: found }) };
-      return each.status === 'ok' ? { ...base, status: 'ok', out: response } : { ...base, status: each.status };
+      return step.status === 'ok' ? { ...base, status: 'ok', out: response } : { ...base, status: step.status };
     })
     .filter((record) => isKeyRecord(record as HistoryRecord)) as KeyRecord[];
 }

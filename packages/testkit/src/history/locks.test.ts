@@ -42,8 +42,8 @@ const faults: readonly {
     name: 'a second holder while the first has neither released nor lapsed',
     rules: ['two-holders'],
     inject: (records, holds) => {
-      const hold = holds.find((each) =>
-        records.some((r) => r.op === 'release' && belongsTo(r, each) && r.status === 'ok'),
+      const hold = holds.find((candidate) =>
+        records.some((r) => r.op === 'release' && belongsTo(r, candidate) && r.status === 'ok'),
       );
       const next = hold && holds[holds.indexOf(hold) + 1];
       if (hold === undefined || next === undefined || next.key !== hold.key) return undefined;
@@ -55,7 +55,7 @@ const faults: readonly {
     name: 'a grant although the lease of the holder never lapsed',
     rules: ['two-holders', 'not-a-lock'],
     inject: (records, holds) => {
-      const hold = holds.find((each) => records.some((r) => r.op === 'lapse' && belongsTo(r, each)));
+      const hold = holds.find((candidate) => records.some((r) => r.op === 'lapse' && belongsTo(r, candidate)));
       if (hold === undefined || holds[holds.indexOf(hold) + 1]?.key !== hold.key) return undefined;
       return records.filter((record) => record.op !== 'lapse' || !belongsTo(record, hold));
     },
@@ -64,7 +64,7 @@ const faults: readonly {
     name: 'a grant before the lease could lapse',
     rules: ['two-holders', 'not-a-lock'],
     inject: (records, holds) => {
-      const hold = holds.find((each) => records.some((r) => r.op === 'lapse' && belongsTo(r, each)));
+      const hold = holds.find((candidate) => records.some((r) => r.op === 'lapse' && belongsTo(r, candidate)));
       const next = hold && holds[holds.indexOf(hold) + 1];
       if (next === undefined || next.key !== hold?.key) return undefined;
       return records.map((r) => (r.op === 'lapse' && belongsTo(r, hold) ? { ...r, call_ns: next.return_ns + 1 } : r));
@@ -128,7 +128,7 @@ const faults: readonly {
     name: 'a holder that is never notified of its loss',
     rules: ['lost-late'],
     inject: (records, holds) => {
-      const hold = holds.find((each) => records.some((r) => r.op === 'lost' && belongsTo(r, each)));
+      const hold = holds.find((candidate) => records.some((r) => r.op === 'lost' && belongsTo(r, candidate)));
       if (hold === undefined || holds[holds.indexOf(hold) + 1]?.key !== hold.key) return undefined;
       return records.filter((record) => record.op !== 'lost' || !belongsTo(record, hold));
     },
@@ -137,7 +137,7 @@ const faults: readonly {
     name: 'a holder that is notified only after the next grant',
     rules: ['lost-late'],
     inject: (records, holds) => {
-      const hold = holds.find((each) => records.some((r) => r.op === 'lost' && belongsTo(r, each)));
+      const hold = holds.find((candidate) => records.some((r) => r.op === 'lost' && belongsTo(r, candidate)));
       const next = hold && holds[holds.indexOf(hold) + 1];
       if (next === undefined || next.key !== hold?.key) return undefined;
       return records.map((r) => (r.op === 'lost' && belongsTo(r, hold) ? { ...r, call_ns: next.return_ns + 1 } : r));

@@ -29,8 +29,8 @@ test('check passes on a healthy cluster, and names the member and the runbook wh
     () => cluster.output(),
   );
   assert.deepEqual(healthy, { code: 0, ok: true, findings: [] });
-  const [lost = 0] = await cluster.followers();
-  await cluster.kill(lost);
+  const [killed = 0] = await cluster.followers();
+  await cluster.kill(killed);
   const degraded = await waitFor(
     async () => {
       const report = await check();
@@ -41,7 +41,7 @@ test('check passes on a healthy cluster, and names the member and the runbook wh
   );
   assert.equal(degraded.code, 1);
   assert.deepEqual([degraded.findings.length, degraded.findings[0]?.runbook], [1, 'member-down']);
-  assert.match(degraded.findings[0]?.message ?? '', new RegExp(`[Mm]ember ${lost}\\b`));
+  assert.match(degraded.findings[0]?.message ?? '', new RegExp(`[Mm]ember ${killed}\\b`));
 });
 
 test('status and check report the real leader even if their only endpoint is partitioned', {
@@ -106,7 +106,7 @@ test('check does not report requested leadership transfers, so it cannot block a
       () => cluster.output(),
     );
   }
-  const found = await waitFor(
+  const settledFindings = await waitFor(
     async () => {
       const { stdout } = await runConclave(['check', '--json'], { env: cluster.environment });
       const { findings } = JSON.parse(stdout) as Report;
@@ -117,7 +117,7 @@ test('check does not report requested leadership transfers, so it cannot block a
     () => cluster.output(),
   );
   assert.deepEqual(
-    found.filter(({ runbook }) => runbook === 'leader-changes'),
+    settledFindings.filter(({ runbook }) => runbook === 'leader-changes'),
     [],
   );
 });

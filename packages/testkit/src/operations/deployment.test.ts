@@ -1,4 +1,4 @@
-// Checks the files in deploy/ without a container engine: against their schemas and the server's option parser.
+// Checks the files in deploy/ against their schemas and the server's option parser. Needs no container engine.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -36,8 +36,8 @@ async function resolveConfig(args: readonly string[], env: Readonly<Record<strin
 test('the Kubernetes manifests match their schemas', () => {
   assert.equal(manifests.length, 6);
   for (const manifest of manifests) new kinds[manifest.kind](manifest).validate();
-  const wrong = { ...manifests.find(({ kind }) => kind === 'StatefulSet'), spec: { replicas: 'three' } };
-  assert.throws(() => new StatefulSet(wrong as never).validate());
+  const invalid = { ...manifests.find(({ kind }) => kind === 'StatefulSet'), spec: { replicas: 'three' } };
+  assert.throws(() => new StatefulSet(invalid as never).validate());
 });
 
 test('the server accepts the configuration in the manifests and the Compose file', async () => {

@@ -14,9 +14,9 @@ import { waitFor } from '../processes/wait-for.ts';
 
 /** Below the watermark of 256 MiB, and far more than this test writes. */
 const remainingBytes = 100 * 1024 * 1024;
-const watched: readonly AlarmKind[] = ['diskLow', 'writesRefused'];
+const diskAlarms: readonly AlarmKind[] = ['diskLow', 'writesRefused'];
 
-test('two low disks of three block writes and raise alarms everywhere, and freeing space clears both', {
+test('low disk space on two of three members blocks writes and raises alarms until space is freed', {
   timeout: 180_000,
   skip: requires('linux', 'root', 'chromium'),
 }, async (context) => {
@@ -74,19 +74,19 @@ test('two low disks of three block writes and raise alarms everywhere, and freei
 
 async function readDashboardAlarms(_: TestCluster, page: Page): Promise<AlarmKind[]> {
   const shown = await Promise.all(
-    watched.map(async (kind) => page.getByRole('region', { name: alarmDescriptions[kind].summary }).isVisible()),
+    diskAlarms.map(async (kind) => page.getByRole('region', { name: alarmDescriptions[kind].summary }).isVisible()),
   );
-  return watched.filter((_kind, index) => shown[index]);
+  return diskAlarms.filter((_kind, index) => shown[index]);
 }
 
 async function readCheckAlarms(cluster: TestCluster): Promise<AlarmKind[]> {
   const { stdout } = await runConclave(['check'], { env: cluster.environment });
-  return watched.filter((kind) => stdout.includes(alarmDescriptions[kind].summary));
+  return diskAlarms.filter((kind) => stdout.includes(alarmDescriptions[kind].summary));
 }
 
 async function readStatusAlarms(cluster: TestCluster): Promise<AlarmKind[]> {
   const { stdout } = await runConclave(['status'], { env: cluster.environment });
-  return watched.filter((kind) => stdout.includes(`${kind} on member`));
+  return diskAlarms.filter((kind) => stdout.includes(`${kind} on member`));
 }
 
 async function readMetricAlarms(cluster: TestCluster): Promise<AlarmKind[]> {
@@ -95,5 +95,5 @@ async function readMetricAlarms(cluster: TestCluster): Promise<AlarmKind[]> {
     return response.text();
   });
   const text = (await Promise.all(pages)).join('\n');
-  return watched.filter((kind) => text.includes(`conclave_alarm{kind="${kind}"`));
+  return diskAlarms.filter((kind) => text.includes(`conclave_alarm{kind="${kind}"`));
 }

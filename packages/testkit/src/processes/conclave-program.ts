@@ -66,8 +66,8 @@ export function readOutput(child: Child, stream: 'stdout' | 'stderr'): string {
 }
 
 /**
- * Returns whether dist/ is up to date. A source file without output is ignored: it is either test support, or new and
- * imported by a file that changed too.
+ * Returns whether dist/ is up to date. Ignores source files with no compiled output. Such a file is either test
+ * support or new, and adding a file also changes the file that imports it.
  */
 function isBuilt(): boolean {
   return runtimePackages.every((name) => {

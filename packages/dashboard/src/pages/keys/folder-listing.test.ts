@@ -28,12 +28,12 @@ function names(items: readonly Item[]): string[] {
   return items.map(({ start }) => decoder.decode(start));
 }
 
-function numbered(prefix: string, count: number): string[] {
+function numberedKeys(prefix: string, count: number): string[] {
   return Array.from({ length: count }, (_, i) => `${prefix}${String(i).padStart(6, '0')}`);
 }
 
 test('a listing has keys and folders in order, and skips the contents of folders', async () => {
-  const store = new Store(['a', 'b/x', ...numbered('b/y/', 5_000), 'b0', 'c/1', 'd']);
+  const store = new Store(['a', 'b/x', ...numberedKeys('b/y/', 5_000), 'b0', 'c/1', 'd']);
   const listing = new FolderListing(encoder.encode(''), store.read);
   await listing.readTo(100);
   assert.deepEqual(names(listing.items), ['a', 'b/', 'b0', 'c/', 'd']);
@@ -46,7 +46,7 @@ test('a listing has keys and folders in order, and skips the contents of folders
 });
 
 test('keys are fetched on demand', async () => {
-  const store = new Store(numbered('k', 100_000));
+  const store = new Store(numberedKeys('k', 100_000));
   const listing = new FolderListing(encoder.encode('k'), store.read);
   await listing.readTo(50);
   assert.equal(listing.items.length, 200);
@@ -58,7 +58,7 @@ test('keys are fetched on demand', async () => {
 });
 
 test('a refresh picks up added and removed keys in the viewport only', async () => {
-  const store = new Store([...numbered('k', 3_000), 'm/1', 'z']);
+  const store = new Store([...numberedKeys('k', 3_000), 'm/1', 'z']);
   const listing = new FolderListing(encoder.encode(''), store.read);
   await listing.readTo(10_000);
   assert.equal(listing.items.length, 3_002);

@@ -1,6 +1,12 @@
 import { assertInvariant } from '../../violation.ts';
 import type { ClientProcess } from '../client-process.ts';
-import { describeRequest, type LockEntry, type LockHistory, type LoggedRequest, sharesWith } from '../lock-history.ts';
+import {
+  areModesCompatible,
+  describeRequest,
+  type LockEntry,
+  type LockHistory,
+  type LoggedRequest,
+} from '../lock-history.ts';
 import type { Claim, MemberObserver } from '../observer.ts';
 
 /**
@@ -79,7 +85,7 @@ function conflicts(granted: LoggedRequest, other: LoggedRequest, holders: Readon
   return granted.claims.some((claim) =>
     other.claims.some((otherClaim) => {
       if (otherClaim.lock.name !== claim.lock.name) return false;
-      if (!sharesWith(claim, otherClaim)) return true;
+      if (!areModesCompatible(claim, otherClaim)) return true;
       if (claim.mode !== 'permits') return false;
       let taken = holders.has(granted) ? 0 : claim.count;
       for (const request of holders) {

@@ -48,7 +48,7 @@ export const idempotencyKeys: Attack = {
   },
 };
 
-/** Targets limits that treat each connection from an address as a separate client. */
+/** Tries to evade per-client limits by opening a new connection for each write. */
 export const keysOfShortConnections: Attack = {
   name: 'keys-of-short-connections',
   summary: 'writes once with a new idempotency key on each of many short connections',
