@@ -1,8 +1,12 @@
 // Splits the tests into two suites. `npm test` must finish in under four minutes from a fresh clone on two cores, so it
 // skips the files listed here. `npm run test:all` runs both suites.
 
-/** Path prefixes under packages/. Most of these tests start real clusters, browsers or database servers. */
+/** Path prefixes under packages/. These tests run many simulator seeds, or start real clusters and browsers. */
 const slowPrefixes = [
+  'bench/src/main',
+  'sim/src/bug-bank/bank',
+  'sim/src/members/run',
+  'sim/src/run',
   'storage/src/torture/',
   'testkit/src/dashboard/',
   'testkit/src/edges/',

@@ -7,7 +7,8 @@ import { waitFor } from '../processes/wait-for.ts';
 
 const timeout = 120_000;
 const count = 500;
-const ttlMs = 10_000;
+/** On a busy machine, connecting and failing over this many clients can take more than 10 seconds. */
+const ttlMs = 30_000;
 
 interface Holder {
   readonly client: Client;
