@@ -65,7 +65,10 @@ export class ClientProcess {
     this.ttlMs = ttlMs;
     this.#random = random;
     this.#world = world;
-    this.process = new VirtualProcess(world.scheduler, () => world.microtasks.touch(), clock, world.fail);
+    // An SDK error that the application did not expect is a violation, not a crash of the simulator.
+    const onError = (error: unknown): void =>
+      error instanceof ConclaveError ? this.#fail(String(error)) : world.fail(error);
+    this.process = new VirtualProcess(world.scheduler, () => world.microtasks.touch(), clock, onError);
     this.identity = random.pick(['session', 'session', 'idempotency-key'] as const);
     this.#connected = this.#connect();
     if (world.breakEveryMs < Number.POSITIVE_INFINITY) this.#scheduleBreak();
