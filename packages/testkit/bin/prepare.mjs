@@ -27,7 +27,7 @@ const steps = {
     exec('tsc', '-b');
     exec('oxlint', '--type-aware', '--deny-warnings');
     exec('biome', 'ci', '--colors=off', '--max-diagnostics=8', '.');
-    exec('knip');
+    exec('knip', '--no-config-hints');
   },
 };
 
