@@ -17,7 +17,7 @@ import {
   ProtocolError,
 } from '@conclave/protocol';
 import type { ApplyContext } from './apply-context.ts';
-import type { StoredRecord } from './checkpoint/tables.ts';
+import type { StoredRecord } from './encoding/tables.ts';
 import { limitExceeded } from './errors.ts';
 import type { State } from './state.ts';
 

@@ -1,7 +1,7 @@
 import { type Delete, limits, type Operation, type Range } from '@conclave/protocol';
 import { overheadBytes } from './bounds.ts';
+import { spanOf, toLatin1 } from './encoding/key-bytes.ts';
 import { type Lock, lockKey } from './locks/lock.ts';
-import { spanOf, toLatin1 } from './mvcc/key-bytes.ts';
 import { type KeyNode, versionAt } from './mvcc/key-version.ts';
 import type { State } from './state.ts';
 

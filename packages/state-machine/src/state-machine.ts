@@ -11,13 +11,13 @@ import {
 import { type Applied, applyCommand, applyEmptyEntry } from './apply.ts';
 import type { Change, Digest } from './checkpoint/change-tracker.ts';
 import { flush } from './checkpoint/encode.ts';
-import { RecordWriter } from './checkpoint/record-codec.ts';
+import { allUserKeys } from './encoding/key-bytes.ts';
+import { RecordWriter } from './encoding/record-codec.ts';
 import { type ErrorResponse, fail, invariant, toErrorResponse } from './errors.ts';
 import { type Sweep, sweep } from './keys/compaction.ts';
 import { type HistoryPage, historyPage, historyPageInSteps } from './keys/history.ts';
 import { isRetentionDue } from './keys/retention.ts';
 import { describeMembership, type Membership } from './members.ts';
-import { allUserKeys } from './mvcc/key-bytes.ts';
 import type { ValueSource } from './mvcc/value-cache.ts';
 import { createCompactionCheck, oldestRead, runQuery, runQueryInSteps } from './query.ts';
 import { estimateResponseBytes } from './response-size.ts';

@@ -2,7 +2,7 @@ import type { LeaseId, Revision } from '@conclave/protocol';
 import sorted from 'sorted-btree';
 import { Shares } from './bounds.ts';
 import { ChangeTracker } from './checkpoint/change-tracker.ts';
-import type { StoredRecord } from './checkpoint/tables.ts';
+import type { StoredRecord } from './encoding/tables.ts';
 import { RetentionRecord } from './keys/retention.ts';
 import type { Lock, LockRequest } from './locks/lock.ts';
 import { PastLocks } from './locks/past-holds.ts';

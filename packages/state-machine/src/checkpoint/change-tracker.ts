@@ -1,11 +1,4 @@
-import type { RetentionRecord } from '../keys/retention.ts';
-import type { LockRequest } from '../locks/lock.ts';
-import type { PastHolds } from '../locks/past-holds.ts';
-import type { ClusterRecord, MemberRecord } from '../members.ts';
-import type { IdempotencyRecord, ResponseRecord } from '../sessions/cached-response.ts';
-import type { Lease } from '../sessions/lease.ts';
-import type { Counters } from '../state.ts';
-import type { Hash64 } from './hash.ts';
+import type { Hash64 } from '../encoding/hash.ts';
 import {
   clusterKey,
   countersKey,
@@ -16,7 +9,14 @@ import {
   requestKey,
   responseKey,
   retentionKey,
-} from './tables.ts';
+} from '../encoding/tables.ts';
+import type { RetentionRecord } from '../keys/retention.ts';
+import type { LockRequest } from '../locks/lock.ts';
+import type { PastHolds } from '../locks/past-holds.ts';
+import type { ClusterRecord, MemberRecord } from '../members.ts';
+import type { IdempotencyRecord, ResponseRecord } from '../sessions/cached-response.ts';
+import type { Lease } from '../sessions/lease.ts';
+import type { Counters } from '../state.ts';
 
 /** Order-independent hash of the state. Members at the same log index must have the same digest. */
 export interface Digest {

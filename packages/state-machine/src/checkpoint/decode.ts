@@ -1,18 +1,26 @@
 // Decodes the live records that `encode.ts` writes. See docs/state-format.md.
 import type { ClientAddress, LeaseId, PastHold } from '@conclave/protocol';
+import { toLatin1 } from '../encoding/key-bytes.ts';
+import { RecordReader } from '../encoding/record-codec.ts';
+import {
+  decodeHoldEnd,
+  decodeMode,
+  decodeRole,
+  read32,
+  read64,
+  recordFormat,
+  upgradingNumber,
+} from '../encoding/tables.ts';
 import { DamagedStateError } from '../errors.ts';
 import type { ExtendedPrefix, RetentionRecord, RevisionSample } from '../keys/retention.ts';
 import { type Claim, Lock, LockRequest, lockKey, parseLockKey } from '../locks/lock.ts';
 import { PastHolds } from '../locks/past-holds.ts';
 import { type ClusterRecord, MemberRecord } from '../members.ts';
-import { toLatin1 } from '../mvcc/key-bytes.ts';
 import { IdempotencyRecord, ResponseRecord } from '../sessions/cached-response.ts';
 import { isSession, Lease, Session, type SessionLease } from '../sessions/lease.ts';
 import type { Counters, State } from '../state.ts';
 import type { LiveRecord } from './change-tracker.ts';
-import { RecordReader } from './record-codec.ts';
 import { readResponse } from './response-record.ts';
-import { decodeHoldEnd, decodeMode, decodeRole, read32, read64, recordFormat, upgradingNumber } from './tables.ts';
 
 export function loadCounters(counters: Counters, key: Uint8Array, value: Uint8Array): void {
   const reader = openRecord(key, value);

@@ -1,5 +1,7 @@
 // Encodes the changed parts of the state as records. See docs/state-format.md.
 import type { ClientAddress } from '@conclave/protocol';
+import type { RecordWriter } from '../encoding/record-codec.ts';
+import { endNumbers, historyKey, modeNumbers, recordFormat, roleNumbers, upgradingNumber } from '../encoding/tables.ts';
 import type { RetentionRecord } from '../keys/retention.ts';
 import type { LockRequest } from '../locks/lock.ts';
 import type { PastHolds } from '../locks/past-holds.ts';
@@ -10,9 +12,7 @@ import type { Lease } from '../sessions/lease.ts';
 import type { Counters, State } from '../state.ts';
 import { type Change, encodeRecordKey, type LiveRecord } from './change-tracker.ts';
 import { writeHistory } from './history-record.ts';
-import type { RecordWriter } from './record-codec.ts';
 import { writeResponse } from './response-record.ts';
-import { endNumbers, historyKey, modeNumbers, recordFormat, roleNumbers, upgradingNumber } from './tables.ts';
 
 const noValue = new Uint8Array(0);
 

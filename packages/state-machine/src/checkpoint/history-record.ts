@@ -1,7 +1,7 @@
 import type { Revision } from '@conclave/protocol';
+import { RecordReader, type RecordWriter } from '../encoding/record-codec.ts';
+import { read32, read64, recordFormat } from '../encoding/tables.ts';
 import { KeyVersion, VersionKind } from '../mvcc/key-version.ts';
-import { RecordReader, type RecordWriter } from './record-codec.ts';
-import { read32, read64, recordFormat } from './tables.ts';
 
 /** Metadata stored in a revision's first record. The first two fields let the loader detect missing records. */
 export interface RevisionOrigin {

@@ -1,7 +1,9 @@
 // Rebuilds the state from records, in batches so that the member can serve its peers in between. The loader verifies
 // each record's checksum, the chain of revisions, each key's chain of versions, and finally the digest.
 import { compareBytes, type Revision } from '@conclave/protocol';
+import { tables } from '../encoding/tables.ts';
 import { DamagedStateError } from '../errors.ts';
+import { attachToLease, detachFromLease } from '../keys/write.ts';
 import {
   byGrantOrder,
   fits,
@@ -16,7 +18,6 @@ import type { PastHolds } from '../locks/past-holds.ts';
 import { addWaiter } from '../locks/quotas.ts';
 import { KeyNode, liveVersion, pushVersion, VersionKind } from '../mvcc/key-version.ts';
 import type { ValueSource } from '../mvcc/value-cache.ts';
-import { attachToLease, detachFromLease } from '../mvcc/write.ts';
 import type { IdempotencyRecord } from '../sessions/cached-response.ts';
 import { emptyState, type State } from '../state.ts';
 import { type AppliedPosition, StateMachine } from '../state-machine.ts';
@@ -33,7 +34,6 @@ import {
   loadRetention,
 } from './decode.ts';
 import { type HistoryRecord, type RevisionOrigin, readHistory } from './history-record.ts';
-import { tables } from './tables.ts';
 
 export interface StateRecord {
   readonly key: Uint8Array;

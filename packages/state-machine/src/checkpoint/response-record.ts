@@ -1,7 +1,7 @@
 // Encoding of a cached response, shared by session response records and idempotency records.
 import { type ErrorCode, encodeResult, errorCodes } from '@conclave/protocol';
+import type { RecordReader, RecordWriter } from '../encoding/record-codec.ts';
 import type { CachedResponse } from '../sessions/cached-response.ts';
-import type { RecordReader, RecordWriter } from './record-codec.ts';
 
 /** Stored on disk. Never renumber. */
 const form = { result: 0, error: 1, forgotten: 2, request: 3, refused: 4, cancelled: 5, released: 6 } as const;

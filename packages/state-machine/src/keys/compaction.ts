@@ -1,7 +1,7 @@
 // Compaction has two phases. `compact` immediately hides history below a revision from reads and watches. Each member
 // then deletes the records at its own pace with `sweep`, which clients must not be able to observe.
 import type { Compact, CompactResult, Revision } from '@conclave/protocol';
-import { historyKey } from '../checkpoint/tables.ts';
+import { historyKey } from '../encoding/tables.ts';
 import { countUpTo, type KeyNode, VersionKind, versionAt } from '../mvcc/key-version.ts';
 import type { SweepCursor, Timeline } from '../mvcc/timeline.ts';
 import type { State } from '../state.ts';

@@ -8,7 +8,7 @@ import {
   type Revision,
   type RevisionEvents,
 } from '@conclave/protocol';
-import { fromLatin1 } from '../mvcc/key-bytes.ts';
+import { fromLatin1 } from '../encoding/key-bytes.ts';
 import { causeOf, type KeyNode, type KeyVersion, VersionKind } from '../mvcc/key-version.ts';
 import type { PinnedRevision } from '../mvcc/pinned-history.ts';
 import { entryOf, keyValue, type ValueCache } from '../mvcc/value-cache.ts';

@@ -10,8 +10,8 @@ import {
 } from '@conclave/protocol';
 import { overheadBytes } from '../bounds.ts';
 import type { RevisionOrigin } from '../checkpoint/history-record.ts';
+import { allUserKeys, fromLatin1, spanOf } from '../encoding/key-bytes.ts';
 import { DamagedStateError } from '../errors.ts';
-import { allUserKeys, fromLatin1, spanOf } from '../mvcc/key-bytes.ts';
 import {
   countUpTo,
   type KeyNode,
@@ -21,12 +21,12 @@ import {
   versionAt,
 } from '../mvcc/key-version.ts';
 import { entryOf } from '../mvcc/value-cache.ts';
-import { eventBytes } from '../mvcc/write.ts';
 import type { State } from '../state.ts';
 import { runToCompletion, type Steps } from '../steps.ts';
 import { keyEvent, pinnedEvents } from './events.ts';
 import { checkReadable } from './range.ts';
 import { describeRetention, hasExtendedRetention, oldestReadable } from './retention.ts';
+import { eventBytes } from './write.ts';
 
 /** Records that one step reads from the store. */
 const recordsPerStep = 16;

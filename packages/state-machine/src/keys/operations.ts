@@ -17,15 +17,15 @@ import {
 } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
 import { maxComparedBytes, maxTxnResponseBytes } from '../bounds.ts';
+import { toLatin1 } from '../encoding/key-bytes.ts';
 import { tooLarge } from '../errors.ts';
 import { isHeld } from '../locks/queries.ts';
-import { toLatin1 } from '../mvcc/key-bytes.ts';
 import { type KeyNode, type KeyVersion, liveVersion } from '../mvcc/key-version.ts';
 import { entryOf } from '../mvcc/value-cache.ts';
-import { deleteKey, writeKey } from '../mvcc/write.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../steps.ts';
 import { readRange, readRangeInSteps } from './range.ts';
+import { deleteKey, writeKey } from './write.ts';
 import { type PlannedDelete, type PlannedPut, WritePlan } from './write-plan.ts';
 
 export function put(state: State, context: ApplyContext, operation: Put): PutResult {

@@ -1,6 +1,6 @@
 import { type KeyValue, limits, ProtocolError, type Range, type RangeResult, type Revision } from '@conclave/protocol';
 import { overheadBytes, revisionsPerIncarnation } from '../bounds.ts';
-import { type Span, spanOf, toLatin1 } from '../mvcc/key-bytes.ts';
+import { type Span, spanOf, toLatin1 } from '../encoding/key-bytes.ts';
 import { countUpTo, type KeyNode, type KeyVersion, VersionKind, versionAt } from '../mvcc/key-version.ts';
 import { entryOf } from '../mvcc/value-cache.ts';
 import type { State } from '../state.ts';

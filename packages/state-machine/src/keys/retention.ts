@@ -2,8 +2,8 @@
 // history and a new leader continues where the old one stopped. Keys under configured prefixes have extended retention,
 // with separate limits.
 import type { Retention, RetentionApplyResult, RetentionSet, RetentionSetResult, Revision } from '@conclave/protocol';
-import type { StoredRecord } from '../checkpoint/tables.ts';
-import { afterLastKey, fromLatin1, type Span, toLatin1 } from '../mvcc/key-bytes.ts';
+import { afterLastKey, fromLatin1, type Span, toLatin1 } from '../encoding/key-bytes.ts';
+import type { StoredRecord } from '../encoding/tables.ts';
 import type { State } from '../state.ts';
 
 /** A key prefix with extended retention. */

@@ -2,12 +2,12 @@
 // is made.
 import { type Delete, type LeaseId, limits, ProtocolError, type Put } from '@conclave/protocol';
 import { maxPreviousBytes, overheadBytes } from '../bounds.ts';
+import { spanOf, toLatin1 } from '../encoding/key-bytes.ts';
 import { limitExceeded, tooLarge } from '../errors.ts';
-import { spanOf, toLatin1 } from '../mvcc/key-bytes.ts';
 import { type KeyNode, type KeyVersion, liveVersion } from '../mvcc/key-version.ts';
-import { deletionBytes, eventBytes } from '../mvcc/write.ts';
 import type { Lease } from '../sessions/lease.ts';
 import type { State } from '../state.ts';
+import { deletionBytes, eventBytes } from './write.ts';
 
 export interface PlannedPut {
   readonly key: string;

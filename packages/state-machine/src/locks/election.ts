@@ -3,8 +3,8 @@ import { type LeaseId, type Proclaim, type ProclaimResult, ProtocolError } from 
 import { type ApplyContext, requireSession } from '../apply-context.ts';
 import { maxElectionValueBytes } from '../bounds.ts';
 import { invariant } from '../errors.ts';
+import { writeKey } from '../keys/write.ts';
 import { type KeyNode, liveVersion } from '../mvcc/key-version.ts';
-import { writeKey } from '../mvcc/write.ts';
 import type { State } from '../state.ts';
 import { type Lock, publishedKey } from './lock.ts';
 import { findHolds } from './queries.ts';

@@ -3,7 +3,7 @@
 import type { DeleteCause, HoldEnd } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
 import { invariant } from '../errors.ts';
-import { deleteKey } from '../mvcc/write.ts';
+import { deleteKey } from '../keys/write.ts';
 import type { SessionLease } from '../sessions/lease.ts';
 import type { State } from '../state.ts';
 import { publish, publishedNode } from './election.ts';

@@ -9,8 +9,8 @@ import {
   type LockName,
 } from '@conclave/protocol';
 import { electionWeight, lockWeight, maxElectionValueBytes, overheadBytes } from '../bounds.ts';
-import type { StoredRecord } from '../checkpoint/tables.ts';
-import { fromLatin1, toLatin1 } from '../mvcc/key-bytes.ts';
+import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
+import type { StoredRecord } from '../encoding/tables.ts';
 import type { SessionLease } from '../sessions/lease.ts';
 import { WaitQueue } from './queue.ts';
 

@@ -1,7 +1,7 @@
 // Recent holders of each lock, for investigating incidents. The least recently used locks are evicted first.
 import { FairShare, type HoldEnd, limits, type PastHold } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
-import type { StoredRecord } from '../checkpoint/tables.ts';
+import type { StoredRecord } from '../encoding/tables.ts';
 import type { State } from '../state.ts';
 import type { LockRequest } from './lock.ts';
 

@@ -15,7 +15,7 @@ import {
   type LockWaiter,
   limits,
 } from '@conclave/protocol';
-import { toLatin1 } from '../mvcc/key-bytes.ts';
+import { toLatin1 } from '../encoding/key-bytes.ts';
 import { isSession } from '../sessions/lease.ts';
 import type { State } from '../state.ts';
 import { byGrantOrder, inGrantOrder, kindPrefix, type Lock, type LockRequest, lockKey } from './lock.ts';

@@ -1,4 +1,4 @@
-import type { Span } from './key-bytes.ts';
+import type { Span } from '../encoding/key-bytes.ts';
 import { type KeyNode, liveVersion } from './key-version.ts';
 
 /**

@@ -1,5 +1,5 @@
 import type { DeleteCause, LeaseId, Revision } from '@conclave/protocol';
-import type { Hash64 } from '../checkpoint/hash.ts';
+import type { Hash64 } from '../encoding/hash.ts';
 
 /** A put, or the cause of a deletion. Stored on disk. Never renumber. */
 export const VersionKind = { Put: 0, Delete: 1, Lease: 2, Release: 3 } as const;

@@ -1,9 +1,9 @@
 import type { KeyValue, Revision } from '@conclave/protocol';
 import { LRUCache } from 'lru-cache';
 import { type HistoryRecord, readHistory } from '../checkpoint/history-record.ts';
-import { historyKey } from '../checkpoint/tables.ts';
+import { fromLatin1 } from '../encoding/key-bytes.ts';
+import { historyKey } from '../encoding/tables.ts';
 import { DamagedStateError } from '../errors.ts';
-import { fromLatin1 } from './key-bytes.ts';
 import type { KeyNode, KeyVersion } from './key-version.ts';
 
 /** Size of the value cache, and the overhead charged per cached value. */

@@ -13,8 +13,8 @@ import {
   type Revision,
 } from '@conclave/protocol';
 import { maxIdempotentResponseBytes, smallResponseBytes } from '../bounds.ts';
-import type { Hash64 } from '../checkpoint/hash.ts';
-import type { StoredRecord } from '../checkpoint/tables.ts';
+import type { Hash64 } from '../encoding/hash.ts';
+import type { StoredRecord } from '../encoding/tables.ts';
 import type { ErrorResponse, Response } from '../errors.ts';
 import type { LockRequest } from '../locks/lock.ts';
 import { requestState } from '../locks/queries.ts';

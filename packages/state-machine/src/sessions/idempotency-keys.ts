@@ -11,9 +11,9 @@ import {
   ProtocolError,
 } from '@conclave/protocol';
 import { checkShare, maxEvictionsPerEntry, unknownClient } from '../bounds.ts';
-import { type Hash64, hashInto } from '../checkpoint/hash.ts';
+import { type Hash64, hashInto } from '../encoding/hash.ts';
+import { toLatin1 } from '../encoding/key-bytes.ts';
 import type { Response } from '../errors.ts';
-import { toLatin1 } from '../mvcc/key-bytes.ts';
 import type { State } from '../state.ts';
 import { IdempotencyRecord, prepareForKey, replayResponse } from './cached-response.ts';
 

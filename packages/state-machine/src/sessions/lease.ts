@@ -1,5 +1,5 @@
 import { type ClientAddress, IdMap, type LeaseId } from '@conclave/protocol';
-import type { StoredRecord } from '../checkpoint/tables.ts';
+import type { StoredRecord } from '../encoding/tables.ts';
 import type { LockRequest } from '../locks/lock.ts';
 import type { KeyNode } from '../mvcc/key-version.ts';
 import type { ResponseRecord } from './cached-response.ts';

@@ -20,8 +20,8 @@ import {
 } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
 import { checkShare, overheadBytes } from '../bounds.ts';
+import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
 import { publishedKey } from '../locks/lock.ts';
-import { fromLatin1, toLatin1 } from '../mvcc/key-bytes.ts';
 import type { State } from '../state.ts';
 import { type Steps, visitsPerStep } from '../steps.ts';
 import { isSession, Lease, Session } from './lease.ts';

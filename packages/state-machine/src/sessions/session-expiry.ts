@@ -2,11 +2,11 @@
 // and at most one revision. `checkLeaseCapacity` bounds the work in advance.
 import type { LeaseExpire, LeaseRevoke, LeaseRevokeResult, SessionClose } from '@conclave/protocol';
 import type { ApplyContext, SessionEnd } from '../apply-context.ts';
+import { toLatin1 } from '../encoding/key-bytes.ts';
+import { deleteKey } from '../keys/write.ts';
 import { cancelWaiting, endHold, grantWaiting, locksOf, stopUpgrading } from '../locks/grant.ts';
 import { byGrantOrder, type LockRequest } from '../locks/lock.ts';
 import { checkDelayQuota } from '../locks/quotas.ts';
-import { toLatin1 } from '../mvcc/key-bytes.ts';
-import { deleteKey } from '../mvcc/write.ts';
 import type { State } from '../state.ts';
 import { isSession, type Lease, type SessionLease } from './lease.ts';
 

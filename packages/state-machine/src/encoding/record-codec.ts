@@ -1,6 +1,6 @@
 import { DamagedStateError } from '../errors.ts';
-import { toLatin1 } from '../mvcc/key-bytes.ts';
 import { type Hash64, hashInto } from './hash.ts';
+import { toLatin1 } from './key-bytes.ts';
 import { high32, read32 } from './tables.ts';
 
 const initialBytes = 4_096;

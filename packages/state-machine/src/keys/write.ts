@@ -2,10 +2,10 @@
 import { type DeleteCause, type LeaseId, limits } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
 import { overheadBytes } from '../bounds.ts';
+import { isReserved } from '../encoding/key-bytes.ts';
 import { invariant } from '../errors.ts';
+import { KeyNode, KeyVersion, kindOfCause, liveVersion, pushVersion, VersionKind } from '../mvcc/key-version.ts';
 import type { State } from '../state.ts';
-import { isReserved } from './key-bytes.ts';
-import { KeyNode, KeyVersion, kindOfCause, liveVersion, pushVersion, VersionKind } from './key-version.ts';
 
 /**
  * Adds a version to a key. `existingNode` is the key's index node, if it has one. `recreate` resets the create

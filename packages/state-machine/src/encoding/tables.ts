@@ -1,7 +1,7 @@
 // Record keys and stored enum values (docs/state-format.md). A key is a table byte followed by big-endian numbers, so
 // byte order equals numeric order. Tables load in this order, and leases must precede the records that refer to them.
 import type { HoldEnd, LockClaim, MemberDescription } from '@conclave/protocol';
-import { fromLatin1 } from '../mvcc/key-bytes.ts';
+import { fromLatin1 } from './key-bytes.ts';
 
 export const tables = {
   counters: 0x01,
