@@ -1,8 +1,8 @@
 // A service that follows its configuration: no restart, no polling, and never an invalid value.
 //
 //   npx tsx docs/examples/live-config.ts
-//   npx conclave put config/payments/limits '{"perSecond":50}'
-//   npx conclave put config/payments/limits '{"perSecond":"many"}'
+//   npx conclave config set payments/limits '{"perSecond":50}'
+//   npx conclave config set payments/limits '{"perSecond":"many"}'
 //
 // An invalid document is reported, and the last valid value stays in effect.
 //

@@ -4,5 +4,4 @@
 // Each synchronous LevelDB write occupies a libuv thread, which can exhaust the default pool of four. libuv reads this
 // variable on first use, so set it before loading anything else.
 process.env.UV_THREADPOOL_SIZE ??= '16';
-process.umask(0o077);
 await import('../dist/main.js');

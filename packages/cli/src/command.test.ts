@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Command, parse, parseInteger } from './command.ts';
+import { type Command, parse, parseInteger, splitCommandLine } from './command.ts';
 
 const lock: Command = {
   name: 'lock',
@@ -39,7 +39,22 @@ test('a child command after -- keeps its own flags and must not be empty', () =>
   );
   assert.throws(() => parse(lock, ['deploy', '--']), /missing command after --/);
   assert.throws(() => parse(lock, ['deploy', '--', '']), /missing command after --/);
-  assert.throws(() => parse(lock, ['deploy', '--jsn']), /unknown flag --jsn \(see `conclave lock --help`\)$/);
+  assert.throws(
+    () => parse(lock, ['deploy', './deploy.sh', '--prod']),
+    /unknown flag --prod \(see `conclave lock --help`\); put COMMAND and its flags after --$/,
+  );
+});
+
+test('global flags may come before the command, even if their value is the name of a command', () => {
+  const split = (line: string): string => {
+    const { argv, name } = splitCommandLine(line.split(' '), options);
+    return `${name}: ${argv.join(' ')}`;
+  };
+  assert.equal(split('--reason get --json put k v'), 'put: --reason get --json k v');
+  assert.equal(split('--reason=why lock a -- make --json'), 'lock: --reason=why a -- make --json');
+  assert.equal(split('get k --json'), 'get: k --json');
+  assert.equal(split('--ttl-ms 5 lock a'), '--ttl-ms: 5 lock a');
+  assert.equal(split('--reason'), 'undefined: --reason');
 });
 
 test('empty arguments and flags are rejected, except for the value of put', () => {

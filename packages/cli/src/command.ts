@@ -93,6 +93,31 @@ export function parseInteger(label: string, text: string, min: number, max: numb
   throw new UsageError(`${label} must be an integer ${range}, got ${JSON.stringify(text)}`);
 }
 
+/** Finds the command name: the first word that is not a global flag or its value. `argv` has all other words. */
+export function splitCommandLine(
+  words: readonly string[],
+  globalOptions: Command['options'],
+): { readonly name: string | undefined; readonly argv: readonly string[] } {
+  const { tokens } = parseArgs({
+    args: [...words],
+    options: toParserOptions(globalOptions),
+    strict: false,
+    tokens: true,
+  });
+  const first = tokens.find((token) => token.kind !== 'option' || !Object.hasOwn(globalOptions, token.name));
+  const index = first?.index ?? words.length;
+  return { name: words[index], argv: words.toSpliced(index, 1) };
+}
+
+function toParserOptions(options: Command['options']): NonNullable<ParseArgsConfig['options']> {
+  return Object.fromEntries(
+    Object.entries(options).map(([name, { multiple, short, type }]) => [
+      name,
+      { type, multiple: multiple === true, ...(short === undefined ? {} : { short }) },
+    ]),
+  );
+}
+
 export function parse(command: Command, argv: readonly string[]): Arguments {
   // Node.js replaces invalid UTF-8 with U+FFFD, which would silently select a different key or file.
   const invalidIndex = argv.findIndex((text) => text.includes('\u{FFFD}'));
@@ -104,10 +129,7 @@ export function parse(command: Command, argv: readonly string[]): Arguments {
   const takesCommand = command.takesCommand === true;
   if (takesCommand && separatorIndex !== -1 && (trailing[0] ?? '') === '')
     throw new UsageError('missing command after --');
-  const options: NonNullable<ParseArgsConfig['options']> = {};
-  for (const [name, { multiple, short, type }] of Object.entries(command.options)) {
-    options[name] = { type, multiple: multiple === true, ...(short === undefined ? {} : { short }) };
-  }
+  const options = toParserOptions(command.options);
   const { positionals, values } = withUsageErrors(command, () => {
     return parseArgs({ args: [...leading], options, allowPositionals: true, strict: true });
   });
@@ -140,8 +162,8 @@ function describeParseError(error: unknown, { name, takesCommand }: Command): st
   if (!(error instanceof Error)) return String(error);
   const unknown = /^Unknown option '([^']*)'/.exec(error.message)?.[1];
   if (unknown === undefined) return error.message.replaceAll('\n', ' ');
-  const hint = takesCommand === true ? '' : '; put arguments that start with a dash after --';
-  return `unknown flag ${unknown} (see \`conclave ${name} --help\`)${hint}`;
+  const misplaced = takesCommand === true ? 'COMMAND and its flags' : 'arguments that start with a dash';
+  return `unknown flag ${unknown} (see \`conclave ${name} --help\`); put ${misplaced} after --`;
 }
 
 /** Formats a flag for the help, such as `-w, --watch` or `--data DIR`. */
@@ -153,11 +175,16 @@ export function describeFlag({ help, multiple }: Option): string {
   return multiple === true ? `${help} (repeatable)` : help;
 }
 
-export function formatHelp({ name, options, summary, usage }: Command): string {
-  const lines = Object.entries(options).map(([long, option]) => {
+/** Returns one line of help for each flag. */
+export function formatFlags(options: Command['options']): string[] {
+  return Object.entries(options).map(([long, option]) => {
     const flag = `${option.short === undefined ? '    ' : ''}${formatFlag(long, option)}`;
     return `  ${flag.padEnd(28)} ${describeFlag(option)}${option.default === undefined ? '' : ` (default: ${option.default})`}`;
   });
+}
+
+export function formatHelp({ name, options, summary, usage }: Command): string {
+  const lines = formatFlags(options);
   const flags = lines.length === 0 ? [] : ['', 'Flags:', ...lines];
   return [`Usage: conclave ${name} ${usage}`.trim(), '', summary, ...flags].join('\n');
 }

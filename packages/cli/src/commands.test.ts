@@ -4,12 +4,32 @@ import { parse } from './command.ts';
 import { allCommands, loadCommand } from './commands.ts';
 import { UsageError } from './exit.ts';
 
-async function assertUsageError(...[name = '', ...argv]: readonly string[]): Promise<void> {
+async function assertUsageError([name = '', ...argv]: readonly string[], message = /./): Promise<void> {
   const command = await loadCommand(name);
-  assert.notEqual(command, null, name);
-  if (command === null) return;
-  await assert.rejects(async () => command.run(parse(command, argv)), UsageError, [name, ...argv].join(' '));
+  assert.ok(command !== null, name);
+  const expected = { name: UsageError.name, message };
+  await assert.rejects(async () => command.run(parse(command, argv)), expected, [name, ...argv].join(' '));
 }
+
+test('a command without -- is a usage error that shows the corrected line', async () => {
+  for (const [line, message] of [
+    ['lock deploy ./deploy.sh', /`conclave lock deploy -- \.\/deploy\.sh`.*--hold/],
+    ['lock deploy make release', /`conclave lock deploy -- make release`/],
+    ['lock ./deploy.sh', /`conclave lock NAME -- \.\/deploy\.sh`/],
+    ['elect billing /bin/sh', /`conclave elect billing VALUE -- \/bin\/sh`/],
+    ['elect billing host-a make', /`conclave elect billing host-a -- make`/],
+    ['once migrate echo $HOME', /`conclave once migrate -- echo '\$HOME'`\?$/],
+    ['lock deploy --hold -- make', /--hold cannot be combined with a command/],
+  ] as const) {
+    await assertUsageError(line.split(' '), message);
+  }
+});
+
+test('config rejects invalid JSON, and flags that the subcommand would ignore', async () => {
+  await assertUsageError(['config', 'set', 'flags', '{beta:true}'], /not valid JSON.*single quotes/);
+  await assertUsageError(['config', 'set', 'flags'], /usage: conclave config set NAME JSON/);
+  await assertUsageError(['config', 'rollback', 'flags', '--to', '1', '--if-revision', '2'], /only to config set$/);
+});
 
 test('an unset shell variable is a usage error, not a wildcard or a default', async () => {
   for (const line of [
@@ -41,13 +61,13 @@ test('an unset shell variable is a usage error, not a wildcard or a default', as
     ['snapshot', 'save', ''],
     ['dev', '--data', ''],
   ]) {
-    await assertUsageError(...line);
+    await assertUsageError(line);
   }
 });
 
 test('every flag of every command rejects an empty value', async () => {
   for (const { name, options } of await allCommands()) {
     for (const [option, { type }] of Object.entries(options))
-      if (type === 'string') await assertUsageError(name, `--${option}=`);
+      if (type === 'string') await assertUsageError([name, `--${option}=`]);
   }
 });

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { launcherExited } from './launcher.ts';
 
 /** Exit codes shared by all commands. */
 export const exitCode = {
@@ -54,10 +55,16 @@ export class UsageError extends Error {
 
 export const terminationSignals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
 
-/** Handles each termination signal once, so repeating it kills the process. Returns a function that unsubscribes. */
+/**
+ * Handles each termination signal once, so repeating it kills the process. The death of `npx` counts as a signal.
+ * Returns a function that unsubscribes.
+ */
 export function onTerminationSignal(handler: () => void): () => void {
   for (const name of terminationSignals) process.once(name, handler);
+  if (launcherExited.aborted) handler();
+  launcherExited.addEventListener('abort', handler);
   return () => {
+    launcherExited.removeEventListener('abort', handler);
     for (const name of terminationSignals) process.off(name, handler);
   };
 }

@@ -174,7 +174,10 @@ function announce<H extends Held>(parsed: Arguments, { fence }: H, { extraJson, 
   const line = parsed.flag('json') ? JSON.stringify(data) : `${name} is held, fence ${fence}`;
   if (parsed.childCommand.length > 0) printError(line);
   else if (parsed.flag('json')) printJson(data);
-  else console.log(escapeControls(line));
+  else {
+    console.log(escapeControls(line));
+    printError('No command follows --, so it stays held until you press Ctrl-C.');
+  }
 }
 
 /** Waits until the process is interrupted or the lock is lost. */

@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
-import { ConclaveError, toExitCode } from './client.ts';
-import { type Command, formatHelp, parse } from './command.ts';
+import { ConclaveError, clientOptions, toExitCode } from './client.ts';
+import { type Command, formatFlags, formatHelp, parse, splitCommandLine } from './command.ts';
 import { allCommands, loadCommand } from './commands.ts';
 import { CommandNotStarted, exitCode, exitDescriptions, UsageError } from './exit.ts';
+import { watchLauncher } from './launcher.ts';
 import { printError } from './output.ts';
 
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
@@ -12,6 +13,7 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   process.exit(exitCode.unavailable);
 });
 process.stderr.on('error', () => {});
+watchLauncher();
 await flushAndExit(await main(process.argv.slice(2)));
 
 /** Exits explicitly, because Node.js 20.20 can hang in its own teardown after child processes were killed. */
@@ -20,9 +22,11 @@ async function flushAndExit(code: number): Promise<never> {
   process.exit(code);
 }
 
-async function main([name, ...argv]: readonly string[]): Promise<number> {
+async function main(words: readonly string[]): Promise<number> {
+  const { argv, name } = splitCommandLine(words, clientOptions);
   if (name === undefined || name === 'help' || name === '--help' || name === '-h') {
-    console.log(await formatOverview());
+    const topic = await loadCommand(argv[0] ?? '');
+    console.log(topic === null ? await formatOverview() : formatHelp(topic));
     return name === undefined ? exitCode.usage : exitCode.ok;
   }
   if (name === 'version' || name === '--version') {
@@ -31,7 +35,10 @@ async function main([name, ...argv]: readonly string[]): Promise<number> {
   }
   const command = await loadCommand(name);
   if (command === null) {
-    console.error(`conclave: unknown command ${JSON.stringify(name)} (see \`conclave help\`)`);
+    const problem = name.startsWith('-')
+      ? `${name.split('=')[0]} is not a global flag, so it cannot come before the command`
+      : `unknown command ${JSON.stringify(name)}`;
+    printError(`conclave: ${problem} (see \`conclave help\`)`);
     return exitCode.usage;
   }
   const ownArguments = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
@@ -39,6 +46,8 @@ async function main([name, ...argv]: readonly string[]): Promise<number> {
     console.log(formatHelp(command));
     return exitCode.ok;
   }
+  // Keeps data and backups private. A child command would inherit the mask, so it keeps the caller's.
+  if (command.takesCommand !== true) process.umask(0o077);
   try {
     return await command.run(parse(command, argv));
   } catch (error) {
@@ -57,10 +66,13 @@ async function formatOverview(): Promise<string> {
     return `  ${`${code}`.padEnd(10)} ${exitDescriptions[name as keyof typeof exitCode]}`;
   });
   return [
-    'Usage: conclave <command> [flags]',
+    'Usage: conclave [global flags] <command> [flags]',
     '',
     'Commands:',
     ...lines,
+    '',
+    'Global flags, for commands that connect to a cluster:',
+    ...formatFlags(clientOptions),
     '',
     'Exit codes (lock, elect and once also pass on the exit code of their COMMAND):',
     ...codes,

@@ -3,6 +3,7 @@ import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ConclaveError } from './client.ts';
 import { CommandNotStarted, exitCode, terminationSignals } from './exit.ts';
+import { launcherExited } from './launcher.ts';
 import { printError } from './output.ts';
 
 export interface SupervisorOptions {
@@ -85,7 +86,7 @@ class Supervisor {
   }
 
   #forwardSignals(): () => void {
-    const { foreground } = this.#options;
+    const { foreground, killAfterMs } = this.#options;
     const forward = (name: NodeJS.Signals): void => void this.#send(name);
     // The terminal already sends these two signals to the whole foreground process group.
     const shouldForward = (name: NodeJS.Signals): boolean => !(foreground && (name === 'SIGINT' || name === 'SIGQUIT'));
@@ -95,7 +96,16 @@ class Supervisor {
     for (const name of terminationSignals) process.on(name, shouldForward(name) ? forward : ignore);
     process.on('SIGTSTP', suspend);
     process.on('SIGCONT', resume);
+    let killTimer: NodeJS.Timeout | undefined;
+    const stop = (): void => {
+      this.#warn(`npx or the package script has exited; sending SIGTERM, then SIGKILL in ${killAfterMs} ms`);
+      forward('SIGTERM');
+      killTimer = setTimeout(() => forward('SIGKILL'), killAfterMs);
+    };
+    launcherExited.addEventListener('abort', stop);
     return () => {
+      clearTimeout(killTimer);
+      launcherExited.removeEventListener('abort', stop);
       for (const name of terminationSignals) process.off(name, forward).off(name, ignore);
       process.off('SIGTSTP', suspend).off('SIGCONT', resume);
     };

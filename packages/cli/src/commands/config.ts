@@ -1,3 +1,4 @@
+import { buffer } from 'node:stream/consumers';
 import {
   type ConfigDiffOptions,
   configDiff,
@@ -9,32 +10,51 @@ import {
 import { clientOptions, parseReason, parseTimeout, reasonOption, withClient } from '../client.ts';
 import { type Arguments, type Command, expectArgument, runSubcommand } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
-import { formatValue, jsonValue, printJson, printLine, printTable } from '../output.ts';
+import { formatValue, jsonValue, printError, printJson, printLine, printTable, printValue } from '../output.ts';
+import { putKey } from './keys.ts';
 
 const maxRevision = Number.MAX_SAFE_INTEGER;
 const maxLimit = 1_000;
 const defaultLimit = 20;
 const maxValueWidth = 60;
 
+/** The subcommands to which each flag applies. */
+const flagScopes: Readonly<Record<string, readonly string[]>> = {
+  'if-revision': ['set'],
+  limit: ['history'],
+  before: ['history'],
+  from: ['diff'],
+  to: ['diff', 'rollback'],
+};
+
 export const config: Command = {
   name: 'config',
-  usage: 'history NAME | diff NAME | rollback NAME --to N',
+  usage: 'get NAME | set NAME JSON | history NAME | diff NAME | rollback NAME --to N',
   summary: [
-    'Inspect or roll back a configuration document.',
+    'Read, write or roll back a configuration document.',
     '',
+    '  get       Print the document',
+    '  set       Replace the document. If JSON is -, it is read from stdin. Checks the syntax, but no schema',
     '  history   List the revisions of the key config/NAME, newest first',
     '  diff      Compare two revisions, by default the latest two',
     '  rollback  Write an earlier value as a new revision',
     '',
-    'Exits with 1 if the document is not found or a rollback conflicts with another write.',
+    'Exits with 1 if the document is not found, or if set or rollback conflicts with another write.',
     '',
     'JSON:',
+    '  get       {name,revision,version,value,encoding?}, where value is the stored text',
+    '  set       {revision}',
     '  history   {name,revisions:[{revision,type,value?,encoding?,version?,author,reason,time}],next,compacted}',
     '  diff      {name,from,to,differences:[{op,path,previous?,previousText?,value?,valueText?}]}',
     '  rollback  {name,revision,restored,changed}',
     'Pass next to --before for the next page. The Text fields hold the stored JSON, with no rounding of numbers.',
   ].join('\n'),
   options: {
+    'if-revision': {
+      type: 'string',
+      value: 'N',
+      help: 'set: write only if the document is at revision N (0: only if absent)',
+    },
     limit: { type: 'string', value: 'N', help: 'history: maximum number of revisions', default: `${defaultLimit}` },
     before: { type: 'string', value: 'N', help: 'history: list only revisions before N' },
     from: { type: 'string', value: 'N', help: 'diff: base revision' },
@@ -42,8 +62,45 @@ export const config: Command = {
     ...reasonOption,
     ...clientOptions,
   },
-  run: async (parsed) => runSubcommand({ history, diff, rollback }, parsed),
+  run: async (parsed) => {
+    for (const [flag, scope] of Object.entries(flagScopes)) {
+      if (parsed.has(flag) && !scope.includes(parsed.positionals[0] ?? ''))
+        throw new UsageError(`--${flag} applies only to config ${scope.join(' or ')}`);
+    }
+    return runSubcommand({ get, set, history, diff, rollback }, parsed);
+  },
 };
+
+async function get(parsed: Arguments): Promise<number> {
+  const name = expectArgument('config', 'NAME', parsed);
+  const options = { timeoutMs: parseTimeout(parsed) };
+  const entry = await withClient(parsed, (client) => client.get(`config/${name}`, options));
+  if (entry === null) {
+    printError(`conclave config: document ${name} not found (see \`conclave list config/\`)`);
+    return exitCode.negative;
+  }
+  const { modRevision: revision, value, version } = entry;
+  if (parsed.flag('json')) printJson({ name, revision, version, ...jsonValue(value) });
+  else printValue(value);
+  return exitCode.ok;
+}
+
+async function set(parsed: Arguments): Promise<number> {
+  const [, name, json, ...extra] = parsed.positionals;
+  if (name === undefined || json === undefined || extra.length > 0)
+    throw new UsageError('usage: conclave config set NAME JSON, with JSON in single quotes');
+  const bytes = json === '-' ? await buffer(process.stdin) : Buffer.from(json);
+  let text: string;
+  try {
+    text = new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+    JSON.parse(text);
+  } catch (error) {
+    const hint = json === '-' ? '' : `. In a shell, put it in single quotes: '{"enabled":true}'`;
+    throw new UsageError(`the document is not valid JSON: ${(error as Error).message}${hint}`);
+  }
+  // Store the text as given, because JavaScript rounds long numbers.
+  return putKey(parsed, 'config', `config/${name}`, text);
+}
 
 async function history(parsed: Arguments): Promise<number> {
   const name = expectArgument('config', 'NAME', parsed);

@@ -3,6 +3,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import type { Arguments, Command } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
+import { launcherExited } from '../launcher.ts';
 import { allowOptions, logLevelOption, parseLogLevel, parseTiming, timeOptions } from './server-flags.ts';
 
 export const dev: Command = {
@@ -96,8 +97,6 @@ type MemberMessage = { readonly event: 'listening' } | { readonly event: 'leader
 /** How long a member may take to stop before it is killed. */
 const shutdownTimeoutMs = 5_000;
 
-const parentCheckMs = 250;
-
 class DevCluster {
   readonly #plans: readonly MemberPlan[];
   readonly #json: boolean;
@@ -115,7 +114,8 @@ class DevCluster {
   async run(): Promise<number> {
     const exits = this.#plans.map((plan) => this.#start(plan));
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => this.#stop());
-    this.#stopWithNpm();
+    if (launcherExited.aborted) this.#stop();
+    launcherExited.addEventListener('abort', () => this.#stop());
     await Promise.all(exits);
     return this.#failed ? 1 : exitCode.ok;
   }
@@ -188,16 +188,6 @@ class DevCluster {
       /[^\w./:=,-]/.test(part) ? JSON.stringify(part) : part,
     );
     console.error(`member ${plan.id} exited (${cause}). To restart it:\n  ${command.join(' ')}`);
-  }
-
-  /** Stops the cluster if `npm start` is killed before it can forward a signal. */
-  #stopWithNpm(): void {
-    if (process.env['npm_lifecycle_event'] === undefined) return;
-    const npmPid = process.ppid;
-    const timer = setInterval(() => {
-      if (process.ppid !== npmPid) this.#stop();
-    }, parentCheckMs);
-    timer.unref();
   }
 
   #stop(): void {

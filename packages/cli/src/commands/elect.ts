@@ -2,6 +2,7 @@ import { base64Option, parseKey } from '../client.ts';
 import type { Command } from '../command.ts';
 import { UsageError } from '../exit.ts';
 import { acquireAndHold, holdOptions, priorityOption } from '../hold.ts';
+import { holdOption, rejectMissingSeparator } from '../missing-separator.ts';
 
 export const elect: Command = {
   name: 'elect',
@@ -15,9 +16,10 @@ export const elect: Command = {
     'Environment of COMMAND: CONCLAVE_ELECTION, CONCLAVE_FENCE',
     'JSON: {name,fence}, on stderr if there is a COMMAND',
   ].join('\n'),
-  options: { ...priorityOption, ...base64Option, ...holdOptions },
+  options: { ...holdOption, ...priorityOption, ...base64Option, ...holdOptions },
   takesCommand: true,
   run: async (parsed) => {
+    rejectMissingSeparator(parsed, 'elect', ['NAME', 'VALUE'], 'To lead without a command, add --hold.');
     const [name, value, ...extra] = parsed.positionals;
     if (name === undefined || value === undefined || extra.length > 0) {
       throw new UsageError('expected NAME VALUE [-- COMMAND …]');

@@ -48,24 +48,31 @@ export const put: Command = {
   },
   run: async (parsed) => {
     const [key, value] = expectArguments(parsed, 2, 'KEY VALUE');
-    const ifRevision = parsed.number('if-revision', 0, maxRevision);
-    const bytes = value === '-' ? new Uint8Array(readFileSync(0)) : value;
-    const options = { ...parseReason(parsed), timeoutMs: parseTimeout(parsed) };
-    const result = await withClient(parsed, (client) =>
-      client.put(parseKey(parsed, key), bytes, ifRevision === undefined ? options : { ...options, ifRevision }),
-    );
-    if (!result.ok) {
-      const reason =
-        result.current === null
-          ? 'it does not exist'
-          : `it was last modified at revision ${result.current.modRevision}`;
-      printError(`conclave put: ${key} was not written: ${reason}`);
-      return exitCode.negative;
-    }
-    if (parsed.flag('json')) printJson({ revision: result.revision });
-    return exitCode.ok;
+    return putKey(parsed, 'put', key, value === '-' ? new Uint8Array(readFileSync(0)) : value);
   },
 };
+
+/** Writes a key according to `--if-revision` and `--reason`, reports the result and returns the exit code. */
+export async function putKey(
+  parsed: Arguments,
+  command: string,
+  key: string,
+  value: string | Uint8Array,
+): Promise<number> {
+  const ifRevision = parsed.number('if-revision', 0, maxRevision);
+  const options = { ...parseReason(parsed), timeoutMs: parseTimeout(parsed) };
+  const result = await withClient(parsed, (client) =>
+    client.put(parseKey(parsed, key), value, ifRevision === undefined ? options : { ...options, ifRevision }),
+  );
+  if (!result.ok) {
+    const reason =
+      result.current === null ? 'it does not exist' : `it was last modified at revision ${result.current.modRevision}`;
+    printError(`conclave ${command}: ${key} was not written: ${reason}`);
+    return exitCode.negative;
+  }
+  if (parsed.flag('json')) printJson({ revision: result.revision });
+  return exitCode.ok;
+}
 
 export const get: Command = {
   name: 'get',
@@ -126,7 +133,7 @@ function printEntry(parsed: Arguments, key: string, entry: Entry | null): number
 export const list: Command = {
   name: 'list',
   usage: '[PREFIX]',
-  summary: 'List keys and values in key order.',
+  summary: 'List the keys that start with PREFIX, and their values, in key order.',
   options: {
     prefix: { type: 'string', value: 'P', help: 'list only keys that start with P' },
     limit: { type: 'string', value: 'N', help: 'maximum number of keys' },

@@ -3,6 +3,7 @@ import { base64Option, parseKey, reasonOption } from '../client.ts';
 import type { Arguments, Command } from '../command.ts';
 import { UsageError } from '../exit.ts';
 import { acquireAndHold, type HoldTarget, holdOptions, priorityOption } from '../hold.ts';
+import { holdOption, rejectMissingSeparator } from '../missing-separator.ts';
 import { forceRelease, inspect, listAll } from './lock-admin.ts';
 
 const maxPermits = 1_000_000;
@@ -15,6 +16,7 @@ const subcommands: Readonly<Record<string, (parsed: Arguments) => Promise<number
 };
 
 const acquireFlags = [
+  'hold',
   'try',
   'shared',
   'permits',
@@ -42,7 +44,7 @@ export const lock: Command = {
     '  inspect  Show the holders, waiters and past holders of a lock',
     "  release  Revoke another client's lock, or exit with 1 if it is not held. The next grant waits for one TTL",
     '',
-    'To acquire a lock named list, inspect or release, specify a COMMAND.',
+    'Several NAMEs require a COMMAND or --hold. To acquire a lock named list, inspect or release, specify a COMMAND.',
     'Environment of COMMAND: CONCLAVE_LOCK (one name per line), CONCLAVE_FENCE',
     '',
     'JSON:',
@@ -56,6 +58,7 @@ export const lock: Command = {
     '  release  {name,fence,revoked,delayMs}, or with --all {name,released:[{fence,delayMs}]}',
   ].join('\n'),
   options: {
+    ...holdOption,
     try: { type: 'boolean', help: 'exit with 1 instead of waiting (same as --wait-ms 0)' },
     shared: { type: 'boolean', help: 'acquire in shared mode' },
     permits: { type: 'string', value: 'N', help: 'treat NAME as a semaphore with N permits' },
@@ -91,6 +94,7 @@ export const lock: Command = {
 async function holdLocks(parsed: Arguments): Promise<number> {
   if (parsed.has('kind')) throw new UsageError('--kind applies only to lock list, inspect or release');
   rejectReleaseFlags(parsed, 'acquiring a lock');
+  rejectMissingSeparator(parsed, 'lock', ['NAME'], 'If every argument is a lock name, add --hold.');
   const names = parsed.positionals;
   const [name] = names;
   if (name === undefined) throw new UsageError('expected NAME… [-- COMMAND …]');

@@ -11,6 +11,7 @@ import { ConclaveError, parseTimeout, withClient } from '../client.ts';
 import type { Arguments, Command } from '../command.ts';
 import { CommandNotStarted, exitCode, onTerminationSignal, UsageError } from '../exit.ts';
 import { holdOptions, parseHoldSettings } from '../hold.ts';
+import { rejectMissingSeparator } from '../missing-separator.ts';
 import { printError, printJson, printLine } from '../output.ts';
 import { supervise } from '../supervisor.ts';
 
@@ -38,6 +39,7 @@ export const once: Command = {
   run: async (parsed) => {
     const [name, ...extra] = parsed.positionals;
     if (name !== undefined && extra.length === 0 && parsed.flag('forget')) return forget(parsed, name);
+    if (!parsed.flag('forget')) rejectMissingSeparator(parsed, 'once', ['NAME']);
     if (name === undefined || extra.length > 0 || parsed.childCommand.length === 0) {
       throw new UsageError('expected NAME -- COMMAND …');
     }

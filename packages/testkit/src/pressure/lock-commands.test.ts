@@ -185,10 +185,10 @@ test('shared locks, multiple locks and semaphores admit exactly the allowed hold
   await using other = hold('--shared', 'table');
   await Promise.all([waitForGrant(reader), waitForGrant(other)]);
   assert.deepEqual(
-    await runForExitCodes(['lock', '--try', 'table'], ['lock', 'table', 'free', '--wait-ms', '50']),
+    await runForExitCodes(['lock', '--try', 'table'], ['lock', 'table', 'free', '--hold', '--wait-ms', '50']),
     [1, 1],
   );
-  await using both = hold('a', 'b');
+  await using both = hold('a', 'b', '--hold');
   const { names } = await waitForGrant(both);
   assert.deepEqual(names, ['a', 'b']);
   assert.deepEqual(await runForExitCodes(['lock', '--try', 'a'], ['lock', '--try', 'b']), [1, 1]);
@@ -203,8 +203,8 @@ test('shared locks, multiple locks and semaphores admit exactly the allowed hold
     ['lock', '--permits', '3', '--shared', 'pool'],
     ['lock', '--count', '1', 'pool'],
     ['lock', '--force', 'c'],
-    ['lock', '--try', 'a', 'c'],
-    ['lock', '--wait-ms', '0', 'c', 'b'],
+    ['lock', '--try', 'a', 'c', '--hold'],
+    ['lock', '--wait-ms', '0', 'c', 'b', '--hold'],
     ['elect', '--wait-ms', '0', 'e', 'v'],
   );
   assert.deepEqual(codes, [1, 2, 2, 2, 2, 1, 1, 2]);
@@ -250,7 +250,7 @@ test('an empty or duplicate name exits with 2, and an overlong name with 5', { t
   const long = 'x'.repeat(1_025);
   const codes = await runForExitCodes(
     ['lock', ''],
-    ['lock', 'a', 'a'],
+    ['lock', 'a', 'a', '--hold'],
     ['elect', '', 'v'],
     ['lock', long],
     ['elect', long, 'v'],
@@ -314,7 +314,7 @@ test('a command exits silently with 141 when its stdout is closed', { timeout },
 test('a closed stderr does not change the exit code', {
   timeout,
 }, async () => {
-  const line = [process.execPath, ...conclaveArguments(['lock', 'a', 'a', ...endpoints])];
+  const line = [process.execPath, ...conclaveArguments(['lock', 'a', 'a', '--hold', ...endpoints])];
   const quoted = line.map((word) => `'${word}'`).join(' ');
   await using unread = new Child(['-c', `{ { ${quoted}; echo "code $?" >&3; } 2>&1 | true; } 3>&1`], { program: 'sh' });
   assert.equal((await unread.waitForExit(waitTimeoutMs)).code, 0);
