@@ -12,6 +12,13 @@ export type ReadKeys = (
   limit: number,
 ) => Promise<{ readonly entries: readonly KeyEntry[]; readonly more: boolean }>;
 
+type ReadKind = 'load' | 'refresh';
+
+interface QueuedRead {
+  run: () => Promise<void>;
+  readonly done: Promise<void>;
+}
+
 const slash = 0x2f;
 /** A small first page renders quickly. Larger pages then save round trips. */
 const firstPageSize = 200;
@@ -31,7 +38,9 @@ export class FolderListing {
   #items: Item[] = [];
   /** The key at which loading continues, or `null` at the end. */
   #next: Uint8Array | null;
-  #isReading = false;
+  /** Resolves when all requested reads have ended. */
+  #idle: Promise<void> = Promise.resolve();
+  readonly #queued = new Map<ReadKind, QueuedRead>();
 
   constructor(prefix: Uint8Array, read: ReadKeys) {
     this.#prefix = prefix;
@@ -50,25 +59,19 @@ export class FolderListing {
 
   /** Loads items until there are at least `count` or the listing ends. */
   async readTo(count: number): Promise<void> {
-    if (this.#isReading) return;
-    this.#isReading = true;
-    try {
+    await this.#enqueue('load', async () => {
       while (this.#items.length < Math.min(count, maxItems) && this.#next !== null) {
         const limit = this.#items.length === 0 ? firstPageSize : pageSize;
         const page = await this.#page(this.#next, limit, null);
         for (const item of page.items) this.#items.push(item);
         this.#next = page.next;
       }
-    } finally {
-      this.#isReading = false;
-    }
+    });
   }
 
   /** Reloads items `first` through `last`. The range may lie past the end, even of an empty listing. */
   async refresh(first: number, last: number): Promise<void> {
-    if (this.#isReading) return;
-    this.#isReading = true;
-    try {
+    await this.#enqueue('refresh', async () => {
       first = Math.max(0, Math.min(first, this.#items.length - 1));
       const from = first === 0 ? this.#prefix : (this.#items[first]?.start ?? this.#prefix);
       const end = this.#items[last + 1]?.start ?? this.#next;
@@ -84,10 +87,25 @@ export class FolderListing {
         }
       }
       this.#items = [...this.#items.slice(0, first), ...reloaded, ...this.#items.slice(last + 1)];
-    } finally {
-      this.#isReading = false;
+    });
     }
-  }
+
+    /** Runs reads one at a time. At most one of each kind waits, because a newer request replaces it. */
+    async #enqueue(kind: ReadKind, run: () => Promise<void>): Promise<void> {
+      const waiting = this.#queued.get(kind);
+      if (waiting !== undefined) {
+        waiting.run = run;
+        return waiting.done;
+      }
+      const done = this.#idle.then(async () => {
+        this.#queued.delete(kind);
+        return read.run();
+      });
+      const read: QueuedRead = { run, done };
+      this.#queued.set(kind, read);
+      this.#idle = done.catch(() => {});
+      return done;
+    }
 
   /** Reads one page. `next` is the start of the following page, or `null` if no keys remain before `end`. */
   async #page(
