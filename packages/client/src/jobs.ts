@@ -3,11 +3,23 @@ export {
   type CatchUp,
   type CronContext,
   type CronHandle,
+  type CronInfo,
   type CronOptions,
   type CronRun,
   cron,
+  cronRuns,
+  inspectCron,
   type RunsOptions,
 } from './jobs/cron.ts';
 export { resetCron } from './jobs/cron-state.ts';
-export { forgetOnce, type OnceContext, type OnceOptions, type OnceOutcome, once, onceOutcome } from './jobs/once.ts';
+export {
+  forgetOnce,
+  inspectOnce,
+  type OnceContext,
+  type OnceInfo,
+  type OnceOptions,
+  type OnceOutcome,
+  once,
+  onceOutcome,
+} from './jobs/once.ts';
 export { type JobContext, JobNotStartedError, type JobOutcome } from './jobs/run.ts';

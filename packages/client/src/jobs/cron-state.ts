@@ -1,5 +1,5 @@
 // The keys of a scheduled job:
-//   jobs/cron/NAME         the last handled firing and the current run
+//   jobs/cron/NAME         the schedule, the last handled firing and the current run
 //   jobs/runs/NAME/FIRING  the outcome of each recent run, in chronological order
 import type { CallOptions } from '../call.ts';
 import type { Client } from '../client.ts';
@@ -23,7 +23,12 @@ import {
 /** Keeps the deletion of old runs within the size limit of a transaction. */
 const maxDeletesPerTrim = 500;
 
+/** The stored state of a scheduled job. */
 export interface CronState {
+  /** The cron expression of the instance that last scheduled the job. Each instance follows its own. */
+  readonly schedule: string;
+  /** The IANA time zone of `schedule`. */
+  readonly timezone: string;
   /** All firings up to and including this time have run or were skipped. */
   readonly last: Date;
   /** The run that has started and has no recorded outcome yet. */
@@ -37,19 +42,22 @@ export type CronRun = JobOutcome & {
 };
 
 /** Returns `null` for a new job. */
-export async function readState(client: Client, path: string): Promise<CronState | null> {
-  const entry = await client.get(`jobs/cron/${path}`);
+export async function readState(client: Client, path: string, call: CallOptions = {}): Promise<CronState | null> {
+  const entry = await client.get(`jobs/cron/${path}`, call);
   return entry === null ? null : parseState(entry);
 }
 
 function parseState(entry: Entry): CronState {
   const fields = parseFields(entry);
-  const { running } = fields;
-  const last = parseDate(entry, fields, 'last');
-  if (running === null) return { last, running };
+  const { running, schedule, timezone } = fields;
+  if (typeof schedule !== 'string' || typeof timezone !== 'string') {
+    throw invalidRecord(entry, 'schedule or timezone is missing');
+  }
+  const state = { schedule, timezone, last: parseDate(entry, fields, 'last') };
+  if (running === null) return { ...state, running };
   if (typeof running !== 'object') throw invalidRecord(entry, 'running is not an object');
   const start = running as Readonly<Record<string, unknown>>;
-  return { last, running: { ...parseRunStart(entry, start), firing: parseDate(entry, start, 'firing') } };
+  return { ...state, running: { ...parseRunStart(entry, start), firing: parseDate(entry, start, 'firing') } };
 }
 
 export function stateSteps(path: string, state: CronState): readonly TxnStep[] {
@@ -57,11 +65,11 @@ export function stateSteps(path: string, state: CronState): readonly TxnStep[] {
 }
 
 /** Returns the steps that atomically record an outcome and mark its firing as handled. */
-export function outcomeSteps(path: string, { firing, ...outcome }: CronRun): readonly TxnStep[] {
+export function outcomeSteps(path: string, state: CronState, { firing, ...outcome }: CronRun): readonly TxnStep[] {
   const key = `jobs/runs/${path}/${firing.toISOString()}`;
   return [
     { put: key, value: JSON.stringify(outcomeJson(outcome)) },
-    ...stateSteps(path, { last: firing, running: null }),
+    ...stateSteps(path, { ...state, last: firing, running: null }),
   ];
 }
 
@@ -97,10 +105,12 @@ export async function resetCron(client: Client, name: string, options: CallOptio
   for (;;) {
     const entry = await client.get(key, options);
     if (entry === null) return false;
-    const { last, running } = parseState(entry);
+    const { last, running, schedule, timezone } = parseState(entry);
     const currentTime = now(client);
     if (last <= currentTime) return false;
     const state: CronState = {
+      schedule,
+      timezone,
       last: currentTime,
       running: running !== null && running.firing <= currentTime ? running : null,
     };

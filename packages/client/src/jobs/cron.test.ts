@@ -2,7 +2,16 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
 import type { Client } from '../client.ts';
-import { type CatchUp, type CronContext, type CronOptions, type CronRun, cron, resetCron } from '../jobs.ts';
+import {
+  type CatchUp,
+  type CronContext,
+  type CronOptions,
+  type CronRun,
+  cron,
+  cronRuns,
+  inspectCron,
+  resetCron,
+} from '../jobs.ts';
 import { parseSchedule } from './schedule.ts';
 
 const everySecond = '* * * * * *';
@@ -21,7 +30,12 @@ function hourly(): { readonly schedule: string; readonly last: Date } {
 
 /** Writes the state of a job that has missed the given number of firings. */
 async function recordMissed(client: Client, name: string, last: Date, firings: number): Promise<void> {
-  const state = { last: new Date(last.getTime() - firings * hourMs), running: null };
+  const state = {
+    schedule: '0 * * * *',
+    timezone: 'UTC',
+    last: new Date(last.getTime() - firings * hourMs),
+    running: null,
+  };
   await client.put(`jobs/cron/${name}`, JSON.stringify(state));
 }
 
@@ -158,7 +172,7 @@ test('a run that throws or exceeds maxAttempts is recorded as failed, and the sc
     startedAt: new Date(0),
     firing: new Date(last.getTime() - hourMs),
   };
-  const state = { last: new Date(last.getTime() - 2 * hourMs), running: dead };
+  const state = { schedule, timezone: 'UTC', last: new Date(last.getTime() - 2 * hourMs), running: dead };
   await client.put('jobs/cron/job', JSON.stringify(state));
   const reported: string[] = [];
   const handle = cron(
@@ -273,7 +287,10 @@ test('a firing recorded far in the future is reported, and resetCron repairs it'
   const { client, network } = await harness.client();
   const ahead = new Date(Date.now() + 365 * 24 * hourMs);
   const started = { by: 'one ahead', fence: 1, attempt: 1, startedAt: ahead, firing: ahead };
-  await client.put('jobs/cron/job', JSON.stringify({ last: ahead, running: started }));
+  await client.put(
+    'jobs/cron/job',
+    JSON.stringify({ schedule: everySecond, timezone: 'UTC', last: ahead, running: started }),
+  );
   let polls = 0;
   network.filters.reject = ({ type }) => {
     if (type === 'query') polls += 1;
@@ -297,4 +314,27 @@ test('a firing recorded far in the future is reported, and resetCron repairs it'
   await handle.stop();
   assert.equal(errors.length, 1);
   assert.ok((firings[0]?.getTime() ?? 0) < Date.now() + hourMs);
+});
+
+test('inspectCron and cronRuns show a job without registering it, and follow a new schedule', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client } = await harness.client();
+  assert.equal(await inspectCron(client, 'job'), null);
+  const { last, schedule } = hourly();
+  const next = new Date(last.getTime() + hourMs);
+  await recordMissed(client, 'job', last, 1);
+  const inspectSelf = async (): Promise<unknown> => {
+    const job = await inspectCron(client, 'job');
+    return [job?.running?.by, job?.next];
+  };
+  const handle = cron(client, 'job', schedule, inspectSelf, { by: 'web-1', catchUp: 'all' });
+  await until(async () => (await cronRuns(client, 'job')).length > 0);
+  await handle.stop();
+  const [run] = await cronRuns(client, 'job');
+  assert.deepEqual(run?.state === 'done' && run.result, ['web-1', next.toISOString()]);
+  assert.deepEqual(await inspectCron(client, 'job'), { schedule, timezone: 'UTC', last, running: null, next });
+
+  const moved = cron(client, 'job', schedule, () => {}, { timezone: 'Asia/Tokyo' });
+  await until(async () => (await inspectCron(client, 'job'))?.timezone === 'Asia/Tokyo');
+  await moved.stop();
 });

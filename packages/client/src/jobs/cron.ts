@@ -69,7 +69,7 @@ export interface CronOptions {
   readonly onError?: (error: unknown) => void;
 }
 
-/** Options for `CronHandle.runs`. */
+/** Options for `cronRuns` and `CronHandle.runs`. */
 export interface RunsOptions extends CallOptions {
   /** Maximum number of runs to return. Default: 100. */
   readonly limit?: number;
@@ -132,6 +132,35 @@ const cronRules: Rules<CronOptions> = {
 };
 const runsRules: Rules<RunsOptions> = { ...callRules, limit: integer(1) };
 
+/** The result of `inspectCron`. */
+export interface CronInfo extends CronState {
+  /**
+   * The first firing that has not started, or `null` if the schedule has no more. It is in the past if the job is
+   * overdue.
+   */
+  readonly next: Date | null;
+}
+
+/**
+ * Returns the schedule and progress of a job, or `null` if no instance has ever registered it.
+ * @throws `INVALID_ARGUMENT` if the job's key does not hold a valid record.
+ */
+export async function inspectCron(client: Client, name: string, options: CallOptions = {}): Promise<CronInfo | null> {
+  checkClient(client);
+  checkOptions(options, callRules);
+  const state = await readState(client, escapeName(name), options);
+  if (state === null) return null;
+  return { ...state, next: parseSchedule(state.schedule, state.timezone).next(state.running?.firing ?? state.last) };
+}
+
+/** Returns the recent runs of a scheduled job on all instances, newest first. */
+export async function cronRuns(client: Client, name: string, options: RunsOptions = {}): Promise<CronRun[]> {
+  checkClient(client);
+  checkOptions(options, runsRules);
+  const { limit = defaultKeep, ...call } = options;
+  return listRuns(client, escapeName(name), limit, call);
+}
+
 class CronInstance implements CronHandle {
   readonly name: string;
   readonly #client: Client;
@@ -162,9 +191,7 @@ class CronInstance implements CronHandle {
   }
 
   async runs(options: RunsOptions = {}): Promise<CronRun[]> {
-    checkOptions(options, runsRules);
-    const { limit = defaultKeep, ...call } = options;
-    return listRuns(this.#client, this.#path, limit, call);
+    return cronRuns(this.#client, this.name, options);
   }
 
   async stop(): Promise<void> {
@@ -219,6 +246,7 @@ class CronInstance implements CronHandle {
       signal: this.#stopping.signal,
       ...(ttlMs !== undefined && { ttlMs }),
     });
+    const { expression: schedule, timezone } = this.#schedule;
     try {
       let state = await this.#loadState(lock);
       while (!this.#isStopping && !lock.signal.aborted) {
@@ -227,6 +255,8 @@ class CronInstance implements CronHandle {
         if (this.#isAhead(state, currentTime)) {
           await this.#sleep(retryMs, lock.signal);
           state = await this.#loadState(lock);
+        } else if (state.schedule !== schedule || state.timezone !== timezone) {
+          state = await this.#record(lock, { ...state, schedule, timezone });
         } else if (due === null) await this.#sleepUntil(this.#schedule.next(state.last), lock.signal);
         else if (due.runs) return await this.#execute(lock, state, due.firing);
         else state = await this.#record(lock, { ...state, last: due.firing });
@@ -240,7 +270,8 @@ class CronInstance implements CronHandle {
   /** A new job starts now, so earlier firings do not count as missed. */
   async #loadState(lock: Lock): Promise<CronState> {
     const state = await readState(this.#client, this.#path);
-    return state ?? this.#record(lock, { last: now(this.#client), running: null });
+    const { expression: schedule, timezone } = this.#schedule;
+    return state ?? this.#record(lock, { schedule, timezone, last: now(this.#client), running: null });
   }
 
   async #record(lock: Lock, state: CronState): Promise<CronState> {
@@ -277,7 +308,7 @@ class CronInstance implements CronHandle {
     const interrupted = state.running;
     if (interrupted !== null && interrupted.attempt >= maxAttempts) {
       const run: CronRun = { ...abandonedOutcome(interrupted, now(this.#client)), firing };
-      const { ok } = await this.#client.txn({ if: [lock.guard()], then: outcomeSteps(this.#path, run) });
+      const { ok } = await this.#client.txn({ if: [lock.guard()], then: outcomeSteps(this.#path, state, run) });
       if (ok) this.#callListener(() => onRun?.(run, null), 'onRun');
       return;
     }
@@ -293,8 +324,8 @@ class CronInstance implements CronHandle {
       lock,
       start,
       signal,
-      begin: () => stateSteps(this.#path, { last: state.last, running: { ...start, firing } }),
-      end: (ended) => outcomeSteps(this.#path, { ...ended, firing }),
+      begin: () => stateSteps(this.#path, { ...state, running: { ...start, firing } }),
+      end: (ended) => outcomeSteps(this.#path, state, { ...ended, firing }),
       run: (context) => this.#run({ ...context, firing }),
     });
     await trimRuns(this.#client, lock, this.#path, keep);

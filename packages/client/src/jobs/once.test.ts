@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness } from '../../testing/harness.ts';
 import { ConclaveError } from '../error.ts';
-import { forgetOnce, JobNotStartedError, type OnceContext, once, onceOutcome } from '../jobs.ts';
+import { forgetOnce, inspectOnce, JobNotStartedError, type OnceContext, once, onceOutcome } from '../jobs.ts';
 
 const ttlMs = 1_000;
 
@@ -195,4 +195,13 @@ test('a job that was interrupted maxAttempts times is recorded as failed', async
     ['the job was interrupted 3 times', 'crashed', false],
   );
   assert.deepEqual((await onceOutcome(client, 'job'))?.state, 'failed');
+});
+
+test('inspectOnce shows a job before, during and after its run', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client } = await harness.client();
+  assert.equal(await inspectOnce(client, 'a/b'), null);
+  await once(client, 'a/b', async () => (await inspectOnce(client, 'a/b'))?.state);
+  const job = await inspectOnce(client, 'a/b');
+  assert.equal(job?.state === 'done' && job.result, 'running');
 });

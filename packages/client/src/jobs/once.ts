@@ -139,6 +139,21 @@ export async function onceOutcome(
   return outcome === null ? null : { ...outcome, ran: false, cause: null };
 }
 
+/** The result of `inspectOnce`. An interrupted job stays `running` until another instance finishes it. */
+export type OnceInfo = JobOutcome | (RunStart & { readonly state: 'running' });
+
+/**
+ * Returns the current attempt or the outcome of a job, or `null` if it has not started.
+ * @throws `INVALID_ARGUMENT` if the job's key does not hold a valid record.
+ */
+export async function inspectOnce(client: Client, name: string, options: CallOptions = {}): Promise<OnceInfo | null> {
+  checkClient(client);
+  checkOptions(options, callRules);
+  const entry = await client.get(recordKey(name), options);
+  if (entry === null) return null;
+  return parseOutcome(entry) ?? { ...parseRunStart(entry, parseFields(entry)), state: 'running' };
+}
+
 /**
  * Deletes a job's record so that it can run again. A run in progress still records its outcome. Returns `false` if
  * there was no record.

@@ -3,6 +3,8 @@ import { ConclaveError } from '../error.ts';
 
 /** The firing times of a job. They do not depend on the instance's time zone. */
 export interface Schedule {
+  readonly expression: string;
+  readonly timezone: string;
   /** Returns the first firing after the given time, or `null` if there is none. */
   next(after: Date): Date | null;
   /** Returns the last firing at or before the given time, or `null` if there is none. */
@@ -20,6 +22,8 @@ export function parseSchedule(expression: string, timezone: string): Schedule {
     // croner detects an unknown time zone only when it computes a time.
     cron.nextRun(new Date(0));
     return {
+      expression,
+      timezone,
       next: (after) => cron.nextRun(after),
       latest: (time) => findLatest((after) => cron.nextRun(after), time.getTime()),
     };

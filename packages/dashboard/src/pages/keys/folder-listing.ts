@@ -88,24 +88,24 @@ export class FolderListing {
       }
       this.#items = [...this.#items.slice(0, first), ...reloaded, ...this.#items.slice(last + 1)];
     });
-    }
+  }
 
-    /** Runs reads one at a time. At most one of each kind waits, because a newer request replaces it. */
-    async #enqueue(kind: ReadKind, run: () => Promise<void>): Promise<void> {
-      const waiting = this.#queued.get(kind);
-      if (waiting !== undefined) {
-        waiting.run = run;
-        return waiting.done;
-      }
-      const done = this.#idle.then(async () => {
-        this.#queued.delete(kind);
-        return read.run();
-      });
-      const read: QueuedRead = { run, done };
-      this.#queued.set(kind, read);
-      this.#idle = done.catch(() => {});
-      return done;
+  /** Runs reads one at a time. At most one of each kind waits, because a newer request replaces it. */
+  async #enqueue(kind: ReadKind, run: () => Promise<void>): Promise<void> {
+    const waiting = this.#queued.get(kind);
+    if (waiting !== undefined) {
+      waiting.run = run;
+      return waiting.done;
     }
+    const done = this.#idle.then(async () => {
+      this.#queued.delete(kind);
+      return read.run();
+    });
+    const read: QueuedRead = { run, done };
+    this.#queued.set(kind, read);
+    this.#idle = done.catch(() => {});
+    return done;
+  }
 
   /** Reads one page. `next` is the start of the following page, or `null` if no keys remain before `end`. */
   async #page(
