@@ -8,6 +8,7 @@ catalog:
   '@noble/hashes': 2.5.0
   '@opentelemetry/api': 1.10.0
   '@opentelemetry/sdk-trace-base': 2.12.1
+  '@peculiar/x509': 3.1.0
   '@preact/signals': 2.11.4
   '@redis/client': 6.3.1
   '@types/node': 20.19.43
@@ -34,6 +35,7 @@ catalog:
   preact: 11.3.0
   prom-client: 15.1.3
   publint: 0.3.25
+  reflect-metadata: 0.2.2
   sorted-btree: 2.1.0
   tsx: 4.23.15
   turbo: 2.11.11

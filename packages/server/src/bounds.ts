@@ -74,6 +74,18 @@ export const bounds = {
   maxReconnectDelayMs: 500,
   maxDelayedClients: 1_024,
 
+  // TLS
+
+  /** Handshakes that each port starts per second. Further connections wait. */
+  handshakesPerSecond: 500,
+  /** Handshakes started in one turn of the event loop. */
+  handshakeBurst: 8,
+  /** Unfinished handshakes of one address. It could otherwise stall thousands and then continue them all at once. */
+  maxHandshakesPerClient: 256,
+  handshakeTimeoutMs: 5_000,
+  /** Input buffered before a handshake starts. It fits the largest TLS record. */
+  maxClientHelloBytes: 17_408,
+
   // HTTP
 
   /** Time to send the headers of the next request. This also closes idle connections. */

@@ -65,6 +65,7 @@ const pendingShare = 1 / 16;
 export class ConnectionTable {
   readonly limit: number;
   readonly #clients = new Map<string, ClientConnections>();
+  readonly #tcpSockets = new WeakMap<Socket, Socket>();
   #size = 0;
   #established = 0;
 
@@ -97,11 +98,17 @@ export class ConnectionTable {
     return victim;
   }
 
+  /** Lets `transport`, which wraps `socket` in TLS, stand for it in later calls. */
+  alias(transport: Socket, socket: Socket): void {
+    this.#tcpSockets.set(transport, socket);
+  }
+
   /**
    * Marks a connection as established, so that it is evicted only after its client's pending ones. Returns `false` if
    * the limit is reached and this client has the most connections.
    */
-  establish(socket: Socket): boolean {
+  establish(transport: Socket): boolean {
+    const socket = this.#tcpSockets.get(transport) ?? transport;
     const client = clientIdentity(socket.remoteAddress);
     const connections = this.#clients.get(client);
     if (connections === undefined || !connections.pending.has(socket)) return false;

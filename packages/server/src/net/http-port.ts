@@ -5,6 +5,7 @@ import type { Logger } from 'pino';
 import type { WebSocketServer } from 'ws';
 import { bounds } from '../bounds.ts';
 import type { Endpoint } from '../config/options.ts';
+import type { TlsAcceptor } from '../tls/tls-acceptor.ts';
 import { ConnectionTable, ReconnectDelay } from './connection-limits.ts';
 import { HttpStream } from './http-stream.ts';
 import { TaskQueue } from './task-queue.ts';
@@ -34,8 +35,16 @@ export class HttpPort {
   readonly #parsing = new TaskQueue(bounds.parserShare);
   readonly #reconnects = new ReconnectDelay();
   readonly #sockets: WebSocketServer;
+  readonly #tls: TlsAcceptor | null;
 
-  constructor(maxConnections: number, sockets: WebSocketServer, log: Logger, events: PortEvents) {
+  constructor(
+    maxConnections: number,
+    sockets: WebSocketServer,
+    log: Logger,
+    events: PortEvents,
+    tls: TlsAcceptor | null = null,
+  ) {
+    this.#tls = tls;
     this.connections = new ConnectionTable(maxConnections);
     this.#sockets = sockets;
     this.#log = log;
@@ -92,7 +101,16 @@ export class HttpPort {
   }
 
   #read(socket: Socket): void {
-    if (!socket.destroyed) this.#http.emit('connection', new HttpStream(socket, this.#parsing));
+    if (socket.destroyed) return;
+    if (this.#tls === null) return this.#serve(socket);
+    this.#tls.accept(socket, (transport) => {
+      this.connections.alias(transport, socket);
+      this.#serve(transport);
+    });
+  }
+
+  #serve(transport: Socket): void {
+    this.#http.emit('connection', new HttpStream(transport, this.#parsing));
   }
 
   #measureLifetime(transport: Socket): void {
