@@ -1,7 +1,10 @@
 #!/usr/bin/env node
 // This file is committed because a fresh install does not link a bin that points into dist/.
+import './check-node.js';
 
 // Each synchronous LevelDB write occupies a libuv thread, which can exhaust the default pool of four. libuv reads this
 // variable on first use, so set it before loading anything else.
-process.env.UV_THREADPOOL_SIZE ??= '16';
-await import('../dist/main.js');
+if (!('UV_THREADPOOL_SIZE' in process.env)) process.env.UV_THREADPOOL_SIZE = '16';
+// If the event loop runs empty before the command has finished, exit as an unsettled top-level await does.
+process.exitCode = 13;
+void import('../dist/main.js');

@@ -1,3 +1,5 @@
+import './check-node.ts';
+
 export type { ClusterStatus, ErrorCode, Fence, Outcome, Revision } from '@conclave/protocol';
 export type { CallOptions, WriteOptions } from './call.ts';
 export type { Client } from './client.ts';

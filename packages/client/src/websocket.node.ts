@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { subprotocol, wireLimits } from '@conclave/protocol';
-import { WebSocket } from 'ws';
+import { WebSocket } from '#ws';
 import type { OpenSocket, Socket, SocketEvents } from './environment.ts';
 
 /** Uses `ws`, because Node.js 20 has no global WebSocket. */

@@ -4,6 +4,7 @@
 // The first step of the root npm scripts: installs dependencies if needed, then runs the given steps. It has no
 // dependencies because it runs before the install. All output goes to stderr, which leaves stdout to the command that
 // follows (`npm start -- --json`).
+import '../../cli/bin/check-node.js';
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -12,13 +13,6 @@ import { fileURLToPath } from 'node:url';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '../../..');
 const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-
-const minimumNode = [20, 19];
-const [major, minor] = process.versions.node.split('.').map(Number);
-if (major < minimumNode[0] || (major === minimumNode[0] && minor < minimumNode[1])) {
-  console.error(`Conclave needs Node.js ${minimumNode.join('.')} or newer; this is ${process.version}.`);
-  process.exit(1);
-}
 
 const steps = {
   // turbo needs pnpm on the PATH, which `pnpm exec` provides.
@@ -75,6 +69,6 @@ function run(command, args) {
   const env = { ...process.env, TURBO_TELEMETRY_DISABLED: '1', npm_config_update_notifier: 'false' };
   const { status, signal, error } = spawnSync(command, args, { cwd: root, env, stdio: ['ignore', 2, 2] });
   if (status === 0) return;
-  console.error(`prepare: ${command} ${args.join(' ')}: ${error?.message ?? signal ?? `exit ${status}`}`);
+  console.error(`prepare: ${command} ${args.join(' ')}: ${error ? error.message : signal || `exit ${status}`}`);
   process.exit(1);
 }

@@ -1,0 +1,18 @@
+// Loads `ws` in a bundle for Node.js. Only bundlers select this file, through the `module` condition.
+//
+// `ws` requires Node.js modules. In ESM output, esbuild passes those calls to a global `require`, which does not exist.
+// This file provides one while `ws` loads. Loading is synchronous, so no other code sees it.
+const isMissing = !('require' in globalThis);
+if (isMissing) globalThis.require = requireBuiltin;
+try {
+  exports.WebSocket = require('ws').WebSocket;
+} finally {
+  if (isMissing) delete globalThis.require;
+}
+
+function requireBuiltin(name) {
+  const builtin = process.getBuiltinModule(name);
+  // `ws` expects an exception if one of its optional addons is missing.
+  if (builtin === undefined) throw new Error(`${name} is not in the bundle`);
+  return builtin;
+}

@@ -1,0 +1,36 @@
+#!/usr/bin/env node
+// Usage: npm run pack -- [DIRECTORY]
+//
+// Packs every public package into DIRECTORY, which defaults to .packed. Stdout has only the command that installs them.
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+
+const root = join(import.meta.dirname, '../../..');
+// npm runs scripts in the repository root and passes the caller's directory in INIT_CWD.
+const destination = resolve(process.env.INIT_CWD ?? '.', process.argv[2] ?? join(root, '.packed'));
+const readManifest = (folder) => JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8'));
+const names = readdirSync(join(root, 'packages')).filter(
+  (name) => !name.startsWith('.') && readManifest(`packages/${name}`).private !== true,
+);
+
+// The printed pattern would also match the tarballs of an earlier version.
+const ownTarball = new RegExp(String.raw`^conclave-(${names.join('|')})-\d.*\.tgz$`);
+mkdirSync(destination, { recursive: true });
+for (const file of readdirSync(destination)) if (ownTarball.test(file)) rmSync(join(destination, file));
+
+// Unlike npm, pnpm replaces `workspace:` and `catalog:` with versions.
+const filters = names.flatMap((name) => ['--filter', `./packages/${name}`]);
+const args = ['--yes', readManifest('.').packageManager, ...filters, 'pack', '--pack-destination', destination];
+const { error, status, stderr, stdout } = spawnSync('npx', [...args, '--loglevel=error'], {
+  cwd: root,
+  encoding: 'utf8',
+});
+if (status !== 0) {
+  console.error(`pack: npx ${args.join(' ')} failed: ${error?.message ?? stdout + stderr}`);
+  process.exit(1);
+}
+
+const quoted = /^[\w./-]+$/.test(destination) ? destination : `'${destination.replaceAll("'", String.raw`'\''`)}'`;
+console.error(`Packed ${names.length} packages. To install them, run this in your project:\n`);
+console.log(`npm install ${quoted}/conclave-*.tgz`);
