@@ -1,6 +1,6 @@
 // Everything that a member needs from its host. The same code runs in a process, in the simulator and in a browser.
 import type { MemberId, Prng } from '@conclave/core';
-import type { ErrorCode } from '@conclave/protocol';
+import type { ErrorCode, Issuer } from '@conclave/protocol';
 import type { Storage } from '@conclave/storage';
 
 export interface Clock {
@@ -85,6 +85,8 @@ export interface ClientSocket {
   readonly address?: string | undefined;
   /** Remote port. Connections with the same address and port share limits. If omitted, limits are not shared. */
   readonly port?: number | undefined;
+  /** True if the client has proved access to the data directory. It then acts as the admin `host/ID`. */
+  readonly isHostAdmin?: boolean | undefined;
   /** Stops reading from the socket. Frames that were already read may still be delivered. */
   pause(): void;
   resume(): void;
@@ -116,6 +118,33 @@ export interface TracedRequest {
   readonly code: ErrorCode | null;
 }
 
+/** A JWT whose signature, issuer, audience and validity period are correct. */
+export interface VerifiedJwt {
+  /** The `name` of the issuer record that it was verified against. */
+  readonly issuer: string;
+  readonly claims: Readonly<Record<string, unknown>>;
+}
+
+/** A security-relevant event caused by a client of this member. It contains no value, secret or hash. */
+export interface AuditEvent {
+  /**
+   * - `authenticated`: credentials were accepted
+   * - `unauthenticated`: credentials were missing or refused, or became invalid on an open connection
+   * - `denied`: a request was refused for lack of permission
+   * - `observed`: a request was allowed, but enforcement would refuse it
+   * - `action`: an administrative action took effect
+   */
+  readonly event: 'authenticated' | 'unauthenticated' | 'denied' | 'observed' | 'action';
+  readonly principal: string | null;
+  readonly tokenId: string | null;
+  /** Remote IP address, or `null` for a local client. */
+  readonly address: string | null;
+  /** The type of the message or operation. */
+  readonly request: string;
+  /** The reason for a refusal, the missing permission, or the changes that an action made. */
+  readonly details: readonly string[];
+}
+
 /** The member's storage. Do not cache `state`: installing a snapshot replaces it. */
 export type Store = Pick<Storage, 'log' | 'state' | 'snapshots' | 'space' | 'restoreReserve'>;
 
@@ -130,6 +159,10 @@ export interface Environment {
   readonly host?: Host;
   /** Receives each traced request when it completes. If omitted, clients send no trace context. */
   readonly traced?: (request: TracedRequest) => void;
+  /** Rejects with a `ProtocolError`, UNAUTHENTICATED or UNAVAILABLE, for the client. If omitted, JWTs are refused. */
+  readonly verifyJwt?: (jwt: string, issuers: readonly Issuer[]) => Promise<VerifiedJwt>;
+  /** Receives every audit event, without a rate limit. Must not throw. */
+  readonly audit?: (event: AuditEvent) => void;
   /** SHA-256. */
   readonly hash: (bytes: Uint8Array) => Uint8Array;
   /**

@@ -1,7 +1,9 @@
 export type { Configuration, MemberId } from '@conclave/core';
 export { DamagedStateError, UnknownCommandError } from '@conclave/state-machine';
+export type { Applicant } from './access/access-control.ts';
 export type { Commands } from './command-level.ts';
 export {
+  type AuditEvent,
   type Cancel,
   type Channel,
   type ClientSocket,
@@ -16,6 +18,7 @@ export {
   type Store,
   type Timers,
   type TracedRequest,
+  type VerifiedJwt,
 } from './environment.ts';
 export { clientIdentity } from './gateway/client-identity.ts';
 export type { ClientConnection } from './gateway/connection.ts';

@@ -14,6 +14,7 @@ const layers = [
   'peers',
   'replication',
   'admission',
+  'access',
   'watch',
   'gateway',
   'leader',

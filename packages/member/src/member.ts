@@ -1,5 +1,6 @@
 import { EntryKind, type Index, type MemberId, RaftNode, type RaftStatus } from '@conclave/core';
-import { type ClusterStatus, ProtocolError } from '@conclave/protocol';
+import { type AccessMode, type ClusterStatus, type Permission, ProtocolError } from '@conclave/protocol';
+import type { Applicant } from './access/access-control.ts';
 import { assertLevelSupported } from './command-level.ts';
 import { asError, type Component, type MemberContext, type MemberEvents } from './component.ts';
 import type { Channel, ClientSocket, Environment, Timers } from './environment.ts';
@@ -75,6 +76,7 @@ export class Member {
     this.stats = new Stats(context, { peers, replication, gateway, leaderRole });
 
     // The leader precedes the gateway, so a lease has its deadline before the client learns that it was granted.
+    // The gateway precedes the watches, so a watch that an entry forbids does not receive that entry's events.
     this.#components = [peers, leaderRole, replication, gateway, watches, this.stats];
     this.#context = context;
     this.#onFatal = environment.onFatal;
@@ -100,6 +102,7 @@ export class Member {
       },
       snapshotInstalled: (index) => {
         this.#gateway.writes.waiters.skipTo(index);
+        this.#gateway.recheckAccess();
         this.#membersChanged();
       },
       messagesLost: (peer, channel) => {
@@ -144,8 +147,25 @@ export class Member {
   connectClient(socket: ClientSocket): ClientConnection {
     const connection = this.#gateway.connect(socket, this.stats);
     const { unready } = this;
-    if (unready !== null) connection.goodbye(new ProtocolError('UNAVAILABLE', unready), null);
+    if (unready === null) return connection;
+    // The client is not authenticated yet.
+    const isPrivate = this.accessMode === 'enforce' && socket.isHostAdmin !== true;
+    connection.goodbye(new ProtocolError('UNAVAILABLE', isPrivate ? 'this member is not ready' : unready), null);
     return connection;
+  }
+
+  /** How this member applies the access rules at present. */
+  get accessMode(): AccessMode {
+    return this.#gateway.access.policy.mode;
+  }
+
+  /**
+   * Authorizes a request that the host serves itself. `request` names it in audit events, such as `GET /metrics`.
+   * Rejects with `ProtocolError`: UNAUTHENTICATED, PERMISSION_DENIED, or UNAVAILABLE if unknown credentials cannot be
+   * checked with the leader.
+   */
+  async authorize(applicant: Applicant, permission: Permission, request: string): Promise<void> {
+    await this.#gateway.access.authorize(applicant, permission, request);
   }
 
   /** Returns the first frame to send on a new link to a peer. */

@@ -10,6 +10,8 @@ export class Meters {
   /** Requests that this member rejected. Errors from the state machine do not count. */
   refused = 0;
   readonly refusals: Map<ErrorCode, number> = new Map();
+  /** Refusals by access control. See `AuditEvent`. */
+  readonly accessRefusals = { unauthenticated: 0, denied: 0, observed: 0 };
   /** Events sent, once for each watch. */
   events = 0;
   /** Total time that clients were held back by their quota. */

@@ -20,6 +20,14 @@ export interface MemberSettings {
   readonly joinSecret: Uint8Array | null;
   readonly electionMs: number;
   readonly heartbeatMs: number;
+  /**
+   * What this member allows while the cluster does not enforce its access rules.
+   *
+   * - `open`, the default: everything. For members that only the local machine can reach
+   * - `insecure`: everything, except that admin requests need the `admin` role
+   * - `enforced`: only what the rules grant. A cluster that this member founds starts in the mode `enforce`
+   */
+  readonly access?: 'open' | 'insecure' | 'enforced';
   /** Set to false to never throttle a dominant client (docs/decisions/admission.md). */
   readonly throttle?: boolean;
   /** How much checkpointed log to retain for lagging members. Members that are further behind get a snapshot. */
@@ -144,6 +152,15 @@ export const bounds = {
   slowRequestMs: 1_000,
   /** Log lines per second, counted separately for slow and for rejected requests. */
   maxRequestsLogged: 10,
+
+  // Access control
+
+  /** Time that a member waits to catch up with the leader before it refuses credentials or a request. */
+  accessCatchUpMs: 1_000,
+  /** Messages of one connection that wait during that time. */
+  maxParkedMessages: 1_024,
+  /** Cached permissions, one for each set of roles. */
+  maxCompiledRoleSets: 4_096,
 
   // Requests to peers
 

@@ -1,4 +1,3 @@
-import type { MemberSettings } from '@conclave/member';
 import { clientUrls, MemberCluster, type World } from '@conclave/member/testing';
 
 const heartbeatMs = 30;
@@ -22,7 +21,7 @@ const realTime: World = {
 };
 
 /** Settings of all members. */
-type TestClusterOptions = Partial<Pick<MemberSettings, 'electionMs' | 'heartbeatMs' | 'keptLog'>>;
+type TestClusterOptions = Partial<Omit<ConstructorParameters<typeof MemberCluster>[1], 'urls'>>;
 
 /** Polls until `condition` holds. */
 export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {

@@ -147,6 +147,7 @@ export class LeaseCluster {
       author: null,
       reason: null,
       client: null,
+      rulesIndex: null,
     };
     return encodeCommand(header, operation);
   }

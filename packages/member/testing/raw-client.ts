@@ -68,6 +68,7 @@ export class RawClient {
       maxVersion: 1,
       author: 'test',
       clusterId: null,
+      credentials: null,
       sessions: [],
     });
   }

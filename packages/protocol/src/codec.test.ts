@@ -32,6 +32,7 @@ const anonymous = {
   author: null,
   reason: null,
   client: null,
+  rulesIndex: null,
 } as const;
 
 function deleteRange(key: string, end: string | null): Delete {

@@ -28,7 +28,7 @@ export function levelOf(type: Mutation['type']): number {
 /** Internal. The connection that a command came from. Quotas are counted per host and, within a host, per port. */
 export interface ClientAddress extends Infer<typeof ClientAddress> {}
 export const ClientAddress = struct({
-  /** An IPv4 address, or the /64 network of an IPv6 address. */
+  /** `@` and the principal. Without credentials, an IPv4 address or the /64 network of an IPv6 address. */
   host: string(limits.maxClientHostBytes),
   /** 0 for HTTP requests, which share one quota per host. */
   port: integer(0, 0xffff),
@@ -47,7 +47,9 @@ export const CommandHeader = struct({
   reason,
   /** The client whose quota is charged. `null` for the leader's commands and for sessions, which store their client. */
   client: nullable(ClientAddress),
-}).reserve(1); // For the revision of the access rules.
+  /** The access rules under which `author` was authorized. `null` if the client was not authenticated. */
+  rulesIndex: nullable(integer(0)),
+});
 
 export interface Command {
   readonly header: CommandHeader;

@@ -25,6 +25,8 @@ export const errorCodes = {
   FENCED: { number: 18, retryable: false },
   INTERNAL: { number: 19, retryable: false },
   DEADLOCK: { number: 20, retryable: false },
+  UNAUTHENTICATED: { number: 21, retryable: false },
+  PERMISSION_DENIED: { number: 22, retryable: false },
 } as const;
 
 /** An error code that members can send. See docs/errors.md. */
@@ -78,5 +80,7 @@ export const errorDescriptions: Readonly<Record<ErrorCode, string>> = {
   UNSUPPORTED_VERSION: 'Client and member share no protocol version, or the operation needs a higher cluster level.',
   FENCED: 'The session was resumed on another connection.',
   DEADLOCK: 'Waiting for the lock would cause a deadlock.',
+  UNAUTHENTICATED: 'The credentials are missing, unknown, expired or revoked, or their principal is blocked.',
+  PERMISSION_DENIED: 'The principal lacks a permission. The message names it.',
   INTERNAL: 'A bug in Conclave. Please report it.',
 };

@@ -1,4 +1,7 @@
 // Each schema has the same name as its type. Only the types are public: other packages use the codec functions.
+export * from './access/audit.ts';
+export { builtInRoles, describeGrant, nonAdminGrants, Permissions } from './access/permissions.ts';
+export * from './access/required-permissions.ts';
 export {
   decodeClientOperation,
   decodeCommand,
@@ -30,6 +33,7 @@ export * from './limits.ts';
 export type * from './messages/admin.ts';
 export type * from './messages/connection.ts';
 export { originalClusterId, restoredClusterId } from './messages/connection.ts';
+export type * from './messages/credentials.ts';
 export type * from './messages/message.ts';
 export type * from './messages/requests.ts';
 export { fromErrorBody, toErrorBody } from './messages/requests.ts';
@@ -44,7 +48,8 @@ export { compareBytes, electionKey, electionOf, isReservedKey } from './operatio
 export type * from './operations/leases.ts';
 export type * from './operations/locks.ts';
 export type * from './operations/operation.ts';
-export { isQuery, isReadOnly } from './operations/operation.ts';
+export { isClientOperation, isLeaderOperation, isQuery, isReadOnly } from './operations/operation.ts';
+export type * from './operations/rules.ts';
 export type * from './operations/txn.ts';
 export * from './protocol-version.ts';
 export { utf8Length } from './schema/utf8.ts';

@@ -71,8 +71,25 @@ export const limits = {
   /** Ten years. */
   maxRetentionMs: 315_360_000_000,
   maxAuthorBytes: 128,
-  maxClientHostBytes: 64,
+  maxClientHostBytes: 129,
   maxReasonBytes: 512,
+  /** Encoded size of all access rules together. */
+  maxRulesBytes: 1_048_576,
+  /** Changes in one `rulesSet`. */
+  maxRuleChanges: 1_024,
+  maxRoles: 1_024,
+  maxGrantsPerRole: 256,
+  maxPrincipals: 4_096,
+  maxRolesPerPrincipal: 32,
+  maxTokens: 4_096,
+  tokenHashBytes: 32,
+  maxIssuers: 32,
+  /** Rules of one issuer. */
+  maxClaimRules: 256,
+  /** A note, URL or path in the access rules, or the claims of one rule. */
+  maxRuleTextBytes: 1_024,
+  /** The key set or the CA bundle of an issuer. */
+  maxIssuerDocumentBytes: 32_768,
 } as const;
 
 /** Limits on one client connection. They are part of the protocol version too. */
@@ -83,6 +100,7 @@ export const wireLimits = {
   /** Size of a `mutate` or `query` without its operation. */
   maxRequestOverheadBytes: 1_024,
   sessionSecretBytes: 16,
+  maxCredentialsBytes: 16_384,
   maxSessionsPerConnection: 256,
   maxLeasesPerKeepalive: 1_024,
   maxHoldsPerKeepalive: 1_024,

@@ -90,6 +90,7 @@ export const AlarmKind = choice({
   clockSkew: 5,
   diskSlow: 6,
   dataLost: 7,
+  tokenExpiry: 12,
 });
 
 /** A condition that needs an operator's attention. It clears automatically. */
@@ -147,7 +148,7 @@ export const MemberDetails = struct({
   runtime: shortString,
   startedMs: wallTimeMs,
   connections: count,
-  /** A subset of the clients: slow ones first, then those with the most watches and sessions. */
+  /** Some clients: slow ones first, then those with the most watches and sessions. Requires `sessions read`. */
   clients: list<ClientDetails>(ClientDetails, statsLimits.maxClientDetails),
   alarms,
 });
@@ -229,6 +230,11 @@ export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = 
     summary: "A member's wall clock is wrong. This affects timestamps and schedules, but not locks.",
     remedy: 'Synchronize the clock with chrony or systemd-timesyncd.',
     runbook: 'clock-skew',
+  },
+  tokenExpiry: {
+    summary: 'An access token expires soon. Its clients will then be disconnected and lose their locks.',
+    remedy: 'Create a new token with conclave auth token create, deploy it, and revoke the old one.',
+    runbook: 'token-expiry',
   },
   diskSlow: {
     summary: "A member's disk is slow to sync. If that member is the leader, all writes are slow.",

@@ -71,6 +71,7 @@ const header = {
   author: 'host-a',
   reason: null,
   client: null,
+  rulesIndex: null,
 } as const;
 const command = encodeCommand(header, operation);
 console.log('\none command and its result');

@@ -60,6 +60,7 @@ const hello: ClientMessage = {
   maxVersion: 1,
   author: null,
   clusterId: null,
+  credentials: null,
   sessions: [],
 };
 

@@ -1,4 +1,5 @@
 import {
+  type AuditedAction,
   type ClientAddress,
   type Fence,
   type LeaseId,
@@ -73,6 +74,8 @@ export class ApplyContext {
   readonly sequence: number;
   /** The client whose quotas the command is charged to. */
   readonly client: ClientAddress;
+  /** `null` if the client was not authenticated. */
+  principal: string | null = null;
 
   /** Set by operations that recognize their own duplicates, such as `sessionOpen`. */
   isDuplicate = false;
@@ -80,6 +83,7 @@ export class ApplyContext {
   grants = 0;
   endedHolds = 0;
   membersChanged = false;
+  action: AuditedAction | null = null;
   notifications: Notification[] | null = null;
   deadlines: DeadlineChange[] | null = null;
 

@@ -1,5 +1,6 @@
-// Applies one log entry: decode, deduplicate, execute, advance the revision, cache the response.
+// Applies one log entry: decode, check access, deduplicate, execute, advance the revision, cache the response.
 import {
+  type AuditedAction,
   type Command,
   type CommandHeader,
   decodeCommand,
@@ -10,6 +11,9 @@ import {
   type Revision,
   type RevisionEvents,
 } from '@conclave/protocol';
+import { auditedAction, recordAction } from './access/audit.ts';
+import { checkOwner, checkRevocation, principalOf } from './access/checks.ts';
+import { rulesSet } from './access/rules-set.ts';
 import { ApplyContext, type DeadlineChange, type Notification } from './apply-context.ts';
 import { unknownClient } from './bounds.ts';
 import { DamagedStateError, invariant, type Response, toErrorResponse, UnknownCommandError } from './errors.ts';
@@ -43,6 +47,8 @@ export interface Applied {
   readonly deadlines: readonly DeadlineChange[];
   /** Whether the member table or a cluster setting changed. */
   readonly membersChanged: boolean;
+  /** The administrative action that the entry performed, or `null`. */
+  readonly action: AuditedAction | null;
 }
 
 const none: readonly never[] = [];
@@ -63,9 +69,11 @@ export function applyCommand(state: State, index: number, term: number, data: Ui
   let sequence = 0;
   let renewals: readonly DeadlineChange[] = none;
   try {
+    checkRevocation(state.rules.current, header, operation);
     let cached: Response | null = null;
     if (identity.by === 'session') {
       session = resolveSession(state, identity);
+      checkOwner(session, principalOf(header));
       sequence = identity.sequence;
       cached = findDuplicate(state, session, identity);
       if (cached === null) checkEpoch(session, identity);
@@ -79,6 +87,7 @@ export function applyCommand(state: State, index: number, term: number, data: Ui
     return withoutEffects(state, toErrorResponse(error), false);
   }
   const context = createContext(state, index, term, header, session, sequence);
+  context.principal = principalOf(header);
   const response = execute(state, context, operation);
   const events = commitRevision(state, context);
   if (response !== null) {
@@ -93,6 +102,7 @@ export function applyCommand(state: State, index: number, term: number, data: Ui
     notifications: context.notifications ?? none,
     deadlines: context.deadlines === null ? renewals : [...renewals, ...context.deadlines],
     membersChanged: context.membersChanged,
+    action: context.action,
   };
 }
 
@@ -129,6 +139,7 @@ function withoutEffects(state: State, response: Response | null, repeated: boole
     notifications: none,
     deadlines: none,
     membersChanged: false,
+    action: null,
   };
 }
 
@@ -138,7 +149,11 @@ function withoutEffects(state: State, response: Response | null, repeated: boole
  */
 export function execute(state: State, context: ApplyContext, bytes: Uint8Array): Response | null {
   try {
-    return dispatch(state, context, decodeOperation(bytes));
+    const operation = decodeOperation(bytes);
+    const action = auditedAction(state, context, operation);
+    const result = dispatch(state, context, operation);
+    if (action !== null && result !== null) recordAction(state, context, action, result);
+    return result;
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
     invariant(
@@ -189,6 +204,8 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
       return memberRole(state, context, operation);
     case 'clusterSet':
       return clusterSet(state, context, operation);
+    case 'rulesSet':
+      return rulesSet(state, context, operation);
     case 'retentionSet':
       return retentionSet(state, operation);
     case 'retentionApply':
@@ -217,6 +234,7 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
     case 'lockRequest':
     case 'locks':
     case 'members':
+    case 'rules':
       throw new ProtocolError('INVALID_ARGUMENT', `${operation.type} is a query and cannot be applied as a command`);
   }
 }

@@ -1,3 +1,4 @@
+export type { AccessRules } from './access/rules.ts';
 export type { Applied } from './apply.ts';
 export type { DeadlineChange, Notification, SessionEnd } from './apply-context.ts';
 export type { Change, Digest } from './checkpoint/change-tracker.ts';

@@ -35,6 +35,8 @@ export function* runQueryInSteps(state: State, query: Query | Txn): Steps<Result
       return queryLockRequest(state, query);
     case 'locks':
       return listLocks(state, query);
+    case 'rules':
+      return state.rules.current.listing;
     case 'members':
       return listMembers(state);
   }

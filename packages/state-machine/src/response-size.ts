@@ -12,7 +12,7 @@ const maxEntries = 64;
 const countBytes = 1_024;
 
 /** Upper bound on the size of one lease or lock in a list. */
-const maxListedBytes = 1_280;
+const maxListedBytes = 1_408;
 
 /**
  * Estimates the size of the response from the index alone. The estimate is an upper bound for the current state.
@@ -25,6 +25,7 @@ export function estimateResponseBytes(state: State, operation: Operation): numbe
     return rangeBytes(state, toRangeQuery({ key: operation.key, end: null }));
   if (type === 'delete') return deleteBytes(state, operation);
   if (type === 'txn') return Math.max(sumResponseBytes(state, operation.then), sumResponseBytes(state, operation.else));
+  if (type === 'rules') return state.rules.current.encodedListing.length;
   if (type === 'history') return limits.maxRangeBytes;
   if (type === 'leaseKeys') return listBytes(operation.limit, state.leases.get(operation.lease)?.keys.size ?? 0);
   if (type === 'leases') return listBytes(operation.limit, state.leases.size);
@@ -82,5 +83,5 @@ function listBytes(limit: number, count: number): number {
 
 function requestsBytes(lock: Lock | undefined): number {
   const requests = lock === undefined ? 0 : lock.holders.size + lock.queue.size;
-  return overheadBytes + requests * overheadBytes;
+  return overheadBytes + requests * (overheadBytes + limits.maxAuthorBytes);
 }

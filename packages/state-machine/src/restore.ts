@@ -1,3 +1,4 @@
+import { restoredRules } from './access/rules.ts';
 import { commitRevision } from './apply.ts';
 import { ApplyContext } from './apply-context.ts';
 import { revisionsPerIncarnation, unknownClient } from './bounds.ts';
@@ -10,9 +11,9 @@ import type { State } from './state.ts';
 /**
  * Turns a restored backup into the state of a new cluster. All sessions and leases end. The revision, and therefore
  * every new fence, jumps past anything that an earlier incarnation can have issued. Old history becomes compacted, so
- * that no watch resumes across the restore.
+ * that no watch resumes across the restore. The access rules and their mode are kept.
  */
-export function reincarnate(state: State, wallTimeMs: number, incarnation: number): void {
+export function reincarnate(state: State, wallTimeMs: number, incarnation: number, revokeTokens: boolean): void {
   const { counters } = state;
   invariant(incarnation > counters.incarnation, `incarnation ${incarnation} cannot follow ${counters.incarnation}`);
   const waiting = [...state.leases.values()].flatMap(({ session }) =>
@@ -39,6 +40,9 @@ export function reincarnate(state: State, wallTimeMs: number, incarnation: numbe
     state.tracker.markDeleted(past);
   }
   clearMembers(state);
+  const rules = restoredRules(state.rules.current, revokeTokens);
+  if (rules !== state.rules.current) state.tracker.markDirty(state.rules);
+  state.rules.current = rules;
   // Retention rules are reset like the other cluster settings.
   state.tracker.markDeleted(state.retention);
   Object.assign(state.retention, new RetentionRecord());

@@ -1,6 +1,8 @@
 import {
   type HoldRef,
   type LeaseId,
+  type LockName,
+  type LockRequestId,
   type Operation,
   ProtocolError,
   type Query,
@@ -8,6 +10,7 @@ import {
   type Revision,
   type Txn,
 } from '@conclave/protocol';
+import type { AccessRules } from './access/rules.ts';
 import { type Applied, applyCommand, applyEmptyEntry } from './apply.ts';
 import type { Change, Digest } from './checkpoint/change-tracker.ts';
 import { flush } from './checkpoint/encode.ts';
@@ -17,6 +20,7 @@ import { type ErrorResponse, fail, invariant, toErrorResponse } from './errors.t
 import { type Sweep, sweep } from './keys/compaction.ts';
 import { type HistoryPage, historyPage, historyPageInSteps } from './keys/history.ts';
 import { isRetentionDue } from './keys/retention.ts';
+import { findRequest } from './locks/queries.ts';
 import { describeMembership, type Membership } from './members.ts';
 import type { ValueSource } from './mvcc/value-cache.ts';
 import { createCompactionCheck, oldestRead, runQuery, runQueryInSteps } from './query.ts';
@@ -230,6 +234,25 @@ export class StateMachine {
     return { session: id, epoch: lease.session.epoch };
   }
 
+  get rules(): AccessRules {
+    return this.#state.rules.current;
+  }
+
+  /** The ID that the next lease or session gets. */
+  get nextLease(): LeaseId {
+    return this.#state.counters.nextLease;
+  }
+
+  /** Returns the principal that owns a lease or session, `null` if none does, or `undefined` if it does not exist. */
+  ownerOf(id: LeaseId): string | null | undefined {
+    return this.#state.leases.get(id)?.owner;
+  }
+
+  /** Returns the first lock of a waiting or granted request, or `null` if there is no such request. */
+  lockOf(request: LockRequestId): LockName | null {
+    return findRequest(this.#state, request)?.claims[0]?.lock.name ?? null;
+  }
+
   /** Returns `null` if there is no such session. */
   sessionTtlMs(id: LeaseId): number | null {
     const lease = this.#state.leases.get(id);
@@ -264,8 +287,12 @@ export class StateMachine {
    * Turns a restored backup into the state of a new cluster (see `restore.ts`). This bypasses the log, so call it once,
    * before the first entry, and then take a checkpoint.
    */
-  reincarnate(wallTimeMs: number, incarnation: number): void {
-    reincarnate(this.#state, wallTimeMs, incarnation);
+  reincarnate(
+    wallTimeMs: number,
+    incarnation: number,
+    { revokeTokens = false }: { revokeTokens?: boolean } = {},
+  ): void {
+    reincarnate(this.#state, wallTimeMs, incarnation, revokeTokens);
   }
 
   /** Removes a batch of compacted history, which the next checkpoint deletes from disk. Repeat until `done`. */

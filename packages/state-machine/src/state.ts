@@ -1,5 +1,6 @@
 import type { LeaseId, Revision } from '@conclave/protocol';
 import sorted from 'sorted-btree';
+import { RulesRecord } from './access/rules.ts';
 import { Shares } from './bounds.ts';
 import { ChangeTracker } from './checkpoint/change-tracker.ts';
 import type { StoredRecord } from './encoding/tables.ts';
@@ -36,6 +37,7 @@ export interface State {
   readonly past: PastLocks;
   readonly idempotencyKeys: IdempotencyKeys;
   readonly cluster: ClusterRecord;
+  readonly rules: RulesRecord;
   /** In ID order. */
   readonly members: Map<number, MemberRecord>;
   /** Per-client usage of the shared tables. */
@@ -61,6 +63,7 @@ export function emptyState(source: ValueSource): State {
     past: new PastLocks(),
     idempotencyKeys: new IdempotencyKeys(),
     cluster: new ClusterRecord(),
+    rules: new RulesRecord(),
     members: new Map(),
     shares: new Shares(),
     tracker: new ChangeTracker(),

@@ -50,6 +50,7 @@ export function command(operation: Operation | Uint8Array, header: Header = {}):
     author: null,
     reason: null,
     client: null,
+    rulesIndex: null,
     ...header,
   };
   return encodeCommand(full, operation instanceof Uint8Array ? operation : encodeOperation(operation));

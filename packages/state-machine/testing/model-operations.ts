@@ -94,6 +94,8 @@ export function runInModel(model: Model, operation: Operation): Result | null {
       return runMemberOperation(model, operation);
     case 'retentionSet':
     case 'retentionApply':
+    case 'rulesSet':
+    case 'rules':
       throw new Error(`${operation.type} is not modeled; see retention.test.ts`);
     case 'history':
     case 'members':

@@ -79,6 +79,7 @@ class KeepaliveStream {
             maxVersion: protocolVersion,
             author: null,
             clusterId: null,
+            credentials: null,
             sessions: [],
           },
         ]),

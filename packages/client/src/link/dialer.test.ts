@@ -142,6 +142,7 @@ class Scenario {
       type: 'welcome',
       version: protocolVersion,
       tracing: false,
+      access: { principal: null, tokenId: null, expiresAtMs: null, roles: [], grants: [], mode: 'off', rulesIndex: 0 },
       clusterId: 'c',
       incarnation: 1,
       memberId: 1,

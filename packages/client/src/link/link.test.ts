@@ -26,6 +26,7 @@ const welcome: Welcome = {
   type: 'welcome',
   version: protocolVersion,
   tracing: false,
+  access: { principal: null, tokenId: null, expiresAtMs: null, roles: [], grants: [], mode: 'off', rulesIndex: 0 },
   clusterId: 'c',
   incarnation: 1,
   memberId: 1,

@@ -146,6 +146,7 @@ export class Link {
         maxVersion: protocolVersion,
         author: this.#options.author,
         clusterId: this.#clusterId,
+        credentials: null,
         sessions: this.#options.claimSessions(),
       }),
       beforeFrame: () => {

@@ -43,7 +43,7 @@ test('the client disconnects if a probe gets no response for half the silence li
   check();
   assert.deepEqual(
     sent.map(({ type }) => type),
-    ['statusRequest'],
+    ['ping'],
   );
   check();
   assert.deepEqual(disconnects, []);

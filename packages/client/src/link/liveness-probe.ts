@@ -16,7 +16,7 @@ export interface ProbeTiming {
 /**
  * Disconnects from a member that has stopped responding, or that has no quorum while another member might.
  *
- * The probe is a status request. It is sent only while the application waits for a response or for events, so idle
+ * The probe is a `ping` message. It is sent only while the application waits for a response or for events, so idle
  * clients cause no traffic.
  */
 export class LivenessProbe implements LinkListener {
@@ -60,10 +60,10 @@ export class LivenessProbe implements LinkListener {
   }
 
   handleMessage(message: MemberMessage): boolean {
-    if (message.type !== 'status' || message.id !== probeId) return false;
+    if (message.type !== 'pong' || message.id !== probeId) return false;
     this.#probedMs = null;
     this.#respondedMs = this.#environment.clock.nowMs();
-    if (message.status.hasQuorum) this.#withoutQuorumSinceMs = null;
+    if (message.hasQuorum) this.#withoutQuorumSinceMs = null;
     else this.#withoutQuorumSinceMs ??= this.#respondedMs;
     return true;
   }
@@ -102,7 +102,7 @@ export class LivenessProbe implements LinkListener {
       return 'the member has no quorum';
     if (probedMs === null && nowMs - this.#respondedMs >= halfLimitMs) {
       this.#probedMs = nowMs;
-      this.#link.send({ type: 'statusRequest', id: probeId });
+      this.#link.send({ type: 'ping', id: probeId });
     }
     return null;
   }

@@ -36,7 +36,7 @@ async function revokeSilently(
 /** Returns the types of all sent messages except liveness probes. */
 function sentTypes(network: TestNetwork): ReadonlySet<ClientMessage['type']> {
   const types = network.framesSent.flat().map(({ type }) => type);
-  return new Set(types.filter((type) => type !== 'statusRequest'));
+  return new Set(types.filter((type) => type !== 'ping'));
 }
 
 /** Asserts that the lock is still held after more than one TTL. */

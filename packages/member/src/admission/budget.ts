@@ -9,7 +9,7 @@ import type { Stage, Throttle } from './throttle.ts';
  * requests therefore get through even if they share an address with a flood, for example behind a proxy.
  */
 export class Budget {
-  readonly client: string;
+  readonly #address: ClientAddress;
   readonly #throttle: Throttle;
   readonly #stage: Stage;
   /** False for HTTP (port 0). Each HTTP request gets a new connection, which would always count as quiet. */
@@ -18,11 +18,16 @@ export class Budget {
   #usedMs = 0;
   #decayedAtMs = 0;
 
-  constructor(throttle: Throttle, { host, port }: ClientAddress, stage: Stage) {
-    this.client = host;
+  constructor(throttle: Throttle, address: ClientAddress, stage: Stage) {
+    this.#address = address;
     this.#throttle = throttle;
     this.#stage = stage;
-    this.#canBeQuiet = port !== 0;
+    this.#canBeQuiet = address.port !== 0;
+  }
+
+  /** Changes once, when the connection is authenticated. */
+  get client(): string {
+    return this.#address.host;
   }
 
   /** Returns whether a frame or a response of about `bytes` may be processed now. */

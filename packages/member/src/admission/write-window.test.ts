@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { disabledThrottle } from '../../testing/stubs.ts';
+import { disabledThrottle, stub } from '../../testing/stubs.ts';
+import type { Caller } from '../access/caller.ts';
 import { Mutation } from '../gateway/writes/mutation.ts';
 import { bounds } from '../settings.ts';
 import { type Write, Writer, WriteWindow } from './write-window.ts';
@@ -9,8 +10,20 @@ const megabyte = new Uint8Array(1_000_000);
 
 function write(writer: Writer, bytes: number, steps = 0): Mutation {
   const operation = megabyte.subarray(0, bytes);
-  const intent = { identity: { by: 'none' }, author: null, reason: null, client: null, operation } as const;
-  return new Mutation(intent, { from: 'client', writer, respond: () => {} }, Number.POSITIVE_INFINITY, steps);
+  const intent = {
+    identity: { by: 'none' },
+    author: null,
+    reason: null,
+    client: null,
+    rulesIndex: null,
+    operation,
+  } as const;
+  return new Mutation(
+    intent,
+    { from: 'client', caller: stub<Caller>({}), writer, respond: () => {} },
+    Number.POSITIVE_INFINITY,
+    steps,
+  );
 }
 
 /** Submits 2,000 writes, and returns those that were admitted immediately. */

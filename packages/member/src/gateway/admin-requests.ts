@@ -4,10 +4,14 @@ import {
   type ClusterStatus,
   encodeStatsResult,
   type MemberMessage,
+  missingForMessage,
+  type Ping,
   ProtocolError,
   type StatsRequest,
   type StatsResult,
+  type StatusRequest,
   type TransferLeader,
+  toErrorBody,
   wireLimits,
 } from '@conclave/protocol';
 import { asError } from '../component.ts';
@@ -39,10 +43,26 @@ export class AdminRequests {
     this.#connection = connection;
   }
 
-  status({ id }: { readonly id: number }, bytes: number): void {
+  /** The response waits in the scheduler like any other, so a client that does not read cannot pile them up. */
+  ping({ id }: Ping, bytes: number): void {
+    this.#schedule(id, bytes, 0, (leaveWindow) => {
+      leaveWindow();
+      this.#connection.outbox.add({ type: 'pong', id, hasQuorum: this.#gateway.cluster.leaderId !== null });
+    });
+  }
+
+  describeAccess(id: number, bytes: number): void {
     this.#schedule(id, bytes, bounds.smallResponseBytes, (leaveWindow) => {
       leaveWindow();
-      this.#connection.outbox.add({ type: 'status', id, status: this.#stats.status });
+      this.#connection.outbox.add({ type: 'access', id, access: this.#connection.access.describe() });
+    });
+  }
+
+  status(request: StatusRequest, bytes: number): void {
+    const { id } = request;
+    this.#schedule(id, bytes, bounds.smallResponseBytes, (leaveWindow) => {
+      leaveWindow();
+      this.#connection.outbox.add(this.#ifStillAllowed(request, { type: 'status', id, status: this.#stats.status }));
     });
   }
 
@@ -52,25 +72,43 @@ export class AdminRequests {
       const isInvalid = error instanceof TransferError && error.reason === 'invalid-target';
       throw new ProtocolError(isInvalid ? 'INVALID_ARGUMENT' : 'UNAVAILABLE', asError(error).message);
     });
-    this.#respond(id, leaveWindow, transfer, (leaderId) => ({ type: 'transferred', id, leaderId }));
+    this.#respond(id, leaveWindow, transfer, (leaderId) => {
+      this.#connection.access.audit('action', 'transferLeader', [`transfer leadership to member ${leaderId}`]);
+      return { type: 'transferred', id, leaderId };
+    });
   }
 
-  readBackup({ chunk, id }: BackupRead, bytes: number): void {
+  readBackup(request: BackupRead, bytes: number): void {
+    const { chunk, id } = request;
+    if (chunk === 0) this.#connection.access.audit('action', 'backupRead', ['start a backup']);
     this.#schedule(id, bytes, wireLimits.maxBackupChunkBytes, (leaveWindow) => {
       const read = this.#gateway.backups.read(this.#connection, chunk);
-      this.#respond(id, leaveWindow, read, (data) => ({ type: 'backupChunk', id, bytes: data }));
+      this.#respond(id, leaveWindow, read, (data) =>
+        this.#ifStillAllowed(request, { type: 'backupChunk', id, bytes: data }),
+      );
     });
   }
 
-  queryStats({ id, query }: StatsRequest, bytes: number): void {
+  queryStats(request: StatsRequest, bytes: number): void {
+    const { id, query } = request;
     this.#schedule(id, bytes, bounds.smallResponseBytes, (leaveWindow) => {
       const read = this.#stats.query(query);
-      this.#respond(id, leaveWindow, read, (stats) => ({
-        type: 'statsResponse',
-        id,
-        result: encodeStatsResult(stats),
-      }));
+      this.#respond(id, leaveWindow, read, (stats) =>
+        this.#ifStillAllowed(request, { type: 'statsResponse', id, result: encodeStatsResult(this.#redact(stats)) }),
+      );
     });
+  }
+
+  /** The names and addresses of other clients require `sessions read`. */
+  #redact(stats: StatsResult): StatsResult {
+    if (stats.about !== 'member' || this.#connection.access.permissions.allows('sessions read')) return stats;
+    return { ...stats, details: { ...stats.details, clients: [] } };
+  }
+
+  /** Replaces the response with an error if the permission was revoked while the request waited. */
+  #ifStillAllowed(request: BackupRead | StatsRequest | StatusRequest, response: MemberMessage): MemberMessage {
+    const refusal = this.#connection.access.recheck(missingForMessage, request);
+    return refusal === null ? response : { type: 'error', id: request.id, error: toErrorBody(refusal) };
   }
 
   subscribeToStats(isOn: boolean): void {

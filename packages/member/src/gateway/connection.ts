@@ -1,5 +1,5 @@
 import {
-  type ClientAddress,
+  type Authenticate,
   type ClientDetails,
   type ClientMessage,
   type ClientOperation,
@@ -11,6 +11,7 @@ import {
   type MemberMessage,
   type Mutate,
   minProtocolVersion,
+  missingForOperation,
   originalClusterId,
   ProtocolError,
   protocolVersion,
@@ -19,6 +20,7 @@ import {
   toErrorBody,
   wireLimits,
 } from '@conclave/protocol';
+import { Caller } from '../access/caller.ts';
 import { Budget } from '../admission/budget.ts';
 import { costMs, stepsOf } from '../admission/cost.ts';
 import { FrameQueue } from '../admission/frame-queue.ts';
@@ -32,6 +34,8 @@ import { AdminRequests, type StatsService } from './admin-requests.ts';
 import { clientIdentity } from './client-identity.ts';
 import type { Gateway } from './gateway.ts';
 import { Outbox } from './outbox.ts';
+import type { PendingRead } from './reads/read-pipeline.ts';
+import { RequestAuthorizer } from './request-authorizer.ts';
 import { RequestTrace } from './request-trace.ts';
 import { Responder } from './responder.ts';
 import { ConnectionSessions } from './sessions/connection-sessions.ts';
@@ -41,19 +45,22 @@ import { Mutation, type MutationResult } from './writes/mutation.ts';
 /** Retry delay suggested to a client whose handshake failed for lack of a leader. */
 const leaderlessRetryMs = 100;
 
-/** One client connection: performs the handshake, validates each request and passes it to the right pipeline. */
+/** One client connection: performs the handshake, authorizes each request and passes it to the right pipeline. */
 export class ClientConnection {
   /** Sequence number of this connection on this member. Newer connections have larger numbers. */
   readonly order: number;
-  readonly address: ClientAddress;
+  /** The name under which shared resources are counted. The principal replaces the host before any are taken. */
+  readonly address: { host: string; readonly port: number };
+  readonly access: Caller;
   readonly outbox: Outbox;
   readonly responder: Responder;
   readonly window: RequestWindow;
-  readonly writer: Writer;
+  writer: Writer;
   readonly #gateway: Gateway;
   readonly #socket: ClientSocket;
   readonly #budget: Budget;
   readonly #frames: FrameQueue;
+  readonly #authorizer: RequestAuthorizer;
   readonly #sessions: ConnectionSessions;
   readonly #watches: WatchClient;
   readonly #admin: AdminRequests;
@@ -63,10 +70,11 @@ export class ClientConnection {
   readonly #deferred: MemberMessage[] = [];
   /** The latest trace context. It applies to the next request if the IDs match. */
   #traceContext: Traced | null = null;
-  #state: 'new' | 'handshake' | 'open' | 'closed' = 'new';
+  #isRenewingCredentials = false;
+  #state: 'new' | 'authenticating' | 'handshake' | 'open' | 'closed' = 'new';
 
   constructor(gateway: Gateway, stats: StatsService, socket: ClientSocket, order: number) {
-    const { clock, events, timers } = gateway.context;
+    const { clock, timers } = gateway.context;
     this.#gateway = gateway;
     this.#socket = socket;
     this.order = order;
@@ -87,13 +95,26 @@ export class ClientConnection {
       budget: this.#budget,
       window: this.window,
       handle: (message, bytes) => this.#handle(message, bytes),
-      failed: (error) => (error instanceof ProtocolError ? this.#closeWithError(error) : events.failed(error)),
+      failed: (error) => this.#fail(error),
+    });
+    this.access = new Caller(gateway.access, socket.address);
+    this.#authorizer = new RequestAuthorizer(gateway, this, (message, bytes) => {
+      try {
+        this.#handle(message, bytes);
+      } catch (error) {
+        this.#fail(error);
+      }
     });
     this.#sessions = new ConnectionSessions(gateway, this);
     this.#watches = new WatchClient(gateway.watches, this.outbox, this.address);
     this.#admin = new AdminRequests(gateway, stats, this);
     this.#connectedAtMs = clock.wallMs();
     this.#cancelHelloTimer = timers.after(bounds.helloTimeoutMs, () => this.#handshakeTimedOut());
+  }
+
+  /** True from the welcome until the connection closes. */
+  get isOpen(): boolean {
+    return this.#state === 'open';
   }
 
   get isClosed(): boolean {
@@ -107,6 +128,7 @@ export class ClientConnection {
   #handle(message: ClientMessage, bytes: number): void {
     if (message.type === 'hello') return this.#hello(message);
     if (this.#state !== 'open') throw new ProtocolError('PROTOCOL', `${message.type}: received before the welcome`);
+    if (!this.#authorizer.admit(message, bytes)) return;
     switch (message.type) {
       case 'mutate':
         return this.#mutate(message, bytes);
@@ -128,6 +150,12 @@ export class ClientConnection {
         return this.#watches.cancel(message);
       case 'progressRequest':
         return this.#watches.progress(message);
+      case 'authenticate':
+        return this.#renewCredentials(message, bytes);
+      case 'accessRequest':
+        return this.#admin.describeAccess(message.id, bytes);
+      case 'ping':
+        return this.#admin.ping(message, bytes);
       case 'statusRequest':
         return this.#admin.status(message, bytes);
       case 'transferLeader':
@@ -145,15 +173,41 @@ export class ClientConnection {
 
   #hello(hello: Hello): void {
     if (this.#state !== 'new') throw new ProtocolError('PROTOCOL', 'hello: received twice');
-    const { settings, traced } = this.#gateway.context;
     const version = negotiateVersion(hello);
+    this.#state = 'authenticating';
+    this.#authenticate(hello, (error) => {
+      if (error === null) this.#welcome(hello, version);
+      else this.goodbye(error, error.code === 'UNAVAILABLE' ? leaderlessRetryMs : null);
+    });
+  }
+
+  #authenticate({ credentials, type }: Authenticate | Hello, done: (error: ProtocolError | null) => void): void {
+    if (credentials?.includes('.') === true) this.charge(costMs.jwt);
+    this.#gateway.access.authenticate(
+      this.access,
+      { credentials, isHostAdmin: this.#socket.isHostAdmin },
+      type,
+      (error) => {
+        if (!this.isClosed) done(error);
+      },
+    );
+  }
+
+  #welcome(hello: Hello, version: number): void {
+    const { settings, traced } = this.#gateway.context;
     // A restored cluster accepts the clients of the original. They detect the restore from the incarnation.
     if (hello.clusterId !== null && originalClusterId(hello.clusterId) !== originalClusterId(settings.clusterId)) {
-      throw new ProtocolError('INVALID_ARGUMENT', `this is cluster ${settings.clusterId}, not ${hello.clusterId}`);
+      const message = `this is cluster ${settings.clusterId}, not ${hello.clusterId}`;
+      return this.#closeWithError(new ProtocolError('INVALID_ARGUMENT', message));
+    }
+    const { principal } = this.access;
+    if (principal !== null) {
+      this.address.host = `@${principal}`;
+      this.writer = new Writer(this.address.host);
     }
     this.charge(hello.sessions.length * costMs.step);
     this.#state = 'handshake';
-    this.responder.author = hello.author;
+    this.responder.author = principal ?? hello.author;
     this.#sessions.claim(hello.sessions, 'hello', (sessions) => {
       if (this.#state !== 'handshake') return;
       if (sessions === null) {
@@ -170,20 +224,55 @@ export class ClientConnection {
         windowBytes: bounds.windowBytes,
         maxFrameBytes: wireLimits.maxClientFrameBytes,
         sessions,
+        access: this.access.describe(),
       });
       for (const message of this.#deferred.splice(0)) this.outbox.add(message);
     });
+  }
+
+  #renewCredentials(message: Authenticate, bytes: number): void {
+    const { id } = message;
+    if (this.access.principal === null || this.#isRenewingCredentials) {
+      const problem = this.#isRenewingCredentials ? 'another one is in progress' : 'the hello had no credentials';
+      return this.responder.reject(id, new ProtocolError('INVALID_ARGUMENT', `authenticate: ${problem}`));
+    }
+    this.#isRenewingCredentials = true;
+    const { permissions } = this.access;
+    this.#authenticate(message, (error) => {
+      this.#isRenewingCredentials = false;
+      if (error !== null) return this.responder.reject(id, error);
+      // A new JWT may give fewer roles than the old one.
+      if (this.access.permissions !== permissions) this.#recheckStreams();
+      this.#admin.describeAccess(id, bytes);
+    });
+  }
+
+  /** Applies the current rules and time. Closes the connection if its credentials are no longer valid. */
+  recheckAccess(mayForbidWatches: boolean): void {
+    if (this.#state !== 'handshake' && this.#state !== 'open') return;
+    const refusal = this.access.refresh();
+    if (refusal !== null) {
+      this.access.audit('unauthenticated', 'connection', [refusal.message]);
+      this.goodbye(refusal, null);
+    } else if (mayForbidWatches) this.#recheckStreams();
+  }
+
+  #recheckStreams(): void {
+    this.#watches.recheck(this.access);
+    if (!this.access.permissions.allows('cluster read')) this.#admin.subscribeToStats(false);
   }
 
   #handshakeTimedOut(): void {
     if (this.#state === 'new') {
       this.#closeWithError(new ProtocolError('PROTOCOL', `no hello within ${bounds.helloTimeoutMs} ms`));
     } else {
-      this.goodbye(new ProtocolError('UNAVAILABLE', 'the sessions could not be confirmed in time'), leaderlessRetryMs);
+      const message = `the ${this.#state === 'handshake' ? 'sessions' : 'credentials'} could not be confirmed in time`;
+      this.goodbye(new ProtocolError('UNAVAILABLE', message), leaderlessRetryMs);
     }
   }
 
-  #mutate({ deadlineMs, id, identity, operation, reason }: Mutate, bytes: number): void {
+  #mutate(message: Mutate, bytes: number): void {
+    const { deadlineMs, id, identity, operation, reason } = message;
     const { context, scheduler, throttle, writes } = this.#gateway;
     const { clock, machine, meters, settings } = context;
     let decoded: ClientOperation;
@@ -192,6 +281,8 @@ export class ClientConnection {
       if (isReadOnly(decoded)) {
         throw new ProtocolError('INVALID_ARGUMENT', `operation: ${decoded.type} only reads, so send it as a query`);
       }
+      if (!this.#authorizer.admitOperation(message, bytes, decoded)) return;
+      if (decoded.type === 'rulesSet') this.#gateway.access.policy.assertModeAllowed(decoded);
       assertCommandEnabled(decoded.type, machine.level, commandsOf(settings));
       if (identity.by === 'session') this.#sessions.assertAttached(identity);
     } catch (error) {
@@ -214,8 +305,8 @@ export class ClientConnection {
     // A session's commands count against the client that opened it.
     const client = identity.by === 'session' ? null : this.address;
     const mutation = new Mutation(
-      { identity, author: this.responder.author, reason, client, operation },
-      { from: 'client', writer: this.writer, respond },
+      { identity, author: this.responder.author, reason, client, rulesIndex: this.access.rulesIndex, operation },
+      { from: 'client', writer: this.writer, caller: this.access, respond },
       this.deadlineAfter(deadlineMs),
       stepsOf(decoded),
     );
@@ -227,7 +318,8 @@ export class ClientConnection {
     scheduler.submit(new LargeCommand(this.#gateway, this.outbox, mutation, responseBytes), 'command');
   }
 
-  #query({ consistency, deadlineMs, id, minRevision, operation }: QueryRequest, bytes: number): void {
+  #query(message: QueryRequest, bytes: number): void {
+    const { consistency, deadlineMs, id, minRevision, operation } = message;
     let query: ClientOperation;
     try {
       query = decodeClientOperation(operation);
@@ -237,6 +329,8 @@ export class ClientConnection {
     } catch (error) {
       return this.responder.reject(id, error);
     }
+    if (!this.#authorizer.admitOperation(message, bytes, query)) return;
+    const { permissions } = this.access;
     const { context, reads, throttle } = this.#gateway;
     const leaveWindow = this.window.enter(bytes);
     const startedMs = context.clock.nowMs();
@@ -244,7 +338,7 @@ export class ClientConnection {
     throttle.requested(this.address.host);
     this.charge(costMs.read);
     const trace = this.#startTrace(id, type);
-    reads.submit({
+    const read: PendingRead = {
       sequence: 0,
       query,
       outbox: this.outbox,
@@ -252,7 +346,11 @@ export class ClientConnection {
       minRevision,
       deadlineMs: this.deadlineAfter(deadlineMs),
       // This closure must not capture `query` or `operation`. They keep the whole frame in memory.
-      respond: (result) => {
+      respond: (outcome) => {
+        // The rules in the state that was read decide, so a linearizable read respects every acknowledged revocation.
+        const error =
+          this.access.permissions === permissions ? null : this.access.recheck(missingForOperation, read.query);
+        const result = error === null ? outcome : { error };
         leaveWindow();
         const tookMs = context.clock.nowMs() - startedMs;
         if (!('error' in result)) context.meters.reads.record(tookMs);
@@ -260,7 +358,8 @@ export class ClientConnection {
         trace?.end(result);
         this.responder.respond(id, result, 'error' in result ? null : result.stalenessMs);
       },
-    });
+    };
+    reads.submit(read);
   }
 
   #startTrace(id: number, type: string): RequestTrace | null {
@@ -311,6 +410,11 @@ export class ClientConnection {
     if (this.isClosed) return;
     this.closed();
     this.#socket.close();
+  }
+
+  #fail(error: unknown): void {
+    if (error instanceof ProtocolError) this.#closeWithError(error);
+    else this.#gateway.context.events.failed(error);
   }
 
   #closeWithError(error: ProtocolError): void {

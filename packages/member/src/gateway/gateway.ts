@@ -1,6 +1,7 @@
 import type { Entry, MemberId } from '@conclave/core';
 import { type MemberMessage, ProtocolError } from '@conclave/protocol';
-import type { Applied } from '@conclave/state-machine';
+import type { AccessRules, Applied } from '@conclave/state-machine';
+import { AccessControl } from '../access/access-control.ts';
 import { FrameScheduler } from '../admission/frame-scheduler.ts';
 import { RequestTables } from '../admission/request-window.ts';
 import { Throttle } from '../admission/throttle.ts';
@@ -42,6 +43,7 @@ export class Gateway implements Component {
   readonly context: MemberContext;
   readonly replication: Replication;
   readonly watches: WatchHub;
+  readonly access: AccessControl;
   readonly writes: WritePipeline;
   readonly reads: ReadPipeline;
   readonly renewals: Renewals;
@@ -57,6 +59,8 @@ export class Gateway implements Component {
   readonly #directory: Directory;
   readonly #staleness: Staleness;
   readonly #connections = new Set<ClientConnection>();
+  /** The access rules that all connections were last checked against. */
+  #rules: AccessRules;
   #nextConnection = 1;
   #leaderId: MemberId | null = null;
   /** The member list last sent to clients, as JSON. */
@@ -72,6 +76,8 @@ export class Gateway implements Component {
     this.watches = watches;
     this.#directory = peers.membership.directory;
 
+    this.access = new AccessControl(context, barrier);
+    this.#rules = context.machine.rules;
     this.throttle = new Throttle(context, peers, driver);
     this.frames = new FrameScheduler(clock, timers);
     this.flusher = new OutboxFlusher(clock, timers);
@@ -134,6 +140,9 @@ export class Gateway implements Component {
       this.writes.sweep(nowMs);
       this.reads.sweep(nowMs);
       this.scheduler.sweep(nowMs);
+      const wallMs = this.context.clock.wallMs();
+      for (const connection of this.#connections)
+        if (connection.access.hasExpired(wallMs)) connection.recheckAccess(false);
       this.#scheduleSweep();
     });
   }
@@ -149,6 +158,16 @@ export class Gateway implements Component {
     // The response comes first: it may attach the session that the notifications are for.
     this.writes.waiters.applied(entry, result);
     this.attachments.notify(result.notifications);
+    this.recheckAccess();
+  }
+
+  /** Applies changed access rules to all connections and their watches. */
+  recheckAccess(): void {
+    const { rules } = this.context.machine;
+    if (rules === this.#rules) return;
+    const mayForbidWatches = rules.revokedAt !== this.#rules.revokedAt || rules.mode !== this.#rules.mode;
+    this.#rules = rules;
+    for (const connection of this.#connections) connection.recheckAccess(mayForbidWatches);
   }
 
   appliedUpTo(): void {

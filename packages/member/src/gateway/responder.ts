@@ -9,7 +9,7 @@ export type RequestResult = { readonly response: Response } | { readonly error: 
 
 /** Encodes the responses of one connection, and logs its slow and rejected requests. */
 export class Responder {
-  /** The name that the client gave in its hello. */
+  /** The principal, or without credentials the name that the client gave in its hello. */
   author: string | null = null;
   readonly #gateway: Gateway;
   readonly #outbox: Outbox;

@@ -32,7 +32,10 @@ export class MembershipReconciler {
 
   start(): void {
     this.#isRunning = true;
-    if (this.#context.machine.membership().nextMember === 0) this.#seedTable();
+    if (this.#context.machine.membership().nextMember === 0) {
+      this.#seedAccessMode();
+      this.#seedTable();
+    }
     this.reconcile();
   }
 
@@ -64,6 +67,14 @@ export class MembershipReconciler {
     this.#loggedReason = waitsFor;
     if (change !== null) this.#begin(change);
     if (change !== null || waitsFor !== null || supportsHigherLevel) this.#scheduleRetry();
+  }
+
+  /** This precedes the member table, so that the next leader repeats it if it is lost. */
+  #seedAccessMode(): void {
+    const { machine, settings } = this.#context;
+    if (settings.access !== 'enforced' || machine.rules.mode === 'enforce') return;
+    const changes = [{ type: 'modeSet', mode: 'enforce' }] as const;
+    this.#proposer.proposeInternal(() => ({ type: 'rulesSet', changes, ifIndex: null }));
   }
 
   /** The first leader of a cluster copies the founding members from its settings into the member table. */

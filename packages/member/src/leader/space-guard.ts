@@ -101,6 +101,8 @@ const grows: Readonly<Record<Exclude<Operation['type'], 'txn'>, boolean>> = {
   memberUpdate: false,
   memberRole: false,
   clusterSet: false,
+  rulesSet: false,
+  rules: false,
   retentionSet: false,
   retentionApply: false,
   leaseExpire: false,

@@ -106,6 +106,7 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
   raft.map((item) => ({ type: 'raft' as const, message: item })),
   fc.record({
     type: fc.constant('forward' as const),
+    rulesIndex: fc.option(fc.nat()),
     request: number,
     identity,
     author: text,

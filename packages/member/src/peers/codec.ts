@@ -65,6 +65,8 @@ function writeMessage(message: PeerMessage): void {
       writeOptionalString(message.author);
       writeOptionalString(message.reason);
       writeClient(message.client);
+      writer.byte(message.rulesIndex === null ? 0 : 1);
+      if (message.rulesIndex !== null) writer.number(message.rulesIndex);
       return writer.bytes(message.operation);
     case 'proposed':
       writer.number(message.request);
@@ -179,6 +181,7 @@ function readMessage(reader: FrameReader, from: MemberId, to: MemberId): PeerMes
         author: readOptionalString(reader),
         reason: readOptionalString(reader),
         client: readClient(reader),
+        rulesIndex: reader.byte() === 0 ? null : reader.number(),
         operation: reader.bytes(),
       };
     case tags.proposed:

@@ -12,6 +12,8 @@ export interface Forward {
   readonly author: string | null;
   readonly reason: string | null;
   readonly client: ClientAddress | null;
+  /** See `CommandHeader`. The leader trusts it and the author, because the sender is a member. */
+  readonly rulesIndex: number | null;
   /** The operation as the client encoded it. */
   readonly operation: Uint8Array;
 }

@@ -24,6 +24,8 @@ export interface RestoreOptions {
   readonly records: Batches;
   /** Must be greater than the snapshot's incarnation. */
   readonly incarnation: number;
+  /** Revokes all access tokens, since the backup may contain some that were revoked later. All members must agree. */
+  readonly revokeTokens?: boolean;
   /** The founding members of the new cluster. */
   readonly configuration: Configuration;
 }
@@ -34,7 +36,7 @@ export interface RestoreOptions {
  */
 export async function restoreState(
   state: StateStore,
-  { configuration, head, incarnation, records }: RestoreOptions,
+  { configuration, head, incarnation, records, revokeTokens = false }: RestoreOptions,
 ): Promise<StateMachine> {
   const { digest, meta } = head;
   const position: LogPosition = meta.position;
@@ -43,7 +45,7 @@ export async function restoreState(
     await state.checkpoint({ position, configuration, digest, changes });
   }
   const machine = await loadState({ state });
-  machine.reincarnate(head.savedAtMs, incarnation);
+  machine.reincarnate(head.savedAtMs, incarnation, { revokeTokens });
   await writeState(state, machine, configuration);
   // Revisions from before the restore cannot be read or watched, so their history is deleted now.
   while (!machine.sweep(sweepBatchRecords).done) await writeState(state, machine, configuration);

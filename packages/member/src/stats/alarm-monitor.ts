@@ -1,5 +1,6 @@
 import type { MemberId } from '@conclave/core';
 import { type Alarm, type AlarmKind, type MemberSample, statsLimits } from '@conclave/protocol';
+import { describeExpiringTokens } from '../access/token-expiry.ts';
 import type { MemberContext } from '../component.ts';
 import type { StatsSources } from './stats.ts';
 
@@ -72,6 +73,8 @@ export class AlarmMonitor {
     const isOutOfSpace = leader?.space.isOutOfSpace ?? false;
     this.#set('writesRefused', id, isOutOfSpace ? 'disks are low: only writes that free space are accepted' : null);
     this.#set('diskSlow', id, this.#slowSyncDetail);
+    const tokens = leader === null ? [] : this.#context.machine.rules.listing.tokens;
+    this.#set('tokenExpiry', id, describeExpiringTokens(tokens, this.#context.clock.wallMs()));
     const expiry = expiryAlarm.last;
     const isRecent = expiry !== null && nowMs - expiry.atMs < expiryAlarmLifeMs;
     this.#set('massExpiry', id, isRecent ? `${expiry.expired} of ${expiry.total} leases expired together` : null);

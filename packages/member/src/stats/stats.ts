@@ -251,7 +251,7 @@ export class Stats implements Component, StatsService {
   /** Sends to a few subscribers per turn. Congested ones are skipped, and can query the samples later. */
   #send(update: Uint8Array, subscribers: readonly Outbox[]): void {
     for (const subscriber of subscribers.slice(0, subscribersPerTurn)) {
-      if (!subscriber.isCongested) subscriber.add({ type: 'statsUpdate', update });
+      if (!subscriber.isCongested && this.#subscribers.has(subscriber)) subscriber.add({ type: 'statsUpdate', update });
     }
     const rest = subscribers.slice(subscribersPerTurn);
     if (rest.length > 0) this.#context.timers.soon(() => this.#send(update, rest));

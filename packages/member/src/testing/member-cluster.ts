@@ -21,8 +21,12 @@ export interface World {
   readonly prng: (member: MemberId) => Prng;
 }
 
+type Hooks = Partial<Pick<Environment, 'audit' | 'hash' | 'verifyJwt'>>;
+
 /** Settings of all members. */
-export interface MemberClusterOptions extends Pick<MemberSettings, 'electionMs' | 'heartbeatMs' | 'keptLog'> {
+export interface MemberClusterOptions
+  extends Pick<MemberSettings, 'electionMs' | 'heartbeatMs' | 'keptLog' | 'access'>,
+    Hooks {
   /** One client URL per member. */
   readonly urls: readonly string[];
 }
@@ -147,6 +151,7 @@ export class MemberCluster {
     const record = (fields: Readonly<Record<string, unknown>>, message: string): void => {
       this.logs.push({ by: id, fields, message });
     };
+    const { audit, hash = fingerprint, verifyJwt, ...shared } = this.#settings;
     const environment: Environment = {
       clock: this.world.clock,
       timers: this.world.timers,
@@ -163,7 +168,9 @@ export class MemberCluster {
         runtime: 'memory',
         usage: () => ({ loopLagMs: 0, memoryBytes: 1, logBytes: null, stateBytes: null }),
       },
-      hash: fingerprint,
+      hash,
+      ...(audit === undefined ? {} : { audit }),
+      ...(verifyJwt === undefined ? {} : { verifyJwt }),
       onFatal: (error) => {
         throw error;
       },
@@ -182,7 +189,7 @@ export class MemberCluster {
       joinSecret: this.#joinSecrets.get(id) ?? null,
       pid: null,
       ...(commands === undefined ? {} : { commands }),
-      ...this.#settings,
+      ...shared,
     };
     const member = await Member.open(settings, environment, storage.storeUuid);
     this.#members.set(id, member);

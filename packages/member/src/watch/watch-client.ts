@@ -2,6 +2,7 @@ import {
   type ClientAddress,
   type ClientDetails,
   type MemberMessage,
+  missingForWatch,
   type ProgressRequest,
   ProtocolError,
   type Revision,
@@ -11,6 +12,7 @@ import {
   type WatchCredit,
   wireLimits,
 } from '@conclave/protocol';
+import type { Caller } from '../access/caller.ts';
 import type { Budget } from '../admission/budget.ts';
 import { costMs } from '../admission/cost.ts';
 import { SharedBlocks } from '../admission/shared-blocks.ts';
@@ -100,6 +102,14 @@ export class WatchClient {
   cancel({ watch: id }: WatchCancel): void {
     const watch = this.#watches.get(id);
     if (watch !== undefined) this.#hub.end(watch, null);
+  }
+
+  /** Ends the watches that the caller may no longer read. */
+  recheck(caller: Caller): void {
+    for (const watch of this.#watches.values()) {
+      const missing = caller.check(missingForWatch, watch.filter, 'watchCreate');
+      if (missing !== null) this.#hub.end(watch, caller.deny(missing, 'watchCreate'));
+    }
   }
 
   ended(watch: Watch): void {

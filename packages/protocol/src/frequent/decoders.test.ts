@@ -57,6 +57,7 @@ const header = {
   author: 'operator-y',
   reason: null,
   client: null,
+  rulesIndex: null,
 } as const;
 
 const requestId = fc.integer({ min: 1, max: 0xffff_ffff });

@@ -105,7 +105,7 @@ function readRange(input: Cursor): Range | null {
 export function readCommandHeader(bytes: Uint8Array, end: number): CommandHeader | null {
   const input = cursor.begin(bytes, end);
   input.array(8);
-  const header: CommandHeader = {
+  const header = {
     version: input.integer(1, commandVersion),
     clusterTimeMs: input.integer(0),
     wallTimeMs: input.integer(0),
@@ -113,9 +113,10 @@ export function readCommandHeader(bytes: Uint8Array, end: number): CommandHeader
     author: input.nullableText(limits.maxAuthorBytes),
     reason: input.nullableText(limits.maxReasonBytes),
     client: null,
+    rulesIndex: null as number | null,
   };
   input.nil();
-  input.nil();
+  header.rulesIndex = input.nullableInteger(0);
   return input.failed ? null : header;
 }
 

@@ -1,11 +1,12 @@
 // Opening and closing a connection, and discovering members.
 
-import { author, memberId, Revision, shortString } from '../fields.ts';
+import { author, memberId, Revision, requestId, shortString } from '../fields.ts';
 import { wireLimits } from '../limits.ts';
 import { SessionTtl } from '../operations/leases.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
 import { boolean, integer, string } from '../schema/primitives.ts';
 import type { Infer } from '../schema/schema.ts';
+import { Access, Credentials } from './credentials.ts';
 import { ErrorBody } from './requests.ts';
 import { SessionClaim } from './sessions.ts';
 
@@ -16,13 +17,14 @@ export interface Hello extends Infer<typeof Hello> {}
 export const Hello = variant('hello', 1, {
   minVersion: version,
   maxVersion: version,
-  /** Recorded with every mutation from this connection. Not authenticated. */
+  /** Recorded with every mutation from this connection. With credentials, the principal is recorded instead. */
   author,
   /** The cluster that the client last connected to, or `null` to accept any. */
   clusterId: nullable(shortString),
   /** Sessions to resume, as in `sessionResume`. */
   sessions: list(SessionClaim, wireLimits.maxSessionsPerConnection),
-}).reserve(1); // For credentials.
+  credentials: nullable(Credentials),
+});
 
 export interface MemberAddress extends Infer<typeof MemberAddress> {}
 export const MemberAddress = struct({ id: memberId, name: shortString, clientUrl: string(wireLimits.maxUrlBytes) });
@@ -50,7 +52,19 @@ export const Welcome = variant('welcome', 64, {
   maxFrameBytes: integer(1, wireLimits.maxClientFrameBytes),
   /** One outcome per session in the `hello`, in order. */
   sessions: list(SessionTtl, wireLimits.maxSessionsPerConnection),
-}).reserve(2); // For the principal and the revision of the access rules.
+  access: Access,
+});
+
+/** Checks that the member is responsive. The response is `pong`. */
+export interface Ping extends Infer<typeof Ping> {}
+export const Ping = variant('ping', 25, { id: requestId });
+
+export interface Pong extends Infer<typeof Pong> {}
+export const Pong = variant('pong', 94, {
+  id: requestId,
+  /** Whether the member has had recent contact with a leader. */
+  hasQuorum: boolean,
+});
 
 /** Pushed when the set of members changes. A leader change alone is not pushed, since any member serves any request. */
 export interface MembersChanged extends Infer<typeof MembersChanged> {}

@@ -4,6 +4,7 @@ import { union } from '../schema/composites.ts';
 import type { Infer } from '../schema/schema.ts';
 import * as admin from './admin.ts';
 import * as connection from './connection.ts';
+import * as credentials from './credentials.ts';
 import * as requests from './requests.ts';
 import * as sessions from './sessions.ts';
 import * as watches from './watches.ts';
@@ -12,6 +13,9 @@ import * as watches from './watches.ts';
 export type ClientMessage = Infer<typeof ClientMessage>;
 export const ClientMessage = union('client message', [
   connection.Hello,
+  connection.Ping,
+  credentials.Authenticate,
+  credentials.AccessRequest,
   requests.Mutate,
   requests.QueryRequest,
   requests.Traced,
@@ -36,6 +40,8 @@ export const MemberMessage = union('member message', [
   connection.Welcome,
   connection.MembersChanged,
   connection.Goodbye,
+  connection.Pong,
+  credentials.AccessMessage,
   requests.ResultMessage,
   requests.ErrorMessage,
   sessions.SessionsResumed,

@@ -41,7 +41,7 @@ export const Mutate = variant('mutate', 2, {
   /** Remaining timeout at send time. A mutation that is not proposed in time fails with `DEADLINE_EXCEEDED`. */
   deadlineMs,
   operation: encodedOperation,
-}).reserve(2); // For the principal and the revision of the access rules.
+}).reserve(2);
 
 /**
  * A `linearizable` read sees every write acknowledged before it was sent. A `local` read may be stale, but works
@@ -60,7 +60,7 @@ export const QueryRequest = variant('query', 3, {
   /** Remaining timeout at send time. */
   deadlineMs,
   operation: encodedOperation,
-}).reserve(2); // For the principal and the revision of the access rules.
+}).reserve(2);
 
 export interface ResultMessage extends Infer<typeof ResultMessage> {}
 export const ResultMessage = variant('result', 65, {

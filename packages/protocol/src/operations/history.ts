@@ -40,12 +40,12 @@ export const RetentionSet = variant('retentionSet', 19, {
 export interface RetentionSetResult extends Infer<typeof RetentionSetResult> {}
 export const RetentionSetResult = variant('retentionSet', 19, { changed: boolean });
 
-/** Compacts history according to the retention policy. The leader proposes this automatically. */
+/** Internal. Compacts history according to the retention policy. */
 export interface RetentionApply extends Infer<typeof RetentionApply> {}
-export const RetentionApply = variant('retentionApply', 20, {});
+export const RetentionApply = variant('retentionApply', 58, {});
 
 export interface RetentionApplyResult extends Infer<typeof RetentionApplyResult> {}
-export const RetentionApplyResult = variant('retentionApply', 20, {
+export const RetentionApplyResult = variant('retentionApply', 58, {
   /** The oldest revision at which all keys can be read. */
   oldest: Revision,
 });

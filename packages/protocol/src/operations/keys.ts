@@ -138,3 +138,11 @@ export function electionKey(name: Uint8Array): Key {
 export function electionOf(key: Key): Uint8Array | null {
   return key.length > 2 && key[0] === reservedByte && key[1] === electionByte ? key.subarray(2) : null;
 }
+
+/** Returns the names of the elections whose keys are in the range, or `null` if it can contain any other key. */
+export function electionsIn({ end, key }: KeyRange): KeyRange | null {
+  if (key[0] !== reservedByte || key[1] !== electionByte) return null;
+  if (end === null) return { key: key.subarray(2), end };
+  const isWithin = end[0] === reservedByte && end[1] === (end.length === 2 ? electionByte + 1 : electionByte);
+  return isWithin ? { key: key.subarray(2), end: end.subarray(2) } : null;
+}

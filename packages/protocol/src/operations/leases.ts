@@ -1,6 +1,6 @@
 // Leases and sessions. A session is a lease that also has a secret, metadata, locks and a response cache.
 
-import { count, LeaseId, metadata, pageLimit, Revision, term, ttlMs } from '../fields.ts';
+import { author, count, LeaseId, metadata, pageLimit, Revision, term, ttlMs } from '../fields.ts';
 import { limits } from '../limits.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
 import { boolean, bytes, integer } from '../schema/primitives.ts';
@@ -46,6 +46,8 @@ export const LeaseDescription = struct({
   keys: count,
   /** Number of granted lock requests. */
   holds: count,
+  /** The principal that created it, or `null` if the client had no credentials. */
+  owner: author,
 });
 
 export interface LeaseQuery extends Infer<typeof LeaseQuery> {}
@@ -97,7 +99,7 @@ export const SessionAttach = variant('sessionAttach', 53, {
 export interface SessionTtl extends Infer<typeof SessionTtl> {}
 export const SessionTtl = struct({
   session: LeaseId,
-  /** `null` if the session has ended, the secret is wrong or the epoch is stale. */
+  /** `null` if the session has ended, belongs to another principal, the secret is wrong or the epoch is stale. */
   ttlMs: nullable(ttlMs),
 });
 

@@ -1,5 +1,6 @@
 // Locks, elections and semaphores. A granted request is called a hold.
 import {
+  author,
   count,
   delayMs,
   Fence,
@@ -220,6 +221,8 @@ export const LockWaiter = struct({
   /** The leader's wall-clock time of the request. */
   sinceWallMs: wallTimeMs,
   priority,
+  /** The principal that owns the session, or `null` if it has none. */
+  owner: author,
 });
 
 export interface LockHolder extends Infer<typeof LockHolder> {}
@@ -234,6 +237,8 @@ export const LockHolder = struct({
   fence: Fence,
   /** `null` while held. Otherwise the hold has ended, and this is the length of its lock delay. */
   delayMs: nullable(delayMs),
+  /** The principal that owns the session. `null` if it has none, or during a lock delay. */
+  owner: author,
 });
 
 /** Why a hold ended. `revoked` refers to the hold itself. `expired` and `closed` refer to its session. */

@@ -7,6 +7,7 @@ import * as history from './history.ts';
 import * as keys from './keys.ts';
 import * as leases from './leases.ts';
 import * as locks from './locks.ts';
+import * as rules from './rules.ts';
 import { Txn, TxnResult } from './txn.ts';
 
 /** Tags 1 to 31. */
@@ -25,11 +26,11 @@ const clientMutations = [
   locks.Proclaim,
   history.Compact,
   history.RetentionSet,
-  history.RetentionApply,
   cluster.MemberAdd,
   cluster.MemberUpdate,
   cluster.MemberRoleChange,
   cluster.ClusterSet,
+  rules.RulesSet,
 ];
 
 /** Tags 32 to 47. */
@@ -43,6 +44,7 @@ const queries = [
   locks.LockRequestQuery,
   history.HistoryQuery,
   cluster.MemberList,
+  rules.RulesQuery,
 ];
 
 /** Tags 48 to 63. Only members may propose these. */
@@ -52,11 +54,12 @@ const internalMutations = [
   leases.LeaseExpire,
   leases.LeaseCheckpoint,
   locks.LockDelayEnd,
+  history.RetentionApply,
   cluster.MemberSeed,
   cluster.ClusterLevel,
 ];
 
-/** Each result has the tag of its operation. Operations that the leader proposes on its own have no result. */
+/** Each result has the tag of its operation. Most operations that the leader proposes on its own have no result. */
 const results = [
   keys.PutResult,
   keys.DeleteResult,
@@ -86,6 +89,8 @@ const results = [
   cluster.MemberRoleResult,
   cluster.ClusterSetResult,
   cluster.MemberListResult,
+  rules.RulesSetResult,
+  rules.RulesResult,
 ];
 
 /** A mutation that a client may send. */
@@ -125,6 +130,11 @@ const internalTypes = new Set(internalMutations.map(({ shape }) => shape.tag?.na
 
 export function isClientOperation(operation: Operation): operation is ClientOperation {
   return !internalTypes.has(operation.type);
+}
+
+/** Returns whether the leader proposes the operation on its own, and never on behalf of a client. */
+export function isLeaderOperation({ type }: Operation): boolean {
+  return internalTypes.has(type) && type !== 'sessionOpen' && type !== 'sessionAttach';
 }
 
 export function isQuery(operation: Operation): operation is Query {

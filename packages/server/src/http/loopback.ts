@@ -88,6 +88,7 @@ export async function requestFromMember(
           maxVersion: protocolVersion,
           author,
           clusterId: null,
+          credentials: null,
           sessions: [],
         },
       ]),

@@ -106,6 +106,12 @@ const metrics: Readonly<Record<string, Definition>> = {
     help: 'Requests rejected before they reached the state machine, by error code.',
     read: ({ stats }) => [...stats.meters.refusals].map(([code, value]) => ({ labels: { code }, value })),
   },
+  conclave_access_refusals_total: {
+    type: 'counter',
+    help: 'Refusals by access control, by kind: unauthenticated, denied, or observed (allowed until enforcement).',
+    read: ({ stats }) =>
+      Object.entries(stats.meters.accessRefusals).map(([kind, value]) => ({ labels: { kind }, value })),
+  },
   conclave_throttled_seconds_total: {
     type: 'counter',
     help: 'Time spent throttling clients that cause most of the load.',

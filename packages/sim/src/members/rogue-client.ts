@@ -175,6 +175,7 @@ export class RogueClient {
               maxVersion: protocolVersion,
               author: this.#name,
               clusterId: null,
+              credentials: null,
               sessions: claims,
             },
           ]),

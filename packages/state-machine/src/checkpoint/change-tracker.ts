@@ -1,3 +1,4 @@
+import type { RulesRecord } from '../access/rules.ts';
 import type { Hash64 } from '../encoding/hash.ts';
 import {
   clusterKey,
@@ -9,6 +10,7 @@ import {
   requestKey,
   responseKey,
   retentionKey,
+  rulesKey,
 } from '../encoding/tables.ts';
 import type { RetentionRecord } from '../keys/retention.ts';
 import type { LockRequest } from '../locks/lock.ts';
@@ -99,6 +101,7 @@ export type LiveRecord =
   | IdempotencyRecord
   | ClusterRecord
   | MemberRecord
+  | RulesRecord
   | RetentionRecord;
 
 export function encodeRecordKey(record: LiveRecord): Uint8Array {
@@ -119,6 +122,8 @@ export function encodeRecordKey(record: LiveRecord): Uint8Array {
       return clusterKey;
     case 'retention':
       return retentionKey;
+    case 'rules':
+      return rulesKey;
     case 'member':
       return memberKey(record.id);
   }

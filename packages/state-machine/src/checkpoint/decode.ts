@@ -39,8 +39,10 @@ export function loadLease(state: State, key: Uint8Array, value: Uint8Array): Lea
   const generation = reader.u64();
   const remainingMs = reader.u32();
   const client = readClient(reader);
+  const owner = reader.nullableText();
   const session = reader.u8() === 0 ? null : readSession(reader);
   const lease = new Lease(read64(key, 1), ttlMs, generation, remainingMs === 0 ? null : remainingMs, client, session);
+  lease.owner = owner;
   finishRecord(reader, lease);
   state.leases.set(lease.id, lease);
   state.shares.leases.take(client);
@@ -177,6 +179,13 @@ export function loadCluster(cluster: ClusterRecord, key: Uint8Array, value: Uint
   cluster.leaseReads = reader.u8() === 1;
   cluster.level = reader.u16();
   finishRecord(reader, cluster);
+}
+
+export function loadRules({ rules }: State, key: Uint8Array, value: Uint8Array): LiveRecord {
+  const reader = openRecord(key, value);
+  rules.read(reader);
+  finishRecord(reader, rules);
+  return rules;
 }
 
 export function loadRetention(record: RetentionRecord, key: Uint8Array, value: Uint8Array): void {

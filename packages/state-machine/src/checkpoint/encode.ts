@@ -76,6 +76,9 @@ export function encodeRecord(writer: RecordWriter, key: Uint8Array, record: Live
     case 'cluster':
       writeCluster(writer, record);
       break;
+    case 'rules':
+      record.write(writer);
+      break;
     case 'member':
       writeMember(writer, record);
       break;
@@ -96,7 +99,7 @@ function writeLease(writer: RecordWriter, lease: Lease): void {
     .u32(lease.ttlMs)
     .u64(lease.generation)
     .u32(lease.remainingMs ?? 0);
-  writeClient(writer, lease.client);
+  writeClient(writer, lease.client).nullableText(lease.owner);
   const { session } = lease;
   if (session === null) {
     writer.u8(0);

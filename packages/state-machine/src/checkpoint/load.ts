@@ -32,6 +32,7 @@ import {
   loadRequest,
   loadResponse,
   loadRetention,
+  loadRules,
 } from './decode.ts';
 import { type HistoryRecord, type RevisionOrigin, readHistory } from './history-record.ts';
 
@@ -137,6 +138,9 @@ export class StateLoader {
         return;
       case tables.members:
         state.tracker.add(loadMember(state, key, value));
+        return;
+      case tables.rules:
+        state.tracker.add(loadRules(state, key, value));
         return;
       case tables.retention:
         loadRetention(state.retention, key, value);

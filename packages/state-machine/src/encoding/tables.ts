@@ -14,6 +14,7 @@ export const tables = {
   cluster: 0x08,
   members: 0x09,
   retention: 0x0a,
+  rules: 0x0b,
 } as const;
 
 /** First byte of every record's value. */
@@ -34,6 +35,8 @@ const historyKeyBytes = 13;
 export const countersKey: Uint8Array = Uint8Array.of(tables.counters);
 
 export const clusterKey: Uint8Array = Uint8Array.of(tables.cluster);
+
+export const rulesKey: Uint8Array = Uint8Array.of(tables.rules);
 
 export const retentionKey: Uint8Array = Uint8Array.of(tables.retention);
 

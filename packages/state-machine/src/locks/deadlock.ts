@@ -112,7 +112,10 @@ function tracePath(last: Wait, reachedFrom: ReadonlyMap<LockRequest, Wait>): Wai
 
 /** Shows each awaited lock with its waiter's session and sequence: `lock "a" (7:3) → lock "b" (9:1) → …`. */
 export function deadlockError(waits: readonly Wait[]): ProtocolError {
+  const principal = waits[0]?.request.session?.owner;
   const links = waits.map(({ lock: { name }, request }) => {
+    // The requester may have no permission to learn the names of these locks.
+    if (request.session?.owner !== principal) return 'a request of another principal';
     return `${name.kind} "${escapeBytes(name.name)}" (${requestName(request.owner, request.sequence)})`;
   });
   const cycle = [...links, links[0]].join(' → ');

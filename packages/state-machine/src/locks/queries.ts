@@ -112,10 +112,10 @@ function truncateList(requests: Iterable<LockRequest>): LockRequest[] {
 
 function describeClaim(
   lock: Lock,
-  { claims, owner, sequence, sinceWallMs }: LockRequest,
+  { claims, owner, sequence, session, sinceWallMs }: LockRequest,
 ): Omit<LockWaiter, 'priority'> {
   const { count, mode } = claims.find((claim) => claim.lock === lock)!;
-  return { session: owner, sequence, mode, count, sinceWallMs };
+  return { session: owner, sequence, mode, count, sinceWallMs, owner: session?.owner ?? null };
 }
 
 function describeHolder(lock: Lock, request: LockRequest): LockHolder {

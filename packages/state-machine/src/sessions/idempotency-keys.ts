@@ -10,6 +10,7 @@ import {
   type Operation,
   ProtocolError,
 } from '@conclave/protocol';
+import { principalOf } from '../access/checks.ts';
 import { checkShare, maxEvictionsPerEntry, unknownClient } from '../bounds.ts';
 import { type Hash64, hashInto } from '../encoding/hash.ts';
 import { toLatin1 } from '../encoding/key-bytes.ts';
@@ -18,7 +19,7 @@ import type { State } from '../state.ts';
 import { IdempotencyRecord, prepareForKey, replayResponse } from './cached-response.ts';
 
 type KeyIdentity = Extract<Identity, { by: 'key' }>;
-type Sender = Pick<CommandHeader, 'author' | 'client'>;
+type Sender = Pick<CommandHeader, 'author' | 'client' | 'rulesIndex'>;
 
 /** Operator commands have a reserved quota, so that they still work when clients have filled the table. */
 const administrative: ReadonlySet<Operation['type']> = new Set<Operation['type']>([
@@ -31,6 +32,7 @@ const administrative: ReadonlySet<Operation['type']> = new Set<Operation['type']
   'memberRole',
   'clusterSet',
   'retentionSet',
+  'rulesSet',
 ]);
 
 /** The idempotency records, with their expiry order and per-client quotas. */
@@ -102,7 +104,7 @@ export function findDuplicateByKey(
   operation: Uint8Array,
 ): Response | null {
   const { clusterTimeMs, revision } = state.counters;
-  const record = state.idempotencyKeys.get(toLatin1(key));
+  const record = state.idempotencyKeys.get(scopedKey(sender, key));
   if (record === undefined || record.expiresAtMs <= clusterTimeMs) {
     // Check the quota before executing. Evicting an unexpired key instead would break deduplication.
     state.idempotencyKeys.needsReserved(sender.client ?? unknownClient, operation);
@@ -126,7 +128,7 @@ export function cacheResponseByKey(
   response: Response,
 ): void {
   const { counters, idempotencyKeys, tracker } = state;
-  const key = toLatin1(identity.key);
+  const key = scopedKey(sender, identity.key);
   const expired = idempotencyKeys.get(key);
   if (expired !== undefined) {
     idempotencyKeys.remove(expired);
@@ -153,6 +155,11 @@ export function evictExpired({ counters, idempotencyKeys, tracker }: State): voi
     if (expired === null) return;
     tracker.markDeleted(expired);
   }
+}
+
+/** Each principal has its own keys, and clients without credentials share theirs. */
+function scopedKey(sender: Sender, key: Uint8Array): string {
+  return `${encodeURIComponent(principalOf(sender) ?? '')}/${toLatin1(key)}`;
 }
 
 /** Hashes the operation and its author. A retry always has the same bytes. */

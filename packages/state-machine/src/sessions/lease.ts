@@ -18,6 +18,8 @@ export class Lease implements StoredRecord {
   remainingMs: number | null;
   /** The client that created the lease. The lease and its lock requests count against this client's quotas. */
   readonly client: ClientAddress;
+  /** The principal that created the lease, or `null` if the client had no credentials. Once set, it never changes. */
+  owner: string | null = null;
   /** `null` for a plain lease. */
   readonly session: Session | null;
 

@@ -18,6 +18,7 @@ import {
   type SessionProof,
   type SessionTtl,
 } from '@conclave/protocol';
+import { adopt, checkOwner, isForeign } from '../access/checks.ts';
 import type { ApplyContext } from '../apply-context.ts';
 import { checkShare, overheadBytes } from '../bounds.ts';
 import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
@@ -40,6 +41,10 @@ export function leaseGrant(state: State, context: ApplyContext, { ttlMs }: Lease
 export function sessionOpen(state: State, context: ApplyContext, operation: SessionOpen): SessionOpenResult {
   const secret = toLatin1(operation.secretHash);
   const existing = state.secrets.get(secret);
+  if (existing !== undefined) {
+    checkOwner(existing, context.principal);
+    adopt(state, existing, context.principal);
+  }
   context.isDuplicate = existing !== undefined;
   const lease = existing ?? createSession(state, context, operation, secret);
   return { type: 'sessionOpen', session: lease.id, ttlMs: lease.ttlMs };
@@ -61,6 +66,8 @@ function attach(state: State, context: ApplyContext, { epoch, secretHash, sessio
   const lease = state.secrets.get(toLatin1(secretHash));
   // An equal epoch is rejected too, because two connections with one epoch could not be told apart.
   if (lease === undefined || lease.id !== id || lease.session.epoch >= epoch) return { session: id, ttlMs: null };
+  if (isForeign(lease, context.principal)) return { session: id, ttlMs: null };
+  adopt(state, lease, context.principal);
   lease.session.epoch = epoch;
   state.tracker.markDirty(lease);
   context.notify({ type: 'sessionMoved', session: id, epoch });
@@ -95,6 +102,7 @@ function createLease(state: State, context: ApplyContext, ttlMs: number, session
   // Plain leases share the session quota, because the leader runs a timer for each.
   checkShare(state.shares.leases, context.client, 'sessions and leases');
   const lease = new Lease(counters.nextLease, ttlMs, firstGeneration, null, context.client, session);
+  lease.owner = context.principal;
   state.shares.leases.take(lease.client);
   counters.nextLease += 1;
   state.leases.set(lease.id, lease);
@@ -149,7 +157,7 @@ export function* listLeasesInSteps(state: State, { after, limit }: LeaseList): S
   return { type: 'leases', leases, more: false };
 }
 
-function describeLease({ id, ttlMs, session, keys }: Lease): LeaseDescription {
+function describeLease({ id, ttlMs, session, keys, owner }: Lease): LeaseDescription {
   let holds = 0;
   let electionKeys = 0;
   for (const request of session?.requests.values() ?? []) {
@@ -164,5 +172,6 @@ function describeLease({ id, ttlMs, session, keys }: Lease): LeaseDescription {
     metadata: session === null ? {} : session.metadata,
     keys: keys.size + electionKeys,
     holds,
+    owner,
   };
 }

@@ -17,6 +17,7 @@ const hello: ClientMessage = {
   maxVersion: 1,
   author: 'hostile',
   clusterId: null,
+  credentials: null,
   sessions: [],
 };
 

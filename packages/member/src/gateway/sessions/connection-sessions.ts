@@ -52,7 +52,7 @@ export class ConnectionSessions implements SessionOwner {
 
   open({ id, metadata, secret, ttlMs }: SessionOpenRequest, bytes: number): void {
     const { context, throttle, writes } = this.#gateway;
-    const { address, responder, window, writer } = this.#connection;
+    const { access: caller, address, responder, window, writer } = this.#connection;
     const limit = wireLimits.maxSessionsPerConnection;
     if (this.count >= limit) {
       const message = `this connection has ${this.count} sessions, the limit is ${limit}`;
@@ -71,11 +71,12 @@ export class ConnectionSessions implements SessionOwner {
       author: responder.author,
       reason: null,
       client: address,
+      rulesIndex: caller.rulesIndex,
       operation: encodeOperation({ type: 'sessionOpen', ttlMs, secretHash: context.hash(secret), metadata }),
     };
     const deadlineMs = this.#connection.deadlineAfter(null);
     throttle.requested(address.host);
-    writes.submit(new Mutation(intent, { from: 'client', writer, respond }, deadlineMs, bookkeepingSteps));
+    writes.submit(new Mutation(intent, { from: 'client', writer, caller, respond }, deadlineMs, bookkeepingSteps));
   }
 
   #finishOpen(id: number, result: MutationResult): void {
@@ -113,7 +114,7 @@ export class ConnectionSessions implements SessionOwner {
   claim(claims: readonly SessionClaim[], source: 'hello' | 'resume', done: ClaimCallback): void {
     if (claims.length === 0) return done([]);
     const { attachments, cluster, context, writes } = this.#gateway;
-    const { responder, writer } = this.#connection;
+    const { access: caller, responder, writer } = this.#connection;
     // Fail fast, so that the client can try another member before its sessions expire.
     if (cluster.leaderId === null) return done(null);
     const sessions = claims.map(({ epoch, secret, session }) => ({ session, secretHash: context.hash(secret), epoch }));
@@ -133,10 +134,11 @@ export class ConnectionSessions implements SessionOwner {
       author: responder.author,
       reason: null,
       client: null,
+      rulesIndex: caller.rulesIndex,
       operation,
     };
     const deadlineMs = context.clock.nowMs() + bounds.renewalTimeoutMs;
-    const mutation = new Mutation(intent, { from: 'client', writer, respond }, deadlineMs);
+    const mutation = new Mutation(intent, { from: 'client', writer, caller, respond }, deadlineMs);
     // Bypass the write window, or the sessions could expire behind a flood of writes from the same address.
     if (source === 'hello' && claims.length <= bounds.maxReservedClaims) mutation.slot = 'reserved';
     writes.submit(mutation);

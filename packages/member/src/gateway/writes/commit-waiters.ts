@@ -13,6 +13,8 @@ export interface CommitListener {
   complete(mutation: Mutation, result: MutationResult): void;
   /** Another leader's entry replaced this attempt, so it will never be applied. */
   overwritten(mutation: Mutation): void;
+  /** A revocation overtook this attempt, so it had no effect. */
+  outdated(mutation: Mutation): void;
 }
 
 /**
@@ -42,7 +44,7 @@ export class CommitWaiters {
   }
 
   /** Completes the writes that wait for this entry's index. */
-  applied(entry: Entry, { repeated, response }: Applied): void {
+  applied(entry: Entry, { action, repeated, response }: Applied): void {
     if (entry.term > this.#appliedTerm) {
       this.#appliedTerm = entry.term;
       this.#dropOlderTerms(entry);
@@ -52,11 +54,19 @@ export class CommitWaiters {
     for (const { mutation, term } of waiters) {
       if (term === entry.term) {
         if (response === null) throw new Error(`entry ${entry.index} produced no response for its waiting client`);
-        this.#listener.complete(mutation, { response, repeated });
+        this.#settle(mutation, { response, repeated }, action);
       } else {
         this.#listener.overwritten(mutation);
       }
     }
+  }
+
+  #settle(mutation: Mutation, result: Extract<MutationResult, { repeated: boolean }>, action: Applied['action']): void {
+    const { origin } = mutation;
+    if (action !== null && origin.from === 'client') origin.caller.audit('action', action.action, action.details);
+    const { response } = result;
+    if (response.type === 'error' && response.code === 'UNAUTHENTICATED') this.#listener.outdated(mutation);
+    else this.#listener.complete(mutation, result);
   }
 
   /** Terms never decrease along the log, so no entry of an older term can commit at or after `index`. */

@@ -3,7 +3,8 @@ import { test } from 'node:test';
 import { type Entry, EntryKind, type Index, type MemberId, type Term } from '@conclave/core';
 import { limits, type ProtocolError } from '@conclave/protocol';
 import type { Applied } from '@conclave/state-machine';
-import { disabledThrottle, leadership, stubContext } from '../../../testing/stubs.ts';
+import { disabledThrottle, leadership, stub, stubContext } from '../../../testing/stubs.ts';
+import type { Caller } from '../../access/caller.ts';
 import { Writer } from '../../admission/write-window.ts';
 import type { Channel, PeerTransport, Timers } from '../../environment.ts';
 import { decodePeerFrame } from '../../peers/codec.ts';
@@ -86,8 +87,15 @@ class World {
       then();
     };
     const identity = { by: 'key', key: new TextEncoder().encode(name) } as const;
-    const intent = { identity, author: null, reason: null, client: null, operation: zeros.subarray(0, bytes) };
-    this.writes.submit(new Mutation(intent, { from: 'client', writer, respond }, deadlineMs));
+    const intent = {
+      identity,
+      author: null,
+      reason: null,
+      client: null,
+      rulesIndex: null,
+      operation: zeros.subarray(0, bytes),
+    };
+    this.writes.submit(new Mutation(intent, { from: 'client', caller: stub<Caller>({}), writer, respond }, deadlineMs));
   }
 
   /** Runs until `isDone` returns true, for at most `forMs`. */

@@ -8,6 +8,7 @@ import {
   ProtocolError,
 } from '@conclave/protocol';
 import type { Response } from '@conclave/state-machine';
+import type { Caller } from '../../access/caller.ts';
 import { writeCostMs } from '../../admission/cost.ts';
 import type { Write, Writer } from '../../admission/write-window.ts';
 import { copyViews } from '../../copy-views.ts';
@@ -17,7 +18,12 @@ import type { RequestTrace } from '../request-trace.ts';
 
 /** The source of a mutation: a local client, a follower that forwarded it, or the leader itself. */
 export type Origin =
-  | { readonly from: 'client'; readonly writer: Writer; readonly respond: (result: MutationResult) => void }
+  | {
+      readonly from: 'client';
+      readonly writer: Writer;
+      readonly caller: Caller;
+      readonly respond: (result: MutationResult) => void;
+    }
   | { readonly from: 'peer'; readonly peer: MemberId; readonly request: PeerRequestId }
   | { readonly from: 'leader'; readonly build: () => Operation | null };
 
@@ -26,7 +32,7 @@ export type MutationResult =
   | { readonly error: ProtocolError };
 
 /** A command without its version and timestamps, which the leader adds. */
-export type Intent = Pick<CommandHeader, 'author' | 'reason' | 'client'> & {
+export type Intent = Pick<CommandHeader, 'author' | 'reason' | 'client' | 'rulesIndex'> & {
   readonly identity: Identity;
   readonly operation: Uint8Array;
   /** The operation is safe to apply twice, even without an identity. */
@@ -90,8 +96,10 @@ export class Mutation implements Write {
   }
 
   /** Returns an error result that states whether the write may have been applied. */
-  failure(code: ErrorCode, message: string): MutationResult {
-    return { error: new ProtocolError(code, message, this.unresolvedAttempts > 0 ? 'unknown' : 'not-applied') };
+  failure(code: ErrorCode, message: string, details?: ProtocolError['details']): MutationResult {
+    return {
+      error: new ProtocolError(code, message, this.unresolvedAttempts > 0 ? 'unknown' : 'not-applied', details),
+    };
   }
 }
 

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberId, Proposal } from '@conclave/core';
-import { disabledThrottle, leadership, stubContext, stubLinks } from '../../../testing/stubs.ts';
+import { disabledThrottle, leadership, stub, stubContext, stubLinks } from '../../../testing/stubs.ts';
+import type { Caller } from '../../access/caller.ts';
 import { Writer } from '../../admission/write-window.ts';
 import type { Clock } from '../../environment.ts';
 import { bounds } from '../../settings.ts';
@@ -32,15 +33,31 @@ function submit(
   respond: (result: MutationResult) => void,
 ): void {
   const operation = new Uint8Array(bytes);
-  const intent = { identity: { by: 'none' }, author: null, reason: null, client: null, operation } as const;
-  writes.submit(new Mutation(intent, { from: 'client', writer: new Writer('a'), respond }, deadlineMs));
+  const intent = {
+    identity: { by: 'none' },
+    author: null,
+    reason: null,
+    client: null,
+    rulesIndex: null,
+    operation,
+  } as const;
+  writes.submit(
+    new Mutation(intent, { from: 'client', caller: stub<Caller>({}), writer: new Writer('a'), respond }, deadlineMs),
+  );
 }
 
 test('a leader limits the bytes that it proposes per turn, and schedules more turns for the rest', () => {
   let wakes = 0;
   const writes = leaderPipeline({ nowMs: () => 0, wallMs: () => 0 }, () => wakes++);
   const operation = new Uint8Array(bytesOfEach);
-  const intent = { identity: { by: 'none' }, author: null, reason: null, client: null, operation } as const;
+  const intent = {
+    identity: { by: 'none' },
+    author: null,
+    reason: null,
+    client: null,
+    rulesIndex: null,
+    operation,
+  } as const;
   for (let request = 0; request < count; request++) {
     writes.handleForward(2 as MemberId, { type: 'forward', request, ...intent });
   }

@@ -43,6 +43,7 @@ const internalIntent: Intent = {
   author: null,
   reason: null,
   client: null,
+  rulesIndex: null,
   operation: new Uint8Array(0),
 };
 
@@ -117,8 +118,8 @@ export class WritePipeline implements ProposalSource, CommitListener {
     this.submit(new Mutation(internalIntent, { from: 'leader', build }, Number.POSITIVE_INFINITY));
   }
 
-  handleForward(peer: MemberId, { author, client, identity, operation, reason, request }: Forward): void {
-    const intent = { identity, author, reason, client, operation };
+  handleForward(peer: MemberId, { author, client, identity, operation, reason, request, rulesIndex }: Forward): void {
+    const intent = { identity, author, reason, client, rulesIndex, operation };
     const deadlineMs = this.#context.clock.nowMs() + bounds.defaultDeadlineMs;
     this.submit(new Mutation(intent, { from: 'peer', peer, request }, deadlineMs));
   }
@@ -160,12 +161,12 @@ export class WritePipeline implements ProposalSource, CommitListener {
     for (const mutation of batch) {
       const operation = this.#prepareOperation(leader, mutation);
       if (operation === null) continue;
-      const { author, client, identity, reason } = mutation.intent;
+      const { author, client, identity, reason, rulesIndex } = mutation.intent;
       // The client treats a completed write as a keepalive, so the leader must extend the session too.
       if (identity.by === 'session') leader.lessor.touch(identity.session);
       const id = this.#nextProposalId++;
       this.#proposing.set(id, mutation);
-      const header = { version, clusterTimeMs, wallTimeMs, identity, author, reason, client };
+      const header = { version, clusterTimeMs, wallTimeMs, identity, author, reason, client, rulesIndex };
       proposals.push({ id, data: encodeCommand(header, operation) });
     }
     return proposals;
@@ -274,6 +275,18 @@ export class WritePipeline implements ProposalSource, CommitListener {
 
   overwritten(mutation: Mutation): void {
     mutation.unresolvedAttempts--;
+    this.#enqueue(mutation);
+  }
+
+  /** This member has applied the revocation by now, so it can decide by the new rules. */
+  outdated(mutation: Mutation): void {
+    const { intent, origin } = mutation;
+    if (origin.from !== 'client') throw new Error(`a write from the ${origin.from} waited for its result`);
+    mutation.unresolvedAttempts--;
+    const refusal = origin.caller.reauthorize(intent.operation, intent.identity);
+    if (refusal !== null)
+      return this.complete(mutation, mutation.failure(refusal.code, refusal.message, refusal.details));
+    mutation.intent = { ...intent, rulesIndex: origin.caller.rulesIndex };
     this.#enqueue(mutation);
   }
 

@@ -1,0 +1,119 @@
+import { type Grant, type Permission, ProtocolError, type Requester, wireLimits } from '@conclave/protocol';
+import { asError, type MemberContext } from '../component.ts';
+import type { ClientSocket } from '../environment.ts';
+import { encodeUtf8 } from '../peers/wire.ts';
+import type { ReadBarrier } from '../replication/read-barrier.ts';
+import { bounds } from '../settings.ts';
+import { Auditor } from './auditor.ts';
+import { Caller, type CallerServices } from './caller.ts';
+import { type Credential, unauthenticated } from './credential.ts';
+import { Policy } from './policy.ts';
+
+/** A client that is not authenticated yet. */
+export interface Applicant extends Pick<ClientSocket, 'address' | 'isHostAdmin'> {
+  /** An access token or a JWT, or `null` if the client presented neither. */
+  readonly credentials: string | null;
+}
+
+/** Receives `null` on success. */
+type Callback = (error: ProtocolError | null) => void;
+
+/** Authenticates the clients of this member. See docs/decisions/access-control.md. */
+export class AccessControl implements CallerServices {
+  readonly context: MemberContext;
+  readonly policy: Policy;
+  readonly auditor: Auditor;
+  readonly #barrier: Pick<ReadBarrier, 'wait'>;
+
+  constructor(context: MemberContext, barrier: Pick<ReadBarrier, 'wait'>) {
+    this.context = context;
+    this.policy = new Policy(context);
+    this.auditor = new Auditor(context);
+    this.#barrier = barrier;
+  }
+
+  /**
+   * Gives `caller` the identity that the applicant proves. `done` is called synchronously, unless a JWT must be verified
+   * or the credentials are refused. `request` names the occasion in audit events.
+   */
+  authenticate(caller: Caller, applicant: Applicant, request: string, done: Callback): void {
+    const finish: Callback = (error) => {
+      if (error !== null) caller.audit('unauthenticated', request, [error.message]);
+      else if (caller.principal !== null) caller.audit('authenticated', request);
+      else if (this.policy.mode === 'observe') caller.audit('observed', request, ['no credentials']);
+      done(error);
+    };
+    const { machine } = this.context;
+    const { rules } = machine;
+    this.#attempt(caller, applicant, (error) => {
+      if (error === null || applicant.credentials === null) return finish(error);
+      // The token or issuer may be newer than this member's state. Clients do not retry a refusal, so be sure.
+      this.catchUp((isCurrent) => {
+        if (!isCurrent) finish(new ProtocolError('UNAVAILABLE', 'the credentials cannot be verified at the moment'));
+        else if (machine.rules === rules) finish(error);
+        else this.#attempt(caller, applicant, finish);
+      });
+    });
+  }
+
+  #attempt(caller: Caller, { credentials, isHostAdmin }: Applicant, done: Callback): void {
+    const { events, hash, settings } = this.context;
+    if (isHostAdmin === true) return done(caller.accept({ kind: 'host', member: settings.id }));
+    if (credentials === null) return done(caller.accept({ kind: 'none' }));
+    if (credentials.length > wireLimits.maxCredentialsBytes) {
+      return done(unauthenticated(`the credentials exceed the limit of ${wireLimits.maxCredentialsBytes} bytes`));
+    }
+    if (!credentials.includes('.')) return done(caller.accept({ kind: 'token', hash: hash(encodeUtf8(credentials)) }));
+    this.#verify(credentials)
+      .then(
+        (credential) => done(caller.accept(credential)),
+        (error: unknown) => done(this.#toRefusal(error)),
+      )
+      .catch((error: unknown) => events.failed(error));
+  }
+
+  async #verify(jwt: string): Promise<Credential> {
+    const { machine, verifyJwt } = this.context;
+    if (verifyJwt === undefined) throw unauthenticated('this member does not accept JWTs');
+    const { issuers, listing } = machine.rules;
+    const { claims, issuer: name } = await verifyJwt(jwt, listing.issuers);
+    const issuer = issuers.get(name);
+    if (issuer === undefined) throw new Error(`verifyJwt returned the unknown issuer ${name}`);
+    return { kind: 'jwt', issuer, claims };
+  }
+
+  /** The input is hostile, so an unexpected error must neither stop the member nor reach the client. */
+  #toRefusal(error: unknown): ProtocolError {
+    if (error instanceof ProtocolError) return error;
+    this.context.log.error({ error: asError(error).message }, 'the verification of a JWT failed unexpectedly');
+    return unauthenticated('the JWT could not be verified');
+  }
+
+  /** Calls `done(true)` once the state contains every acknowledged change, or `done(false)` if that takes too long. */
+  catchUp(done: (isCurrent: boolean) => void): void {
+    let isDone = false;
+    const finish = (isCurrent: boolean): void => {
+      if (isDone) return;
+      isDone = true;
+      cancelTimeout();
+      done(isCurrent);
+    };
+    const cancelTimeout = this.context.timers.after(bounds.accessCatchUpMs, () => finish(false));
+    this.#barrier.wait(finish);
+  }
+
+  /** See `Member.authorize`. */
+  async authorize(applicant: Applicant, permission: Permission, request: string): Promise<void> {
+    const caller = new Caller(this, applicant.address);
+    const refusal = await new Promise<ProtocolError | null>((resolve) =>
+      this.authenticate(caller, applicant, request, resolve),
+    );
+    if (refusal !== null) throw refusal;
+    const missing = caller.check(missingPermission, permission, request);
+    if (missing !== null) throw caller.deny(missing, request);
+  }
+}
+
+function missingPermission({ permissions }: Requester, permission: Permission): Grant | null {
+  return permissions.allows(permission) ? null : { permission, range: null };
+}

@@ -1,0 +1,192 @@
+import {
+  type Access,
+  type ClientOperation,
+  decodeOperation,
+  describeGrant,
+  type Grant,
+  type Identity,
+  isClientOperation,
+  type LeaseId,
+  type LockName,
+  missingForOperation,
+  Permissions,
+  ProtocolError,
+  type Requester,
+  type RulesSet,
+} from '@conclave/protocol';
+import type { StateMachine } from '@conclave/state-machine';
+import type { MemberContext } from '../component.ts';
+import type { AuditEvent } from '../environment.ts';
+import type { Auditor } from './auditor.ts';
+import { anonymous, type Credential, identify, type Subject, unauthenticated } from './credential.ts';
+import type { Policy } from './policy.ts';
+
+export interface CallerServices {
+  readonly context: MemberContext;
+  readonly policy: Policy;
+  readonly auditor: Auditor;
+}
+
+/** Looks up a request in one of the tables of required permissions. */
+export type Requirement<Request> = (sender: Requester, request: Request) => Grant | null;
+
+const nothing = new Permissions([]);
+
+/** The client at the other end of a connection or HTTP request. It may do nothing until `accept` has succeeded. */
+export class Caller {
+  /** Set when a check meets a lease that is newer than this member's state. */
+  sawUnknownLease = false;
+  readonly #services: CallerServices;
+  readonly #machine: StateMachine;
+  readonly #address: string | null;
+  #credential: Credential = { kind: 'none' };
+  #subject: Subject = anonymous;
+  #rulesIndex: number | null = null;
+  /** The caller with the permissions that the current mode allows, and with only those that its roles grant. */
+  #allowed: Requester = this.#requester(nothing);
+  #granted: Requester = this.#allowed;
+  #isObserved = false;
+  /** The session that sent the operation being checked, or 0. */
+  #session: LeaseId = 0;
+
+  constructor(services: CallerServices, address: string | undefined) {
+    this.#services = services;
+    this.#machine = services.context.machine;
+    this.#address = address ?? null;
+  }
+
+  /** `null` without credentials. */
+  get principal(): string | null {
+    return this.#subject.principal;
+  }
+
+  /** The index of the rules that this caller's decisions are based on. `null` without credentials. */
+  get rulesIndex(): number | null {
+    return this.#rulesIndex;
+  }
+
+  get permissions(): Permissions {
+    return this.#allowed.permissions;
+  }
+
+  describe(): Access {
+    const { mode } = this.#services.policy;
+    return { ...this.#subject, grants: this.permissions.grants, mode, rulesIndex: this.#machine.rules.index };
+  }
+
+  hasExpired(wallMs: number): boolean {
+    return hasExpired(this.#subject, wallMs);
+  }
+
+  /** Switches to `credential` if the current rules accept it. Otherwise changes nothing and returns the reason. */
+  accept(credential: Credential): ProtocolError | null {
+    const { policy } = this.#services;
+    const { rules } = this.#machine;
+    const subject = identify(credential, rules);
+    if (subject instanceof ProtocolError) return subject;
+    const problem = this.#findProblem(subject);
+    if (problem !== null) return unauthenticated(problem);
+    this.#credential = credential;
+    this.#subject = subject;
+    this.#rulesIndex = subject.principal === null ? null : rules.index;
+    this.#granted = this.#requester(policy.granted(subject.roles));
+    this.#allowed = this.#requester(policy.allowed(this.#granted.permissions));
+    this.#isObserved = policy.mode === 'observe';
+    return null;
+  }
+
+  #findProblem(subject: Subject): string | null {
+    const { context, policy } = this.#services;
+    const { expiresAtMs, principal, tokenId } = subject;
+    if (principal === null) return policy.mode === 'enforce' ? 'this cluster requires an access token or a JWT' : null;
+    if (this.principal !== null && principal !== this.principal) {
+      return `the connection belongs to ${this.principal}, but the credentials are for ${principal}`;
+    }
+    if (this.#machine.rules.blocked.has(principal)) return `${principal} is blocked`;
+    if (!hasExpired(subject, context.clock.wallMs())) return null;
+    const name = tokenId === null ? 'the JWT' : `access token ${tokenId}`;
+    return `${name} of ${principal} expired at ${new Date(expiresAtMs ?? 0).toISOString()}`;
+  }
+
+  /** Applies the current rules and time. Returns an error if the credential is no longer valid. */
+  refresh(): ProtocolError | null {
+    return this.accept(this.#credential);
+  }
+
+  #requester(permissions: Permissions): Requester {
+    return { permissions, owns: (lease) => this.#owns(lease), lockOf: (sequence) => this.#lockOf(sequence) };
+  }
+
+  /**
+   * An ID that has not been assigned yet counts as foreign, because another principal may get it before the request is
+   * applied. IDs are not reused and owners do not change, so a positive result stays true.
+   */
+  #owns(lease: LeaseId): boolean {
+    const owner = this.#machine.ownerOf(lease);
+    if (owner !== undefined) return owner !== null && owner === this.principal;
+    if (lease < this.#machine.nextLease) return true;
+    this.sawUnknownLease = true;
+    return false;
+  }
+
+  #lockOf(sequence: number): LockName | null {
+    return this.#machine.lockOf({ session: this.#session, sequence });
+  }
+
+  /** Returns the grant that the caller lacks, or `null` if the request is allowed. `type` names it in audit events. */
+  check<Request>(requirement: Requirement<Request>, request: Request, type: string): Grant | null {
+    const missing = this.#allowed.permissions.isAdmin ? null : requirement(this.#allowed, request);
+    if (missing !== null || !this.#isObserved) return missing;
+    const wouldMiss = requirement(this.#granted, request);
+    if (wouldMiss !== null) this.audit('observed', type, [describeGrant(wouldMiss)]);
+    return null;
+  }
+
+  checkOperation(operation: ClientOperation, identity: Identity | null): Grant | null {
+    this.#session = identity?.by === 'session' ? identity.session : 0;
+    // Only a proven admin may start enforcement, so that at least one credential is known to work afterward.
+    if (operation.type === 'rulesSet' && startsEnforcement(operation)) {
+      return missingForOperation(this.#granted, operation);
+    }
+    return this.check(missingForOperation, operation, operation.type);
+  }
+
+  /** Checks a read again when its response is ready. Returns `null` if it is still allowed. */
+  recheck<Request extends { readonly type: string }>(
+    requirement: Requirement<Request>,
+    request: Request,
+  ): ProtocolError | null {
+    const missing = requirement(this.#allowed, request);
+    return missing === null ? null : this.deny(missing, request.type);
+  }
+
+  /** Authorizes an encoded command again, after a revocation has overtaken it. Returns `null` if it is allowed. */
+  reauthorize(encoded: Uint8Array, identity: Identity): ProtocolError | null {
+    const refusal = this.refresh();
+    if (refusal !== null) return refusal;
+    const operation = decodeOperation(encoded);
+    const missing = isClientOperation(operation) ? this.checkOperation(operation, identity) : null;
+    return missing === null ? null : this.deny(missing, operation.type);
+  }
+
+  /** Records that a request is refused, and returns the error for the client. */
+  deny(missing: Grant, type: string): ProtocolError {
+    const grant = describeGrant(missing);
+    this.audit('denied', type, [grant]);
+    const message = `${this.principal ?? 'a client without credentials'} lacks the permission ${grant}`;
+    return new ProtocolError('PERMISSION_DENIED', message, 'not-applied', { permission: missing.permission });
+  }
+
+  audit(event: AuditEvent['event'], request: string, details: readonly string[] = []): void {
+    const { principal, tokenId } = this.#subject;
+    this.#services.auditor.record({ event, principal, tokenId, address: this.#address, request, details });
+  }
+}
+
+function hasExpired({ expiresAtMs }: Subject, wallMs: number): boolean {
+  return expiresAtMs !== null && expiresAtMs <= wallMs;
+}
+
+function startsEnforcement({ changes }: RulesSet): boolean {
+  return changes.some((change) => change.type === 'modeSet' && change.mode === 'enforce');
+}

@@ -1,0 +1,68 @@
+import { type Access, type Issuer, limits, ProtocolError, utf8Length } from '@conclave/protocol';
+import type { AccessRules } from '@conclave/state-machine';
+import type { VerifiedJwt } from '../environment.ts';
+import { rolesForClaims } from './claims.ts';
+
+/** What a client has proved. It holds no secret, and is evaluated again whenever the access rules change. */
+export type Credential =
+  | { readonly kind: 'none' }
+  | { readonly kind: 'host'; readonly member: number }
+  | { readonly kind: 'token'; readonly hash: Uint8Array }
+  /** `issuer` is the record that the JWT was verified against. */
+  | { readonly kind: 'jwt'; readonly issuer: Issuer; readonly claims: VerifiedJwt['claims'] };
+
+/** The holder of a credential. */
+export type Subject = Pick<Access, 'expiresAtMs' | 'principal' | 'roles' | 'tokenId'>;
+
+export const anonymous: Subject = { principal: null, tokenId: null, expiresAtMs: null, roles: [] };
+
+export function unauthenticated(message: string): ProtocolError {
+  return new ProtocolError('UNAUTHENTICATED', message);
+}
+
+/** Returns the holder of the credential, or the reason why the rules do not know it. Ignores expiry and blocks. */
+export function identify(credential: Credential, rules: AccessRules): Subject | ProtocolError {
+  switch (credential.kind) {
+    case 'none':
+      return anonymous;
+    case 'host':
+      return { ...anonymous, principal: `host/${credential.member}`, roles: ['admin'] };
+    case 'token': {
+      const token = rules.findToken(credential.hash);
+      if (token === undefined) return unauthenticated('the access token is unknown or has been revoked');
+      const { expiresAtMs, id, principal } = token;
+      return { principal, tokenId: id, expiresAtMs, roles: rules.principals.get(principal)?.roles ?? [] };
+    }
+    case 'jwt':
+      return identifyWorkload(credential.issuer, credential.claims, rules);
+  }
+}
+
+const verifiedFields = ['issuer', 'audience', 'keys', 'keysUrl', 'ca'] as const;
+
+function identifyWorkload(
+  verifier: Issuer,
+  claims: VerifiedJwt['claims'],
+  rules: AccessRules,
+): Subject | ProtocolError {
+  const issuer = rules.issuers.get(verifier.name);
+  if (issuer === undefined) return unauthenticated('the issuer of the JWT has been removed');
+  if (verifiedFields.some((field) => issuer[field] !== verifier[field])) {
+    // The JWT may still be valid, so this error lets the client reconnect with it.
+    return new ProtocolError('UNAVAILABLE', 'the issuer has changed, so the JWT must be verified again');
+  }
+  const { exp, sub } = claims;
+  const expiresAtMs = typeof exp === 'number' ? Math.floor(exp * 1_000) : Number.NaN;
+  if (!Number.isSafeInteger(expiresAtMs) || expiresAtMs < 0) return unauthenticated('the JWT has no valid exp claim');
+  if (typeof sub !== 'string' || !/^[^\p{Cc}\p{Cs}]+$/u.test(sub)) {
+    return unauthenticated('the JWT needs a sub claim without control characters');
+  }
+  const principal = `${issuer.name}/${sub}`;
+  const bytes = utf8Length(principal);
+  if (bytes > limits.maxAuthorBytes) {
+    return unauthenticated(`the principal of the JWT has ${bytes} bytes; the limit is ${limits.maxAuthorBytes}`);
+  }
+  const roles = rolesForClaims(issuer, claims);
+  if (roles === null) return unauthenticated(`no rule matches the JWT with the subject ${sub}`);
+  return { principal, tokenId: null, expiresAtMs, roles };
+}

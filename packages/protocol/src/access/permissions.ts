@@ -1,0 +1,129 @@
+import { compareBytes, type KeyRange } from '../operations/keys.ts';
+import type { Grant, Permission, Role } from '../operations/rules.ts';
+
+const viewing: readonly Permission[] = [
+  'cluster read',
+  'sessions read',
+  'locks read',
+  'semaphores read',
+  'elections read',
+];
+const operating: readonly Permission[] = [
+  'cluster operate',
+  'sessions revoke',
+  'locks revoke',
+  'semaphores revoke',
+  'elections revoke',
+];
+const using: readonly Permission[] = ['keys read', 'keys write', 'locks hold', 'semaphores hold', 'elections hold'];
+
+function unrestricted(...groups: readonly (readonly Permission[])[]): Grant[] {
+  return groups.flat().map((permission) => ({ permission, range: null }));
+}
+
+/** The roles that every cluster has: `admin`, `operator` and `viewer`. */
+export const builtInRoles: readonly Role[] = [
+  { name: 'admin', grants: unrestricted(['admin']) },
+  { name: 'operator', grants: unrestricted(viewing, operating) },
+  { name: 'viewer', grants: unrestricted(viewing) },
+];
+
+/** Every permission except `admin`, for all keys and names. */
+export const nonAdminGrants: readonly Grant[] = unrestricted(viewing, operating, using);
+
+const implied: Readonly<Partial<Record<Permission, Permission>>> = {
+  'locks hold': 'locks read',
+  'semaphores hold': 'semaphores read',
+  'elections hold': 'elections read',
+};
+
+/** A half-open interval. An empty `end` means no upper bound. */
+interface Interval {
+  readonly key: Uint8Array;
+  end: Uint8Array;
+}
+
+const unbounded = new Uint8Array(0);
+
+/** Grants, compiled into sorted and disjoint intervals. A check is one binary search and allocates nothing. */
+export class Permissions {
+  readonly grants: readonly Grant[];
+  readonly isAdmin: boolean;
+  readonly #intervals = new Map<Permission, Interval[]>();
+
+  constructor(grants: readonly Grant[]) {
+    this.grants = grants;
+    this.isAdmin = grants.some(({ permission }) => permission === 'admin');
+    const sorted = grants.toSorted((a, b) => compareBytes(a.range?.key ?? unbounded, b.range?.key ?? unbounded));
+    for (const { permission, range } of sorted) {
+      this.#append(permission, toInterval(range));
+      const weaker = implied[permission];
+      if (weaker !== undefined) this.#append(weaker, toInterval(range));
+    }
+  }
+
+  #append(permission: Permission, next: Interval): void {
+    const intervals = this.#intervals.get(permission) ?? [];
+    this.#intervals.set(permission, intervals);
+    const last = intervals.at(-1);
+    if (last === undefined || (last.end.length > 0 && compareBytes(last.end, next.key) < 0)) intervals.push(next);
+    else if (!reaches(last, next.end)) last.end = next.end;
+  }
+
+  /** Returns whether the grants together cover all of `range`. The default is all keys or names. */
+  allows(permission: Permission, range: KeyRange | null = null): boolean {
+    if (range === null) return this.covers(permission, unbounded, unbounded);
+    return this.covers(permission, range.key, range.end);
+  }
+
+  /** Like `allows`, with the fields of the range as arguments. */
+  covers(permission: Permission, key: Uint8Array, end: Uint8Array | null): boolean {
+    if (this.isAdmin) return true;
+    const intervals = this.#intervals.get(permission);
+    if (intervals === undefined) return false;
+    let low = 0;
+    let high = intervals.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (compareBytes(intervals[middle]!.key, key) <= 0) low = middle + 1;
+      else high = middle;
+    }
+    if (low === 0) return false;
+    const interval = intervals[low - 1]!;
+    if (interval.end.length > 0 && compareBytes(key, interval.end) >= 0) return false;
+    return end === null || reaches(interval, end);
+  }
+}
+
+function reaches(interval: Interval, end: Uint8Array): boolean {
+  return interval.end.length === 0 || (end.length > 0 && compareBytes(end, interval.end) <= 0);
+}
+
+function toInterval(range: KeyRange | null): Interval {
+  if (range === null) return { key: unbounded, end: unbounded };
+  return { key: range.key, end: range.end ?? Uint8Array.of(...range.key, 0) };
+}
+
+/** Describes a grant for messages and logs, for example `keys write on the prefix "payments/"`. */
+export function describeGrant({ permission, range }: Grant): string {
+  if (range === null) return permission;
+  const { end, key } = range;
+  if (end === null) return `${permission} on "${printable(key)}"`;
+  if (end.length === 0) return `${permission} on everything${key.length === 0 ? '' : ` from "${printable(key)}"`}`;
+  const isPrefix =
+    key.length === end.length && key.every((byte, i) => end[i] === byte + (i === key.length - 1 ? 1 : 0));
+  if (isPrefix) return `${permission} on the prefix "${printable(key)}"`;
+  return `${permission} on the range from "${printable(key)}" to "${printable(end)}"`;
+}
+
+const maxPrintedBytes = 128;
+
+/** Converts a key or name to ASCII that is safe to log. Other bytes become `\xNN`, and a long one is truncated. */
+export function printable(bytes: Uint8Array): string {
+  let text = '';
+  for (const byte of bytes.subarray(0, maxPrintedBytes)) {
+    const isPlain = byte >= 0x20 && byte <= 0x7e && byte !== 0x22 && byte !== 0x5c;
+    text += isPlain ? String.fromCharCode(byte) : `\\x${byte.toString(16).padStart(2, '0')}`;
+  }
+  return bytes.length > maxPrintedBytes ? `${text}...` : text;
+}

@@ -1,0 +1,178 @@
+// The permissions that each operation and message requires. An operation or message without a row does not compile.
+
+import type { LeaseId } from '../fields.ts';
+import type { ClientMessage } from '../messages/message.ts';
+import type { WatchCreate } from '../messages/watches.ts';
+import { electionsIn, isReservedKey } from '../operations/keys.ts';
+import type { LockKind, LockName } from '../operations/locks.ts';
+import type { ClientOperation } from '../operations/operation.ts';
+import type { Grant, Permission } from '../operations/rules.ts';
+import type { Compare } from '../operations/txn.ts';
+import type { Permissions } from './permissions.ts';
+
+/** The sender of a request. */
+export interface Requester {
+  readonly permissions: Permissions;
+  /** Returns whether the lease or session is the sender's own, or has ended. */
+  owns(lease: LeaseId): boolean;
+  /** Returns the lock of a request that the sending session made, or `null` if there is no such request. */
+  lockOf(sequence: number): LockName | null;
+}
+
+/** Returns the first grant that the sender lacks, or `null` if the request is allowed. */
+type Row<Request> = (sender: Requester, request: Request) => Grant | null;
+
+type Table<Request extends { readonly type: string }> = {
+  readonly [Type in Request['type']]: Row<Extract<Request, { readonly type: Type }>>;
+};
+
+const nothing: Row<unknown> = () => null;
+const admin: Row<unknown> = (sender) => all(sender, 'admin');
+const clusterRead: Row<unknown> = (sender) => all(sender, 'cluster read');
+const clusterOperate: Row<unknown> = (sender) => all(sender, 'cluster operate');
+
+const operations: Table<ClientOperation> = {
+  range: (sender, { range }) => read(sender, range.key, range.end),
+  history: (sender, { key }) => (key === null ? all(sender, 'cluster read') : read(sender, key, null)),
+  put: (sender, { key, lease, returnPrevious }) =>
+    scoped(sender, 'keys write', key, null) ??
+    (returnPrevious ? read(sender, key, null) : null) ??
+    (lease === null ? null : controlLease(sender, lease)),
+  delete: (sender, { range: { end, key }, returnPrevious }) =>
+    scoped(sender, 'keys write', key, end) ?? (returnPrevious ? read(sender, key, end) : null),
+  // Both branches count, so the decision does not depend on the state in which the transaction is applied.
+  txn: (sender, txn) =>
+    each(sender, txn.compares, compare) ??
+    each(sender, txn.then, missingForOperation) ??
+    each(sender, txn.else, missingForOperation),
+
+  leaseGrant: nothing,
+  leaseRevoke: (sender, { lease }) => controlLease(sender, lease),
+  sessionClose: (sender, { session }) => controlLease(sender, session),
+  lease: (sender, { lease }) => inspectLease(sender, lease),
+  leaseKeys: (sender, { lease }) => inspectLease(sender, lease),
+  leases: (sender) => all(sender, 'sessions read'),
+
+  lockAcquire: (sender, { claims }) => each(sender, claims, holdLock),
+  proclaim: holdLock,
+  lockConvert: (sender, { mode, sequence }) => {
+    const name = mode === 'exclusive' ? sender.lockOf(sequence) : null;
+    return name === null ? null : onLock(sender, 'hold', name);
+  },
+  // A session can always give up its own locks, even after it has lost the permission to hold them.
+  lockRelease: nothing,
+  lockCancel: nothing,
+  lockRevoke: (sender, { name }) => onLock(sender, 'revoke', name),
+  lock: (sender, { name }) => onLock(sender, 'read', name),
+  locks: (sender, { kind }) => all(sender, lockPermissions[kind].read),
+  lockRequest: inspectSession,
+
+  members: clusterRead,
+  compact: clusterOperate,
+  retentionSet: clusterOperate,
+  // Lease reads make linearizability depend on clocks, so this is not routine operation.
+  clusterSet: admin,
+  memberAdd: admin,
+  memberUpdate: admin,
+  memberRole: admin,
+  rules: admin,
+  rulesSet: admin,
+};
+
+const messages: Table<ClientMessage> = {
+  hello: nothing,
+  authenticate: nothing,
+  accessRequest: nothing,
+  ping: nothing,
+  traced: nothing,
+  // The operation inside is authorized once it has been decoded.
+  mutate: nothing,
+  query: nothing,
+
+  // The state machine compares the session's owner with the principal.
+  sessionOpen: nothing,
+  sessionResume: nothing,
+  keepalive: (sender, { holds, leases }) => each(sender, leases, controlLease) ?? each(sender, holds, inspectSession),
+  leaseTimes: (sender, { leases }) => each(sender, leases, inspectLease),
+
+  watchCreate: missingForWatch,
+  watchCredit: nothing,
+  watchCancel: nothing,
+  progressRequest: nothing,
+
+  statusRequest: clusterRead,
+  statsRequest: clusterRead,
+  statsSubscribe: (sender, { on }) => (on ? all(sender, 'cluster read') : null),
+  transferLeader: clusterOperate,
+  backupRead: admin,
+};
+
+/** Returns the first grant that the sender lacks for the operation, or `null` if it is allowed. */
+export function missingForOperation(sender: Requester, operation: ClientOperation): Grant | null {
+  return (operations[operation.type] as Row<ClientOperation>)(sender, operation);
+}
+
+/** Returns the first grant that the sender lacks for the message, or `null` if it is allowed. */
+export function missingForMessage(sender: Requester, message: ClientMessage): Grant | null {
+  return (messages[message.type] as Row<ClientMessage>)(sender, message);
+}
+
+/** Returns the first grant that the sender lacks to start or continue a watch, or `null` if it is allowed. */
+export function missingForWatch(sender: Requester, { selectors }: Pick<WatchCreate, 'selectors'>): Grant | null {
+  return each(sender, selectors, (_, { end, key }) => read(sender, key, end));
+}
+
+function each<T>(sender: Requester, items: readonly T[], row: Row<T>): Grant | null {
+  for (const item of items) {
+    const missing = row(sender, item);
+    if (missing !== null) return missing;
+  }
+  return null;
+}
+
+function all({ permissions }: Requester, permission: Permission): Grant | null {
+  return permissions.allows(permission) ? null : { permission, range: null };
+}
+
+function scoped(sender: Requester, permission: Permission, key: Uint8Array, end: Uint8Array | null): Grant | null {
+  return sender.permissions.covers(permission, key, end) ? null : { permission, range: { key, end } };
+}
+
+/** No `keys` grant covers reserved keys. They sort first, so a range includes one only if it starts with one. */
+function read(sender: Requester, key: Uint8Array, end: Uint8Array | null): Grant | null {
+  if (!isReservedKey(key)) return scoped(sender, 'keys read', key, end);
+  const names = electionsIn({ key, end });
+  return names === null ? all(sender, 'admin') : scoped(sender, 'elections read', names.key, names.end);
+}
+
+function compare(sender: Requester, condition: Compare): Grant | null {
+  return condition.target === 'lock' ? onLock(sender, 'read', condition.name) : read(sender, condition.key, null);
+}
+
+function inspectLease(sender: Requester, lease: LeaseId): Grant | null {
+  return sender.owns(lease) ? null : all(sender, 'sessions read');
+}
+
+function inspectSession(sender: Requester, { session }: { readonly session: LeaseId }): Grant | null {
+  return inspectLease(sender, session);
+}
+
+function controlLease(sender: Requester, lease: LeaseId): Grant | null {
+  return sender.owns(lease) ? null : all(sender, 'sessions revoke');
+}
+
+type LockAction = 'read' | 'hold' | 'revoke';
+
+const lockPermissions: Readonly<Record<LockKind, Readonly<Record<LockAction, Permission>>>> = {
+  lock: { read: 'locks read', hold: 'locks hold', revoke: 'locks revoke' },
+  semaphore: { read: 'semaphores read', hold: 'semaphores hold', revoke: 'semaphores revoke' },
+  election: { read: 'elections read', hold: 'elections hold', revoke: 'elections revoke' },
+};
+
+function onLock(sender: Requester, action: LockAction, { kind, name }: LockName): Grant | null {
+  return scoped(sender, lockPermissions[kind][action], name, null);
+}
+
+function holdLock(sender: Requester, { name }: { readonly name: LockName }): Grant | null {
+  return onLock(sender, 'hold', name);
+}

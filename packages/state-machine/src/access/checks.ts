@@ -1,0 +1,39 @@
+// The two access checks of `apply`. Neither evaluates permissions: the member that serves the client does that, so
+// members of different releases cannot disagree about an entry (etcd#11651).
+import { type CommandHeader, decodeOperation, isLeaderOperation, ProtocolError } from '@conclave/protocol';
+import type { Lease } from '../sessions/lease.ts';
+import type { State } from '../state.ts';
+import type { AccessRules } from './rules.ts';
+
+/** Returns `null` if the client was not authenticated, whatever author it claimed. */
+export function principalOf({ author, rulesIndex }: Pick<CommandHeader, 'author' | 'rulesIndex'>): string | null {
+  return rulesIndex === null ? null : author;
+}
+
+/**
+ * Throws UNAUTHENTICATED if something was revoked after the command was authorized. The error is not cached, and the
+ * member that serves the client responds to it by authorizing the command again.
+ */
+export function checkRevocation(rules: AccessRules, { rulesIndex }: CommandHeader, operation: Uint8Array): void {
+  if (rulesIndex === null ? rules.mode !== 'enforce' : rulesIndex >= rules.revokedAt) return;
+  // Expiry must never depend on credentials (etcd#13975).
+  if (isLeaderOperation(decodeOperation(operation))) return;
+  throw new ProtocolError('UNAUTHENTICATED', `the command was authorized before the revocation at ${rules.revokedAt}`);
+}
+
+export function isForeign({ owner }: Lease, principal: string | null): boolean {
+  return owner !== null && owner !== principal;
+}
+
+/** Throws PERMISSION_DENIED if the session belongs to another principal. */
+export function checkOwner(session: Lease, principal: string | null): void {
+  if (!isForeign(session, principal)) return;
+  throw new ProtocolError('PERMISSION_DENIED', 'the session belongs to another principal');
+}
+
+/** Gives a session that was opened without credentials to the first principal that presents its secret. */
+export function adopt({ tracker }: State, session: Lease, principal: string | null): void {
+  if (session.owner !== null || principal === null) return;
+  session.owner = principal;
+  tracker.markDirty(session);
+}

@@ -1,0 +1,106 @@
+import {
+  type AccessMode,
+  builtInRoles,
+  decodeResult,
+  encodeResult,
+  type Issuer,
+  type Principal,
+  type Role,
+  type RulesResult,
+  type TokenDescription,
+} from '@conclave/protocol';
+import { toLatin1 } from '../encoding/key-bytes.ts';
+import type { RecordReader, RecordWriter } from '../encoding/record-codec.ts';
+import type { StoredRecord } from '../encoding/tables.ts';
+import { invariant } from '../errors.ts';
+
+/** One version of the access rules. A change creates a new object, so comparing references detects it. */
+export class AccessRules {
+  /** The rules as clients see them. The hashes are kept apart, so that no query can return them. */
+  readonly listing: RulesResult;
+  readonly encodedListing: Uint8Array;
+  /** The rules index: the log index of the latest change. */
+  readonly index: number;
+  /** Log index of the latest change that took away a permission or a credential. */
+  readonly revokedAt: number;
+  readonly mode: AccessMode;
+  /** Includes the built-in roles. */
+  readonly roles: ReadonlyMap<string, Role>;
+  readonly principals: ReadonlyMap<string, Principal>;
+  readonly issuers: ReadonlyMap<string, Issuer>;
+  readonly blocked: ReadonlySet<string>;
+  /** Keyed by hash, as a Latin-1 string. */
+  readonly tokens: ReadonlyMap<string, TokenDescription>;
+
+  /** `hashes` has one element for each token in the listing. */
+  constructor(encodedListing: Uint8Array, hashes: readonly string[], revokedAt: number) {
+    // Decode a copy, because the ranges of the grants are views of their input.
+    this.encodedListing = new Uint8Array(encodedListing);
+    const listing = decodeResult(this.encodedListing);
+    invariant(listing.type === 'rules' && listing.tokens.length === hashes.length, 'the access rules are malformed');
+    this.listing = listing;
+    this.index = listing.index;
+    this.revokedAt = revokedAt;
+    this.mode = listing.mode;
+    this.roles = byName([...builtInRoles, ...listing.roles]);
+    this.principals = byName(listing.principals);
+    this.issuers = byName(listing.issuers);
+    this.blocked = new Set(listing.blocked);
+    this.tokens = new Map(listing.tokens.map((token, i) => [hashes[i]!, token]));
+  }
+
+  /** The lookup is by hash, so its timing reveals nothing about a token. */
+  findToken(hash: Uint8Array): TokenDescription | undefined {
+    return this.tokens.get(toLatin1(hash));
+  }
+}
+
+export function byName<T extends { readonly name: string }>(items: readonly T[]): Map<string, T> {
+  return new Map(items.map((item) => [item.name, item]));
+}
+
+const noRules = new AccessRules(
+  encodeResult({
+    type: 'rules',
+    index: 0,
+    mode: 'off',
+    roles: [],
+    principals: [],
+    blocked: [],
+    tokens: [],
+    issuers: [],
+  }),
+  [],
+  0,
+);
+
+/** Holds the current access rules. They are small and rarely change, so they are one record, stored on first use. */
+export class RulesRecord implements StoredRecord {
+  readonly table = 'rules';
+  current: AccessRules = noRules;
+
+  high = 0;
+  low = 0;
+  stored = false;
+
+  write(writer: RecordWriter): void {
+    const { encodedListing, revokedAt, tokens } = this.current;
+    writer.u64(revokedAt).u32(tokens.size);
+    for (const hash of tokens.keys()) writer.latin1(hash);
+    writer.blob(encodedListing);
+  }
+
+  read(reader: RecordReader): void {
+    const revokedAt = reader.u64();
+    const hashes = Array.from({ length: reader.u32() }, () => reader.latin1());
+    this.current = new AccessRules(reader.blob(), hashes, revokedAt);
+  }
+}
+
+/** Returns the rules for a restored cluster. It has a new log, so both indexes start at 0. */
+export function restoredRules(rules: AccessRules, revokeTokens: boolean): AccessRules {
+  if (rules === noRules) return rules;
+  const tokens = new Map(revokeTokens ? [] : rules.tokens);
+  const listing = encodeResult({ ...rules.listing, index: 0, tokens: [...tokens.values()] });
+  return new AccessRules(listing, [...tokens.keys()], 0);
+}
