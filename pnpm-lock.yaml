@@ -60,6 +60,9 @@ catalogs:
     fast-check:
       specifier: 4.10.2
       version: 4.10.2
+    jose:
+      specifier: 6.3.0
+      version: 6.3.0
     knip:
       specifier: 6.44.2
       version: 6.44.2
@@ -406,6 +409,9 @@ importers:
       '@peculiar/x509':
         specifier: 'catalog:'
         version: 3.1.0(@peculiar/asn1-schema@3.1.1(asn1js@4.1.0))(asn1js@4.1.0)
+      jose:
+        specifier: 'catalog:'
+        version: 6.3.0
       lru-cache:
         specifier: 'catalog:'
         version: 11.5.3
@@ -1833,6 +1839,9 @@ packages:
     resolution: {integrity: sha512-AC/7JofJvZGrrneWNaEnJeOLUx+JlGt7tNa0wZiRPT4MY1wmfKjt2+6O2p2uz2+skll8OZZmJMNqeke7kKbNgQ==}
     hasBin: true
 
+  jose@6.3.0:
+    resolution: {integrity: sha512-LlJZRLi7aBKfJWPFaikQ28HrxWWDU6a0j6zW0L/N+4rpZ5zdTWuf6QlBwGlsJufZuh/rajqt1Hx4JIZ6LaSqFg==}
+
   json-schema-traverse@1.0.0:
     resolution: {integrity: sha512-NM8/P9n3XjXhIZn1lLhkFaACTOURQXjWhV4BA/RnOv8xvgqtqpAX9IO4mRQxSx1Rlo4tqzeqb0sOlruaOy3dug==}
 
@@ -3195,6 +3204,8 @@ snapshots:
       cidr-regex: 5.0.5
 
   jiti@2.7.0: {}
+
+  jose@6.3.0: {}
 
   json-schema-traverse@1.0.0: {}
 

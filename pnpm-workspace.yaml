@@ -21,6 +21,7 @@ catalog:
   dockerfile-utils: 0.16.3
   esbuild: 0.28.2
   fast-check: 4.10.2
+  jose: 6.3.0
   knip: 6.44.2
   kubernetes-models: 5.1.0
   lru-cache: 11.5.3
