@@ -560,6 +560,9 @@ importers:
       '@types/pg':
         specifier: 'catalog:'
         version: 8.23.1
+      '@types/ws':
+        specifier: 'catalog:'
+        version: 8.18.2
       axe-core:
         specifier: 'catalog:'
         version: 4.14.1
@@ -593,6 +596,9 @@ importers:
       vite:
         specifier: 'catalog:'
         version: 8.4.3(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1)
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
       yaml:
         specifier: 'catalog:'
         version: 2.9.1

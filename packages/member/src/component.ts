@@ -60,6 +60,7 @@ export interface LocalLeader {
     timeToLive(leases: readonly LeaseId[], done: TtlCallback): void;
     touch(lease: LeaseId): void;
   };
+  readonly reconciler: { enroll(member: MemberId, key: string): void };
   readonly space: { allows(operation: Uint8Array): boolean };
 }
 

@@ -59,6 +59,16 @@ export const channels: readonly Channel[] = ['control', 'bulk', 'snapshot'];
 export interface PeerRoute {
   readonly id: MemberId;
   readonly urls: readonly string[];
+  /** The peer's recorded key, or `null` if it is unknown. Links that use another key must be closed. */
+  readonly key: string | null;
+}
+
+/** The facts that TLS has established about one connection between members. */
+export interface PeerConnection {
+  /** The public key whose private key the other end holds. */
+  readonly key: string;
+  /** A value that is unique to this connection and known only to its two ends (RFC 9266). */
+  readonly binding: Uint8Array;
 }
 
 /**
@@ -165,6 +175,8 @@ export interface Environment {
   readonly audit?: (event: AuditEvent) => void;
   /** SHA-256. */
   readonly hash: (bytes: Uint8Array) => Uint8Array;
+  /** HMAC-SHA-256. */
+  readonly hmac: (secret: Uint8Array, message: Uint8Array) => Uint8Array;
   /**
    * Called after the member has stopped because of an unrecoverable error. The host must end the process. After a
    * `LostAcknowledgedError` it must first quarantine the data directory, so that no later process votes with it.

@@ -12,6 +12,7 @@ export {
   type Environment,
   type Host,
   type Logger,
+  type PeerConnection,
   type PeerRoute,
   type PeerTransport,
   type ProcessUsage,
@@ -24,13 +25,8 @@ export { clientIdentity } from './gateway/client-identity.ts';
 export type { ClientConnection } from './gateway/connection.ts';
 export { Member } from './member.ts';
 export type { Histogram } from './meters.ts';
-export {
-  decodeHello,
-  LostAcknowledgedError,
-  type PeerHello,
-  PeerRefusedError,
-  type Verdict,
-} from './peers/handshake.ts';
+export { decodeHello, encodeHello, type PeerHello } from './peers/handshake.ts';
+export { EnrollmentPendingError, LostAcknowledgedError, PeerRefusedError, type Verdict } from './peers/refusal.ts';
 export type { TransferFailure } from './peers/messages.ts';
 export { PeerProtocolError } from './peers/wire.ts';
 export { TransferError } from './replication/leader-transfers.ts';
@@ -46,6 +42,7 @@ export {
 } from './replication/restore.ts';
 export {
   defaultLeaseCheckpointSchedule,
+  type EnrollmentMethod,
   type LeaseCheckpointSchedule,
   type MemberAddress,
   type MemberSettings,

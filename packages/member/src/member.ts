@@ -3,12 +3,13 @@ import { type AccessMode, type ClusterStatus, type Permission, ProtocolError } f
 import type { Applicant } from './access/access-control.ts';
 import { assertLevelSupported } from './command-level.ts';
 import { asError, type Component, type MemberContext, type MemberEvents } from './component.ts';
-import type { Channel, ClientSocket, Environment, Timers } from './environment.ts';
+import type { Channel, ClientSocket, Environment, PeerConnection, Timers } from './environment.ts';
 import type { ClientConnection } from './gateway/connection.ts';
 import { Gateway } from './gateway/gateway.ts';
 import { LeaderRole } from './leader/leader.ts';
 import { Meters } from './meters.ts';
-import { LostAcknowledgedError, type PeerHello, type Verdict } from './peers/handshake.ts';
+import type { PeerHello } from './peers/handshake.ts';
+import type { Verdict } from './peers/refusal.ts';
 import { Peers } from './peers/peers.ts';
 import { type Recovered, recover } from './replication/boot.ts';
 import { Replication } from './replication/replication.ts';
@@ -72,7 +73,7 @@ export class Member {
     const replication = new Replication(context, raft, peers);
     const watches = new WatchHub(context);
     const gateway = new Gateway(context, { peers, replication, watches });
-    const leaderRole = new LeaderRole(context, replication, gateway.writes);
+    const leaderRole = new LeaderRole(context, replication, gateway.writes, peers.enrollment);
     this.stats = new Stats(context, { peers, replication, gateway, leaderRole });
 
     // The leader precedes the gateway, so a lease has its deadline before the client learns that it was granted.
@@ -168,14 +169,14 @@ export class Member {
     await this.#gateway.access.authorize(applicant, permission, request);
   }
 
-  /** Returns the first frame to send on a new link to a peer. */
-  hello(to: MemberId): Uint8Array {
-    return this.#peers.hello(to);
+  /** Returns the first frame to send to a peer. Throws `PeerRefusedError` if the other end has the wrong key. */
+  hello(to: MemberId, connection: PeerConnection): Uint8Array {
+    return this.#peers.hello(to, connection);
   }
 
   /** Verifies a peer's hello. Rejects with `PeerRefusedError` if the peer may not connect. */
-  async admit(hello: PeerHello): Promise<void> {
-    await this.#peers.admit(hello);
+  async admit(hello: PeerHello, connection: PeerConnection): Promise<void> {
+    await this.#peers.admit(hello, connection);
     this.#replication.snapshotSender.peerConnected(hello.memberId);
     this.stats.terms.connected(hello.memberId);
   }
@@ -183,12 +184,13 @@ export class Member {
   /** Reports that `peer` accepted this member's hello. */
   acceptedBy(peer: MemberId): void {
     this.#peers.voteDelay.acceptedBy(peer);
+    // If this member is behind, the peer responds with the keys that it lacks.
+    this.#peers.links.send(peer, this.#replication.reports.local);
   }
 
-  /** Reports that `peer` permanently rejected this member. */
-  rejectedBy(peer: MemberId, verdict: Verdict): void {
-    if (verdict === 'removed') this.#peers.membership.removalReportedBy(peer);
-    else this.#fail(new LostAcknowledgedError(peer));
+  /** Reports that `peer` permanently rejected this member. Ignored unless the connection uses the peer's key. */
+  rejectedBy(peer: MemberId, verdict: Verdict, connection: PeerConnection): void {
+    this.#peers.rejectedBy(peer, verdict, connection);
   }
 
   /** Handles a frame from an admitted peer. If it throws `PeerProtocolError`, the caller must close the link. */
@@ -225,6 +227,11 @@ export class Member {
 
   get members(): readonly MemberAddress[] {
     return this.#peers.membership.directory.members;
+  }
+
+  /** The recorded public keys of the current members. */
+  get keys(): ReadonlyMap<MemberId, string> {
+    return new Map(this.#peers.membership.directory.keys);
   }
 
   /** The reason why this member rejects clients, or `null` if it accepts them. */

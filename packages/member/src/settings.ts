@@ -9,6 +9,17 @@ export interface MemberAddress {
   readonly peerUrl: string;
 }
 
+/** How a member proves its identity to peers that do not know its key yet (docs/decisions/member-keys.md). */
+export type EnrollmentMethod =
+  /** It joins a running cluster. `keys` are those of the members that the join token lists. */
+  | { readonly by: 'token'; readonly secret: Uint8Array; readonly keys: ReadonlyMap<MemberId, string> }
+  /** It is a founder, and all founders share this secret. */
+  | { readonly by: 'secret'; readonly secret: Uint8Array }
+  /** It is a founder that accepts the first key it sees for each other founder. */
+  | { readonly by: 'network' }
+  /** It is a founder that accepts only recorded keys. */
+  | { readonly by: 'none' };
+
 export interface MemberSettings {
   readonly id: MemberId;
   readonly clusterId: string;
@@ -16,8 +27,9 @@ export interface MemberSettings {
   readonly members: readonly MemberAddress[];
   /** The address to announce to peers, or `null` to use the one in the member table. */
   readonly peerUrl: string | null;
-  /** The secret from this member's join token, or `null` for a founding member. */
-  readonly joinSecret: Uint8Array | null;
+  /** This member's public key. */
+  readonly key: string;
+  readonly enrollment: EnrollmentMethod;
   readonly electionMs: number;
   readonly heartbeatMs: number;
   /**

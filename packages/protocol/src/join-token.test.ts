@@ -8,7 +8,7 @@ const token = {
   secret: Uint8Array.from({ length: 16 }, (_, i) => 250 - i * 13),
   clientUrl: 'ws://10.0.0.4:7400',
   peerUrl: 'ws://10.0.0.4:7500',
-  members: [{ id: 1, clientUrl: 'ws://10.0.0.1:7400', peerUrl: 'ws://10.0.0.1:7500' }],
+  members: [{ id: 1, clientUrl: 'ws://10.0.0.1:7400', peerUrl: 'ws://10.0.0.1:7500', key: 'key-1' }],
 };
 
 test('a join token is URL-safe and survives a round trip', () => {

@@ -1,7 +1,7 @@
 import { ProtocolError } from './error.ts';
 import { memberUrlProblem } from './operations/cluster.ts';
 
-/** Everything a new member needs to join. Keep it secret: it lets its bearer impersonate that member. */
+/** Everything a new member needs to join. Keep it secret: until it is used, anyone can join with it. */
 export interface JoinToken {
   readonly clusterId: string;
   readonly member: number;
@@ -11,7 +11,9 @@ export interface JoinToken {
   readonly clientUrl: string;
   readonly peerUrl: string;
   /** The members at the time the token was created. The new member contacts these addresses when it first starts. */
-  readonly members: readonly { readonly id: number; readonly clientUrl: string; readonly peerUrl: string }[];
+  readonly members: readonly { readonly id: number; readonly clientUrl: string; readonly peerUrl: string;
+/** The new member reveals its secret only to these keys. `null` for a member that has not enrolled. */
+readonly key: string | null }[];
 }
 
 // Globals of both Node.js and browsers, declared here so that this package needs the typings of neither.
@@ -24,7 +26,7 @@ const maxTokenLength = 65_536;
 
 /** Encodes the token as a JSON array in base64url. */
 export function encodeJoinToken({ clientUrl, clusterId, member, members, peerUrl, secret }: JoinToken): string {
-  const peers = members.map((peer) => [peer.id, peer.clientUrl, peer.peerUrl]);
+  const peers = members.map((peer) => [peer.id, peer.clientUrl, peer.peerUrl, peer.key]);
   const fields = [version, clusterId, member, toBase64url(String.fromCharCode(...secret)), clientUrl, peerUrl, peers];
   return toBase64url(escapeNonAscii(JSON.stringify(fields)));
 }
@@ -53,9 +55,10 @@ function parse(token: string): unknown[] {
 }
 
 function parseMember(raw: unknown): JoinToken['members'][number] {
-  const [id, clientUrl, peerUrl] = Array.isArray(raw) ? (raw as unknown[]) : [];
+  const [id, clientUrl, peerUrl, key] = Array.isArray(raw) ? (raw as unknown[]) : [];
   if (!isId(id) || !isUrl(clientUrl) || !isUrl(peerUrl)) throw malformedToken();
-  return { id, clientUrl, peerUrl };
+  if (key !== null && typeof key !== 'string') throw malformedToken();
+  return { id, clientUrl, peerUrl, key };
 }
 
 function isId(value: unknown): value is number {

@@ -66,6 +66,9 @@ export const limits = {
   maxMemberNameBytes: 128,
   maxMemberUrlBytes: 512,
   joinSecretHashBytes: 32,
+  maxMemberKeyBytes: 44,
+  /** Time for a new member to make first contact. After that, its join token or founding secret is useless. */
+  enrollmentMs: 86_400_000,
   maxRetentionPrefixes: 16,
   maxRetentionPrefixBytes: 256,
   /** Ten years. */

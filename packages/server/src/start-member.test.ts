@@ -5,6 +5,7 @@ import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { connect as connectTls } from 'node:tls';
 import { Member, type MemberId } from '@conclave/member';
 import { pino } from 'pino';
 import { WebSocketServer } from 'ws';
@@ -38,7 +39,8 @@ test('a fatal error during startup rejects startMember and releases the director
   const open = Member.open.bind(Member);
   context.mock.method(Member, 'open', async (...given: Parameters<typeof open>) => {
     const member = await open(...given);
-    member.rejectedBy(2 as MemberId, 'lost');
+    // The only key that a sole founder trusts is its own.
+    member.rejectedBy(1 as MemberId, 'lost', { key: given[0].key, binding: new Uint8Array(0) });
     return member;
   });
   assert.equal(await tryStart(), 'LostAcknowledgedError');
@@ -52,7 +54,8 @@ class UnresponsiveClient {
 
   /** Connects and sends the first half of the upgrade request. `more` holds extra headers. */
   constructor(port: number, subprotocol: string, { allowHalfOpen = false, more = '' } = {}) {
-    this.socket = connect({ port, host: '127.0.0.1', allowHalfOpen });
+    const options = { port, host: '127.0.0.1', allowHalfOpen, rejectUnauthorized: false };
+    this.socket = subprotocol === 'conclave-peer.v1' ? connectTls(options) : connect(options);
     this.socket.on('error', () => {});
     this.socket.write(`GET /bulk HTTP/1.1\r\nHost: 127.0.0.1:${port}\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n`);
     const key = Buffer.alloc(16).toString('base64');

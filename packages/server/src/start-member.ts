@@ -1,15 +1,11 @@
-import { createHash } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { createHash, createHmac } from 'node:crypto';
 import { type Environment, LostAcknowledgedError, Member, type MemberAddress } from '@conclave/member';
-import { originalClusterId } from '@conclave/protocol';
-import { initStorage, openStorage, quarantineDirectory, readIdentity, type Storage } from '@conclave/storage';
+import { quarantineDirectory } from '@conclave/storage';
 import type { Logger } from 'pino';
 import { bounds } from './bounds.ts';
 import { ClientListener } from './clients/client-listener.ts';
 import {
   type Endpoint,
-  foundingConfiguration,
   isLoopback,
   type MemberIdentity,
   type MemberOptions,
@@ -19,6 +15,8 @@ import {
   resolveIdentity,
 } from './config/options.ts';
 import { OriginPolicy, parseAllowed } from './config/origin-policy.ts';
+import { type DataDirectory, openDataDirectory } from './data-directory.ts';
+import { dialerOptions } from './peers/peer-tls.ts';
 import { prepareToStop } from './graceful-stop.ts';
 import { readWebFiles, type WebFile } from './http/web-files.ts';
 import { type ConnectionLimits, connectionLimits, descriptorLimit } from './net/connection-limits.ts';
@@ -65,9 +63,10 @@ export async function startMember(options: MemberOptions): Promise<RunningMember
     );
   }
   const dashboard = options.dashboard === undefined ? null : await readWebFiles(options.dashboard);
-  const storage = await openOrInit(options.directory, identity);
+  const data = await openDataDirectory(options, identity);
+  const { storage } = data;
   try {
-    return await run(options, { ...identity, clusterId: storage.identity.clusterId }, storage, {
+    return await run(options, { ...identity, clusterId: storage.identity.clusterId }, data, {
       dashboard,
       limits,
       log,
@@ -81,12 +80,12 @@ export async function startMember(options: MemberOptions): Promise<RunningMember
 async function run(
   options: MemberOptions,
   identity: MemberIdentity,
-  storage: Storage,
+  { enrollment, key, storage }: DataDirectory,
   { dashboard, limits, log }: { dashboard: ReadonlyMap<string, WebFile> | null; limits: ConnectionLimits; log: Logger },
 ): Promise<RunningMember> {
   for (const note of storage.notes) log.warn(note);
   const { id } = identity;
-  const links = new PeerLinks(() => member, log);
+  const links = new PeerLinks(() => member, log, dialerOptions(key.certificate, id));
   let fail: (error: Error) => void = () => {};
   const failed = new Promise<never>((_resolve, reject) => (fail = reject));
   // Avoids an unhandled rejection before startup attaches its handler.
@@ -123,19 +122,22 @@ async function run(
     host,
     ...(traced === undefined ? {} : { traced }),
     hash: (bytes) => createHash('sha256').update(bytes).digest(),
+    hmac: (secret, message) => createHmac('sha256', secret).update(message).digest(),
     onFatal: (error) => {
       fatalHandling = handleFatal(error);
     },
   };
   const settings = {
     ...identity,
+    key: key.publicKey,
+    enrollment,
     electionMs: options.electionMs ?? 1_000,
     heartbeatMs: options.heartbeatMs ?? 100,
     throttle: options.noThrottle !== true,
     pid: process.pid,
   };
   const member: Member = await Member.open(settings, environment, storage.storeUuid);
-  const peers: PeerListener = new PeerListener(member, log, (peer) => links.retryNow(peer), limits.peers);
+  const peers: PeerListener = new PeerListener(member, key.certificate, log, (peer) => links.retryNow(peer), limits.peers);
   const clientUrls = (): string[] => [...identity.members, ...member.members].map(({ clientUrl }) => clientUrl);
   const clients = new ClientListener(member, new OriginPolicy(clientUrls, options), log, {
     dashboard,
@@ -210,22 +212,6 @@ function createRunningMember(
     await stop();
   };
   return { member, clientPort, peerPort, stopped, stop, retire: retireAndStop, [Symbol.asyncDispose]: stop };
-}
-
-async function openOrInit(directory: string, identity: MemberIdentity): Promise<Storage> {
-  const memberId = identity.id;
-  if (existsSync(join(directory, 'member.json'))) {
-    return openStorage({ directory, memberId, clusterId: await expectedClusterId(directory, identity) });
-  }
-  const own = { clusterId: identity.clusterId, memberId };
-  await initStorage({ ...own, directory, configuration: foundingConfiguration(identity) });
-  return openStorage({ ...own, directory });
-}
-
-/** Returns the cluster ID to expect. A restored cluster's ID has a suffix that only the directory records. */
-async function expectedClusterId(directory: string, { clusterId, joinSecret }: MemberIdentity): Promise<string> {
-  const { clusterId: storedId } = await readIdentity(directory);
-  return joinSecret === null && originalClusterId(storedId) === clusterId ? storedId : clusterId;
 }
 
 function ownAddress({ id, members }: MemberIdentity): MemberAddress {

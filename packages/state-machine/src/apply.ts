@@ -24,7 +24,7 @@ import { hasExtendedRetention, retentionApply, retentionSet } from './keys/reten
 import { lockAcquire, lockConvert } from './locks/acquire.ts';
 import { proclaim } from './locks/election.ts';
 import { lockCancel, lockDelayEnd, lockRelease, lockRevoke } from './locks/release.ts';
-import { clusterLevel, clusterSet, memberAdd, memberRole, memberSeed, memberUpdate } from './members.ts';
+import { clusterLevel, clusterSet, memberAdd, memberEnroll, memberRole, memberSeed, memberUpdate } from './members.ts';
 import type { PinnedChange, PinnedRevision } from './mvcc/pinned-history.ts';
 import { cacheResponse, checkEpoch, findDuplicate, resolveSession } from './sessions/deduplication.ts';
 import { cacheResponseByKey, evictExpired, findDuplicateByKey } from './sessions/idempotency-keys.ts';
@@ -212,6 +212,9 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
       return retentionApply(state);
     case 'memberSeed':
       memberSeed(state, context, operation);
+      return null;
+    case 'memberEnroll':
+      memberEnroll(state, context, operation);
       return null;
     case 'clusterLevel':
       clusterLevel(state, context, operation);

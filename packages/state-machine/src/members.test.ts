@@ -6,7 +6,7 @@ import { Member } from '../testing/member.ts';
 const joinSecretHash = new Uint8Array(32).fill(7);
 
 function founder(member: number): SeedMember {
-  return { member, name: `m${member}`, clientUrl: `ws://m${member}:1`, peerUrl: `ws://m${member}:2`, role: 'voter' };
+  return { member, name: `m${member}`, clientUrl: `ws://m${member}:1`, peerUrl: `ws://m${member}:2`, role: 'voter', key: null };
 }
 
 function seededMember(...ids: readonly number[]): Member {
@@ -122,4 +122,15 @@ test('a restore clears the member table', () => {
     level: 1,
     members: [],
   });
+});
+
+test('the first enrollment records the key for good and erases the join secret', () => {
+  const member = seededMember(1);
+  member.do(add('d'));
+  member.do({ type: 'memberEnroll', member: 2, key: 'first' });
+  member.checkpoint();
+  member.restart();
+  assert.equal(member.do({ type: 'memberEnroll', member: 2, key: 'second' }).membersChanged, false);
+  const [, record] = member.machine.membership().members;
+  assert.deepEqual([record?.key, record?.joinSecretHash], ['first', null]);
 });

@@ -8,6 +8,7 @@ import {
   type MemberAdd,
   type MemberAddResult,
   type MemberDescription,
+  type MemberEnroll,
   type MemberListResult,
   type MemberRoleChange,
   type MemberRoleResult,
@@ -23,7 +24,9 @@ import type { State } from './state.ts';
 
 export type Role = MemberDescription['role'];
 
-/** A member's desired role and its addresses. */
+type MemberRow = MemberDescription & Readonly<Pick<MemberRecord, 'joinSecretHash' | 'enrollByMs'>>;
+
+/** A member's desired role, its addresses and its key. */
 export class MemberRecord implements StoredRecord {
   readonly table = 'member';
   readonly id: number;
@@ -31,27 +34,26 @@ export class MemberRecord implements StoredRecord {
   name: string;
   clientUrl: string;
   peerUrl: string;
-  /** Hash of the secret that a joining member presents to its peers. `null` for founding and removed members. */
+  /** The member's public key, or `null` until it has enrolled. It never changes afterward. */
+  key: string | null;
+  /** Hash of the secret in the join token. `null` for a founding member, and once the key is recorded. */
   joinSecretHash: Uint8Array | null;
+  /** Unix time in milliseconds after which peers no longer enroll this member. */
+  readonly enrollByMs: number;
 
   high = 0;
   low = 0;
   stored = false;
 
-  constructor(
-    id: number,
-    role: Role,
-    name: string,
-    clientUrl: string,
-    peerUrl: string,
-    joinSecretHash: Uint8Array | null,
-  ) {
-    this.id = id;
+  constructor({ clientUrl, enrollByMs, joinSecretHash, key, member, name, peerUrl, role }: MemberRow) {
+    this.id = member;
     this.role = role;
     this.name = name;
     this.clientUrl = clientUrl;
     this.peerUrl = peerUrl;
+    this.key = key;
     this.joinSecretHash = joinSecretHash;
+    this.enrollByMs = enrollByMs;
   }
 }
 
@@ -83,9 +85,9 @@ export function memberSeed(state: State, context: ApplyContext, { members }: Mem
   const ids = new Set(members.map(({ member }) => member));
   const isValid = ids.size === members.length && members.some(({ role }) => role === 'voter');
   if (state.cluster.isSeeded || !isValid) return;
-  for (const { clientUrl, member, name, peerUrl, role } of members.toSorted((a, b) => a.member - b.member)) {
-    addRecord(state, new MemberRecord(member, role, name, clientUrl, peerUrl, null));
-    state.cluster.nextMember = member + 1;
+  for (const founder of members.toSorted((a, b) => a.member - b.member)) {
+    addRecord(state, context, { ...founder, joinSecretHash: null });
+    state.cluster.nextMember = founder.member + 1;
   }
   markChanged(state, context);
 }
@@ -97,10 +99,21 @@ export function memberAdd(state: State, context: ApplyContext, operation: Member
   checkAddresses(state, null, clientUrl, peerUrl);
   const id = state.cluster.nextMember;
   if (id > maxMemberId) throw limitExceeded('all member IDs have been used', maxMemberId);
-  addRecord(state, new MemberRecord(id, role, name ?? `member-${id}`, clientUrl, peerUrl, joinSecretHash.slice()));
+  const description = { member: id, role, name: name ?? `member-${id}`, clientUrl, peerUrl, key: null };
+  addRecord(state, context, { ...description, joinSecretHash: joinSecretHash.slice() });
   state.cluster.nextMember = id + 1;
   markChanged(state, context);
   return { type: 'memberAdd', member: id };
+}
+
+/** Records a member's key. If several processes present the same join token, the first entry decides. */
+export function memberEnroll(state: State, context: ApplyContext, { key, member }: MemberEnroll): void {
+  const record = state.members.get(member);
+  if (record === undefined || record.key !== null) return;
+  record.key = key;
+  record.joinSecretHash = null;
+  state.tracker.markDirty(record);
+  markChanged(state, context);
 }
 
 export function memberUpdate(state: State, context: ApplyContext, operation: MemberUpdate): MemberUpdateResult {
@@ -131,7 +144,6 @@ export function memberRole(state: State, context: ApplyContext, { member, role }
   }
   if (role !== 'removed') checkRoleLimit(state, role);
   record.role = role;
-  if (role === 'removed') record.joinSecretHash = null;
   state.tracker.markDirty(record);
   evictRemovedMembers(state);
   markChanged(state, context);
@@ -153,7 +165,8 @@ export function clusterLevel(state: State, context: ApplyContext, { level }: Clu
   markChanged(state, context);
 }
 
-function addRecord(state: State, record: MemberRecord): void {
+function addRecord(state: State, { wallTimeMs }: ApplyContext, row: Omit<MemberRow, 'enrollByMs'>): void {
+  const record = new MemberRecord({ ...row, enrollByMs: wallTimeMs + limits.enrollmentMs });
   state.members.set(record.id, record);
   state.tracker.markDirty(record);
 }
@@ -237,29 +250,21 @@ export interface Membership {
   /** Highest command version that may be proposed. */
   readonly level: number;
   /** Sorted by ID. Includes recently removed members. */
-  readonly members: readonly (MemberDescription & { readonly joinSecretHash: Uint8Array | null })[];
+  readonly members: readonly MemberRow[];
 }
 
+/** Members are sorted by ID, because they are inserted in that order. */
 export function listMembers(state: State): MemberListResult {
-  return { type: 'members', leaseReads: state.cluster.leaseReads, members: describeMembers(state) };
+  return { type: 'members', leaseReads: state.cluster.leaseReads, members: [...state.members.values()].map(describeMember) };
 }
 
 export function describeMembership(state: State): Membership {
   const { changedAt, leaseReads, level, nextMember } = state.cluster;
-  const members = describeMembers(state).map((info) => ({
-    ...info,
-    joinSecretHash: state.members.get(info.member)?.joinSecretHash ?? null,
-  }));
+  const members = [...state.members.values()].map((record) => ({
+...describeMember(record), joinSecretHash: record.joinSecretHash, enrollByMs: record.enrollByMs }));
   return { nextMember, changedAt, leaseReads, level, members };
 }
 
-/** The result is sorted by ID, because members are inserted in that order. */
-function describeMembers({ members }: State): MemberDescription[] {
-  return [...members.values()].map(({ clientUrl, id: member, name, peerUrl, role }) => ({
-    member,
-    name,
-    clientUrl,
-    peerUrl,
-    role,
-  }));
+function describeMember({ clientUrl, id, key, name, peerUrl, role }: MemberRecord): MemberDescription {
+  return { member: id, name, clientUrl, peerUrl, role, key };
 }

@@ -4,7 +4,7 @@ import type { Model, ModelMember } from './model.ts';
 
 type MemberOperation = Extract<
   Mutation,
-  { type: 'memberAdd' | 'memberUpdate' | 'memberRole' | 'clusterSet' | 'memberSeed' | 'clusterLevel' }
+  { type: 'memberAdd' | 'memberUpdate' | 'memberRole' | 'clusterSet' | 'memberSeed' | 'memberEnroll' | 'clusterLevel' }
 >;
 
 const maxByRole = { voter: 9, learner: 32 };
@@ -15,6 +15,11 @@ export function runMemberOperation(model: Model, operation: MemberOperation): Re
     const ids = operation.members.map(({ member }) => member);
     const isValid = new Set(ids).size === ids.length && operation.members.some(({ role }) => role === 'voter');
     if (model.nextMember === 0 && isValid) setMembers(model, operation.members, Math.max(...ids) + 1);
+    return null;
+  }
+  if (operation.type === 'memberEnroll') {
+    const before = model.members.find(({ member }) => member === operation.member);
+    if (before?.key === null) replace(model, before, { ...before, key: operation.key });
     return null;
   }
   if (operation.type === 'clusterLevel') {
@@ -28,7 +33,7 @@ export function runMemberOperation(model: Model, operation: MemberOperation): Re
     case 'memberAdd': {
       const { clientUrl, peerUrl, role } = operation;
       const member = model.nextMember;
-      const added = { member, name: operation.name ?? `member-${member}`, clientUrl, peerUrl, role };
+      const added = { member, name: operation.name ?? `member-${member}`, clientUrl, peerUrl, role, key: null };
       if (countRole(model, role) >= maxByRole[role]) throw new ProtocolError('LIMIT_EXCEEDED', '');
       checkAddresses(model, added);
       setMembers(model, [...model.members, added], member + 1);

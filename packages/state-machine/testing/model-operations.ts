@@ -90,6 +90,7 @@ export function runInModel(model: Model, operation: Operation): Result | null {
     case 'memberRole':
     case 'clusterSet':
     case 'memberSeed':
+    case 'memberEnroll':
     case 'clusterLevel':
       return runMemberOperation(model, operation);
     case 'retentionSet':

@@ -73,6 +73,7 @@ export interface ModelMember {
   readonly clientUrl: string;
   readonly peerUrl: string;
   readonly role: 'voter' | 'learner' | 'removed';
+  readonly key: string | null;
 }
 
 export interface ModelRevision {

@@ -1,6 +1,10 @@
 import { type ChildProcess, fork } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { makeDirectory } from '@conclave/storage';
+import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
-import { join } from 'node:path';
+import { join, resolve as resolvePath } from 'node:path';
 import type { Arguments, Command } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
 import { launcherExited } from '../launcher.ts';
@@ -68,11 +72,20 @@ async function planMembers(parsed: Arguments): Promise<MemberPlan[]> {
   );
   const timing = ['--heartbeat-ms', `${heartbeatMs}`, '--election-ms', `${electionMs}`];
   const logging = ['--log-level', parseLogLevel(parsed, 'warn'), '--log-format', parsed.flag('json') ? 'json' : 'text'];
-  const shared = ['--cluster', 'dev', ...memberFlags, ...timing, ...logging, ...allowFlags];
+  const shared = ['--cluster', 'dev', '--founding-secret', await ensureFoundingSecret(data), ...memberFlags, ...timing, ...logging, ...allowFlags];
   return members.map((member) => ({
     ...member,
     arguments: ['server', '--data', join(data, `member-${member.id}`), '--id', `${member.id}`, ...shared],
   }));
+}
+
+/** Returns the path of a random secret. It gives the cluster a unique ID, so clients never mistake another for it. */
+async function ensureFoundingSecret(data: string): Promise<string> {
+  const path = join(data, 'founding.secret');
+  if (existsSync(path)) return path;
+  await makeDirectory(resolvePath(data));
+  await writeFile(path, `${randomBytes(32).toString('hex')}\n`, { mode: 0o600, flush: true });
+  return path;
 }
 
 /** Binds all ports before releasing any, so that they are distinct. */

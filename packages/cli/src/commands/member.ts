@@ -132,7 +132,7 @@ async function register(client: Client, parsed: Arguments, urls: string, role: '
   } else {
     console.log(token);
     console.error(
-      `Member ${memberId} added. Start it with: conclave server --data DIR --join TOKEN\nKeep the token secret: anyone who has it can join as this member.`,
+      `Member ${memberId} added. Start it with: conclave server --data DIR --join TOKEN\nKeep the token secret: anyone who has it can join as this member. It expires in a day.`,
     );
   }
   return memberId;

@@ -20,6 +20,8 @@ export interface MemberRecord {
   readonly peerUrl: string;
   /** The ID of a `removed` member is never reused. */
   readonly role: DesiredRole | 'removed';
+  /** The public key that identifies the member to its peers, or `null` if it has never contacted them. */
+  readonly key: string | null;
 }
 
 /** The result of `listMembers`. */
@@ -58,7 +60,7 @@ export interface AddedMember {
   readonly id: number;
   /**
    * The token for `conclave server --join TOKEN`. It cannot be retrieved later. Keep it secret: it lets a process join
-   * as this member.
+   * as this member. It works for one data directory, and expires if it is not used within a day.
    */
   readonly token: string;
 }
@@ -84,7 +86,9 @@ export async function addMember(client: Client, options: AddMemberOptions): Prom
   // Web Crypto is not an option, because browsers provide its digests only in secure contexts.
   const joinSecretHash = sha256(secret);
   const { member } = await client.perform({ type: 'memberAdd', name, clientUrl, peerUrl, joinSecretHash, role }, write);
-  const others = members.filter((other) => other.role !== 'removed');
+  // The first list is empty if the founding members were recorded between the two requests.
+  const known = members.length > 0 ? members : (await listMembers(client, call)).members;
+  const others = known.filter((other) => other.role !== 'removed' && other.id !== member);
   return { id: member, token: encodeJoinToken({ clusterId, member, secret, clientUrl, peerUrl, members: others }) };
 }
 
@@ -110,6 +114,6 @@ export function connectedMember(client: Client): number | null {
   return getCore(client).link.member;
 }
 
-function toMemberRecord({ clientUrl, member, name, peerUrl, role }: MemberDescription): MemberRecord {
-  return { id: member, name, clientUrl, peerUrl, role };
+function toMemberRecord({ clientUrl, key, member, name, peerUrl, role }: MemberDescription): MemberRecord {
+  return { id: member, name, clientUrl, peerUrl, role, key };
 }

@@ -7,7 +7,7 @@ import { ClusterClock, TermDurations } from './cluster-clock.ts';
 import { Compactor } from './compactor.ts';
 import { ExpiryAlarm } from './expiry-alarm.ts';
 import { Lessor } from './lessor.ts';
-import { MembershipReconciler } from './membership-reconciler.ts';
+import { type KnownKeys, MembershipReconciler } from './membership-reconciler.ts';
 import { SpaceGuard } from './space-guard.ts';
 
 /** Proposes the leader's own commands. */
@@ -22,10 +22,10 @@ export class LeaderRole implements Component {
   readonly #terms = new TermDurations();
   #current: Leader | null = null;
 
-  constructor(context: MemberContext, replication: Replication, proposer: InternalProposer) {
+  constructor(context: MemberContext, replication: Replication, proposer: InternalProposer, keys: KnownKeys) {
     this.#context = context;
     this.expiryAlarm = new ExpiryAlarm(context.log);
-    this.#services = { replication, proposer, expiryAlarm: this.expiryAlarm };
+    this.#services = { replication, proposer, keys, expiryAlarm: this.expiryAlarm };
   }
 
   get current(): Leader | null {
@@ -61,6 +61,7 @@ export class LeaderRole implements Component {
 interface LeaderServices {
   readonly replication: Replication;
   readonly proposer: InternalProposer;
+  readonly keys: KnownKeys;
   readonly expiryAlarm: ExpiryAlarm;
 }
 
@@ -74,13 +75,13 @@ class Leader implements LocalLeader {
   readonly #compactor: Compactor;
   readonly #machine: StateMachine;
 
-  constructor(context: MemberContext, term: Term, { expiryAlarm, proposer, replication }: LeaderServices) {
+  constructor(context: MemberContext, term: Term, { expiryAlarm, keys, proposer, replication }: LeaderServices) {
     this.term = term;
     this.#machine = context.machine;
     this.clock = new ClusterClock(context.clock, context.machine.clusterTimeMs);
     this.lessor = new Lessor(context, term, { barrier: replication.barrier, proposer, expiryAlarm });
     this.space = new SpaceGuard(context, replication);
-    this.reconciler = new MembershipReconciler(context, replication, proposer);
+    this.reconciler = new MembershipReconciler(context, replication, proposer, keys);
     this.#compactor = new Compactor(context, this.clock, proposer);
   }
 

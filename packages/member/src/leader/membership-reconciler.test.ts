@@ -33,7 +33,7 @@ class Fixture {
         },
       },
     });
-    this.reconciler = new MembershipReconciler(context, replication, { proposeInternal: () => {} });
+    this.reconciler = new MembershipReconciler(context, replication, { proposeInternal: () => {} }, { keyOf: () => null });
     this.reconciler.start();
   }
 

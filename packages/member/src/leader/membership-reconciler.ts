@@ -6,6 +6,9 @@ import { chooseSuccessor, replicatingPeers } from '../replication/leader-transfe
 import type { Replication } from '../replication/replication.ts';
 import type { InternalProposer } from './leader.ts';
 import { planChange } from './membership-plan.ts';
+import type { Enrollment } from '../peers/enrollment.ts';
+
+export type KnownKeys = Pick<Enrollment, 'keyOf'>;
 
 /**
  * Moves the Raft configuration toward the replicated member table, one change at a time, and raises the command level.
@@ -16,6 +19,9 @@ export class MembershipReconciler {
   readonly #context: MemberContext;
   readonly #replication: Replication;
   readonly #proposer: InternalProposer;
+  readonly #keys: KnownKeys;
+  /** Members whose key this leader has proposed. */
+  readonly #enrolled = new Set<MemberId>();
   #isRunning = false;
   /** Raft has not yet accepted or rejected the last change, or a leadership transfer is in progress. */
   #isBusy = false;
@@ -24,10 +30,11 @@ export class MembershipReconciler {
   #loggedReason: string | null = null;
   #proposedLevel = 0;
 
-  constructor(context: MemberContext, replication: Replication, proposer: InternalProposer) {
+  constructor(context: MemberContext, replication: Replication, proposer: InternalProposer, keys: KnownKeys) {
     this.#context = context;
     this.#replication = replication;
     this.#proposer = proposer;
+    this.#keys = keys;
   }
 
   start(): void {
@@ -77,6 +84,16 @@ export class MembershipReconciler {
     this.#proposer.proposeInternal(() => ({ type: 'rulesSet', changes, ifIndex: null }));
   }
 
+  /** Records a verified key, unless the member already has one or is not in the table yet. */
+  enroll(member: MemberId, key: string): void {
+    const { log, machine } = this.#context;
+    const record = machine.membership().members.find((row) => row.member === member);
+    if (!this.#isRunning || record?.key !== null || this.#enrolled.has(member)) return;
+    this.#enrolled.add(member);
+    log.info({ peer: member, key }, 'recording the key of a member');
+    this.#proposer.proposeInternal(() => ({ type: 'memberEnroll', member, key }));
+  }
+
   /** The first leader of a cluster copies the founding members from its settings into the member table. */
   #seedTable(): void {
     const { log, raft, settings } = this.#context;
@@ -85,7 +102,7 @@ export class MembershipReconciler {
     const missing = new Set([...voters, ...learners]);
     const members = settings.members
       .filter(({ id }) => missing.delete(id))
-      .map(({ clientUrl, id, name, peerUrl }) => ({ member: id, name, clientUrl, peerUrl, role: roleOf(id) }));
+      .map(({ clientUrl, id, name, peerUrl }) => ({ member: id, name, clientUrl, peerUrl, role: roleOf(id), key: this.#keys.keyOf(id) }));
     if (missing.size === 0) this.#proposer.proposeInternal(() => ({ type: 'memberSeed', members }));
     else log.error({ members: [...missing] }, 'cannot initialize the member table: some addresses are unknown');
   }

@@ -109,6 +109,7 @@ const grows: Readonly<Record<Exclude<Operation['type'], 'txn'>, boolean>> = {
   leaseCheckpoint: false,
   lockDelayEnd: false,
   memberSeed: false,
+  memberEnroll: false,
   clusterLevel: false,
   range: false,
   history: false,

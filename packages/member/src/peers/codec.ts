@@ -35,6 +35,8 @@ const tags = {
   inspect: 21,
   inspected: 22,
   inspectSnapshots: 23,
+  enroll: 30,
+  memberKeys: 31,
 } as const satisfies Record<PeerMessage['type'], number>;
 
 const identityTags = { none: 0, session: 1, key: 2 } as const satisfies Record<Identity['by'], number>;
@@ -95,6 +97,12 @@ function writeMessage(message: PeerMessage): void {
       writer.number(message.pid);
       writer.number(message.maxLevel);
       return writer.byte(message.diskLow ? 1 : 0);
+    case 'enroll':
+      return writeMemberKey([message.member, message.key]);
+    case 'memberKeys':
+      writer.number(message.changedAt);
+      writer.count(message.keys.length);
+      return message.keys.forEach(writeMemberKey);
     case 'usage':
       writeOptionalString(message.top);
       writer.number(message.topUs);
@@ -150,6 +158,11 @@ function writeIdentity(identity: Identity): void {
   }
 }
 
+function writeMemberKey([member, key]: readonly [MemberId, string]): void {
+  writer.number(member);
+  writer.bytes(encodeUtf8(key));
+}
+
 function writeClient(client: ClientAddress | null): void {
   writeOptionalString(client?.host ?? null);
   if (client !== null) writer.number(client.port);
@@ -203,6 +216,15 @@ function readMessage(reader: FrameReader, from: MemberId, to: MemberId): PeerMes
       const [applied, commit, durable] = [reader.number(), reader.number(), reader.number()];
       const [pid, maxLevel] = [reader.number(), reader.number()];
       return { type: 'report', applied, commit, durable, pid, maxLevel, diskLow: reader.byte() === 1 };
+    }
+    case tags.enroll: {
+      const [member, key] = readMemberKey(reader);
+      return { type: 'enroll', member, key };
+    }
+    case tags.memberKeys: {
+      const changedAt = reader.number();
+      const keys = Array.from({ length: reader.count(numberBytes) }, () => readMemberKey(reader));
+      return { type: 'memberKeys', changedAt, keys };
     }
     case tags.usage: {
       const [top, topUs, totalUs] = [readOptionalString(reader) ?? '', reader.number(), reader.number()];
@@ -267,6 +289,10 @@ function readIdentity(reader: FrameReader): Identity {
     default:
       throw new PeerProtocolError(`unknown identity tag ${tag}`);
   }
+}
+
+function readMemberKey(reader: FrameReader): [MemberId, string] {
+  return [reader.number() as MemberId, decodeUtf8(reader.bytes())];
 }
 
 function readClient(reader: FrameReader): ClientAddress | null {

@@ -15,7 +15,7 @@ export type IdStatus = 'member' | 'removed' | 'unknown';
 type MemberRecord = Membership['members'][number];
 
 /**
- * The members of the cluster and their addresses.
+ * The members of the cluster, their addresses and their keys.
  *
  * The replicated member table is authoritative. The command line stands in for it until it is initialized. Addresses
  * may change while the cluster is down, so routes also include the command line's address and the one that the peer
@@ -26,6 +26,8 @@ export class Directory {
   readonly #configured: ReadonlyMap<MemberId, MemberAddress>;
   readonly #announced = new Map<MemberId, string>();
   #table: ReadonlyMap<MemberId, MemberRecord> = new Map();
+  /** Keys from a newer member table than this member's: the join token's, or one that a peer passed on. */
+  #learned: { readonly changedAt: number; readonly keys: ReadonlyMap<MemberId, string> } = { changedAt: 0, keys: new Map() };
   #nextMember = 0;
   #changedAt = 0;
   #raftMembers: ReadonlySet<MemberId>;
@@ -89,9 +91,32 @@ export class Directory {
     return member < this.#nextMember ? 'removed' : 'unknown';
   }
 
-  /** Returns the hash of the member's join secret, or `null` for a founding or unknown member. */
-  joinSecretHashOf(member: MemberId): Uint8Array | null {
-    return this.#table.get(member)?.joinSecretHash ?? null;
+  recordOf(member: MemberId): MemberRecord | null {
+    return this.#table.get(member) ?? null;
+  }
+
+  /** Returns the key that the cluster has recorded for the member, or `null` if this member knows of none. */
+  keyOf(member: MemberId): string | null {
+    return this.#table.get(member)?.key ?? this.#learned.keys.get(member) ?? null;
+  }
+
+  /** The keys of all participants in this member's own table. */
+  get keys(): [MemberId, string][] {
+    return this.participants.flatMap(({ id }): [MemberId, string][] => {
+      const key = this.#table.get(id)?.key ?? null;
+      return key === null ? [] : [[id, key]];
+    });
+  }
+
+  /** Adopts the keys of another member table, unless it is older than the last one adopted. */
+  learnKeys(changedAt: number, keys: Iterable<readonly [MemberId, string]>): void {
+    if (changedAt >= this.#learned.changedAt) this.#learned = { changedAt, keys: new Map(keys) };
+  }
+
+  isUnenrolledFounder(member: MemberId): boolean {
+    if (!this.isSeeded) return this.#configured.has(member);
+    const record = this.#table.get(member);
+    return record !== undefined && record.key === null && record.joinSecretHash === null;
   }
 
   /** Records the address from a peer's hello. Returns true if it changed. */
@@ -106,13 +131,13 @@ export class Directory {
     ids.delete(this.#id);
     return [...ids].map((id) => {
       const urls = [this.#table.get(id)?.peerUrl, this.#announced.get(id), this.#configured.get(id)?.peerUrl];
-      return { id, urls: [...new Set(urls.filter((url) => url !== undefined))] };
+      return { id, urls: [...new Set(urls.filter((url) => url !== undefined))], key: this.keyOf(id) };
     });
   }
 
   /** Returns the admitted peers that joined in a part of the log that this member has not applied yet. */
   #unknownPeers(): MemberId[] {
-    return [...this.#announced.keys()].filter((id) => this.statusOf(id) === 'unknown');
+    return [...this.#announced.keys()].filter((id) => this.statusOf(id) === 'unknown' && this.keyOf(id) !== null);
   }
 
   #lastKnownAddress(id: MemberId): MemberAddress {

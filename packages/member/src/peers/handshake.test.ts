@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { type Acknowledged, configurationOf, type Index, type MemberId, type Term } from '@conclave/core';
 import type { LogStore } from '@conclave/storage';
 import { initMemoryStorage, MemoryDisk, openMemoryStorage } from '@conclave/storage/memory';
-import { stubContext } from '../../testing/stubs.ts';
-import type { MemberContext } from '../component.ts';
+import { stubContext, stubLinks } from '../../testing/stubs.ts';
+import { Enrollment } from './enrollment.ts';
 import { Directory } from './directory.ts';
 import { decodeHello, encodeHello, PeerHandshake, type PeerHello } from './handshake.ts';
 
@@ -24,10 +24,9 @@ function hello(changes: Partial<PeerHello> = {}): PeerHello {
     storeUuid,
     bootId: 7,
     acknowledged: pair(3, 10),
-    membersChangedAt: 0,
     maxLevel: 1,
     peerUrl: 'ws://p2:1',
-    joinSecret: null,
+    proof: null,
     ...changes,
   };
 }
@@ -45,23 +44,43 @@ function hash(bytes: Uint8Array): Uint8Array {
   return Uint8Array.from(bytes, (byte) => byte ^ 0xff);
 }
 
-async function createHandshake(directory = new Directory(self, [], configuration), level = 1): Promise<PeerHandshake> {
-  return new PeerHandshake(contextFor(await openLog(), level), directory);
+interface Handshake extends Pick<PeerHandshake, 'witness'> {
+  /** By default, the connection uses the sender's own key. */
+  admit(hello: PeerHello, key?: string): Promise<void>;
 }
 
-function contextFor(log: LogStore, level: number): MemberContext {
-  return stubContext({ hash, settings: { clusterId: 'c', id: self }, machine: { level }, store: { log } });
+const founders = ids.map((id) => ({ id, name: '', clientUrl: '', peerUrl: '' }));
+
+async function createHandshake(directory = new Directory(self, founders, configuration), level = 1): Promise<Handshake> {
+  return handshakeFor(await openLog(), directory, level);
+}
+
+function handshakeFor(log: LogStore, directory: Directory, level: number): Handshake {
+  const settings = { clusterId: 'c', id: self, key: 'key-1', enrollment: { by: 'network' } } as const;
+  const context = stubContext({ hash, settings, machine: { level }, store: { log } });
+  const handshake = new PeerHandshake(context, directory, new Enrollment(context, directory, stubLinks()));
+  return {
+    witness: (...args) => handshake.witness(...args),
+    admit: async (sent, key = `key-${sent.memberId}`) => handshake.admit(sent, { key, binding: new Uint8Array(0) }),
+  };
 }
 
 test('a hello round-trips', () => {
-  for (const joinSecret of [null, Uint8Array.of(1, 2)]) {
-    assert.deepEqual(decodeHello(encodeHello(hello({ joinSecret }))), hello({ joinSecret }));
+  for (const proof of [null, Uint8Array.of(1, 2)]) {
+    assert.deepEqual(decodeHello(encodeHello(hello({ proof }))), hello({ proof }));
   }
+});
+
+test("a founder that trusts the network keeps the first key it sees, unless that is another member's", async () => {
+  const handshake = await createHandshake();
+  await assert.rejects(handshake.admit(hello(), 'key-1'), /uses the key of another member/);
+  await handshake.admit(hello());
+  await assert.rejects(handshake.admit(hello(), 'other'), /different key/);
 });
 
 test('a hello with the wrong cluster, the wrong receiver or an unknown sender is rejected', async () => {
   const handshake = await createHandshake();
-  await assert.rejects(handshake.admit(hello({ clusterId: 'd' })), /belongs to cluster d, not c/);
+  await assert.rejects(handshake.admit(hello({ clusterId: 'd' })), /belongs to another cluster/);
   await assert.rejects(handshake.admit(hello({ to: peer })), /dialed member 2, but reached member 1/);
   await assert.rejects(handshake.admit(hello({ memberId: 9 as MemberId })), /member 9 is not a member/);
 });
@@ -106,15 +125,16 @@ test('late hellos of dead processes do not get the live process rejected', async
 });
 
 const secret = Uint8Array.of(5, 6);
+const row = { name: 'a', clientUrl: 'ws://a:1', peerUrl: 'ws://a:2', joinSecretHash: null, enrollByMs: 1 };
 const table = {
   nextMember: 5,
   changedAt: 40,
   leaseReads: false,
   level: 1,
   members: [
-    { member: 1, name: 'a', clientUrl: 'ws://a:1', peerUrl: 'ws://a:2', role: 'voter', joinSecretHash: null },
-    { member: 3, name: 'c', clientUrl: 'ws://c:1', peerUrl: 'ws://c:2', role: 'learner', joinSecretHash: hash(secret) },
-    { member: 4, name: 'd', clientUrl: 'ws://d:1', peerUrl: 'ws://d:2', role: 'removed', joinSecretHash: null },
+{ ...row, member: 1, role: 'voter', key: 'key-1' },
+{ ...row, member: 3, role: 'learner', key: null, joinSecretHash: hash(secret) },
+{ ...row, member: 4, role: 'removed', key: 'key-4' },
   ],
 } as const;
 
@@ -124,40 +144,49 @@ function seeded(counted: readonly number[] = [1]): Directory {
   return directory;
 }
 
-test('a joining member needs its secret on first contact, and is identified by its store ID afterward', async () => {
-  const handshake = await createHandshake(seeded());
+test('a joining member needs its secret, and is admitted once its key is recorded', async () => {
+  const directory = seeded();
+  const handshake = await createHandshake(directory);
   const joining = { memberId: 3 as MemberId };
   await assert.rejects(handshake.admit(hello(joining)), /missing or wrong join token/);
   await assert.rejects(
-    handshake.admit(hello({ ...joining, joinSecret: Uint8Array.of(6, 5) })),
+    handshake.admit(hello({ ...joining, proof: Uint8Array.of(6, 5) })),
     /missing or wrong join token/,
   );
-  await handshake.admit(hello({ ...joining, joinSecret: secret }));
+  await assert.rejects(handshake.admit(hello({ ...joining, proof: secret })), /not recorded yet/);
+  directory.learnKeys(41, [[joining.memberId, 'key-3']]);
+  await assert.rejects(handshake.admit(hello({ ...joining, proof: secret }), 'thief'), /different key/);
   await handshake.admit(hello(joining));
-  const other = { storeUuid: '00000000-0000-4000-8000-000000000009', bootId: 8, joinSecret: secret };
+  const other = { storeUuid: '00000000-0000-4000-8000-000000000009', bootId: 8, proof: secret };
   await assert.rejects(handshake.admit(hello({ ...joining, ...other })), /was its disk wiped/);
 });
 
 test('a removed member is rejected, even if the table has forgotten it, once it has left the configuration', async () => {
   for (const memberId of [2, 4] as MemberId[]) {
     const handshake = await createHandshake(seeded());
-    await assert.rejects(handshake.admit(hello({ memberId, membersChangedAt: 99 })), { verdict: 'removed' });
-    await (await createHandshake(seeded([1, memberId]))).admit(hello({ memberId }));
+    await assert.rejects(handshake.admit(hello({ memberId })), { verdict: 'removed' });
   }
+  await (await createHandshake(seeded([1, 4]))).admit(hello({ memberId: 4 as MemberId }));
 });
 
-test('an unknown member is admitted only if its member table is newer', async () => {
-  const handshake = await createHandshake(seeded());
-  const newer = { memberId: 5 as MemberId };
-  await assert.rejects(handshake.admit(hello({ ...newer, membersChangedAt: 40 })), /member 5 is not a member/);
-  await handshake.admit(hello({ ...newer, membersChangedAt: 41 }));
+test('an unknown member is admitted only with the key from the newest table that a peer passed on', async () => {
+  const directory = seeded();
+  const handshake = await createHandshake(directory);
+  const memberId = 5 as MemberId;
+  await assert.rejects(handshake.admit(hello({ memberId })), /member 5 is not a member/);
+  directory.learnKeys(41, [[memberId, 'key-5']]);
+  await assert.rejects(handshake.admit(hello({ memberId }), 'other'), /different key/);
+  await handshake.admit(hello({ memberId }));
+  directory.learnKeys(42, []);
+  directory.learnKeys(41, [[memberId, 'key-5']]);
+  await assert.rejects(handshake.admit(hello({ memberId })), /member 5 is not a member/);
 });
 
 test('the store IDs of removed members are forgotten, so members can be replaced indefinitely', async () => {
   const log = await openLog();
   const directory = new Directory(self, [], configuration);
-  const handshake = new PeerHandshake(contextFor(log, 1), directory);
-  const present = (id: number): object => ({ ...table.members[0], member: id });
+  const handshake = handshakeFor(log, directory, 1);
+  const present = (id: number): object => ({ ...table.members[0], member: id, key: `key-${id}` });
   for (let id = 2; id < 1_100; id++) {
     directory.update({ ...table, nextMember: id + 1, members: [present(1), present(id)] as never }, [self]);
     await handshake.admit(hello({ memberId: id as MemberId }));

@@ -1,5 +1,7 @@
 import type { Acknowledged, MemberId } from '@conclave/core';
-import { compareBytes } from '@conclave/protocol';
+import type { PeerConnection } from '../environment.ts';
+import type { Enrollment } from './enrollment.ts';
+import { PeerRefusedError } from './refusal.ts';
 import type { MemberContext } from '../component.ts';
 import { peerProtocolVersion } from './codec.ts';
 import type { Directory } from './directory.ts';
@@ -16,49 +18,12 @@ export interface PeerHello {
   readonly bootId: number;
   /** The highest log position that the sender has acknowledged, according to its disk. */
   readonly acknowledged: Acknowledged;
-  /** Log index of the last change to the sender's member table. */
-  readonly membersChangedAt: number;
   /** The highest command level that the sender supports. */
   readonly maxLevel: number;
   /** The sender's own address. */
   readonly peerUrl: string;
-  /** The secret from the sender's join token, or `null` for a founding member. */
-  readonly joinSecret: Uint8Array | null;
-}
-
-/**
- * The reason for a permanent rejection.
- *
- * - `removed`: the member was removed from the cluster.
- * - `lost`: its disk lost acknowledged entries. It must stop, because peers that do not know this would count its vote.
- */
-export type Verdict = 'removed' | 'lost';
-
-/** A peer failed the handshake. Both members log the message. */
-export class PeerRefusedError extends Error {
-  override readonly name = 'PeerRefusedError';
-  /** `null` if the peer may try again. */
-  readonly verdict: Verdict | null;
-
-  constructor(message: string, verdict: Verdict | null = null) {
-    super(message);
-    this.verdict = verdict;
-  }
-}
-
-/** A peer has proof that this member's disk lost acknowledged entries. */
-export class LostAcknowledgedError extends Error {
-  override readonly name = 'LostAcknowledgedError';
-  readonly by: MemberId;
-
-  constructor(by: MemberId) {
-    super(
-      `this disk has lost acknowledged entries, according to member ${by}, so this member must not vote. ` +
-        'Was an old copy of the directory restored, or does the disk ignore syncs? ' +
-        'Replace the member with `conclave member replace`',
-    );
-    this.by = by;
-  }
+  /** The join secret or the founding proof, for a receiver that does not know the sender's key. */
+  readonly proof: Uint8Array | null;
 }
 
 export function encodeHello(hello: PeerHello): Uint8Array {
@@ -71,11 +36,10 @@ export function encodeHello(hello: PeerHello): Uint8Array {
   writer.number(hello.bootId);
   writer.number(hello.acknowledged.term);
   writer.number(hello.acknowledged.index);
-  writer.number(hello.membersChangedAt);
   writer.number(hello.maxLevel);
   writer.bytes(encodeUtf8(hello.peerUrl));
-  writer.byte(hello.joinSecret === null ? 0 : 1);
-  if (hello.joinSecret !== null) writer.bytes(hello.joinSecret);
+  writer.byte(hello.proof === null ? 0 : 1);
+  if (hello.proof !== null) writer.bytes(hello.proof);
   return writer.take();
 }
 
@@ -94,10 +58,9 @@ export function decodeHello(bytes: Uint8Array): PeerHello {
     storeUuid: decodeUtf8(reader.bytes()),
     bootId: reader.number(),
     acknowledged: { term: reader.number() as never, index: reader.number() as never },
-    membersChangedAt: reader.number(),
     maxLevel: reader.number(),
     peerUrl: decodeUtf8(reader.bytes()),
-    joinSecret: reader.byte() === 0 ? null : reader.bytes().slice(),
+    proof: reader.byte() === 0 ? null : reader.bytes().slice(),
   };
 }
 
@@ -111,13 +74,15 @@ const maxBootIds = 16;
 export class PeerHandshake {
   readonly #context: MemberContext;
   readonly #directory: Directory;
+  readonly #enrollment: Enrollment;
   readonly #highestAcknowledged = new Map<MemberId, Acknowledged>();
   /** The boot IDs that were admitted for each peer, newest last. */
   readonly #bootIds = new Map<MemberId, readonly number[]>();
 
-  constructor(context: MemberContext, directory: Directory) {
+  constructor(context: MemberContext, directory: Directory, enrollment: Enrollment) {
     this.#context = context;
     this.#directory = directory;
+    this.#enrollment = enrollment;
   }
 
   /** Records an acknowledgement from `peer`. */
@@ -127,23 +92,24 @@ export class PeerHandshake {
   }
 
   /** Resolves when the peer is verified and its store ID is durable. Rejects with `PeerRefusedError`. */
-  async admit(hello: PeerHello): Promise<void> {
+  async admit(hello: PeerHello, connection: PeerConnection): Promise<void> {
     const { acknowledged, bootId, clusterId, memberId, storeUuid, to } = hello;
     const { machine, settings, store } = this.#context;
     if (clusterId !== settings.clusterId) {
-      throw new PeerRefusedError(`member ${memberId} belongs to cluster ${clusterId}, not ${settings.clusterId}`);
+      const advice = 'compare --cluster, --member and --founding-secret';
+      throw new PeerRefusedError(`member ${memberId} belongs to another cluster: ${advice}`);
     }
     if (to !== settings.id) {
       throw new PeerRefusedError(`member ${memberId} dialed member ${to}, but reached member ${settings.id}`);
     }
-    this.#checkMembership(hello);
+    this.#checkMembership(memberId);
+    this.#enrollment.authenticate(memberId, hello.proof, connection);
     if (hello.maxLevel < machine.level) {
       const problem = `supports commands up to level ${hello.maxLevel}, but the cluster is at ${machine.level}`;
       throw new PeerRefusedError(`member ${memberId} ${problem}: run a newer release`);
     }
     const recorded = store.log.peerStores.get(memberId);
     if (recorded !== undefined && recorded !== storeUuid) {
-      // The message must fit in the 123 bytes of a WebSocket close reason.
       const problem = 'has a different store ID than before: was its disk wiped?';
       throw new PeerRefusedError(`member ${memberId} ${problem} See \`conclave member replace\``);
     }
@@ -156,9 +122,12 @@ export class PeerHandshake {
       throw new PeerRefusedError(`member ${memberId} has lost acknowledged entries: ${problem}`, 'lost');
     }
     if (recorded === undefined) {
-      this.#checkJoinSecret(hello);
       await this.#recordStore(memberId, storeUuid);
+      // The member table may have changed during the write.
+      this.#checkMembership(memberId);
+      this.#enrollment.authenticate(memberId, hello.proof, connection);
     }
+    this.#enrollment.admitted(memberId, connection);
     const others = (this.#bootIds.get(memberId) ?? []).filter((boot) => boot !== bootId);
     this.#bootIds.set(memberId, [...others, bootId].slice(-maxBootIds));
   }
@@ -181,24 +150,14 @@ export class PeerHandshake {
     }
   }
 
-  #checkMembership({ memberId, membersChangedAt }: PeerHello): void {
+  #checkMembership(memberId: MemberId): void {
     const status = this.#directory.statusOf(memberId);
     if (status === 'removed') throw new PeerRefusedError(`member ${memberId} was removed from this cluster`, 'removed');
     if (memberId === this.#context.settings.id)
       throw new PeerRefusedError(`the peer uses this member's own ID ${memberId}`);
-    // Admit an unknown peer with a newer member table. It may be a leader that joined while this member was behind.
-    if (status === 'member' || membersChangedAt > this.#directory.changedAt) return;
-    throw new PeerRefusedError(`member ${memberId} is not a member of this cluster`);
-  }
-
-  /** The join secret is checked on first contact. After that, the store ID identifies the peer. */
-  #checkJoinSecret({ joinSecret, memberId }: PeerHello): void {
-    const expected = this.#directory.joinSecretHashOf(memberId);
-    if (expected === null) return;
-    if (joinSecret !== null && compareBytes(this.#context.hash(joinSecret), expected) === 0) return;
-    throw new PeerRefusedError(`member ${memberId} has a missing or wrong join token`);
   }
 }
+
 function formatPosition({ index, term }: Acknowledged): string {
   return `${index} in term ${term}`;
 }

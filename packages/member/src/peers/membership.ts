@@ -21,6 +21,9 @@ export class Membership {
     this.directory = new Directory(settings.id, settings.members, raft.status().configuration);
     this.#table = machine.membership();
     this.#committed = this.#appliedConfiguration();
+    // Peers can connect before the member starts, and must already be checked against the recorded keys.
+    this.#updateDirectory();
+    if (settings.enrollment.by === 'token') this.directory.learnKeys(0, settings.enrollment.keys);
   }
 
   /** An explanation if this member was removed from the cluster, otherwise `null`. */
@@ -41,13 +44,17 @@ export class Membership {
   /** Updates the directory and the routes from the current Raft state. */
   refresh(): void {
     this.#committed = this.#appliedConfiguration();
+    this.#updateDirectory();
+    this.#checkRemoval();
+    this.#updateRoutes();
+    this.#logAddressMismatches();
+  }
+
+  #updateDirectory(): void {
     const { configuration, leader, peers } = this.#context.raft.status();
     // A departing member stays connected until its removal commits. It may be the leader that has to commit it.
     const raftMembers = [...membersOf(configuration), ...membersOf(this.#committed), ...peers.map(({ id }) => id)];
     this.directory.update(this.#table, leader === null ? raftMembers : [...raftMembers, leader]);
-    this.#checkRemoval();
-    this.#updateRoutes();
-    this.#logAddressMismatches();
   }
 
   #appliedConfiguration(): Configuration {

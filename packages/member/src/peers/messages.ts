@@ -64,6 +64,21 @@ export interface Report {
   readonly diskLow: boolean;
 }
 
+/** Requests that the leader record a key whose proof the sender has verified. Repeated until the key is recorded. */
+export interface Enroll {
+  readonly type: 'enroll';
+  readonly member: MemberId;
+  readonly key: string;
+}
+
+/** The keys in the sender's member table. Sent to a peer whose `Report` shows that its table is older. */
+export interface MemberKeys {
+  readonly type: 'memberKeys';
+  /** Log index of the table's last change. */
+  readonly changedAt: number;
+  readonly keys: readonly (readonly [MemberId, string])[];
+}
+
 /** The work that clients have caused on one member in about the last second. Sent ten times a second under load. */
 export interface UsageReport {
   readonly type: 'usage';
@@ -169,6 +184,8 @@ export type PeerMessage =
   | Renew
   | Renewed
   | Report
+  | Enroll
+  | MemberKeys
   | UsageReport
   | TransferRequest
   | TransferResponse

@@ -1,7 +1,10 @@
 import { integerBetween, type MemberId, type Message as RaftMessage } from '@conclave/core';
 import { commandsOf } from '../command-level.ts';
-import type { Component, MemberContext } from '../component.ts';
-import { encodeHello, PeerHandshake, type PeerHello, PeerRefusedError } from './handshake.ts';
+import type { Component, Leadership, MemberContext } from '../component.ts';
+import { encodeHello, PeerHandshake, type PeerHello } from './handshake.ts';
+import type { PeerConnection } from '../environment.ts';
+import { Enrollment } from './enrollment.ts';
+import { LostAcknowledgedError, PeerRefusedError, type Verdict } from './refusal.ts';
 import { PeerLinks } from './links.ts';
 import { Membership } from './membership.ts';
 import type { PeerMessage } from './messages.ts';
@@ -11,6 +14,7 @@ import { StartupVoteDelay } from './startup-vote-delay.ts';
 export class Peers implements Component {
   readonly links: PeerLinks;
   readonly membership: Membership;
+  readonly enrollment: Enrollment;
   readonly voteDelay: StartupVoteDelay;
   /** Peers that were rejected because their disk lost acknowledged entries. */
   readonly withDataLoss: Set<MemberId> = new Set();
@@ -26,7 +30,19 @@ export class Peers implements Component {
     this.#bootId = integerBetween(context.prng, 1, 2 ** 48);
     this.membership = new Membership(context);
     this.voteDelay = new StartupVoteDelay(context, this.membership);
-    this.#handshake = new PeerHandshake(context, this.membership.directory);
+    const { directory } = this.membership;
+    this.enrollment = new Enrollment(context, directory, this.links);
+    this.#handshake = new PeerHandshake(context, directory, this.enrollment);
+    this.#assertOwnKey();
+    // A peer that is behind may not know the leader's key, and then cannot catch up through the log.
+    this.links.on('report', (peer, { applied }) => {
+      const { changedAt } = directory;
+      if (applied < changedAt) this.links.send(peer, { type: 'memberKeys', changedAt, keys: directory.keys });
+    });
+    this.links.on('memberKeys', (_peer, { changedAt, keys }) => {
+      directory.learnKeys(changedAt, keys);
+      this.membership.refresh();
+    });
   }
 
   start(): void {
@@ -35,9 +51,28 @@ export class Peers implements Component {
 
   membersChanged(): void {
     this.membership.reload();
+    this.#assertOwnKey();
   }
 
-  hello(to: MemberId): Uint8Array {
+  leadershipChanged(leadership: Leadership): void {
+    this.enrollment.leadershipChanged(leadership);
+  }
+
+  stop(): void {
+    this.enrollment.stop();
+  }
+
+  #assertOwnKey(): void {
+    const { id, key } = this.#context.settings;
+    const recorded = this.membership.directory.recordOf(id)?.key ?? key;
+    if (recorded === key) return;
+    throw new Error(
+      `the cluster knows member ${id} by the key ${recorded}, but identity.key holds ${key}: ` +
+        'put the original file back, or replace the member with `conclave member replace`',
+    );
+  }
+
+  hello(to: MemberId, connection: PeerConnection): Uint8Array {
     const { raft, settings } = this.#context;
     const { directory } = this.membership;
     return encodeHello({
@@ -48,16 +83,15 @@ export class Peers implements Component {
       bootId: this.#bootId,
       acknowledged: raft.state.acknowledged,
       maxLevel: commandsOf(settings).known,
-      membersChangedAt: directory.changedAt,
       peerUrl: settings.peerUrl ?? directory.self.peerUrl,
-      joinSecret: settings.joinSecret,
+      proof: this.enrollment.proofFor(to, connection),
     });
   }
 
   /** Rejects with `PeerRefusedError` if the peer may not connect. */
-  async admit(hello: PeerHello): Promise<void> {
+  async admit(hello: PeerHello, connection: PeerConnection): Promise<void> {
     try {
-      await this.#handshake.admit(hello);
+      await this.#handshake.admit(hello, connection);
     } catch (error) {
       // Any other error is a disk failure. Fail now, because an idle member might never write again and notice it.
       if (!(error instanceof PeerRefusedError)) this.#context.events.failed(error);
@@ -66,6 +100,12 @@ export class Peers implements Component {
     }
     this.withDataLoss.delete(hello.memberId);
     this.membership.announce(hello.memberId, hello.peerUrl);
+  }
+
+  rejectedBy(peer: MemberId, verdict: Verdict, connection: PeerConnection): void {
+    if (!this.enrollment.trustsVerdict(peer, verdict, connection)) return;
+    if (verdict === 'removed') this.membership.removalReportedBy(peer);
+    else this.#context.events.failed(new LostAcknowledgedError(peer));
   }
 
   /** Passes incoming Raft messages to `deliver`, after the checks that protect against lost disk writes. */

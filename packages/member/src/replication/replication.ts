@@ -178,7 +178,7 @@ export class Replication implements Component, TurnHandler {
   get isWaitingForState(): boolean {
     const { machine, settings } = this.#context;
     // A member that has just joined does not even know the cluster's incarnation.
-    const isEmpty = settings.joinSecret !== null && machine.applied.index === 0;
+    const isEmpty = settings.enrollment.by === 'token' && machine.applied.index === 0;
     return isEmpty || this.#snapshotReceiver.isBehind || this.#installer.isInstalling;
   }
 

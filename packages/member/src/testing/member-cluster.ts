@@ -3,8 +3,10 @@ import { initMemoryStorage, MemoryDisk, openMemoryStorage, type PendingWrite } f
 import type { Commands } from '../command-level.ts';
 import type { Clock, Environment, PeerRoute, Timers } from '../environment.ts';
 import { Member } from '../member.ts';
-import { decodeHello, PeerRefusedError } from '../peers/handshake.ts';
-import type { MemberSettings } from '../settings.ts';
+import { decodeHello } from '../peers/handshake.ts';
+import { EnrollmentPendingError, PeerRefusedError } from '../peers/refusal.ts';
+import { encodeUtf8 } from '../peers/wire.ts';
+import type { EnrollmentMethod, MemberSettings } from '../settings.ts';
 import { fingerprint } from './fingerprint.ts';
 
 const clusterId = 'test';
@@ -49,7 +51,9 @@ export class MemberCluster {
   readonly #urls = new Map<number, string>();
   readonly #settings: Omit<MemberClusterOptions, 'urls'>;
   readonly #disks = new Map<number, MemoryDisk>();
-  readonly #joinSecrets = new Map<number, Uint8Array>();
+  readonly #keys = new Map<MemberId, string>();
+  /** How each member enrolls, from its next start on. By default, founders trust the network. */
+  readonly enrollments: Map<number, EnrollmentMethod> = new Map();
   /** The partition of each isolated member. Members can reach each other only within a partition. */
   readonly #partitions = new Map<number, object>();
   /** The peers that each member wants to be connected to. */
@@ -63,6 +67,7 @@ export class MemberCluster {
   /** The held writes of each stalled disk. */
   readonly #stalled = new Map<number, PendingWrite[]>();
   #stores = 0;
+  #connections = 0;
 
   constructor(world: World, { urls, ...settings }: MemberClusterOptions) {
     this.world = world;
@@ -77,6 +82,7 @@ export class MemberCluster {
     const storeUuid = `00000000-0000-4000-8000-${(++this.#stores).toString().padStart(12, '0')}`;
     initMemoryStorage(disk, { clusterId, memberId: id, storeUuid, configuration });
     this.#disks.set(id, disk);
+    this.#keys.set(id, `key-${this.#stores}`);
     this.#urls.set(id, url);
   }
 
@@ -124,7 +130,7 @@ export class MemberCluster {
 
   /** Starts a member with an empty disk. It must already be in the member table. */
   async join(id: number, secret: Uint8Array): Promise<void> {
-    this.#joinSecrets.set(id, secret);
+    this.enrollments.set(id, { by: 'token', secret, keys: new Map(this.#keys) });
     this.#format(id as MemberId, clientUrlOf(id), emptyConfiguration);
     await this.restart(id);
   }
@@ -171,12 +177,13 @@ export class MemberCluster {
       hash,
       ...(audit === undefined ? {} : { audit }),
       ...(verifyJwt === undefined ? {} : { verifyJwt }),
+      hmac: (secret, message) => fingerprint(Uint8Array.of(...secret, ...message)),
       onFatal: (error) => {
         throw error;
       },
     };
     const commands = this.commands.get(id);
-    const settings = {
+    const settings: MemberSettings = {
       id: memberId,
       clusterId,
       members: this.ids.map((peer) => ({
@@ -186,7 +193,8 @@ export class MemberCluster {
         peerUrl: peerUrlOf(peer),
       })),
       peerUrl: null,
-      joinSecret: this.#joinSecrets.get(id) ?? null,
+      key: this.#keys.get(memberId) ?? '',
+      enrollment: this.enrollments.get(id) ?? { by: 'network' },
       pid: null,
       ...(commands === undefined ? {} : { commands }),
       ...shared,
@@ -231,17 +239,24 @@ export class MemberCluster {
     const [caller, called] = [this.#members.get(from), this.#members.get(to)];
     if (caller === undefined || called === undefined || this.#partitions.get(from) !== this.#partitions.get(to))
       return false;
+    const binding = encodeUtf8(`${++this.#connections}`);
+    const inbound = { key: this.#keys.get(from) ?? '', binding };
+    const outbound = { key: this.#keys.get(to) ?? '', binding };
+    let refusedBy = from;
     try {
-      await called.admit(decodeHello(caller.hello(to)));
+      const hello = caller.hello(to, outbound);
+      refusedBy = to;
+      await called.admit(decodeHello(hello), inbound);
     } catch (error) {
       if (!(error instanceof PeerRefusedError)) throw error;
-      this.logs.push({ by: to, fields: { from }, message: error.message });
-      if (error.verdict !== null) caller.rejectedBy(to, error.verdict);
+      if (error instanceof EnrollmentPendingError) return false;
+      this.logs.push({ by: refusedBy, fields: { from }, message: error.message });
+      if (error.verdict !== null) caller.rejectedBy(to, error.verdict, outbound);
       return false;
     }
     caller.acceptedBy(to);
     try {
-      await caller.admit(decodeHello(called.hello(from)));
+      await caller.admit(decodeHello(called.hello(from, inbound)), outbound);
     } catch (error) {
       if (!(error instanceof PeerRefusedError)) throw error;
       return false;

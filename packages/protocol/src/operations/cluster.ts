@@ -9,6 +9,7 @@ import type { Infer } from '../schema/schema.ts';
 import { SchemaViolation } from '../schema/violation.ts';
 
 const memberName = string(limits.maxMemberNameBytes);
+const memberKey = string(limits.maxMemberKeyBytes);
 const recordedRole = choice({ learner: 0, voter: 1, removed: 2 });
 
 export type MemberUrl = Infer<typeof MemberUrl>;
@@ -76,6 +77,8 @@ export const MemberDescription = struct({
   clientUrl: MemberUrl,
   peerUrl: MemberUrl,
   role: recordedRole,
+  /** The member's public key, a compressed P-256 point in base64url. `null` until the member has enrolled. */
+  key: nullable(memberKey),
 });
 
 export interface MemberListResult extends Infer<typeof MemberListResult> {}
@@ -92,6 +95,8 @@ export const SeedMember = struct({
   clientUrl: MemberUrl,
   peerUrl: MemberUrl,
   role: DesiredRole,
+  /** `null` if the leader has not been in contact with this member. */
+  key: nullable(memberKey),
 });
 
 /** Internal. Records the initial members. Ignored if members are already recorded. */
@@ -99,6 +104,10 @@ export interface MemberSeed extends Infer<typeof MemberSeed> {}
 export const MemberSeed = variant('memberSeed', 51, {
   members: list(SeedMember, limits.maxVoters + limits.maxLearners),
 });
+
+/** Internal. Records a member's public key and invalidates its join token. Ignored if it already has a key. */
+export interface MemberEnroll extends Infer<typeof MemberEnroll> {}
+export const MemberEnroll = variant('memberEnroll', 60, { member: memberId, key: memberKey });
 
 /** Internal. Raises the cluster level once all members support it. A lower level is ignored. */
 export interface ClusterLevel extends Infer<typeof ClusterLevel> {}

@@ -56,6 +56,7 @@ const internalMutations = [
   locks.LockDelayEnd,
   history.RetentionApply,
   cluster.MemberSeed,
+  cluster.MemberEnroll,
   cluster.ClusterLevel,
 ];
 

@@ -10,7 +10,7 @@ import {
   type StateContents,
   verifySnapshot,
 } from '@conclave/member';
-import { restoredClusterId } from '@conclave/protocol';
+import { originalClusterId, restoredClusterId } from '@conclave/protocol';
 import {
   initStorage,
   openSnapshotFile,
@@ -18,6 +18,7 @@ import {
   type SnapshotSummary,
   StorageError,
 } from '@conclave/storage';
+import { haveSameFounders } from '../config/cluster-id.ts';
 import { foundingConfiguration, type MemberUrls, OptionError, resolveIdentity } from '../config/options.ts';
 import { type RunningMember, startMember } from '../start-member.ts';
 import { type OnProgress, readRecordsWithProgress } from './progress.ts';
@@ -65,7 +66,9 @@ export async function restoreMember(options: RestoreOptions): Promise<RestoredMe
       `incarnation must be an integer from ${saved.incarnation + 1} to ${maxIncarnation}, got ${incarnation} (the snapshot has ${saved.incarnation})`,
     );
   }
-  const clusterId = restoredClusterId(identity.clusterId, restoreSuffix(head, incarnation));
+  // Keeping the original ID lets running clients reconnect.
+  const baseId = haveSameFounders(head.clusterId, identity.clusterId) ? head.clusterId : identity.clusterId;
+  const clusterId = restoredClusterId(originalClusterId(baseId), restoreSuffix(head, incarnation));
   const configuration = foundingConfiguration(identity);
   await using source = await openSnapshotFile(file);
   let contents: StateContents | null = null;

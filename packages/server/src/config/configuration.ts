@@ -23,6 +23,7 @@ export interface MemberConfiguration {
   readonly cluster?: string | undefined;
   readonly members: readonly MemberUrls[];
   readonly join?: string | undefined;
+  readonly foundingSecret?: string | undefined;
   readonly listen?: string | undefined;
   readonly listenPeer?: string | undefined;
   readonly allowHosts: readonly string[];
@@ -47,6 +48,7 @@ const layerSchema = z
     cluster: z.string(),
     members: z.array(memberUrlsSchema),
     join: z.string(),
+    foundingSecret: z.string().min(1),
     listen: z.string(),
     listenPeer: z.string(),
     allowHosts: z.array(z.string()),

@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
-import type { Configuration, MemberAddress, MemberId } from '@conclave/member';
+import { deriveClusterId } from './cluster-id.ts';
+import type { Configuration, EnrollmentMethod, MemberAddress, MemberId } from '@conclave/member';
 import { decodeJoinToken, type JoinToken, memberUrlProblem, ProtocolError } from '@conclave/protocol';
 
 /** An invalid option. The message names it and the expected form. */
@@ -22,6 +22,11 @@ export interface FoundingOptions extends RunOptions {
   readonly cluster: string;
   /** All founding members, this one included. */
   readonly members: readonly MemberUrls[];
+  /**
+   * Path of a file with at least 32 random bytes, the same for all founding members. They use it to recognize each
+   * other at first contact. Required beyond loopback, unless `insecure` is set.
+   */
+  readonly foundingSecret?: string | undefined;
 }
 
 /** Options for a member added to a running cluster. */
@@ -77,7 +82,7 @@ export interface MemberIdentity {
   /** This member's peer URL if it was given explicitly, or `null` if it only comes from the join token. */
   readonly peerUrl: string | null;
   /** `null` for a founding member. */
-  readonly joinSecret: Uint8Array | null;
+  readonly token: Extract<EnrollmentMethod, { by: 'token' }> | null;
 }
 
 /** Derives the member's identity from its options. Throws OptionError if they are invalid. */
@@ -97,17 +102,17 @@ function foundingIdentity({ cluster, id, members }: FoundingOptions): MemberIden
   const own = addresses.find((member) => member.id === id);
   if (own === undefined) throw new OptionError(`member ${id} is not among the configured members: ${ids.join(', ')}`);
   return {
-    clusterId: deriveClusterId(cluster, ids),
+    clusterId: deriveClusterId(cluster, ids, null),
     id: own.id,
     members: addresses,
     peerUrl: own.peerUrl,
-    joinSecret: null,
+    token: null,
   };
 }
 
 /** Returns the initial Raft configuration. It is empty for a joining member, which waits for the leader to add it. */
-export function foundingConfiguration({ joinSecret, members }: MemberIdentity): Configuration {
-  const voters = joinSecret === null ? members.map(({ id }) => id).toSorted((a, b) => a - b) : [];
+export function foundingConfiguration({ members, token }: MemberIdentity): Configuration {
+  const voters = token === null ? members.map(({ id }) => id).toSorted((a, b) => a - b) : [];
   return { voters, votersOutgoing: [], learners: [], learnersNext: [], leaseReads: false };
 }
 
@@ -116,7 +121,8 @@ function joiningIdentity({ join, members = [] }: JoiningOptions): MemberIdentity
   const urlsById = new Map([...others, { id: member, clientUrl, peerUrl }, ...members].map((spec) => [spec.id, spec]));
   const own = members.find(({ id }) => id === member)?.peerUrl ?? null;
   const addresses = parseAddresses([...urlsById.values()]);
-  return { clusterId, id: member as MemberId, members: addresses, peerUrl: own, joinSecret: secret };
+  const keys = new Map(others.flatMap(({ id, key }) => (key === null ? [] : [[id as MemberId, key] as const])));
+  return { clusterId, id: member as MemberId, members: addresses, peerUrl: own, token: { by: 'token', secret, keys } };
 }
 
 function parseToken(join: string): JoinToken {
@@ -142,15 +148,6 @@ function parseAddresses(members: readonly MemberUrls[]): MemberAddress[] {
 function checkMemberId(id: number): void {
   const isMemberId = Number.isInteger(id) && id > 0 && id < 2 ** 32;
   if (!isMemberId) throw new OptionError(`member ID must be an integer from 1 to 4294967295, got ${id}`);
-}
-
-/** Derives the cluster ID from the name and the founding member IDs. Addresses are excluded because they can change. */
-function deriveClusterId(cluster: string, members: readonly MemberId[]): string {
-  const ids = members.toSorted((a, b) => a - b);
-  const digest = createHash('sha256')
-    .update(JSON.stringify([cluster, ids]))
-    .digest('hex');
-  return `${cluster}-${digest.slice(0, 12)}`;
 }
 
 export function parseEndpoint(url: string): Endpoint {

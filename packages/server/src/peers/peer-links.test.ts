@@ -5,12 +5,17 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { channels, type Member, type MemberId } from '@conclave/member';
+import { channels, encodeHello, type PeerHello, type Member, type MemberId } from '@conclave/member';
 import { pino } from 'pino';
 import { WebSocket, WebSocketServer } from 'ws';
 import { bounds } from '../bounds.ts';
 import { LivenessMonitor } from '../net/liveness.ts';
 import { type RunningMember, startMember } from '../start-member.ts';
+import { createServer } from 'node:https';
+import { createSelfSigned } from '../tls/certificates.ts';
+import { deriveClusterId } from '../config/cluster-id.ts';
+import { dialerOptions } from './peer-tls.ts';
+import { HandshakeGate } from '../tls/handshake-gate.ts';
 import { PeerLink } from './peer-links.ts';
 import { peerSubprotocol } from './peer-listener.ts';
 
@@ -36,10 +41,25 @@ async function startOne(id: MemberId, farPort: number): Promise<RunningMember> {
   return running;
 }
 
-/** Returns a real hello from member 2 to member 1. */
-async function helloOfPeer(farPort = 7502): Promise<Uint8Array> {
-  await using running = await startOne(far, farPort);
-  return running.member.hello(near);
+const certificate = await createSelfSigned('member 2');
+
+const hello = encodeHello({
+  clusterId: deriveClusterId('link', [near, far], null),
+  memberId: far,
+  to: near,
+  storeUuid: '00000000-0000-4000-8000-000000000002',
+  bootId: 1,
+  acknowledged: { term: 0, index: 0 } as PeerHello['acknowledged'],
+  maxLevel: 1,
+  peerUrl: '',
+  proof: null,
+});
+
+/** Listens as member 2. */
+async function listen(): Promise<WebSocketServer> {
+  const server = createServer(certificate).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  return new WebSocketServer({ server, handleProtocols: () => peerSubprotocol }).on('close', () => server.close());
 }
 
 test('a link interleaves pings with bulk data', {
@@ -47,9 +67,7 @@ test('a link interleaves pings with bulk data', {
 }, async (context) => {
   // The periodic check never runs during this test.
   const liveness = new LivenessMonitor({ pingIntervalMs: 60_000, silenceMs: 120_000 });
-  const server = new WebSocketServer({ port: 0, host: '127.0.0.1', handleProtocols: () => peerSubprotocol });
-  await once(server, 'listening');
-  const hello = await helloOfPeer();
+  const server = await listen();
   const accepted = new Promise<void>((resolve) => {
     const member: Partial<Member> = {
       hello: () => new Uint8Array(1),
@@ -57,7 +75,7 @@ test('a link interleaves pings with bulk data', {
       acceptedBy: () => resolve(),
       peerLost: () => {},
     };
-    const link = new PeerLink(far, 'snapshot', () => member as Member, log, liveness);
+    const link = new PeerLink(far, 'snapshot', () => member as Member, log, liveness, dialerOptions(certificate, near));
     context.after(() => {
       link.close();
       liveness.close();
@@ -75,7 +93,7 @@ test('a link interleaves pings with bulk data', {
         seen.changed();
       });
     });
-    link.setUrls([`ws://127.0.0.1:${(server.address() as AddressInfo).port}`]);
+    link.setRoute({ id: far, key: null, urls: [`ws://127.0.0.1:${(server.address() as AddressInfo).port}`] });
     sending.link = link;
   });
   await accepted;
@@ -92,19 +110,21 @@ test('a link interleaves pings with bulk data', {
 test('a returning peer is dialed at once, without waiting for the backoff', {
   timeout: 20_000,
 }, async (context) => {
-  const server = new WebSocketServer({ port: 0, host: '127.0.0.1', handleProtocols: () => peerSubprotocol });
-  await once(server, 'listening');
+  const server = await listen();
   const { port } = server.address() as AddressInfo;
-  const hello = await helloOfPeer(port);
   await using running = await startOne(near, port);
   while (server.clients.size < channels.length) await once(server, 'connection');
-  // With mocked timers, the backoff never expires.
+  // With mocked timers, the backoff never expires. Neither would the wait for a TLS handshake's turn.
+  context.mock.method(HandshakeGate.prototype, 'enter', (_client: string, start: () => void) => {
+    setImmediate(start);
+    return () => {};
+  });
   context.mock.timers.enable({ apis: ['setTimeout'] });
   for (const socket of server.clients) socket.terminate();
   const dialed: WebSocket[] = [];
   server.on('connection', (socket) => dialed.push(socket));
   const connectAsPeer = async (): Promise<void> => {
-    const peer = new WebSocket(`ws://127.0.0.1:${running.peerPort}/control`, peerSubprotocol);
+    const peer = new WebSocket(`wss://127.0.0.1:${running.peerPort}/control`, peerSubprotocol, { ...certificate, rejectUnauthorized: false });
     await once(peer, 'open');
     peer.send(hello);
     await once(peer, 'message');

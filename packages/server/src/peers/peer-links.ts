@@ -1,21 +1,25 @@
 import type { Socket } from 'node:net';
-import { type Channel, channels, decodeHello, type Member, type MemberId, type PeerRoute } from '@conclave/member';
+import type { TLSSocket } from 'node:tls';
+import { type DialerOptions, describeConnection } from './peer-tls.ts';
+import { type Channel, channels, decodeHello, EnrollmentPendingError, type PeerConnection, type Member, type MemberId, type PeerRoute } from '@conclave/member';
 import type { Logger } from 'pino';
 import { WebSocket } from 'ws';
 import { bounds } from '../bounds.ts';
 import { LivenessMonitor } from '../net/liveness.ts';
 import { sendFrame } from '../net/web-socket.ts';
-import { leftClusterCode, peerLiveness, peerSubprotocol, verdictCodes } from './peer-listener.ts';
+import { enrollingCode, leftClusterCode, peerLiveness, peerSubprotocol, verdictCodes } from './peer-listener.ts';
 
 /** This member's outgoing links: one per channel to each peer. */
 export class PeerLinks {
   readonly #member: () => Member;
   readonly #log: Logger;
+  readonly #tls: DialerOptions;
   readonly #links = new Map<MemberId, Readonly<Record<Channel, PeerLink>>>();
   readonly #liveness = new LivenessMonitor(peerLiveness);
   #isClosed = false;
 
-  constructor(member: () => Member, log: Logger) {
+  constructor(member: () => Member, log: Logger, tls: DialerOptions) {
+    this.#tls = tls;
     this.#member = member;
     this.#log = log;
   }
@@ -42,7 +46,8 @@ export class PeerLinks {
       this.#links.delete(id);
       for (const channel of channels) links[channel].close();
     }
-    for (const { id, urls } of peers) {
+    for (const route of peers) {
+      const { id } = route;
       const existing = this.#links.get(id);
       const links = existing ?? {
         control: this.#createLink(id, 'control'),
@@ -50,7 +55,7 @@ export class PeerLinks {
         snapshot: this.#createLink(id, 'snapshot'),
       };
       this.#links.set(id, links);
-      for (const channel of channels) links[channel].setUrls(urls);
+      for (const channel of channels) links[channel].setRoute(route);
     }
   }
 
@@ -61,7 +66,7 @@ export class PeerLinks {
   }
 
   #createLink(peer: MemberId, channel: Channel): PeerLink {
-    return new PeerLink(peer, channel, this.#member, this.#log, this.#liveness);
+    return new PeerLink(peer, channel, this.#member, this.#log, this.#liveness, this.#tls);
   }
 
   close(): void {
@@ -81,9 +86,12 @@ export class PeerLink {
   readonly #member: () => Member;
   readonly #log: Logger;
   readonly #liveness: LivenessMonitor;
+  readonly #tls: DialerOptions;
   #socket: WebSocket | null = null;
-  /** The TCP socket under `#socket`. */
+  /** The TLS socket under `#socket`. */
   #transport: Socket | null = null;
+  /** Set once the hello was sent on `#socket`. */
+  #connection: PeerConnection | null = null;
   #isReady = false;
   #isClosed = false;
   #attempts = 0;
@@ -91,7 +99,8 @@ export class PeerLink {
   /** Earliest time at which `retryNow` may skip the backoff again. */
   #nextEarlyRetryMs = 0;
 
-  constructor(peer: MemberId, channel: Channel, member: () => Member, log: Logger, liveness: LivenessMonitor) {
+  constructor(peer: MemberId, channel: Channel, member: () => Member, log: Logger, liveness: LivenessMonitor, tls: DialerOptions) {
+    this.#tls = tls;
     this.#liveness = liveness;
     this.#peer = peer;
     this.#channel = channel;
@@ -99,8 +108,9 @@ export class PeerLink {
     this.#log = log.child({ peer, channel });
   }
 
-  /** Updates the peer's addresses. An open connection is kept, because the handshake verifies the peer's identity. */
-  setUrls(urls: readonly string[]): void {
+  /** Updates the peer's addresses. An open connection is kept, unless it uses the wrong key. */
+  setRoute({ key, urls }: PeerRoute): void {
+    if (key !== null && this.#connection !== null && key !== this.#connection.key) this.#socket?.terminate();
     const hasChanged = urls.join() !== this.#urls.join();
     this.#urls = urls;
     if (!hasChanged || this.#socket !== null) return;
@@ -129,10 +139,13 @@ export class PeerLink {
     this.#retryTimer = null;
     const url = this.#urls[this.#attempts % Math.max(1, this.#urls.length)];
     if (this.#isClosed || url === undefined) return;
-    const socket = new WebSocket(new URL(`/${this.#channel}`, url).href, peerSubprotocol, {
+    // Links use TLS whatever the scheme of the peer URL.
+    const socket = new WebSocket(new URL(`/${this.#channel}`, url.replace(/^ws:/i, 'wss:')).href, peerSubprotocol, {
+      ...this.#tls,
       perMessageDeflate: false,
       handshakeTimeout: bounds.peerHelloTimeoutMs,
-      maxPayload: bounds.maxPeerFrameBytes,
+      // The peer sends only its hello on this link.
+      maxPayload: bounds.maxPeerHelloBytes,
       // Masking only protects proxies from browsers. A zero mask saves a copy of every frame.
       generateMask: (mask) => mask.fill(0),
     });
@@ -141,15 +154,34 @@ export class PeerLink {
       this.#transport = transport;
       this.#liveness.watch(socket, transport);
     });
-    socket.on('open', () => socket.send(this.#member().hello(this.#peer)));
-    socket.on('message', (data: Buffer) => this.#onHello(socket, data));
+    socket.on('open', () => this.#sendHello(socket));
     socket.on('error', (error) => this.#log.debug({ error: error.message }, 'link failed'));
     socket.on('close', (code, reason) => {
       for (const verdict of ['removed', 'lost'] as const) {
-        if (code === verdictCodes[verdict]) this.#member().rejectedBy(this.#peer, verdict);
+        if (code !== verdictCodes[verdict] || this.#connection === null) continue;
+        this.#member().rejectedBy(this.#peer, verdict, this.#connection);
       }
-      this.#onClose(socket, reason.toString(), code === leftClusterCode);
+      this.#onClose(socket, code, reason.toString());
     });
+  }
+
+  #sendHello(socket: WebSocket): void {
+    try {
+      const connection = describeConnection(this.#transport as TLSSocket);
+      socket.send(this.#member().hello(this.#peer, connection));
+      this.#connection = connection;
+      socket.once('message', (data: Buffer) => {
+        this.#onHello(socket, connection, data).catch((error: unknown) => this.#refuse(socket, error));
+      });
+    } catch (error) {
+      this.#refuse(socket, error);
+    }
+  }
+
+  #refuse(socket: WebSocket, error: unknown): void {
+    const level = error instanceof EnrollmentPendingError ? 'debug' : 'warn';
+    this.#log[level]({ reason: error instanceof Error ? error.message : String(error) }, 'refused a peer');
+    socket.terminate();
   }
 
   /** Returns `false` if the frame was dropped because the link is down or its buffer is full. */
@@ -180,40 +212,31 @@ export class PeerLink {
   }
 
   /** Verifies the peer's hello, which also means that it accepted this member. The link is unusable until then. */
-  #onHello(socket: WebSocket, data: Buffer): void {
-    if (this.#isReady || socket !== this.#socket) return;
-    const admit = (): Promise<void> => {
-      const peerHello = decodeHello(data);
-      if (peerHello.memberId !== this.#peer)
-        throw new Error(`expected member ${this.#peer} at this address, found member ${peerHello.memberId}`);
-      return this.#member().admit(peerHello);
-    };
-    Promise.resolve()
-      .then(admit)
-      .then(
-        () => {
-          if (socket !== this.#socket || socket.readyState !== WebSocket.OPEN) return;
-          this.#isReady = true;
-          this.#member().acceptedBy(this.#peer);
-          this.#attempts = 0;
-          this.#log.info('linked');
-        },
-        (error: unknown) => {
-          this.#log.warn({ reason: error instanceof Error ? error.message : String(error) }, 'refused a peer');
-          socket.terminate();
-        },
-      );
+  async #onHello(socket: WebSocket, connection: PeerConnection, data: Buffer): Promise<void> {
+    const hello = decodeHello(data);
+    if (hello.memberId !== this.#peer) {
+      throw new Error(`expected member ${this.#peer} at this address, found member ${hello.memberId}`);
+    }
+    await this.#member().admit(hello, connection);
+    if (socket !== this.#socket || socket.readyState !== WebSocket.OPEN) return;
+    this.#isReady = true;
+    this.#member().acceptedBy(this.#peer);
+    this.#attempts = 0;
+    this.#log.info('linked');
   }
 
-  #onClose(socket: WebSocket, reason: string, isGraceful = false): void {
+  #onClose(socket: WebSocket, code: number, reason: string): void {
     if (socket !== this.#socket || this.#isClosed) return;
     const wasReady = this.#isReady;
     this.#socket = null;
+    this.#connection = null;
     this.#isReady = false;
     if (wasReady) {
-      if (isGraceful) this.#log.info({ reason }, 'the peer closed the link');
+      if (code === leftClusterCode) this.#log.info({ reason }, 'the peer closed the link');
       else this.#log.warn({ reason }, 'link lost');
       this.#member().peerLost(this.#peer, this.#channel);
+    } else if (code === enrollingCode) {
+      this.#log.info('the peer accepted the join token: waiting for the leader to record the key');
     } else if (reason !== '') {
       this.#log.warn({ reason }, 'the peer refused the link');
     }

@@ -1,6 +1,11 @@
-import type { Socket } from 'node:net';
+import type { TLSSocket } from 'node:tls';
+import type { KeyedCertificate } from '../tls/certificates.ts';
+import { TlsAcceptor } from '../tls/tls-acceptor.ts';
+import { describeConnection, listenerOptions } from './peer-tls.ts';
 import {
   decodeHello,
+  EnrollmentPendingError,
+  type PeerConnection,
   type Member,
   type MemberId,
   type PeerHello,
@@ -12,7 +17,7 @@ import type { Logger } from 'pino';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { bounds } from '../bounds.ts';
 import type { Endpoint } from '../config/options.ts';
-import { HttpPort } from '../net/http-port.ts';
+import { HttpPort, type PortEvents } from '../net/http-port.ts';
 import { LivenessMonitor, type LivenessOptions } from '../net/liveness.ts';
 import { closeWebSocket, policyViolation, rejectUpgrade, webSocketServerOptions } from '../net/web-socket.ts';
 
@@ -22,11 +27,18 @@ export const peerSubprotocol = 'conclave-peer.v1';
 export const verdictCodes: Readonly<Record<Verdict, number>> = { removed: 4001, lost: 4002 };
 /** Normal closure: one of the two members has left the cluster. */
 export const leftClusterCode = 1000;
+/** "Try again later": the dialing member's key is being recorded. */
+export const enrollingCode = 1013;
 
 export const peerLiveness: LivenessOptions = {
   pingIntervalMs: bounds.peerPingIntervalMs,
   silenceMs: bounds.peerSilenceMs,
 };
+
+interface AdmittedLink {
+  readonly peer: MemberId;
+  readonly connection: PeerConnection;
+}
 
 /** Accepts links from other members. After the handshake they only carry input. Replies go out through `PeerLinks`. */
 export class PeerListener {
@@ -35,13 +47,14 @@ export class PeerListener {
   readonly #onLink: (peer: MemberId) => void;
   readonly #port: HttpPort;
   readonly #sockets: WebSocketServer;
-  readonly #admitted = new Map<WebSocket, MemberId>();
+  readonly #admitted = new Map<WebSocket, AdmittedLink>();
   readonly #liveness = new LivenessMonitor(peerLiveness);
   readonly #duplicates = new DuplicateDetector();
 
   /** `onLink` is called for each accepted link. */
   constructor(
     member: Member,
+    certificate: KeyedCertificate,
     log: Logger,
     onLink: (peer: MemberId) => void,
     maxConnections: number = bounds.maxPeerConnections,
@@ -55,7 +68,7 @@ export class PeerListener {
       maxPayload: bounds.maxPeerFrameBytes,
       handleProtocols: (offered) => (offered.has(peerSubprotocol) ? peerSubprotocol : false),
     });
-    this.#port = new HttpPort(maxConnections, this.#sockets, log, {
+    const events: PortEvents = {
       request: async (_request, response) => {
         response.writeHead(426, { connection: 'close' }).end('this port is for the other members\n');
       },
@@ -64,10 +77,11 @@ export class PeerListener {
           return rejectUpgrade(transport, 403, 'this port is for the other members');
         this.#sockets.handleUpgrade(request, transport, head, (socket) => {
           this.#liveness.watch(socket, transport);
-          this.#accept(socket, transport);
+          this.#accept(socket, transport as TLSSocket);
         });
       },
-    });
+    };
+    this.#port = new HttpPort(maxConnections, this.#sockets, log, events, new TlsAcceptor(listenerOptions(certificate)));
   }
 
   async listen(endpoint: Endpoint): Promise<number> {
@@ -79,18 +93,22 @@ export class PeerListener {
     await this.#port.close();
   }
 
-  /** Closes the links from members that are not in `peers`. */
+  /** Closes the links from members that are not in `peers`, or whose recorded key turned out to be another. */
   setPeers(peers: readonly PeerRoute[]): void {
-    const peerIds = new Set(peers.map(({ id }) => id));
-    for (const [socket, peer] of this.#admitted) {
-      if (peerIds.has(peer)) continue;
+    for (const [socket, { connection, peer }] of this.#admitted) {
+      const route = peers.find(({ id }) => id === peer);
+      if (route !== undefined) {
+        if (route.key !== null && route.key !== connection.key) this.#drop(socket, `member ${peer} has another key`);
+        continue;
+      }
       const reason = 'one of the two members has left the cluster';
       this.#log.info({ peer, reason }, 'closed a link from a peer');
       closeWebSocket(socket, leftClusterCode, reason);
     }
   }
 
-  #accept(socket: WebSocket, transport: Socket): void {
+  #accept(socket: WebSocket, transport: TLSSocket): void {
+    let hasSentHello = false;
     let from: MemberId | null = null;
     let receivedBytes = 0;
     const limitHello = (data: Buffer): void => {
@@ -113,31 +131,33 @@ export class PeerListener {
       // Ignore messages that arrive while the link is closing.
       if (socket.readyState !== socket.OPEN) return;
       if (from !== null) return this.#receive(socket, from, data);
+      if (hasSentHello) return this.#drop(socket, 'received a second message before the hello was accepted');
+      hasSentHello = true;
       clearTimeout(timer);
       // Pause until the handshake is decided. The peer's store UUID must be durable before its messages count.
       socket.pause();
-      this.#admit(socket, data).then(
-        (peer) => {
+      this.#admit(socket, transport, data)
+        .then((link) => {
           if (socket.readyState !== socket.OPEN) return;
-          from = peer;
+          socket.send(this.#member.hello(link.peer, link.connection));
+          from = link.peer;
           transport.off('data', limitHello);
-          this.#admitted.set(socket, peer);
+          this.#admitted.set(socket, link);
           this.#port.connections.establish(transport);
-          socket.send(this.#member.hello(peer));
           socket.resume();
-          this.#onLink(peer);
-        },
-        (error: unknown) => this.#reject(socket, error),
-      );
+          this.#onLink(link.peer);
+        })
+        .catch((error: unknown) => this.#reject(socket, error));
     });
   }
 
-  async #admit(socket: WebSocket, data: Buffer): Promise<MemberId> {
+  async #admit(socket: WebSocket, transport: TLSSocket, data: Buffer): Promise<AdmittedLink> {
+    const connection = describeConnection(transport);
     const hello = decodeHello(data);
-    await this.#duplicates.rejectDuplicate(hello);
-    await this.#member.admit(hello);
-    this.#duplicates.linked(socket, hello);
-    return hello.memberId;
+    await this.#duplicates.rejectDuplicate(hello, connection);
+    await this.#member.admit(hello, connection);
+    this.#duplicates.linked(socket, hello, connection);
+    return { peer: hello.memberId, connection };
   }
 
   #receive(socket: WebSocket, from: MemberId, data: Buffer): void {
@@ -149,6 +169,7 @@ export class PeerListener {
   }
 
   #reject(socket: WebSocket, error: unknown): void {
+    if (error instanceof EnrollmentPendingError) return closeWebSocket(socket, enrollingCode, error.message);
     const verdict = error instanceof PeerRefusedError ? error.verdict : null;
     const code = verdict === null ? policyViolation : verdictCodes[verdict];
     this.#drop(socket, error instanceof Error ? error.message : String(error), code);
@@ -167,19 +188,19 @@ export class PeerListener {
  * new process is rejected.
  */
 class DuplicateDetector {
-  readonly #links = new Map<WebSocket, Pick<PeerHello, 'storeUuid' | 'bootId'>>();
+  readonly #links = new Map<WebSocket, { readonly bootId: number; readonly key: string }>();
 
-  /** Rejects with PeerRefusedError if another process with the same store is alive. */
-  async rejectDuplicate({ bootId, memberId, storeUuid }: PeerHello): Promise<void> {
-    const others = [...this.#links].filter(([, hello]) => hello.storeUuid === storeUuid && hello.bootId !== bootId);
+  /** Rejects with PeerRefusedError if another process with the same key is alive. */
+  async rejectDuplicate({ bootId, memberId }: PeerHello, { key }: PeerConnection): Promise<void> {
+    const others = [...this.#links].filter(([, other]) => other.key === key && other.bootId !== bootId);
     const responses = await Promise.all(others.map(async ([link]) => respondsToPing(link)));
     if (responses.includes(true)) throw new PeerRefusedError(describeDuplicate(memberId));
   }
 
   /** Remembers the link until it closes. */
-  linked(link: WebSocket, { bootId, storeUuid }: PeerHello): void {
+  linked(link: WebSocket, { bootId }: PeerHello, { key }: PeerConnection): void {
     if (link.readyState !== link.OPEN) return;
-    this.#links.set(link, { bootId, storeUuid });
+    this.#links.set(link, { bootId, key });
     link.once('close', () => this.#links.delete(link));
   }
 }

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { createHash, createHmac } from 'node:crypto';
 import type { Configuration, Entry, Index, MemberId } from '@conclave/core';
 import {
   type Cancel,
@@ -42,6 +42,7 @@ export class MemberHost {
   readonly id: MemberId;
   readonly clock: Clock;
   readonly isFounder: boolean;
+  readonly key: string;
   readonly clientUrl: string;
   readonly peerUrl: string;
   readonly counts: {
@@ -93,7 +94,8 @@ export class MemberHost {
     this.#nextWriteError = random.exponential(world.settings.writeErrorEveryMs);
     this.#disk = new MemoryDisk({ onWrite: (write) => this.#write(write) });
     const storeUuid = `00000000-0000-4000-8000-${settings.id.toString().padStart(12, '0')}`;
-    this.isFounder = settings.joinSecret === null;
+    this.isFounder = settings.enrollment.by !== 'token';
+    this.key = settings.key;
     const address = settings.members.find(({ id }) => id === settings.id);
     this.clientUrl = address?.clientUrl ?? '';
     this.peerUrl = address?.peerUrl ?? '';
@@ -275,6 +277,7 @@ export class MemberHost {
       transport: transport(this.id),
       store,
       hash: (bytes) => createHash('sha256').update(bytes).digest(),
+      hmac: (secret, message) => createHmac('sha256', secret).update(message).digest(),
       onFatal: (error) => {
         // Ignore errors from before a crash. A real process would no longer be running.
         if (incarnation !== this.#incarnation) return;

@@ -1,6 +1,6 @@
 import { type Entry, EntryKind, type MemberId } from '@conclave/core';
 import { type CommandHeader, decodeCommand, decodeOperation, type KeyEvent, type Operation } from '@conclave/protocol';
-import { type Applied, type Digest, StateMachine } from '@conclave/state-machine';
+import { type Applied, type Digest, type Membership, StateMachine } from '@conclave/state-machine';
 import { assertInvariant } from '../violation.ts';
 import type { Change } from './observer.ts';
 
@@ -44,6 +44,10 @@ export class Oracle {
 
   get revision(): number {
     return this.#machine.revision;
+  }
+
+  get members(): Membership['members'] {
+    return this.#machine.membership().members;
   }
 
   get compacted(): number {

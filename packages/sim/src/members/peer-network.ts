@@ -3,7 +3,9 @@ import {
   type Channel,
   channels,
   decodeHello,
+  EnrollmentPendingError,
   type Member,
+  type PeerConnection,
   PeerRefusedError,
   type PeerTransport,
   type Verdict,
@@ -291,14 +293,14 @@ export class PeerNetwork {
     };
     for (const { from, to } of link.sides) {
       from.enter('arrivals', () => {
-        const hello = from.member?.hello(to.id);
-        if (hello === undefined) return;
+        const hello = helloOf(from, to, connection);
+        if (hello === null) return;
         scheduler.after(settings.minDelayMs + random.exponential(settings.meanDelayMs), () => {
           if (link.connection !== connection) return;
           to.enter('arrivals', () => {
             if (link.connection !== connection || to.member === null) return;
             microtasks.touch();
-            void this.#admit(to.member, from, hello).then((isAdmitted) => onAdmission(isAdmitted));
+            void this.#admit(to.member, { from, to }, connection, hello).then((isAdmitted) => onAdmission(isAdmitted));
           });
         });
       });
@@ -309,28 +311,28 @@ export class PeerNetwork {
     });
   }
 
-  async #admit(member: Member, from: MemberHost, hello: Uint8Array): Promise<boolean> {
+  async #admit(member: Member, { from, to }: Pick<Direction, 'from' | 'to'>, connection: number, hello: Uint8Array): Promise<boolean> {
     try {
-      await member.admit(decodeHello(hello));
+      await member.admit(decodeHello(hello), connectionTo(from, connection));
       return true;
     } catch (error) {
       if (!(error instanceof PeerRefusedError)) return false;
       this.counts.rejected++;
       const { scheduler, trace } = this.#world;
       trace.record(scheduler.now, 20, from.id, 0, 0, () => `${from.id} is rejected: ${error.message}`);
-      // Simulated disks never lose synced data, so removal is the only valid reason to reject an initial member.
+      // Simulated disks never lose synced data, so removal is the only valid reason for a founder to reject another.
       const { verdict } = error;
-      if (verdict !== 'removed' && from.isFounder)
+      if (verdict === 'lost' || (verdict === null && from.isFounder && to.isFounder))
         this.#world.fail(new Violation('members are admitted', error.message));
-      if (verdict !== null) this.#sendRejection(from, decodeHello(hello).to, verdict);
+      if (verdict !== null) this.#sendRejection(from, to, connection, verdict);
       return false;
     }
   }
 
-  #sendRejection(host: MemberHost, by: MemberId, verdict: Verdict): void {
+  #sendRejection(host: MemberHost, by: MemberHost, connection: number, verdict: Verdict): void {
     const { random, scheduler, settings } = this.#world;
     scheduler.after(settings.minDelayMs + random.exponential(settings.meanDelayMs), () =>
-      host.enter('arrivals', () => host.member?.rejectedBy(by, verdict)),
+      host.enter('arrivals', () => host.member?.rejectedBy(by.id, verdict, connectionTo(by, connection))),
     );
   }
 
@@ -343,6 +345,21 @@ export class PeerNetwork {
       side.opened++;
       for (const channel of channels) side.arrivesAt[channel] = 0;
     }
+  }
+}
+
+/** Stands in for TLS, which proves the key of the other end. */
+function connectionTo({ key }: MemberHost, connection: number): PeerConnection {
+  return { key, binding: new Uint8Array(Uint32Array.of(connection).buffer) };
+}
+
+/** Returns `null` if the sender is down or does not know the receiver's key yet. */
+function helloOf(from: MemberHost, to: MemberHost, connection: number): Uint8Array | null {
+  try {
+    return from.member?.hello(to.id, connectionTo(to, connection)) ?? null;
+  } catch (error) {
+    if (error instanceof EnrollmentPendingError) return null;
+    throw error;
   }
 }
 

@@ -1,5 +1,5 @@
 import { type Configuration, configurationOf, emptyConfiguration, type MemberId, membersOf } from '@conclave/core';
-import type { MemberAddress } from '@conclave/member';
+import type { EnrollmentMethod, MemberAddress } from '@conclave/member';
 import { Random, Scheduler, VirtualProcess } from '@conclave/member/testing';
 import { Clock } from '../clock.ts';
 import { type FaultCounts, Nemesis } from '../nemesis.ts';
@@ -185,7 +185,8 @@ class MemberRun {
   #createInitialMembers(): void {
     const ids = Array.from({ length: this.#settings.members }, (_, i) => (i + 1) as MemberId);
     const addresses = ids.map((id) => ({ id, name: `m${id}`, clientUrl: `ws://m${id}:1`, peerUrl: `ws://p${id}:1` }));
-    for (const id of ids) this.#hosts.push(this.#createHost(id, addresses, configurationOf(ids), null));
+    const enrollment = { by: 'secret', secret: new Uint8Array(32).fill(1) } as const;
+    for (const id of ids) this.#hosts.push(this.#createHost(id, addresses, configurationOf(ids), enrollment));
   }
 
   /** Starts a new member, which knows its peers' addresses but has no configuration. */
@@ -197,7 +198,10 @@ class MemberRun {
       peerUrl: host.peerUrl,
     }));
     const address = { id, name: `member-${id}`, clientUrl, peerUrl };
-    const host = this.#createHost(id, [...others, address], emptyConfiguration, joinSecret);
+    const keys = new Map<MemberId, string>();
+    for (const { key, member } of this.#oracle.members) if (key !== null) keys.set(member as MemberId, key);
+    const enrollment = { by: 'token', secret: joinSecret, keys } as const;
+    const host = this.#createHost(id, [...others, address], emptyConfiguration, enrollment);
     this.#network.join(host, this.#hosts);
     this.#hosts.push(host);
     // A member added during the fault phase may start after it.
@@ -209,12 +213,12 @@ class MemberRun {
     id: MemberId,
     members: readonly MemberAddress[],
     configuration: Configuration,
-    joinSecret: Uint8Array | null,
+    enrollment: EnrollmentMethod,
   ): MemberHost {
     const { electionMs, faults, heartbeatMs, keptLog, leaseCheckpoints } = this.#settings;
     const random = this.#hostRandom.fork(`host ${id}`);
     const limits = { electionMs, heartbeatMs, keptLog, leaseCheckpoints };
-    const settings = { id, clusterId: 'sim', members, peerUrl: null, joinSecret, ...limits, pid: null };
+    const settings = { id, clusterId: 'sim', members, peerUrl: null, key: `key-${id}`, enrollment, ...limits, pid: null };
     return new MemberHost(settings, configuration, this.#createClock(random, faults.clockDrift), random, {
       scheduler: this.#scheduler,
       microtasks: this.#microtasks,

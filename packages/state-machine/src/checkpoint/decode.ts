@@ -218,8 +218,9 @@ export function loadMember(state: State, key: Uint8Array, value: Uint8Array): Me
   const role = decodeRole(reader.u8());
   reader.expect(role !== undefined, 'unknown role');
   const [name, clientUrl, peerUrl] = [reader.text(), reader.text(), reader.text()];
-  const hash = reader.nullableBlob()?.slice() ?? null;
-  const member = new MemberRecord(read32(key, 1), role, name, clientUrl, peerUrl, hash);
+  const joinSecretHash = reader.nullableBlob()?.slice() ?? null;
+  const enrollment = { joinSecretHash, key: reader.nullableText(), enrollByMs: reader.u64() };
+  const member = new MemberRecord({ member: read32(key, 1), role, name, clientUrl, peerUrl, ...enrollment });
   reader.expect(member.id < state.cluster.nextMember, 'member ID was never assigned');
   finishRecord(reader, member);
   state.members.set(member.id, member);

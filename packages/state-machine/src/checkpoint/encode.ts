@@ -154,7 +154,7 @@ function writeRetention(writer: RecordWriter, record: RetentionRecord): void {
 
 function writeMember(writer: RecordWriter, member: MemberRecord): void {
   writer.u8(roleNumbers[member.role]).text(member.name).text(member.clientUrl).text(member.peerUrl);
-  writer.nullableBlob(member.joinSecretHash);
+  writer.nullableBlob(member.joinSecretHash).nullableText(member.key).u64(member.enrollByMs);
 }
 
 function writePast(writer: RecordWriter, { holds, host, index, sub }: PastHolds): void {

@@ -1,4 +1,5 @@
 import { connect, type Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type ClientMessage, decodeMemberFrame, encodeClientFrame, type MemberMessage } from '@conclave/protocol';
 import type { MemberPorts, Target } from './attack.ts';
@@ -138,10 +139,12 @@ export class RawConnection {
     return null;
   }
 
-  /** Completes only the WebSocket upgrade. */
+  /** Completes only the WebSocket upgrade. On a peer port, it first completes TLS without a certificate. */
   static async upgrade(target: Target, port: number, subprotocol = 'conclave.v1'): Promise<RawConnection | null> {
-    const socket = await dial(target, port);
-    if (socket === null) return null;
+    const tcp = await dial(target, port);
+    if (tcp === null) return null;
+    const isPeerPort = target.members.some(({ peerPort }) => peerPort === port);
+    const socket = isPeerPort ? connectTls({ socket: tcp, rejectUnauthorized: false }).on('error', () => {}) : tcp;
     const connection = new RawConnection(socket);
     const upgraded = connection.#waitForUpgrade();
     socket.write(upgradeRequest(port, subprotocol));

@@ -213,12 +213,12 @@ test('after two of three members are lost, data and clients move from the surviv
   );
   await client.put('k/after', 'written by a client of the old cluster');
 
-  // A member of the old cluster is rejected by its cluster ID, even with the configuration of the new cluster.
+  // A member of the old cluster does not link to the new one, even with the new cluster's configuration.
   const command = runbook.commands('run')[leader - 1] ?? [];
   const elsewhere = ['--listen', '127.0.0.1:0', '--listen-peer', '127.0.0.1:0'];
   const staleCommand = command.map((word) => (word === runbook.data(`new-${leader}`) ? old : word));
   await using started = conclave([...staleCommand, ...elsewhere, ...timingFlags]);
-  await started.line(/belongs to cluster test-[0-9a-f]{12}, not test-[0-9a-f]{12}~[0-9a-f]{8}/, waitTimeoutMs);
+  await started.line(/has a different key than before|belongs to another cluster/, waitTimeoutMs);
 });
 
 test('snapshot and data commands explain a bad file or directory and use the right exit code', {

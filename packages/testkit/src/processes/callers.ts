@@ -1,5 +1,4 @@
-// All connections to a proxy come from 127.0.0.1, so only the hello in the first WebSocket frame identifies a caller.
-import { decodeHello } from '@conclave/member';
+// All connections to a proxy come from 127.0.0.1, so only their first bytes identify a caller.
 
 const endOfUpgrade = '\r\n\r\n';
 const maskBytes = 4;
@@ -14,10 +13,9 @@ export function identifyClient(sent: Buffer): string | null {
   return /caller:([^;]+);/.exec(readFirstFrame(sent)?.toString('latin1') ?? '')?.[1] ?? null;
 }
 
-/** Returns the id of the dialing member, or null if its hello is incomplete. */
+/** Returns the ID of the dialing member from the ALPN list of its TLS ClientHello, or null if that is incomplete. */
 export function identifyPeer(sent: Buffer): string | null {
-  const hello = readFirstFrame(sent);
-  return hello === null ? null : `${decodeHello(hello).memberId}`;
+  return /conclave-member\((\d+)\)/.exec(sent.toString('latin1'))?.[1] ?? null;
 }
 
 /** Returns the unmasked payload of the first frame after the HTTP upgrade (RFC 6455 §5.2), up to 64 KiB. */

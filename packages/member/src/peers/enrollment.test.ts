@@ -1,0 +1,172 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { MemberId } from '@conclave/core';
+import type { EnrollmentMethod, Member } from '@conclave/member';
+import { clientUrlOf, clientUrls, MemberCluster, peerUrlOf, Random, Scheduler } from '@conclave/member/testing';
+import { limits } from '@conclave/protocol';
+import { RawClient } from '../../testing/raw-client.ts';
+import { fingerprint } from '../testing/fingerprint.ts';
+import { decodeHello } from './handshake.ts';
+
+const joinSecret = new Uint8Array(16).fill(4);
+const foundingSecret: EnrollmentMethod = { by: 'secret', secret: new Uint8Array(32).fill(1) };
+const maxSimulatedMs = 60_000;
+
+/** Three founders that share a secret, in virtual time. */
+class Fixture {
+  readonly cluster: MemberCluster;
+  wallOffsetMs = 0;
+  /** Links, as `from>to`, that lose their frames. */
+  readonly lossy = new Set<string>();
+  readonly #scheduler = new Scheduler();
+
+  constructor() {
+    const scheduler = this.#scheduler;
+    const random = new Random(1);
+    this.cluster = new MemberCluster(
+      {
+        clock: { nowMs: () => scheduler.now, wallMs: () => Math.floor(scheduler.now) + this.wallOffsetMs },
+        timers: {
+          after: (delayMs, run) => {
+            const event = scheduler.after(delayMs, run);
+            return () => scheduler.cancel(event);
+          },
+          soon: (run) => void scheduler.after(0, run),
+        },
+        carry: (path, deliver) => {
+          if (!this.lossy.has(path)) scheduler.after(1, deliver);
+        },
+        prng: (id) => random.fork(`member ${id}`),
+      },
+      { urls: clientUrls(3), electionMs: 1_000, heartbeatMs: 100 },
+    );
+    for (const id of this.cluster.ids) this.cluster.enrollments.set(id, foundingSecret);
+  }
+
+  static async start(...ids: readonly number[]): Promise<Fixture> {
+    const fixture = new Fixture();
+    for (const id of ids) await fixture.cluster.restart(id);
+    await fixture.enrolled(ids, ids);
+    return fixture;
+  }
+
+  member(id: number | null): Member {
+    return this.cluster.member(id ?? 0) ?? assert.fail(`member ${id} is not running`);
+  }
+
+  async until(condition: () => boolean): Promise<void> {
+    while (!condition()) {
+      if (!this.#scheduler.step(maxSimulatedMs)) assert.fail(`stuck: ${JSON.stringify(this.cluster.logs.slice(-5))}`);
+      await new Promise((resolve) => setImmediate(resolve));
+    }
+  }
+
+  async run<T>(work: Promise<T>): Promise<T> {
+    let isDone = false;
+    const [result] = await Promise.all([work.finally(() => (isDone = true)), this.until(() => isDone)]);
+    return result;
+  }
+
+  /** Waits until each of the `observers` has applied the keys of all `members`. */
+  async enrolled(members: readonly number[], observers: readonly number[]): Promise<void> {
+    await this.until(() => observers.every((by) => members.every((id) => this.member(by).keys.has(id as MemberId))));
+  }
+
+  async logged(pattern: RegExp): Promise<void> {
+    await this.until(() => this.cluster.logs.some(({ message }) => pattern.test(message)));
+  }
+
+  /** Registers member 4. */
+  async add(): Promise<void> {
+    await this.until(() => this.cluster.leader !== null);
+    const urls = { clientUrl: clientUrlOf(4), peerUrl: peerUrlOf(4) };
+    const client = new RawClient(this.member(this.cluster.leader));
+    await this.run(client.call({ type: 'memberAdd', name: null, ...urls, joinSecretHash: fingerprint(joinSecret), role: 'voter' }));
+  }
+
+  async addLeader(): Promise<void> {
+    await this.add();
+    await this.cluster.join(4, joinSecret);
+    await this.until(() => this.member(4).status.members.at(-1)?.membership === 'voter');
+    await this.run(this.member(this.cluster.leader).transferLeader(4 as MemberId));
+    await this.until(() => this.cluster.leader === 4);
+  }
+}
+
+test('a founder that starts late is enrolled, even by a leader that has no founding secret', async () => {
+  const fixture = await Fixture.start(1, 2);
+  await fixture.addLeader();
+  await fixture.cluster.restart(3);
+  await fixture.enrolled([1, 2, 3, 4], [3, 4]);
+  assert.equal(fixture.cluster.leader, 4);
+});
+
+test('a member that was down while the leader joined learns its key from another member', async () => {
+  const fixture = await Fixture.start(1, 2, 3);
+  await fixture.cluster.kill(3);
+  await fixture.addLeader();
+  await fixture.cluster.restart(3);
+  await fixture.enrolled([4], [3]);
+  assert.equal(fixture.cluster.leader, 4);
+});
+
+test('a join token still works if all members crash before the key is committed', async () => {
+  const fixture = await Fixture.start(1, 2, 3);
+  const { cluster } = fixture;
+  await fixture.add();
+  const leader = cluster.leader ?? 0;
+  await fixture.until(() => fixture.member(leader).status.members.at(-1)?.membership === 'learner');
+  const { lastIndex } = fixture.member(leader).raft;
+  for (const id of cluster.ids) fixture.lossy.add(`${leader}>${id}`);
+  await cluster.join(4, joinSecret);
+  await fixture.until(() => fixture.member(leader).raft.lastIndex > lastIndex);
+  assert.equal(fixture.member(leader).keys.size, 3);
+  await cluster.stop();
+  const others = cluster.ids.filter((id) => id !== leader);
+  for (const id of others) await cluster.restart(id);
+  await fixture.enrolled([4], others);
+});
+
+test('a joining member reveals its secret only to the keys in its token, and only until it is enrolled', async () => {
+  const fixture = await Fixture.start(1, 2, 3);
+  await fixture.add();
+  await fixture.cluster.join(4, joinSecret);
+  const proofFor = (id: number, key: string): Uint8Array | null =>
+    decodeHello(fixture.member(4).hello(id as MemberId, { key, binding: joinSecret })).proof;
+  assert.throws(() => proofFor(1, 'stranger'), /different key/);
+  assert.throws(() => proofFor(9, 'stranger'), /not recorded/);
+  assert.deepEqual(proofFor(1, 'key-1'), joinSecret);
+  await fixture.enrolled([4], [4]);
+  assert.equal(proofFor(1, 'key-1'), null);
+});
+
+test('an unused join token and the founding secret expire after a day', async () => {
+  const fixture = await Fixture.start(1, 2);
+  await fixture.add();
+  fixture.wallOffsetMs = limits.enrollmentMs + 1;
+  await fixture.cluster.restart(3);
+  await fixture.cluster.join(4, joinSecret);
+  for (const id of [3, 4]) await fixture.logged(new RegExp(`member ${id} did not start within a day`));
+  assert.deepEqual([...fixture.member(1).keys.keys()], [1, 2]);
+});
+
+test('a founder with a wrong secret or none is refused, which does not lock out the real one', async () => {
+  const fixture = await Fixture.start(1, 2);
+  const { cluster } = fixture;
+  for (const method of [{ by: 'secret', secret: joinSecret }, { by: 'network' }] as const) {
+    cluster.enrollments.set(3, method);
+    await cluster.wipe(3);
+    cluster.logs.length = 0;
+    await fixture.logged(/member 3 has a missing or wrong founding secret/);
+  }
+  cluster.enrollments.set(3, foundingSecret);
+  await cluster.wipe(3);
+  await fixture.enrolled([3], [1, 2, 3]);
+});
+
+test('the founding secret does not let a wiped founder back in', async () => {
+  const fixture = await Fixture.start(1, 2, 3);
+  await fixture.cluster.wipe(3);
+  await fixture.logged(/member 3 has a different key than before: was its disk wiped/);
+  assert.equal(fixture.member(3).applied, 0);
+});

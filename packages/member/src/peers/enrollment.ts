@@ -1,0 +1,160 @@
+import type { MemberId } from '@conclave/core';
+import { compareBytes } from '@conclave/protocol';
+import type { Leadership, MemberContext } from '../component.ts';
+import type { Cancel, PeerConnection } from '../environment.ts';
+import type { Directory } from './directory.ts';
+import type { PeerLinks } from './links.ts';
+import { EnrollmentPendingError, PeerRefusedError, type Verdict } from './refusal.ts';
+import { encodeUtf8, FrameWriter } from './wire.ts';
+
+const seeReplace = 'See `conclave member replace`';
+
+/**
+ * Decides whether a key belongs to a member, and gets new keys into the member table (docs/decisions/member-keys.md).
+ *
+ * A joining member is admitted only once its key is recorded. Founders must elect a leader before anything can be
+ * recorded, so they admit each other on proof alone. Nothing here is persistent: after a crash, a member whose key is
+ * not recorded presents its proof again.
+ */
+export class Enrollment {
+  readonly #context: MemberContext;
+  readonly #directory: Directory;
+  readonly #links: PeerLinks;
+  /** Unrecorded keys of admitted founders, which may include this member. */
+  readonly #founders = new Map<MemberId, string>();
+  /** Unrecorded keys that came with a valid join secret. */
+  readonly #joiners = new Map<MemberId, string>();
+  #leadership: Leadership | null = null;
+  #timer: Cancel | null = null;
+  #isStopped = false;
+
+  constructor(context: MemberContext, directory: Directory, links: PeerLinks) {
+    const { enrollment, id, key } = context.settings;
+    this.#context = context;
+    this.#directory = directory;
+    this.#links = links;
+    if (enrollment.by !== 'token') this.#founders.set(id, key);
+    links.on('enroll', (_from, request) => this.#leadership?.local?.reconciler.enroll(request.member, request.key));
+  }
+
+  /** Returns the only key that this member accepts for `member`, or `null` if it knows none. */
+  keyOf(member: MemberId): string | null {
+    return this.#directory.keyOf(member) ?? this.#founders.get(member) ?? null;
+  }
+
+  /** Returns the proof to put in a hello. Throws `PeerRefusedError` if the other end must not receive a hello. */
+  proofFor(to: MemberId, connection: PeerConnection): Uint8Array | null {
+    const { enrollment, id } = this.#context.settings;
+    if (!this.#hasKnownKey(to, connection) && !this.#acceptsAsFounder(to)) throw new EnrollmentPendingError(to);
+    // A founder always sends its proof, because the receiver may be a founder that has no member table yet.
+    if (enrollment.by === 'secret') return this.#foundingProof(enrollment.secret, id, to, connection);
+    return enrollment.by === 'token' && !this.#isRecorded(id) ? enrollment.secret : null;
+  }
+
+  /** Throws `PeerRefusedError` unless the other end of the connection is `member`. */
+  authenticate(member: MemberId, proof: Uint8Array | null, connection: PeerConnection): void {
+    if (this.#hasKnownKey(member, connection)) return;
+    if (this.#directory.statusOf(member) !== 'member') {
+      throw new PeerRefusedError(`member ${member} is not a member of this cluster`);
+    }
+    if (this.#directory.participants.some(({ id }) => this.keyOf(id) === connection.key)) {
+      throw new PeerRefusedError(`member ${member} uses the key of another member: was identity.key copied?`);
+    }
+    const record = this.#directory.recordOf(member);
+    if (record !== null && this.#context.clock.wallMs() > record.enrollByMs) {
+      throw new PeerRefusedError(`member ${member} did not start within a day of being added. ${seeReplace}`);
+    }
+    if (record === null || record.joinSecretHash === null) return this.#checkFounder(member, proof, connection);
+    const isValid = proof !== null && compareBytes(this.#context.hash(proof), record.joinSecretHash) === 0;
+    if (!isValid || record.role === 'removed') {
+      throw new PeerRefusedError(`member ${member} has a missing or wrong join token`);
+    }
+    this.#remember(this.#joiners, member, connection);
+    throw new EnrollmentPendingError(member);
+  }
+
+  /** Pins the key of a peer that passed the whole handshake. */
+  admitted(member: MemberId, connection: PeerConnection): void {
+    if (!this.#hasKnownKey(member, connection)) this.#remember(this.#founders, member, connection);
+  }
+
+  /** Returns whether this member may act on a verdict from the other end of the connection. */
+  trustsVerdict(peer: MemberId, verdict: Verdict, { key }: PeerConnection): boolean {
+    const known = this.keyOf(peer);
+    if (known !== null) return key === known;
+    // This member would admit any key for the peer. Even so, a stranger must not make it quarantine its disk.
+    return verdict === 'removed' && this.#context.settings.enrollment.by === 'network' && this.#acceptsAsFounder(peer);
+  }
+
+  /** Returns false if no key is known for the member. Throws if the connection uses another than the known one. */
+  #hasKnownKey(member: MemberId, { key }: PeerConnection): boolean {
+    const known = this.keyOf(member);
+    if (known !== null && known !== key) {
+      throw new PeerRefusedError(`member ${member} has a different key than before: was its disk wiped? ${seeReplace}`);
+    }
+    return known !== null;
+  }
+
+  #acceptsAsFounder(member: MemberId): boolean {
+    const { by } = this.#context.settings.enrollment;
+    return (by === 'secret' || by === 'network') && this.#directory.isUnenrolledFounder(member);
+  }
+
+  #checkFounder(member: MemberId, proof: Uint8Array | null, connection: PeerConnection): void {
+    const { enrollment, id } = this.#context.settings;
+    if (!this.#acceptsAsFounder(member)) {
+      throw new PeerRefusedError(`member ${id} knows no key for member ${member}, and cannot enroll it as a founder`);
+    }
+    if (enrollment.by !== 'secret') return;
+    // The timing of this comparison reveals nothing useful, because every connection expects a different proof.
+    const expected = this.#foundingProof(enrollment.secret, member, id, connection);
+    if (proof === null || compareBytes(proof, expected) !== 0) {
+      throw new PeerRefusedError(`member ${member} has a missing or wrong founding secret`);
+    }
+  }
+
+  /** The IDs keep a proof from being reflected to its sender. The binding keeps it from being relayed or replayed. */
+  #foundingProof(secret: Uint8Array, from: MemberId, to: MemberId, { binding }: PeerConnection): Uint8Array {
+    const message = new FrameWriter();
+    message.bytes(encodeUtf8(`conclave founding proof ${this.#context.settings.clusterId}`));
+    for (const member of [from, to]) message.number(member);
+    message.bytes(binding);
+    return this.#context.hmac(secret, message.take());
+  }
+
+  #isRecorded(member: MemberId): boolean {
+    return (this.#directory.recordOf(member)?.key ?? null) !== null;
+  }
+
+  #remember(keys: Map<MemberId, string>, member: MemberId, { key }: PeerConnection): void {
+    if (keys.has(member)) return;
+    keys.set(member, key);
+    this.#submit();
+  }
+
+  leadershipChanged(leadership: Leadership): void {
+    this.#leadership = leadership;
+    this.#submit();
+  }
+
+  /** Submits the unrecorded keys to the leader, and repeats that until they are recorded. */
+  #submit(): void {
+    this.#timer?.();
+    const { leaderId = null, local = null } = this.#leadership ?? {};
+    if (this.#isStopped || leaderId === null) return;
+    for (const keys of [this.#founders, this.#joiners]) {
+      for (const [member, key] of keys) {
+        if (this.#isRecorded(member) || this.#directory.statusOf(member) === 'removed') keys.delete(member);
+        else if (local === null) this.#links.send(leaderId, { type: 'enroll', member, key });
+        else local.reconciler.enroll(member, key);
+      }
+    }
+    if (this.#founders.size + this.#joiners.size === 0) return;
+    this.#timer = this.#context.timers.after(this.#context.settings.heartbeatMs, () => this.#submit());
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#timer?.();
+  }
+}

@@ -1,0 +1,43 @@
+import type { MemberId } from '@conclave/core';
+
+/**
+ * The reason for a permanent rejection.
+ *
+ * - `removed`: the member was removed from the cluster.
+ * - `lost`: its disk lost acknowledged entries. It must stop, because peers that do not know this would count its vote.
+ */
+export type Verdict = 'removed' | 'lost';
+
+/** A peer failed the handshake. Both members log the message, so it must fit in a close frame's 123 bytes. */
+export class PeerRefusedError extends Error {
+  override readonly name = 'PeerRefusedError';
+  /** `null` if the peer may try again. */
+  readonly verdict: Verdict | null;
+
+  constructor(message: string, verdict: Verdict | null = null) {
+    super(message);
+    this.verdict = verdict;
+  }
+}
+
+/** A link must wait until a member's key is recorded. This is a normal step of joining a cluster. */
+export class EnrollmentPendingError extends PeerRefusedError {
+  constructor(member: MemberId) {
+    super(`the key of member ${member} is not recorded yet`);
+  }
+}
+
+/** A peer has proof that this member's disk lost acknowledged entries. */
+export class LostAcknowledgedError extends Error {
+  override readonly name = 'LostAcknowledgedError';
+  readonly by: MemberId;
+
+  constructor(by: MemberId) {
+    super(
+      `this disk has lost acknowledged entries, according to member ${by}, so this member must not vote. ` +
+        'Was an old copy of the directory restored, or does the disk ignore syncs? ' +
+        'Replace the member with `conclave member replace`',
+    );
+    this.by = by;
+  }
+}

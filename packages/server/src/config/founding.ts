@@ -1,0 +1,82 @@
+// Decides which cluster a founder belongs to, and how it recognizes the other founders.
+import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import type { EnrollmentMethod } from '@conclave/member';
+import { originalClusterId } from '@conclave/protocol';
+import { deriveClusterId } from './cluster-id.ts';
+import { type FoundingOptions, isLoopback, OptionError, parseEndpoint, parseListen } from './options.ts';
+
+const minSecretBytes = 32;
+const howToCreate = 'create one with `openssl rand -hex 32`';
+
+export class Founding {
+  readonly #options: FoundingOptions;
+  readonly #secret: Uint8Array | null;
+
+  /** Reads the founding secret. Throws OptionError. */
+  constructor(options: FoundingOptions) {
+    this.#options = options;
+    this.#secret = options.foundingSecret === undefined ? null : readSecret(options.foundingSecret);
+  }
+
+  /** Returns the ID for a new data directory. A sole founder needs no shared secret to pick a unique one. */
+  newClusterId(): string {
+    return this.#clusterId(this.#options.members.length === 1 ? randomBytes(minSecretBytes) : this.#secret);
+  }
+
+  /** Returns how this member enrolls founders of the cluster that its directory belongs to. */
+  method(clusterId: string): EnrollmentMethod {
+    if (this.#secret !== null) return { by: 'secret', secret: this.#secret };
+    // Dropping the flag must not open a cluster that was founded with a secret.
+    return this.#trustsNetwork() && this.#matches(clusterId) ? { by: 'network' } : { by: 'none' };
+  }
+
+  /** Throws OptionError if a member that has never met the other founders could not do so with these options. */
+  assertPossible(clusterId: string): void {
+    const { directory, members } = this.#options;
+    if (members.length === 1) return;
+    if (!this.#matches(clusterId)) {
+      throw new OptionError(
+        `--founding-secret differs from when ${directory} was created: undo the change, ` +
+          'or delete the directory, which holds no data yet',
+      );
+    }
+    if (this.method(clusterId).by !== 'none') return;
+    throw new OptionError(
+      `founding a cluster beyond loopback requires --founding-secret FILE or --insecure. All founding members need the same file: ${howToCreate}`,
+    );
+  }
+
+  /** A restored cluster takes its ID from the backup, so it can be founded with any secret. */
+  #matches(clusterId: string): boolean {
+    return originalClusterId(clusterId) !== clusterId || clusterId === this.#clusterId(this.#secret);
+  }
+
+  #clusterId(seed: Uint8Array | null): string {
+    const { cluster, members } = this.#options;
+    const founders = members.map(({ id }) => id);
+    return deriveClusterId(cluster, founders, seed);
+  }
+
+  #trustsNetwork(): boolean {
+    const { insecure, listenPeer, members } = this.#options;
+    const endpoints = members.map(({ peerUrl }) => parseEndpoint(peerUrl));
+    if (listenPeer !== undefined) endpoints.push(parseListen(listenPeer));
+    return insecure === true || endpoints.every(({ host }) => isLoopback(host));
+  }
+}
+
+function readSecret(path: string): Uint8Array {
+  let content: string;
+  try {
+    content = readFileSync(path, 'latin1');
+  } catch (error) {
+    // The value is left out, because it may be the secret itself.
+    const { code } = error as NodeJS.ErrnoException;
+    throw new OptionError(`--founding-secret must be the path of a readable file, got ${code}`);
+  }
+  // Copies of a text file often differ in their final line break. Raw bytes are used as they are.
+  const secret = Buffer.from(/^[\s!-~]*$/.test(content) ? content.trim() : content, 'latin1');
+  if (secret.length >= minSecretBytes) return secret;
+  throw new OptionError(`the founding secret in ${path} must have at least ${minSecretBytes} bytes, got ${secret.length}: ${howToCreate}`);
+}

@@ -1,0 +1,82 @@
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { copyFileSync, existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { MemberId } from '@conclave/member';
+import { type FoundingOptions, resolveIdentity } from './config/options.ts';
+import { openDataDirectory } from './data-directory.ts';
+import { startMember } from './start-member.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'conclave-founding-'));
+after(() => rmSync(root, { recursive: true }));
+
+function secretFile(content: string): string {
+  const path = join(root, randomUUID());
+  writeFileSync(path, content);
+  return path;
+}
+
+function founder(host = '127.0.0.1', ids = [1, 2]): FoundingOptions {
+  const members = ids.map((id) => ({ id, clientUrl: `ws://${host}:1${id}`, peerUrl: `ws://${host}:2${id}` }));
+  return { directory: join(root, randomUUID()), id: 1, cluster: 'orders', members };
+}
+
+async function open(options: FoundingOptions, { meetsPeer = false } = {}): Promise<Record<'clusterId' | 'by' | 'key', string>> {
+  const { enrollment, key, storage } = await openDataDirectory(options, resolveIdentity(options));
+  if (meetsPeer) await storage.log.notePeerStore(2 as MemberId, randomUUID(), []);
+  await storage.close();
+  return { clusterId: storage.identity.clusterId, by: enrollment.by, key: key.publicKey };
+}
+
+const secret = 'a'.repeat(32);
+
+test('founders that share a secret agree on a cluster ID that no other cluster has', async () => {
+  const idFor = async (content: string): Promise<string> => (await open({ ...founder(), foundingSecret: secretFile(content) })).clusterId;
+  const id = await idFor(secret);
+  assert.equal(await idFor(`${secret}\r\n`), id);
+  assert.notEqual(await idFor('b'.repeat(32)), id);
+  await assert.rejects(idFor('short'), /at least 32 bytes, got 5/);
+});
+
+test('founding beyond loopback requires a secret or insecure', async () => {
+  const options = founder('10.0.0.1');
+  await assert.rejects(open(options), /requires --founding-secret/);
+  await assert.rejects(open({ ...founder(), listenPeer: '0.0.0.0:1' }), /requires --founding-secret/);
+  assert.equal(existsSync(options.directory), false);
+  assert.equal((await open({ ...options, insecure: true }, { meetsPeer: true })).by, 'network');
+  assert.equal((await open(options)).by, 'none');
+});
+
+test('the secret can be dropped after the founding, and the member then trusts only recorded keys', async () => {
+  const options = founder();
+  const withSecret = { ...options, foundingSecret: secretFile(secret) };
+  await open(withSecret);
+  await assert.rejects(open(options), /--founding-secret differs/);
+  const first = await open(withSecret, { meetsPeer: true });
+  assert.deepEqual(await open(options), { ...first, by: 'none' });
+});
+
+test('a member whose key file is missing, damaged or exchanged does not run', { timeout: 60_000 }, async () => {
+  const addresses = { listen: '127.0.0.1:0', listenPeer: '127.0.0.1:0' };
+  const options = { ...founder('127.0.0.1', [1]), ...addresses, electionMs: 60, heartbeatMs: 20, logLevel: 'silent' } as const;
+  const running = await startMember(options);
+  while (running.member.keys.size === 0) await sleep(5);
+  await running.stop();
+  const file = join(options.directory, 'identity.key');
+  assert.equal(statSync(file).mode & 0o777, 0o600);
+  const run = async (): Promise<void> => {
+    await using member = await startMember(options);
+    await member.stopped;
+  };
+  rmSync(file);
+  await assert.rejects(run(), /identity\.key is missing.*conclave member replace/s);
+  writeFileSync(file, 'garbage');
+  await assert.rejects(run(), /identity\.key is damaged/);
+  const other = founder('127.0.0.1', [1]);
+  assert.notEqual((await open(other)).clusterId, running.member.status.clusterId);
+  copyFileSync(join(other.directory, 'identity.key'), file);
+  await assert.rejects(run(), /the cluster knows member 1 by the key/);
+});

@@ -1,0 +1,66 @@
+// The key pair that identifies a member for its whole life (docs/decisions/member-keys.md).
+import { createPrivateKey, ECDH, type KeyObject, X509Certificate } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { open, readFile, rename, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { PeerCertificate } from 'node:tls';
+import { type Storage, StorageError } from '@conclave/storage';
+import { createSelfSigned, type KeyedCertificate } from '../tls/certificates.ts';
+
+export interface MemberKey {
+  /** The public key as the member table records it. */
+  readonly publicKey: string;
+  readonly privateKey: KeyObject;
+  readonly certificate: KeyedCertificate;
+}
+
+const fileName = 'identity.key';
+const curve = 'prime256v1';
+
+/** Returns whether the member has voted or admitted a peer. Until then, it is not part of a working cluster. */
+export function hasParticipated({ log }: Storage): boolean {
+  return log.peerStores.size > 0 || log.recovered.hardState.vote !== null;
+}
+
+/** Reads the key in an open data directory, creating it on first start. Rejects with StorageError if it is lost. */
+export async function openMemberKey(directory: string, storage: Storage): Promise<MemberKey> {
+  if (!existsSync(join(directory, fileName))) {
+    if (hasParticipated(storage)) throw unusableKey('is missing');
+    await createKeyFile(directory);
+  }
+  return readMemberKey(directory);
+}
+
+/** Rejects with StorageError if the file is damaged. */
+async function readMemberKey(directory: string): Promise<MemberKey> {
+  const pem = await readFile(join(directory, fileName), 'utf8');
+  try {
+    const certificate = new X509Certificate(pem);
+    const privateKey = createPrivateKey(pem);
+    const publicKey = encodePublicKey(certificate.toLegacyObject());
+    if (publicKey === null || !certificate.checkPrivateKey(privateKey)) throw new Error('not a P-256 key pair');
+    return { publicKey, privateKey, certificate: { cert: pem, key: pem } };
+  } catch (error) {
+    throw unusableKey('is damaged', { cause: error });
+  }
+}
+
+function unusableKey(problem: string, options?: ErrorOptions): StorageError {
+  return new StorageError('corrupt', `The file ${fileName} ${problem}, and the cluster accepts no other key for this member`, options);
+}
+
+/** The key must be durable before any peer sees it, because a recorded key cannot be changed. */
+async function createKeyFile(directory: string): Promise<void> {
+  const { cert, key } = await createSelfSigned('conclave member');
+  const temporary = join(directory, `${fileName}.new`);
+  await writeFile(temporary, key + cert, { mode: 0o600, flush: true });
+  await rename(temporary, join(directory, fileName));
+  await using handle = await open(directory, 'r');
+  await handle.sync();
+}
+
+/** Returns the compressed point (SEC 1) in base64url, or `null` if the certificate has no P-256 key. */
+export function encodePublicKey({ asn1Curve, pubkey }: PeerCertificate): string | null {
+  if (asn1Curve !== curve || pubkey === undefined) return null;
+  return ECDH.convertKey(pubkey, curve, undefined, 'base64url', 'compressed').toString();
+}
