@@ -1,7 +1,8 @@
-// `@conclave/client/admin`: leases, lock inspection, membership and monitoring.
+// `@conclave/client/admin`: access rules, leases, lock inspection, membership and monitoring.
 
 /** The policy for how long history is kept. Change it with the `retentionSet` operation. */
-export type { Retention } from '@conclave/protocol';
+export type { AccessMode, AuditSubject, ClaimRule, Issuer, Permission, Principal, Retention } from '@conclave/protocol';
+export { type AuditEntry, type AuditTrailOptions, auditTrail } from './admin/audit-trail.ts';
 export {
   grantLease,
   inspectLease,
@@ -39,6 +40,26 @@ export {
   setMemberRole,
 } from './admin/members.ts';
 export {
+  type AccessRules,
+  blockPrincipal,
+  type CreatedToken,
+  type CreateTokenOptions,
+  createToken,
+  deleteIssuer,
+  deletePrincipal,
+  deleteRole,
+  getAccessRules,
+  type IssuerDefinition,
+  type RoleInfo,
+  revokeToken,
+  setAccessMode,
+  setIssuer,
+  setPrincipal,
+  setRole,
+  type TokenInfo,
+  unblockPrincipal,
+} from './admin/rules.ts';
+export {
   type Alarm,
   type AlarmDescription,
   type AlarmKind,
@@ -61,3 +82,4 @@ export {
   type Timings,
   watchStats,
 } from './admin/stats.ts';
+export { type AccessInfo, compileGrants, whoami } from './admin/whoami.ts';

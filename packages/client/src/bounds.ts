@@ -29,6 +29,13 @@ export const bounds = {
   silentAttemptMs: 1_000,
   /** Time limit for a socket to open, and for the welcome. Matches the member's time limit for the hello. */
   maxWelcomeMs: 5_000,
+  /** Time limit for one call of the `credentials` function. */
+  credentialsTimeoutMs: 10_000,
+  /** The delay between calls of that function grows in these steps, up to the maximum. */
+  credentialsRetryMs: 500,
+  maxCredentialsRetryMs: 5_000,
+  /** Renewal interval for credentials that have already expired by this machine's clock. */
+  blindRenewalMs: 30_000,
   /** How long `close` waits for sessions to close in the cluster. */
   closeTimeoutMs: 2_000,
   defaultSessionTtlMs: 15_000,

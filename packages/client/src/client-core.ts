@@ -14,6 +14,7 @@ import {
   type ResultOf,
 } from './exchange/exchange.ts';
 import type { Reply } from './exchange/request.ts';
+import { CredentialSource, type Credentials } from './link/credentials.ts';
 import { type ClientState, Link } from './link/link.ts';
 import { LivenessProbe } from './link/liveness-probe.ts';
 import type { SessionIdentity } from './session/identity.ts';
@@ -24,6 +25,7 @@ import { Watches } from './watch/watches.ts';
 interface CoreOptions {
   readonly endpoints: readonly string[];
   readonly author: string | null;
+  readonly credentials: Credentials | undefined;
   readonly identity: 'session' | 'idempotency-key';
   readonly metadata: Readonly<Record<string, string>>;
 }
@@ -31,6 +33,11 @@ interface CoreOptions {
 export type ClientEvents = {
   /** The connection state changed. Receives the new state and the error that caused it, if any. */
   readonly state: readonly [ClientState, ConclaveError | null];
+  /**
+   * The cluster refuses the client's credentials, or requires some. Calls fail with this error while the client keeps
+   * trying to connect. Emitted once, and again only after the client has been `ready`.
+   */
+  readonly unauthenticated: readonly [ConclaveError];
 };
 
 /** A request triggers a probe after waiting this fraction of the silence limit. Routine keepalives finish sooner. */
@@ -53,14 +60,26 @@ export class ClientCore {
   readonly #firstConnection = createDeferred<ConclaveError | null>();
   #closed: Promise<void> | null = null;
 
-  constructor(base: Environment, { author, endpoints, identity, metadata }: CoreOptions) {
+  constructor(base: Environment, { author, credentials, endpoints, identity, metadata }: CoreOptions) {
     const environment = { ...base, timers: this.#withDeadlineChecks(base.timers) };
     this.environment = environment;
     this.#usesImplicitSession = identity === 'session';
-    this.events = new Emitter(environment.report, ['state']);
+    this.events = new Emitter(environment.report, ['state', 'unauthenticated']);
+    const source = new CredentialSource(environment, credentials, async (token) => {
+      const request = { label: 'authenticate', deadline: toDeadline(environment, {}), urgent: true };
+      return (await this.exchange.control('authenticate', { credentials: token }, request)).result.access;
+    });
     this.link = new Link(environment, {
       endpoints,
       author,
+      credentials: source,
+      unauthenticated: (error, isRepeat) => {
+        this.#firstConnection.resolve(error);
+        this.exchange.failPending(error);
+        // With a credentials function, watches resume as soon as it returns a valid token.
+        if (!source.isRenewable) this.watches.failAll(error);
+        if (!isRepeat) this.events.emit('unauthenticated', error);
+      },
       welcomeTimeoutMs: () => this.#capByTtl(bounds.eventSilenceMs),
       claimSessions: () => this.sessions.claimAll(),
       beforeFrame: () => this.checkDeadlines(),
@@ -104,6 +123,7 @@ export class ClientCore {
       lastError: () => this.link.lastError,
     });
     if (cause === null) return;
+    if (cause.code === 'UNAUTHENTICATED') throw cause;
     const message = `connect: every endpoint rejected this client (${cause.message})`;
     throw new ConclaveError(cause.code, message, { details: cause.details, cause });
   }

@@ -29,7 +29,7 @@ type KeysOnly<O> = O & { readonly keysOnly: true };
 export interface Client extends AsyncDisposable {
   /** The state of the connection. Calls made while the client is reconnecting are queued. */
   readonly state: ClientState;
-  /** Adds a listener for `state` changes. Returns a function that removes it. */
+  /** Adds a listener for `state` or `unauthenticated`. Returns a function that removes it. */
   on<E extends keyof ClientEvents>(event: E, listener: (...values: ClientEvents[E]) => void): Unsubscribe;
 
   /** Returns the entry for a key, or `null` if the key does not exist. */

@@ -4,6 +4,7 @@ import {
   boolean,
   callback,
   check,
+  checkedLater,
   checkOptions,
   needsValue,
   object,
@@ -21,14 +22,21 @@ import { type Environment, realEnvironment } from './environment.ts';
 import { ConclaveError } from './error.ts';
 import type { Tracer } from './exchange/trace.ts';
 import { type Key, KeySpace } from './keys/key-space.ts';
+import type { Credentials } from './link/credentials.ts';
 import { metadataRule } from './session/session.ts';
 
 /** Options for `connect`. */
 export interface ConnectOptions extends CallOptions {
   /** Member URLs, `ws://host:port` or `wss://host:port`. One reachable member is enough to discover the others. */
   readonly endpoints: readonly string[];
-  /** A name stored with every revision that this client writes, up to 128 bytes. It is not authenticated. */
+  /** A name stored with every revision that this client writes, up to 128 bytes. A principal replaces it. */
   readonly author?: string;
+  /**
+   * An access token or JWT, or a function that returns one. The client calls the function at the start, after a refusal
+   * and halfway to expiry, and renews without reconnecting. Every result must be for the same principal. Endpoints
+   * beyond loopback must be `wss://`. See docs/security.md.
+   */
+  readonly credentials?: Credentials | undefined;
   /** Labels for the client's sessions that operators see, such as host and process ID. Up to 1,024 bytes in total. */
   readonly metadata?: Readonly<Record<string, string>>;
   /** A prefix for all keys and names. See `Client.namespace`. */
@@ -53,6 +61,7 @@ const connectRules: Rules<ConnectOptions> = {
   ...callRules,
   endpoints: array,
   author: shortText(limits.maxAuthorBytes),
+  credentials: checkedLater,
   metadata: metadataRule,
   namespace: needsValue(textOrBytes),
   identity: oneOf('session', 'idempotency-key'),
@@ -67,6 +76,7 @@ const connectRules: Rules<ConnectOptions> = {
 /**
  * Connects to a cluster. Resolves once a member has accepted the connection.
  * @throws `DEADLINE_EXCEEDED` if no member does so within `timeoutMs`, which defaults to 10,000.
+ * @throws `UNAUTHENTICATED` if the cluster refuses the credentials, or requires some.
  * @throws `INVALID_ARGUMENT` or `UNSUPPORTED_VERSION` if every endpoint rejects the client.
  */
 export async function connect(options: ConnectOptions): Promise<Client> {
@@ -80,7 +90,10 @@ export async function createClient(environment: Environment, options: ConnectOpt
   checkEndpoints(endpoints);
   const space = namespace === undefined ? new KeySpace() : new KeySpace().within(namespace);
   const { onError: report = environment.report, tracer } = options;
-  const core = new ClientCore({ ...environment, report, tracer }, { endpoints, author, identity, metadata });
+  const core = new ClientCore(
+    { ...environment, report, tracer },
+    { endpoints, author, credentials: options.credentials, identity, metadata },
+  );
   try {
     if (options.waitForReady === false) core.link.start();
     else await core.connect(options);

@@ -38,6 +38,7 @@ export type {
   TxnStepResult,
 } from './keys/txn.ts';
 export type { CompareFailed, DeleteDone, DeleteOptions, PutDone, PutOptions } from './keys/write.ts';
+export type { Credentials } from './link/credentials.ts';
 export type { ClientState } from './link/link.ts';
 export type { Held, Lock, LockMode, SingleLock, UpgradeOptions } from './lock/handle.ts';
 export type { Guard, HoldEvents } from './lock/hold.ts';

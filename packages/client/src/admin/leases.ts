@@ -11,6 +11,8 @@ export interface LeaseInfo {
   readonly id: number;
   readonly ttlMs: number;
   readonly isSession: boolean;
+  /** The principal that created it, or `null` if its client had no credentials. */
+  readonly owner: string | null;
   /** The session's labels. Empty for a plain lease. */
   readonly metadata: Readonly<Record<string, string>>;
   /** Number of attached keys. */
@@ -141,6 +143,6 @@ export async function* listLeaseKeys(
   }
 }
 
-function toLeaseInfo({ holds, isSession, keys, lease, metadata, ttlMs }: LeaseDescription): LeaseInfo {
-  return { id: lease, ttlMs, isSession, metadata, keys, holds };
+function toLeaseInfo({ holds, isSession, keys, lease, metadata, owner, ttlMs }: LeaseDescription): LeaseInfo {
+  return { id: lease, ttlMs, isSession, owner, metadata, keys, holds };
 }

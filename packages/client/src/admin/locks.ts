@@ -26,6 +26,8 @@ import type { Key } from '../keys/key-space.ts';
 import { toBytes, toText } from '../text.ts';
 
 export interface LockRequestInfo extends LockRequestId {
+  /** The principal of the session, or `null` if its client had no credentials. */
+  readonly owner: string | null;
   readonly mode: 'exclusive' | 'shared' | 'permits';
   /** Number of permits. Always 1 for a lock. */
   readonly count: number;
@@ -197,8 +199,15 @@ function toHolder({ delayMs, fence, ...waiter }: LockHolder): LockHolderInfo {
   return { ...toRequest(waiter), fence, delayMs };
 }
 
-function toRequest({ count, mode, sequence, session, sinceWallMs }: Omit<LockWaiter, 'priority'>): LockRequestInfo {
-  return { session, sequence, mode, count, since: new Date(sinceWallMs) };
+function toRequest({
+  count,
+  mode,
+  owner,
+  sequence,
+  session,
+  sinceWallMs,
+}: Omit<LockWaiter, 'priority'>): LockRequestInfo {
+  return { session, sequence, owner, mode, count, since: new Date(sinceWallMs) };
 }
 
 function toPastHold({ end, endedWallMs, fence, sequence, session, sinceWallMs }: PastHold): PastHoldInfo {

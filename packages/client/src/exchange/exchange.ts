@@ -42,6 +42,8 @@ export type ResultOf<T extends string> = Extract<
 
 /** The control requests, each with the type of its result. */
 const controlResultTypes = {
+  accessRequest: 'access',
+  authenticate: 'access',
   backupRead: 'backupChunk',
   keepalive: 'keepaliveResponse',
   leaseTimes: 'leaseTimesResponse',
@@ -293,6 +295,15 @@ export class Exchange implements LinkListener {
     }
     this.scheduleFlush();
     return true;
+  }
+
+  /** Fails every request except cleanup mutations, each with its own outcome (P4). */
+  failPending(cause: ConclaveError): void {
+    for (const request of this.#listPending()) {
+      const { outcome, spec } = request;
+      if (spec.retryWhile?.() === true) continue;
+      request.fail(new ConclaveError(cause.code, `${spec.label}: ${cause.message}`, { outcome, cause }));
+    }
   }
 
   close(): void {

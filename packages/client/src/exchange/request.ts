@@ -85,6 +85,8 @@ const memberErrors: ReadonlySet<ErrorCode> = new Set([
   ...transientErrors,
   'OUTCOME_UNKNOWN',
   'FENCED',
+  'UNAUTHENTICATED',
+  'PERMISSION_DENIED',
   'PROTOCOL',
   'INTERNAL',
 ] as const);

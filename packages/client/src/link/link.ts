@@ -1,8 +1,10 @@
 import {
   type ClientMessage,
   encodeClientMessage,
+  type MemberAddress,
   type MemberMessage,
   minProtocolVersion,
+  ProtocolError,
   protocolVersion,
   type SessionClaim,
   type Welcome,
@@ -11,6 +13,7 @@ import { bounds } from '../bounds.ts';
 import type { Environment } from '../environment.ts';
 import { ConclaveError } from '../error.ts';
 import { Connection, type ConnectionEnd, endByClient } from './connection.ts';
+import type { CredentialSource } from './credentials.ts';
 import { Dialer } from './dialer.ts';
 import { Endpoints } from './endpoints.ts';
 
@@ -29,6 +32,9 @@ export interface LinkListener {
 export interface LinkOptions {
   readonly endpoints: readonly string[];
   readonly author: string | null;
+  readonly credentials: CredentialSource;
+  /** Called for each refusal of the latest credentials, once every address has been tried. The link keeps trying. */
+  readonly unauthenticated: (error: ConclaveError, isRepeat: boolean) => void;
   readonly welcomeTimeoutMs: () => number;
   readonly claimSessions: () => readonly SessionClaim[];
   readonly beforeFrame: () => void;
@@ -52,10 +58,15 @@ export class Link {
   #member: number | null = null;
   #incarnation = 0;
   #lastReceivedMs = 0;
+  #principal: string | null = null;
+  /** The addresses tried with the latest credentials since the last welcome. */
+  readonly #triedUrls = new Set<string>();
+  #isUnauthenticated = false;
 
   constructor(environment: Environment, options: LinkOptions) {
     this.#environment = environment;
     this.#options = options;
+    options.credentials.checkEndpoints(options.endpoints);
     this.#endpoints = new Endpoints(options.endpoints, environment.random);
     const { welcomeTimeoutMs } = options;
     this.#dialer = new Dialer(environment, this.#endpoints, { connect: (url) => this.#connect(url), welcomeTimeoutMs });
@@ -106,7 +117,10 @@ export class Link {
   }
 
   start(): void {
-    this.#dialer.start();
+    this.#options.credentials.start(
+      () => this.#dialer.start(),
+      (error) => this.#reportUnauthenticated(error),
+    );
   }
 
   /** Adds the message to the next frame. Drops it while disconnected, so senders must resend in `connected`. */
@@ -126,6 +140,7 @@ export class Link {
   close(): void {
     if (this.#state === 'closed') return;
     this.#dialer.stop();
+    this.#options.credentials.close();
     this.#connection?.close();
     this.#connection = null;
     this.#setState('closed', null);
@@ -138,6 +153,8 @@ export class Link {
   }
 
   #connect(url: string): Connection {
+    const { isLatest, token } = this.#options.credentials;
+    if (isLatest) this.#triedUrls.add(url);
     const connection: Connection = new Connection(this.#environment, url, {
       opened: () => this.#dialer.opened(connection),
       hello: () => ({
@@ -146,7 +163,7 @@ export class Link {
         maxVersion: protocolVersion,
         author: this.#options.author,
         clusterId: this.#clusterId,
-        credentials: null,
+        credentials: token,
         sessions: this.#options.claimSessions(),
       }),
       beforeFrame: () => {
@@ -155,9 +172,25 @@ export class Link {
       },
       welcomed: (welcome, helloSentMs) => this.#welcomed(connection, welcome, helloSentMs),
       message: (message) => this.#handleMessage(message),
-      ended: (end) => this.#ended(connection, end),
+      ended: (end) => {
+        this.#ended(connection, end);
+        if (end.error?.code !== 'UNAUTHENTICATED') return;
+        this.#options.credentials.replace();
+        // One member's refusal is not final: its clock may be wrong, or it alone may require credentials.
+        if (isLatest && this.#triedUrls.size >= this.#endpoints.count) this.#reportUnauthenticated(endError(url, end));
+      },
     });
     return connection;
+  }
+
+  #reportUnauthenticated(error: ConclaveError): void {
+    const isRepeat = this.#isUnauthenticated;
+    this.#isUnauthenticated = true;
+    this.#options.unauthenticated(error, isRepeat);
+  }
+
+  #learn(members: readonly MemberAddress[]): void {
+    this.#endpoints.learn(members.filter(({ clientUrl }) => this.#options.credentials.maySendTo(clientUrl)));
   }
 
   #welcomed(connection: Connection, welcome: Welcome, helloSentMs: number): void {
@@ -166,6 +199,14 @@ export class Link {
       const reason = `the member has incarnation ${welcome.incarnation}, expected ${this.#incarnation}`;
       return connection.end(endByClient(reason, bounds.backoffCapMs));
     }
+    const { principal } = welcome.access;
+    if (this.#options.credentials.isRenewable && principal !== (this.#principal ??= principal)) {
+      // The cluster recognizes retries per principal, so a resent write could be applied twice (P4).
+      throw new ProtocolError('UNAUTHENTICATED', `the credentials must be for ${this.#principal}, got ${principal}`);
+    }
+    this.#triedUrls.clear();
+    this.#isUnauthenticated = false;
+    this.#options.credentials.connected(welcome);
     this.#dialer.welcomed(connection);
     this.#connection = connection;
     this.#clusterId = welcome.clusterId;
@@ -173,7 +214,7 @@ export class Link {
     this.#incarnation = welcome.incarnation;
     this.#tracing = welcome.tracing;
     this.#welcomedMs = this.#environment.clock.nowMs();
-    this.#endpoints.learn(welcome.members);
+    this.#learn(welcome.members);
     this.#state = 'ready';
     for (const listener of this.#listeners) listener.connected?.(welcome, helloSentMs);
     // Notify the application last, because its listener may send a request immediately.
@@ -181,7 +222,7 @@ export class Link {
   }
 
   #handleMessage(message: MemberMessage): void {
-    if (message.type === 'membersChanged') return this.#endpoints.learn(message.members);
+    if (message.type === 'membersChanged') return this.#learn(message.members);
     for (const listener of this.#listeners) if (listener.handleMessage?.(message) === true) return;
   }
 

@@ -136,7 +136,11 @@ export class Watches implements LinkListener, StreamWire {
 
   close(): void {
     this.#isClosed = true;
-    for (const stream of this.#streams) stream.fail(clientClosedError());
+    this.failAll(clientClosedError());
+  }
+
+  failAll(error: ConclaveError): void {
+    for (const stream of this.#streams) stream.fail(error);
   }
 
   #createLater(stream: WatchStream): void {

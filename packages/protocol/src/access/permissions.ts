@@ -76,6 +76,11 @@ export class Permissions {
     return this.covers(permission, range.key, range.end);
   }
 
+  /** Returns the sorted and disjoint intervals in which the permission applies. */
+  intervals(permission: Permission): readonly Readonly<Interval>[] {
+    return this.isAdmin ? [toInterval(null)] : (this.#intervals.get(permission) ?? []);
+  }
+
   /** Like `allows`, with the fields of the range as arguments. */
   covers(permission: Permission, key: Uint8Array, end: Uint8Array | null): boolean {
     if (this.isAdmin) return true;

@@ -1,0 +1,63 @@
+import {
+  type AuditRecord,
+  type AuditSubject,
+  auditKey,
+  auditSubjects,
+  limits,
+  type Revision,
+} from '@conclave/protocol';
+import { checkOptions, integer, needsValue, oneOf, type Rules, revisionNumber } from '../argument.ts';
+import { type CallOptions, callRules } from '../call.ts';
+import type { Client } from '../client.ts';
+import { ClientHandle, getCore } from '../client-handle.ts';
+import { keyHistory } from '../history/key-history.ts';
+import { KeySpace } from '../keys/key-space.ts';
+import { toText } from '../text.ts';
+
+/** An administrative action, such as a change to the access rules or a forced lock release. */
+export interface AuditEntry {
+  readonly revision: Revision;
+  /** By the leader's wall clock. */
+  readonly time: Date;
+  /** `null` if the client was not authenticated. */
+  readonly principal: string | null;
+  readonly subject: AuditSubject;
+  /** The type of the operation, such as `lockRevoke`. */
+  readonly action: string;
+  /** One line per change, such as `delete role payments`. */
+  readonly details: readonly string[];
+  readonly reason: string | null;
+}
+
+/** Options for `auditTrail`. */
+export interface AuditTrailOptions extends CallOptions {
+  /** Default: all subjects. */
+  readonly subject?: AuditSubject;
+  /** Maximum number of entries, 1 to 1,000. Default: 100. */
+  readonly limit?: number;
+  /** Returns only entries before this revision. Pass the last entry's revision to get the next page. */
+  readonly before?: Revision;
+}
+
+const trailRules: Rules<AuditTrailOptions> = {
+  ...callRules,
+  subject: oneOf(...auditSubjects),
+  limit: integer(1, limits.maxListEntries),
+  before: needsValue(revisionNumber),
+};
+
+/** Returns the administrative actions that have not been compacted, newest first. Requires `admin`. */
+export async function auditTrail(client: Client, options: AuditTrailOptions = {}): Promise<AuditEntry[]> {
+  const root = new ClientHandle(getCore(client), new KeySpace());
+  checkOptions(options, trailRules);
+  const { limit = 100, subject, ...call } = options;
+  const keys = (subject === undefined ? auditSubjects : [subject]).map(auditKey);
+  const histories = await Promise.all(keys.map(async (key) => keyHistory(root, key, { ...call, limit })));
+  const entries: AuditEntry[] = [];
+  for (const { entry, revision } of histories.flatMap(({ revisions }) => revisions)) {
+    if (entry === null) continue;
+    const { wallTimeMs, ...record } = JSON.parse(toText(entry.value)) as AuditRecord;
+    entries.push({ revision, time: new Date(wallTimeMs), ...record });
+  }
+  return entries.toSorted((a, b) => b.revision - a.revision).slice(0, limit);
+}

@@ -1,0 +1,302 @@
+// Administration of the access rules. Every function requires `admin` and ignores the client's namespace.
+
+import {
+  type AccessMode,
+  builtInRoles,
+  type ClaimRule,
+  type Issuer,
+  limits,
+  type Principal,
+  type RuleChange,
+} from '@conclave/protocol';
+import { sha256 } from '@noble/hashes/sha2.js';
+import { bytesToHex } from '@noble/hashes/utils.js';
+import {
+  array,
+  check,
+  checkedLater,
+  checkOptions,
+  checkPart,
+  integer,
+  invalidArgument,
+  oneOf,
+  orNull,
+  type Rules,
+  shortText,
+} from '../argument.ts';
+import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
+import type { Client } from '../client.ts';
+import { getCore } from '../client-handle.ts';
+import { ConclaveError } from '../error.ts';
+import { toBytes } from '../text.ts';
+import { formatGrants, parseGrant } from './grants.ts';
+
+/** A named list of grants. */
+export interface RoleInfo {
+  readonly name: string;
+  /** In the form that `setRole` accepts. */
+  readonly grants: readonly string[];
+  /** `true` for `admin`, `operator` and `viewer`, which cannot be changed. */
+  readonly builtIn: boolean;
+}
+
+/** An access token, without its secret. */
+export interface TokenInfo {
+  readonly id: string;
+  readonly principal: string;
+  readonly note: string;
+  readonly createdAt: Date;
+  /** `null` if the token never expires. */
+  readonly expiresAt: Date | null;
+}
+
+/** The result of `getAccessRules`. */
+export interface AccessRules {
+  /** The log index of the latest change, or 0. */
+  readonly index: number;
+  readonly mode: AccessMode;
+  readonly roles: readonly RoleInfo[];
+  readonly principals: readonly Principal[];
+  /** The names of blocked principals. */
+  readonly blocked: readonly string[];
+  /** May include expired tokens. */
+  readonly tokens: readonly TokenInfo[];
+  readonly issuers: readonly Issuer[];
+}
+
+/** Options for `createToken`. */
+export interface CreateTokenOptions extends WriteOptions {
+  /** Creates the principal, or replaces its roles for all of its tokens. Default: the principal must exist. */
+  readonly roles?: readonly string[];
+  /** Lifetime in milliseconds, from one second to ten years, or `null` for no expiry. Default: 90 days. */
+  readonly ttlMs?: number | null;
+  /** A description for other admins, such as where the token is deployed. */
+  readonly note?: string;
+}
+
+/** The result of `createToken`. */
+export interface CreatedToken {
+  /** The public name of the token, for `revokeToken` and in audit logs. */
+  readonly id: string;
+  /** The secret to pass as `credentials`. It cannot be retrieved later. */
+  readonly token: string;
+  readonly expiresAt: Date | null;
+}
+
+/** An identity provider, for `setIssuer`. Exactly one of `keys` and `keysUrl` is required. */
+export interface IssuerDefinition {
+  /** The issuer's JWTs authenticate the principal `NAME/SUBJECT`. */
+  readonly name: string;
+  /** The expected `iss` claim. */
+  readonly issuer: string;
+  /** The expected `aud` claim. Use a value that no other service accepts. */
+  readonly audience: string;
+  /** The public keys, as the text of a JSON Web Key Set. */
+  readonly keys?: string | null;
+  /** The `https://` URL from which members fetch the key set. */
+  readonly keysUrl?: string | null;
+  /** PEM certificates to trust for `keysUrl`. Default: those of Node.js. */
+  readonly ca?: string | null;
+  /** The path, on each member, of a file with a JWT to present to `keysUrl`. */
+  readonly bearerFile?: string | null;
+  /** A JWT gets the roles of every rule that it matches. It is refused if it matches none. */
+  readonly rules: readonly ClaimRule[];
+}
+
+const dayMs = 86_400_000;
+const tokenIdBytes = 6;
+const tokenSecretBytes = 32;
+
+const nameRule = shortText(limits.maxAuthorBytes, 1);
+const textRule = shortText(limits.maxRuleTextBytes);
+const tokenRules: Rules<CreateTokenOptions> = {
+  ...writeRules,
+  roles: array,
+  ttlMs: orNull(integer(1_000, 3_650 * dayMs)),
+  note: textRule,
+};
+const issuerRules: Rules<IssuerDefinition> = {
+  name: nameRule,
+  issuer: textRule,
+  audience: textRule,
+  keys: checkedLater,
+  keysUrl: orNull(textRule),
+  ca: orNull(shortText(limits.maxIssuerDocumentBytes)),
+  bearerFile: orNull(textRule),
+  rules: array,
+};
+
+/** Returns all roles, principals, tokens and issuers. */
+export async function getAccessRules(client: Client, options: CallOptions = {}): Promise<AccessRules> {
+  checkOptions(options, callRules);
+  const { result } = await getCore(client).query('getAccessRules', { type: 'rules' }, options);
+  const { blocked, index, issuers, mode, principals } = result;
+  const roles = [...builtInRoles, ...result.roles].map((role) => ({
+    name: role.name,
+    grants: formatGrants(role.grants),
+    builtIn: builtInRoles.includes(role),
+  }));
+  const tokens = result.tokens.map(({ createdAtMs, expiresAtMs, ...token }) => ({
+    ...token,
+    createdAt: new Date(createdAtMs),
+    expiresAt: expiresAtMs === null ? null : new Date(expiresAtMs),
+  }));
+  return { index, mode, roles, principals, blocked, tokens, issuers };
+}
+
+/** Sets how the rules are applied. `enforce` disconnects every client that has no credentials. */
+export async function setAccessMode(client: Client, mode: AccessMode, options: WriteOptions = {}): Promise<void> {
+  check('mode', mode, oneOf('off', 'observe', 'enforce'));
+  await change(client, 'setAccessMode', [{ type: 'modeSet', mode }], options);
+}
+
+/**
+ * Creates or replaces a role. A grant is an area, actions and a scope, such as `keys read,write payments/`. A scope that
+ * ends with `/` or `*` is a prefix. See docs/security.md.
+ */
+export async function setRole(
+  client: Client,
+  name: string,
+  grants: readonly string[],
+  options: WriteOptions = {},
+): Promise<void> {
+  check('name', name, nameRule);
+  check('grants', grants, array);
+  await change(client, 'setRole', [{ type: 'roleSet', role: { name, grants: grants.flatMap(parseGrant) } }], options);
+}
+
+/**
+ * Deletes a role that no principal or issuer uses.
+ * @throws `NOT_FOUND` if the role does not exist.
+ */
+export async function deleteRole(client: Client, name: string, options: WriteOptions = {}): Promise<void> {
+  check('name', name, nameRule);
+  await change(client, 'deleteRole', [{ type: 'roleDelete', name }], options);
+}
+
+/**
+ * Creates a person or service, or replaces its roles. The change also applies to open connections.
+ * @throws `NOT_FOUND` if a role does not exist.
+ */
+export async function setPrincipal(
+  client: Client,
+  name: string,
+  roles: readonly string[],
+  options: WriteOptions = {},
+): Promise<void> {
+  check('name', name, nameRule);
+  check('roles', roles, array);
+  await change(client, 'setPrincipal', [{ type: 'principalSet', principal: { name, roles } }], options);
+}
+
+/**
+ * Deletes a person or service and revokes its tokens.
+ * @throws `NOT_FOUND` if the principal does not exist.
+ */
+export async function deletePrincipal(client: Client, name: string, options: WriteOptions = {}): Promise<void> {
+  check('name', name, nameRule);
+  await change(client, 'deletePrincipal', [{ type: 'principalDelete', name }], options);
+}
+
+/** Disconnects a principal, which may be `ISSUER/SUBJECT`, and refuses its credentials until `unblockPrincipal`. */
+export async function blockPrincipal(client: Client, name: string, options: WriteOptions = {}): Promise<void> {
+  check('name', name, nameRule);
+  await change(client, 'blockPrincipal', [{ type: 'blockSet', principal: name, blocked: true }], options);
+}
+
+/** Accepts the credentials of a blocked principal again. */
+export async function unblockPrincipal(client: Client, name: string, options: WriteOptions = {}): Promise<void> {
+  check('name', name, nameRule);
+  await change(client, 'unblockPrincipal', [{ type: 'blockSet', principal: name, blocked: false }], options);
+}
+
+/**
+ * Generates an access token for a principal. The cluster stores only its hash.
+ * @throws `NOT_FOUND` if a role does not exist, or if the principal does not and `roles` is not set.
+ */
+export async function createToken(
+  client: Client,
+  principal: string,
+  options: CreateTokenOptions = {},
+): Promise<CreatedToken> {
+  const { clock, random } = getCore(client).environment;
+  check('principal', principal, nameRule);
+  checkOptions(options, tokenRules);
+  const { note = '', roles, ttlMs = 90 * dayMs, ...write } = options;
+  const id = bytesToHex(random.bytes(tokenIdBytes));
+  // Secret scanners can match the prefix, and the ID shows which token to revoke after a leak.
+  const token = `conclave_${id}_${bytesToHex(random.bytes(tokenSecretBytes))}`;
+  const expiresAtMs = ttlMs === null ? null : Math.floor(clock.wallMs()) + ttlMs;
+  const changes: RuleChange[] =
+    roles === undefined ? [] : [{ type: 'principalSet', principal: { name: principal, roles } }];
+  changes.push({ type: 'tokenAdd', id, principal, hash: sha256(toBytes(token, 'token')), note, expiresAtMs });
+  await change(client, 'createToken', changes, write);
+  return { id, token, expiresAt: expiresAtMs === null ? null : new Date(expiresAtMs) };
+}
+
+/**
+ * Revokes a token and closes its connections. Their locks are released after their TTL.
+ * @throws `NOT_FOUND` if no token has this ID.
+ */
+export async function revokeToken(client: Client, id: string, options: WriteOptions = {}): Promise<void> {
+  // The request is stored in the Raft log even if it fails.
+  if (/conclave_\w{64}/.test(id)) {
+    throw new ConclaveError('INVALID_ARGUMENT', 'id must be the ID between the underscores, got the whole token');
+  }
+  check('id', id, nameRule);
+  await change(client, 'revokeToken', [{ type: 'tokenRevoke', id }], options);
+}
+
+/**
+ * Creates or replaces an issuer of JWTs.
+ * @throws `NOT_FOUND` if a rule names a role that does not exist.
+ */
+export async function setIssuer(client: Client, issuer: IssuerDefinition, options: WriteOptions = {}): Promise<void> {
+  checkPart('issuer', issuer, issuerRules);
+  const { bearerFile = null, ca = null, keys = null, keysUrl = null } = issuer;
+  if ((keys === null) === (keysUrl === null))
+    throw new ConclaveError('INVALID_ARGUMENT', 'issuer must have exactly one of keys and keysUrl');
+  if (keysUrl?.startsWith('https://') === false) throw invalidArgument('issuer.keysUrl', 'an https:// URL', keysUrl);
+  if (keys !== null && !isPublicKeySet(keys)) {
+    throw new ConclaveError(
+      'INVALID_ARGUMENT',
+      'issuer.keys must be JSON text like {"keys":[…]} with only public keys',
+    );
+  }
+  if (ca?.includes('PRIVATE KEY') === true)
+    throw new ConclaveError('INVALID_ARGUMENT', 'issuer.ca must not contain a private key');
+  await change(
+    client,
+    'setIssuer',
+    [{ type: 'issuerSet', issuer: { ...issuer, bearerFile, ca, keys, keysUrl } }],
+    options,
+  );
+}
+
+/**
+ * Deletes an issuer and disconnects the clients that use its JWTs.
+ * @throws `NOT_FOUND` if the issuer does not exist.
+ */
+export async function deleteIssuer(client: Client, name: string, options: WriteOptions = {}): Promise<void> {
+  check('name', name, nameRule);
+  await change(client, 'deleteIssuer', [{ type: 'issuerDelete', name }], options);
+}
+
+function isPublicKeySet(text: string): boolean {
+  try {
+    const { keys } = JSON.parse(text) as { readonly keys: readonly object[] };
+    return keys.length > 0 && keys.every((key) => 'kty' in key && !('d' in key || 'k' in key));
+  } catch {
+    return false;
+  }
+}
+
+async function change(
+  client: Client,
+  label: string,
+  changes: readonly RuleChange[],
+  options: WriteOptions,
+): Promise<void> {
+  checkOptions(options, writeRules);
+  await getCore(client).mutate(label, { type: 'rulesSet', changes, ifIndex: null }, options);
+}

@@ -1,0 +1,63 @@
+import { type AccessMode, type Permission, Permissions } from '@conclave/protocol';
+import { checkOptions } from '../argument.ts';
+import { type CallOptions, callRules } from '../call.ts';
+import type { Client } from '../client.ts';
+import { getInternals } from '../client-handle.ts';
+import { KeySpace, type Selector } from '../keys/key-space.ts';
+import { formatGrants, parseGrant } from './grants.ts';
+
+/** The result of `whoami`. It does not follow later changes to the access rules. */
+export interface AccessInfo {
+  /** `null` if the client has no credentials. */
+  readonly principal: string | null;
+  /** `null` unless the credentials are an access token. */
+  readonly tokenId: string | null;
+  /** `null` if the credentials never expire. */
+  readonly expiresAt: Date | null;
+  readonly roles: readonly string[];
+  /** What the member allows. Unless `mode` is `enforce`, that is more than the roles grant. */
+  readonly grants: readonly string[];
+  readonly mode: AccessMode;
+  /** The log index of the latest change to the access rules, or 0. */
+  readonly rulesIndex: number;
+  /**
+   * Returns whether the grants cover all selected keys or names in the client's namespace, as in
+   * `allows('keys write', { prefix: 'payments/' })`. Without a selector, they must cover the whole cluster.
+   */
+  allows(permission: Permission, selector?: Selector): boolean;
+  /** Returns the sorted, disjoint ranges in which a permission applies. They ignore the client's namespace. */
+  ranges(permission: Permission): { readonly from: Uint8Array; readonly to?: Uint8Array }[];
+}
+
+/** Returns the client's principal and permissions, as the connected member sees them. Needs no permission. */
+export async function whoami(client: Client, options: CallOptions = {}): Promise<AccessInfo> {
+  const { core, space } = getInternals(client);
+  checkOptions(options, callRules);
+  const { access } = await core.control('whoami', 'accessRequest', {}, options);
+  const { expiresAtMs, grants, mode, principal, roles, rulesIndex, tokenId } = access;
+  const permissions = new Permissions(grants);
+  return {
+    principal,
+    tokenId,
+    expiresAt: expiresAtMs === null ? null : new Date(expiresAtMs),
+    roles,
+    grants: formatGrants(grants),
+    mode,
+    rulesIndex,
+    allows: toPredicate(permissions, space),
+    ranges: (permission) =>
+      permissions
+        .intervals(permission)
+        .map(({ end, key }) => ({ from: key.slice(), ...(end.length > 0 && { to: end.slice() }) })),
+  };
+}
+
+/** Returns a function like `AccessInfo.allows` for any grants, such as those of a role. It takes full keys and names. */
+export function compileGrants(grants: readonly string[]): AccessInfo['allows'] {
+  return toPredicate(new Permissions(grants.flatMap(parseGrant)), new KeySpace());
+}
+
+function toPredicate(permissions: Permissions, space: KeySpace): AccessInfo['allows'] {
+  return (permission, selector) =>
+    permissions.allows(permission, selector === undefined ? null : space.range(selector));
+}

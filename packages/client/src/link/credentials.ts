@@ -1,0 +1,151 @@
+import { type Access, type Welcome, wireLimits } from '@conclave/protocol';
+import { invalidArgument } from '../argument.ts';
+import { bounds } from '../bounds.ts';
+import { toDeadline, waitFor } from '../call.ts';
+import type { Cancel, Environment } from '../environment.ts';
+import { asConclaveError, ConclaveError } from '../error.ts';
+
+/** An access token or JWT, or a function that returns the current one. Surrounding whitespace is ignored. */
+export type Credentials = string | (() => string | Promise<string>);
+
+/** Whether a URL uses TLS, or its traffic stays on this machine. */
+function isConfidential(url: string): boolean {
+  return /^wss:|^unix:|^ws:\/\/(?:localhost|127(?:\.(?:25[0-5]|2[0-4]\d|1?\d?\d)){3}|\[::1\])(?::\d+)?(?:\/|$)/.test(
+    url,
+  );
+}
+
+/** Unlike other argument errors, this one must not show the value. */
+function toToken(value: unknown): string {
+  const token = typeof value === 'string' ? value.trim() : '';
+  const limit = wireLimits.maxCredentialsBytes;
+  if (/^[!-~]+$/.test(token) && token.length <= limit) return token;
+  throw new ConclaveError('INVALID_ARGUMENT', `credentials must be 1 to ${limit} ASCII characters without spaces`);
+}
+
+/**
+ * Holds the token that a client presents. If the application supplied a function, calls it at the start, after a
+ * refusal and before expiry. A reconnect reuses the token, so failover never waits for an identity provider.
+ */
+export class CredentialSource {
+  /** `null` without credentials, and until the function has returned for the first time. */
+  token: string | null = null;
+  readonly #environment: Environment;
+  readonly #provide: Exclude<Credentials, string> | null = null;
+  readonly #authenticate: (token: string) => Promise<Access>;
+  readonly #closed = new AbortController();
+  #cancelTimer: Cancel | null = null;
+  #isReplacing = false;
+  /** Calls of the function since the last welcome, and when the latest one ended. */
+  #replacements = 0;
+  #replacedMs = 0;
+
+  /** `authenticate` presents a token on the open connection. */
+  constructor(
+    environment: Environment,
+    credentials: Credentials | undefined,
+    authenticate: (token: string) => Promise<Access>,
+  ) {
+    this.#environment = environment;
+    this.#authenticate = authenticate;
+    if (typeof credentials === 'function') this.#provide = credentials;
+    else if (credentials !== undefined) this.token = toToken(credentials);
+  }
+
+  get isRenewable(): boolean {
+    return this.#provide !== null;
+  }
+
+  /** Whether the application has no newer token, so that a refusal of this one is worth reporting. */
+  get isLatest(): boolean {
+    const ageMs = this.#environment.clock.nowMs() - this.#replacedMs;
+    return !this.isRenewable || (this.#replacements > 0 && ageMs < bounds.credentialsTimeoutMs);
+  }
+
+  maySendTo(url: string): boolean {
+    return (this.token === null && !this.isRenewable) || isConfidential(url);
+  }
+
+  checkEndpoints(urls: readonly string[]): void {
+    const exposed = urls.find((url) => !this.maySendTo(url));
+    if (exposed !== undefined) throw invalidArgument('endpoints', 'wss:// or loopback to carry credentials', exposed);
+  }
+
+  /** Calls `ready` once there is a token to connect with, and `failed` each time the function fails before that. */
+  start(ready: () => void, failed: (error: ConclaveError) => void): void {
+    if (!this.isRenewable) return ready();
+    this.replace((error) => {
+      if (error === null) return ready();
+      this.start(ready, failed);
+      failed(error);
+    });
+  }
+
+  /** Gets a new token for the next connection, with backoff. */
+  replace(done: (error: ConclaveError | null) => void = (error) => this.#report(error)): void {
+    if (!this.isRenewable || this.#isReplacing) return;
+    this.#isReplacing = true;
+    this.#schedule(Math.min(this.#replacements * bounds.credentialsRetryMs, bounds.maxCredentialsRetryMs), async () => {
+      let failure: ConclaveError | null = null;
+      try {
+        this.token = await this.#fetch();
+      } catch (error) {
+        failure = asConclaveError(error);
+      }
+      this.#isReplacing = false;
+      this.#replacements++;
+      this.#replacedMs = this.#environment.clock.nowMs();
+      if (!this.#closed.signal.aborted) done(failure);
+    });
+  }
+
+  connected({ access }: Welcome): void {
+    this.#cancelTimer?.();
+    this.#isReplacing = false;
+    this.#replacements = 0;
+    if (this.isRenewable) this.#renewBefore(access.expiresAtMs);
+  }
+
+  close(): void {
+    this.#closed.abort();
+    this.#cancelTimer?.();
+  }
+
+  /** Tries after half of the remaining time, and again after half of the rest until there is a new token. */
+  #renewBefore(expiresAtMs: number | null): void {
+    if (expiresAtMs === null || this.#isReplacing) return;
+    const remainingMs = expiresAtMs - this.#environment.clock.wallMs();
+    // This machine's clock may be ahead of the member's.
+    const delayMs = remainingMs > 0 ? remainingMs / 2 : bounds.blindRenewalMs;
+    this.#schedule(Math.max(delayMs, bounds.credentialsRetryMs), async () => {
+      try {
+        const token = await this.#fetch();
+        // A token that the member refuses must not replace one that still works.
+        if (token !== this.token) ({ expiresAtMs } = await this.#authenticate(token));
+        this.token = token;
+      } catch (error) {
+        this.#report(error);
+      }
+      this.#renewBefore(expiresAtMs);
+    });
+  }
+
+  async #fetch(): Promise<string> {
+    const deadline = toDeadline(this.#environment, { signal: this.#closed.signal }, bounds.credentialsTimeoutMs);
+    try {
+      return toToken(await waitFor(this.#environment, Promise.resolve(this.#provide?.()), { label: 'call', deadline }));
+    } catch (cause) {
+      const message = `the credentials function failed: ${asConclaveError(cause).message}`;
+      throw new ConclaveError('UNAUTHENTICATED', message, { cause });
+    }
+  }
+
+  #schedule(delayMs: number, run: () => Promise<void>): void {
+    this.#cancelTimer?.();
+    if (!this.#closed.signal.aborted) this.#cancelTimer = this.#environment.timers.after(delayMs, () => void run());
+  }
+
+  #report(error: unknown): void {
+    if (error !== null && !this.#closed.signal.aborted) this.#environment.report(error, 'renewing credentials');
+  }
+}
