@@ -26,8 +26,8 @@ export type { ClientConnection } from './gateway/connection.ts';
 export { Member } from './member.ts';
 export type { Histogram } from './meters.ts';
 export { decodeHello, encodeHello, type PeerHello } from './peers/handshake.ts';
-export { EnrollmentPendingError, LostAcknowledgedError, PeerRefusedError, type Verdict } from './peers/refusal.ts';
 export type { TransferFailure } from './peers/messages.ts';
+export { EnrollmentPendingError, LostAcknowledgedError, PeerRefusedError, type Verdict } from './peers/refusal.ts';
 export { PeerProtocolError } from './peers/wire.ts';
 export { TransferError } from './replication/leader-transfers.ts';
 export {

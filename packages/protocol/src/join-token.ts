@@ -11,9 +11,13 @@ export interface JoinToken {
   readonly clientUrl: string;
   readonly peerUrl: string;
   /** The members at the time the token was created. The new member contacts these addresses when it first starts. */
-  readonly members: readonly { readonly id: number; readonly clientUrl: string; readonly peerUrl: string;
-/** The new member reveals its secret only to these keys. `null` for a member that has not enrolled. */
-readonly key: string | null }[];
+  readonly members: readonly {
+    readonly id: number;
+    readonly clientUrl: string;
+    readonly peerUrl: string;
+    /** The new member reveals its secret only to these keys. `null` for a member that has not enrolled. */
+    readonly key: string | null;
+  }[];
 }
 
 // Globals of both Node.js and browsers, declared here so that this package needs the typings of neither.

@@ -24,7 +24,10 @@ function founder(host = '127.0.0.1', ids = [1, 2]): FoundingOptions {
   return { directory: join(root, randomUUID()), id: 1, cluster: 'orders', members };
 }
 
-async function open(options: FoundingOptions, { meetsPeer = false } = {}): Promise<Record<'clusterId' | 'by' | 'key', string>> {
+async function open(
+  options: FoundingOptions,
+  { meetsPeer = false } = {},
+): Promise<Record<'clusterId' | 'by' | 'key', string>> {
   const { enrollment, key, storage } = await openDataDirectory(options, resolveIdentity(options));
   if (meetsPeer) await storage.log.notePeerStore(2 as MemberId, randomUUID(), []);
   await storage.close();
@@ -34,7 +37,8 @@ async function open(options: FoundingOptions, { meetsPeer = false } = {}): Promi
 const secret = 'a'.repeat(32);
 
 test('founders that share a secret agree on a cluster ID that no other cluster has', async () => {
-  const idFor = async (content: string): Promise<string> => (await open({ ...founder(), foundingSecret: secretFile(content) })).clusterId;
+  const idFor = async (content: string): Promise<string> =>
+    (await open({ ...founder(), foundingSecret: secretFile(content) })).clusterId;
   const id = await idFor(secret);
   assert.equal(await idFor(`${secret}\r\n`), id);
   assert.notEqual(await idFor('b'.repeat(32)), id);
@@ -61,7 +65,13 @@ test('the secret can be dropped after the founding, and the member then trusts o
 
 test('a member whose key file is missing, damaged or exchanged does not run', { timeout: 60_000 }, async () => {
   const addresses = { listen: '127.0.0.1:0', listenPeer: '127.0.0.1:0' };
-  const options = { ...founder('127.0.0.1', [1]), ...addresses, electionMs: 60, heartbeatMs: 20, logLevel: 'silent' } as const;
+  const options = {
+    ...founder('127.0.0.1', [1]),
+    ...addresses,
+    electionMs: 60,
+    heartbeatMs: 20,
+    logLevel: 'silent',
+  } as const;
   const running = await startMember(options);
   while (running.member.keys.size === 0) await sleep(5);
   await running.stop();

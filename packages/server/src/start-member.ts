@@ -16,12 +16,12 @@ import {
 } from './config/options.ts';
 import { OriginPolicy, parseAllowed } from './config/origin-policy.ts';
 import { type DataDirectory, openDataDirectory } from './data-directory.ts';
-import { dialerOptions } from './peers/peer-tls.ts';
 import { prepareToStop } from './graceful-stop.ts';
 import { readWebFiles, type WebFile } from './http/web-files.ts';
 import { type ConnectionLimits, connectionLimits, descriptorLimit } from './net/connection-limits.ts';
 import { PeerLinks } from './peers/peer-links.ts';
 import { PeerListener } from './peers/peer-listener.ts';
+import { dialerOptions } from './peers/peer-tls.ts';
 import { HostProcess } from './telemetry/host-process.ts';
 import { createLogger } from './telemetry/logger.ts';
 import { createSpanRecorder } from './telemetry/traces.ts';
@@ -137,7 +137,13 @@ async function run(
     pid: process.pid,
   };
   const member: Member = await Member.open(settings, environment, storage.storeUuid);
-  const peers: PeerListener = new PeerListener(member, key.certificate, log, (peer) => links.retryNow(peer), limits.peers);
+  const peers: PeerListener = new PeerListener(
+    member,
+    key.certificate,
+    log,
+    (peer) => links.retryNow(peer),
+    limits.peers,
+  );
   const clientUrls = (): string[] => [...identity.members, ...member.members].map(({ clientUrl }) => clientUrl);
   const clients = new ClientListener(member, new OriginPolicy(clientUrls, options), log, {
     dashboard,

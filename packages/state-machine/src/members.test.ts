@@ -6,7 +6,14 @@ import { Member } from '../testing/member.ts';
 const joinSecretHash = new Uint8Array(32).fill(7);
 
 function founder(member: number): SeedMember {
-  return { member, name: `m${member}`, clientUrl: `ws://m${member}:1`, peerUrl: `ws://m${member}:2`, role: 'voter', key: null };
+  return {
+    member,
+    name: `m${member}`,
+    clientUrl: `ws://m${member}:1`,
+    peerUrl: `ws://m${member}:2`,
+    role: 'voter',
+    key: null,
+  };
 }
 
 function seededMember(...ids: readonly number[]): Member {

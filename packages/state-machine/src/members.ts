@@ -255,13 +255,20 @@ export interface Membership {
 
 /** Members are sorted by ID, because they are inserted in that order. */
 export function listMembers(state: State): MemberListResult {
-  return { type: 'members', leaseReads: state.cluster.leaseReads, members: [...state.members.values()].map(describeMember) };
+  return {
+    type: 'members',
+    leaseReads: state.cluster.leaseReads,
+    members: [...state.members.values()].map(describeMember),
+  };
 }
 
 export function describeMembership(state: State): Membership {
   const { changedAt, leaseReads, level, nextMember } = state.cluster;
   const members = [...state.members.values()].map((record) => ({
-...describeMember(record), joinSecretHash: record.joinSecretHash, enrollByMs: record.enrollByMs }));
+    ...describeMember(record),
+    joinSecretHash: record.joinSecretHash,
+    enrollByMs: record.enrollByMs,
+  }));
   return { nextMember, changedAt, leaseReads, level, members };
 }
 

@@ -106,7 +106,10 @@ const memberOperations: fc.Arbitrary<Resolve<Operation>> = fc.oneof(
     ([at, role]) =>
       (model: Model): Operation => ({ type: 'memberRole', member: pickMember(model, at), role }),
   ),
-  someMember.map((at) => (model: Model): Operation => ({ type: 'memberEnroll', member: pickMember(model, at), key: `k${at}` })),
+  someMember.map(
+    (at) =>
+      (model: Model): Operation => ({ type: 'memberEnroll', member: pickMember(model, at), key: `k${at}` }),
+  ),
   fc.option(fc.boolean()).map((leaseReads) => (): Operation => ({ type: 'clusterSet', leaseReads })),
   fc.integer({ min: 1, max: 4 }).map((level) => (): Operation => ({ type: 'clusterLevel', level })),
   fc.array(fc.tuple(fc.integer({ min: 1, max: 4 }), joiningRole), { maxLength: 3 }).map(

@@ -1,10 +1,10 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { makeDirectory } from '@conclave/storage';
 import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join, resolve as resolvePath } from 'node:path';
+import { makeDirectory } from '@conclave/storage';
 import type { Arguments, Command } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
 import { launcherExited } from '../launcher.ts';
@@ -72,7 +72,16 @@ async function planMembers(parsed: Arguments): Promise<MemberPlan[]> {
   );
   const timing = ['--heartbeat-ms', `${heartbeatMs}`, '--election-ms', `${electionMs}`];
   const logging = ['--log-level', parseLogLevel(parsed, 'warn'), '--log-format', parsed.flag('json') ? 'json' : 'text'];
-  const shared = ['--cluster', 'dev', '--founding-secret', await ensureFoundingSecret(data), ...memberFlags, ...timing, ...logging, ...allowFlags];
+  const shared = [
+    '--cluster',
+    'dev',
+    '--founding-secret',
+    await ensureFoundingSecret(data),
+    ...memberFlags,
+    ...timing,
+    ...logging,
+    ...allowFlags,
+  ];
   return members.map((member) => ({
     ...member,
     arguments: ['server', '--data', join(data, `member-${member.id}`), '--id', `${member.id}`, ...shared],

@@ -27,7 +27,11 @@ export const memberOptions: Readonly<Record<string, Option>> = {
     value: 'ID=C,P',
     help: 'ID, client URL and peer URL of a founding member',
   },
-  'founding-secret': { type: 'string', value: 'FILE', help: 'secret that all founding members share, required beyond loopback' },
+  'founding-secret': {
+    type: 'string',
+    value: 'FILE',
+    help: 'secret that all founding members share, required beyond loopback',
+  },
   join: { type: 'string', value: 'TOKEN', help: 'join an existing cluster with a token from `conclave member add`' },
   listen: { type: 'string', value: 'HOST:PORT', help: 'address for clients', default: 'from the client URL' },
   'listen-peer': { type: 'string', value: 'HOST:PORT', help: 'address for peers', default: 'from the peer URL' },
@@ -87,7 +91,8 @@ function parseBoolean(flag: string, text: string): boolean {
 
 function readFlags(parsed: Arguments): ConfigurationLayer {
   const layer: Record<string, unknown> = {};
-  for (const name of ['data', 'cluster', 'founding-secret', 'join', 'listen', 'listen-peer']) layer[toFileKey(name)] = parsed.text(name);
+  for (const name of ['data', 'cluster', 'founding-secret', 'join', 'listen', 'listen-peer'])
+    layer[toFileKey(name)] = parsed.text(name);
   layer['id'] = parsed.number('id', 1, 2 ** 32 - 1);
   layer['heartbeatMs'] = parsed.number('heartbeat-ms', 5, 60_000);
   layer['electionMs'] = parsed.number('election-ms', 10, 60_000);

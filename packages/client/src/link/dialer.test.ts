@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeMemberMessage, joinFrame, protocolVersion, type Welcome } from '@conclave/protocol';
 import type { Environment, SocketEvents } from '../environment.ts';
+import { realEnvironment } from '../environment.ts';
 import type { ConclaveError } from '../error.ts';
+import { CredentialSource } from './credentials.ts';
 import { Link } from './link.ts';
 
 /** How an address behaves. A number is the delay in milliseconds until the socket opens, followed by a welcome. */
@@ -51,6 +53,8 @@ class Scenario {
     this.link = new Link(environment, {
       endpoints: configured,
       author: null,
+      credentials: new CredentialSource(realEnvironment, undefined, () => assert.fail('nothing to renew')),
+      unauthenticated: () => {},
       welcomeTimeoutMs: () => 5_000,
       claimSessions: () => [],
       beforeFrame: () => {},

@@ -3,6 +3,8 @@ import { test } from 'node:test';
 import { encodeMemberMessage, joinFrame, protocolVersion, type Welcome } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
 import type { Environment, SocketEvents } from '../environment.ts';
+import { realEnvironment } from '../environment.ts';
+import { CredentialSource } from './credentials.ts';
 import { Link } from './link.ts';
 
 /** An environment with a stopped clock and no events. */
@@ -16,6 +18,8 @@ const frozen: Environment = {
 
 const linkDefaults = {
   author: null,
+  credentials: new CredentialSource(realEnvironment, undefined, () => assert.fail('nothing to renew')),
+  unauthenticated: () => {},
   claimSessions: () => [],
   beforeFrame: () => {},
   stateChanged: () => {},

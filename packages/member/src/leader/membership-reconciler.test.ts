@@ -33,7 +33,12 @@ class Fixture {
         },
       },
     });
-    this.reconciler = new MembershipReconciler(context, replication, { proposeInternal: () => {} }, { keyOf: () => null });
+    this.reconciler = new MembershipReconciler(
+      context,
+      replication,
+      { proposeInternal: () => {} },
+      { keyOf: () => null },
+    );
     this.reconciler.start();
   }
 

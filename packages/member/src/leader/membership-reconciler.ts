@@ -2,11 +2,11 @@ import { type ConfigurationChange, type Failure, isJoint, type MemberId, members
 import { commandsOf } from '../command-level.ts';
 import { asError, type MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
+import type { Enrollment } from '../peers/enrollment.ts';
 import { chooseSuccessor, replicatingPeers } from '../replication/leader-transfers.ts';
 import type { Replication } from '../replication/replication.ts';
 import type { InternalProposer } from './leader.ts';
 import { planChange } from './membership-plan.ts';
-import type { Enrollment } from '../peers/enrollment.ts';
 
 export type KnownKeys = Pick<Enrollment, 'keyOf'>;
 
@@ -102,7 +102,14 @@ export class MembershipReconciler {
     const missing = new Set([...voters, ...learners]);
     const members = settings.members
       .filter(({ id }) => missing.delete(id))
-      .map(({ clientUrl, id, name, peerUrl }) => ({ member: id, name, clientUrl, peerUrl, role: roleOf(id), key: this.#keys.keyOf(id) }));
+      .map(({ clientUrl, id, name, peerUrl }) => ({
+        member: id,
+        name,
+        clientUrl,
+        peerUrl,
+        role: roleOf(id),
+        key: this.#keys.keyOf(id),
+      }));
     if (missing.size === 0) this.#proposer.proposeInternal(() => ({ type: 'memberSeed', members }));
     else log.error({ members: [...missing] }, 'cannot initialize the member table: some addresses are unknown');
   }

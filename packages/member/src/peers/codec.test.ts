@@ -105,7 +105,11 @@ const configuration = fc.record({
 const message: fc.Arbitrary<PeerMessage> = fc.oneof(
   raft.map((item) => ({ type: 'raft' as const, message: item })),
   fc.record({ type: fc.constant('enroll' as const), member: fc.constant(from), key: word }),
-  fc.record({ type: fc.constant('memberKeys' as const), changedAt: number, keys: fc.array(fc.tuple(fc.constant(from), word)) }),
+  fc.record({
+    type: fc.constant('memberKeys' as const),
+    changedAt: number,
+    keys: fc.array(fc.tuple(fc.constant(from), word)),
+  }),
   fc.record({
     type: fc.constant('forward' as const),
     rulesIndex: fc.option(fc.nat()),

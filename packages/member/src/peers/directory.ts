@@ -27,7 +27,10 @@ export class Directory {
   readonly #announced = new Map<MemberId, string>();
   #table: ReadonlyMap<MemberId, MemberRecord> = new Map();
   /** Keys from a newer member table than this member's: the join token's, or one that a peer passed on. */
-  #learned: { readonly changedAt: number; readonly keys: ReadonlyMap<MemberId, string> } = { changedAt: 0, keys: new Map() };
+  #learned: { readonly changedAt: number; readonly keys: ReadonlyMap<MemberId, string> } = {
+    changedAt: 0,
+    keys: new Map(),
+  };
   #nextMember = 0;
   #changedAt = 0;
   #raftMembers: ReadonlySet<MemberId>;

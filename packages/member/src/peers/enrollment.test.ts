@@ -81,7 +81,9 @@ class Fixture {
     await this.until(() => this.cluster.leader !== null);
     const urls = { clientUrl: clientUrlOf(4), peerUrl: peerUrlOf(4) };
     const client = new RawClient(this.member(this.cluster.leader));
-    await this.run(client.call({ type: 'memberAdd', name: null, ...urls, joinSecretHash: fingerprint(joinSecret), role: 'voter' }));
+    await this.run(
+      client.call({ type: 'memberAdd', name: null, ...urls, joinSecretHash: fingerprint(joinSecret), role: 'voter' }),
+    );
   }
 
   async addLeader(): Promise<void> {

@@ -4,8 +4,8 @@ import { type Acknowledged, configurationOf, type Index, type MemberId, type Ter
 import type { LogStore } from '@conclave/storage';
 import { initMemoryStorage, MemoryDisk, openMemoryStorage } from '@conclave/storage/memory';
 import { stubContext, stubLinks } from '../../testing/stubs.ts';
-import { Enrollment } from './enrollment.ts';
 import { Directory } from './directory.ts';
+import { Enrollment } from './enrollment.ts';
 import { decodeHello, encodeHello, PeerHandshake, type PeerHello } from './handshake.ts';
 
 const ids = [1, 2] as MemberId[];
@@ -51,7 +51,10 @@ interface Handshake extends Pick<PeerHandshake, 'witness'> {
 
 const founders = ids.map((id) => ({ id, name: '', clientUrl: '', peerUrl: '' }));
 
-async function createHandshake(directory = new Directory(self, founders, configuration), level = 1): Promise<Handshake> {
+async function createHandshake(
+  directory = new Directory(self, founders, configuration),
+  level = 1,
+): Promise<Handshake> {
   return handshakeFor(await openLog(), directory, level);
 }
 
@@ -132,9 +135,9 @@ const table = {
   leaseReads: false,
   level: 1,
   members: [
-{ ...row, member: 1, role: 'voter', key: 'key-1' },
-{ ...row, member: 3, role: 'learner', key: null, joinSecretHash: hash(secret) },
-{ ...row, member: 4, role: 'removed', key: 'key-4' },
+    { ...row, member: 1, role: 'voter', key: 'key-1' },
+    { ...row, member: 3, role: 'learner', key: null, joinSecretHash: hash(secret) },
+    { ...row, member: 4, role: 'removed', key: 'key-4' },
   ],
 } as const;
 

@@ -1,10 +1,10 @@
 import type { Acknowledged, MemberId } from '@conclave/core';
-import type { PeerConnection } from '../environment.ts';
-import type { Enrollment } from './enrollment.ts';
-import { PeerRefusedError } from './refusal.ts';
 import type { MemberContext } from '../component.ts';
+import type { PeerConnection } from '../environment.ts';
 import { peerProtocolVersion } from './codec.ts';
 import type { Directory } from './directory.ts';
+import type { Enrollment } from './enrollment.ts';
+import { PeerRefusedError } from './refusal.ts';
 import { decodeUtf8, encodeUtf8, FrameReader, FrameWriter, PeerProtocolError } from './wire.ts';
 
 /** The first frame of each link between members, in both directions. */

@@ -1,13 +1,13 @@
 import { integerBetween, type MemberId, type Message as RaftMessage } from '@conclave/core';
 import { commandsOf } from '../command-level.ts';
 import type { Component, Leadership, MemberContext } from '../component.ts';
-import { encodeHello, PeerHandshake, type PeerHello } from './handshake.ts';
 import type { PeerConnection } from '../environment.ts';
 import { Enrollment } from './enrollment.ts';
-import { LostAcknowledgedError, PeerRefusedError, type Verdict } from './refusal.ts';
+import { encodeHello, PeerHandshake, type PeerHello } from './handshake.ts';
 import { PeerLinks } from './links.ts';
 import { Membership } from './membership.ts';
 import type { PeerMessage } from './messages.ts';
+import { LostAcknowledgedError, PeerRefusedError, type Verdict } from './refusal.ts';
 import { StartupVoteDelay } from './startup-vote-delay.ts';
 
 /** The other members: who they are, whether they may connect, and the links to them. */

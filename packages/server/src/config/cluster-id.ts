@@ -10,7 +10,8 @@ const uniqueDigits = 8;
 export function deriveClusterId(name: string, founders: readonly number[], seed: Uint8Array | null): string {
   const description = JSON.stringify([name, founders.toSorted((a, b) => a - b)]);
   const common = createHash('sha256').update(description).digest('hex');
-  const unique = seed === null ? common.slice(founderDigits) : createHmac('sha256', seed).update(description).digest('hex');
+  const unique =
+    seed === null ? common.slice(founderDigits) : createHmac('sha256', seed).update(description).digest('hex');
   return `${name}-${common.slice(0, founderDigits)}${unique.slice(0, uniqueDigits)}`;
 }
 

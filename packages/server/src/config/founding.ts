@@ -78,5 +78,7 @@ function readSecret(path: string): Uint8Array {
   // Copies of a text file often differ in their final line break. Raw bytes are used as they are.
   const secret = Buffer.from(/^[\s!-~]*$/.test(content) ? content.trim() : content, 'latin1');
   if (secret.length >= minSecretBytes) return secret;
-  throw new OptionError(`the founding secret in ${path} must have at least ${minSecretBytes} bytes, got ${secret.length}: ${howToCreate}`);
+  throw new OptionError(
+    `the founding secret in ${path} must have at least ${minSecretBytes} bytes, got ${secret.length}: ${howToCreate}`,
+  );
 }

@@ -1,6 +1,6 @@
-import { deriveClusterId } from './cluster-id.ts';
 import type { Configuration, EnrollmentMethod, MemberAddress, MemberId } from '@conclave/member';
 import { decodeJoinToken, type JoinToken, memberUrlProblem, ProtocolError } from '@conclave/protocol';
+import { deriveClusterId } from './cluster-id.ts';
 
 /** An invalid option. The message names it and the expected form. */
 export class OptionError extends Error {

@@ -46,7 +46,11 @@ async function readMemberKey(directory: string): Promise<MemberKey> {
 }
 
 function unusableKey(problem: string, options?: ErrorOptions): StorageError {
-  return new StorageError('corrupt', `The file ${fileName} ${problem}, and the cluster accepts no other key for this member`, options);
+  return new StorageError(
+    'corrupt',
+    `The file ${fileName} ${problem}, and the cluster accepts no other key for this member`,
+    options,
+  );
 }
 
 /** The key must be durable before any peer sees it, because a recorded key cannot be changed. */

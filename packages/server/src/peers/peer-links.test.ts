@@ -1,23 +1,23 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
+import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { channels, encodeHello, type PeerHello, type Member, type MemberId } from '@conclave/member';
+import { channels, encodeHello, type Member, type MemberId, type PeerHello } from '@conclave/member';
 import { pino } from 'pino';
 import { WebSocket, WebSocketServer } from 'ws';
 import { bounds } from '../bounds.ts';
+import { deriveClusterId } from '../config/cluster-id.ts';
 import { LivenessMonitor } from '../net/liveness.ts';
 import { type RunningMember, startMember } from '../start-member.ts';
-import { createServer } from 'node:https';
 import { createSelfSigned } from '../tls/certificates.ts';
-import { deriveClusterId } from '../config/cluster-id.ts';
-import { dialerOptions } from './peer-tls.ts';
 import { HandshakeGate } from '../tls/handshake-gate.ts';
 import { PeerLink } from './peer-links.ts';
 import { peerSubprotocol } from './peer-listener.ts';
+import { dialerOptions } from './peer-tls.ts';
 
 const [near, far] = [1 as MemberId, 2 as MemberId];
 const log = pino({ level: 'silent' });
@@ -124,7 +124,10 @@ test('a returning peer is dialed at once, without waiting for the backoff', {
   const dialed: WebSocket[] = [];
   server.on('connection', (socket) => dialed.push(socket));
   const connectAsPeer = async (): Promise<void> => {
-    const peer = new WebSocket(`wss://127.0.0.1:${running.peerPort}/control`, peerSubprotocol, { ...certificate, rejectUnauthorized: false });
+    const peer = new WebSocket(`wss://127.0.0.1:${running.peerPort}/control`, peerSubprotocol, {
+      ...certificate,
+      rejectUnauthorized: false,
+    });
     await once(peer, 'open');
     peer.send(hello);
     await once(peer, 'message');

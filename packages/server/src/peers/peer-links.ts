@@ -1,13 +1,22 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { type DialerOptions, describeConnection } from './peer-tls.ts';
-import { type Channel, channels, decodeHello, EnrollmentPendingError, type PeerConnection, type Member, type MemberId, type PeerRoute } from '@conclave/member';
+import {
+  type Channel,
+  channels,
+  decodeHello,
+  EnrollmentPendingError,
+  type Member,
+  type MemberId,
+  type PeerConnection,
+  type PeerRoute,
+} from '@conclave/member';
 import type { Logger } from 'pino';
 import { WebSocket } from 'ws';
 import { bounds } from '../bounds.ts';
 import { LivenessMonitor } from '../net/liveness.ts';
 import { sendFrame } from '../net/web-socket.ts';
 import { enrollingCode, leftClusterCode, peerLiveness, peerSubprotocol, verdictCodes } from './peer-listener.ts';
+import { type DialerOptions, describeConnection } from './peer-tls.ts';
 
 /** This member's outgoing links: one per channel to each peer. */
 export class PeerLinks {
@@ -99,7 +108,14 @@ export class PeerLink {
   /** Earliest time at which `retryNow` may skip the backoff again. */
   #nextEarlyRetryMs = 0;
 
-  constructor(peer: MemberId, channel: Channel, member: () => Member, log: Logger, liveness: LivenessMonitor, tls: DialerOptions) {
+  constructor(
+    peer: MemberId,
+    channel: Channel,
+    member: () => Member,
+    log: Logger,
+    liveness: LivenessMonitor,
+    tls: DialerOptions,
+  ) {
     this.#tls = tls;
     this.#liveness = liveness;
     this.#peer = peer;

@@ -1,13 +1,10 @@
 import type { TLSSocket } from 'node:tls';
-import type { KeyedCertificate } from '../tls/certificates.ts';
-import { TlsAcceptor } from '../tls/tls-acceptor.ts';
-import { describeConnection, listenerOptions } from './peer-tls.ts';
 import {
   decodeHello,
   EnrollmentPendingError,
-  type PeerConnection,
   type Member,
   type MemberId,
+  type PeerConnection,
   type PeerHello,
   PeerRefusedError,
   type PeerRoute,
@@ -20,6 +17,9 @@ import type { Endpoint } from '../config/options.ts';
 import { HttpPort, type PortEvents } from '../net/http-port.ts';
 import { LivenessMonitor, type LivenessOptions } from '../net/liveness.ts';
 import { closeWebSocket, policyViolation, rejectUpgrade, webSocketServerOptions } from '../net/web-socket.ts';
+import type { KeyedCertificate } from '../tls/certificates.ts';
+import { TlsAcceptor } from '../tls/tls-acceptor.ts';
+import { describeConnection, listenerOptions } from './peer-tls.ts';
 
 export const peerSubprotocol = 'conclave-peer.v1';
 
@@ -81,7 +81,13 @@ export class PeerListener {
         });
       },
     };
-    this.#port = new HttpPort(maxConnections, this.#sockets, log, events, new TlsAcceptor(listenerOptions(certificate)));
+    this.#port = new HttpPort(
+      maxConnections,
+      this.#sockets,
+      log,
+      events,
+      new TlsAcceptor(listenerOptions(certificate)),
+    );
   }
 
   async listen(endpoint: Endpoint): Promise<number> {

@@ -311,7 +311,12 @@ export class PeerNetwork {
     });
   }
 
-  async #admit(member: Member, { from, to }: Pick<Direction, 'from' | 'to'>, connection: number, hello: Uint8Array): Promise<boolean> {
+  async #admit(
+    member: Member,
+    { from, to }: Pick<Direction, 'from' | 'to'>,
+    connection: number,
+    hello: Uint8Array,
+  ): Promise<boolean> {
     try {
       await member.admit(decodeHello(hello), connectionTo(from, connection));
       return true;

@@ -218,7 +218,16 @@ class MemberRun {
     const { electionMs, faults, heartbeatMs, keptLog, leaseCheckpoints } = this.#settings;
     const random = this.#hostRandom.fork(`host ${id}`);
     const limits = { electionMs, heartbeatMs, keptLog, leaseCheckpoints };
-    const settings = { id, clusterId: 'sim', members, peerUrl: null, key: `key-${id}`, enrollment, ...limits, pid: null };
+    const settings = {
+      id,
+      clusterId: 'sim',
+      members,
+      peerUrl: null,
+      key: `key-${id}`,
+      enrollment,
+      ...limits,
+      pid: null,
+    };
     return new MemberHost(settings, configuration, this.#createClock(random, faults.clockDrift), random, {
       scheduler: this.#scheduler,
       microtasks: this.#microtasks,

@@ -66,7 +66,10 @@ function populatedMember(): Member {
   );
   member.do(remove(one('k')), at);
   member.do(Uint8Array.of(0xc1), { ...at, ...session(1, 4) });
-  member.do({ type: 'memberSeed', members: [{ member: 1, name: 'a', clientUrl, peerUrl, role: 'voter', key: 'k' }] }, at);
+  member.do(
+    { type: 'memberSeed', members: [{ member: 1, name: 'a', clientUrl, peerUrl, role: 'voter', key: 'k' }] },
+    at,
+  );
   member.do({ type: 'memberAdd', ...second, joinSecretHash: new Uint8Array(32).fill(6), role: 'learner' }, at);
   const rules = { ageMs: 1_000, revisions: null, extendedPrefixes: null, extendedAgeMs: null, extendedChanges: 0 };
   member.do({ type: 'retentionSet', ...rules }, at);

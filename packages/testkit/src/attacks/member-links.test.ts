@@ -22,12 +22,19 @@ const foundingSecret = join(directory.path, 'founding.secret');
 /** Of five founders, the first three enroll. Member 3 then stops, and members 4 and 5 are late. */
 const [stopped, late] = [3, 4];
 const ports = await stablePorts(5);
-const members = ports.map((port, i) => ({ id: i + 1, clientUrl: `ws://127.0.0.1:${i + 1}`, peerUrl: `ws://127.0.0.1:${port}` }));
+const members = ports.map((port, i) => ({
+  id: i + 1,
+  clientUrl: `ws://127.0.0.1:${i + 1}`,
+  peerUrl: `ws://127.0.0.1:${port}`,
+}));
 const running: RunningMember[] = [];
 const logs: string[] = [];
 let victim: RunningMember;
 
-async function start(name: string, options: Pick<FoundingOptions, 'id'> & Partial<FoundingOptions>): Promise<RunningMember> {
+async function start(
+  name: string,
+  options: Pick<FoundingOptions, 'id'> & Partial<FoundingOptions>,
+): Promise<RunningMember> {
   const timing = { electionMs: 300, heartbeatMs: 30 };
   const common = { cluster: 'links', members, foundingSecret, listen: '127.0.0.1:0', log: { write: () => {} } };
   const member = await startMember({ ...common, ...timing, directory: join(directory.path, name), ...options });
@@ -133,7 +140,9 @@ test("forged-verdict: close codes from a process without the member's key have n
   let hellos = 0;
   await using _enrolled = squat(stopped, (socket) => socket.on('message', () => hellos++).close(4002));
   for (const code of [4001, 4002]) {
-    await using _unenrolled = squat(late, (socket) => socket.once('message', () => socket.close(code, `forged ${code}`)));
+    await using _unenrolled = squat(late, (socket) =>
+      socket.once('message', () => socket.close(code, `forged ${code}`)),
+    );
     await until(() => victim.member.unready !== null || logs.some((line) => line.includes(`forged ${code}`)));
     assert.equal(victim.member.unready, null);
   }
@@ -153,7 +162,10 @@ test("reflected-proof: a founder's proof is refused if it is sent back or relaye
   // The real founder 5 is lured to the attacker, who passes its hello on to the victim.
   const captured: Buffer[] = [];
   await using _relay = squat(stopped, (socket) => socket.once('message', (data: Buffer) => captured.push(data)));
-  const lured = members.map((member) => ({ ...member, peerUrl: `ws://127.0.0.1:${member.id === 1 ? ports[stopped - 1] : 1}` }));
+  const lured = members.map((member) => ({
+    ...member,
+    peerUrl: `ws://127.0.0.1:${member.id === 1 ? ports[stopped - 1] : 1}`,
+  }));
   await using _founder = await start('5', { id: 5, members: lured, listenPeer: '127.0.0.1:0' });
   await until(() => captured.length > 0);
   assert.match(await introduce(captured[0] ?? Buffer.of(), certificateOf('stranger')), /wrong founding secret/);

@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
-import { connect as connectTls } from 'node:tls';
 import { setTimeout as delay } from 'node:timers/promises';
+import { connect as connectTls } from 'node:tls';
 import { type ClientMessage, decodeMemberFrame, encodeClientFrame, type MemberMessage } from '@conclave/protocol';
 import type { MemberPorts, Target } from './attack.ts';
 
