@@ -83,6 +83,20 @@ tests:
               summary: Leadership changed 6 times within 15 minutes
               runbook: docs/runbooks/leader-changes.md
 
+  - name: Certificate ignores the minute in which only one of the two files is new
+    interval: 1m
+    input_series:
+      - { series: 'conclave_alarm{kind="certificate",about="2"}', values: '1x10' }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: ConclaveCertificate, exp_alerts: [] }
+      - eval_time: 6m
+        alertname: ConclaveCertificate
+        exp_alerts:
+          - exp_labels: { severity: warning, kind: certificate, about: '2' }
+            exp_annotations:
+              summary: TLS certificate of member 2 is unusable or expires soon
+              runbook: docs/runbooks/certificate.md
+
   - name: member alarms fire alerts
     interval: 1m
     input_series:

@@ -104,6 +104,14 @@ groups:
           summary: Many sessions or leases expired at once
           runbook: docs/runbooks/mass-expiry.md
 
+      - alert: ConclaveCertificate
+        expr: conclave_alarm{kind="certificate"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: TLS certificate of member {{ $labels.about }} is unusable or expires soon
+          runbook: docs/runbooks/certificate.md
+
       - alert: ConclaveClockSkew
         expr: conclave_alarm{kind="clockSkew"} == 1
         for: 5m

@@ -7,6 +7,7 @@ import type { Command } from './command.ts';
 const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   dev: async () => (await import('./commands/dev.ts')).dev,
   server: async () => (await import('./commands/server.ts')).server,
+  certs: async () => (await import('./commands/certs.ts')).certs,
   member: async () => (await import('./commands/member.ts')).member,
   status: async () => (await import('./commands/status.ts')).status,
   check: async () => (await import('./commands/check.ts')).check,

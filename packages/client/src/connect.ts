@@ -18,7 +18,7 @@ import { type CallOptions, callRules } from './call.ts';
 import type { Client } from './client.ts';
 import { ClientCore } from './client-core.ts';
 import { ClientHandle } from './client-handle.ts';
-import { type Environment, realEnvironment } from './environment.ts';
+import { type Environment, type OpenSocket, realEnvironment, type Trust } from './environment.ts';
 import { ConclaveError } from './error.ts';
 import type { Tracer } from './exchange/trace.ts';
 import { type Key, KeySpace } from './keys/key-space.ts';
@@ -39,6 +39,11 @@ export interface ConnectOptions extends CallOptions {
   readonly credentials?: Credentials | undefined;
   /** Labels for the client's sessions that operators see, such as host and process ID. Up to 1,024 bytes in total. */
   readonly metadata?: Readonly<Record<string, string>>;
+  /**
+   * The certificate authorities to trust for `wss://`, as the contents of a PEM file. Default: the file that
+   * `$CONCLAVE_CA` names, or else the authorities that Node.js trusts. Browsers ignore it and use their own list.
+   */
+  readonly ca?: string | Uint8Array | undefined;
   /** A prefix for all keys and names. See `Client.namespace`. */
   readonly namespace?: Key;
   /**
@@ -63,6 +68,7 @@ const connectRules: Rules<ConnectOptions> = {
   author: shortText(limits.maxAuthorBytes),
   credentials: checkedLater,
   metadata: metadataRule,
+  ca: textOrBytes,
   namespace: needsValue(textOrBytes),
   identity: oneOf('session', 'idempotency-key'),
   waitForReady: boolean,
@@ -90,8 +96,10 @@ export async function createClient(environment: Environment, options: ConnectOpt
   checkEndpoints(endpoints);
   const space = namespace === undefined ? new KeySpace() : new KeySpace().within(namespace);
   const { onError: report = environment.report, tracer } = options;
+  const trust = parseTrust(options.ca);
+  const openSocket: OpenSocket = (url, events) => environment.openSocket(url, events, trust);
   const core = new ClientCore(
-    { ...environment, report, tracer },
+    { ...environment, openSocket, report, tracer },
     { endpoints, author, credentials: options.credentials, identity, metadata },
   );
   try {
@@ -104,6 +112,13 @@ export async function createClient(environment: Environment, options: ConnectOpt
   return new ClientHandle(core, space);
 }
 
+function parseTrust(ca: ConnectOptions['ca']): Trust {
+  const text = typeof ca === 'object' ? new TextDecoder().decode(ca) : ca;
+  if (text === undefined || text.includes('CERTIFICATE-----')) return { ca: text };
+  // The value is not shown, because it could be a private key.
+  throw new ConclaveError('INVALID_ARGUMENT', "ca must contain PEM certificates, as in readFileSync('ca.crt')");
+}
+
 function checkEndpoints(endpoints: readonly string[]): void {
   check('endpoints', endpoints, array);
   if (endpoints.length === 0)
@@ -113,5 +128,5 @@ function checkEndpoints(endpoints: readonly string[]): void {
 
 const memberUrl: Rule = {
   expected: 'a ws:// or wss:// URL',
-  accepts: (value) => typeof value === 'string' && /^wss?:\/\/./.test(value),
+  accepts: (value) => typeof value === 'string' && /^(?:wss?:\/\/|unix:)./.test(value),
 };

@@ -39,8 +39,13 @@ export interface Socket {
   close(): void;
 }
 
+/** The certificate authorities that one client trusts, as PEM text. Its TLS sessions are cached under this object. */
+export interface Trust {
+  readonly ca?: string | undefined;
+}
+
 /** Opens a WebSocket. Never throws: an invalid URL is reported through `closed`. */
-export type OpenSocket = (url: string, events: SocketEvents) => Socket;
+export type OpenSocket = (url: string, events: SocketEvents, trust?: Trust) => Socket;
 
 export interface Environment {
   readonly clock: Clock;

@@ -1,12 +1,13 @@
 import type { IncomingMessage } from 'node:http';
 import { subprotocol, wireLimits } from '@conclave/protocol';
 import { WebSocket } from '#ws';
-import type { OpenSocket, Socket, SocketEvents } from './environment.ts';
+import type { OpenSocket, Socket, SocketEvents, Trust } from './environment.ts';
+import { explainTlsError, openTransport, unixScheme } from './transport.node.ts';
 
 /** Uses `ws`, because Node.js 20 has no global WebSocket. */
-export const openSocket: OpenSocket = (url, events) => {
+export const openSocket: OpenSocket = (url, events, trust = {}) => {
   try {
-    return open(url, events);
+    return open(url, events, trust);
   } catch (error) {
     const reason = error instanceof Error ? error.message : `${url} is not a valid URL`;
     queueMicrotask(() => events.closed(reason, true));
@@ -14,8 +15,9 @@ export const openSocket: OpenSocket = (url, events) => {
   }
 };
 
-function open(url: string, events: SocketEvents): Socket {
-  const socket = new WebSocket(url, subprotocol, {
+function open(url: string, events: SocketEvents, trust: Trust): Socket {
+  const socket = new WebSocket(url.startsWith(unixScheme) ? 'ws://localhost' : url, subprotocol, {
+    createConnection: () => openTransport(url, trust),
     perMessageDeflate: false,
     maxPayload: wireLimits.maxMemberFrameBytes,
   });
@@ -41,7 +43,8 @@ function open(url: string, events: SocketEvents): Socket {
     });
   });
   socket.on('error', (error) => {
-    end(error.message);
+    const explanation = explainTlsError(error);
+    end(explanation ?? error.message, explanation !== null);
     socket.terminate();
   });
   socket.on('close', (code) => end(`closed with code ${code}`));

@@ -1,6 +1,7 @@
 // Everything that a member needs from its host. The same code runs in a process, in the simulator and in a browser.
+
 import type { MemberId, Prng } from '@conclave/core';
-import type { ErrorCode, Issuer } from '@conclave/protocol';
+import type { AlarmKind, ErrorCode, Issuer } from '@conclave/protocol';
 import type { Storage } from '@conclave/storage';
 
 export interface Clock {
@@ -27,6 +28,8 @@ export interface Host {
   readonly runtime: string;
   /** Called about once a second. */
   usage(): ProcessUsage;
+  /** Checks for problems of the process, called once a second. Each returns the alarm's detail, or `null`. */
+  readonly alarms?: ReadonlyMap<AlarmKind, () => string | null>;
 }
 
 export interface ProcessUsage {
@@ -97,6 +100,8 @@ export interface ClientSocket {
   readonly port?: number | undefined;
   /** True if the client has proved access to the data directory. It then acts as the admin `host/ID`. */
   readonly isHostAdmin?: boolean | undefined;
+  /** Called when the member has accepted the client's hello, including its credentials. */
+  welcomed?(): void;
   /** Stops reading from the socket. Frames that were already read may still be delivered. */
   pause(): void;
   resume(): void;

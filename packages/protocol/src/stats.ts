@@ -90,6 +90,7 @@ export const AlarmKind = choice({
   clockSkew: 5,
   diskSlow: 6,
   dataLost: 7,
+  certificate: 8,
   tokenExpiry: 12,
 });
 
@@ -235,6 +236,11 @@ export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = 
     summary: 'An access token expires soon. Its clients will then be disconnected and lose their locks.',
     remedy: 'Create a new token with conclave auth token create, deploy it, and revoke the old one.',
     runbook: 'token-expiry',
+  },
+  certificate: {
+    summary: "A member's TLS certificate is unusable or expires soon. Clients cannot connect without a valid one.",
+    remedy: 'Replace the files named by --tls-cert and --tls-key. The member loads them within a minute.',
+    runbook: 'certificate',
   },
   diskSlow: {
     summary: "A member's disk is slow to sync. If that member is the leader, all writes are slow.",

@@ -32,6 +32,8 @@ export const bounds = {
 
   /** Fragments per message. Each can pin 64 KiB in ws, however small it is. Browsers send fragments of that size. */
   maxMessageFragments: 256,
+  /** Input that a client may send before the member has welcomed it. */
+  maxBytesBeforeWelcome: 65_536,
   /** Client input that ws parses at once. */
   inputPieceBytes: 4_096,
   /** Time for all client input per event loop turn. After that, only up to `smallInputBytes` is parsed on arrival. */
@@ -53,6 +55,8 @@ export const bounds = {
   maxClientConnections: 12_800,
   /** TCP connections from other members, which open one per channel. */
   maxPeerConnections: 256,
+  /** Connections to the admin socket. They count toward `fileDescriptors`. */
+  maxAdminConnections: 8,
   /** Startup fails if the open file limit allows fewer client connections than this. */
   minClientConnections: 16,
   /** Startup logs a warning below this. */
@@ -85,6 +89,10 @@ export const bounds = {
   handshakeTimeoutMs: 5_000,
   /** Input buffered before a handshake starts. It fits the largest TLS record. */
   maxClientHelloBytes: 17_408,
+  certificateReloadMs: 60_000,
+  /** A certificate raises an alarm at most this long before it expires: 30 days. */
+  certificateWarningMs: 2_592_000_000,
+  maxCertificateFileBytes: 1_048_576,
 
   // HTTP
 

@@ -361,7 +361,8 @@ test('the error for an address in use names the address', async () => {
 test('listening on a non-loopback address requires --insecure', async () => {
   const path = join(directory, 'exposed');
   await assert.rejects(startMember(optionsFor(path, { listen: '0.0.0.0:0' })), /--insecure/);
-  await assert.rejects(startMember(optionsFor(path, { listenPeer: '0.0.0.0:0' })), /--insecure/);
+  // The peer port always has TLS and accepts only the keys of members.
+  await (await startMember(optionsFor(path, { listenPeer: '0.0.0.0:0' }))).stop();
   await (await startMember(optionsFor(path, { listen: '0.0.0.0:0', insecure: true }))).stop();
 });
 

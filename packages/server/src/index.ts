@@ -15,6 +15,7 @@ export {
   type VerifiedData,
   verifyData,
 } from './backup/stopped-member.ts';
+export { adminSocketPath } from './clients/admin-socket.ts';
 export {
   type ConfigurationLayer,
   type MemberConfiguration,
@@ -25,3 +26,4 @@ export {
 export type { FoundingOptions, JoiningOptions, MemberOptions } from './config/options.ts';
 export { OptionError } from './config/options.ts';
 export { type RunningMember, startMember } from './start-member.ts';
+export { createAuthority, issueCertificate, type KeyedCertificate } from './tls/certificates.ts';

@@ -1,12 +1,14 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { createHash, createHmac } from 'node:crypto';
 import { type Environment, LostAcknowledgedError, Member, type MemberAddress } from '@conclave/member';
 import { quarantineDirectory } from '@conclave/storage';
 import type { Logger } from 'pino';
 import { bounds } from './bounds.ts';
-import { ClientListener } from './clients/client-listener.ts';
+import { ClientPorts } from './clients/client-ports.ts';
+import { certificateOptions, checkScheme, isExposed, requiredAccess } from './config/exposure.ts';
 import {
   type Endpoint,
-  isLoopback,
   type MemberIdentity,
   type MemberOptions,
   OptionError,
@@ -14,7 +16,7 @@ import {
   parseListen,
   resolveIdentity,
 } from './config/options.ts';
-import { OriginPolicy, parseAllowed } from './config/origin-policy.ts';
+import { parseAllowed } from './config/origin-policy.ts';
 import { type DataDirectory, openDataDirectory } from './data-directory.ts';
 import { prepareToStop } from './graceful-stop.ts';
 import { readWebFiles, type WebFile } from './http/web-files.ts';
@@ -25,6 +27,8 @@ import { dialerOptions } from './peers/peer-tls.ts';
 import { HostProcess } from './telemetry/host-process.ts';
 import { createLogger } from './telemetry/logger.ts';
 import { createSpanRecorder } from './telemetry/traces.ts';
+import { checkCertificateFiles } from './tls/certificate-files.ts';
+import { describeMissingTlsFixes } from './tls/node-version.ts';
 
 /** A member that runs in this process. */
 export interface RunningMember extends AsyncDisposable {
@@ -40,6 +44,8 @@ export interface RunningMember extends AsyncDisposable {
    * for a restarting peer to return.
    */
   retire(): Promise<void>;
+  /** Reads the certificate files now instead of within a minute. A problem raises an alarm. Never rejects. */
+  reloadCertificate(): Promise<void>;
 }
 
 /**
@@ -50,9 +56,8 @@ export async function startMember(options: MemberOptions): Promise<RunningMember
   const identity = resolveIdentity(options);
   // Invalid options are rejected before the directory is created.
   parseAllowed(options);
-  for (const address of Object.values(listenAddresses(options, ownAddress(identity)))) {
-    assertSafeToListen(address, options.insecure === true);
-  }
+  await checkClientPort(options, ownAddress(identity).clientUrl);
+  listenAddresses(options, ownAddress(identity));
   const descriptors = descriptorLimit();
   const limits = connectionLimits(descriptors);
   const log = createLogger(options, identity.id);
@@ -62,6 +67,7 @@ export async function startMember(options: MemberOptions): Promise<RunningMember
       'the open file limit allows few client connections: raise it with ulimit -n',
     );
   }
+  if (isExposed(options, ownAddress(identity).clientUrl)) warnAboutExposure(options, log);
   const dashboard = options.dashboard === undefined ? null : await readWebFiles(options.dashboard);
   const data = await openDataDirectory(options, identity);
   const { storage } = data;
@@ -75,6 +81,29 @@ export async function startMember(options: MemberOptions): Promise<RunningMember
     await storage.close();
     throw error;
   }
+}
+
+/** Only the first start checks the URL and the certificate. Later, the cluster may need this member's vote. */
+async function checkClientPort(options: MemberOptions, clientUrl: string): Promise<void> {
+  requiredAccess(options, clientUrl);
+  if (existsSync(join(options.directory, 'member.json'))) return;
+  checkScheme(options, clientUrl);
+  const files = certificateOptions(options);
+  if (files !== null) await checkCertificateFiles(files, clientUrl);
+}
+
+/** A joined member listens at the URL in the member table, which may be more exposed than the one in its token. */
+function checkRecordedUrl(options: MemberOptions, clientUrl: string, access: ReturnType<typeof requiredAccess>): void {
+  if (requiredAccess(options, clientUrl) !== 'enforced' || access === 'enforced') return;
+  throw new OptionError(
+    `this member's client URL is now ${clientUrl}, which is beyond loopback: pass --enforce-access`,
+  );
+}
+
+function warnAboutExposure({ insecure }: MemberOptions, log: Logger): void {
+  if (insecure === true) log.warn('running with --insecure: TLS and credentials are not required by default');
+  const outdated = describeMissingTlsFixes(process.versions.node);
+  if (outdated !== null) log.warn(outdated);
 }
 
 async function run(
@@ -134,6 +163,7 @@ async function run(
     electionMs: options.electionMs ?? 1_000,
     heartbeatMs: options.heartbeatMs ?? 100,
     throttle: options.noThrottle !== true,
+    access: requiredAccess(options, ownAddress(identity).clientUrl),
     pid: process.pid,
   };
   const member: Member = await Member.open(settings, environment, storage.storeUuid);
@@ -144,13 +174,9 @@ async function run(
     (peer) => links.retryNow(peer),
     limits.peers,
   );
-  const clientUrls = (): string[] => [...identity.members, ...member.members].map(({ clientUrl }) => clientUrl);
-  const clients = new ClientListener(member, new OriginPolicy(clientUrls, options), log, {
-    dashboard,
-    maxConnections: limits.clients,
-  });
+  const clients = new ClientPorts(member, identity, options, log, { dashboard, maxConnections: limits.clients });
+  host.alarms.set('certificate', () => clients.certificate?.alarm ?? null);
   const addresses = listenAddresses(options, recordedAddress(identity, member));
-  for (const address of Object.values(addresses)) assertSafeToListen(address, options.insecure === true);
   const close = async (): Promise<void> => {
     await member.stop();
     await fatalHandling;
@@ -161,6 +187,7 @@ async function run(
   };
   let [peerPort, clientPort] = [0, 0];
   try {
+    checkRecordedUrl(options, recordedAddress(identity, member).clientUrl, settings.access);
     peerPort = await peers.listen(addresses.peers);
     clientPort = await clients.listen(addresses.clients);
     // Peers can connect as soon as their port is open, so the member may already have failed.
@@ -173,7 +200,8 @@ async function run(
   log.info({ member: id, cluster: settings.clusterId, clients: clientPort, peers: peerPort }, 'member is running');
 
   const prepare = async (): Promise<void> => prepareToStop(member, { isLinked: (peer) => links.isLinked(peer), log });
-  return createRunningMember(member, clientPort, peerPort, failed, prepare, async () => {
+  const reloadCertificate = async (): Promise<void> => clients.certificate?.reload();
+  return createRunningMember({ member, clientPort, peerPort, reloadCertificate }, failed, prepare, async () => {
     await close();
     await storage.close();
     log.info('member has stopped');
@@ -194,9 +222,7 @@ async function quarantine(directory: string, { by }: LostAcknowledgedError, log:
 }
 
 function createRunningMember(
-  member: Member,
-  clientPort: number,
-  peerPort: number,
+  parts: Pick<RunningMember, 'member' | 'clientPort' | 'peerPort' | 'reloadCertificate'>,
   failed: Promise<never>,
   prepare: () => Promise<void>,
   close: () => Promise<void>,
@@ -217,7 +243,7 @@ function createRunningMember(
     await prepare();
     await stop();
   };
-  return { member, clientPort, peerPort, stopped, stop, retire: retireAndStop, [Symbol.asyncDispose]: stop };
+  return { ...parts, stopped, stop, retire: retireAndStop, [Symbol.asyncDispose]: stop };
 }
 
 function ownAddress({ id, members }: MemberIdentity): MemberAddress {
@@ -241,11 +267,4 @@ function listenAddresses(
     clients: listen === undefined ? parseEndpoint(own.clientUrl) : parseListen(listen),
     peers: listenPeer === undefined ? parseEndpoint(own.peerUrl) : parseListen(listenPeer),
   };
-}
-
-function assertSafeToListen({ host, port }: Endpoint, insecure: boolean): void {
-  if (insecure || isLoopback(host)) return;
-  throw new OptionError(
-    `refusing to listen on ${host}:${port} without encryption or authentication: use a loopback address or pass --insecure`,
-  );
 }

@@ -43,6 +43,8 @@ test('flags override the environment, which overrides the file and the defaults'
     logLevel: 'warn',
     logFormat: 'json',
     noThrottle: false,
+    plaintext: false,
+    enforceAccess: false,
     insecure: true,
   });
 });

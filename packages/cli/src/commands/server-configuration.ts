@@ -35,6 +35,10 @@ export const memberOptions: Readonly<Record<string, Option>> = {
   join: { type: 'string', value: 'TOKEN', help: 'join an existing cluster with a token from `conclave member add`' },
   listen: { type: 'string', value: 'HOST:PORT', help: 'address for clients', default: 'from the client URL' },
   'listen-peer': { type: 'string', value: 'HOST:PORT', help: 'address for peers', default: 'from the peer URL' },
+  'tls-cert': { type: 'string', value: 'FILE', help: 'TLS certificate chain for the client port, in PEM format' },
+  'tls-key': { type: 'string', value: 'FILE', help: 'private key of that certificate' },
+  plaintext: { type: 'boolean', help: 'also accept clients without TLS, while they move to it' },
+  'enforce-access': { type: 'boolean', help: 'enforce access rules even on loopback or with --insecure' },
   ...allowOptions,
   ...timeOptions,
   ...logLevelOption('info'),
@@ -91,7 +95,7 @@ function parseBoolean(flag: string, text: string): boolean {
 
 function readFlags(parsed: Arguments): ConfigurationLayer {
   const layer: Record<string, unknown> = {};
-  for (const name of ['data', 'cluster', 'founding-secret', 'join', 'listen', 'listen-peer'])
+  for (const name of ['data', 'cluster', 'founding-secret', 'join', 'listen', 'listen-peer', 'tls-cert', 'tls-key'])
     layer[toFileKey(name)] = parsed.text(name);
   layer['id'] = parsed.number('id', 1, 2 ** 32 - 1);
   layer['heartbeatMs'] = parsed.number('heartbeat-ms', 5, 60_000);
@@ -100,6 +104,7 @@ function readFlags(parsed: Arguments): ConfigurationLayer {
   for (const flag of Object.keys(allowOptions)) if (parsed.has(flag)) layer[toFileKey(flag)] = parsed.texts(flag);
   if (parsed.has('log-level')) layer['logLevel'] = parseLogLevel(parsed, 'info');
   if (parsed.has('log-format')) layer['logFormat'] = parseLogFormat(parsed);
-  for (const flag of ['no-throttle', 'insecure']) if (parsed.has(flag)) layer[toFileKey(flag)] = parsed.flag(flag);
+  for (const flag of ['plaintext', 'enforce-access', 'no-throttle', 'insecure'])
+    if (parsed.has(flag)) layer[toFileKey(flag)] = parsed.flag(flag);
   return layer;
 }

@@ -34,6 +34,7 @@ async function run(parsed: Arguments): Promise<number> {
     ...(dashboard === undefined ? {} : { dashboard }),
   });
   installShutdownHandlers(running);
+  if (configuration.tlsCert !== undefined) process.on('SIGHUP', () => void running.reloadCertificate());
   notifyParent(running);
   try {
     await running.stopped;

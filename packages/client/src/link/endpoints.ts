@@ -62,7 +62,7 @@ export class Endpoints {
 
   /** Replaces the advertised addresses. The configured ones stay. */
   learn(members: readonly MemberAddress[]): void {
-    const advertised = new Set(members.map(({ clientUrl }) => clientUrl));
+    const advertised = new Set(members.map(({ clientUrl }) => clientUrl).filter((url) => this.#mayUse(url)));
     const newUrls = new Set([...advertised, ...this.#configured]);
     const retained = this.#addresses.filter(({ url }) => newUrls.delete(url));
     for (const address of retained) address.isAdvertised = advertised.has(address.url);
@@ -146,6 +146,12 @@ export class Endpoints {
   /** Whether every address has rejected this client permanently. */
   get areAllRejecting(): boolean {
     return this.#addresses.every(({ failure }) => failure?.kind === 'rejected');
+  }
+
+  /** A client never falls back from TLS to plain text, or from an admin socket to the network. */
+  #mayUse(advertised: string): boolean {
+    const schemes = advertised.startsWith('wss:') ? /^wss?:/ : /^ws:/;
+    return this.#configured.some((url) => schemes.test(url));
   }
 
   #rank(address: Address): number {

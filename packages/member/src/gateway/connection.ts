@@ -215,6 +215,7 @@ export class ClientConnection {
       }
       this.#state = 'open';
       this.#cancelHelloTimer();
+      this.#socket.welcomed?.();
       this.outbox.add({
         type: 'welcome',
         version,

@@ -75,6 +75,7 @@ export class AlarmMonitor {
     this.#set('diskSlow', id, this.#slowSyncDetail);
     const tokens = leader === null ? [] : this.#context.machine.rules.listing.tokens;
     this.#set('tokenExpiry', id, describeExpiringTokens(tokens, this.#context.clock.wallMs()));
+    for (const [kind, check] of this.#context.host?.alarms ?? []) this.#set(kind, id, fitDetail(check()));
     const expiry = expiryAlarm.last;
     const isRecent = expiry !== null && nowMs - expiry.atMs < expiryAlarmLifeMs;
     this.#set('massExpiry', id, isRecent ? `${expiry.expired} of ${expiry.total} leases expired together` : null);
@@ -108,6 +109,11 @@ export class AlarmMonitor {
     const direction = skew.skewMs > 0 ? 'ahead of' : 'behind';
     return `its clock is ${seconds} s ${direction} that of member ${this.#context.settings.id}`;
   }
+}
+
+/** The host's text can contain paths of any length. Replacing all but ASCII makes each character one byte. */
+function fitDetail(detail: string | null): string | null {
+  return detail?.replaceAll(/[^\x20-\x7e]/g, '?').slice(0, statsLimits.maxAlarmDetailBytes) ?? null;
 }
 
 function mebibytes(bytes: number): number {

@@ -9,7 +9,7 @@ import type { Endpoint } from '../config/options.ts';
 import type { OriginPolicy } from '../config/origin-policy.ts';
 import { routeRequest } from '../http/routes.ts';
 import type { WebFile } from '../http/web-files.ts';
-import { HttpPort } from '../net/http-port.ts';
+import { HttpPort, type PortEvents } from '../net/http-port.ts';
 import { LivenessMonitor, type LivenessOptions } from '../net/liveness.ts';
 import { RequestSlots } from '../net/request-slots.ts';
 import {
@@ -20,13 +20,17 @@ import {
   webSocketServerOptions,
 } from '../net/web-socket.ts';
 import { MetricsPage } from '../telemetry/metrics.ts';
-import { LargeMessages, respondToPings, SocketReader } from './input.ts';
+import type { TlsAcceptor } from '../tls/tls-acceptor.ts';
+import { LargeMessages, limitInput, respondToPings, SocketReader } from './input.ts';
 
 export interface ClientListenerOptions {
   /** Files of the dashboard by path, or `null` to serve a status page instead. */
   readonly dashboard?: ReadonlyMap<string, WebFile> | null;
   readonly maxConnections?: number;
   readonly liveness?: LivenessOptions;
+  readonly tls?: TlsAcceptor | null;
+  /** Gives every client the `admin` role. Only for the admin socket, which serves no HTTP endpoints. */
+  readonly isHostAdmin?: boolean;
 }
 
 const clientLiveness = { pingIntervalMs: bounds.clientPingIntervalMs, silenceMs: bounds.clientSilenceMs };
@@ -36,6 +40,7 @@ export class ClientListener {
   readonly #member: Member;
   readonly #policy: OriginPolicy;
   readonly #log: Logger;
+  readonly #isHostAdmin: boolean;
   readonly #port: HttpPort;
   readonly #sockets: WebSocketServer;
   readonly #liveness: LivenessMonitor;
@@ -50,11 +55,14 @@ export class ClientListener {
       dashboard = null,
       maxConnections = bounds.maxClientConnections,
       liveness = clientLiveness,
+      tls = null,
+      isHostAdmin = false,
     }: ClientListenerOptions = {},
   ) {
     this.#member = member;
     this.#policy = policy;
     this.#log = log;
+    this.#isHostAdmin = isHostAdmin;
     this.#sockets = new WebSocketServer({
       ...webSocketServerOptions,
       noServer: true,
@@ -62,23 +70,27 @@ export class ClientListener {
       maxPayload: wireLimits.maxClientFrameBytes,
       handleProtocols: (offered) => (offered.has(subprotocol) ? subprotocol : false),
     });
-    this.#port = new HttpPort(maxConnections, this.#sockets, log, {
-      request: async (request, response, signal) => routeRequest(routes, request, response, signal),
+    const events: PortEvents = {
+      request: async (request, response, signal) =>
+        routes === null ? void response.writeHead(426).end() : routeRequest(routes, request, response, signal),
       upgrade: (request, transport, head) => this.#upgrade(request, transport, head),
-    });
-    const routes = {
-      member,
-      policy,
-      dashboard,
-      metrics: new MetricsPage(member),
-      slots: new RequestSlots(bounds.maxHttpRequests),
-      tasks: this.#port.tasks,
     };
+    this.#port = new HttpPort(maxConnections, this.#sockets, log, events, tls);
+    const routes = isHostAdmin
+      ? null
+      : {
+          member,
+          policy,
+          dashboard,
+          metrics: new MetricsPage(member),
+          slots: new RequestSlots(bounds.maxHttpRequests),
+          tasks: this.#port.tasks,
+        };
     this.#liveness = new LivenessMonitor(liveness);
   }
 
   /** Rejects if the address is in use. Resolves to the port, which the system chooses if it is 0. */
-  async listen(endpoint: Endpoint): Promise<number> {
+  async listen(endpoint: Endpoint | { readonly path: string }): Promise<number> {
     return this.#port.listen(endpoint);
   }
 
@@ -110,7 +122,7 @@ export class ClientListener {
     if (!offered.includes(subprotocol))
       return { status: 400, reason: `the WebSocket subprotocol must be ${subprotocol}` };
     const { connections } = this.#port;
-    if (connections.establish(transport)) return null;
+    if (connections.hasRoomFor(transport)) return null;
     return {
       status: 503,
       reason: `this member has ${connections.establishedLimit} client connections, which is its limit`,
@@ -133,6 +145,11 @@ export class ClientListener {
       handledMs = 0;
     });
     const flow = this.#largeMessages.watch(client, transport, input);
+    const liftLimit = limitInput(transport, bounds.maxBytesBeforeWelcome, () => {
+      const fields = { address: transport.remoteAddress, limitBytes: bounds.maxBytesBeforeWelcome };
+      this.#log.warn(fields, 'closed a client connection that sent too much before its welcome');
+      client.terminate();
+    });
     const connection = this.#member.connectClient({
       send: (frame) => sendFrame(client, transport, frame),
       get bufferedBytes(): number {
@@ -141,6 +158,11 @@ export class ClientListener {
       address: transport.remoteAddress,
       port: transport.remotePort,
       ...flow,
+      isHostAdmin: this.#isHostAdmin,
+      welcomed: () => {
+        liftLimit();
+        if (!this.#port.connections.establish(transport)) client.terminate();
+      },
       close: () => client.close(),
     });
     this.#liveness.watch(client, transport);

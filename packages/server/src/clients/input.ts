@@ -84,6 +84,20 @@ export class SocketReader {
   }
 }
 
+/** Calls `onExcess` once if more than `maxBytes` are read before the returned function is called. */
+export function limitInput(transport: Socket, maxBytes: number, onExcess: () => void): () => void {
+  let receivedBytes = 0;
+  const lift = (): void => void transport.off('data', count);
+  const count = (data: Buffer): void => {
+    receivedBytes += data.length;
+    if (receivedBytes <= maxBytes) return;
+    lift();
+    onExcess();
+  };
+  transport.prependListener('data', count);
+  return lift;
+}
+
 /** Header and mask of a control frame from a client (RFC 6455 §5.2). */
 const controlHeaderBytes = 6;
 

@@ -26,6 +26,10 @@ export interface MemberConfiguration {
   readonly foundingSecret?: string | undefined;
   readonly listen?: string | undefined;
   readonly listenPeer?: string | undefined;
+  readonly tlsCert?: string | undefined;
+  readonly tlsKey?: string | undefined;
+  readonly plaintext: boolean;
+  readonly enforceAccess: boolean;
   readonly allowHosts: readonly string[];
   readonly allowOrigins: readonly string[];
   readonly heartbeatMs: number;
@@ -51,6 +55,10 @@ const layerSchema = z
     foundingSecret: z.string().min(1),
     listen: z.string(),
     listenPeer: z.string(),
+    tlsCert: z.string().min(1),
+    tlsKey: z.string().min(1),
+    plaintext: z.boolean(),
+    enforceAccess: z.boolean(),
     allowHosts: z.array(z.string()),
     allowOrigins: z.array(z.string()),
     heartbeatMs: z.int().min(5).max(maxElectionMs),
@@ -64,6 +72,8 @@ const layerSchema = z
 
 const defaults = {
   members: [],
+  plaintext: false,
+  enforceAccess: false,
   allowHosts: [],
   allowOrigins: [],
   heartbeatMs: 100,

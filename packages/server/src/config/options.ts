@@ -44,11 +44,25 @@ export interface AllowOptions {
   readonly allowOrigins?: readonly string[];
 }
 
-interface RunOptions extends AllowOptions {
-  /** The data directory. It is created on first start and permanently tied to this member. */
-  readonly directory: string;
+/** Beyond loopback, the client port requires TLS and enforces access rules, unless `insecure` is set. */
+export interface ClientPortOptions {
   /** `host:port` for clients. Defaults to this member's client URL. */
   readonly listen?: string;
+  /** Path of a PEM file with the certificate, followed by any intermediate ones. It is read again every minute. */
+  readonly tlsCert?: string | undefined;
+  /** Path of a PEM file with the certificate's unencrypted private key. */
+  readonly tlsKey?: string | undefined;
+  /** Also accepts clients without TLS, while they move to it. */
+  readonly plaintext?: boolean;
+  /** Enforces access rules even on loopback or with `insecure`. */
+  readonly enforceAccess?: boolean;
+  /** Allows clients beyond loopback without TLS or credentials. Requests that need the `admin` role still need it. */
+  readonly insecure?: boolean;
+}
+
+interface RunOptions extends AllowOptions, ClientPortOptions {
+  /** The data directory. It is created on first start and permanently tied to this member. */
+  readonly directory: string;
   /** `host:port` for other members. Defaults to this member's peer URL. */
   readonly listenPeer?: string;
   /** Directory of a built dashboard to serve at `/`. Without it, `/` is a simple status page. */
@@ -57,8 +71,6 @@ interface RunOptions extends AllowOptions {
   readonly electionMs?: number;
   /** Never throttle a client address that causes most of the load, such as a proxy. */
   readonly noThrottle?: boolean;
-  /** Allows non-loopback addresses, although there is no encryption or authentication yet. */
-  readonly insecure?: boolean;
   /** Destination for log lines. Defaults to stderr. */
   readonly log?: { write(line: string): void };
   readonly logFormat?: 'json' | 'text';
@@ -157,11 +169,13 @@ export function parseEndpoint(url: string): Endpoint {
   } catch (error) {
     throw new OptionError(`expected a URL such as ws://127.0.0.1:7401, got ${JSON.stringify(url)}`, { cause: error });
   }
-  if (parsed.protocol !== 'ws:') throw new OptionError(`URL ${url}: only ws:// is supported`);
-  if (parsed.port === '') throw new OptionError(`URL ${url}: the port is missing`);
+  if (!/^wss?:$/.test(parsed.protocol)) throw new OptionError(`URL ${url}: only ws:// and wss:// are supported`);
+  // `parsed.port` is empty for the scheme's default port.
+  const port = parsed.port || /:(\d+)\/?$/.exec(url)?.[1];
+  if (port === undefined) throw new OptionError(`URL ${url}: the port is missing`);
   const problem = memberUrlProblem(url);
   if (problem !== null) throw new OptionError(`URL ${problem}`);
-  return { host: parsed.hostname.replaceAll(/^\[|\]$/g, ''), port: Number(parsed.port) };
+  return { host: parsed.hostname.replaceAll(/^\[|\]$/g, ''), port: Number(port) };
 }
 
 export function parseListen(text: string): Endpoint {

@@ -1,15 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage } from 'node:http';
-import type { Member } from '@conclave/member';
-import {
-  type ErrorCode,
-  type KeyValue,
-  limits,
-  ProtocolError,
-  type Put,
-  type Range,
-  type Result,
-} from '@conclave/protocol';
+import { type KeyValue, limits, ProtocolError, type Put, type Range, type Result } from '@conclave/protocol';
 import {
   parseConsistency,
   parseIdempotencyKey,
@@ -19,7 +10,7 @@ import {
   parsePrefix,
   parsePutBody,
 } from './key-request.ts';
-import { type LoopbackOptions, requestFromMember } from './loopback.ts';
+import type { LoopbackConnection, RequestOptions } from './loopback.ts';
 
 export interface JsonResponse {
   readonly status: number;
@@ -30,87 +21,51 @@ export interface JsonResponse {
 /** The largest value in base64, plus the surrounding JSON. */
 const maxBodyBytes = Math.ceil((limits.maxValueBytes * 4) / 3) + 4_096;
 
-const statuses: Readonly<Partial<Record<ErrorCode, number>>> = {
-  INVALID_ARGUMENT: 400,
-  TOO_LARGE: 413,
-  NOT_FOUND: 404,
-  COMPACTED: 410,
-  LIMIT_EXCEEDED: 409,
-  NOT_LEADER: 503,
-  UNAVAILABLE: 503,
-  OVERLOADED: 503,
-  NO_SPACE: 507,
-  DEADLINE_EXCEEDED: 504,
-  OUTCOME_UNKNOWN: 504,
-};
-
 export const keysPath = '/v1/keys';
 
-/** Handles `/v1/keys/KEY` and `/v1/keys?prefix=P`, for curl and for scripts without the SDK. */
-export async function handleKeys(
-  member: Member,
-  request: IncomingMessage,
-  caller: Pick<LoopbackOptions, 'signal' | 'tasks'>,
-): Promise<JsonResponse> {
-  const address = request.socket.remoteAddress;
-  const options = {
-    ...caller,
-    address,
-    author: 'http',
-    consistency: 'linearizable',
-    identity: { by: 'none' },
-  } as const;
-  try {
-    return await dispatch(member, request, options);
-  } catch (error) {
-    if (!(error instanceof ProtocolError)) throw error;
-    const { code, message, outcome } = error;
-    return { status: statuses[code] ?? 500, body: () => ({ error: code, message, outcome }) };
-  }
-}
-
-async function dispatch(member: Member, request: IncomingMessage, options: LoopbackOptions): Promise<JsonResponse> {
+/** Handles `/v1/keys/KEY` and `/v1/keys?prefix=P`, for scripts without the SDK. Rejects with ProtocolError. */
+export async function handleKeys(connection: LoopbackConnection, request: IncomingMessage): Promise<JsonResponse> {
   const { method = '', url = '' } = request;
   const key = url.replace(/\?.*$/s, '').slice(keysPath.length + 1);
   switch (method) {
     case 'GET':
-      return key === '' ? list(member, url, options) : get(member, key, url, options);
+      return key === '' ? list(connection, url) : get(connection, key, url);
     case 'PUT':
     case 'DELETE': {
       if (key === '') throw new ProtocolError('INVALID_ARGUMENT', `the key is missing in the path ${keysPath}/KEY`);
       const bytes = parseKey(key, parseParameters(url, ['keyEncoding']));
-      const write = { ...options, identity: parseIdempotencyKey(request) };
-      return method === 'PUT' ? put(member, bytes, request, write) : remove(member, bytes, request, write);
+      const write = { identity: parseIdempotencyKey(request) };
+      return method === 'PUT' ? put(connection, bytes, request, write) : remove(connection, bytes, request, write);
     }
     default:
       throw new ProtocolError('INVALID_ARGUMENT', `the method must be GET, PUT or DELETE, got ${method}`);
   }
 }
 
-async function list(member: Member, url: string, options: LoopbackOptions): Promise<JsonResponse> {
+async function list(connection: LoopbackConnection, url: string): Promise<JsonResponse> {
   const parameters = parseParameters(url, ['prefix', 'limit', 'consistency', 'keyEncoding']);
   const prefix = parsePrefix(parameters);
   const query = { ...range(prefix, prefixEnd(prefix)), limit: parseLimit(parameters) };
-  const result = await requestFromMember(member, query, { ...options, consistency: parseConsistency(parameters) });
+  const result = await connection.request(query, { consistency: parseConsistency(parameters) });
   if (result.type !== 'range') throw unexpected(result);
   const { entries, more, revision } = result;
   return { status: 200, body: () => ({ revision, entries: entries.map(jsonEntry), more }) };
 }
 
-async function get(member: Member, key: string, url: string, options: LoopbackOptions): Promise<JsonResponse> {
+async function get(connection: LoopbackConnection, key: string, url: string): Promise<JsonResponse> {
   const parameters = parseParameters(url, ['consistency', 'keyEncoding']);
   const query = range(parseKey(key, parameters), null);
-  const result = await requestFromMember(member, query, { ...options, consistency: parseConsistency(parameters) });
+  const result = await connection.request(query, { consistency: parseConsistency(parameters) });
   const [entry] = result.type === 'range' ? result.entries : [];
   if (entry === undefined) return { status: 404, body: () => ({ error: 'NOT_FOUND' }) };
   return { status: 200, body: () => jsonEntry(entry) };
 }
 
 async function put(
-  member: Member,
+  connection: LoopbackConnection,
   key: Uint8Array,
   request: IncomingMessage,
-  options: LoopbackOptions,
+  options: RequestOptions,
 ): Promise<JsonResponse> {
   // A page of another origin can send this content type only after a preflight request, which is never allowed.
   if (!/^application\/json\b/i.test(request.headers['content-type'] ?? '')) {
@@ -120,13 +75,13 @@ async function put(
   const { ifRevision, value } = parsePutBody(await readBody(request));
   const operation: Put = { type: 'put', key, value, lease: null, returnPrevious: false };
   if (ifRevision === undefined) {
-    const result = await requestFromMember(member, operation, options);
+    const result = await connection.request(operation, options);
     if (result.type !== 'put') throw unexpected(result);
     return { status: 200, body: () => ({ revision: result.revision }) };
   }
   const compare = { target: 'mod', key, relation: '=', operand: ifRevision } as const;
   const txn = { type: 'txn', compares: [compare], then: [operation], else: [range(key, null)] } as const;
-  const result = await requestFromMember(member, txn, options);
+  const result = await connection.request(txn, options);
   if (result.type !== 'txn') throw unexpected(result);
   if (result.succeeded) return { status: 200, body: () => ({ revision: result.revision }) };
   const [read] = result.results;
@@ -138,17 +93,17 @@ async function put(
 }
 
 async function remove(
-  member: Member,
+  connection: LoopbackConnection,
   key: Uint8Array,
   { headers }: IncomingMessage,
-  options: LoopbackOptions,
+  options: RequestOptions,
 ): Promise<JsonResponse> {
   // Silently ignoring a body could turn an intended conditional delete into an unconditional one.
   if (headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0) {
     throw new ProtocolError('INVALID_ARGUMENT', 'DELETE must not have a body');
   }
   const operation = { type: 'delete', range: { key, end: null }, returnPrevious: false } as const;
-  const result = await requestFromMember(member, operation, options);
+  const result = await connection.request(operation, options);
   if (result.type !== 'delete') throw unexpected(result);
   return { status: 200, body: () => ({ revision: result.revision, deleted: result.deleted }) };
 }

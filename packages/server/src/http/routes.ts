@@ -1,11 +1,13 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { clientIdentity, type Member } from '@conclave/member';
-import type { ClusterStatus } from '@conclave/protocol';
+import { type ClusterStatus, type ErrorCode, ProtocolError } from '@conclave/protocol';
 import type { OriginPolicy } from '../config/origin-policy.ts';
 import type { RequestSlots } from '../net/request-slots.ts';
 import type { TaskQueue } from '../net/task-queue.ts';
 import type { MetricsPage } from '../telemetry/metrics.ts';
+import { bearerCredentials } from './bearer.ts';
 import { handleKeys, keysPath } from './keys.ts';
+import { LoopbackConnection } from './loopback.ts';
 import type { WebFile } from './web-files.ts';
 
 /** Dependencies of the HTTP routes. */
@@ -19,8 +21,48 @@ export interface RouteContext {
   readonly tasks: TaskQueue;
 }
 
-/** Routes an HTTP request to the health checks, the keys API, the dashboard or the metrics. */
+const statuses: Readonly<Partial<Record<ErrorCode, number>>> = {
+  INVALID_ARGUMENT: 400,
+  UNAUTHENTICATED: 401,
+  PERMISSION_DENIED: 403,
+  TOO_LARGE: 413,
+  NOT_FOUND: 404,
+  COMPACTED: 410,
+  LIMIT_EXCEEDED: 409,
+  NOT_LEADER: 503,
+  UNAVAILABLE: 503,
+  OVERLOADED: 503,
+  NO_SPACE: 507,
+  DEADLINE_EXCEEDED: 504,
+  OUTCOME_UNKNOWN: 504,
+};
+
+/** The dashboard fails over to any member. Listing them here would reveal their addresses without credentials. */
+const dashboardPolicy =
+  "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self' ws: wss:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+/**
+ * Routes an HTTP request to the health checks, the keys API, the dashboard or the metrics.
+ *
+ * A request takes a slot only after it is authenticated, so callers without credentials cannot occupy the slots.
+ */
 export async function routeRequest(
+  routes: RouteContext,
+  request: IncomingMessage,
+  response: ServerResponse,
+  signal: AbortSignal,
+): Promise<void> {
+  try {
+    await route(routes, request, response, signal);
+  } catch (error) {
+    if (!(error instanceof ProtocolError)) throw error;
+    const { code, message, outcome } = error;
+    if (code === 'UNAUTHENTICATED') response.setHeader('www-authenticate', 'Bearer');
+    sendJson(response, statuses[code] ?? 500, { error: code, message, outcome });
+  }
+}
+
+async function route(
   routes: RouteContext,
   request: IncomingMessage,
   response: ServerResponse,
@@ -32,36 +74,65 @@ export async function routeRequest(
   const path = (request.url ?? '/').replace(/\?.*$/, '');
   // Health checks never wait for other requests, because supervisors restart a member that does not respond to them.
   if (path === '/livez') return sendText(response, 200, 'event loop: ok');
-  if (path === '/readyz') return sendReadiness(member, response);
-  const client = clientIdentity(request.socket.remoteAddress);
-  if (!(await slots.take(client, signal))) return;
+  if (path === '/readyz') return sendReadiness(member, request, response);
   if (path === keysPath || path.startsWith(`${keysPath}/`)) return serveKeys(routes, request, response, signal);
   if (request.method !== 'GET' && request.method !== 'HEAD')
     return sendText(response, 405, 'only GET and HEAD are allowed');
   const file = dashboard?.get(path);
-  if (file !== undefined) return sendFile(request, response, file, connectSources(request, member));
+  if (file !== undefined) return sendFile(request, response, file);
+  if (path !== '/metrics' && path !== '/') return sendText(response, 404, `not found: ${path}`);
+  await requireClusterRead(member, request, path);
+  if (!(await slots.take(clientIdentity(request.socket.remoteAddress), signal))) return;
   if (path === '/metrics') return send(response, 200, metrics.contentType, await metrics.render());
-  if (path === '/')
-    return send(response, 200, 'text/html; charset=utf-8', renderStatusPage(member.status, member.removed));
-  sendText(response, 404, `not found: ${path}`);
+  send(response, 200, 'text/html; charset=utf-8', renderStatusPage(member.status, member.removed));
+}
+
+async function requireClusterRead(member: Member, request: IncomingMessage, path: string): Promise<void> {
+  const applicant = { credentials: bearerCredentials(request), address: request.socket.remoteAddress };
+  await member.authorize(applicant, 'cluster read', `GET ${path}`);
 }
 
 /** Reports one line per check. A member is ready if it knows a leader and can serve from its state. */
-function sendReadiness({ status: { leader }, unready }: Member, response: ServerResponse): void {
+async function sendReadiness(member: Member, request: IncomingMessage, response: ServerResponse): Promise<void> {
+  const showsChecks = await maySeeChecks(member, request);
+  const {
+    status: { leader },
+    unready,
+  } = member;
+  const isReady = leader !== null && unready === null;
   const checks = [`leader: ${leader === null ? 'unknown' : `member ${leader}`}`, `state: ${unready ?? 'ok'}`];
-  sendText(response, leader === null || unready !== null ? 503 : 200, checks.join('\n'));
+  const summary = isReady ? 'ready' : 'not ready';
+  sendText(response, isReady ? 200 : 503, showsChecks ? checks.join('\n') : summary);
+}
+
+/** A refusal only hides the details. An expired token in a probe must not take every member out of service. */
+async function maySeeChecks(member: Member, request: IncomingMessage): Promise<boolean> {
+  if (member.accessMode !== 'enforce') return true;
+  // Probes would otherwise fill the audit log with refusals.
+  if (request.headers.authorization === undefined) return false;
+  return requireClusterRead(member, request, '/readyz').then(
+    () => true,
+    () => false,
+  );
 }
 
 async function serveKeys(
-  { member, tasks }: RouteContext,
+  { member, slots, tasks }: RouteContext,
   request: IncomingMessage,
   response: ServerResponse,
   signal: AbortSignal,
 ): Promise<void> {
-  const { body, status } = await handleKeys(member, request, { signal, tasks });
-  await tasks.run(clientIdentity(request.socket.remoteAddress), () => {
-    send(response, status, 'application/json; charset=utf-8', `${JSON.stringify(body())}\n`);
-  });
+  const address = request.socket.remoteAddress;
+  const connection = new LoopbackConnection(member, { address, signal, tasks });
+  const principal = await connection.hello(bearerCredentials(request));
+  const client = principal === null ? clientIdentity(address) : `@${principal}`;
+  if (!(await slots.take(client, signal))) return;
+  const { body, status } = await handleKeys(connection, request);
+  await tasks.run(client, () => sendJson(response, status, body()));
+}
+
+function sendJson(response: ServerResponse, status: number, body: unknown): void {
+  send(response, status, 'application/json; charset=utf-8', `${JSON.stringify(body)}\n`);
 }
 
 function sendText(response: ServerResponse, status: number, body: string): void {
@@ -87,12 +158,12 @@ function commonHeaders({ req }: ServerResponse): Readonly<Record<string, string>
   };
 }
 
-function sendFile(request: IncomingMessage, response: ServerResponse, file: WebFile, connect: string): void {
+function sendFile(request: IncomingMessage, response: ServerResponse, file: WebFile): void {
   const { bytes, etag, gzipped, isImmutable, type } = file;
   const headers = {
     'content-type': type,
     'cache-control': isImmutable ? 'public, max-age=31536000, immutable' : 'no-cache',
-    'content-security-policy': `default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src ${connect}; base-uri 'none'; form-action 'none'; frame-ancestors 'none'`,
+    'content-security-policy': dashboardPolicy,
     etag,
     vary: 'accept-encoding',
     ...commonHeaders(response),
@@ -106,15 +177,6 @@ function sendFile(request: IncomingMessage, response: ServerResponse, file: WebF
   const encoding = acceptsGzip ? { 'content-encoding': 'gzip' } : {};
   response.writeHead(200, { ...headers, ...encoding, 'content-length': body.length });
   response.end(request.method === 'HEAD' ? undefined : body);
-}
-
-/** Returns the CSP `connect-src` list: the host that served the page, plus all members for failover. */
-function connectSources({ headers: { host } }: IncomingMessage, { members }: Member): string {
-  // OriginPolicy has accepted the host, so it is a name or an address and cannot contain another directive.
-  const pageOrigins = host === undefined ? [] : [`ws://${host}`, `wss://${host}`];
-  return ["'self'", ...new Set([...pageOrigins, ...members.map(({ clientUrl }) => new URL(clientUrl).origin)])].join(
-    ' ',
-  );
 }
 
 function renderStatusPage(status: ClusterStatus, removed: string | null): string {

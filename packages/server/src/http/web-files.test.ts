@@ -16,7 +16,7 @@ writeFileSync(join(folder, 'index.html'), '<!doctype html><title>it</title>');
 writeFileSync(join(folder, 'assets/main-a1b2.js'), 'export {};');
 writeFileSync(join(folder, 'secret.key'), 'of no type that is served');
 
-test('the dashboard is served from memory, with a CSP that allows only its own files and the members', async () => {
+test('the dashboard is served from memory, with a CSP that allows only its own files and names no member', async () => {
   const members = [{ clientUrl: 'ws://10.0.0.1:7400' }, { clientUrl: 'ws://10.0.0.2:7400' }];
   // The status also lists members whose address is unknown.
   const member = { members, status: { members: [...members, { clientUrl: '' }] }, removed: null } as unknown as Member;
@@ -32,7 +32,7 @@ test('the dashboard is served from memory, with a CSP that allows only its own f
     assert.equal(page.headers.get('content-encoding'), 'gzip');
     assert.equal(
       page.headers.get('content-security-policy'),
-      `default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self' ws://127.0.0.1:${port} wss://127.0.0.1:${port} ws://10.0.0.1:7400 ws://10.0.0.2:7400; base-uri 'none'; form-action 'none'; frame-ancestors 'none'`,
+      `default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self' ws: wss:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'`,
     );
     const again = await fetch(url, { headers: { 'if-none-match': page.headers.get('etag') ?? '' } });
     assert.equal(again.status, 304);

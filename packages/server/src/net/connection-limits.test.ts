@@ -72,8 +72,23 @@ test('all addresses of an IPv6 /64 are one client', () => {
 test('eviction takes the oldest pending connection first, then the newest WebSocket', () => {
   const { sockets, table } = filled(32, '10.0.0.1');
   for (const socket of sockets.slice(0, 30)) assert.equal(establish(table, socket), true);
-  const victims = Array.from({ length: 4 }, () => add(table, new FakeSocket('10.0.0.2')));
+  const victims = Array.from({ length: 4 }, () => {
+    const other = new FakeSocket('10.0.0.2');
+    const victim = add(table, other);
+    establish(table, other);
+    return victim;
+  });
   assert.deepEqual(victims, [sockets[30], sockets[31], sockets[29], sockets[28]]);
+});
+
+test('a flood of pending connections from many addresses closes no established connection', () => {
+  const { sockets, table } = filled(32, '10.0.0.1');
+  const established = sockets.filter((socket) => establish(table, socket));
+  for (let i = 0; i < 100; i++) add(table, new FakeSocket(`10.0.1.${i}`));
+  assert.equal(established.filter(({ destroyed }) => !destroyed).length, 30);
+  // Among addresses with one connection each, the newcomer is not the one to lose it.
+  const newcomer = new FakeSocket('10.0.2.1');
+  assert.notEqual(add(table, newcomer), newcomer);
 });
 
 test("a port filled by one client rejects that client's next WebSocket, but not another client's", () => {

@@ -48,7 +48,7 @@ export function descriptorLimit(): number {
 
 /** The connections of one client, oldest first. */
 interface ClientConnections {
-  /** Connections without a WebSocket. */
+  /** Connections whose hello has not been accepted, including all that speak only HTTP. */
   readonly pending: Set<Socket>;
   readonly established: Set<Socket>;
 }
@@ -60,7 +60,8 @@ const pendingShare = 1 / 16;
  * The TCP connections of one port.
  *
  * When the port is full, the client with the most connections loses one. A flood from one address therefore cannot lock
- * out other clients, yet a gateway with thousands of users can use the whole port.
+ * out other clients, yet a gateway with thousands of users can use the whole port. While pending connections exceed
+ * their share, only they count and only they are closed, so a flood without credentials closes no established one.
  */
 export class ConnectionTable {
   readonly limit: number;
@@ -91,7 +92,12 @@ export class ConnectionTable {
     this.#size++;
     socket.once('close', () => this.#remove(client, socket));
     if (this.#size <= this.limit) return null;
-    const [largest, candidates] = this.#largest(client, connections);
+    const measure = this.#established > this.establishedLimit ? sizeOf : pendingOf;
+    // A client's only connection must not lose a tie, or enough addresses with one each would lock out all others.
+    const [oldestClient] = this.#clients;
+    const onTie =
+      measure(connections) === 1 && oldestClient !== undefined ? oldestClient : ([client, connections] as const);
+    const [largest, candidates] = this.#largest(onTie[0], onTie[1], measure);
     const victim = oldest(candidates.pending) ?? newest(candidates.established) ?? socket;
     this.#remove(largest, victim);
     victim.destroy();
@@ -103,17 +109,21 @@ export class ConnectionTable {
     this.#tcpSockets.set(transport, socket);
   }
 
-  /**
-   * Marks a connection as established, so that it is evicted only after its client's pending ones. Returns `false` if
-   * the limit is reached and this client has the most connections.
-   */
+  /** Returns `false` if no more connections can be established and this one's client has the most. */
+  hasRoomFor({ remoteAddress }: Socket): boolean {
+    if (this.#established < this.establishedLimit) return true;
+    const client = clientIdentity(remoteAddress);
+    const connections = this.#clients.get(client);
+    return connections !== undefined && this.#largest(client, connections, sizeOf)[0] !== client;
+  }
+
+  /** Marks a connection as established. Returns `false` if there is no room for it. */
   establish(transport: Socket): boolean {
     const socket = this.#tcpSockets.get(transport) ?? transport;
     const client = clientIdentity(socket.remoteAddress);
     const connections = this.#clients.get(client);
     if (connections === undefined || !connections.pending.has(socket)) return false;
-    if (this.#established >= this.establishedLimit && this.#largest(client, connections)[1] === connections)
-      return false;
+    if (!this.hasRoomFor(socket)) return false;
     connections.pending.delete(socket);
     connections.established.add(socket);
     this.#established++;
@@ -121,9 +131,13 @@ export class ConnectionTable {
   }
 
   /** Returns the client with the most connections. The given client wins a tie. */
-  #largest(client: string, connections: ClientConnections): readonly [client: string, connections: ClientConnections] {
+  #largest(
+    client: string,
+    connections: ClientConnections,
+    measure: typeof sizeOf,
+  ): readonly [client: string, connections: ClientConnections] {
     let largest: readonly [string, ClientConnections] = [client, connections];
-    for (const entry of this.#clients) if (sizeOf(entry[1]) > sizeOf(largest[1])) largest = entry;
+    for (const entry of this.#clients) if (measure(entry[1]) > measure(largest[1])) largest = entry;
     return largest;
   }
 
@@ -139,6 +153,10 @@ export class ConnectionTable {
 
 function sizeOf({ established, pending }: ClientConnections): number {
   return established.size + pending.size;
+}
+
+function pendingOf({ pending }: ClientConnections): number {
+  return pending.size;
 }
 
 function oldest(sockets: ReadonlySet<Socket>): Socket | undefined {

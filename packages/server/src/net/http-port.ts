@@ -59,13 +59,13 @@ export class HttpPort {
   }
 
   /** Rejects if the address is in use. Resolves to the port, which the system chooses if it is 0. */
-  async listen({ host, port }: Endpoint): Promise<number> {
+  async listen(endpoint: Endpoint | { readonly path: string }): Promise<number> {
     return new Promise((resolve, reject) => {
       this.#listener.once('error', reject);
-      this.#listener.listen({ port, host, backlog: bounds.listenBacklog }, () => {
+      this.#listener.listen({ ...endpoint, backlog: bounds.listenBacklog }, () => {
         this.#listener.off('error', reject);
         const address = this.#listener.address();
-        resolve(typeof address === 'object' && address !== null ? address.port : port);
+        resolve(typeof address === 'object' && address !== null ? address.port : 0);
       });
     });
   }

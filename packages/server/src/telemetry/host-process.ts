@@ -3,6 +3,7 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
 import type { Host, ProcessUsage } from '@conclave/member';
+import type { AlarmKind } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 
 const nanosecondsPerMs = 1e6;
@@ -18,6 +19,7 @@ export class HostProcess implements Host {
   readonly #directory: string;
   readonly #delay: IntervalHistogram = monitorEventLoopDelay({ resolution: bounds.loopSampleMs });
   #sizes: Pick<ProcessUsage, 'logBytes' | 'stateBytes'> = { logBytes: null, stateBytes: null };
+  readonly alarms: Map<AlarmKind, () => string | null> = new Map();
   #measuredAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(directory: string) {

@@ -34,7 +34,7 @@ test('a second process on the same data directory exits without disturbing the f
 test("peers reject a process that runs on a copy of the leader's directory", async () => {
   const leader = await cluster.leader();
   const copy = `${cluster.directoryOf(leader)}-copy`;
-  cpSync(cluster.directoryOf(leader), copy, { recursive: true });
+  cpSync(cluster.directoryOf(leader), copy, { recursive: true, filter: (path) => !path.endsWith('.sock') });
   await using second = await startDuplicate(leader, copy);
   await second.line(new RegExp(`another process already runs as member ${leader}`), waitTimeoutMs);
   assert.equal(await cluster.leader(), leader);
@@ -45,7 +45,7 @@ test('a member detects that its directory was replaced by an old copy', async ()
   const [directory, copy] = [cluster.directoryOf(member), `${cluster.directoryOf(member)}-old`];
   await using client = await cluster.connect();
   await cluster.kill(member);
-  cpSync(directory, copy, { recursive: true });
+  cpSync(directory, copy, { recursive: true, filter: (path) => !path.endsWith('.sock') });
   cluster.run(member);
   await cluster.ready(member);
   for (let i = 0; i < 10; i++) await client.put('k', `${i}`);

@@ -14,7 +14,7 @@ test("a member started on a copy of a running member's directory is rejected, an
   await cluster.kill(original);
   const directory = cluster.directoryOf(original);
   const copy = `${directory}-copy`;
-  cpSync(directory, copy, { recursive: true });
+  cpSync(directory, copy, { recursive: true, filter: (path) => !path.endsWith('.sock') });
   cluster.run(original);
   await cluster.ready(original);
 

@@ -17,7 +17,7 @@ test('a member restored from an old copy of its directory is quarantined, even i
   await cluster.ready(rolledBack);
   await cluster.kill(rolledBack);
   const directory = cluster.directoryOf(rolledBack);
-  cpSync(directory, `${directory}-copy`, { recursive: true });
+  cpSync(directory, `${directory}-copy`, { recursive: true, filter: (path) => !path.endsWith('.sock') });
   cluster.run(rolledBack);
   await cluster.ready(rolledBack);
 

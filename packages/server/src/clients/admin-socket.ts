@@ -1,0 +1,58 @@
+// The Unix socket in a member's data directory. The directory's mode, 0700, is its authentication.
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { chmod, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import type { Logger } from 'pino';
+import type { ClientListener } from './client-listener.ts';
+
+const socketName = 'admin.sock';
+/** The limit of macOS. Linux allows 107. Node.js silently truncates a longer path, which leads out of the directory. */
+const maxPathBytes = 103;
+
+/** Private temporary folders with a symbolic link named `data`, by the data directory that it leads to. */
+const shortcuts = new Map<string, string>();
+
+/**
+ * Returns the path of the admin socket of the member that runs in `directory`. A client that connects to the endpoint
+ * `unix:PATH` has the `admin` role.
+ *
+ * If the path is too long for a socket, the result leads through a symbolic link that exists until this process exits.
+ */
+export function adminSocketPath(directory: string): string {
+  const path = resolve(directory, socketName);
+  if (Buffer.byteLength(path) <= maxPathBytes) return path;
+  const shortPath = join(shortcutTo(resolve(directory)), 'data', socketName);
+  if (Buffer.byteLength(shortPath) <= maxPathBytes) return shortPath;
+  throw new Error(`socket path ${path} has more than ${maxPathBytes} bytes: use a shorter data directory or $TMPDIR`);
+}
+
+function shortcutTo(directory: string): string {
+  const known = shortcuts.get(directory);
+  if (known !== undefined) return known;
+  const folder = mkdtempSync(join(tmpdir(), 'conclave-'));
+  if (shortcuts.size === 0) process.once('exit', removeShortcuts);
+  shortcuts.set(directory, folder);
+  symlinkSync(directory, join(folder, 'data'));
+  return folder;
+}
+
+function removeShortcuts(): void {
+  for (const folder of shortcuts.values()) rmSync(folder, { recursive: true, force: true });
+}
+
+/**
+ * Opens the socket. The caller must hold the directory's lock, so that an existing socket is left over from a crash.
+ * A failure is only logged, because some file systems have no sockets and the member can serve without one.
+ */
+export async function listenOnAdminSocket(listener: ClientListener, directory: string, log: Logger): Promise<void> {
+  try {
+    const path = adminSocketPath(directory);
+    await rm(path, { force: true });
+    await listener.listen({ path });
+    await chmod(path, 0o600);
+  } catch (error) {
+    await listener.close();
+    log.warn({ error: String(error) }, 'cannot open the admin socket: conclave auth --data will not work here');
+  }
+}
