@@ -5,9 +5,8 @@
 import { connect } from '@conclave/client';
 
 const [name = '', store = '', ttlMs = '', stops] = process.argv.slice(2);
-const endpoints = (process.env['CONCLAVE_ENDPOINTS'] ?? '').split(',');
 
-await using client = await connect({ endpoints, author: name });
+await using client = await connect({ author: name });
 await using lock = await client.lock('account', { ttlMs: Number(ttlMs) });
 console.log(`${name} holds the lock, with fence ${lock.fence}`);
 lock.assertHeld();

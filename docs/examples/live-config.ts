@@ -12,12 +12,11 @@ import { createServer } from 'node:http';
 import { connect } from '@conclave/client';
 import { z } from 'zod';
 
-const endpoints = process.env['CONCLAVE_ENDPOINTS'] ?? 'ws://127.0.0.1:7401,ws://127.0.0.1:7402,ws://127.0.0.1:7403';
 const port = Number(process.argv[2] ?? 8_080);
 
 const Limits = z.object({ perSecond: z.number().int().positive() }); // any Standard Schema
 
-const client = await connect({ endpoints: endpoints.split(','), author: 'live-config' });
+const client = await connect({ author: 'live-config' });
 const limits = await client.config('payments/limits', Limits, { default: { perSecond: 10 } });
 
 limits.on('change', ({ previous, revision, value }) => {

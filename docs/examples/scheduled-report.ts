@@ -9,12 +9,11 @@ import { connect } from '@conclave/client';
 import { type CronContext, cron } from '@conclave/client/jobs';
 
 const name = process.argv[2] ?? `instance-${process.pid}`;
-const endpoints = process.env['CONCLAVE_ENDPOINTS'] ?? 'ws://127.0.0.1:7401,ws://127.0.0.1:7402,ws://127.0.0.1:7403';
 
 const shutdown = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => shutdown.abort());
 
-await using client = await connect({ endpoints: endpoints.split(','), author: name });
+await using client = await connect({ author: name });
 // After a kill -9, reports stop for the two-second TTL. The next instance then catches up on the missed ones.
 await using _ = cron(client, 'report', '* * * * * *', report, { by: name, catchUp: 'all', ttlMs: 2_000 });
 await new Promise((resolve) => shutdown.signal.addEventListener('abort', resolve));

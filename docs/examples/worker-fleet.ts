@@ -12,12 +12,11 @@ import { ConclaveError, connect, type Leadership } from '@conclave/client';
 
 const name = process.argv[2] ?? `worker-${process.pid}`;
 const ledger = process.env['LEDGER_URL'] ?? 'http://127.0.0.1:8090';
-const endpoints = process.env['CONCLAVE_ENDPOINTS'] ?? 'ws://127.0.0.1:7401,ws://127.0.0.1:7402,ws://127.0.0.1:7403';
 
 const shutdown = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => shutdown.abort());
 
-await using client = await connect({ endpoints: endpoints.split(','), author: name });
+await using client = await connect({ author: name });
 const election = client.election('fleet');
 
 while (!shutdown.signal.aborted) {

@@ -9,7 +9,7 @@ import { connect, type Entry } from '@conclave/client';
 const maxChanges = 100;
 
 const query = new URLSearchParams(location.search);
-const endpoints = query.get('endpoints') ?? 'ws://127.0.0.1:7401,ws://127.0.0.1:7402,ws://127.0.0.1:7403';
+const endpoints = query.get('endpoints')?.split(',');
 const prefix = query.get('prefix') ?? '';
 
 const state = element('state', HTMLElement);
@@ -20,7 +20,10 @@ const value = element('value', HTMLInputElement);
 const result = element('result', HTMLElement);
 key.value = prefix;
 
-const client = await connect({ endpoints: endpoints.split(','), author: 'a page' });
+const client = await connect({ ...(endpoints && { endpoints }), author: 'a page' }).catch((error: unknown) => {
+  state.textContent = String(error);
+  throw error;
+});
 state.textContent = client.state;
 client.on('state', (now) => {
   state.textContent = now;

@@ -1,10 +1,10 @@
 // Bundles follow.ts for browsers and serves the page.
 //
-//   npx tsx docs/examples/page/serve.ts                                   (prints its address)
-//   npm start -- --allow-origin http://127.0.0.1:8081
+//   npx tsx docs/examples/page/serve.ts   (prints its address)
+//   npm start
 //
-// Members reject pages from other origins unless --allow-origin lists them. Otherwise any website could reach the
-// cluster through a visitor's browser.
+// `conclave dev` accepts pages from localhost. Other members reject a page unless --allow-origin lists its origin, so
+// that an arbitrary website cannot reach the cluster through a visitor's browser.
 
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';

@@ -72,8 +72,9 @@ export async function withClient<T>(
   identity: 'session' | 'idempotency-key' = 'idempotency-key',
 ): Promise<T> {
   const author = `${process.env['USER'] ?? 'unknown'} (conclave)`;
-  const timeoutMs = Math.min(parseTimeout(parsed), defaultTimeoutMs);
-  await using client = await connect({ endpoints: parseEndpoints(parsed), author, identity, timeoutMs });
+  // Without a timeout, `connect` fails early if the cluster is down.
+  const timeout = parsed.has('timeout-ms') ? { timeoutMs: Math.min(parseTimeout(parsed), defaultTimeoutMs) } : {};
+  await using client = await connect({ endpoints: parseEndpoints(parsed), author, identity, ...timeout });
   return await work(client);
 }
 

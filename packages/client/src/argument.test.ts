@@ -66,8 +66,11 @@ test('a Uint8Array from another realm is accepted, as under Jest', () => {
 const schema = { '~standard': { version: 1, vendor: 'test', validate: (value: unknown) => ({ value }) } };
 
 const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknown, string])[] = [
-  [(client) => client.put('n', 5), 'value must be a string or a Uint8Array, got 5'],
-  [(client) => client.put('n', { a: 1 }), 'value must be a string or a Uint8Array, got an object'],
+  [(client) => client.put('n', 5), 'value must be a string or a Uint8Array, got 5. Convert it with String()'],
+  [
+    (client) => client.put('n', { a: 1 }),
+    'value must be a string or a Uint8Array, got an object. Convert it with JSON.stringify()',
+  ],
   [(client) => client.put('n'), 'value must be a string or a Uint8Array, got undefined'],
   [(client) => client.put(undefined, ''), 'key must be a string or a Uint8Array, got undefined'],
   [(client) => client.put('n', '', null), 'options must be an object, got null'],
@@ -138,7 +141,7 @@ const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknow
   [(client) => client.namespace(undefined), 'prefix must be a string or a Uint8Array, got undefined'],
   [(client) => client.config(undefined, schema), 'documents must be an object, got undefined'],
   [(client) => client.config('', schema), 'name must be a string that is not empty, got ""'],
-  [(client) => client.config('n'), 'schema must be a Standard Schema, got an object'],
+  [(client) => client.config('n'), 'schema must be a Standard Schema such as z.object() from Zod, got undefined'],
   [
     (client) => client.config({ a: { name: undefined, schema } }),
     'name must be a string that is not empty, got undefined',
@@ -189,13 +192,16 @@ const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknow
   [() => once({} as never, 'n', () => {}), 'client must be a client created by connect(), got an object'],
   [(client) => client.config(undefined, anySchema), 'documents must be an object, got undefined'],
   [(client) => client.config('', anySchema), 'name must be a string that is not empty, got ""'],
-  [(client) => client.config('n', {}), 'schema must be a Standard Schema, got an object'],
+  [(client) => client.config('n', {}), 'schema must be a Standard Schema such as z.object() from Zod, got an object'],
   [
     (client) => client.config('n', anySchema, { cache: {} }),
     'cache must be an object with load() and save(), got an object',
   ],
   [(client) => client.config({ a: { schema: anySchema } }), 'name must be a string that is not empty, got undefined'],
-  [(client) => client.config({ a: { name: 'a' } }), 'documents.a.schema must be a Standard Schema, got undefined'],
+  [
+    (client) => client.config({ a: { name: 'a' } }),
+    'documents.a.schema must be a Standard Schema such as z.object() from Zod, got undefined',
+  ],
   [
     (_, client) => configDiff(client, 'n', { to: undefined as never }),
     'to must be an integer of at least 0, got undefined',

@@ -57,8 +57,9 @@ function listNames(rules: RuleTable): string {
 }
 
 /** Creates the error for an argument of the wrong type or outside its range. `expected` completes "must be …". */
-export function invalidArgument(name: string, expected: string, value: unknown): ConclaveError {
-  return new ConclaveError('INVALID_ARGUMENT', `${name} must be ${expected}, got ${describeValue(value)}`);
+export function invalidArgument(name: string, expected: string, value: unknown, advice?: string): ConclaveError {
+  const problem = `${name} must be ${expected}, got ${describeValue(value)}`;
+  return new ConclaveError('INVALID_ARGUMENT', advice === undefined ? problem : `${problem}. ${advice}`);
 }
 
 /** Throws TOO_LARGE above `max` bytes and INVALID_ARGUMENT below `min`. */
@@ -79,6 +80,7 @@ function describeValue(value: unknown): string {
   }
   if (typeof value === 'function') return 'a function';
   if (typeof value !== 'object' || value === null) return String(value);
+  if ('then' in value && typeof value.then === 'function') return 'a Promise. Is an await missing?';
   return Array.isArray(value) ? 'an array' : 'an object';
 }
 

@@ -9,6 +9,8 @@ export const bounds = {
   responseMarginMs: 500,
   /** Default `timeoutMs` of `connect`. */
   connectTimeoutMs: 10_000,
+  /** How long `connect` without a `timeoutMs` keeps trying while every address refuses the connection. */
+  refusedGraceMs: 250,
   /** Exponential backoff with full jitter: retry n waits a random time up to min(base * 2^n, cap). */
   backoffBaseMs: 25,
   backoffCapMs: 2_000,
@@ -55,10 +57,14 @@ export const bounds = {
   mirrorEntryBytes: 530,
   /** Progress interval of a mirror's watch. */
   mirrorProgressMs: 1_000,
-  /** How long `config` waits for the cluster before it falls back to its cache. */
+  /** How long `config` waits for the cluster before it falls back to its cache or default. */
   cacheAfterMs: 1_000,
   /** Maximum number of handles per owner of a reentrant lock. */
   maxReentries: 65_536,
+  /** A call that waits this long for a lock held by its own client causes a warning. */
+  selfWaitWarningMs: 2_000,
+  /** Call sites per client that get such a warning. */
+  maxSelfWaitWarnings: 100,
   /** Attempts that `config.update` makes when it conflicts with other writers. */
   maxUpdateAttempts: 100,
 } as const;

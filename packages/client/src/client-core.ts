@@ -17,6 +17,7 @@ import type { Reply } from './exchange/request.ts';
 import { CredentialSource, type Credentials } from './link/credentials.ts';
 import { type ClientState, Link } from './link/link.ts';
 import { LivenessProbe } from './link/liveness-probe.ts';
+import { SelfWaitMonitor } from './lock/self-wait-monitor.ts';
 import type { SessionIdentity } from './session/identity.ts';
 import { Sessions } from './session/sessions.ts';
 import { SleepDetector } from './session/sleep-detector.ts';
@@ -52,12 +53,14 @@ export class ClientCore {
   readonly exchange: Exchange;
   readonly sessions: Sessions;
   readonly watches: Watches;
+  readonly selfWaits: SelfWaitMonitor;
   /** Number of running `watchStats` iterations. */
   statsSubscribers = 0;
   readonly #usesImplicitSession: boolean;
   readonly #livenessProbe: LivenessProbe;
   /** Resolves with `null` at the first welcome, or with the error once every endpoint has rejected the client. */
   readonly #firstConnection = createDeferred<ConclaveError | null>();
+  #onRefused: (() => void) | null = null;
   #closed: Promise<void> | null = null;
 
   constructor(base: Environment, { author, credentials, endpoints, identity, metadata }: CoreOptions) {
@@ -87,6 +90,7 @@ export class ClientCore {
         if (state === 'ready') this.#firstConnection.resolve(null);
         this.events.emit('state', state, error);
       },
+      refused: () => this.#onRefused?.(),
       rejected: this.#firstConnection.resolve,
     });
     this.#livenessProbe = new LivenessProbe(environment, this.link, {
@@ -97,6 +101,7 @@ export class ClientCore {
     this.sessions = new Sessions(environment, this.exchange, SleepDetector.of(base), metadata, () =>
       this.#livenessProbe.reschedule(),
     );
+    this.selfWaits = new SelfWaitMonitor(environment, this.sessions);
     this.watches = new Watches(environment, this.link, (revision) => this.exchange.observeRevision(revision));
     for (const listener of [this.#livenessProbe, this.sessions, this.exchange, this.watches])
       this.link.addListener(listener);
@@ -114,18 +119,40 @@ export class ClientCore {
     this.sessions.checkDeadlines();
   }
 
-  /** Resolves at the first welcome. Fails early if every endpoint rejects the client permanently. */
+  /**
+   * Resolves at the first welcome. Fails early if every endpoint rejects the client permanently or, unless the caller
+   * chose a timeout, refuses the connection.
+   */
   async connect(options: CallOptions): Promise<void> {
     if (options.signal?.aborted !== true) this.link.start();
-    const cause = await waitFor(this.environment, this.#firstConnection.promise, {
+    const { promise } = this.#firstConnection;
+    const outcome = options.timeoutMs === undefined ? Promise.race([promise, this.#failWhenRefused()]) : promise;
+    const cause = await waitFor(this.environment, outcome, {
       label: 'connect',
       deadline: toDeadline(this.environment, options, bounds.connectTimeoutMs),
       lastError: () => this.link.lastError,
     });
-    if (cause === null) return;
-    if (cause.code === 'UNAUTHENTICATED') throw cause;
-    const message = `connect: every endpoint rejected this client (${cause.message})`;
-    throw new ConclaveError(cause.code, message, { details: cause.details, cause });
+    if (cause !== null) throw rejectedError(cause);
+  }
+
+  /** Connects without a caller that waits, so a permanent rejection becomes a warning. */
+  async connectInBackground(): Promise<void> {
+    this.link.start();
+    const cause = await this.#firstConnection.promise;
+    if (cause !== null) this.environment.warn?.(rejectedError(cause).message);
+  }
+
+  async #failWhenRefused(): Promise<never> {
+    const { clock } = this.environment;
+    const giveUpMs = clock.nowMs() + bounds.refusedGraceMs;
+    await new Promise<void>((resolve) => {
+      this.#onRefused = () => {
+        if (clock.nowMs() >= giveUpMs) resolve();
+      };
+    });
+    const cause = this.link.lastError;
+    const advice = 'Check the endpoints, or start a local cluster with `npx conclave dev`';
+    throw new ConclaveError('UNAVAILABLE', `connect: no member is reachable (${cause?.message}). ${advice}`, { cause });
   }
 
   query<Q extends Query | Txn>(
@@ -215,4 +242,10 @@ export class ClientCore {
   #capByTtl(limitMs: number): number {
     return Math.max(bounds.minSilenceMs, Math.min(limitMs, this.sessions.shortestTtlMs / 4));
   }
+}
+
+function rejectedError(cause: ConclaveError): ConclaveError {
+  if (cause.code === 'UNAUTHENTICATED') return cause;
+  const message = `connect: every endpoint rejected this client (${cause.message})`;
+  return new ConclaveError(cause.code, message, { details: cause.details, cause });
 }

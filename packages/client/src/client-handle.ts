@@ -15,6 +15,7 @@ import type { StandardSchema } from './config/standard-schema.ts';
 import { type Election, ElectionHandle } from './election/election.ts';
 import type { Unsubscribe } from './emitter.ts';
 import type { ResultOf } from './exchange/exchange.ts';
+import { type Announcement, type AnnounceOptions, announce } from './keys/announcement.ts';
 import type { Entry } from './keys/entry.ts';
 import type { Key, KeySpace, Selector } from './keys/key-space.ts';
 import { type Listing, type ListOptions, list } from './keys/list.ts';
@@ -38,12 +39,14 @@ import {
   type HoldOptions,
   type LockChoice,
   type LockOptions,
+  runWithLock,
   type Semaphore,
   SemaphoreHandle,
   type SemaphoreOptions,
 } from './lock/lock.ts';
 import { type Mirror, type MirrorOptions, openMirror } from './mirror/mirror.ts';
 import { openSession, type Session, type SessionCallOptions } from './session/session.ts';
+import { toValue } from './text.ts';
 import type { WatchBatch } from './watch/batch.ts';
 import { openWatch, runWatch, type Watcher, type WatchOptions, type WatchRun } from './watch/watcher.ts';
 
@@ -145,6 +148,10 @@ export class ClientHandle implements Client {
     return openMirror(this.#core, this.#space, selectors, options);
   }
 
+  async announce(key: Key, value: string | Uint8Array, options: AnnounceOptions = {}): Promise<Announcement> {
+    return announce(this.#core, this.#space.key(key), toValue(value), options);
+  }
+
   async session(options: SessionCallOptions = {}): Promise<Session> {
     return openSession(this.#core, options);
   }
@@ -171,13 +178,7 @@ export class ClientHandle implements Client {
 
   async withLock<T>(name: Key, work: (lock: Lock) => Promise<T>, options: LockOptions = {}): Promise<T> {
     check('work', work, callback);
-    const lock = await this.lock(name, options);
-    try {
-      return await work(lock);
-    } finally {
-      // A release that times out continues in the background, and must not hide the result of the work.
-      await lock.release().catch(() => {});
-    }
+    return runWithLock(await this.lock(name, options), work);
   }
 
   election(name: Key): Election {
@@ -192,11 +193,11 @@ export class ClientHandle implements Client {
   config<T>(documents: ConfigDocuments<T>, options?: ConfigSetOptions): Promise<Config<T>>;
   async config<T>(
     nameOrDocuments: string | ConfigDocuments<T>,
-    schemaOrOptions: StandardSchema<unknown, T> | ConfigSetOptions = {},
+    schemaOrOptions?: StandardSchema<unknown, T> | ConfigSetOptions,
     options: ConfigOptions<T> = {},
   ): Promise<Config<T>> {
     if (typeof nameOrDocuments !== 'string')
-      return openConfigs(this.#core, this.#space, nameOrDocuments, schemaOrOptions as ConfigSetOptions);
+      return openConfigs(this.#core, this.#space, nameOrDocuments, schemaOrOptions as ConfigSetOptions | undefined);
     return openConfig(this.#core, this.#space, nameOrDocuments, schemaOrOptions as StandardSchema<unknown, T>, options);
   }
 

@@ -6,6 +6,7 @@ import type { StandardSchema } from './config/standard-schema.ts';
 import type { Election } from './election/election.ts';
 import type { Unsubscribe } from './emitter.ts';
 import type { ResultOf } from './exchange/exchange.ts';
+import type { Announcement, AnnounceOptions } from './keys/announcement.ts';
 import type { Entry, KeyEntry } from './keys/entry.ts';
 import type { Key, Selector } from './keys/key-space.ts';
 import type { Listing, ListOptions } from './keys/list.ts';
@@ -38,9 +39,12 @@ export interface Client extends AsyncDisposable {
   get(key: Key, options: ReadSinceOptions): Promise<Entry | null | 'unchanged'>;
   /** Reads a key like `get`, and also returns the revision and staleness of the read. */
   read(key: Key, options?: ReadOptions): Promise<ReadResult>;
-  /** Lists the selected keys without their values. */
+  /** Lists the selected keys without their values. A plain string is a prefix. */
   list(selector: Selector, options: KeysOnly<ListOptions>): Listing<KeyEntry>;
-  /** Lists the selected entries in key order. Await the result to get all of them, or iterate to fetch page by page. */
+  /**
+   * Lists the selected entries in key order. A plain string is a prefix, as in `list('services/')`. Await the result to
+   * get all entries, or iterate over it to fetch them page by page.
+   */
   list(selector: Selector, options?: ListOptions): Listing;
   /** Writes a key only if its `modRevision` equals `ifRevision`. Otherwise returns `{ ok: false, current }`. */
   put(
@@ -84,18 +88,30 @@ export interface Client extends AsyncDisposable {
    */
   mirror(selectors: Selector | readonly Selector[], options?: MirrorOptions): Promise<Mirror>;
 
+  /**
+   * Keeps a key in place for as long as this process runs, for service discovery. Resolves after the first write. The
+   * client writes the key again after an outage, a restore or a deletion. If several processes announce one key, the
+   * newest owns it and the others stand by.
+   * @throws `LIMIT_EXCEEDED` if the client already has 256 sessions. Each announcement uses one.
+   */
+  announce(key: Key, value: string | Uint8Array, options?: AnnounceOptions): Promise<Announcement>;
+
   /** Opens a session. Use one to give keys and locks a common lifetime. */
   session(options?: SessionCallOptions): Promise<Session>;
   /**
    * Acquires a lock, waiting in a fair queue if it is taken. There is no default timeout. A call that times out or is
-   * canceled withdraws its request.
+   * canceled withdraws its request. Locks are not reentrant unless you pass `owner`.
    * @throws `DEADLOCK` if the wait would complete a cycle through the locks in `heldLocks`.
    * @throws `SESSION_EXPIRED` if the `session` in the options ends during the wait.
    */
   lock(name: Key, options?: LockOptions): Promise<SingleLock>;
   /** Acquires a lock without waiting. Returns `null` if it is not available. */
   tryLock(name: Key, options?: LockOptions): Promise<SingleLock | null>;
-  /** Acquires a lock, runs `work` and releases the lock, even if `work` throws. Returns the result of `work`. */
+  /**
+   * Acquires a lock, runs `work` and releases the lock, even if `work` throws. Returns the result of `work`. The wait
+   * has no default timeout. Pass `lock.signal` on to stop the work if the lock is lost.
+   * @throws `LOCK_LOST` after `work` ends, if the lock was lost meanwhile. An exception from `work` is its `cause`.
+   */
   withLock<T>(name: Key, work: (lock: Lock) => Promise<T>, options?: LockOptions): Promise<T>;
   /** Acquires up to 64 locks atomically under one fence. Holds none of them while it waits. No default timeout. */
   lockAll(names: readonly LockChoice[], options?: HoldOptions): Promise<Lock>;
@@ -108,7 +124,8 @@ export interface Client extends AsyncDisposable {
 
   /**
    * Loads the JSON document at the key `config/NAME`, validates it with a Standard Schema (such as Zod, Valibot or
-   * ArkType) and keeps it up to date.
+   * ArkType) and keeps it up to date. With `waitForReady: false`, starts from the cache or the default if no member can
+   * be reached.
    * @throws `NOT_FOUND` if the document is missing and there is no default or cached value.
    * @throws `INVALID_ARGUMENT` if the document is invalid and there is no default or cached value.
    */

@@ -47,7 +47,9 @@ test('connect fails if no member is reachable, and leaves no timer running', asy
   const endpoints = harness.cluster.endpoints;
   await assert.rejects(createClient(network.environment, { endpoints, timeoutMs: 50 }), { code: 'DEADLINE_EXCEEDED' });
   const signal = AbortSignal.timeout(20);
-  await assert.rejects(createClient(network.environment, { endpoints, signal }), { code: 'CANCELLED' });
+  await assert.rejects(createClient(network.environment, { timeoutMs: Number.POSITIVE_INFINITY, endpoints, signal }), {
+    code: 'CANCELLED',
+  });
   await assert.rejects(createClient(network.environment, { endpoints: ['http://x'] }), { code: 'INVALID_ARGUMENT' });
   assert.ok(network.timersRunning <= timersRunning);
 });

@@ -6,6 +6,7 @@ import {
   check,
   checkedLater,
   checkOptions,
+  checkPart,
   needsValue,
   object,
   oneOf,
@@ -27,8 +28,16 @@ import { metadataRule } from './session/session.ts';
 
 /** Options for `connect`. */
 export interface ConnectOptions extends CallOptions {
-  /** Member URLs, `ws://host:port` or `wss://host:port`. One reachable member is enough to discover the others. */
-  readonly endpoints: readonly string[];
+  /**
+   * Member URLs, `ws://host:port` or `wss://host:port`. One reachable member is enough to discover the others.
+   * Default: the comma-separated URLs in `$CONCLAVE_ENDPOINTS`, or else the local cluster of `conclave dev`.
+   */
+  readonly endpoints?: readonly string[];
+  /**
+   * Milliseconds to keep trying, for example while the cluster starts. Default: 10,000, but `connect` then gives up
+   * early if every endpoint refuses the connection.
+   */
+  readonly timeoutMs?: number;
   /** A name stored with every revision that this client writes, up to 128 bytes. A principal replaces it. */
   readonly author?: string;
   /**
@@ -53,11 +62,13 @@ export interface ConnectOptions extends CallOptions {
   readonly identity?: 'session' | 'idempotency-key';
   /**
    * Whether `connect` waits for a connection. With `false` it resolves immediately and each call waits instead, so an
-   * application can start from its configuration cache. Default: `true`.
+   * application can start from its configuration cache or defaults. Default: `true`.
    */
   readonly waitForReady?: boolean;
   /** Receives errors that have no caller, such as exceptions from event listeners. Default: `console.error`. */
   readonly onError?: (error: unknown, where: string) => void;
+  /** Receives warnings about probable mistakes, such as waiting for one's own lock. Default: `console.warn`. */
+  readonly onWarning?: (message: string) => void;
   /** An OpenTelemetry tracer, such as `trace.getTracer('my-service')`. Each request becomes a span. */
   readonly tracer?: Tracer;
 }
@@ -73,6 +84,7 @@ const connectRules: Rules<ConnectOptions> = {
   identity: oneOf('session', 'idempotency-key'),
   waitForReady: boolean,
   onError: callback,
+  onWarning: callback,
   tracer: {
     expected: 'an object with startSpan()',
     accepts: (value) => object.accepts(value) && 'startSpan' in (value as object),
@@ -81,29 +93,35 @@ const connectRules: Rules<ConnectOptions> = {
 
 /**
  * Connects to a cluster. Resolves once a member has accepted the connection.
- * @throws `DEADLINE_EXCEEDED` if no member does so within `timeoutMs`, which defaults to 10,000.
+ * @throws `UNAVAILABLE` if every endpoint refuses the connection and `timeoutMs` is not set.
+ * @throws `DEADLINE_EXCEEDED` if no member accepts it within `timeoutMs`, which defaults to 10,000.
  * @throws `UNAUTHENTICATED` if the cluster refuses the credentials, or requires some.
  * @throws `INVALID_ARGUMENT` or `UNSUPPORTED_VERSION` if every endpoint rejects the client.
  */
-export async function connect(options: ConnectOptions): Promise<Client> {
+export async function connect(options: ConnectOptions = {}): Promise<Client> {
   return createClient(realEnvironment, options);
 }
 
 /** Like `connect`, but in a given environment, such as the simulator's. */
 export async function createClient(environment: Environment, options: ConnectOptions): Promise<Client> {
+  check('options', options, { ...object, expected: "an object such as { endpoints: ['ws://host:port'] }" });
   checkOptions(options, connectRules);
-  const { author = null, endpoints, identity = 'session', metadata = {}, namespace } = options;
+  // Ignoring an option such as `url` or `hosts` would connect to the wrong cluster.
+  if (options.endpoints === undefined) checkPart('options', options, connectRules);
+  const { author = null, endpoints = defaultEndpoints(), identity = 'session', metadata = {}, namespace } = options;
   checkEndpoints(endpoints);
   const space = namespace === undefined ? new KeySpace() : new KeySpace().within(namespace);
   const { onError: report = environment.report, tracer } = options;
+  const { onWarning = environment.warn } = options;
+  const warn = onWarning && reportingErrors(onWarning, report);
   const trust = parseTrust(options.ca);
   const openSocket: OpenSocket = (url, events) => environment.openSocket(url, events, trust);
   const core = new ClientCore(
-    { ...environment, openSocket, report, tracer },
+    { ...environment, openSocket, report, tracer, warn },
     { endpoints, author, credentials: options.credentials, identity, metadata },
   );
   try {
-    if (options.waitForReady === false) core.link.start();
+    if (options.waitForReady === false) void core.connectInBackground();
     else await core.connect(options);
   } catch (error) {
     await core.close();
@@ -117,6 +135,26 @@ function parseTrust(ca: ConnectOptions['ca']): Trust {
   if (text === undefined || text.includes('CERTIFICATE-----')) return { ca: text };
   // The value is not shown, because it could be a private key.
   throw new ConclaveError('INVALID_ARGUMENT', "ca must contain PEM certificates, as in readFileSync('ca.crt')");
+}
+
+/** An exception from the application's callback must not interrupt the client. */
+function reportingErrors(onWarning: (message: string) => void, report: Environment['report']): typeof onWarning {
+  return (message) => {
+    try {
+      onWarning(message);
+    } catch (error) {
+      report(error, 'onWarning');
+    }
+  };
+}
+
+const devEndpoints = ['ws://127.0.0.1:7401', 'ws://127.0.0.1:7402', 'ws://127.0.0.1:7403'];
+
+function defaultEndpoints(): readonly string[] {
+  const { process } = globalThis as { readonly process?: { readonly env?: Record<string, string | undefined> } };
+  const endpoints = process?.env?.['CONCLAVE_ENDPOINTS']?.split(',').map((url) => url.trim()) ?? devEndpoints;
+  for (const endpoint of endpoints) check('each entry of $CONCLAVE_ENDPOINTS', endpoint, memberUrl);
+  return endpoints;
 }
 
 function checkEndpoints(endpoints: readonly string[]): void {

@@ -54,6 +54,8 @@ export interface Environment {
   readonly openSocket: OpenSocket;
   /** Reports an error that has no caller, such as an exception from a listener. */
   readonly report: (error: unknown, where: string) => void;
+  /** Reports a probable mistake in the application. Without it, the client does not look for any. */
+  readonly warn?: ((message: string) => void) | undefined;
   readonly tracer?: Tracer | undefined;
 }
 
@@ -73,6 +75,7 @@ export const realEnvironment: Environment = {
   random: { fraction: () => Math.random(), bytes: (length) => crypto.getRandomValues(new Uint8Array(length)) },
   openSocket,
   report: (error, where) => console.error(`conclave: ${where}:`, error),
+  warn: (message) => console.warn(`conclave: ${message}`),
 };
 
 /** Browsers lack `setImmediate` and clamp nested timers to 4 ms, so they use a message channel. */

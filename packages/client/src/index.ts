@@ -21,6 +21,7 @@ export type { Candidate, Election, LeaderInfo, Leadership, ObserveOptions } from
 export type { Unsubscribe } from './emitter.ts';
 export { ConclaveError, type ConclaveErrorCode } from './error.ts';
 export type { Span, Tracer } from './exchange/trace.ts';
+export type { Announcement, AnnounceOptions } from './keys/announcement.ts';
 export type { Entry, KeyEntry } from './keys/entry.ts';
 export type { Key, Selector } from './keys/key-space.ts';
 export type { List, Listing, ListOptions } from './keys/list.ts';

@@ -1,5 +1,5 @@
 import { limits } from '@conclave/protocol';
-import { check, checkSize, invalidArgument, textOrBytes } from './argument.ts';
+import { checkSize, invalidArgument, isBytes, textOrBytes } from './argument.ts';
 import { ConclaveError } from './error.ts';
 
 const encoder: TextEncoder = new TextEncoder();
@@ -21,13 +21,19 @@ export function toBytes(value: string | Uint8Array, name: string): Uint8Array {
     }
     return bytes;
   }
-  check(name, value, textOrBytes);
+  if (!isBytes(value)) throw invalidArgument(name, textOrBytes.expected, value, conversionAdvice(value, name));
   try {
     // Not `slice`, which returns a view of a Node.js Buffer.
     return new Uint8Array(value);
   } catch {
     throw new ConclaveError('INVALID_ARGUMENT', `${name} must not have a detached buffer`);
   }
+}
+
+function conversionAdvice(value: unknown, name: string): string | undefined {
+  if (typeof value === 'number' || typeof value === 'boolean') return 'Convert it with String()';
+  const isJson = Array.isArray(value) || Object.prototype.toString.call(value) === '[object Object]';
+  return isJson && name.endsWith('value') ? 'Convert it with JSON.stringify()' : undefined;
 }
 
 /** Like `toBytes`, but also enforces the size limit for values. */

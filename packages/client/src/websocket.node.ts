@@ -43,8 +43,10 @@ function open(url: string, events: SocketEvents, trust: Trust): Socket {
     });
   });
   socket.on('error', (error) => {
+    // If a host name has several addresses, Node.js reports an AggregateError without a message.
+    const { message } = error instanceof AggregateError ? (error.errors[0] as Error) : error;
     const explanation = explainTlsError(error);
-    end(explanation ?? error.message, explanation !== null);
+    end(explanation ?? message, explanation !== null);
     socket.terminate();
   });
   socket.on('close', (code) => end(`closed with code ${code}`));

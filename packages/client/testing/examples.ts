@@ -39,6 +39,7 @@ export async function runExamples(context: TestContext, name: string, examples: 
   });
   writeFileSync(join(directory, 'all.ts'), `${modules.join('\n')}\nexport {};`);
   const child = spawn(process.execPath, [...process.execArgv, join(directory, 'all.ts')], {
+    env: { ...process.env, CONCLAVE_ENDPOINTS: cluster.endpoints[1] },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   const [stdout, stderr, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);

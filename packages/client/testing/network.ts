@@ -36,6 +36,7 @@ export class TestNetwork {
   readonly #cluster: TestCluster;
   readonly connections: TestConnection[] = [];
   readonly errors: unknown[] = [];
+  readonly warnings: string[] = [];
   /** Members that refuse connections. */
   readonly down: Set<number> = new Set();
   /** The decoded frames that the client has sent, in order. */
@@ -85,6 +86,7 @@ export class TestNetwork {
     random: { fraction: () => Math.random() / 10, bytes: (length) => crypto.getRandomValues(new Uint8Array(length)) },
     openSocket: (url, events) => this.#open(url, events),
     report: (error) => this.errors.push(error),
+    warn: (message) => this.warnings.push(message),
   };
 
   /** Buffers incoming frames. The returned function delivers all of them synchronously. */

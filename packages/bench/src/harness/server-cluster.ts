@@ -58,7 +58,7 @@ export class ServerCluster implements AsyncDisposable {
   }
 
   async connect(): Promise<Client> {
-    return connect({ endpoints: this.endpoints });
+    return connect({ endpoints: this.endpoints, timeoutMs: 10_000 });
   }
 
   /** Starts all members, and waits until each is ready. */

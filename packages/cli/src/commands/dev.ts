@@ -33,6 +33,9 @@ export const dev: Command = {
 
 const maxMembers = 9;
 
+/** Pages from development servers on this machine may use the cluster. */
+const localOrigins = ['http://localhost:*', 'https://localhost:*', 'http://127.0.0.1:*', 'http://[::1]:*'];
+
 /**
  * With V8's default 16 MB young generation, in-flight requests under heavy load are promoted to the old generation,
  * where they cost more to collect. The manifests in deploy/ set the same flag.
@@ -70,6 +73,7 @@ async function planMembers(parsed: Arguments): Promise<MemberPlan[]> {
   const allowFlags = Object.keys(allowOptions).flatMap((flag) =>
     parsed.texts(flag).flatMap((value) => [`--${flag}`, value]),
   );
+  for (const origin of localOrigins) allowFlags.push('--allow-origin', origin);
   const timing = ['--heartbeat-ms', `${heartbeatMs}`, '--election-ms', `${electionMs}`];
   const logging = ['--log-level', parseLogLevel(parsed, 'warn'), '--log-format', parsed.flag('json') ? 'json' : 'text'];
   const shared = [

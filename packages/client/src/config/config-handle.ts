@@ -13,7 +13,7 @@ import {
 } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { Emitter, type Unsubscribe } from '../emitter.ts';
-import { ConclaveError } from '../error.ts';
+import { ConclaveError, timeoutError } from '../error.ts';
 import type { Entry } from '../keys/entry.ts';
 import type { KeySpace } from '../keys/key-space.ts';
 import { read } from '../keys/read.ts';
@@ -86,6 +86,7 @@ interface CurrentValue<T> {
 export class ConfigHandle<T> implements Config<T> {
   readonly #core: ClientCore;
   readonly #space: KeySpace;
+  readonly #label: string;
   readonly #shape: Shape<T>;
   readonly #documents: readonly TrackedDocument[];
   readonly #mirror: MirrorHandle;
@@ -113,22 +114,19 @@ export class ConfigHandle<T> implements Config<T> {
     this.#writer = cache === null ? null : new CacheWriter(cache, (error) => this.#cacheFailed(error));
     const keys = shape.documents.map(({ key }) => key);
     this.#mirror = new MirrorHandle(core, space, keys, undefined, async (view, change) => this.#validate(view, change));
-    const label = `config ${shape.documents.map(({ name }) => name).join()}`;
-    this.#changed = new Condition(core.environment, label, this.#mirror.signal);
+    this.#label = `config ${shape.documents.map(({ name }) => name).join()}`;
+    this.#changed = new Condition(core.environment, this.#label, this.#mirror.signal);
   }
 
   /** Resolves once the cluster, the defaults or the cache provide a valid value. */
   async start(deadline: Deadline, cacheAfterMs: number = bounds.cacheAfterMs): Promise<void> {
     const useCacheAtMs = this.#core.environment.clock.nowMs() + cacheAfterMs;
     const cached = this.#cache === null ? null : await this.#load(this.#cache);
-    const atMs = cached === null ? deadline.atMs : Math.min(deadline.atMs, useCacheAtMs);
-    try {
-      await this.#mirror.ready({ ...deadline, atMs });
-      if (this.#current === null) await this.#catchUp({ ...deadline, atMs });
-    } catch (error) {
-      if (!ConclaveError.is(error, 'DEADLINE_EXCEEDED')) throw error;
-      this.#unusableError = error;
-    }
+    const fallbackAtMs = Math.min(deadline.atMs, useCacheAtMs);
+    const atMs = cached === null ? deadline.atMs : fallbackAtMs;
+    if (cached === null && this.#canStartOffline) await this.#waitForCluster({ ...deadline, atMs: fallbackAtMs });
+    if (cached === null && this.#canStartOffline) this.#useDefaults();
+    else await this.#waitForCluster({ ...deadline, atMs });
     if (this.#current === null && cached !== null) this.#useCached(cached);
     if (this.#current === null) throw this.#startError();
     const deferred = this.#deferredEvents ?? [];
@@ -137,6 +135,29 @@ export class ConfigHandle<T> implements Config<T> {
     this.#core.environment.timers.soon(() => {
       for (const emit of deferred) emit();
     });
+  }
+
+  /** Waits for the cluster's documents. Records a timeout instead of throwing it. */
+  async #waitForCluster(deadline: Deadline): Promise<void> {
+    try {
+      await this.#mirror.ready(deadline);
+      if (this.#current === null) await this.#catchUp(deadline);
+    } catch (error) {
+      if (!ConclaveError.is(error, 'DEADLINE_EXCEEDED')) throw error;
+      this.#unusableError = timeoutError(`${this.#label}: timed out`, this.#core.link.lastError);
+    }
+  }
+
+  /** Whether every document has a default and the client has never connected, which requires `waitForReady: false`. */
+  get #canStartOffline(): boolean {
+    return this.#core.link.state === 'connecting' && this.#documents.every(({ spec }) => spec.fallback !== null);
+  }
+
+  #useDefaults(): void {
+    const { environment, link } = this.#core;
+    this.#publish(null);
+    const reason = link.lastError?.message ?? 'no response yet';
+    environment.warn?.(`${this.#label}: using the default until a member is reachable (${reason})`);
   }
 
   /** Waits until the mirror reaches the revision of a linearizable read, in case the connected member lags. */

@@ -35,7 +35,7 @@ export type ConfigDocuments<T> = { readonly [Field in keyof T]: ConfigDocument<T
 export interface ConfigSetOptions extends CallOptions {
   /** Saves valid documents, and provides them at startup if the cluster is unreachable or has no valid ones. */
   readonly cache?: ConfigCache;
-  /** Milliseconds to wait for the cluster before using the cache. Default: 1,000. */
+  /** Milliseconds to wait before using the cache or, if the client has never connected, `default`. Default: 1,000. */
   readonly cacheAfterMs?: number;
 }
 
@@ -137,7 +137,7 @@ export async function openConfigs<T>(
   core: ClientCore,
   space: KeySpace,
   documents: ConfigDocuments<T>,
-  options: ConfigSetOptions,
+  options: ConfigSetOptions = {},
 ): Promise<Config<T>> {
   check('documents', documents, object);
   checkOptions(options, setRules);

@@ -29,7 +29,7 @@ const nonEmptyText: Rule = {
 
 /** Does not require an object, because some libraries' schemas are functions. */
 export const standardSchema: Rule = {
-  expected: 'a Standard Schema',
+  expected: 'a Standard Schema such as z.object() from Zod',
   accepts: (value) => {
     const { validate } = (value as Partial<Validates<unknown>> | null)?.['~standard'] ?? {};
     return typeof validate === 'function';

@@ -140,7 +140,7 @@ export class Exchange implements LinkListener {
   constructor(environment: Environment, link: Link) {
     this.#environment = environment;
     this.#link = link;
-    this.#timer = new DeadlineTimer(environment);
+    this.#timer = new DeadlineTimer(environment, () => link.lastError);
   }
 
   /** Reads replicated state. */
@@ -308,7 +308,10 @@ export class Exchange implements LinkListener {
 
   close(): void {
     this.#isClosed = true;
-    for (const request of this.#listPending()) request.fail(clientClosedError(request.outcome));
+    for (const request of this.#listPending()) {
+      const message = `${request.spec.label}: the client was closed before the call finished. Is an await missing?`;
+      request.fail(new ConclaveError('CLIENT_CLOSED', message, { outcome: request.outcome }));
+    }
   }
 
   #submit<R>(deadline: Deadline, spec: RequestSpec): Promise<Reply<R>> {

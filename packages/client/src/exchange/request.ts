@@ -181,10 +181,12 @@ export class Request {
     this.fail(fromBody(error, coversAllAttempts ? error.outcome : this.outcome));
   }
 
-  timeOut(): void {
+  timeOut(linkError: ConclaveError | null): void {
     const { label, queue } = this.spec;
     const phase = this.attempts === 0 ? 'before the request could be sent' : 'waiting for a response';
-    this.fail(timeoutError(`${label}: timed out ${phase}`, this.#lastError ?? queue.lastError, this.outcome));
+    this.fail(
+      timeoutError(`${label}: timed out ${phase}`, this.#lastError ?? queue.lastError ?? linkError, this.outcome),
+    );
   }
 
   fail(error: unknown): void {
@@ -258,12 +260,15 @@ export class RequestQueue {
 /** Times out all requests of a client with one timer. A timer per request would cost more than sending it. */
 export class DeadlineTimer {
   readonly #environment: Environment;
+  readonly #linkError: () => ConclaveError | null;
   /** Unordered. Each request knows its index, so removal takes constant time. */
   readonly #requests: Request[] = [];
   #cancel: Cancel | null = null;
   #firesAtMs = Number.POSITIVE_INFINITY;
 
-  constructor(environment: Environment) {
+  /** `linkError` returns why the client is disconnected, for the message of a timeout. */
+  constructor(environment: Environment, linkError: () => ConclaveError | null = () => null) {
+    this.#linkError = linkError;
     this.#environment = environment;
   }
 
@@ -302,7 +307,8 @@ export class DeadlineTimer {
   #fire(): void {
     this.#stop();
     const nowMs = this.#environment.clock.nowMs();
-    for (const request of this.#requests.filter(({ deadlineMs }) => deadlineMs <= nowMs)) request.timeOut();
+    const linkError = this.#linkError();
+    for (const request of this.#requests.filter(({ deadlineMs }) => deadlineMs <= nowMs)) request.timeOut(linkError);
     this.#fireBy(this.#requests.reduce((min, { deadlineMs }) => Math.min(min, deadlineMs), Number.POSITIVE_INFINITY));
   }
 }

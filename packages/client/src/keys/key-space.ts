@@ -8,7 +8,8 @@ export type Key = string | Uint8Array;
 
 /**
  * Selects one key, a prefix, a range, or all keys in the namespace. A range includes `from` and excludes `to`, and is
- * open-ended without `to`. Deleting every key requires `{ all: true }`.
+ * open-ended without `to`. Deleting every key requires `{ all: true }`. A plain string selects one key, except in
+ * `list`, where it is a prefix.
  */
 export type Selector =
   | Key
@@ -114,6 +115,11 @@ function checkFields(selector: Exclude<Selector, Key>): void {
   if (!isObject) throw invalidArgument('selector', expected, selector);
   const fields = Object.keys(selector).join(', ');
   throw new ConclaveError('INVALID_ARGUMENT', `selector must be ${expected}, got { ${fields} }`);
+}
+
+/** Makes a plain key a prefix, as `conclave list` does. */
+export function toListSelector(selector: Selector): Selector {
+  return isKey(selector) ? { prefix: selector } : selector;
 }
 
 function isKey(selector: Selector): selector is Key {

@@ -4,7 +4,7 @@ import { type Deadline, toCallOptions, toDeadline } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
 import { type Entry, type KeyEntry, toEntry } from './entry.ts';
-import type { KeySpace, Selector } from './key-space.ts';
+import { type KeySpace, type Selector, toListSelector } from './key-space.ts';
 import { type ReadOptions, rangeOperation, readRules } from './read.ts';
 
 /**
@@ -156,7 +156,7 @@ async function firstPage(
   options: ListOptions,
 ): Promise<{ readonly pages: Pages; readonly page: Page }> {
   checkOptions(options, listRules);
-  const pages = new Pages(core, space.range(selector), options);
+  const pages = new Pages(core, space.range(toListSelector(selector)), options);
   return { pages, page: await pages.next() };
 }
 

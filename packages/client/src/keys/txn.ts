@@ -28,7 +28,7 @@ import type { Guard } from '../lock/hold.ts';
 import { leaseRule, resolveLease, type Session, sessionRule } from '../session/session.ts';
 import { toValue } from '../text.ts';
 import { type Entry, toEntry, toEntryOrNull } from './entry.ts';
-import type { Key, KeySpace, Selector } from './key-space.ts';
+import { type Key, type KeySpace, type Selector, toListSelector } from './key-space.ts';
 import { rangeOperation } from './read.ts';
 
 /**
@@ -178,7 +178,7 @@ function toOperation(step: TxnStep, name: string, core: ClientCore, space: KeySp
   if ('get' in step) return rangeOperation({ key: space.key(step.get, `${name}.get`), end: null });
   if ('list' in step) {
     const order = step.reverse === true ? 'descending' : 'ascending';
-    return rangeOperation(space.range(step.list), { limit: step.limit ?? 0, order });
+    return rangeOperation(space.range(toListSelector(step.list)), { limit: step.limit ?? 0, order });
   }
   if ('put' in step) {
     const key = space.key(step.put, `${name}.put`);

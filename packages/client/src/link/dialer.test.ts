@@ -59,6 +59,7 @@ class Scenario {
       claimSessions: () => [],
       beforeFrame: () => {},
       stateChanged: () => {},
+      refused: () => {},
       rejected: (error) => this.rejections.push(error),
     });
     this.link.start();

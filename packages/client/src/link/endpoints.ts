@@ -148,6 +148,11 @@ export class Endpoints {
     return this.#addresses.every(({ failure }) => failure?.kind === 'rejected');
   }
 
+  /** Whether the last attempt at every address failed outright, as opposed to timing out or being asked to retry. */
+  get areAllRefusing(): boolean {
+    return this.#addresses.every(({ failure }) => failure !== null && failure.kind !== 'left');
+  }
+
   /** A client never falls back from TLS to plain text, or from an admin socket to the network. */
   #mayUse(advertised: string): boolean {
     const schemes = advertised.startsWith('wss:') ? /^wss?:/ : /^ws:/;

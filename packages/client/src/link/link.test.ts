@@ -23,6 +23,7 @@ const linkDefaults = {
   claimSessions: () => [],
   beforeFrame: () => {},
   stateChanged: () => {},
+  refused: () => {},
   rejected: () => {},
 };
 

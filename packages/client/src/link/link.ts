@@ -41,6 +41,8 @@ export interface LinkOptions {
   readonly stateChanged: (state: ClientState, error: ConclaveError | null) => void;
   /** Called when every address has rejected this client permanently. The link keeps trying. */
   readonly rejected: (error: ConclaveError) => void;
+  /** Called after each failed attempt while every address refuses connections. The link keeps trying. */
+  readonly refused: () => void;
 }
 
 /** The client's connection to the cluster. Replaces it whenever it is lost, until the client is closed. */
@@ -98,9 +100,9 @@ export class Link {
     return this.#incarnation;
   }
 
-  /** Why no member can be reached, by address. `null` if no attempt has failed. */
+  /** Why no member can be reached, by address. `null` while connected, or if no attempt has failed. */
   get lastError(): ConclaveError | null {
-    return this.#endpoints.lastError;
+    return this.isReady ? null : this.#endpoints.lastError;
   }
 
   addListener(listener: LinkListener): void {
@@ -232,6 +234,7 @@ export class Link {
       this.#dialer.failed(connection, end);
       if (this.#endpoints.areAllRejecting)
         this.#options.rejected(this.#endpoints.lastError ?? endError(connection.url, end));
+      else if (this.#endpoints.areAllRefusing) this.#options.refused();
       return;
     }
     this.#connection = null;

@@ -5,7 +5,9 @@ import type { Environment } from '../environment.ts';
 import { ConclaveError } from '../error.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import type { SessionIdentity } from '../session/identity.ts';
-import { driftMarginMs } from '../session/liveness.ts';
+import { driftMarginMs, expiryAdvice } from '../session/liveness.ts';
+import { toText } from '../text.ts';
+import type { LockCall } from './self-wait-monitor.ts';
 
 /** A transaction condition that is true only while a lock is held under this fence. Create one with `lock.guard()`. */
 export interface Guard {
@@ -39,6 +41,8 @@ export class Hold {
   readonly sequence: number;
   /** Whether a mode change is in flight. The cluster may then already have a newer fence. */
   isConverting = false;
+  /** The call that acquired the hold, if it is monitored. */
+  call: LockCall | null = null;
   readonly #onExpired: () => void;
   #fence: Fence;
   #confirmedMs: number;
@@ -113,7 +117,7 @@ export class Hold {
 
   checkDeadline(nowMs: number): void {
     if (nowMs < this.deadlineMs) return;
-    this.end('not confirmed within the TTL');
+    this.end(`not confirmed within the TTL of ${this.session.ttlMs} ms. ${expiryAdvice}`);
     this.#onExpired();
   }
 
@@ -131,12 +135,13 @@ export class Hold {
   }
 
   /** Ends the hold locally and aborts its signal. Sends nothing. */
-  end(reason: string, cause?: unknown, details?: { readonly delayMs: number }): void {
+  end(reason: string, cause?: unknown, details?: ConclaveError['details']): void {
     if (this.hasEnded) return;
-    const { fence, name } = this;
+    const { fence } = this;
     this.#createError = () => {
-      const message = `${name.kind} with fence ${fence} is no longer held: ${reason}`;
-      return new ConclaveError('LOCK_LOST', message, { details: { fence, ...details }, cause });
+      const name = toText(this.name.name);
+      const message = `${this.name.kind} ${name} (fence ${fence}) is no longer held: ${reason}`;
+      return new ConclaveError('LOCK_LOST', message, { details: { fence, name, ...details }, cause });
     };
     this.session.liveness.removeHold(this);
     this.#controller?.abort(this.#createError());

@@ -126,18 +126,26 @@ export async function acquireHold(
   // Encoding validates the claims. Do it first, so that an invalid request opens no session.
   encode(operation);
   const deadline = toDeadline(core.environment, options, wait ? Number.POSITIVE_INFINITY : undefined);
-  for (;;) {
-    core.checkDeadlines();
-    const identity = session === undefined ? core.sessions.getImplicit(ttlMs) : getIdentity(core, session);
-    const heldLocks = wait ? toHeldLocks(identity, options.heldLocks) : [];
-    try {
-      const result = await requestLock(core, identity, { ...operation, heldLocks }, { label, deadline });
-      if (result !== 'retry') return result === 'busy' ? null : result;
-    } catch (error) {
-      // If an implicit session expires during the wait, a new one joins the end of the queue.
-      const hasExpired = identity.liveness.hasEnded && ConclaveError.is(error, 'SESSION_EXPIRED');
-      if (session !== undefined || !hasExpired) throw error;
+  const call = core.selfWaits.begin(claims);
+  let hold: Hold | null = null;
+  try {
+    for (;;) {
+      core.checkDeadlines();
+      const identity = session === undefined ? core.sessions.getImplicit(ttlMs) : getIdentity(core, session);
+      const heldLocks = wait ? toHeldLocks(identity, options.heldLocks) : [];
+      try {
+        const result = await requestLock(core, identity, { ...operation, heldLocks }, { label, deadline });
+        if (result === 'retry') continue;
+        if (result !== 'busy') hold = result;
+        return hold;
+      } catch (error) {
+        // If an implicit session expires during the wait, a new one joins the end of the queue.
+        const hasExpired = identity.liveness.hasEnded && ConclaveError.is(error, 'SESSION_EXPIRED');
+        if (session !== undefined || !hasExpired) throw error;
+      }
     }
+  } finally {
+    if (call !== null) core.selfWaits.end(call, hold);
   }
 }
 
@@ -167,6 +175,30 @@ export async function acquireLock(
   const key = `${session === undefined ? `ttl ${ttlMs}` : `session ${session.id}`} ${toLatin1(name)}`;
   const deadline = toDeadline(core.environment, options, Number.POSITIVE_INFINITY);
   return acquireReentrant(core, { owner, key, mode, wait, label, deadline, acquire });
+}
+
+/** Runs `work` and releases the lock. Rejects with LOCK_LOST if the lock was lost before `work` finished. */
+export async function runWithLock<T>(lock: Lock, work: (lock: Lock) => Promise<T>): Promise<T> {
+  try {
+    const result = await work(lock);
+    throwIfLost(lock);
+    return result;
+  } catch (error) {
+    throwIfLost(lock, error);
+    throw error;
+  } finally {
+    // A release that times out continues in the background, and must not hide the result of the work.
+    await lock.release().catch(() => {});
+  }
+}
+
+/** Like `assertHeld`, but accepts a lock that the work released on purpose. */
+function throwIfLost(lock: Lock, workError?: unknown): void {
+  if (lock.remainingMs() > 0 || !lock.signal.aborted) return;
+  const lost = lock.signal.reason as ConclaveError;
+  if (lost.details['cause'] === 'released') return;
+  if (workError === undefined || workError === lost) throw lost;
+  throw new ConclaveError('LOCK_LOST', lost.message, { details: lost.details, cause: workError });
 }
 
 export async function acquireLocks(

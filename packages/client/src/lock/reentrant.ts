@@ -179,10 +179,12 @@ class ReentrantHandle implements SingleLock {
 
   async #release(options: CallOptions): Promise<void> {
     const { fence, name } = this;
+    // Reading the time left aborts the signal of a lock that is past its deadline, so that it counts as lost.
+    this.#lock.remainingMs();
     this.#stopListening();
     this.#controller.abort(
-      new ConclaveError('LOCK_LOST', `lock with fence ${fence} is no longer held: released`, {
-        details: { fence, name },
+      new ConclaveError('LOCK_LOST', `lock ${name} (fence ${fence}) is no longer held: released`, {
+        details: { fence, name, cause: 'released' },
       }),
     );
     this.#counted.count--;

@@ -227,8 +227,10 @@ async function revertToShared(hold: Hold, label: string): Promise<void> {
  * case the next waiter gets the lock. Never rejects.
  */
 export async function releaseLock(hold: Hold, successor: LockRequestId | null, label: string): Promise<boolean> {
+  // A hold that is past its deadline stays lost, even if its timer has not fired yet.
+  hold.session.liveness.checkDeadlines();
   // Abort the signal before the cluster can grant the lock again.
-  hold.end('released');
+  hold.end('released', undefined, { cause: 'released' });
   const { fence, sequence, session } = hold;
   if (hold.isConverting) {
     // The current fence is unknown, so cancel instead. Unlike a release, that requires no fence.

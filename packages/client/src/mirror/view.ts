@@ -2,7 +2,7 @@ import type { KeyRange, Revision } from '@conclave/protocol';
 import { boolean, checkOptions, integer, type Rules } from '../argument.ts';
 import { ConclaveError } from '../error.ts';
 import type { Entry } from '../keys/entry.ts';
-import { formatKey, type Key, KeySpace, type Selector } from '../keys/key-space.ts';
+import { formatKey, type Key, KeySpace, type Selector, toListSelector } from '../keys/key-space.ts';
 import { toBytes, toLatin1 } from '../text.ts';
 import type { SortedEntries } from './sorted-entries.ts';
 
@@ -16,7 +16,7 @@ export interface MirrorView extends Iterable<Entry> {
    * @throws `INVALID_ARGUMENT` if the key is outside the mirror's selectors.
    */
   get(key: Key): Entry | null;
-  /** Returns the mirrored entries that match `selector`, in key order. Default: all of them. */
+  /** Returns the mirrored entries that match `selector`, in key order. A plain string is a prefix. Default: all. */
   list(selector?: Selector, options?: MirrorListOptions): Entry[];
 }
 
@@ -80,7 +80,7 @@ export class View implements MirrorView {
   list(selector?: Selector, options: MirrorListOptions = {}): Entry[] {
     checkOptions(options, listRules);
     const { limit = Number.POSITIVE_INFINITY, reverse = false } = options;
-    const { high, low } = selector === undefined ? everything : nameRange(selector, this.#minName);
+    const { high, low } = selector === undefined ? everything : nameRange(toListSelector(selector), this.#minName);
     const matches: Entry[] = [];
     for (const { entry } of this.entries.range(low, high, reverse)) {
       if (matches.length >= limit) break;

@@ -20,6 +20,9 @@ export type SessionEvents = {
   readonly state: readonly [SessionState, ConclaveError | null];
 };
 
+export const expiryAdvice =
+  'The event loop was blocked or the cluster was unreachable. If that is expected, raise ttlMs';
+
 /** Returns the safety margin to subtract from a TTL. It covers 1% of clock drift, plus rounding. */
 export function driftMarginMs(ttlMs: number): number {
   return ttlMs / 100 + bounds.driftConstantMs;
@@ -163,7 +166,8 @@ export class SessionLiveness {
   }
 
   #expire(): void {
-    this.end('expired', new ConclaveError('SESSION_EXPIRED', `${this.label} expired: not renewed within its TTL`));
+    const message = `${this.label} expired: not renewed within its TTL of ${this.lease.ttlMs} ms. ${expiryAdvice}`;
+    this.end('expired', new ConclaveError('SESSION_EXPIRED', message));
     this.#onExpired();
   }
 

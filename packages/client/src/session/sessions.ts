@@ -4,6 +4,7 @@ import type { Environment } from '../environment.ts';
 import { ConclaveError, clientClosedError } from '../error.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import type { LinkListener } from '../link/link.ts';
+import type { Hold } from '../lock/hold.ts';
 import { SessionIdentity, type SessionOptions } from './identity.ts';
 import { KeepaliveLoop } from './keepalive.ts';
 import type { SleepDetector } from './sleep-detector.ts';
@@ -40,6 +41,10 @@ export class Sessions implements LinkListener {
   get needsProbe(): boolean {
     for (const { grantWaiters } of this.#sessions) if (this.#keepalives.isFailing || grantWaiters.size > 0) return true;
     return false;
+  }
+
+  get holds(): readonly Hold[] {
+    return [...this.#sessions].flatMap(({ liveness }) => [...liveness.holds]);
   }
 
   get shortestTtlMs(): number {

@@ -46,6 +46,7 @@ export class TestProcessHandle implements TestProcess {
       },
       openSocket,
       report: realEnvironment.report,
+      warn: realEnvironment.warn,
     };
   }
 

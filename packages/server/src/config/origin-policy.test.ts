@@ -73,3 +73,12 @@ test('the page of a member on the IPv6 loopback address may be opened as localho
   assert.equal(check('http://localhost:7401'), null);
   assert.match(check('http://localhost:7403') ?? '', /Origin/);
 });
+
+test('an allowed origin that ends in :* matches every port of that scheme and host', () => {
+  const local = new OriginPolicy(() => [], { allowOrigins: ['http://localhost:*', 'http://[::1]:*'] });
+  const allows = (origin: string): boolean => local.checkUpgrade({ host: '127.0.0.1:7401', origin }) === null;
+  const allowed = ['http://localhost', 'http://localhost:5173', 'http://[::1]:3000'];
+  const others = ['https://localhost:5173', 'http://localhost.evil.example:80', 'http://evil.localhost:1', 'null'];
+  assert.deepEqual([...allowed, ...others].filter(allows), allowed);
+  assert.throws(() => new OriginPolicy(() => [], { allowOrigins: ['http://localhost:80:*'] }), /allowed origin/);
+});

@@ -20,7 +20,7 @@ export class OriginPolicy {
     const { hosts, origins } = parseAllowed(options);
     this.#clientUrls = clientUrls;
     this.#allowedOrigins = origins;
-    this.#allowedHosts = [...hosts, ...origins.map((origin) => new URL(origin).hostname)];
+    this.#allowedHosts = [...hosts, ...origins.map((origin) => new URL(origin.replace(anyPort, '')).hostname)];
   }
 
   /** Returns why an HTTP request is rejected, or `null`. Always checks `Host`, to prevent DNS rebinding. */
@@ -47,6 +47,7 @@ export class OriginPolicy {
 
   #allowsOrigin(origin: string, host: string | undefined): boolean {
     if (this.#allowedOrigins.includes(origin)) return true;
+    if (this.#allowedOrigins.includes(`${origin.replace(/:\d+$/, '')}:*`)) return true;
     const memberHosts = this.#clientUrls().flatMap((url) => hostsOf(new URL(url)));
     return [...memberHosts, host].some((name) => origin === `http://${name}` || origin === `https://${name}`);
   }
@@ -86,9 +87,15 @@ function parseHost(text: string): string {
   throw new OptionError(`allowed host must be ${form}, got ${JSON.stringify(text)}`);
 }
 
+/** Ends an allowed origin that matches every port, such as `http://localhost:*`. */
+const anyPort = /:\*$/;
+
 function parseOrigin(text: string): string {
-  const url = URL.canParse(text) ? new URL(text) : null;
+  const address = text.replace(anyPort, ':1');
+  const url = URL.canParse(address) ? new URL(address) : null;
   // The origin of other schemes serializes as "null", which is also the Origin of every sandboxed page.
-  if (url?.protocol === 'http:' || url?.protocol === 'https:') return url.origin;
+  if (url?.protocol === 'http:' || url?.protocol === 'https:') {
+    return address === text ? url.origin : `${url.protocol}//${url.hostname}:*`;
+  }
   throw new OptionError(`allowed origin must be an origin such as https://app.example, got ${JSON.stringify(text)}`);
 }

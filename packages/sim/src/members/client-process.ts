@@ -79,7 +79,12 @@ export class ClientProcess {
     const endpoints = this.#world.hosts.filter(({ isPresent }) => isPresent).map(({ clientUrl }) => clientUrl);
     for (;;) {
       try {
-        const client = await createClient(this.#environment(), { endpoints, author: this.name, identity });
+        const client = await createClient(this.#environment(), {
+          endpoints,
+          author: this.name,
+          identity,
+          timeoutMs: 10_000,
+        });
         client.on('state', (_state, cause) => {
           if (cause?.code === 'PROTOCOL') this.#fail(`its connection ended: ${cause.message}`);
         });

@@ -57,7 +57,10 @@ for (const [call, message] of [
     async () => client.txn(untyped({ conditions: [], then: [] })),
     'request must have only the properties if, then, else, got conditions',
   ],
-  [async () => client.election('e').campaign(untyped(5)), 'value must be a string or a Uint8Array, got 5'],
+  [
+    async () => client.election('e').campaign(untyped(5)),
+    'value must be a string or a Uint8Array, got 5. Convert it with String()',
+  ],
   [async () => once(client, 'job', untyped(undefined)), 'run must be a function, got undefined'],
   [
     async () => client.put('k', '', untyped({ ttlMs: 5_000 })),

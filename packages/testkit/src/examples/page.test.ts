@@ -115,7 +115,7 @@ test('a page from a foreign origin is rejected, and the close reason says why', 
       socket.onclose = ({ code, reason }) => resolve(code + ' ' + reason);
     })`);
     assert.equal(reason, `1008 Origin "${pageUrl}" is not allowed. Allow it with --allow-origin`);
-    assert.equal(await page.locator('#state').textContent(), 'connecting');
+    await page.locator('#state', { hasText: `Origin "${pageUrl}" is not allowed` }).waitFor({ timeout: timeoutMs });
   } finally {
     await context.close();
   }

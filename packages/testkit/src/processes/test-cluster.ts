@@ -141,7 +141,7 @@ export class TestCluster implements AsyncDisposable {
   }
 
   async connect(): Promise<Client> {
-    return connect({ endpoints: this.endpoints, author: 'test' });
+    return connect({ endpoints: this.endpoints, author: 'test', timeoutMs: 10_000 });
   }
 
   endpoint(id: number): string {

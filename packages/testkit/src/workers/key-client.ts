@@ -40,7 +40,7 @@ export class KeyClient {
 
   static async connect(recorder: HistoryRecorder, options: KeyClientOptions): Promise<KeyClient> {
     const { endpoints, identity } = options;
-    return new KeyClient(await connect({ endpoints, identity }), recorder, options);
+    return new KeyClient(await connect({ endpoints, identity, timeoutMs: 10_000 }), recorder, options);
   }
 
   get name(): string {

@@ -57,7 +57,7 @@ export class LockContender {
   }
 
   static async connect(recorder: HistoryRecorder, options: ContenderOptions): Promise<LockContender> {
-    return new LockContender(await connect({ endpoints: options.endpoints }), recorder, options);
+    return new LockContender(await connect({ endpoints: options.endpoints, timeoutMs: 10_000 }), recorder, options);
   }
 
   /** Number of times that the contender has acquired the lock. */

@@ -38,7 +38,7 @@ export class RecordedWatch {
     prefix: string,
     endpoints: readonly string[],
   ): Promise<RecordedWatch> {
-    return new RecordedWatch(recorder, name, await connect({ endpoints }), prefix);
+    return new RecordedWatch(recorder, name, await connect({ endpoints, timeoutMs: 10_000 }), prefix);
   }
 
   /** Revision up to which all events have been delivered. */

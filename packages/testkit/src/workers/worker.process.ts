@@ -16,6 +16,7 @@ let writes = 0;
 
 await using client = await connect({
   endpoints: config.endpoints,
+  timeoutMs: 10_000,
   author: callerTag(name),
   metadata: { application: name },
 });

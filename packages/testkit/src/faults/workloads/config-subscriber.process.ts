@@ -23,7 +23,7 @@ const schema: StandardSchema<unknown, unknown> = {
 };
 
 const [documentName = '', logPath = '', ...endpoints] = process.argv.slice(2);
-await using client = await connect({ endpoints });
+await using client = await connect({ endpoints, timeoutMs: 10_000 });
 await using config = await client.config(documentName, schema);
 let last = { revision: config.revision, value: config.value };
 

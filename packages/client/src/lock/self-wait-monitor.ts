@@ -1,0 +1,101 @@
+import type { LockClaim } from '@conclave/protocol';
+import { bounds } from '../bounds.ts';
+import type { Cancel, Environment } from '../environment.ts';
+import type { Sessions } from '../session/sessions.ts';
+import { toLatin1, toText } from '../text.ts';
+import type { Hold } from './hold.ts';
+
+/** One call that acquires locks. */
+export interface LockCall {
+  readonly claims: readonly LockClaim[];
+  /** Captures the call's stack, which is formatted only if there is a warning. */
+  readonly site: Error;
+  /** When the call started or, once it is granted, when that happened. */
+  sinceMs: number;
+}
+
+/**
+ * Warns when a call keeps waiting for a lock that the same client holds. That is either a self-deadlock or two tasks
+ * taking turns. The client cannot tell which, so the call stays queued (docs/decisions/self-deadlock.md).
+ */
+export class SelfWaitMonitor {
+  readonly #environment: Environment;
+  readonly #sessions: Sessions;
+  readonly #waiting = new Set<LockCall>();
+  readonly #warnedSites = new Set<string>();
+  #cancelTimer: Cancel | null = null;
+
+  constructor(environment: Environment, sessions: Sessions) {
+    this.#environment = environment;
+    this.#sessions = sessions;
+  }
+
+  /** Must run synchronously within the application's call. Returns `null` if the call is not monitored. */
+  begin(claims: readonly LockClaim[]): LockCall | null {
+    const { clock, warn } = this.#environment;
+    if (warn === undefined || claims[0]?.mode === 'permits') return null;
+    const call = { claims, site: new Error('lock call'), sinceMs: clock.nowMs() };
+    this.#waiting.add(call);
+    if (this.#cancelTimer === null) this.#schedule();
+    return call;
+  }
+
+  /** `hold` is `null` if the call acquired nothing. */
+  end(call: LockCall, hold: Hold | null): void {
+    call.sinceMs = this.#environment.clock.nowMs();
+    if (hold !== null) hold.call = call;
+    this.#waiting.delete(call);
+    if (this.#waiting.size > 0) return;
+    this.#cancelTimer?.();
+    this.#cancelTimer = null;
+  }
+
+  #schedule(): void {
+    this.#cancelTimer = this.#environment.timers.after(bounds.selfWaitWarningMs / 2, () => {
+      this.#schedule();
+      this.#check();
+    });
+  }
+
+  #check(): void {
+    const cutoffMs = this.#environment.clock.nowMs() - bounds.selfWaitWarningMs;
+    const holders = new Map<string, LockCall>();
+    for (const { call } of this.#sessions.holds) {
+      if (call !== null && call.sinceMs <= cutoffMs) for (const claim of call.claims) holders.set(lockId(claim), call);
+    }
+    for (const { claims, sinceMs } of this.#waiting) {
+      // The set is in order of arrival.
+      if (holders.size === 0 || sinceMs > cutoffMs) return;
+      for (const claim of claims) {
+        const holder = holders.get(lockId(claim));
+        holders.delete(lockId(claim));
+        if (holder !== undefined) this.#warn(claim, holder);
+      }
+    }
+  }
+
+  #warn({ name }: LockClaim, holder: LockCall): void {
+    const frames = applicationFrames(holder.site);
+    const [site = ''] = frames;
+    if (this.#warnedSites.has(site) || this.#warnedSites.size >= bounds.maxSelfWaitWarnings) return;
+    this.#warnedSites.add(site);
+    this.#environment.warn?.(
+      `${name.kind} ${toText(name.name)}: a call is waiting for it, but this client already holds it. ` +
+        'If the holder awaits that call, both hang: release first, or pass the same owner option to both lock() calls. ' +
+        `It was acquired\n${frames.join('\n')}`,
+    );
+  }
+}
+
+function lockId({ name }: LockClaim): string {
+  return `${name.kind} ${toLatin1(name.name)}`;
+}
+
+const publicMethod = /\b(?:Client|Election)Handle\./;
+
+/** Returns the stack from the caller of the SDK on, or the whole stack if a minifier has renamed the SDK's classes. */
+function applicationFrames({ stack = '' }: Error): string[] {
+  const frames = stack.split('\n').slice(1);
+  const entry = frames.findIndex((frame, i) => publicMethod.test(frame) && !publicMethod.test(frames[i + 1] ?? ''));
+  return frames.slice(entry + 1);
+}

@@ -1,0 +1,168 @@
+// The mistakes of a first day. Each message must say what is wrong and what to do.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { type TestContext, test } from 'node:test';
+import { Harness, until } from '../testing/harness.ts';
+import { TestNetwork } from '../testing/network.ts';
+import { connect, createClient } from './connect.ts';
+import type { OpenSocket } from './environment.ts';
+import type { ConclaveErrorCode } from './error.ts';
+
+const anySchema = { '~standard': { version: 1, vendor: 'test', validate: (value: unknown) => ({ value }) } } as const;
+
+async function assertFails(
+  context: TestContext,
+  call: Promise<unknown>,
+  code: ConclaveErrorCode,
+  message: RegExp,
+): Promise<void> {
+  await assert.rejects(call, { code, message });
+  await call.catch((error: unknown) => context.diagnostic(`${code}: ${(error as Error).message}`));
+}
+
+async function sleep({ environment }: TestNetwork, virtualMs: number): Promise<void> {
+  await new Promise<void>((resolve) => environment.timers.after(virtualMs, resolve));
+}
+
+test('wrong port or cluster down: connect names each address and what it found there', async (context) => {
+  const server = createServer((_, response) => response.writeHead(404).end()).listen(0, '127.0.0.1');
+  context.after(() => server.close());
+  await once(server, 'listening');
+  const webServer = `ws://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  await Promise.all([
+    assertFails(context, connect({ endpoints: [webServer] }), 'UNAVAILABLE', /\d: HTTP 404 .*Check the endpoints/),
+    assertFails(context, connect({ endpoints: ['ws://localhost:1'] }), 'UNAVAILABLE', /:1: connect E.*conclave dev/),
+  ]);
+});
+
+test('connect defaults to $CONCLAVE_ENDPOINTS, then to the local cluster', async (context) => {
+  const { cluster } = await Harness.start(context, 1);
+  const { environment } = new TestNetwork(cluster);
+  process.env['CONCLAVE_ENDPOINTS'] = `ws://nowhere:1, ${cluster.endpoints.join()}`;
+  await (await createClient(environment, {})).close();
+  process.env['CONCLAVE_ENDPOINTS'] = 'db:7401';
+  await assertFails(context, connect(), 'INVALID_ARGUMENT', /\$CONCLAVE_ENDPOINTS must be .*, got "db:7401"/);
+  delete process.env['CONCLAVE_ENDPOINTS'];
+  await assert.rejects(createClient(environment, {}), { message: /(ws:\/\/127.0.0.1:740[123]: refused.*){3}/ });
+});
+
+test('cluster down: timeoutMs waits for it, and waitForReady: false starts from defaults', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { endpoints } = harness.cluster;
+  await (await harness.client()).client.put('config/flags', '"stored"');
+  const network = new TestNetwork(harness.cluster);
+  network.cutOff();
+  const patient = createClient(network.environment, { endpoints, timeoutMs: 60_000 });
+  await using client = await createClient(network.environment, { endpoints, waitForReady: false });
+  const flags = await client.config('flags', anySchema, { default: 'default' });
+  assert.deepEqual([flags.value, flags.revision], ['default', 0]);
+  assert.match(network.warnings.join(), /^config flags: using the default .*refused/);
+  await assertFails(context, client.config('flags', anySchema, { timeoutMs: 1_500 }), 'DEADLINE_EXCEEDED', /refused/);
+  await assertFails(context, client.put('k', '', { timeoutMs: 10 }), 'DEADLINE_EXCEEDED', /^put k: .*refused/);
+  network.down.clear();
+  assert.equal(await new Promise((resolve) => flags.on('change', ({ value }) => resolve(value))), 'stored');
+  await (await patient).close();
+});
+
+test('rejected origin: the page learns the reason even if it does not wait for the connection', async (context) => {
+  const { cluster } = await Harness.start(context, 1);
+  const { environment, warnings } = new TestNetwork(cluster);
+  const openSocket: OpenSocket = (_, events) => {
+    environment.timers.soon(() => events.closed('Origin is not allowed', true));
+    return { send: () => {}, close: () => {} };
+  };
+  await using client = await createClient({ ...environment, openSocket }, { waitForReady: false });
+  await assert.rejects(client.get('k', { timeoutMs: 500 }), /Origin is not allowed/);
+  assert.deepEqual(
+    warnings.map((warning) => warning.includes('Origin is not allowed')),
+    [true],
+  );
+});
+
+test('wrong option name: connect does not fall back to the local cluster', async (context) => {
+  const url = 'ws://db:7401';
+  await assertFails(context, connect({ endpoint: url } as never), 'INVALID_ARGUMENT', /did you mean endpoints\?/);
+  await assertFails(context, connect({ url } as never), 'INVALID_ARGUMENT', /endpoints.*got url/);
+  await assertFails(context, connect(url as never), 'INVALID_ARGUMENT', /such as \{ endpoints/);
+});
+
+test('wrong type, missing schema and forgotten await', async (context) => {
+  const { client } = await (await Harness.start(context, 1)).client();
+  const invalid = (call: Promise<unknown>, message: RegExp) => assertFails(context, call, 'INVALID_ARGUMENT', message);
+  await invalid(client.get(42 as never), /^key must be .*got 42.*String\(\)/);
+  await invalid(client.put('k', { on: true } as never), /^value must be .*JSON.stringify/);
+  await invalid(client.config('flags' as never), /^schema must be .*Zod, got undefined/);
+  const session = client.session();
+  await invalid(client.lock('deploy', { session: session as never }), /^session must be .*await/);
+  await (await session).close();
+  const forgotten = assertFails(context, client.get('k'), 'CLIENT_CLOSED', /^get k: .*await/);
+  await client.close();
+  await forgotten;
+});
+
+test('expired lock: withLock rejects and names the lock, however the work ends', async (context) => {
+  const { client, network } = await (await Harness.start(context, 1)).client();
+  const failure = new Error('aborted');
+  const afterPause = (finish: Parameters<typeof client.withLock>[1]): Promise<unknown> =>
+    client.withLock('deploy', (lock) => {
+      network.skippedMs += 15_000;
+      return finish(lock);
+    });
+  await assertFails(
+    context,
+    afterPause(() => Promise.resolve()),
+    'LOCK_LOST',
+    /^lock deploy .*15000 ms.*raise ttlMs/,
+  );
+  await assert.rejects(
+    afterPause(() => Promise.reject(failure)),
+    { code: 'LOCK_LOST', cause: failure },
+  );
+  await assert.rejects(
+    afterPause((lock) => lock.release()),
+    { code: 'LOCK_LOST' },
+  );
+  await assert.rejects(
+    client.withLock('deploy', () => Promise.reject(failure)),
+    (error) => error === failure,
+  );
+  for (const options of [{}, { owner: {} }]) await client.withLock('deploy', (lock) => lock.release(), options);
+});
+
+test('double lock: the second call queues, and one warning shows the first call', async (context) => {
+  const { client, network } = await (await Harness.start(context, 1)).client();
+  const takeFirst = () => client.lock('deploy');
+  const first = await takeFirst();
+  await assertFails(context, client.lock('deploy', { heldLocks: [first] }), 'DEADLOCK', /deploy/);
+  const second = client.lock('deploy');
+  await until(() => network.warnings.length > 0);
+  await sleep(network, 5_000);
+  const [warning = '', ...others] = network.warnings;
+  context.diagnostic(warning);
+  assert.match(warning, /^lock deploy: .*already holds it.*\n +at takeFirst .*mistakes.test.ts/);
+  assert.deepEqual(others, []);
+  await first.release();
+  (await second).assertHeld();
+});
+
+test('tasks that take turns, or wait for another client, cause no warning', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client, network } = await harness.client();
+  const foreign = await (await harness.client()).client.lock('deploy');
+  const tasks = Array.from({ length: 5 }, () => client.withLock('deploy', () => sleep(network, 1_000)));
+  await sleep(network, 4_000);
+  await foreign.release();
+  await Promise.all(tasks);
+  assert.deepEqual(network.warnings, []);
+});
+
+test('list takes a plain string as a prefix, like the CLI, and delete does not', async (context) => {
+  const { client } = await (await Harness.start(context, 1)).client();
+  await Promise.all(['services/a', 'services/b', 'settings'].map((key) => client.put(key, '')));
+  assert.equal((await client.delete('services/')).deleted, 0);
+  assert.equal((await client.list('services/')).count, 2);
+  assert.equal((await client.txn({ then: [{ list: 'services/' }] })).results[0]?.count, 2);
+  assert.equal((await client.mirror({ all: true })).list('services/').length, 2);
+});
