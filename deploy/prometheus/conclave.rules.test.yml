@@ -104,6 +104,7 @@ tests:
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="writesRefused",about="1"}', values: '1x10' }
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="dataLost",about="3"}', values: '1x10' }
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="massExpiry",about=""}', values: '1x10' }
+      - { series: 'conclave_alarm{job="conclave",instance="a",kind="tokenExpiry"}', values: '1x10' }
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="clockSkew",about="2"}', values: '1x10' }
     alert_rule_test:
       - { eval_time: 0m, alertname: ConclaveDiskLow, exp_alerts: [] }
@@ -133,6 +134,11 @@ tests:
             exp_annotations:
               summary: Many sessions or leases expired at once
               runbook: docs/runbooks/mass-expiry.md
+      - eval_time: 0m
+        alertname: ConclaveTokenExpiry
+        exp_alerts:
+          - exp_labels: { severity: warning, job: conclave, instance: a, kind: tokenExpiry }
+            exp_annotations: { summary: An access token expires soon, runbook: docs/runbooks/token-expiry.md }
       - { eval_time: 4m, alertname: ConclaveClockSkew, exp_alerts: [] }
       - eval_time: 6m
         alertname: ConclaveClockSkew

@@ -97,6 +97,13 @@ groups:
           summary: p99 event loop lag on {{ $labels.instance }} is {{ $value | humanizeDuration }}
           runbook: docs/runbooks/slow-requests.md
 
+      - alert: ConclaveTokenExpiry
+        expr: conclave_alarm{kind="tokenExpiry"} == 1
+        labels: { severity: warning }
+        annotations:
+          summary: An access token expires soon
+          runbook: docs/runbooks/token-expiry.md
+
       - alert: ConclaveMassExpiry
         expr: conclave_alarm{kind="massExpiry"} == 1
         labels: { severity: warning }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { integerBetween } from '@conclave/core';
-import type { Member } from '@conclave/member';
+import type { Applicant, Member } from '@conclave/member';
 import {
   type ClientMessage,
   decodeMemberFrame,
@@ -48,9 +48,10 @@ export class RawClient {
   /** Frames that wait in the member's socket while this client does not read. */
   #unread: Uint8Array[] | null = null;
 
-  constructor(member: Member) {
+  constructor(member: Member, { credentials = null, ...socket }: Partial<Applicant> = {}) {
     const unreadBytes = (): number => this.unreadBytes;
     this.#connection = member.connectClient({
+      ...socket,
       send: (frame) => {
         if (this.#unread === null) this.#receive(frame);
         else this.#unread.push(frame);
@@ -68,7 +69,7 @@ export class RawClient {
       maxVersion: 1,
       author: 'test',
       clusterId: null,
-      credentials: null,
+      credentials,
       sessions: [],
     });
   }
@@ -141,6 +142,20 @@ export class RawClient {
       this.send({ type: 'mutate', id, identity: by, reason: null, deadlineMs: null, operation: encoded });
     }
     return decodeResult((await this.response('result', id)).result);
+  }
+
+  /** Sends a request under a new ID. Returns its response, which may be an `error`, or the connection's `goodbye`. */
+  async request(build: (id: number) => ClientMessage): Promise<MemberMessage> {
+    const id = this.#nextId++;
+    const from = this.received.length;
+    this.send(build(id));
+    const isResponse = (message: MemberMessage): boolean =>
+      message.type === 'goodbye' || ('id' in message ? message.id === id : 'watch' in message && message.watch === id);
+    for (;;) {
+      const response = this.received.slice(from).find(isResponse);
+      if (response !== undefined) return response;
+      await new Promise<void>((resolve) => this.#wake.push(resolve));
+    }
   }
 
   /** Waits for the response to request `id`. Rejects if it is an error. */

@@ -8,6 +8,7 @@ const slowPrefixes = [
   'sim/src/members/run',
   'sim/src/run',
   'storage/src/torture/',
+  'testkit/src/attacks/',
   'testkit/src/dashboard/',
   'testkit/src/edges/',
   'testkit/src/examples/',

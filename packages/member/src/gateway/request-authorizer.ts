@@ -24,8 +24,8 @@ interface Parked {
  * Authorizes the messages of one connection.
  *
  * This member may not have applied the grant or the lease that a request relies on. A request that fails its check is
- * therefore parked until a read barrier has passed, and then checked once more. Later messages wait behind it, which
- * preserves their order.
+ * therefore parked until a read barrier has passed, and then checked once more. Requests may complete in any order,
+ * but messages without an ID wait behind it, so that `watchCancel` cannot overtake its `watchCreate`.
  */
 export class RequestAuthorizer {
   readonly #gateway: Gateway;
@@ -45,7 +45,7 @@ export class RequestAuthorizer {
   /** Returns whether the message may be handled now. Otherwise it has been parked or refused. */
   admit(message: ClientMessage, bytes: number): boolean {
     const { type } = message;
-    if (this.#parked.length > 0 && type !== 'keepalive' && type !== 'ping') {
+    if (this.#parked.length > 0 && !('id' in message)) {
       this.#park(message, bytes);
       return false;
     }
@@ -71,7 +71,6 @@ export class RequestAuthorizer {
         ? new ProtocolError('UNAVAILABLE', 'no leader confirmed the owner of the lease')
         : access.deny(missing, type),
     );
-    this.#gateway.context.meters.countRejection(error.code);
     if (message.type === 'watchCreate') outbox.add({ type: 'watchEnded', watch: message.watch, error });
     else if ('id' in message) outbox.add({ type: 'error', id: message.id, error });
   }

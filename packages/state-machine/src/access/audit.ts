@@ -9,6 +9,7 @@ import {
 } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
 import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
+import { retainAuditRecords } from '../keys/retention.ts';
 import { writeKey } from '../keys/write.ts';
 import type { State } from '../state.ts';
 
@@ -37,6 +38,7 @@ export function recordAction(state: State, context: ApplyContext, action: Audite
   const { principal, reason, wallTimeMs } = context;
   const details = action.details.map((line) => line.slice(0, maxDetailCharacters / action.details.length));
   const record: AuditRecord = { ...action, details, principal, reason, wallTimeMs };
+  retainAuditRecords(state);
   const key = toLatin1(auditKey(action.subject));
   writeKey(state, context, key, state.keys.get(key), toAsciiJson(record), 0, false);
 }

@@ -41,9 +41,24 @@ export class RetentionRecord implements StoredRecord {
 /** By default, the documents of `client.config` have extended retention. */
 export const defaultExtendedPrefix = 'config/';
 
+const auditPrefix = '\u0000a';
+
+/**
+ * Gives audit records extended retention from now on, whatever prefixes are configured. Otherwise ordinary writes would
+ * push them out of the history within minutes.
+ */
+export function retainAuditRecords(state: State): void {
+  const { counters, retention } = state;
+  if (retention.prefixes.some(({ text }) => text === auditPrefix)) return;
+  activate(state);
+  retention.prefixes = [{ text: auditPrefix, from: counters.compacted }, ...retention.prefixes];
+}
+
 export function describeRetention({ retention }: State): Retention {
   const { ageMs, extendedAgeMs, extendedChanges, prefixes, revisions } = retention;
-  const prefixTexts = retention.isActive ? prefixes.map(({ text }) => text) : [defaultExtendedPrefix];
+  const prefixTexts = retention.isActive
+    ? prefixes.map(({ text }) => text).filter((text) => text !== auditPrefix)
+    : [defaultExtendedPrefix];
   return { ageMs, revisions, extendedPrefixes: prefixTexts.map(fromLatin1), extendedAgeMs, extendedChanges };
 }
 
@@ -55,7 +70,10 @@ export function retentionSet(state: State, operation: RetentionSet): RetentionSe
   retention.revisions = operation.revisions ?? retention.revisions;
   retention.extendedAgeMs = operation.extendedAgeMs ?? retention.extendedAgeMs;
   retention.extendedChanges = operation.extendedChanges ?? retention.extendedChanges;
-  if (operation.extendedPrefixes !== null) setPrefixes(state, new Set(operation.extendedPrefixes.map(toLatin1)));
+  if (operation.extendedPrefixes !== null) {
+    const kept = retention.prefixes.map(({ text }) => text).filter((text) => text === auditPrefix);
+    setPrefixes(state, new Set([...kept, ...operation.extendedPrefixes.map(toLatin1)]));
+  }
   return { type: 'retentionSet', changed: JSON.stringify(describeRetention(state)) !== before };
 }
 

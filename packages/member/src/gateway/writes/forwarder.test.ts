@@ -190,7 +190,7 @@ class World {
     const index = this.log.length as Index;
     const { request } = forward;
     const entry: Entry = { index, term, kind: EntryKind.Command, data: new Uint8Array(0) };
-    const outcome = { repeated: false, response: {} } as Applied;
+    const outcome = { repeated: false, response: {}, action: null } as Applied;
     this.#after(latencyMs, () => {
       if (!this.losesResponse(index)) this.writes.handleProposed(leader, { type: 'proposed', request, index, term });
       if (!this.isBehind) this.writes.waiters.applied(entry, outcome);

@@ -1,0 +1,182 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { type Issuer, ProtocolError } from '@conclave/protocol';
+import { bytes, get, put, someSecret } from '../../testing/raw-client.ts';
+import { grant, handshakeOf, outcomeOf, SecureCluster, scope, sha256, watch } from '../../testing/secure-cluster.ts';
+import type { VerifiedJwt } from '../environment.ts';
+import { rolesForClaims } from './claims.ts';
+import { describeExpiringTokens } from './token-expiry.ts';
+
+const issuer: Issuer = {
+  name: 'ci',
+  issuer: 'https://id.example',
+  audience: 'conclave',
+  keys: '{}',
+  keysUrl: null,
+  ca: null,
+  bearerFile: null,
+  rules: [
+    { claims: { team: 'core' }, roles: ['admin'] },
+    { claims: { team: 'guest' }, roles: [] },
+  ],
+};
+
+/** A stand-in for a JWT: a dot and the claims. */
+function jwt(claims: VerifiedJwt['claims'] = {}): string {
+  return `.${JSON.stringify({ sub: 'job', team: 'core', exp: Date.now() / 1_000 + 3_600, ...claims })}`;
+}
+
+async function verifyJwt(text: string, [first]: readonly Issuer[]): Promise<VerifiedJwt> {
+  if (first === undefined) throw new ProtocolError('UNAUTHENTICATED', 'unknown issuer');
+  return { issuer: first.name, claims: JSON.parse(text.slice(1)) as VerifiedJwt['claims'] };
+}
+
+async function start(t: TestContext, access: 'open' | 'insecure' | 'enforced' = 'enforced'): Promise<SecureCluster> {
+  const cluster = await SecureCluster.start(1, { access, verifyJwt, electionMs: 50, heartbeatMs: 5 });
+  t.after(async () => cluster.members.stop());
+  return cluster;
+}
+
+const enforce = { type: 'rulesSet', changes: [{ type: 'modeSet', mode: 'enforce' }], ifIndex: null } as const;
+
+test('an exposed member founds an enforcing cluster, and refuses to stop enforcing', async (t) => {
+  const cluster = await start(t);
+  assert.equal(await handshakeOf(cluster.connect()), 'UNAUTHENTICATED');
+  await cluster.user();
+  await cluster.user();
+  const rules = await cluster.admin().call({ type: 'rules' });
+  assert.equal(rules.type === 'rules' && rules.mode, 'enforce');
+  await assert.rejects(cluster.change({ type: 'modeSet', mode: 'off' }), /always enforces/);
+});
+
+test('an open member allows everything without credentials, except starting enforcement', async (t) => {
+  const client = (await start(t, 'open')).connect();
+  await client.call({ type: 'rules' });
+  await assert.rejects(client.call(enforce), /without credentials lacks the permission admin/);
+});
+
+test('an insecure cluster moves through observe to enforce, and closes only anonymous connections', async (t) => {
+  const cluster = await start(t, 'insecure');
+  const [anonymous, secret] = [cluster.connect(), someSecret()];
+  const session = await anonymous.openSession(60_000, secret);
+  const { client, name } = await cluster.user(grant('keys write', 'a'));
+  await cluster.change({ type: 'modeSet', mode: 'observe' });
+  for (const sender of [anonymous, client]) {
+    await sender.call(put('b', '1'));
+    await assert.rejects(sender.call({ ...enforce, changes: [] }), /PERMISSION_DENIED/);
+    await assert.rejects(sender.call({ type: 'memberRole', member: 1, role: 'removed' }), /PERMISSION_DENIED/);
+  }
+  assert.deepEqual(cluster.member().stats.meters.accessRefusals, { unauthenticated: 0, denied: 4, observed: 2 });
+  assert.equal(await outcomeOf(client, watch(scope('b'))), 'watchCreated');
+
+  await cluster.admin().call(enforce);
+  assert.equal((await anonymous.wait('goodbye')).error.code, 'UNAUTHENTICATED');
+  assert.equal((await client.wait('watchEnded')).error?.code, 'PERMISSION_DENIED');
+  assert.equal(await client.resume({ session, secret, epoch: 1 }), 60_000);
+  const adopted = await client.call({ type: 'lease', lease: session });
+  assert.equal(adopted.type === 'lease' && adopted.lease?.owner, name);
+});
+
+test('the principal replaces the claimed author, and audit events carry the address and the token ID', async (t) => {
+  const cluster = await start(t);
+  const { client, name } = await cluster.user(grant('keys write'), 'operator');
+  await client.call(put('a', '1'));
+  await assert.rejects(client.call(get('a')), /PERMISSION_DENIED/);
+  await client.call({ type: 'compact', revision: 1 });
+  const history = await cluster.admin().call({ type: 'history', key: bytes('a'), before: null, limit: 1 });
+  assert.equal(history.type === 'history' && history.changes[0]?.author, name);
+  const caller = { principal: name, tokenId: name, address: '192.0.2.1' };
+  assert.deepEqual(
+    cluster.audit.filter(({ principal }) => principal === name),
+    [
+      { ...caller, event: 'authenticated', request: 'hello', details: [] },
+      { ...caller, event: 'denied', request: 'range', details: ['keys read on "a"'] },
+      { ...caller, event: 'action', request: 'compact', details: ['compact the history before revision 1'] },
+    ],
+  );
+});
+
+test('a connection closes when its token expires, unless it has renewed its credentials', async (t) => {
+  const cluster = await start(t);
+  const { name, token } = await cluster.user();
+  const expiresAtMs = Date.now() + 3_600_000;
+  await cluster.change({
+    type: 'tokenAdd',
+    id: 'short',
+    principal: name,
+    hash: sha256(bytes('t')),
+    note: '',
+    expiresAtMs,
+  });
+  const [expiring, renewed] = [cluster.connect({ credentials: 't' }), cluster.connect({ credentials: 't' })];
+  const other = await cluster.user('admin');
+  assert.equal(
+    await outcomeOf(renewed, (id) => ({ type: 'authenticate', id, credentials: other.token })),
+    'UNAUTHENTICATED',
+  );
+  assert.equal(await outcomeOf(renewed, (id) => ({ type: 'authenticate', id, credentials: token })), 'access');
+  t.mock.method(cluster.members.world.clock, 'wallMs', () => expiresAtMs);
+  assert.match((await expiring.wait('goodbye')).error.message, /access token short of user-1 expired at/);
+  assert.equal(await handshakeOf(cluster.connect({ credentials: 't' })), 'UNAUTHENTICATED');
+  assert.equal(await outcomeOf(renewed, (id) => ({ type: 'ping', id })), 'pong');
+});
+
+test('a JWT gets the roles of its claims, and a renewal with fewer roles ends its watches', async (t) => {
+  const cluster = await start(t);
+  await cluster.change({ type: 'issuerSet', issuer });
+  const client = cluster.connect({ credentials: jwt() });
+  const { principal, roles } = (await client.wait('welcome')).access;
+  assert.deepEqual([principal, roles], ['ci/job', ['admin']]);
+  await client.request(watch(scope('a')));
+  await client.request((id) => ({ type: 'authenticate', id, credentials: jwt({ team: 'guest' }) }));
+  assert.equal((await client.wait('watchEnded')).error?.code, 'PERMISSION_DENIED');
+  await cluster.change({ type: 'issuerSet', issuer: { ...issuer, keys: '{"keys":[]}' } });
+  assert.equal((await client.wait('goodbye')).error.code, 'UNAVAILABLE');
+});
+
+test('a JWT is refused if no rule matches, its subject is blocked or unusable, or its verification throws', async (t) => {
+  const cluster = await start(t);
+  await cluster.change({ type: 'issuerSet', issuer }, { type: 'blockSet', principal: 'ci/bad', blocked: true });
+  const subjects = ['bad', '', 7, 'x'.repeat(126), 'a\nb', '\ud800'].map((sub) => jwt({ sub }));
+  for (const credentials of [...subjects, jwt({ team: 'x' }), jwt({ exp: 1 }), jwt({ exp: 1e300 }), '.{']) {
+    assert.equal(await handshakeOf(cluster.connect({ credentials })), 'UNAUTHENTICATED', credentials);
+  }
+});
+
+test('the host can authorize its own routes', async (t) => {
+  const cluster = await start(t);
+  const authorize = async (credentials: string | null): Promise<void> =>
+    cluster.member().authorize({ credentials }, 'cluster read', 'GET /metrics');
+  await authorize((await cluster.user('viewer')).token);
+  await assert.rejects(authorize((await cluster.user()).token), { code: 'PERMISSION_DENIED' });
+  for (const credentials of [null, '', 'wrong'])
+    await assert.rejects(authorize(credentials), { code: 'UNAUTHENTICATED' });
+});
+
+test('each of more refused watches than can be parked gets its error', async (t) => {
+  const { client } = await (await start(t)).user();
+  for (let id = 1; id <= 1_500; id++) client.send(watch(scope('a'))(id));
+  await client.wait('watchEnded', (ended) => ended.watch === 1_500);
+  assert.equal(client.received.filter(({ type }) => type === 'watchEnded').length, 1_500);
+});
+
+test('a claim rule matches exact values, prefixes, array elements and nested claims', () => {
+  const claims = { id: 7, sub: 'repo:shop', groups: ['a', 'b'], 'k8s.io': { 'name/space': 'shop' } };
+  const matches = (rule: Record<string, string>): boolean =>
+    rolesForClaims({ rules: [{ claims: rule, roles: [] }] }, claims) !== null;
+  assert.equal(matches({ id: '7', sub: 'repo:*', groups: 'b', '/k8s.io/name~1space': 'shop' }), true);
+  for (const rule of [{ sub: 'repo:' }, { id: '7', groups: 'c' }, { none: '*' }, { '/constructor/name': '*' }]) {
+    assert.equal(matches(rule), false, JSON.stringify(rule));
+  }
+});
+
+test('a token of ten days or more is reported during the last tenth of its lifetime', () => {
+  const dayMs = 86_400_000;
+  const describe = (lifetimeDays: number, day: number): string | null =>
+    describeExpiringTokens(
+      [{ id: 't', principal: 'ana', note: '', createdAtMs: 0, expiresAtMs: lifetimeDays * dayMs }],
+      day * dayMs,
+    );
+  assert.equal(describe(10, 9), 'token t of ana expires in 24 h');
+  assert.deepEqual([describe(10, 8.9), describe(10, 10), describe(9, 8.9)], [null, null, null]);
+});
