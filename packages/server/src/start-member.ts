@@ -1,6 +1,6 @@
+import { createHash, createHmac } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { createHash, createHmac } from 'node:crypto';
 import { type Environment, LostAcknowledgedError, Member, type MemberAddress } from '@conclave/member';
 import { quarantineDirectory } from '@conclave/storage';
 import type { Logger } from 'pino';

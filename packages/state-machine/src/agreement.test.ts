@@ -283,6 +283,7 @@ function compareLists(member: Member, model: Model): void {
     lease: id,
     ttlMs,
     isSession: session !== null,
+    owner: null,
     metadata: session?.metadata ?? {},
     keys: model.entries.filter(({ lease }) => lease === id).length,
     holds: model.requests.filter((request) => request.session === id && request.fence > 0 && request.delayMs === 0)
@@ -319,7 +320,14 @@ function compareLock(found: Result | ErrorResponse, model: Model, name: LockName
   const waiter = (request: ModelRequest): object => {
     const claim = claimOf(request, name)!;
     const { session, sequence, sinceWallMs } = request;
-    return { session, sequence, mode: claim.mode, count: claim.mode === 'permits' ? claim.count : 1, sinceWallMs };
+    return {
+      session,
+      sequence,
+      mode: claim.mode,
+      count: claim.mode === 'permits' ? claim.count : 1,
+      sinceWallMs,
+      owner: null,
+    };
   };
   const occupants = model.occupants(name);
   const queue = model.queue(name);
