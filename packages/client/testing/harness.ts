@@ -14,12 +14,12 @@ export class Harness {
   readonly #clients: Client[] = [];
   readonly #timeline: Timeline;
 
-  static async start(context: TestContext, members = 3): Promise<Harness> {
+  static async start(context: TestContext, members = 3, urls?: readonly string[], settings?: Parameters<typeof TestCluster.start>[2]): Promise<Harness> {
     const fail = (error: Error): void => {
       throw error;
     };
     const timeline = new Timeline({ seed: 1, time: 'virtual', tick: null, limitMs, wallMs: Date.now(), fail });
-    const cluster = await TestCluster.start(members, undefined, undefined, timeline.world());
+    const cluster = await TestCluster.start(members, urls, settings, timeline.world());
     const harness = new Harness(cluster, timeline);
     context.after(() => harness.#stop());
     await until(() => harness.cluster.leader !== null);

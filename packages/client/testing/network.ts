@@ -121,7 +121,7 @@ export class TestNetwork {
   }
 
   #open(url: string, events: SocketEvents): Socket {
-    const memberId = Number(/^ws:\/\/m(\d+)/.exec(url)?.[1]);
+    const memberId = Number(/^wss?:\/\/m(\d+)/.exec(url)?.[1]);
     const member = this.#cluster.at(url);
     if (member === undefined || this.down.has(memberId)) {
       this.#soon(() => events.closed('refused'));

@@ -17,8 +17,9 @@ import { bounds } from '../bounds.ts';
 import { type CallOptions, Condition, callRules, noDeadline, signalRules } from '../call.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
-import { asConclaveError, ConclaveError, clientClosedError } from '../error.ts';
+import { asConclaveError, ConclaveError, ConclaveError, clientClosedError } from '../error.ts';
 import type { LinkListener } from '../link/link.ts';
+import { whoami } from './whoami.ts';
 
 export {
   type Alarm,
@@ -92,6 +93,7 @@ export async function snapshotDeliveries(
 /**
  * Yields the latest statistics, then an update every second. Samples may repeat after a reconnect: compare `atMs`. If
  * the consumer falls two minutes behind, the oldest updates are dropped.
+ * @throws `PERMISSION_DENIED` if the client lacks `cluster read` at the start.
  * @throws `CANCELLED` when `signal` aborts.
  */
 export async function* watchStats(
@@ -121,6 +123,12 @@ export async function* watchStats(
   core.statsSubscribers++;
   try {
     subscribe();
+    // A member ignores a subscription that is not permitted.
+    const { allows } = await whoami(client, { ...options, timeoutMs: Number.POSITIVE_INFINITY });
+    if (!allows('cluster read')) {
+      const details = { permission: 'cluster read' };
+      throw new ConclaveError('PERMISSION_DENIED', 'watchStats requires the permission cluster read', { details });
+    }
     for (;;) {
       await changed.until(() => updates.length > 0 || core.isClosed, deadline);
       const update = updates.shift();

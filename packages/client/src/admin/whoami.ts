@@ -24,7 +24,7 @@ export interface AccessInfo {
    * Returns whether the grants cover all selected keys or names in the client's namespace, as in
    * `allows('keys write', { prefix: 'payments/' })`. Without a selector, they must cover the whole cluster.
    */
-  allows(permission: Permission, selector?: Selector): boolean;
+  readonly allows: (permission: Permission, selector?: Selector) => boolean;
   /** Returns the sorted, disjoint ranges in which a permission applies. They ignore the client's namespace. */
   ranges(permission: Permission): { readonly from: Uint8Array; readonly to?: Uint8Array }[];
 }
