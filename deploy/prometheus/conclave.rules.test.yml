@@ -83,6 +83,17 @@ tests:
               summary: Leadership changed 6 times within 15 minutes
               runbook: docs/runbooks/leader-changes.md
 
+  - name: AuditLog fires at the first lost line
+    interval: 1m
+    input_series:
+      - { series: 'conclave_alarm{kind="auditLog",about="2"}', values: '1x5' }
+    alert_rule_test:
+      - eval_time: 0m
+        alertname: ConclaveAuditLog
+        exp_alerts:
+          - exp_labels: { severity: warning, kind: auditLog, about: '2' }
+            exp_annotations: { summary: Member 2 is losing audit log lines, runbook: docs/runbooks/audit-log.md }
+
   - name: Certificate ignores the minute in which only one of the two files is new
     interval: 1m
     input_series:

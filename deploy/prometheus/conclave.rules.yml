@@ -127,6 +127,13 @@ groups:
           summary: Clock on member {{ $labels.about }} is out of sync
           runbook: docs/runbooks/clock-skew.md
 
+      - alert: ConclaveAuditLog
+        expr: conclave_alarm{kind="auditLog"} == 1
+        labels: { severity: warning }
+        annotations:
+          summary: Member {{ $labels.about }} is losing audit log lines
+          runbook: docs/runbooks/audit-log.md
+
       - alert: ConclaveDataLost
         expr: conclave_alarm{kind="dataLost"} == 1
         labels: { severity: critical }

@@ -1,5 +1,7 @@
-import { type Client, ConclaveError, type ConclaveErrorCode, connect } from '@conclave/client';
+import { statSync } from 'node:fs';
+import { type Client, ConclaveError, type ConclaveErrorCode, type ConnectOptions, connect } from '@conclave/client';
 import type { Arguments, Option } from './command.ts';
+import { parseCredentials } from './credentials.ts';
 import { exitCode, UsageError } from './exit.ts';
 
 /** Flags for commands that connect to a cluster but have no timeout. */
@@ -9,6 +11,12 @@ export const endpointOptions: Readonly<Record<string, Option>> = {
     value: 'A,B',
     help: 'comma-separated client URLs',
     default: '$CONCLAVE_ENDPOINTS or ws://127.0.0.1:7401 to 7403',
+  },
+  'token-file': {
+    type: 'string',
+    value: 'FILE',
+    help: 'file with an access token or JWT',
+    default: '$CONCLAVE_TOKEN or $CONCLAVE_TOKEN_FILE',
   },
   json: { type: 'boolean', help: 'print JSON' },
 };
@@ -36,7 +44,16 @@ const defaultEndpoints = ['ws://127.0.0.1:7401', 'ws://127.0.0.1:7402', 'ws://12
 const defaultTimeoutMs = 10_000;
 const maxTimeoutMs = 3_600_000;
 
-export function parseEndpoints(parsed: Arguments): string[] {
+/** The addresses of a cluster, and what the command presents there. */
+export interface Target extends Pick<ConnectOptions, 'credentials'> {
+  readonly endpoints: readonly string[];
+}
+
+export function parseTarget(parsed: Arguments): Target {
+  return { endpoints: parseEndpoints(parsed), credentials: parseCredentials(parsed) };
+}
+
+function parseEndpoints(parsed: Arguments): string[] {
   const list = parsed.text('endpoints') ?? process.env['CONCLAVE_ENDPOINTS'];
   if (list === undefined) return defaultEndpoints;
   const endpoints = list.split(',').map((url) => url.trim());
@@ -74,8 +91,46 @@ export async function withClient<T>(
   const author = `${process.env['USER'] ?? 'unknown'} (conclave)`;
   // Without a timeout, `connect` fails early if the cluster is down.
   const timeout = parsed.has('timeout-ms') ? { timeoutMs: Math.min(parseTimeout(parsed), defaultTimeoutMs) } : {};
-  await using client = await connect({ endpoints: parseEndpoints(parsed), author, identity, ...timeout });
+  await using client = await connect({ ...parseTarget(parsed), author, identity, ...timeout });
+  if (identity === 'session') return await work(client);
+  // A watch would wait forever for the token file to change.
+  let refusal = null as ConclaveError | null;
+  client.on('unauthenticated', (error) => {
+    refusal = error;
+    void client.close();
+  });
+  return await work(client).catch((error: unknown) => {
+    throw ConclaveError.is(error, 'CLIENT_CLOSED') ? (refusal ?? error) : error;
+  });
+}
+
+/** Like `withClient`, but connects as an admin through the socket in the `--data` directory. */
+export async function withHostAdmin<T>(parsed: Arguments, work: (client: Client) => Promise<T>): Promise<T> {
+  const directory = parsed.required('data');
+  const conflict = ['endpoints', 'token-file'].find((flag) => parsed.has(flag));
+  if (conflict !== undefined) throw new UsageError(`--data cannot be combined with --${conflict}`);
+  const path = (await import('@conclave/server')).adminSocketPath(directory);
+  try {
+    statSync(path);
+  } catch (error) {
+    // A missing socket is left to `connect`, because the member may be starting.
+    if ((error as NodeJS.ErrnoException).code === 'EACCES') {
+      throw new ConclaveError('PERMISSION_DENIED', `cannot open ${directory}: run this as the user that owns it`);
+    }
+  }
+  const options = {
+    endpoints: [`unix:${path}`],
+    identity: 'idempotency-key',
+    timeoutMs: parseTimeout(parsed),
+  } as const;
+  await using client = await connect(options).catch((cause: ConclaveError) => {
+    throw new ConclaveError(cause.code, `no member is running in ${directory}: ${cause.message}`, { cause });
+  });
   return await work(client);
+}
+
+export function isAccessError(error: unknown): boolean {
+  return ConclaveError.is(error) && exitCodeByError[error.code] === exitCode.denied;
 }
 
 const exitCodeByError: Readonly<Partial<Record<ConclaveErrorCode, number>>> = {
@@ -90,6 +145,8 @@ const exitCodeByError: Readonly<Partial<Record<ConclaveErrorCode, number>>> = {
   LOCK_LOST: exitCode.holdLost,
   SESSION_EXPIRED: exitCode.holdLost,
   FENCED: exitCode.holdLost,
+  UNAUTHENTICATED: exitCode.denied,
+  PERMISSION_DENIED: exitCode.denied,
 };
 
 export function toExitCode(error: ConclaveError): number {

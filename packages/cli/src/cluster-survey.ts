@@ -2,6 +2,7 @@ import { connect as openSocket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, type ClusterStatus, ConclaveError, connect } from '@conclave/client';
 import { connectedMember, type SnapshotDelivery, snapshotDeliveries } from '@conclave/client/admin';
+import { isAccessError, type Target } from './client.ts';
 
 /** How long to wait for the other members after the first response. A frozen member never responds. */
 const graceMs = 2_000;
@@ -32,7 +33,8 @@ export interface Survey extends AsyncDisposable {
  * Queries every endpoint and every member they advertise, because a single member may be partitioned or still starting.
  * Rejects if no member responds within `timeoutMs`.
  */
-export async function surveyCluster(endpoints: readonly string[], timeoutMs: number): Promise<Survey> {
+export async function surveyCluster(target: Target, timeoutMs: number): Promise<Survey> {
+  const { endpoints } = target;
   const queried = new Set<string>();
   const clients = new Map<MemberView, Client>();
   const unreachable: UnreachableEndpoint[] = [];
@@ -46,6 +48,15 @@ export async function surveyCluster(endpoints: readonly string[], timeoutMs: num
     await Promise.all(newUrls.map(query));
   };
   const query = async (url: string): Promise<void> => {
+    // An advertised loopback address would deliver the token to this machine instead of the member's.
+    if (
+      target.credentials !== undefined &&
+      url.startsWith('ws:') &&
+      endpoints.every((given) => given.startsWith('wss:'))
+    ) {
+      unreachable.push({ url, reason: 'credentials are not sent without TLS' });
+      return;
+    }
     const controller = new AbortController();
     // Until the first response, the cluster may still be starting, so let connect() keep retrying.
     void firstResponse.then(async () => {
@@ -54,7 +65,7 @@ export async function surveyCluster(endpoints: readonly string[], timeoutMs: num
     });
     const { signal } = controller;
     try {
-      const client = await connect({ endpoints: [url], identity: 'idempotency-key', timeoutMs, signal });
+      const client = await connect({ ...target, endpoints: [url], identity: 'idempotency-key', timeoutMs, signal });
       const status = await client.status({ timeoutMs, signal }).catch(async (error: unknown) => {
         await client.close();
         throw error;
@@ -65,6 +76,7 @@ export async function surveyCluster(endpoints: readonly string[], timeoutMs: num
     } catch (error) {
       if (!ConclaveError.is(error)) throw error;
       errors.push(error);
+      if (isAccessError(error)) onResponse();
       unreachable.push({ url, reason: signal.aborted ? String(signal.reason) : error.message });
     }
   };
@@ -81,7 +93,7 @@ export async function surveyCluster(endpoints: readonly string[], timeoutMs: num
   const client = best === null ? undefined : clients.get(best);
   if (best === null || client === undefined) {
     await close();
-    throw errors[0] ?? new ConclaveError('UNAVAILABLE', 'no member responded');
+    throw errors.find(isAccessError) ?? errors[0] ?? new ConclaveError('UNAVAILABLE', 'no member responded');
   }
   return { status: best.status, client, views, unreachable, [Symbol.asyncDispose]: close };
 }

@@ -13,6 +13,7 @@ const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   check: async () => (await import('./commands/check.ts')).check,
   cluster: async () => (await import('./commands/cluster.ts')).cluster,
   leader: async () => (await import('./commands/leader.ts')).leader,
+  auth: async () => (await import('./commands/auth.ts')).auth,
   put: async () => (await import('./commands/keys.ts')).put,
   get: async () => (await import('./commands/keys.ts')).get,
   list: async () => (await import('./commands/keys.ts')).list,

@@ -10,6 +10,7 @@ export const exitCode = {
   outcomeUnknown: 4,
   limitExceeded: 5,
   holdLost: 6,
+  denied: 7,
   /** 126 and 127 follow the shell convention. */
   notExecutable: 126,
   notFound: 127,
@@ -25,6 +26,7 @@ export const exitDescriptions: Readonly<Record<keyof typeof exitCode, string>> =
   outcomeUnknown: 'Outcome unknown: the write may have been applied',
   limitExceeded: 'Limit exceeded',
   holdLost: 'Lock, leadership or session lost',
+  denied: 'Access denied: missing or invalid credentials, or a missing permission',
   notExecutable: 'COMMAND is not executable',
   notFound: 'COMMAND not found',
   brokenPipe: 'Broken pipe',

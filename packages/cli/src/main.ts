@@ -98,6 +98,7 @@ function reportError(command: Command, error: unknown): number {
     printError(
       `conclave ${command.name}: ${error.message} (${error.code}${error.outcome === 'unknown' ? ', outcome unknown' : ''})`,
     );
+    if (error.code === 'UNAUTHENTICATED') printError('Pass a valid token with --token-file FILE or $CONCLAVE_TOKEN.');
     return toExitCode(error);
   }
   // FILE was a pipe, and its reader has closed it.

@@ -14,7 +14,12 @@ export class Harness {
   readonly #clients: Client[] = [];
   readonly #timeline: Timeline;
 
-  static async start(context: TestContext, members = 3, urls?: readonly string[], settings?: Parameters<typeof TestCluster.start>[2]): Promise<Harness> {
+  static async start(
+    context: TestContext,
+    members = 3,
+    urls?: readonly string[],
+    settings?: Parameters<typeof TestCluster.start>[2],
+  ): Promise<Harness> {
     const fail = (error: Error): void => {
       throw error;
     };

@@ -12,7 +12,10 @@ interface Secured {
 }
 
 /** Starts a cluster that enforces access rules. */
-export async function startSecured(context: TestContext, urls: readonly string[] = ['wss://m1:1', 'wss://m2:1', 'wss://m3:1']): Promise<Secured> {
+export async function startSecured(
+  context: TestContext,
+  urls: readonly string[] = ['wss://m1:1', 'wss://m2:1', 'wss://m3:1'],
+): Promise<Secured> {
   const harness = await Harness.start(context, urls.length, urls, { hash: sha256 });
   const { client: founder } = await harness.client();
   const { token } = await createToken(founder, 'ana', { roles: ['admin'] });
@@ -21,5 +24,9 @@ export async function startSecured(context: TestContext, urls: readonly string[]
   await setRole(admin, 'app', ['keys read,write *', 'locks hold *']);
   await setAccessMode(admin, 'enforce');
   await harness.settled();
-  return { harness, admin, issue: async (ttlMs) => createToken(admin, 'app', { roles: ['app'], ttlMs: ttlMs ?? null }) };
+  return {
+    harness,
+    admin,
+    issue: async (ttlMs) => createToken(admin, 'app', { roles: ['app'], ttlMs: ttlMs ?? null }),
+  };
 }

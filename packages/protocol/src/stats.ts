@@ -92,6 +92,7 @@ export const AlarmKind = choice({
   dataLost: 7,
   certificate: 8,
   tokenExpiry: 12,
+  auditLog: 15,
 });
 
 /** A condition that needs an operator's attention. It clears automatically. */
@@ -231,6 +232,11 @@ export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = 
     summary: "A member's wall clock is wrong. This affects timestamps and schedules, but not locks.",
     remedy: 'Synchronize the clock with chrony or systemd-timesyncd.',
     runbook: 'clock-skew',
+  },
+  auditLog: {
+    summary: 'A member cannot write its audit log. It keeps serving, but the log has a gap.',
+    remedy: 'Check the free space and the permissions of the --audit-log file and its directory.',
+    runbook: 'audit-log',
   },
   tokenExpiry: {
     summary: 'An access token expires soon. Its clients will then be disconnected and lose their locks.',

@@ -20,10 +20,13 @@ import { parseAllowed } from './config/origin-policy.ts';
 import { type DataDirectory, openDataDirectory } from './data-directory.ts';
 import { prepareToStop } from './graceful-stop.ts';
 import { readWebFiles, type WebFile } from './http/web-files.ts';
+import { fetchKeySet } from './jwt/fetch-key-set.ts';
+import { JwtVerifier } from './jwt/jwt-verifier.ts';
 import { type ConnectionLimits, connectionLimits, descriptorLimit } from './net/connection-limits.ts';
 import { PeerLinks } from './peers/peer-links.ts';
 import { PeerListener } from './peers/peer-listener.ts';
 import { dialerOptions } from './peers/peer-tls.ts';
+import { AuditLog } from './telemetry/audit-log.ts';
 import { HostProcess } from './telemetry/host-process.ts';
 import { createLogger } from './telemetry/logger.ts';
 import { createSpanRecorder } from './telemetry/traces.ts';
@@ -124,10 +127,14 @@ async function run(
     if (error instanceof LostAcknowledgedError) await quarantine(options.directory, error, log);
     fail(error);
   };
+  const clock = { nowMs: () => performance.now(), wallMs: () => Date.now() };
+  const auditLog = options.auditLog === undefined ? null : await AuditLog.open(options.auditLog, id, clock);
+  const jwts = new JwtVerifier({ clock, fetchKeySet, log });
   const host = new HostProcess(options.directory);
+  host.alarms.set('auditLog', () => auditLog?.problem ?? null);
   const traced = createSpanRecorder(id, log);
   const environment: Environment = {
-    clock: { nowMs: () => performance.now(), wallMs: () => Date.now() },
+    clock,
     timers: {
       after: (delayMs, action) => {
         const timer = setTimeout(action, delayMs);
@@ -152,6 +159,8 @@ async function run(
     ...(traced === undefined ? {} : { traced }),
     hash: (bytes) => createHash('sha256').update(bytes).digest(),
     hmac: (secret, message) => createHmac('sha256', secret).update(message).digest(),
+    verifyJwt: async (jwt, issuers) => jwts.verify(jwt, issuers),
+    audit: (event) => auditLog?.record(event),
     onFatal: (error) => {
       fatalHandling = handleFatal(error);
     },
@@ -184,6 +193,7 @@ async function run(
     links.close();
     await peers.close();
     host.stop();
+    await auditLog?.flush();
   };
   let [peerPort, clientPort] = [0, 0];
   try {

@@ -1,5 +1,6 @@
+import { connect } from '@conclave/client';
 import { type LoadReport, runLoad, type WorkloadName, workloadNames } from '@conclave/load';
-import { endpointOptions, parseEndpoints } from '../client.ts';
+import { endpointOptions, parseTarget } from '../client.ts';
 import type { Arguments, Command } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
 import { printJson, printTable } from '../output.ts';
@@ -46,9 +47,11 @@ export const bench: Command = {
 };
 
 async function runBenchmark(parsed: Arguments, signal: AbortSignal): Promise<LoadReport> {
+  const target = parseTarget(parsed);
   const options = {
     work: parseWorkload(parsed),
-    endpoints: parseEndpoints(parsed),
+    endpoints: target.endpoints,
+    connect: async () => connect(target),
     verify: parsed.flag('verify'),
     signal,
     ...optional('connections', parseCount(parsed, 'connections')),

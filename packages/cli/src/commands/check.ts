@@ -6,7 +6,14 @@ import {
   type MemberDetails,
   type TermRecord,
 } from '@conclave/client/admin';
-import { clientOptions, hasExplicitEndpoints, parseEndpoints, parseTimeout } from '../client.ts';
+import {
+  clientOptions,
+  hasExplicitEndpoints,
+  isAccessError,
+  parseTarget,
+  parseTimeout,
+  type Target,
+} from '../client.ts';
 import { agree, describeDisagreement, type MemberView, type Survey, surveyCluster } from '../cluster-survey.ts';
 import type { Command } from '../command.ts';
 import { exitCode } from '../exit.ts';
@@ -34,8 +41,8 @@ export const check: Command = {
   options: { ...clientOptions },
   run: async (parsed) => {
     const timeoutMs = parseTimeout(parsed);
-    const endpoints = parseEndpoints(parsed);
-    const findings = await diagnose(endpoints, timeoutMs, hasExplicitEndpoints(parsed));
+    const target = parseTarget(parsed);
+    const findings = await diagnose(target, timeoutMs, hasExplicitEndpoints(parsed));
     const hasProblem = findings.some(({ severity }) => severity === 'problem');
     if (parsed.flag('json')) printJson({ ok: !hasProblem, findings });
     else print(findings);
@@ -43,9 +50,10 @@ export const check: Command = {
   },
 };
 
-async function diagnose(endpoints: readonly string[], timeoutMs: number, areExplicit: boolean): Promise<Finding[]> {
-  const survey = await surveyCluster(endpoints, timeoutMs).catch((error: unknown) => {
-    if (ConclaveError.is(error)) return error;
+async function diagnose(target: Target, timeoutMs: number, areExplicit: boolean): Promise<Finding[]> {
+  const { endpoints } = target;
+  const survey = await surveyCluster(target, timeoutMs).catch((error: unknown) => {
+    if (ConclaveError.is(error) && !isAccessError(error)) return error;
     throw error;
   });
   if (ConclaveError.is(survey)) return [describeOutage(endpoints, survey)];

@@ -2,9 +2,9 @@ import type { Retention } from '@conclave/client/admin';
 import {
   base64Option,
   clientOptions,
-  parseEndpoints,
   parseKey,
   parseReason,
+  parseTarget,
   parseTimeout,
   reasonOption,
   withClient,
@@ -72,7 +72,7 @@ export const cluster: Command = {
 
 async function show(parsed: Arguments): Promise<number> {
   const timeoutMs = parseTimeout(parsed);
-  await using survey = await surveyCluster(parseEndpoints(parsed), timeoutMs);
+  await using survey = await surveyCluster(parseTarget(parsed), timeoutMs);
   const { client, status } = survey;
   const history = { type: 'history', key: null, before: null, limit: 0 } as const;
   const { oldest, retention } = await client.perform(history, { timeoutMs, consistency: 'local' });

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client, ClusterStatus } from '@conclave/client';
 import { addMember, listMembers, setMemberRole } from '@conclave/client/admin';
 import type { Progress } from '@conclave/server';
-import { clientOptions, parseEndpoints, parseReason, parseTimeout, reasonOption, withClient } from '../client.ts';
+import { clientOptions, parseReason, parseTarget, parseTimeout, reasonOption, withClient } from '../client.ts';
 import { describeCatchUp, surveyCluster } from '../cluster-survey.ts';
 import { type Arguments, type Command, parseInteger, runSubcommand, type Subcommand } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
@@ -64,7 +64,7 @@ type Role = 'voter' | 'learner' | 'removed';
 export async function list(parsed: Arguments): Promise<number> {
   expectArguments(parsed, 0, 'list');
   const timeoutMs = parseTimeout(parsed);
-  await using survey = await surveyCluster(parseEndpoints(parsed), timeoutMs);
+  await using survey = await surveyCluster(parseTarget(parsed), timeoutMs);
   const { client, status } = survey;
   const recorded = await listMembers(client, { timeoutMs });
   const catchUp = await describeCatchUp(client, status, timeoutMs);

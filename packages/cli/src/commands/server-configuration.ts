@@ -43,6 +43,7 @@ export const memberOptions: Readonly<Record<string, Option>> = {
   ...timeOptions,
   ...logLevelOption('info'),
   ...logFormatOption,
+  'audit-log': { type: 'string', value: 'FILE', help: 'append sign-ins, refusals and admin actions to this file' },
   'no-throttle': { type: 'boolean', help: 'do not throttle client addresses that cause most of the load' },
   insecure: { type: 'boolean', help: 'allow non-loopback addresses without TLS or authentication' },
 };
@@ -97,6 +98,7 @@ function readFlags(parsed: Arguments): ConfigurationLayer {
   const layer: Record<string, unknown> = {};
   for (const name of ['data', 'cluster', 'founding-secret', 'join', 'listen', 'listen-peer', 'tls-cert', 'tls-key'])
     layer[toFileKey(name)] = parsed.text(name);
+  layer['auditLog'] = parsed.text('audit-log');
   layer['id'] = parsed.number('id', 1, 2 ** 32 - 1);
   layer['heartbeatMs'] = parsed.number('heartbeat-ms', 5, 60_000);
   layer['electionMs'] = parsed.number('election-ms', 10, 60_000);

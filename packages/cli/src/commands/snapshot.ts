@@ -56,6 +56,7 @@ export const snapshot: Command = {
       help: 'restore: new incarnation; raise it if you reuse a backup',
       default: "the backup's + 1",
     },
+    'revoke-tokens': { type: 'boolean', help: 'restore: revoke all access tokens; use it for every member or none' },
     'every-ms': { type: 'string', value: 'MS', help: 'schedule: interval between backups', default: '3600000' },
     keep: { type: 'string', value: 'N', help: 'schedule: number of backups to keep', default: '24' },
     once: { type: 'boolean', help: 'schedule: save one backup and exit, for cron' },
@@ -79,6 +80,8 @@ export const snapshot: Command = {
     if (subcommand === undefined || file === undefined || extra.length > 0) {
       throw new UsageError('expected save FILE, inspect FILE, restore FILE or schedule DIR');
     }
+    if (name !== 'restore' && parsed.has('revoke-tokens'))
+      throw new UsageError('--revoke-tokens applies only to restore');
     if (name === 'save' || name === 'schedule') lowerCpuPriority();
     return subcommand(parsed, file);
   },
@@ -169,6 +172,7 @@ async function restore(parsed: Arguments, file: string): Promise<number> {
     id: parsed.number('id', 1, 2 ** 32 - 1, 0),
     cluster: parsed.required('cluster'),
     members: parsed.texts('member').map(parseMember),
+    revokeTokens: parsed.flag('revoke-tokens'),
     ...(requested === undefined ? {} : { incarnation: requested }),
   };
   const { clusterId, id, incarnation, keys, revision } = await withProgress(parsed, async (onProgress) =>

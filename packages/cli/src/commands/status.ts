@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { clusterHealth } from '@conclave/client/admin';
-import { clientOptions, parseEndpoints, parseTimeout } from '../client.ts';
+import { clientOptions, parseTarget, parseTimeout } from '../client.ts';
 import { agree, describeCatchUp, describeDisagreement, type Survey, surveyCluster } from '../cluster-survey.ts';
 import type { Command } from '../command.ts';
 import { exitCode } from '../exit.ts';
@@ -23,9 +23,9 @@ export const status: Command = {
     watch: { type: 'boolean', short: 'w', help: 'refresh every second' },
   },
   run: async (parsed) => {
-    const [endpoints, timeoutMs] = [parseEndpoints(parsed), parseTimeout(parsed)];
+    const [target, timeoutMs] = [parseTarget(parsed), parseTimeout(parsed)];
     for (;;) {
-      await using survey = await surveyCluster(endpoints, timeoutMs);
+      await using survey = await surveyCluster(target, timeoutMs);
       if (parsed.flag('json')) printStatusJson(survey);
       else await printStatus(survey, timeoutMs, parsed.flag('watch') && process.stdout.isTTY);
       if (!parsed.flag('watch')) return exitCode.ok;

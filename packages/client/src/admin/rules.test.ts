@@ -23,10 +23,12 @@ const features: Readonly<Record<string, (client: Client) => Promise<unknown>>> =
     await client.election('NAME').leader();
     await client.election('NAME').observe()[Symbol.asyncIterator]().next();
   },
-  config: async (client) => Promise.all([client.config('NAME', z.number(), { default: 1 }), configHistory(client, 'NAME')]),
+  config: async (client) =>
+    Promise.all([client.config('NAME', z.number(), { default: 1 }), configHistory(client, 'NAME')]),
   'config.update': async (client) => (await client.config('NAME', z.number(), { default: 1 })).update(() => 2),
   once: async (client) => once(client, 'NAME', () => {}),
-  cron: async (client) => new Promise((onRun, onError) => void cron(client, 'NAME', '* * * * * *', () => {}, { onRun, onError })),
+  cron: async (client) =>
+    new Promise((onRun, onError) => void cron(client, 'NAME', '* * * * * *', () => {}, { onRun, onError })),
   status: async (client) => {
     await watchStats(client).next();
     await client.status();
@@ -40,13 +42,16 @@ test('the documented grants of each feature are sufficient, and each one is nece
   const rows = /\| Feature \| Grants \|\n.*\n((?:\|.*\n)+)/.exec(page)?.[1]?.trim().split('\n') ?? [];
   assert.equal(rows.length, Object.keys(features).length);
   for (const row of rows) {
-    const [, [name = ''] = [], grants = []] = row.split('|').map((cell) => cell.split('`').filter((_, i) => i % 2 === 1));
+    const [, [name = ''] = [], grants = []] = row
+      .split('|')
+      .map((cell) => cell.split('`').filter((_, i) => i % 2 === 1));
     const runWith = async (granted: readonly string[]): Promise<void> => {
       await setRole(admin, 'app', granted);
       await using client = (await harness.client({ credentials: token })).client;
       await features[name]?.(client);
     };
-    for (const i of grants.keys()) await assert.rejects(runWith(grants.toSpliced(i, 1)), { code: 'PERMISSION_DENIED' }, row);
+    for (const i of grants.keys())
+      await assert.rejects(runWith(grants.toSpliced(i, 1)), { code: 'PERMISSION_DENIED' }, row);
     await runWith(grants);
   }
 });
@@ -56,7 +61,10 @@ test('whoami respects the namespace, and the audit trail ignores it', async (con
   const { client } = await harness.client({ credentials: (await issue()).token, namespace: 'shop/' });
   await setRole(admin, 'app', ['keys read shop/'], { reason: 'freeze' });
   const { allows, grants } = await whoami(client);
-  assert.deepEqual([grants, allows('keys read', { all: true }), allows('keys read')], [['keys read shop/'], true, false]);
+  assert.deepEqual(
+    [grants, allows('keys read', { all: true }), allows('keys read')],
+    [['keys read shop/'], true, false],
+  );
   const [latest, previous] = await auditTrail(admin.namespace('shop/'));
   assert.deepEqual([latest?.principal, latest?.subject, latest?.reason], ['ana', 'rules', 'freeze']);
   assert.deepEqual(await auditTrail(admin, { before: latest?.revision ?? 0, limit: 1 }), [previous]);
@@ -66,7 +74,9 @@ test('a secret in the wrong argument, or a key URL without TLS, is not sent to t
   const { admin, issue } = await startSecured(context, ['wss://m1:1']);
   await assert.rejects(revokeToken(admin, (await issue()).token), { message: /got the whole token$/ });
   for (const source of [{}, { keys: '{"keys":[{"kty":"EC","d":"secret"}]}' }, { keysUrl: 'http://idp/keys' }]) {
-    await assert.rejects(setIssuer(admin, { name: 'idp', issuer: 'idp', audience: 'conclave', rules: [], ...source }), { code: 'INVALID_ARGUMENT' });
+    await assert.rejects(setIssuer(admin, { name: 'idp', issuer: 'idp', audience: 'conclave', rules: [], ...source }), {
+      code: 'INVALID_ARGUMENT',
+    });
   }
   assert.deepEqual((await getAccessRules(admin)).issuers, []);
 });

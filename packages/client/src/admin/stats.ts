@@ -17,7 +17,7 @@ import { bounds } from '../bounds.ts';
 import { type CallOptions, Condition, callRules, noDeadline, signalRules } from '../call.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
-import { asConclaveError, ConclaveError, ConclaveError, clientClosedError } from '../error.ts';
+import { asConclaveError, ConclaveError, clientClosedError } from '../error.ts';
 import type { LinkListener } from '../link/link.ts';
 import { whoami } from './whoami.ts';
 

@@ -20,23 +20,34 @@ test('connect rejects missing, unknown and unobtainable credentials, even while 
     [async () => 'wrong', /unknown/],
     [() => assert.fail('vault is sealed'), /credentials function failed: vault is sealed/],
   ] as const) {
-    await assert.rejects(createClient(network.environment, { endpoints: harness.cluster.endpoints, credentials }), { ...unauthenticated, message });
+    await assert.rejects(createClient(network.environment, { endpoints: harness.cluster.endpoints, credentials }), {
+      ...unauthenticated,
+      message,
+    });
     assert.equal(network.timersRunning, 0);
   }
-  await assert.rejects(harness.client({ credentials: 'Bearer hunter2' }), (error: ConclaveError) => error.code === 'INVALID_ARGUMENT' && !inspect(error).includes('hunter2'));
+  await assert.rejects(
+    harness.client({ credentials: 'Bearer hunter2' }),
+    (error: ConclaveError) => error.code === 'INVALID_ARGUMENT' && !inspect(error).includes('hunter2'),
+  );
 });
 
 test('credentials never travel in plain text beyond loopback, even to an advertised address', async (context) => {
   const { harness, issue } = await startSecured(context, ['ws://127.0.0.1:1', 'ws://m2:1', 'ws://m3:1']);
   const { token: credentials } = await issue();
   for (const host of ['m2:1', '127.0.0.1.example.com', 'localhost:1@example.com', '127.0.0.999']) {
-    await assert.rejects(harness.client({ endpoints: [`ws://${host}`], credentials }), { message: /wss:\/\/ or loopback/ });
+    await assert.rejects(harness.client({ endpoints: [`ws://${host}`], credentials }), {
+      message: /wss:\/\/ or loopback/,
+    });
   }
   const { client, network } = await harness.client({ endpoints: ['ws://127.0.0.1:1'], credentials });
   await network.kill(1);
   network.current?.cut();
   await assert.rejects(client.get('a', { timeoutMs: 3_000 }));
-  assert.deepEqual(network.connections.filter(({ url }) => url.startsWith('ws://m')), []);
+  assert.deepEqual(
+    network.connections.filter(({ url }) => url.startsWith('ws://m')),
+    [],
+  );
 });
 
 test('renewal keeps the connection and its locks, even if the function fails or returns a bad token', async (context) => {
@@ -116,7 +127,11 @@ test('a new token works at a member that has not applied it yet', async (context
   const lagging = cluster.leader === 3 ? 2 : 3;
   cluster.isolate(lagging);
   const { token } = await issue();
-  const { client, network } = await harness.client({ endpoints: [`wss://m${lagging}:1`], credentials: token, waitForReady: false });
+  const { client, network } = await harness.client({
+    endpoints: [`wss://m${lagging}:1`],
+    credentials: token,
+    waitForReady: false,
+  });
   const identity = whoami(client);
   await until(() => network.connections.length > 1);
   cluster.rejoin(lagging);

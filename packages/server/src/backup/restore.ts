@@ -37,6 +37,8 @@ export interface RestoreOptions {
    * snapshot was restored and used before, pass a higher value than last time, or fences will be issued twice.
    */
   readonly incarnation?: number;
+  /** Drops all access tokens, because some may have been revoked after the backup. The same on all founding members. */
+  readonly revokeTokens?: boolean;
   /** See the storage's `InitOptions`. */
   readonly reserveBytes?: number;
   readonly onProgress?: OnProgress | undefined;
@@ -55,7 +57,7 @@ export interface RestoredMember extends StateContents {
  * restore must be run again. Rejects with OptionError or StorageError.
  */
 export async function restoreMember(options: RestoreOptions): Promise<RestoredMember> {
-  const { cluster, directory, file, id, members, onProgress, reserveBytes } = options;
+  const { cluster, directory, file, id, members, onProgress, reserveBytes, revokeTokens = false } = options;
   const identity = resolveIdentity({ directory, cluster, id, members });
   if (!(await stat(file)).isFile()) throw new OptionError(`${file} must be a plain file: a restore reads it twice`);
   // Verify the whole file before creating anything.
@@ -68,7 +70,7 @@ export async function restoreMember(options: RestoreOptions): Promise<RestoredMe
   }
   // Keeping the original ID lets running clients reconnect.
   const baseId = haveSameFounders(head.clusterId, identity.clusterId) ? head.clusterId : identity.clusterId;
-  const clusterId = restoredClusterId(originalClusterId(baseId), restoreSuffix(head, incarnation));
+  const clusterId = restoredClusterId(originalClusterId(baseId), restoreSuffix(head, incarnation, revokeTokens));
   const configuration = foundingConfiguration(identity);
   await using source = await openSnapshotFile(file);
   let contents: StateContents | null = null;
@@ -82,7 +84,7 @@ export async function restoreMember(options: RestoreOptions): Promise<RestoredMe
       position: head.meta.position,
       writeInto: async (state) => {
         const records = readRecordsWithProgress(source, 'restoring', onProgress, 'creating the new cluster');
-        contents = contentsOf(await restoreState(state, { configuration, head, incarnation, records }));
+        contents = contentsOf(await restoreState(state, { configuration, head, incarnation, records, revokeTokens }));
       },
     },
   });
@@ -93,9 +95,11 @@ export async function restoreMember(options: RestoreOptions): Promise<RestoredMe
 /** Each incarnation has 2^40 revisions, and all revisions must be safe integers. */
 const maxIncarnation = 4_096;
 
-/** Returns the cluster ID suffix, which keeps members from different snapshots or incarnations apart. */
-function restoreSuffix({ meta }: SnapshotHead, incarnation: number): string {
-  return crc32(`${meta.id} ${incarnation}`).toString(16).padStart(8, '0');
+/** Returns the cluster ID suffix, which keeps members apart if they restored different states. */
+function restoreSuffix({ meta }: SnapshotHead, incarnation: number, revokeTokens: boolean): string {
+  return crc32(`${meta.id} ${incarnation}${revokeTokens ? ' without tokens' : ''}`)
+    .toString(16)
+    .padStart(8, '0');
 }
 
 export interface InspectedSnapshot extends SnapshotSummary {

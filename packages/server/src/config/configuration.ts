@@ -36,6 +36,7 @@ export interface MemberConfiguration {
   readonly electionMs: number;
   readonly logLevel: (typeof logLevels)[number];
   readonly logFormat: (typeof logFormats)[number];
+  readonly auditLog?: string | undefined;
   readonly noThrottle: boolean;
   readonly insecure: boolean;
 }
@@ -65,6 +66,7 @@ const layerSchema = z
     electionMs: z.int().min(10).max(maxElectionMs),
     logLevel: z.enum(logLevels),
     logFormat: z.enum(logFormats),
+    auditLog: z.string().min(1),
     noThrottle: z.boolean(),
     insecure: z.boolean(),
   })

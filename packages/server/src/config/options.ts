@@ -73,6 +73,8 @@ interface RunOptions extends AllowOptions, ClientPortOptions {
   readonly noThrottle?: boolean;
   /** Destination for log lines. Defaults to stderr. */
   readonly log?: { write(line: string): void };
+  /** File to which the member appends audit events as JSON lines. Its directory must exist. Default: none. */
+  readonly auditLog?: string | undefined;
   readonly logFormat?: 'json' | 'text';
   readonly logLevel?: 'debug' | 'info' | 'warn' | 'error' | 'silent';
 }

@@ -1,0 +1,78 @@
+import { ConclaveError } from '@conclave/client';
+import { type AccessRules, type CreateTokenOptions, getAccessRules } from '@conclave/client/admin';
+import { UsageError } from '../../exit.ts';
+import { printError, printJson } from '../../output.ts';
+import { type Action, type Context, labeledRows } from './action.ts';
+import { adminPrincipals, describeAdminCredentials, includesAdmin, memberRows } from './admins.ts';
+import { issueToken, openTokenFile, parseTokenOptions, tokenFlags } from './tokens.ts';
+
+const maxRounds = 100;
+const maxDeletionsPerRound = 1_000;
+
+export const recoveryActions: readonly Action[] = [
+  {
+    name: 'recover',
+    operands: ['PRINCIPAL'],
+    flags: [...tokenFlags, 'revoke-others'],
+    help: 'Print a new admin token and list the other admin credentials. Requires --data',
+    prepare: (parsed, principal) => {
+      parsed.required('data');
+      const options = parseTokenOptions(parsed);
+      return async (context) => recover(context, principal, options);
+    },
+  },
+];
+
+async function recover(context: Context, principal: string, options: CreateTokenOptions): Promise<void> {
+  const { call, client, parsed } = context;
+  const before = await getAccessRules(client, call);
+  checkName(before, principal);
+  await using file = await openTokenFile(parsed);
+  // Revoke first. Otherwise an intruder could replace the new token with one of the same ID.
+  const rules = parsed.flag('revoke-others') ? await revokeAdmins(context) : before;
+  checkName(rules, principal);
+  const issued = await issueToken(context, principal, { ...options, roles: ['admin'] }, file);
+  const others = describeAdminCredentials(rules);
+  const revoked = describeAdminCredentials(before).filter((credential) => !others.includes(credential));
+  if (parsed.flag('json')) return printJson({ ...issued, mode: rules.mode, revoked, others });
+  const rows = [
+    ['mode', rules.mode],
+    ...labeledRows('revoked', revoked),
+    ...labeledRows('other admins', others),
+    ...(await memberRows(context)),
+  ];
+  // Standard output carries only the token.
+  for (const [label = '', text] of rows) printError(`${label.padEnd(14)}${text}`);
+}
+
+/** Unblocking or promoting a principal would turn its existing tokens into admin tokens. */
+function checkName(rules: AccessRules, principal: string): void {
+  if (rules.blocked.includes(principal)) throw new UsageError(`${principal} is blocked: use a new name`);
+  if (rules.principals.some(({ name, roles }) => name === principal && !includesAdmin(rules, roles))) {
+    throw new UsageError(`${principal} exists and is not an admin: use a new name`);
+  }
+}
+
+/** Repeats until a read finds no admin, because an intruder may add credentials meanwhile. Returns those rules. */
+async function revokeAdmins({ call, client }: Context): Promise<AccessRules> {
+  for (let round = 0; round < maxRounds; round++) {
+    const rules = await getAccessRules(client, call);
+    if (describeAdminCredentials(rules).length === 0) return rules;
+    const changes = adminPrincipals(rules)
+      .slice(0, maxDeletionsPerRound)
+      .map((name) => ({ type: 'principalDelete', name }) as const);
+    try {
+      if (changes.length > 0) await client.perform({ type: 'rulesSet', changes, ifIndex: null }, call);
+      for (const issuer of rules.issuers) {
+        const kept = issuer.rules.filter(({ roles }) => !includesAdmin(rules, roles));
+        if (kept.length === issuer.rules.length) continue;
+        // Not `setIssuer`: an intruder could store an issuer that its stricter checks reject.
+        const change = { type: 'issuerSet', issuer: { ...issuer, rules: kept } } as const;
+        await client.perform({ type: 'rulesSet', changes: [change], ifIndex: null }, call);
+      }
+    } catch (error) {
+      if (!ConclaveError.is(error, 'NOT_FOUND')) throw error;
+    }
+  }
+  throw new Error('another admin keeps adding credentials: block the client ports with a firewall, then try again');
+}

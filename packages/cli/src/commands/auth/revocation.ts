@@ -1,0 +1,134 @@
+// A change to the access rules releases no lock. This module lists the holds and waits that it leaves behind, and ends
+// them under `--now`.
+
+import {
+  type AccessInfo,
+  type AccessRules,
+  compileGrants,
+  getAccessRules,
+  inspectLock,
+  type LockListing,
+  listLeases,
+  listLocks,
+  revokeLease,
+  revokeLock,
+  whoami,
+} from '@conclave/client/admin';
+import { isAccessError } from '../../client.ts';
+import { formatKey, jsonBytes, printError, printJson, printLine, printTable } from '../../output.ts';
+import type { Context } from './action.ts';
+
+interface Revocation {
+  /** Lost credentials affect all of an owner's requests. Lost permissions affect those that no role allows anymore. */
+  readonly lost: 'credentials' | 'permissions';
+  readonly concerns: (owner: string, roles: readonly string[]) => boolean;
+}
+
+interface LockRequest extends Pick<LockListing, 'kind' | 'nameBytes'> {
+  readonly owner: string;
+  readonly session: number;
+  readonly sequence: number;
+  /** `null` while the request waits. */
+  readonly fence: number | null;
+}
+
+const consequences: Readonly<Record<Revocation['lost'], string>> = {
+  credentials: 'These end after their TTL, unless their client has other valid credentials:',
+  permissions: 'These continue, although no role allows them. To end them, repeat the command with --now:',
+};
+
+/** Prints the result of a change that has been applied, followed by the lock requests that it affects. */
+export async function reportRevocation(
+  context: Context,
+  json: object,
+  text: string,
+  revocation: Revocation,
+): Promise<void> {
+  const { parsed } = context;
+  const ended = parsed.flag('now');
+  if (!parsed.flag('json')) printLine(text);
+  const requests = await findAffected(context, revocation).catch((error: unknown) => {
+    if (ended || !isAccessError(error)) throw error;
+    printError('conclave auth: the change removed your own access, so the affected locks cannot be listed');
+    return [];
+  });
+  if (ended) await end(context, revocation, requests);
+  if (parsed.flag('json')) {
+    const affected = requests.map(({ nameBytes, ...request }) => ({ ...jsonBytes('name', nameBytes), ...request }));
+    printJson({ ...json, affected, ended });
+  } else if (requests.length > 0) {
+    printLine(ended ? 'Ended:' : consequences[revocation.lost]);
+    const rows = requests.map(({ fence, kind, nameBytes, owner, session }) => [
+      kind,
+      formatKey(nameBytes),
+      owner,
+      `${session}`,
+      fence === null ? 'waiting' : `held with fence ${fence}`,
+    ]);
+    printTable([['KIND', 'NAME', 'PRINCIPAL', 'SESSION', 'STATE'], ...rows], { hasHeader: true });
+  }
+}
+
+async function findAffected(context: Context, { concerns, lost }: Revocation): Promise<LockRequest[]> {
+  const { call, client } = context;
+  const rules = await getAccessRules(client, call);
+  if (lost === 'permissions' && (await whoami(client, call)).mode !== 'enforce') return [];
+  const allowsByOwner = new Map<string, AccessInfo['allows']>();
+  const affected: LockRequest[] = [];
+  for await (const request of listRequests(context)) {
+    const { kind, nameBytes, owner } = request;
+    const roles = possibleRoles(rules, owner);
+    if (!concerns(owner, roles)) continue;
+    const allows =
+      allowsByOwner.get(owner) ??
+      compileGrants(rules.roles.flatMap(({ grants, name }) => (roles.includes(name) ? grants : [])));
+    allowsByOwner.set(owner, allows);
+    if (lost === 'credentials' || !allows(`${kind}s hold`, nameBytes)) affected.push(request);
+  }
+  return affected;
+}
+
+/** The cluster does not store a workload's claims, so it may have any role that its issuer gives. */
+function possibleRoles({ issuers, principals }: AccessRules, owner: string): readonly string[] {
+  const issuer = issuers.find(({ name }) => owner.startsWith(`${name}/`));
+  return issuer?.rules.flatMap(({ roles }) => roles) ?? principals.find(({ name }) => name === owner)?.roles ?? [];
+}
+
+async function* listRequests(context: Context): AsyncGenerator<LockRequest> {
+  for (const kind of ['lock', 'semaphore', 'election'] as const) {
+    for await (const lock of listLocks(context.client, { ...context.call, kind }))
+      yield* await requestsOf(context, lock);
+  }
+}
+
+async function requestsOf({ call, client }: Context, lock: LockListing): Promise<LockRequest[]> {
+  const { holder, holding, kind, nameBytes, waiting } = lock;
+  const isComplete = holder !== null && holding + waiting === 1;
+  const { holders, queue } = isComplete
+    ? { holders: [holder], queue: [] }
+    : await inspectLock(client, nameBytes, { ...call, kind });
+  return [...holders, ...queue.map((waiter) => ({ ...waiter, fence: null }))].flatMap(
+    ({ fence, owner, sequence, session }) =>
+      owner === null ? [] : [{ kind, nameBytes, owner, session, sequence, fence }],
+  );
+}
+
+/** Revokes sessions before holds, so that a freed lock does not pass to another affected request. */
+async function end(
+  { call, client }: Context,
+  { concerns, lost }: Revocation,
+  requests: readonly LockRequest[],
+): Promise<void> {
+  // Only its own session can cancel a wait.
+  const sessions = new Set(requests.filter(({ fence }) => fence === null).map(({ session }) => session));
+  if (lost === 'credentials') {
+    for await (const { id, isSession, owner } of listLeases(client, call)) {
+      if (isSession && owner !== null && concerns(owner, [])) sessions.add(id);
+    }
+  }
+  for (const session of sessions) await revokeLease(client, session, call);
+  for (const { fence, kind, nameBytes, sequence, session } of requests) {
+    if (fence !== null)
+      await revokeLock(client, nameBytes, { ...call, kind, fence, holder: { session, sequence }, now: true });
+  }
+}

@@ -1,0 +1,30 @@
+import { readFileSync, statSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import type { Credentials } from '@conclave/client';
+import type { Arguments } from './command.ts';
+import { UsageError } from './exit.ts';
+
+/** A pipe, as in `--token-file <(vault …)`, can be read only once. */
+const tokensByPipe = new Map<string, string>();
+
+/** Reads `--token-file`, `$CONCLAVE_TOKEN` or `$CONCLAVE_TOKEN_FILE`. No flag takes a token, because `ps` shows flags. */
+export function parseCredentials(parsed: Arguments): Credentials | undefined {
+  const path = parsed.text('token-file');
+  if (path !== undefined) return fromFile('--token-file', path);
+  const { CONCLAVE_TOKEN: token = '', CONCLAVE_TOKEN_FILE: file = '' } = process.env;
+  if (token !== '') return token;
+  return file === '' ? undefined : fromFile('$CONCLAVE_TOKEN_FILE', file);
+}
+
+function fromFile(source: string, path: string): Credentials {
+  try {
+    const token = tokensByPipe.get(path) ?? readFileSync(path, 'utf8');
+    // A long-running command picks up a rotated token.
+    if (statSync(path).isFile()) return async () => readFile(path, 'utf8');
+    tokensByPipe.set(path, token);
+    return token;
+  } catch (error) {
+    if (/^(?:conclave_\w{64}|eyJ)/.test(path)) throw new UsageError(`${source} must be a path, got a token`);
+    throw new UsageError(`${source}: cannot read ${path}: ${(error as NodeJS.ErrnoException).code}`);
+  }
+}
