@@ -4,6 +4,7 @@
 export type { AccessMode, AuditSubject, ClaimRule, Issuer, Permission, Principal, Retention } from '@conclave/protocol';
 export { type AuditEntry, type AuditTrailOptions, auditTrail } from './admin/audit-trail.ts';
 export {
+  type GrantLeaseOptions,
   grantLease,
   inspectLease,
   type LeaseInfo,
@@ -71,6 +72,7 @@ export {
   type MemberDetails,
   type MemberSample,
   type MemberStats,
+  type MemberStatsOptions,
   memberStats,
   type SnapshotDelivery,
   type StatsSpan,

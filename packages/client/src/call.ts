@@ -22,7 +22,9 @@ export interface CallOptions {
 
 /** Options that every write accepts. */
 export interface WriteOptions extends CallOptions {
-  /** Why the change was made. Stored with the revision and shown in watches and history. */
+  /**
+   * Why the change was made. Stored with the revision and shown in watches and history. Up to 512 bytes. Default: none.
+   */
   readonly reason?: string;
 }
 

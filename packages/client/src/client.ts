@@ -57,6 +57,7 @@ export interface Client extends AsyncDisposable {
    * @throws `TOO_LARGE` if the key exceeds 4 KiB or the value exceeds 1 MiB.
    */
   put(key: Key, value: string | Uint8Array, options?: PutOptions & { readonly ifRevision?: never }): Promise<PutDone>;
+  /** Creates or replaces a key. Returns `{ ok: false, current }` if `ifRevision` is set and does not match. */
   put(key: Key, value: string | Uint8Array, options?: PutOptions): Promise<PutDone | CompareFailed>;
   /** Deletes one key only if its `modRevision` equals `ifRevision`. Otherwise returns `{ ok: false, current }`. */
   delete(
@@ -65,6 +66,7 @@ export interface Client extends AsyncDisposable {
   ): Promise<DeleteDone | CompareFailed>;
   /** Deletes the selected keys atomically, up to 10,000 of them. Deleting a missing key is not an error. */
   delete(selector: Selector, options?: DeleteOptions & { readonly ifRevision?: never }): Promise<DeleteDone>;
+  /** Deletes the selected keys. Returns `{ ok: false, current }` if `ifRevision` is set and does not match. */
   delete(selector: Selector, options?: DeleteOptions): Promise<DeleteDone | CompareFailed>;
   /** Atomically runs the `then` steps if every condition in `if` is true, and the `else` steps otherwise. */
   txn<const Then extends readonly TxnStep[], const Else extends readonly TxnStep[] = []>(

@@ -38,22 +38,27 @@ export interface ConnectOptions extends CallOptions {
    * early if every endpoint refuses the connection.
    */
   readonly timeoutMs?: number;
-  /** A name stored with every revision that this client writes, up to 128 bytes. A principal replaces it. */
+  /**
+   * A name stored with every revision that this client writes, up to 128 bytes. A principal replaces it. Default: none.
+   */
   readonly author?: string;
   /**
    * An access token or JWT, or a function that returns one. The client calls the function at the start, after a refusal
    * and halfway to expiry, and renews without reconnecting. Every result must be for the same principal. Endpoints
-   * beyond loopback must be `wss://`. See docs/security.md.
+   * beyond loopback must be `wss://`. See docs/security.md. Default: none.
    */
   readonly credentials?: Credentials | undefined;
-  /** Labels for the client's sessions that operators see, such as host and process ID. Up to 1,024 bytes in total. */
+  /**
+   * Labels for the client's sessions that operators see, such as host and process ID. Up to 1,024 bytes in total.
+   * Default: none.
+   */
   readonly metadata?: Readonly<Record<string, string>>;
   /**
    * The certificate authorities to trust for `wss://`, as the contents of a PEM file. Default: the file that
    * `$CONCLAVE_CA` names, or else the authorities that Node.js trusts. Browsers ignore it and use their own list.
    */
   readonly ca?: string | Uint8Array | undefined;
-  /** A prefix for all keys and names. See `Client.namespace`. */
+  /** A prefix for all keys and names. See `Client.namespace`. Default: no prefix. */
   readonly namespace?: Key;
   /**
    * How the cluster recognizes a retried write. `session`, the default, opens a session on the first write.
@@ -69,7 +74,9 @@ export interface ConnectOptions extends CallOptions {
   readonly onError?: (error: unknown, where: string) => void;
   /** Receives warnings about probable mistakes, such as waiting for one's own lock. Default: `console.warn`. */
   readonly onWarning?: (message: string) => void;
-  /** An OpenTelemetry tracer, such as `trace.getTracer('my-service')`. Each request becomes a span. */
+  /**
+   * An OpenTelemetry tracer, such as `trace.getTracer('my-service')`. Each request becomes a span. Default: no tracing.
+   */
   readonly tracer?: Tracer;
 }
 

@@ -15,6 +15,7 @@ const brand: symbol = Symbol.for('conclave.error');
 /** The error that SDK calls throw or reject with. Branch on `code`, not on the message. */
 export class ConclaveError extends Error {
   override readonly name = 'ConclaveError';
+  /** The kind of failure. See docs/errors.md. */
   readonly code: ConclaveErrorCode;
   /** Whether repeating the same call is safe and may succeed later. */
   readonly retryable: boolean;
@@ -23,6 +24,7 @@ export class ConclaveError extends Error {
   /** Machine-readable context that depends on the code, such as `limit`, `revision`, `oldest` or `cause`. */
   readonly details: Readonly<Record<string, number | string>>;
 
+  /** Creates an error. `outcome` defaults to `not-applied`. */
   constructor(code: ConclaveErrorCode, message: string, options: ConclaveErrorOptions = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;

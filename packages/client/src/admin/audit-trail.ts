@@ -35,7 +35,10 @@ export interface AuditTrailOptions extends CallOptions {
   readonly subject?: AuditSubject;
   /** Maximum number of entries, 1 to 1,000. Default: 100. */
   readonly limit?: number;
-  /** Returns only entries before this revision. Pass the last entry's revision to get the next page. */
+  /**
+   * Returns only entries before this revision. Pass the last entry's revision to get the next page. Default: starts at
+   * the newest.
+   */
   readonly before?: Revision;
 }
 

@@ -23,19 +23,25 @@ export interface LeaseInfo {
 
 /** Options for `listLeases`. */
 export interface ListLeasesOptions extends CallOptions {
-  /** Lists only leases with a larger ID. */
+  /** Lists only leases with a larger ID. Default: 0. */
   readonly after?: number;
 }
 
+/** Options for `grantLease`. */
+export interface GrantLeaseOptions extends WriteOptions {
+  /** Milliseconds that the lease lasts without a renewal, 1,000 to 300,000. */
+  readonly ttlMs: number;
+}
+
 const leaseId = integer(1);
-const grantRules: Rules<{ readonly ttlMs: number } & WriteOptions> = { ...writeRules, ttlMs: ttlRule };
+const grantRules: Rules<GrantLeaseOptions> = { ...writeRules, ttlMs: ttlRule };
 const listRules: Rules<ListLeasesOptions> = { ...callRules, after: integer(0) };
 
 /**
  * Creates a lease and returns its ID. Attach keys with the `lease` option of `put`. They are deleted when the lease is
  * revoked or is not renewed for `ttlMs` (1,000 to 300,000).
  */
-export async function grantLease(client: Client, options: { readonly ttlMs: number } & WriteOptions): Promise<number> {
+export async function grantLease(client: Client, options: GrantLeaseOptions): Promise<number> {
   checkClient(client);
   checkOptions(options, grantRules);
   const { ttlMs, ...call } = options;

@@ -91,13 +91,13 @@ export interface LockListing {
 
 /** Options for `inspectLock`. */
 export interface KindOptions extends CallOptions {
-  /** Default: `lock`. */
+  /** Whether the name is that of a `lock`, an `election` or a `semaphore`. Default: `lock`. */
   readonly kind?: LockKind;
 }
 
 /** Options for `listLocks`. */
 export interface ListLocksOptions extends KindOptions {
-  /** Lists only names that sort after this one. */
+  /** Lists only names that sort after this one. Default: all names. */
   readonly after?: Key;
 }
 
@@ -105,7 +105,7 @@ export interface ListLocksOptions extends KindOptions {
 export interface RevokeLockOptions extends KindOptions, WriteOptions {
   /** The fence of the hold to revoke, from `inspectLock`. A later hold is not affected. */
   readonly fence: number;
-  /** Selects one holder if several have the same fence. */
+  /** Selects one holder if several have the same fence. By default, the fence alone selects it. */
   readonly holder?: LockRequestId;
   /**
    * Grants the lock again immediately instead of after the holder's TTL. The old holder may not know yet, so only

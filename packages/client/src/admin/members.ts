@@ -37,7 +37,7 @@ export interface AddMemberOptions extends WriteOptions {
   readonly clientUrl: string;
   /** The URL that other members connect to. */
   readonly peerUrl: string;
-  /** Display name. Default: `member-ID`. */
+  /** Display name, up to 128 bytes. Default: `member-ID`. */
   readonly name?: string;
   /** Default: `voter`. A new voter starts as a learner and is promoted once it has caught up. */
   readonly role?: DesiredRole;

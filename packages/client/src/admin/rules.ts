@@ -70,7 +70,7 @@ export interface CreateTokenOptions extends WriteOptions {
   readonly roles?: readonly string[];
   /** Lifetime in milliseconds, from one second to ten years, or `null` for no expiry. Default: 90 days. */
   readonly ttlMs?: number | null;
-  /** A description for other admins, such as where the token is deployed. */
+  /** A description for other admins, such as where the token is deployed. Default: none. */
   readonly note?: string;
 }
 

@@ -45,8 +45,14 @@ export interface MemberOptions extends CallOptions {
   readonly member?: number;
 }
 
+/** Options for `memberStats`. */
+export interface MemberStatsOptions extends MemberOptions {
+  /** The period to cover: `minutes`, `hours` or `day`. Default: `minutes`. */
+  readonly span?: StatsSpan;
+}
+
 const memberRules: Rules<MemberOptions> = { ...callRules, member: needsValue(integer(1)) };
-const samplesRules: Rules<MemberOptions & { readonly span?: StatsSpan }> = {
+const samplesRules: Rules<MemberStatsOptions> = {
   ...memberRules,
   span: oneOf(...Object.keys(statsSpans)),
 };
@@ -55,10 +61,7 @@ const samplesRules: Rules<MemberOptions & { readonly span?: StatsSpan }> = {
  * Returns a member's metric samples, oldest first. The interval between samples depends on `span`: one second for
  * `minutes` (the default), 15 seconds for `hours` and two minutes for `day`.
  */
-export async function memberStats(
-  client: Client,
-  options: MemberOptions & { readonly span?: StatsSpan } = {},
-): Promise<readonly MemberSample[]> {
+export async function memberStats(client: Client, options: MemberStatsOptions = {}): Promise<readonly MemberSample[]> {
   checkOptions(options, samplesRules);
   const { member = null, span = 'minutes', ...call } = options;
   const { samples } = await queryStats(client, { about: 'samples', member, span }, call);

@@ -33,7 +33,10 @@ export type ConfigDocuments<T> = { readonly [Field in keyof T]: ConfigDocument<T
 
 /** Options for `Client.config` with several documents. */
 export interface ConfigSetOptions extends CallOptions {
-  /** Saves valid documents, and provides them at startup if the cluster is unreachable or has no valid ones. */
+  /**
+   * Saves valid documents, and provides them at startup if the cluster is unreachable or has no valid ones. Default: no
+   * cache.
+   */
   readonly cache?: ConfigCache;
   /** Milliseconds to wait before using the cache or, if the client has never connected, `default`. Default: 1,000. */
   readonly cacheAfterMs?: number;
@@ -41,7 +44,7 @@ export interface ConfigSetOptions extends CallOptions {
 
 /** Options for `Client.config` with one document. */
 export interface ConfigOptions<T> extends ConfigSetOptions {
-  /** The value to use until a valid document exists. */
+  /** The value to use until a valid document exists. Without a default, the document is required. */
   readonly default?: T;
 }
 

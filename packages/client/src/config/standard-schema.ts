@@ -3,6 +3,7 @@
 /** One validation problem, with the path to the offending field. */
 export interface SchemaIssue {
   readonly message: string;
+  /** The keys that lead to the offending field. */
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
 }
 

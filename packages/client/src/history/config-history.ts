@@ -74,7 +74,7 @@ function toComparableText(entry: Entry | null): string | null {
 export interface RollbackOptions extends WriteOptions {
   /** The revision whose version to restore. */
   readonly to: Revision;
-  /** If set, the old version must be valid under this schema. */
+  /** If set, the old version must be valid under this schema. Default: no validation. */
   readonly schema?: Validates<unknown>;
 }
 

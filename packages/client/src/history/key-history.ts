@@ -31,7 +31,7 @@ export interface KeyHistory {
 export interface HistoryOptions extends CallOptions {
   /** Maximum number of revisions, 1 to 1,000. Default: 20. */
   readonly limit?: number;
-  /** Returns only revisions before this one. */
+  /** Returns only revisions before this one. Default: starts at the newest. */
   readonly before?: Revision;
 }
 

@@ -47,15 +47,15 @@ export interface CronContext extends JobContext {
 
 /** Options for `cron`. */
 export interface CronOptions {
-  /** Default: `none`. */
+  /** Which missed firings to run: `none`, the `latest` or `all`. Default: `none`. */
   readonly catchUp?: CatchUp;
   /** IANA time zone of the schedule. Default: `UTC`, regardless of the machine's time zone. */
   readonly timezone?: string;
   /** With `catchUp: 'none'`, how many milliseconds late a run may still start. Default: 10,000. */
   readonly graceMs?: number;
-  /** Milliseconds until another instance takes over from a crashed one. Default: 15,000. */
+  /** Milliseconds until another instance takes over from a crashed one, 1,000 to 300,000. Default: 15,000. */
   readonly ttlMs?: number;
-  /** A name for this instance, recorded with each run. Default: `session ID`. */
+  /** A name for this instance, up to 1,024 bytes, recorded with each run. Default: `session ID`. */
   readonly by?: string;
   /** A firing is recorded as failed after this many interrupted attempts. Default: 5. */
   readonly maxAttempts?: number;
@@ -63,7 +63,7 @@ export interface CronOptions {
   readonly keep?: number;
   /** Stops this instance and aborts its current run, which another instance then retries. */
   readonly signal?: AbortSignal;
-  /** Called when a run ends on this instance. `cause` is the job's exception, or `null`. */
+  /** Called when a run ends on this instance. `cause` is the job's exception, or `null`. Default: none. */
   readonly onRun?: (run: CronRun, cause: unknown) => void;
   /** Called on scheduling errors, such as a lost lock. The instance keeps trying. Default: the client's `onError`. */
   readonly onError?: (error: unknown) => void;
@@ -71,7 +71,7 @@ export interface CronOptions {
 
 /** Options for `cronRuns` and `CronHandle.runs`. */
 export interface RunsOptions extends CallOptions {
-  /** Maximum number of runs to return. Default: 100. */
+  /** Maximum number of runs to return, at least 1. Default: 100. */
   readonly limit?: number;
 }
 

@@ -28,11 +28,11 @@ export type OnceContext = JobContext;
 
 /** Options for `once`. */
 export interface OnceOptions extends CallOptions {
-  /** Milliseconds until another instance takes over from a crashed one. Default: 15,000. */
+  /** Milliseconds until another instance takes over from a crashed one, 1,000 to 300,000. Default: 15,000. */
   readonly ttlMs?: number;
   /** The session that holds the job's lock. Default: a session that the client manages. */
   readonly session?: Session;
-  /** A name for this instance, recorded with the outcome. Default: `session ID`. */
+  /** A name for this instance, up to 1,024 bytes, recorded with the outcome. Default: `session ID`. */
   readonly by?: string;
   /** The job is recorded as failed after this many interrupted attempts. Default: 5. */
   readonly maxAttempts?: number;

@@ -11,7 +11,7 @@ import { type ReadOptions, rangeOperation, readRules } from './read.ts';
  * Options for `Client.list`. `timeoutMs` covers the whole list when it is awaited, and each page when it is iterated.
  */
 export interface ListOptions extends ReadOptions {
-  /** Maximum number of entries. Default: no limit. */
+  /** Maximum number of entries, at least 1. Default: no limit. */
   readonly limit?: number;
   /** Lists in descending key order. Default: `false`. */
   readonly reverse?: boolean;

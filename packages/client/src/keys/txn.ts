@@ -48,25 +48,36 @@ export type TxnCompare =
 
 /** A transaction step that reads one key. */
 export interface TxnGet {
+  /** The key to read. */
   readonly get: Key;
 }
 /** A transaction step that reads a range. The options are those of `Client.list`. */
 export interface TxnList {
+  /** The keys to read. A plain string is a prefix. */
   readonly list: Selector;
+  /** Maximum number of entries, 1 to 10,000. Default: as many as fit in the response. */
   readonly limit?: number;
+  /** Lists in descending key order. Default: `false`. */
   readonly reverse?: boolean;
 }
 /** A transaction step that writes a key. The options are those of `Client.put`. */
 export interface TxnPut {
+  /** The key to write, up to 4 KiB. */
   readonly put: Key;
+  /** The new value, up to 1 MiB. */
   readonly value: string | Uint8Array;
+  /** Deletes the key when this session ends. By default the key is permanent. */
   readonly session?: Session;
+  /** Deletes the key when this lease ends. Cannot be combined with `session`. Default: none. */
   readonly lease?: number;
+  /** Returns the replaced entry. Default: `false`. */
   readonly previous?: boolean;
 }
 /** A transaction step that deletes keys. The options are those of `Client.delete`. */
 export interface TxnDelete {
+  /** The keys to delete. A plain string is one key. */
   readonly delete: Selector;
+  /** Returns the deleted entries. Default: `false`. */
   readonly previous?: boolean;
 }
 export type TxnStep = TxnGet | TxnList | TxnPut | TxnDelete;

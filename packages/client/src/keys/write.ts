@@ -12,11 +12,14 @@ import { rangeOperation } from './read.ts';
 
 /** Options for `Client.put`. */
 export interface PutOptions extends WriteOptions {
-  /** Deletes the key when this session ends. */
+  /** Deletes the key when this session ends. By default the key is permanent. */
   readonly session?: Session;
-  /** Deletes the key when this lease ends. Cannot be combined with `session`. */
+  /** Deletes the key when this lease ends. Cannot be combined with `session`. Default: none. */
   readonly lease?: number;
-  /** Writes only if the key's `modRevision` equals this value. Use 0 to require that the key does not exist. */
+  /**
+   * Writes only if the key's `modRevision` equals this value. Use 0 to require that the key does not exist. Default: no
+   * condition.
+   */
   readonly ifRevision?: Revision;
   /** Returns the replaced entry. Default: `false`. */
   readonly previous?: boolean;
@@ -50,7 +53,7 @@ export interface CompareFailed {
 
 /** Options for `Client.delete`. */
 export interface DeleteOptions extends WriteOptions {
-  /** Deletes only if the key's `modRevision` equals this value. Requires a single key. */
+  /** Deletes only if the key's `modRevision` equals this value. Requires a single key. Default: no condition. */
   readonly ifRevision?: Revision;
   /** Returns the deleted entries. Limited to deletions of up to 1,000 keys. Default: `false`. */
   readonly previous?: boolean;

@@ -56,7 +56,9 @@ export type LockMode = 'exclusive' | 'shared';
 
 /** Options for `SingleLock.upgrade`. */
 export interface UpgradeOptions extends CallOptions {
-  /** Other locks of the same session that the caller keeps while it waits. See `HoldOptions.heldLocks`. */
+  /**
+   * Other locks of the same session that the caller keeps while it waits. See `HoldOptions.heldLocks`. Default: none.
+   */
   readonly heldLocks?: readonly Held[];
 }
 

@@ -38,6 +38,8 @@ import { requestLock } from './request.ts';
 
 /** Options for acquiring a lock, a permit or a leadership. */
 export interface HoldOptions extends CallOptions {
+  /** Time limit in milliseconds. Default: none for calls that wait for the lock, and 30,000 for `try…` calls. */
+  readonly timeoutMs?: number;
   /** The session that holds the lock. Default: a session that the client manages. */
   readonly session?: Session;
   /**
@@ -50,22 +52,23 @@ export interface HoldOptions extends CallOptions {
    * in arrival order. Default: 0.
    */
   readonly priority?: number;
-  /** Delay in milliseconds before the next grant if the lock is lost rather than released. Default: 0. */
+  /** Milliseconds before the next grant if the lock is lost rather than released, 0 to 60,000. Default: 0. */
   readonly lockDelayMs?: number;
   /**
    * Locks of the same session that the caller keeps while it waits. The cluster rejects a request that would complete a
    * cycle of such waits with `DEADLOCK`. Cycles through semaphores are not detected: set `timeoutMs` for those.
+   * Default: none.
    */
   readonly heldLocks?: readonly Held[];
 }
 
 /** Options for acquiring a single lock. */
 export interface LockOptions extends HoldOptions {
-  /** Default: `exclusive`. */
+  /** Whether the lock has one holder or is `shared` with other readers. Default: `exclusive`. */
   readonly mode?: LockMode;
   /**
    * Makes the lock reentrant. Calls with the same object, client and session share one grant and fence, which is
-   * released with the last handle. Without an owner, two calls in one process exclude each other.
+   * released with the last handle. By default, two calls in one process exclude each other.
    */
   readonly owner?: object;
 }
@@ -75,13 +78,16 @@ export type LockChoice = Key | { readonly name: Key; readonly mode?: LockMode };
 
 /** Options for `Client.semaphore`. */
 export interface SemaphoreOptions {
-  /** Total number of permits. While the semaphore is in use, acquiring with another total is `INVALID_ARGUMENT`. */
+  /**
+   * Total number of permits, 1 to 1,000,000. While the semaphore is in use, acquiring with another total is
+   * `INVALID_ARGUMENT`.
+   */
   readonly permits: number;
 }
 
 /** Options for acquiring permits. */
 export interface PermitOptions extends HoldOptions {
-  /** Number of permits to acquire together. Default: 1. */
+  /** Number of permits to acquire together, from 1 to the semaphore's total. Default: 1. */
   readonly count?: number;
 }
 

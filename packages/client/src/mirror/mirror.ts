@@ -55,6 +55,7 @@ export interface Mirror extends MirrorView, AsyncDisposable {
   changes(options?: { readonly signal?: AbortSignal }): AsyncIterable<MirrorChange>;
   /** Adds a listener for the `change` event. Returns a function that removes it. */
   on<E extends keyof MirrorEvents>(event: E, listener: (...values: MirrorEvents[E]) => void): Unsubscribe;
+  /** Stops updates and frees the copy. Later reads throw `CANCELLED`. */
   close(): Promise<void>;
 }
 

@@ -22,7 +22,7 @@ export interface MirrorView extends Iterable<Entry> {
 
 /** Options for `MirrorView.list`. */
 export interface MirrorListOptions {
-  /** Maximum number of entries. Default: no limit. */
+  /** Maximum number of entries, at least 1. Default: no limit. */
   readonly limit?: number;
   /** Lists in descending key order. Default: `false`. */
   readonly reverse?: boolean;

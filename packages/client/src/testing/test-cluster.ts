@@ -19,7 +19,9 @@ export interface TestClusterOptions {
    * the code under test also waits for real I/O.
    */
   readonly time?: 'virtual' | 'real';
-  /** Called for every 10 ms of virtual time. Use it to drive mock timers: `(ms) => mock.timers.tick(ms)`. */
+  /**
+   * Called for every 10 ms of virtual time. Use it to drive mock timers: `(ms) => mock.timers.tick(ms)`. Default: none.
+   */
   readonly tick?: (ms: number) => void;
   /** Fails the test after this many milliseconds of virtual time. Default: one hour. */
   readonly limitMs?: number;
@@ -81,6 +83,7 @@ export class TestCluster implements AsyncDisposable {
     return this.#timeline.nowMs;
   }
 
+  /** The members' URLs. Only clients of this test cluster can reach them. */
   get endpoints(): readonly string[] {
     return this.#members.endpoints;
   }

@@ -34,14 +34,20 @@ export interface WatchOptions {
   readonly events?: 'all' | 'put' | 'delete';
   /** Skips puts that did not change the value. Default: `false`. */
   readonly changedOnly?: boolean;
-  /** Milliseconds between progress batches while there are no events, or `null` for none. Default: 5,000. */
+  /**
+   * Milliseconds between progress batches while there are no events, 100 to 600,000, or `null` for none. Default:
+   * 5,000.
+   */
   readonly progressMs?: number | null;
   /**
    * What to do if history that the watch needs was compacted. `throw`, the default, fails with `COMPACTED`. `resync`
    * delivers a snapshot and continues from there.
    */
   readonly onCompacted?: 'throw' | 'resync';
-  /** The member pauses the watch when this many bytes are unread. One revision may exceed it. Default: 1 MiB. */
+  /**
+   * The member pauses the watch when this many bytes are unread, 4 KiB to 64 MiB. One revision may exceed it. Default:
+   * 1 MiB.
+   */
   readonly maxBufferedBytes?: number;
   /** Ends the watch: the iteration throws CANCELLED. */
   readonly signal?: AbortSignal;
@@ -65,6 +71,7 @@ const watchRules: Rules<WatchOptions> = {
  * loop or calling `close` ends the watch.
  */
 export interface Watcher<E extends KeyEntry = Entry> extends AsyncIterable<WatchBatch<E>>, AsyncDisposable {
+  /** Waits for the next batch. `done` is true once the watch is closed. */
   next(): Promise<IteratorResult<WatchBatch<E>, void>>;
   /** The last revision received, including unread batches. 0 if there is none yet. */
   readonly lastRevision: Revision;
@@ -75,6 +82,7 @@ export interface Watcher<E extends KeyEntry = Entry> extends AsyncIterable<Watch
    * newest revision that this client has read or written.
    */
   requestProgress(revision?: Revision): void;
+  /** Ends the watch and drops unread batches. Safe to call more than once. */
   close(): Promise<void>;
 }
 
@@ -82,6 +90,7 @@ export interface Watcher<E extends KeyEntry = Entry> extends AsyncIterable<Watch
 export interface WatchRun extends AsyncDisposable {
   /** Resolves when the watch is closed. Rejects if the handler throws or the watch fails. */
   readonly done: Promise<void>;
+  /** Ends the watch. Await `done` to wait for a handler that is still running. */
   close(): Promise<void>;
 }
 

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { before, test } from 'node:test';
 import { root } from '../workspace/packages.ts';
 import { commandLineFile, commandLinePage } from './command-line.ts';
-import { type EntryName, entries, fileOf, folder, pageOf } from './reference.ts';
+import { missingHoverText } from './hover-text.ts';
+import { declarationsOf, type EntryName, entries, fileOf, folder, pageOf } from './reference.ts';
 
 before(() => execFileSync(join(root, 'node_modules/.bin/tsc'), ['-b', 'packages/client'], { cwd: root }));
 
@@ -15,6 +16,10 @@ for (const entry of Object.keys(entries) as EntryName[]) {
     assert.equal(page, pageOf(entry), 'the API has changed. If that is intended, run npm run reference');
   });
 }
+
+test('every public function, method and option has hover text, and every option states its default', () => {
+  assert.deepEqual((Object.keys(entries) as EntryName[]).flatMap(declarationsOf).flatMap(missingHoverText), []);
+});
 
 test('every public entry of the client has its page, and no page is left over', () => {
   const { exports } = JSON.parse(readFileSync(join(root, 'packages/client/package.json'), 'utf8')) as {

@@ -21,10 +21,14 @@ export function fileOf(entry: EntryName): string {
   return join(folder, `${entry === 'index' ? 'client' : entry}.md`);
 }
 
+export function declarationsOf(entry: EntryName): readonly Declaration[] {
+  const path = entry === 'index' ? 'index' : entry === 'testing' ? 'testing/index' : entry;
+  return exportsOf(join(root, 'packages/client/dist', `${path}.d.ts`));
+}
+
 /** Renders the reference page of an entry point as Markdown. */
 export function pageOf(entry: EntryName): string {
-  const path = entry === 'index' ? 'index' : entry === 'testing' ? 'testing/index' : entry;
-  const declarations = exportsOf(join(root, 'packages/client/dist', `${path}.d.ts`));
+  const declarations = declarationsOf(entry);
   const name = entry === 'index' ? '@conclave/client' : `@conclave/client/${entry}`;
   const note = 'Generated from the type declarations by `npm run reference`.';
   // Functions and classes come first, then `Client`, then the other types.
