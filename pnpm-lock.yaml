@@ -161,6 +161,9 @@ importers:
       esbuild:
         specifier: 'catalog:'
         version: 0.28.2
+      jose:
+        specifier: 'catalog:'
+        version: 6.3.0
       knip:
         specifier: 'catalog:'
         version: 6.44.2

@@ -28,6 +28,8 @@ export interface GateOptions<Request> {
   readonly fences: Fences;
   /** Returns the lock that protects the requested resource. Never let the client choose it. */
   readonly lockOf: (request: Request) => string;
+  /** If set, the header must hold a signed fence instead of a number. See signed-http.ts. */
+  readonly verify?: (proof: string, lock: string) => Promise<number | null>;
 }
 
 /** Maximum number of queued requests per lock. */
@@ -38,10 +40,11 @@ const maxWaiting = 100;
  * request could otherwise write after the new holder's. Use a single wrapper for all routes that share a lock, and read
  * the request body before calling it.
  *
- * Responds with 428 if the fence is missing, 400 if it is malformed, 409 if it is stale, and 503 if the queue is full.
+ * Responds with 428 if the fence is missing, 400 if it is malformed, 403 if its proof is invalid, 409 if it is stale,
+ * and 503 if the queue is full.
  */
 export function fenced<Request extends IncomingMessage, Response extends ServerResponse>(
-  { fences, lockOf }: GateOptions<Request>,
+  { fences, lockOf, verify }: GateOptions<Request>,
   handler: Handler<Request, Response>,
 ): (request: Request, response: Response, next?: Next) => void {
   const queues = new Map<string, { waiting: number; last: Promise<void> }>();
@@ -49,10 +52,11 @@ export function fenced<Request extends IncomingMessage, Response extends ServerR
   async function enqueue(request: Request, response: Response): Promise<void> {
     const header = request.headers['conclave-fence'];
     if (header === undefined) return sendError(response, 428, { error: 'the Conclave-Fence header is missing' });
-    const fence = typeof header === 'string' && /^[1-9]\d*$/.test(header) ? Number(header) : Number.NaN;
+    const lock = lockOf(request);
+    const fence = verify === undefined ? parseFence(String(header)) : await verify(String(header), lock);
+    if (fence === null) return sendError(response, 403, { error: 'the proof is not valid for this resource', lock });
     if (!Number.isSafeInteger(fence))
       return sendError(response, 400, { error: 'Conclave-Fence must be a positive integer' });
-    const lock = lockOf(request);
     const queue = queues.get(lock) ?? { waiting: 0, last: Promise.resolve() };
     if (queue.waiting === maxWaiting) return sendError(response, 503, { error: 'too many queued requests', lock });
     queue.waiting += 1;
@@ -81,6 +85,10 @@ export function fenced<Request extends IncomingMessage, Response extends ServerR
   }
 
   return (request, response, next) => void run(request, response, next);
+}
+
+function parseFence(text: string): number {
+  return /^[1-9]\d*$/.test(text) ? Number(text) : Number.NaN;
 }
 
 function sendError(response: ServerResponse, status: number, body: Readonly<Record<string, unknown>>): void {

@@ -160,6 +160,18 @@ export interface AuditEvent {
   readonly details: readonly string[];
 }
 
+/** The payload of a signed fence. docs/fencing.md describes the claims. */
+export interface FenceClaims {
+  readonly iss: string;
+  readonly aud: string;
+  readonly sub?: string;
+  readonly lock: string;
+  readonly mode: 'exclusive' | 'shared' | 'permits';
+  readonly fence: number;
+  readonly iat: number;
+  readonly exp: number;
+}
+
 /** The member's storage. Do not cache `state`: installing a snapshot replaces it. */
 export type Store = Pick<Storage, 'log' | 'state' | 'snapshots' | 'space' | 'restoreReserve'>;
 
@@ -180,6 +192,8 @@ export interface Environment {
   readonly audit?: (event: AuditEvent) => void;
   /** SHA-256. */
   readonly hash: (bytes: Uint8Array) => Uint8Array;
+  /** Returns a JWT that is signed with the member's key. */
+  readonly signFence: (claims: FenceClaims) => Promise<string>;
   /** HMAC-SHA-256. */
   readonly hmac: (secret: Uint8Array, message: Uint8Array) => Uint8Array;
   /**

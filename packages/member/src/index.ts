@@ -10,6 +10,7 @@ export {
   type Clock,
   channels,
   type Environment,
+  type FenceClaims,
   type Host,
   type Logger,
   type PeerConnection,

@@ -160,6 +160,8 @@ export const bounds = {
   smallResponseBytes: 65_536,
   /** In-flight writes per member that change many keys or have a response above `smallResponseBytes`. */
   maxLargeCommands: 4,
+  /** Time for which a signed fence is valid. */
+  proofLifetimeSeconds: 600,
   /** Slower requests are logged. */
   slowRequestMs: 1_000,
   /** Log lines per second, counted separately for slow and for rejected requests. */

@@ -35,6 +35,7 @@ export type * from './messages/connection.ts';
 export { originalClusterId, restoredClusterId } from './messages/connection.ts';
 export type * from './messages/credentials.ts';
 export type * from './messages/message.ts';
+export type * from './messages/proofs.ts';
 export type * from './messages/requests.ts';
 export { fromErrorBody, toErrorBody } from './messages/requests.ts';
 export type * from './messages/sessions.ts';

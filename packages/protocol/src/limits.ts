@@ -121,6 +121,7 @@ export const wireLimits = {
   maxDeadlineMs: 3_600_000,
   maxNameBytes: 128,
   maxUrlBytes: 512,
+  maxProofBytes: 16_384,
   maxMembers: 64,
   maxStatsBytes: 1_048_576,
   maxErrorMessageBytes: 2_048,

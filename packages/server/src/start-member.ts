@@ -18,6 +18,7 @@ import {
 } from './config/options.ts';
 import { parseAllowed } from './config/origin-policy.ts';
 import { type DataDirectory, openDataDirectory } from './data-directory.ts';
+import { createFenceSigner } from './fence-signer.ts';
 import { prepareToStop } from './graceful-stop.ts';
 import { readWebFiles, type WebFile } from './http/web-files.ts';
 import { fetchKeySet } from './jwt/fetch-key-set.ts';
@@ -158,6 +159,7 @@ async function run(
     host,
     ...(traced === undefined ? {} : { traced }),
     hash: (bytes) => createHash('sha256').update(bytes).digest(),
+    signFence: createFenceSigner(key),
     hmac: (secret, message) => createHmac('sha256', secret).update(message).digest(),
     verifyJwt: async (jwt, issuers) => jwts.verify(jwt, issuers),
     audit: (event) => auditLog?.record(event),

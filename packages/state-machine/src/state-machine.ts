@@ -20,7 +20,7 @@ import { type ErrorResponse, fail, invariant, toErrorResponse } from './errors.t
 import { type Sweep, sweep } from './keys/compaction.ts';
 import { type HistoryPage, historyPage, historyPageInSteps } from './keys/history.ts';
 import { isRetentionDue } from './keys/retention.ts';
-import { findRequest } from './locks/queries.ts';
+import { describeHold, findRequest, type HoldDescription } from './locks/queries.ts';
 import { describeMembership, type Membership } from './members.ts';
 import type { ValueSource } from './mvcc/value-cache.ts';
 import { createCompactionCheck, oldestRead, runQuery, runQueryInSteps } from './query.ts';
@@ -257,6 +257,11 @@ export class StateMachine {
   sessionTtlMs(id: LeaseId): number | null {
     const lease = this.#state.leases.get(id);
     return isSession(lease) ? lease.ttlMs : null;
+  }
+
+  /** Returns `null` unless the request is granted and still holds its locks. */
+  describeHold(holder: LockRequestId): HoldDescription | null {
+    return describeHold(this.#state, holder);
   }
 
   /** Returns whether the hold is active, with this fence or with a later one from an upgrade or downgrade. */

@@ -47,6 +47,7 @@ const controlResultTypes = {
   backupRead: 'backupChunk',
   keepalive: 'keepaliveResponse',
   leaseTimes: 'leaseTimesResponse',
+  proofRequest: 'proof',
   sessionOpen: 'sessionOpen',
   sessionResume: 'sessionsResumed',
   statsRequest: 'statsResponse',

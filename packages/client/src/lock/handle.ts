@@ -1,7 +1,9 @@
 // The objects that the application receives for a granted lock.
 
-import type { Fence, LockRequestId } from '@conclave/protocol';
-import { checkOptions, type Rule, type Rules } from '../argument.ts';
+import { type Fence, type LockRequestId, limits, wireLimits } from '@conclave/protocol';
+import { bounds } from '../bounds.ts';
+import { toBytes } from '../text.ts';
+import { check, shortText, checkOptions, type Rule, type Rules } from '../argument.ts';
 import { type CallOptions, callRules, toDeadline, waitFor } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import type { Unsubscribe } from '../emitter.ts';
@@ -38,8 +40,22 @@ export interface Held extends AsyncDisposable {
    * @throws `LOCK_LOST` if the lock was released or lost.
    */
   guard(): Guard;
+  /**
+   * Returns the fence as a signed JWT, which a resource can verify without contacting the cluster (docs/fencing.md).
+   * `audience` names that resource in 1 to 128 bytes. A proof is valid for ten minutes. Call this before every write:
+   * it reuses a proof for one minute and then requests a new one.
+   * @throws `LOCK_LOST` if the lock was released or lost.
+   * @throws `PERMISSION_DENIED` if the principal may no longer hold the lock.
+   */
+  proof(audience: string, options?: ProofOptions): Promise<string>;
   /** Adds a listener for the `contended` event. Returns a function that removes it. */
   on<E extends keyof HoldEvents>(event: E, listener: (...values: HoldEvents[E]) => void): Unsubscribe;
+}
+
+/** Options for `Held.proof`. */
+export interface ProofOptions extends CallOptions {
+  /** For `lockAll`, the full name of the lock to prove, including any namespace prefix. Default: the first lock. */
+  readonly name?: string;
 }
 
 /** One or more granted locks, or permits of a semaphore. */
@@ -87,6 +103,7 @@ export const heldLocksRule: Rule = {
   expected: 'an array of locks',
   accepts: (value) => Array.isArray(value) && value.every((held: Held) => holds.has(held)),
 };
+const proofRules: Rules<ProofOptions> = { ...callRules, name: shortText(limits.maxLockNameBytes, 1) };
 const upgradeRules: Rules<UpgradeOptions> = { ...callRules, heldLocks: heldLocksRule };
 
 /** Lets `alias` stand for `original` in the `heldLocks` option. */
@@ -105,10 +122,16 @@ export function toHeldLocks(session: SessionIdentity, heldLocks: readonly Held[]
   });
 }
 
+interface CachedProof {
+  readonly jwt: string;
+  readonly untilMs: number;
+}
+
 export class LockHandle implements Lock {
   readonly name: string;
   protected readonly core: ClientCore;
   protected readonly hold: Hold;
+  #proofs: Map<string, CachedProof> | null = null;
   #released: Promise<boolean> | null = null;
 
   constructor(core: ClientCore, hold: Hold, name: string) {
@@ -143,6 +166,29 @@ export class LockHandle implements Lock {
   guard(): Guard {
     this.assertHeld();
     return this.hold.guard;
+  }
+
+  async proof(audience: string, options: ProofOptions = {}): Promise<string> {
+    check('audience', audience, shortText(wireLimits.maxNameBytes, 1));
+    checkOptions(options, proofRules);
+    const { name: chosen, ...call } = options;
+    const { fence, holder, name: first } = this.guard();
+    const proofs = (this.#proofs ??= new Map<string, CachedProof>());
+    const key = JSON.stringify([fence, audience, chosen]);
+    const nowMs = this.core.environment.clock.nowMs();
+    const cached = proofs.get(key);
+    if (cached !== undefined && nowMs < cached.untilMs) return cached.jwt;
+
+    const name = chosen === undefined ? first : { ...first, name: toBytes(chosen, 'name') };
+    const request = this.core.control(`proof of ${this.name}`, 'proofRequest', { audience, holder, name }, call);
+    const { jwt } = await request.finally(() => this.assertHeld());
+    if (jwt === null) {
+      this.hold.end('revoked');
+      throw this.signal.reason;
+    }
+    if (proofs.size >= bounds.maxCachedProofs) proofs.clear();
+    proofs.set(key, { jwt, untilMs: nowMs + bounds.proofReuseMs });
+    return jwt;
   }
 
   on<E extends keyof HoldEvents>(event: E, listener: (...values: HoldEvents[E]) => void): Unsubscribe {

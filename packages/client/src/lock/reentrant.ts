@@ -4,7 +4,7 @@ import { type CallOptions, Condition, callRules, type Deadline, onAbort } from '
 import type { ClientCore } from '../client-core.ts';
 import type { Unsubscribe } from '../emitter.ts';
 import { ConclaveError } from '../error.ts';
-import { type LockMode, registerAlias, type SingleLock, type UpgradeOptions } from './handle.ts';
+import { type LockMode, type ProofOptions, registerAlias, type SingleLock, type UpgradeOptions } from './handle.ts';
 import type { Guard, HoldEvents } from './hold.ts';
 
 interface ReentrantRequest {
@@ -140,6 +140,11 @@ class ReentrantHandle implements SingleLock {
   guard(): Guard {
     this.assertHeld();
     return this.#lock.guard();
+  }
+
+  async proof(audience: string, options?: ProofOptions): Promise<string> {
+    this.assertHeld();
+    return this.#lock.proof(audience, options);
   }
 
   on<E extends keyof HoldEvents>(event: E, listener: (...values: HoldEvents[E]) => void): Unsubscribe {

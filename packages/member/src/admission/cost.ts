@@ -13,7 +13,7 @@ export const costMs = {
   read: 0.02,
   /** Renewing or querying one lease on the leader. */
   lease: 0.002,
-  /** Verifying the signature of a JWT. */
+  /** Signing or verifying a JWT. */
   jwt: 0.3,
   /** Encoding and sending one byte to a client. */
   sentByte: 0.000_005,

@@ -36,6 +36,7 @@ import type { Gateway } from './gateway.ts';
 import { Outbox } from './outbox.ts';
 import type { PendingRead } from './reads/read-pipeline.ts';
 import { RequestAuthorizer } from './request-authorizer.ts';
+import { ProofRequests } from './proof-requests.ts';
 import { RequestTrace } from './request-trace.ts';
 import { Responder } from './responder.ts';
 import { ConnectionSessions } from './sessions/connection-sessions.ts';
@@ -63,6 +64,7 @@ export class ClientConnection {
   readonly #authorizer: RequestAuthorizer;
   readonly #sessions: ConnectionSessions;
   readonly #watches: WatchClient;
+  readonly #proofs: ProofRequests;
   readonly #admin: AdminRequests;
   readonly #cancelHelloTimer: Cancel;
   readonly #connectedAtMs: number;
@@ -107,6 +109,7 @@ export class ClientConnection {
     });
     this.#sessions = new ConnectionSessions(gateway, this);
     this.#watches = new WatchClient(gateway.watches, this.outbox, this.address);
+    this.#proofs = new ProofRequests(gateway, this, this.#sessions);
     this.#admin = new AdminRequests(gateway, stats, this);
     this.#connectedAtMs = clock.wallMs();
     this.#cancelHelloTimer = timers.after(bounds.helloTimeoutMs, () => this.#handshakeTimedOut());
@@ -142,6 +145,8 @@ export class ClientConnection {
         return this.#sessions.keepalive(message, bytes);
       case 'leaseTimes':
         return this.#sessions.leaseTimes(message, bytes);
+      case 'proofRequest':
+        return this.#proofs.handle(message, bytes);
       case 'watchCreate':
         return this.#watches.create(message);
       case 'watchCredit':

@@ -14,6 +14,13 @@ export type IdStatus = 'member' | 'removed' | 'unknown';
 
 type MemberRecord = Membership['members'][number];
 
+/** The keys of a newer member table than this member's. */
+interface LearnedKeys {
+  readonly from: MemberId;
+  readonly changedAt: number;
+  readonly keys: ReadonlyMap<MemberId, string>;
+}
+
 /**
  * The members of the cluster, their addresses and their keys.
  *
@@ -26,17 +33,15 @@ export class Directory {
   readonly #configured: ReadonlyMap<MemberId, MemberAddress>;
   readonly #announced = new Map<MemberId, string>();
   #table: ReadonlyMap<MemberId, MemberRecord> = new Map();
-  /** Keys from a newer member table than this member's: the join token's, or one that a peer passed on. */
-  #learned: { readonly changedAt: number; readonly keys: ReadonlyMap<MemberId, string> } = {
-    changedAt: 0,
-    keys: new Map(),
-  };
+  readonly #tokenKeys: ReadonlyMap<MemberId, string>;
+  #learned: LearnedKeys | null = null;
   #nextMember = 0;
   #changedAt = 0;
   #raftMembers: ReadonlySet<MemberId>;
 
-  constructor(id: MemberId, configured: readonly MemberAddress[], configuration: Configuration) {
+  constructor(id: MemberId, configured: readonly MemberAddress[], configuration: Configuration, tokenKeys: ReadonlyMap<MemberId, string> = new Map()) {
     this.#id = id;
+    this.#tokenKeys = tokenKeys;
     this.#configured = new Map(configured.map((address) => [address.id, address]));
     this.#raftMembers = new Set(membersOf(configuration));
   }
@@ -47,6 +52,8 @@ export class Directory {
     this.#nextMember = nextMember;
     this.#changedAt = changedAt;
     this.#raftMembers = new Set(raftMembers);
+    // Otherwise a stolen key could introduce another one that outlasts its removal.
+    if (this.#learned !== null && this.statusOf(this.#learned.from) === 'removed') this.#learned = null;
   }
 
   /** Whether the member table has been initialized. */
@@ -100,7 +107,7 @@ export class Directory {
 
   /** Returns the key that the cluster has recorded for the member, or `null` if this member knows of none. */
   keyOf(member: MemberId): string | null {
-    return this.#table.get(member)?.key ?? this.#learned.keys.get(member) ?? null;
+    return this.#table.get(member)?.key ?? this.#tokenKeys.get(member) ?? this.#learned?.keys.get(member) ?? null;
   }
 
   /** The keys of all participants in this member's own table. */
@@ -111,9 +118,11 @@ export class Directory {
     });
   }
 
-  /** Adopts the keys of another member table, unless it is older than the last one adopted. */
-  learnKeys(changedAt: number, keys: Iterable<readonly [MemberId, string]>): void {
-    if (changedAt >= this.#learned.changedAt) this.#learned = { changedAt, keys: new Map(keys) };
+  /** Adopts the keys that a peer passed on, unless they are outdated or the peer is itself known only in that way. */
+  learnKeys(from: MemberId, changedAt: number, keys: Iterable<readonly [MemberId, string]>): void {
+    const isKnownDirectly = this.#configured.has(from) || (this.#table.get(from)?.key ?? null) !== null;
+    if (!isKnownDirectly || changedAt < (this.#learned?.changedAt ?? 0)) return;
+    this.#learned = { from, changedAt, keys: new Map(keys) };
   }
 
   isUnenrolledFounder(member: MemberId): boolean {

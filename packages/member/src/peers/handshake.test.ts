@@ -157,7 +157,7 @@ test('a joining member needs its secret, and is admitted once its key is recorde
     /missing or wrong join token/,
   );
   await assert.rejects(handshake.admit(hello({ ...joining, proof: secret })), /not recorded yet/);
-  directory.learnKeys(41, [[joining.memberId, 'key-3']]);
+  directory.learnKeys(self, 41, [[joining.memberId, 'key-3']]);
   await assert.rejects(handshake.admit(hello({ ...joining, proof: secret }), 'thief'), /different key/);
   await handshake.admit(hello(joining));
   const other = { storeUuid: '00000000-0000-4000-8000-000000000009', bootId: 8, proof: secret };
@@ -177,12 +177,25 @@ test('an unknown member is admitted only with the key from the newest table that
   const handshake = await createHandshake(directory);
   const memberId = 5 as MemberId;
   await assert.rejects(handshake.admit(hello({ memberId })), /member 5 is not a member/);
-  directory.learnKeys(41, [[memberId, 'key-5']]);
+  directory.learnKeys(self, 41, [[memberId, 'key-5']]);
   await assert.rejects(handshake.admit(hello({ memberId }), 'other'), /different key/);
   await handshake.admit(hello({ memberId }));
-  directory.learnKeys(42, []);
-  directory.learnKeys(41, [[memberId, 'key-5']]);
+  directory.learnKeys(self, 42, []);
+  directory.learnKeys(self, 41, [[memberId, 'key-5']]);
   await assert.rejects(handshake.admit(hello({ memberId })), /member 5 is not a member/);
+});
+
+test('a key that a member passed on stops working when that member is removed', async () => {
+  const [stolen, planted] = [4 as MemberId, 9 as MemberId];
+  const directory = seeded([self, stolen]);
+  const handshake = await createHandshake(directory);
+  directory.learnKeys(stolen, 1_000, [[planted, 'key-9']]);
+  await handshake.admit(hello({ memberId: planted }));
+  directory.announce(planted, 'ws://p9:1');
+  directory.learnKeys(planted, 2_000, [[planted, 'key-9']]);
+  directory.update(table, [self]);
+  await assert.rejects(handshake.admit(hello({ memberId: planted })), /is not a member/);
+  assert.ok(directory.routes.every(({ id }) => id !== planted), 'its links stay open');
 });
 
 test('the store IDs of removed members are forgotten, so members can be replaced indefinitely', async () => {

@@ -18,12 +18,12 @@ export class Membership {
   constructor(context: MemberContext) {
     const { machine, raft, settings } = context;
     this.#context = context;
-    this.directory = new Directory(settings.id, settings.members, raft.status().configuration);
+    const tokenKeys = settings.enrollment.by === 'token' ? settings.enrollment.keys : undefined;
+    this.directory = new Directory(settings.id, settings.members, raft.status().configuration, tokenKeys);
     this.#table = machine.membership();
     this.#committed = this.#appliedConfiguration();
     // Peers can connect before the member starts, and must already be checked against the recorded keys.
     this.#updateDirectory();
-    if (settings.enrollment.by === 'token') this.directory.learnKeys(0, settings.enrollment.keys);
   }
 
   /** An explanation if this member was removed from the cluster, otherwise `null`. */

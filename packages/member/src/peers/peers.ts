@@ -39,8 +39,8 @@ export class Peers implements Component {
       const { changedAt } = directory;
       if (applied < changedAt) this.links.send(peer, { type: 'memberKeys', changedAt, keys: directory.keys });
     });
-    this.links.on('memberKeys', (_peer, { changedAt, keys }) => {
-      directory.learnKeys(changedAt, keys);
+    this.links.on('memberKeys', (peer, { changedAt, keys }) => {
+      directory.learnKeys(peer, changedAt, keys);
       this.membership.refresh();
     });
   }

@@ -177,6 +177,7 @@ export class MemberCluster {
       hash,
       ...(audit === undefined ? {} : { audit }),
       ...(verifyJwt === undefined ? {} : { verifyJwt }),
+      signFence: async (claims) => encodeURIComponent(JSON.stringify(claims)),
       hmac: (secret, message) => fingerprint(Uint8Array.of(...secret, ...message)),
       onFatal: (error) => {
         throw error;

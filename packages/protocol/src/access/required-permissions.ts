@@ -94,6 +94,8 @@ const messages: Table<ClientMessage> = {
   sessionResume: nothing,
   keepalive: (sender, { holds, leases }) => each(sender, leases, controlLease) ?? each(sender, holds, inspectSession),
   leaseTimes: (sender, { leases }) => each(sender, leases, inspectLease),
+  // The member also requires that the holder's session is attached to the connection.
+  proofRequest: holdLock,
 
   watchCreate: missingForWatch,
   watchCredit: nothing,

@@ -5,6 +5,7 @@ import type { Infer } from '../schema/schema.ts';
 import * as admin from './admin.ts';
 import * as connection from './connection.ts';
 import * as credentials from './credentials.ts';
+import * as proofs from './proofs.ts';
 import * as requests from './requests.ts';
 import * as sessions from './sessions.ts';
 import * as watches from './watches.ts';
@@ -23,6 +24,7 @@ export const ClientMessage = union('client message', [
   sessions.SessionResume,
   sessions.Keepalive,
   sessions.LeaseTimes,
+  proofs.ProofRequest,
   watches.WatchCreate,
   watches.WatchCredit,
   watches.WatchCancel,
@@ -51,6 +53,7 @@ export const MemberMessage = union('member message', [
   sessions.Contended,
   sessions.Revoked,
   sessions.SessionEnded,
+  proofs.Proof,
   watches.WatchCreated,
   watches.WatchEvents,
   watches.WatchSnapshot,

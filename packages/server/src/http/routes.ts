@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { clientIdentity, type Member } from '@conclave/member';
 import { type ClusterStatus, type ErrorCode, ProtocolError } from '@conclave/protocol';
 import type { OriginPolicy } from '../config/origin-policy.ts';
+import { fenceKeys } from '../fence-signer.ts';
 import type { RequestSlots } from '../net/request-slots.ts';
 import type { TaskQueue } from '../net/task-queue.ts';
 import type { MetricsPage } from '../telemetry/metrics.ts';
@@ -78,6 +79,7 @@ async function route(
   if (path === keysPath || path.startsWith(`${keysPath}/`)) return serveKeys(routes, request, response, signal);
   if (request.method !== 'GET' && request.method !== 'HEAD')
     return sendText(response, 405, 'only GET and HEAD are allowed');
+  if (path === '/v1/fence-keys') return sendFenceKeys(member, response);
   const file = dashboard?.get(path);
   if (file !== undefined) return sendFile(request, response, file);
   if (path !== '/metrics' && path !== '/') return sendText(response, 404, `not found: ${path}`);
@@ -114,6 +116,13 @@ async function maySeeChecks(member: Member, request: IncomingMessage): Promise<b
     () => true,
     () => false,
   );
+}
+
+/** Needs no credentials, because the resources that verify signed fences are not clients of the cluster. */
+function sendFenceKeys(member: Member, response: ServerResponse): void {
+  const keys = fenceKeys(member);
+  if (keys === null) sendText(response, 503, 'not ready');
+  else send(response, 200, 'application/jwk-set+json', `${JSON.stringify(keys)}\n`);
 }
 
 async function serveKeys(

@@ -68,3 +68,10 @@ export function encodePublicKey({ asn1Curve, pubkey }: PeerCertificate): string 
   if (asn1Curve !== curve || pubkey === undefined) return null;
   return ECDH.convertKey(pubkey, curve, undefined, 'base64url', 'compressed').toString();
 }
+
+/** Converts the result of `encodePublicKey` to a JSON Web Key. */
+export function toJwk(publicKey: string): Readonly<Record<'kty' | 'crv' | 'x' | 'y', string>> {
+  // The uncompressed form is one tag byte and two coordinates of 32 bytes.
+  const point = ECDH.convertKey(publicKey, curve, 'base64url') as Buffer;
+  return { kty: 'EC', crv: 'P-256', x: point.toString('base64url', 1, 33), y: point.toString('base64url', 33) };
+}

@@ -277,6 +277,7 @@ export class MemberHost {
       transport: transport(this.id),
       store,
       hash: (bytes) => createHash('sha256').update(bytes).digest(),
+      signFence: async (claims) => JSON.stringify(claims),
       hmac: (secret, message) => createHmac('sha256', secret).update(message).digest(),
       onFatal: (error) => {
         // Ignore errors from before a crash. A real process would no longer be running.

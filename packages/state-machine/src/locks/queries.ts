@@ -129,6 +129,18 @@ export function findRequest(state: State, { sequence, session }: LockRequestId):
   return isSession(lease) ? lease.session.requests.get(sequence) : undefined;
 }
 
+/** A granted request. */
+export interface HoldDescription {
+  readonly fence: Fence;
+  readonly claims: readonly { readonly name: LockName; readonly mode: LockHolder['mode'] }[];
+}
+
+export function describeHold(state: State, holder: LockRequestId): HoldDescription | null {
+  const request = findRequest(state, holder);
+  if (request === undefined || request.isWaiting || request.isDelayed) return null;
+  return { fence: request.fence, claims: request.claims.map(({ lock, mode }) => ({ name: lock.name, mode })) };
+}
+
 /** Returns the lock's active holds with this fence. A non-null `holder` selects one request. */
 export function findHolds(state: State, name: LockName, fence: Fence, holder: LockRequestId | null): LockRequest[] {
   const lock = state.locks.get(lockKey(name));

@@ -1,4 +1,5 @@
 // Skips tests that need something this machine lacks: `test(name, { skip: requires('strace') }, …)`.
+import { spawnSync } from 'node:child_process';
 import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
@@ -7,6 +8,7 @@ export type Facility =
   | 'git'
   | 'linux'
   | 'npm'
+  | 'plpython'
   | 'postgres'
   | 'promtool'
   | 'redis'
@@ -56,8 +58,14 @@ function searchPath(): string[] {
 
 function describeIfMissing(facility: Facility): string | undefined {
   if (facility === 'root') return process.getuid?.() === 0 ? undefined : 'no root for this test';
+  if (facility === 'plpython') return hasPlPython() ? undefined : 'no PL/Python with PyJWT';
   if (facility === 'linux') return process.platform === 'linux' ? undefined : 'no Linux';
   return programPath(facility) === undefined ? `no ${facility}` : undefined;
+}
+
+function hasPlPython(): boolean {
+  const hasExtension = searchPath().some((folder) => existsSync(join(folder, '../lib/plpython3.so')));
+  return hasExtension && spawnSync('/usr/bin/python3', ['-c', 'import jwt, cryptography']).status === 0;
 }
 
 function isExecutable(path: string): boolean {

@@ -10,7 +10,7 @@ import { type TemporaryDirectory, temporaryDirectory } from './temporary-directo
 import { waitFor } from './wait-for.ts';
 
 export interface ClusterOptions {
-  /** Cluster name. Clusters with the same name and the same initial members have the same ID. */
+  /** Cluster name. Clusters with the same name and the same two or more initial members have the same ID. */
   readonly name?: string;
   readonly members?: number;
   readonly heartbeatMs?: number;
