@@ -41,7 +41,7 @@ export type {
 export type { CompareFailed, DeleteDone, DeleteOptions, PutDone, PutOptions } from './keys/write.ts';
 export type { Credentials } from './link/credentials.ts';
 export type { ClientState } from './link/link.ts';
-export type { Held, Lock, LockMode, SingleLock, ProofOptions, UpgradeOptions } from './lock/handle.ts';
+export type { Held, Lock, LockMode, ProofOptions, SingleLock, UpgradeOptions } from './lock/handle.ts';
 export type { Guard, HoldEvents } from './lock/hold.ts';
 export type { HoldOptions, LockChoice, LockOptions, PermitOptions, Semaphore, SemaphoreOptions } from './lock/lock.ts';
 export type { MirrorChange, MirrorEvent } from './mirror/change.ts';

@@ -1,9 +1,9 @@
 // Signs fences with the member's key, and publishes the keys that verify them (docs/fencing.md).
 import type { Environment, FenceClaims, Member } from '@conclave/member';
+import { wireLimits } from '@conclave/protocol';
 import type { JWK } from 'jose';
 import { SignJWT } from 'jose/jwt/sign';
 import { LRUCache } from 'lru-cache';
-import { wireLimits } from '@conclave/protocol';
 import { type MemberKey, toJwk } from './peers/member-key.ts';
 
 const alg = 'ES256';

@@ -1,14 +1,14 @@
 // The objects that the application receives for a granted lock.
 
 import { type Fence, type LockRequestId, limits, wireLimits } from '@conclave/protocol';
+import { check, checkOptions, type Rule, type Rules, shortText } from '../argument.ts';
 import { bounds } from '../bounds.ts';
-import { toBytes } from '../text.ts';
-import { check, shortText, checkOptions, type Rule, type Rules } from '../argument.ts';
 import { type CallOptions, callRules, toDeadline, waitFor } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import type { Unsubscribe } from '../emitter.ts';
 import { ConclaveError } from '../error.ts';
 import type { SessionIdentity } from '../session/identity.ts';
+import { toBytes } from '../text.ts';
 import type { Guard, Hold, HoldEvents } from './hold.ts';
 import { type Conversion, convertLock, releaseLock } from './request.ts';
 

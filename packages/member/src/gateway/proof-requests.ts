@@ -1,4 +1,10 @@
-import { compareBytes, missingForMessage, originalClusterId, type ProofRequest, ProtocolError } from '@conclave/protocol';
+import {
+  compareBytes,
+  missingForMessage,
+  originalClusterId,
+  type ProofRequest,
+  ProtocolError,
+} from '@conclave/protocol';
 import { costMs } from '../admission/cost.ts';
 import { copyViews } from '../copy-views.ts';
 import type { FenceClaims } from '../environment.ts';

@@ -39,7 +39,12 @@ export class Directory {
   #changedAt = 0;
   #raftMembers: ReadonlySet<MemberId>;
 
-  constructor(id: MemberId, configured: readonly MemberAddress[], configuration: Configuration, tokenKeys: ReadonlyMap<MemberId, string> = new Map()) {
+  constructor(
+    id: MemberId,
+    configured: readonly MemberAddress[],
+    configuration: Configuration,
+    tokenKeys: ReadonlyMap<MemberId, string> = new Map(),
+  ) {
     this.#id = id;
     this.#tokenKeys = tokenKeys;
     this.#configured = new Map(configured.map((address) => [address.id, address]));

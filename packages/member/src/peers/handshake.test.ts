@@ -195,7 +195,10 @@ test('a key that a member passed on stops working when that member is removed', 
   directory.learnKeys(planted, 2_000, [[planted, 'key-9']]);
   directory.update(table, [self]);
   await assert.rejects(handshake.admit(hello({ memberId: planted })), /is not a member/);
-  assert.ok(directory.routes.every(({ id }) => id !== planted), 'its links stay open');
+  assert.ok(
+    directory.routes.every(({ id }) => id !== planted),
+    'its links stay open',
+  );
 });
 
 test('the store IDs of removed members are forgotten, so members can be replaced indefinitely', async () => {

@@ -36,7 +36,13 @@ let issuer: string;
 
 before(async () => {
   const members = [{ id: 1, clientUrl, peerUrl }];
-  running = await startMember({ ...runOptions, directory: join(directory.path, '1'), id: 1, cluster: 'orders', members });
+  running = await startMember({
+    ...runOptions,
+    directory: join(directory.path, '1'),
+    id: 1,
+    cluster: 'orders',
+    members,
+  });
   issuer = running.member.status.clusterId;
   {
     await using anonymous = await connect({ endpoints: [clientUrl] });
@@ -94,7 +100,11 @@ async function attack(context: TestContext, write: (proof: string) => Promise<st
 }
 
 test('foreign-fence: an HTTP service accepts only proofs for its own lock', { timeout }, async (context) => {
-  const gate = { fences: new FencesInMemory(), lockOf: () => 'orders', verify: verifyProofs({ keysUrl, issuer, audience }) };
+  const gate = {
+    fences: new FencesInMemory(),
+    lockOf: () => 'orders',
+    verify: verifyProofs({ keysUrl, issuer, audience }),
+  };
   await using server = createServer(fenced(gate, async (_request, response) => void response.end()));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -104,7 +114,10 @@ test('foreign-fence: an HTTP service accepts only proofs for its own lock', { ti
   });
 });
 
-test('foreign-fence: PostgreSQL accepts only proofs for the lock of a table', { timeout, skip: requires('postgres', 'plpython') }, async (context) => {
+test('foreign-fence: PostgreSQL accepts only proofs for the lock of a table', {
+  timeout,
+  skip: requires('postgres', 'plpython'),
+}, async (context) => {
   await using server = await PostgresServer.start();
   const database = new Database(server.url);
   await database.connect();
@@ -154,7 +167,14 @@ test("a member's key is published from its enrollment until its removal", { time
 test('a proof names the principal, who must still have the permission to hold the lock', { timeout }, async () => {
   await using lock = await client.lock('reports');
   const { exp, iat, ...claims } = claimsOf(await lock.proof(audience));
-  assert.deepEqual(claims, { iss: issuer, aud: audience, sub: 'billing', lock: 'lock:reports', mode: 'exclusive', fence: lock.fence });
+  assert.deepEqual(claims, {
+    iss: issuer,
+    aud: audience,
+    sub: 'billing',
+    lock: 'lock:reports',
+    mode: 'exclusive',
+    fence: lock.fence,
+  });
   assert.equal(Number(exp) - Number(iat), 600);
   await setRole(admin, 'worker', ['locks read *']);
   await assert.rejects(lock.proof('another'), { code: 'PERMISSION_DENIED' });

@@ -1,6 +1,6 @@
 // Runs the commands in docs/disaster.md, substituting only addresses, paths and the cluster name.
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, rmSync, truncateSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { type Client, ConclaveError, connect, type WatchBatch } from '@conclave/client';
@@ -32,6 +32,7 @@ class Runbook implements AsyncDisposable {
   }
 
   static async create(directory: string): Promise<Runbook> {
+    writeFileSync(join(directory, 'founding.secret'), 's'.repeat(32));
     return new Runbook(directory, await stablePorts(6));
   }
 
