@@ -193,6 +193,10 @@ const messages: Cases<Exclude<ClientMessage, { type: CoveredSeparately }>> = {
     ...byOwner(inspectors, (session, id) => ({ id, leases: [], holds: [{ session, sequence: 1, fence: 1 }] })),
   ],
   leaseTimes: byOwner(inspectors, (lease, id) => ({ id, leases: [lease] })),
+  proofRequest: [
+    ...kinds.map((kind) => [[`${kind}s hold`], proofOf(kind, inside)] as const),
+    [adminOnly, proofOf('lock', outside)],
+  ],
   watchCreate: [
     [readers, ({ id }) => watch(scope('app/'))(id)],
     [adminOnly, ({ id }) => watch(scope('app/'), scope(outside))(id)],
@@ -204,6 +208,10 @@ const messages: Cases<Exclude<ClientMessage, { type: CoveredSeparately }>> = {
   transferLeader: [[operators, ({ id }) => ({ id, to: 9 })]],
   backupRead: [[adminOnly, ({ id }) => ({ id, chunk: 0 })]],
 };
+
+function proofOf(kind: LockKind, name: string): Cases<ClientMessage>['proofRequest'][number][1] {
+  return ({ id, own }) => ({ id, name: named(kind, name), holder: { session: own, sequence: 1 }, audience: 'db' });
+}
 
 function byOwner<Request>(others: RoleName[], build: (lease: number, id: number) => Request): Case<Request>[] {
   return [
