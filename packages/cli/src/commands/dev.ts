@@ -8,6 +8,7 @@ import { makeDirectory } from '@conclave/storage';
 import type { Arguments, Command } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
 import { launcherExited } from '../launcher.ts';
+import { DevSecurity } from './dev-security.ts';
 import { allowOptions, logLevelOption, parseLogLevel, parseTiming, timeOptions } from './server-flags.ts';
 
 export const dev: Command = {
@@ -23,6 +24,7 @@ export const dev: Command = {
       help: 'member i uses PORT+i and PORT+100+i, or free ports if 0',
       default: '7400',
     },
+    secure: { type: 'boolean', help: 'use TLS, access rules and an admin token, with separate data in DIR/secure' },
     ...allowOptions,
     ...timeOptions,
     ...logLevelOption('warn'),
@@ -47,26 +49,30 @@ interface MemberPlan {
   readonly id: number;
   readonly clientUrl: string;
   readonly peerUrl: string;
+  readonly directory: string;
   readonly arguments: readonly string[];
 }
 
 async function run(parsed: Arguments): Promise<number> {
   if (parsed.positionals.length > 0)
     throw new UsageError(`unexpected argument ${JSON.stringify(parsed.positionals[0])}`);
-  const plans = await planMembers(parsed);
-  const cluster = new DevCluster(plans, parsed.flag('json'));
+  // A cluster remembers its URLs and its enforcement, so the two kinds cannot share their data.
+  const data = join(parsed.text('data') ?? '.conclave', parsed.flag('secure') ? 'secure' : '');
+  const security = parsed.flag('secure') ? new DevSecurity(data) : null;
+  const plans = await planMembers(parsed, data, security);
+  const cluster = new DevCluster(plans, security, parsed.flag('json'));
   return cluster.run();
 }
 
-async function planMembers(parsed: Arguments): Promise<MemberPlan[]> {
+async function planMembers(parsed: Arguments, data: string, security: DevSecurity | null): Promise<MemberPlan[]> {
   const count = parsed.number('members', 1, maxMembers, 3);
   const port = parsed.number('port', 0, 65_535 - 100 - maxMembers, 7_400);
-  const data = parsed.text('data') ?? '.conclave';
   const { electionMs, heartbeatMs } = parseTiming(parsed);
   const ports = port === 0 ? await freePorts(2 * count) : null;
   const members = Array.from({ length: count }, (_, i) => ({
     id: i + 1,
-    clientUrl: `ws://${host}:${ports?.[i] ?? port + i + 1}`,
+    directory: join(data, `member-${i + 1}`),
+    clientUrl: `${security === null ? 'ws' : 'wss'}://${host}:${ports?.[i] ?? port + i + 1}`,
     peerUrl: `ws://${host}:${ports?.[count + i] ?? port + 100 + i + 1}`,
   }));
   const memberFlags = members.flatMap(({ clientUrl, id, peerUrl }) => ['--member', `${id}=${clientUrl},${peerUrl}`]);
@@ -82,13 +88,14 @@ async function planMembers(parsed: Arguments): Promise<MemberPlan[]> {
     '--founding-secret',
     await ensureFoundingSecret(data),
     ...memberFlags,
+    ...((await security?.prepareMembers()) ?? []),
     ...timing,
     ...logging,
     ...allowFlags,
   ];
   return members.map((member) => ({
     ...member,
-    arguments: ['server', '--data', join(data, `member-${member.id}`), '--id', `${member.id}`, ...shared],
+    arguments: ['server', '--data', member.directory, '--id', `${member.id}`, ...shared],
   }));
 }
 
@@ -125,6 +132,7 @@ const shutdownTimeoutMs = 5_000;
 
 class DevCluster {
   readonly #plans: readonly MemberPlan[];
+  readonly #security: DevSecurity | null;
   readonly #json: boolean;
   readonly #children = new Map<number, ChildProcess>();
   readonly #leaders = new Map<number, number | null>();
@@ -132,7 +140,8 @@ class DevCluster {
   #stopping = false;
   #failed = false;
 
-  constructor(plans: readonly MemberPlan[], json: boolean) {
+  constructor(plans: readonly MemberPlan[], security: DevSecurity | null, json: boolean) {
+    this.#security = security;
     this.#plans = plans;
     this.#json = json;
   }
@@ -175,30 +184,41 @@ class DevCluster {
       if (!this.#json) console.log(`Member ${leader} is now the leader.`);
     } else if (this.#children.size === this.#plans.length) {
       this.#announced = true;
-      this.#announce(leader);
+      this.#announce(plan).catch((error: unknown) => this.#handleSetupFailure(error));
     }
   }
 
-  #announce(leader: number): void {
+  #handleSetupFailure(error: unknown): void {
+    if (this.#stopping) return;
+    this.#failed = true;
+    console.error(`cannot create the admin token: ${error instanceof Error ? error.message : String(error)}`);
+    this.#stop();
+  }
+
+  async #announce(leader: MemberPlan): Promise<void> {
+    const security = this.#security;
+    await security?.ensureToken(leader);
     const endpoints = this.#plans.map(({ clientUrl }) => clientUrl);
     if (this.#json) {
-      console.log(JSON.stringify({ event: 'ready', endpoints }));
+      console.log(JSON.stringify({ event: 'ready', endpoints, ca: security?.ca, tokenFile: security?.tokenFile }));
       return;
     }
     const [first = ''] = endpoints;
     const flag = first === 'ws://127.0.0.1:7401' ? '' : ` --endpoints ${endpoints.join(',')}`;
     console.log(
       [
-        `The ${endpoints.length}-member cluster is ready. Member ${leader} is the leader.`,
+        `The ${endpoints.length}-member cluster is ready. Member ${leader.id} is the leader.`,
         ...this.#plans.map(({ clientUrl, id }) => `  member ${id}   ${clientUrl}`),
-        `Dashboard: ${first.replace('ws:', 'http:')}/`,
-        '',
-        'Try these in another terminal:',
-        `  npx conclave put greeting hello${flag}`,
-        `  npx conclave get greeting --json${flag}`,
-        `  npx conclave watch --prefix g${flag}`,
-        `  npx conclave lock deploy${flag} -- sleep 5`,
-        `  npx conclave status${flag}`,
+        `Dashboard: ${first.replace(/^ws/, 'http')}/`,
+        ...(security?.instructions(endpoints) ?? [
+          '',
+          'Try these in another terminal:',
+          `  npx conclave put greeting hello${flag}`,
+          `  npx conclave get greeting --json${flag}`,
+          `  npx conclave watch --prefix g${flag}`,
+          `  npx conclave lock deploy${flag} -- sleep 5`,
+          `  npx conclave status${flag}`,
+        ]),
       ].join('\n'),
     );
   }

@@ -1,0 +1,85 @@
+// The certificate and the admin token of `conclave dev --secure`. Both are reused across restarts.
+import { X509Certificate } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { ConclaveError, connect } from '@conclave/client';
+import { createToken } from '@conclave/client/admin';
+import { adminSocketPath } from '@conclave/server';
+import { defaultCertificateDays, writeCertificate } from '../certificate-directory.ts';
+
+const principal = 'dev';
+/** 60 days, which is before the members raise an alarm. */
+const renewBeforeMs = 5_184_000_000;
+
+export class DevSecurity {
+  /** Absolute path of the CA's certificate. */
+  readonly ca: string;
+  /** Absolute path of the admin token. */
+  readonly tokenFile: string;
+  readonly #certificates: string;
+
+  constructor(data: string) {
+    this.#certificates = resolve(data, 'certs');
+    this.ca = join(this.#certificates, 'ca.crt');
+    this.tokenFile = resolve(data, 'admin.token');
+  }
+
+  /** Creates or renews the certificate, and returns the flags for `conclave server`. */
+  async prepareMembers(): Promise<string[]> {
+    const [cert, key] = [join(this.#certificates, 'localhost.crt'), join(this.#certificates, 'localhost.key')];
+    const isComplete = [cert, key, this.ca].every((path) => existsSync(path));
+    const expiresAtMs = isComplete ? Date.parse(new X509Certificate(await readFile(cert)).validTo) : 0;
+    // Each new certificate makes the browser warn again.
+    if (expiresAtMs - Date.now() < renewBeforeMs) {
+      await writeCertificate(this.#certificates, ['localhost', '127.0.0.1', '::1'], defaultCertificateDays);
+    }
+    return ['--tls-cert', cert, '--tls-key', key, '--enforce-access'];
+  }
+
+  /** Writes a new admin token unless this running member accepts the one in the file. */
+  async ensureToken({
+    clientUrl,
+    directory,
+  }: {
+    readonly clientUrl: string;
+    readonly directory: string;
+  }): Promise<void> {
+    if (await this.#hasValidToken(clientUrl)) return;
+    await using client = await connect({ endpoints: [`unix:${adminSocketPath(directory)}`] });
+    const { token } = await createToken(client, principal, { roles: ['admin'], ttlMs: null, note: 'conclave dev' });
+    await writeFile(this.tokenFile, `${token}\n`, { mode: 0o600 });
+  }
+
+  async #hasValidToken(clientUrl: string): Promise<boolean> {
+    const credentials = existsSync(this.tokenFile) ? (await readFile(this.tokenFile, 'utf8')).trim() : '';
+    if (credentials === '') return false;
+    try {
+      await (await connect({ endpoints: [clientUrl], ca: await readFile(this.ca), credentials })).close();
+      return true;
+    } catch (error) {
+      if (ConclaveError.is(error, 'UNAUTHENTICATED')) return false;
+      throw error;
+    }
+  }
+
+  /** Returns the lines that follow the dashboard's address in the greeting. */
+  instructions(endpoints: readonly string[]): string[] {
+    return [
+      `  Accept the browser's warning about the certificate, then sign in with the token in ${this.tokenFile}`,
+      '',
+      'Try these in another terminal:',
+      `  export CONCLAVE_ENDPOINTS=${endpoints.join(',')}`,
+      `  export CONCLAVE_CA=${quote(this.ca)}`,
+      `  export CONCLAVE_TOKEN_FILE=${quote(this.tokenFile)}`,
+      "  npx conclave auth role set payments 'keys read,write payments/'",
+      '  npx conclave auth token create billing --role payments --out billing.token',
+      '  npx conclave put payments/limit 100 --token-file billing.token',
+      '  npx conclave put greeting hello --token-file billing.token   # denied',
+    ];
+  }
+}
+
+function quote(path: string): string {
+  return /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", String.raw`'\''`)}'`;
+}

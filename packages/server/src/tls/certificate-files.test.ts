@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, type TestContext, test } from 'node:test';
+import { pino } from 'pino';
+import { bounds } from '../bounds.ts';
+import { CertificateFiles } from './certificate-files.ts';
+import { createAuthority, issueCertificate, type KeyedCertificate } from './certificates.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'conclave-tls-'));
+after(() => rmSync(directory, { recursive: true }));
+const options = { tlsCert: join(directory, 'tls.crt'), tlsKey: join(directory, 'tls.key'), plaintext: false };
+const authority = await createAuthority('test', 400);
+const issue = async (days: number): Promise<KeyedCertificate> => issueCertificate(authority, ['*.db.example'], days);
+
+function write({ cert, key }: KeyedCertificate): void {
+  writeFileSync(options.tlsCert, cert);
+  writeFileSync(options.tlsKey, key);
+}
+
+async function load(context: TestContext, days: number): Promise<CertificateFiles> {
+  write(await issue(days));
+  const files = new CertificateFiles(options, () => 'wss://a.db.example:443', pino({ level: 'silent' }));
+  context.after(() => files.close());
+  await files.reload();
+  return files;
+}
+
+test('unusable files never replace a working certificate, and the periodic reload finds good ones', async (context) => {
+  context.mock.timers.enable({ apis: ['setTimeout'] });
+  const files = await load(context, 365);
+  const applied = context.mock.method(files.acceptor, 'setCertificate');
+  const next = await issue(365);
+  for (const [bad, alarm] of [
+    [{ ...next, key: authority.key }, /is not the key of/],
+    [{ ...next, key: '' }, /cannot read an unencrypted private key/],
+    [{ ...next, cert: next.cert + authority.cert.slice(0, 200) }, /cannot read a certificate/],
+    [await issue(-0.01), /is ignored because it expired/],
+  ] as const) {
+    write(bad);
+    await files.reload();
+    assert.match(files.alarm ?? '', alarm);
+  }
+  assert.equal(applied.mock.callCount(), 0);
+  write(next);
+  context.mock.timers.tick(bounds.certificateReloadMs);
+  while (files.alarm !== null) await new Promise((resolve) => setImmediate(resolve));
+  assert.equal(applied.mock.callCount(), 1);
+});
+
+for (const [days, quietDay, alarmDay] of [
+  [365, 334, 336],
+  [6, 4, 5],
+] as const) {
+  test(`a certificate for ${days} days raises the alarm by day ${alarmDay}`, async (context) => {
+    const files = await load(context, days);
+    const issuedMs = Date.now();
+    const now = context.mock.method(Date, 'now');
+    for (const [day, alarm] of [
+      [quietDay, /^null$/],
+      [alarmDay, /expires on/],
+      [days + 1, /expired on/],
+    ] as const) {
+      now.mock.mockImplementation(() => issuedMs + day * 86_400_000);
+      await files.reload();
+      assert.match(String(files.alarm), alarm);
+    }
+  });
+}
