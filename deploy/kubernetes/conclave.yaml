@@ -1,6 +1,14 @@
-# Three members in the namespace `conclave`: kubectl apply -f conclave.yaml
+# Three members in the namespace `conclave`, with TLS and enforced access rules. The pods wait for their two Secrets:
+#   kubectl apply -f conclave.yaml
+#   conclave certs create --ca certs 'conclave.conclave.svc,*.conclave.conclave.svc,localhost'
+#   kubectl -n conclave create secret tls conclave-tls \
+#     --cert certs/conclave.conclave.svc.crt --key certs/conclave.conclave.svc.key
+#   openssl rand -hex 32 | kubectl -n conclave create secret generic conclave-founding --from-file secret=/dev/stdin
+#   kubectl -n conclave rollout status statefulset/conclave
+#   kubectl -n conclave exec conclave-0 -- conclave auth token create ana --role admin --data /data/member
+# cert-manager can maintain conclave-tls instead. Members load a renewed certificate without a restart.
 # Adjust the image, storage class and sizes. If you rename the StatefulSet, Service or Namespace, update the member URLs.
-# Programs in the cluster connect to ws://conclave.conclave.svc:7400.
+# Programs in the cluster connect to wss://conclave.conclave.svc:7400, with certs/ca.crt and a token.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -17,14 +25,16 @@ data:
       "data": "/data/member",
       "cluster": "kubernetes",
       "members": [
-        { "id": 1, "clientUrl": "ws://conclave-0.conclave.conclave.svc:7400", "peerUrl": "ws://conclave-0.conclave.conclave.svc:7500" },
-        { "id": 2, "clientUrl": "ws://conclave-1.conclave.conclave.svc:7400", "peerUrl": "ws://conclave-1.conclave.conclave.svc:7500" },
-        { "id": 3, "clientUrl": "ws://conclave-2.conclave.conclave.svc:7400", "peerUrl": "ws://conclave-2.conclave.conclave.svc:7500" }
+        { "id": 1, "clientUrl": "wss://conclave-0.conclave.conclave.svc:7400", "peerUrl": "wss://conclave-0.conclave.conclave.svc:7500" },
+        { "id": 2, "clientUrl": "wss://conclave-1.conclave.conclave.svc:7400", "peerUrl": "wss://conclave-1.conclave.conclave.svc:7500" },
+        { "id": 3, "clientUrl": "wss://conclave-2.conclave.conclave.svc:7400", "peerUrl": "wss://conclave-2.conclave.conclave.svc:7500" }
       ],
       "allowHosts": [".conclave", ".conclave.svc", ".conclave.svc.cluster.local"],
       "listen": "0.0.0.0:7400",
       "listenPeer": "0.0.0.0:7500",
-      "insecure": true
+      "foundingSecret": "/secrets/founding/secret",
+      "tlsCert": "/secrets/tls/tls.crt",
+      "tlsKey": "/secrets/tls/tls.key"
     }
 ---
 # Headless service. It publishes unready pods, because members must reach each other to become ready.
@@ -62,6 +72,8 @@ spec:
     metadata:
       labels: { app: conclave }
       annotations:
+        # The scrape job needs the CA, a token with `cluster read`, and server_name: conclave.conclave.svc.
+        prometheus.io/scheme: https
         prometheus.io/scrape: 'true'
         prometheus.io/port: '7400'
     spec:
@@ -97,18 +109,18 @@ spec:
             - { name: peers, containerPort: 7500 }
           # Liveness ignores quorum, because a restart does not restore it.
           livenessProbe:
-            httpGet: { path: /livez, port: clients }
+            httpGet: { path: /livez, port: clients, scheme: HTTPS }
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            httpGet: { path: /readyz, port: clients }
+            httpGet: { path: /readyz, port: clients, scheme: HTTPS }
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 2
           # Allow five minutes to load a large state.
           startupProbe:
-            httpGet: { path: /livez, port: clients }
+            httpGet: { path: /livez, port: clients, scheme: HTTPS }
             periodSeconds: 2
             failureThreshold: 150
           resources:
@@ -121,7 +133,15 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: configuration, mountPath: /etc/conclave, readOnly: true }
+            # No subPath: such a mount does not receive updates.
+            - { name: tls, mountPath: /secrets/tls, readOnly: true }
+            - { name: founding, mountPath: /secrets/founding, readOnly: true }
       volumes:
+        # Mode 288 is 0440.
+        - name: tls
+          secret: { secretName: conclave-tls, defaultMode: 288 }
+        - name: founding
+          secret: { secretName: conclave-founding, defaultMode: 288 }
         - name: configuration
           configMap: { name: conclave }
   volumeClaimTemplates:
@@ -144,7 +164,7 @@ spec:
   selector:
     matchLabels: { app: conclave }
 ---
-# There is no TLS or authentication yet. Admit only members, and clients in namespaces labeled conclave-client=true.
+# Admit only members, and clients in namespaces labeled conclave-client=true.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -3,5 +3,9 @@ rule_files: [conclave.rules.yml]
 scrape_configs:
   - job_name: conclave
     scrape_interval: 15s
+    # docs/production.md creates both files. For `conclave dev`, remove these three settings.
+    scheme: https
+    tls_config: { ca_file: ca.crt }
+    authorization: { credentials_file: prometheus.token }
     static_configs:
-      - targets: ['127.0.0.1:7401', '127.0.0.1:7402', '127.0.0.1:7403']
+      - targets: ['10.0.0.1:7400', '10.0.0.2:7400', '10.0.0.3:7400']

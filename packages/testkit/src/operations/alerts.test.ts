@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { cpSync, writeFileSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { alarmDescriptions } from '@conclave/client/admin';
 import { programPath, requires } from '../processes/requires.ts';
+import { temporaryDirectory } from '../processes/temporary-directory.ts';
 import { root } from '../workspace/packages.ts';
 
 const folder = join(root, 'deploy/prometheus');
@@ -18,8 +19,11 @@ test('promtool accepts the Prometheus configuration, and the alert rules pass th
     encoding: 'utf8',
   });
   assert.equal(tested.status, 0, `${tested.stdout}${tested.stderr}`);
+  using configured = temporaryDirectory();
+  cpSync(folder, configured.path, { recursive: true });
+  for (const name of ['ca.crt', 'prometheus.token']) writeFileSync(join(configured.path, name), '');
   const checked = spawnSync(programPath('promtool') ?? '', ['check', 'config', 'prometheus.yml'], {
-    cwd: folder,
+    cwd: configured.path,
     encoding: 'utf8',
   });
   assert.equal(checked.status, 0, `${checked.stdout}${checked.stderr}`);

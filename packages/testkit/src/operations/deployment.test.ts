@@ -12,9 +12,10 @@ import { ConfigMap } from 'kubernetes-models/v1/ConfigMap';
 import { Namespace } from 'kubernetes-models/v1/Namespace';
 import { Service } from 'kubernetes-models/v1/Service';
 import { parse, parseAllDocuments } from 'yaml';
-import { runConclave } from '../processes/conclave-program.ts';
+import { conclave, conclaveArguments, runConclave } from '../processes/conclave-program.ts';
 import { programPath, requires } from '../processes/requires.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
+import { waitTimeoutMs } from '../processes/test-cluster.ts';
 import { root } from '../workspace/packages.ts';
 
 const read = (path: string): string => readFileSync(join(root, 'deploy', path), 'utf8');
@@ -50,7 +51,7 @@ test('the server accepts the configuration in the manifests and the Compose file
     services: Readonly<Record<string, { environment: Readonly<Record<string, string>> }>>;
   };
   const members = await Promise.all(
-    Object.values(services).map(async ({ environment }) =>
+    Object.entries(services).filter(([name]) => name !== 'setup').map(async ([, { environment }]) =>
       resolveConfig([], { ...environment, CONCLAVE_DATA: '/data/member' }),
     ),
   );
@@ -58,11 +59,41 @@ test('the server accepts the configuration in the manifests and the Compose file
   assert.deepEqual(
     configs.map(({ id, insecure, listen, members: all }) => [id, listen, all.length, insecure]),
     [
-      [1, '0.0.0.0:7401', 3, true],
-      [2, '0.0.0.0:7402', 3, true],
-      [3, '0.0.0.0:7403', 3, true],
+      [1, '0.0.0.0:7401', 3, false],
+      [2, '0.0.0.0:7402', 3, false],
+      [3, '0.0.0.0:7403', 3, false],
     ],
   );
+});
+
+/** Runs `setup` and starts a member, with /data and /secrets moved into a temporary directory. */
+async function assertStarts(setup: string, environment: Readonly<Record<string, string>>): Promise<void> {
+  using directory = temporaryDirectory();
+  const cwd = directory.path;
+  const relocate = (text: string): string => text.replaceAll(/\/(?:data|secrets)\b/g, `${cwd}$&`);
+  const prelude = `mkdir data secrets; conclave() { ${[process.execPath, ...conclaveArguments([])].join(' ')} "$@"; }`;
+  const { status, stderr } = spawnSync('sh', ['-ec', `${prelude}\n${relocate(setup)}`], { cwd, encoding: 'utf8' });
+  assert.equal(status, 0, stderr);
+  const env = JSON.parse(relocate(JSON.stringify(environment))) as typeof environment;
+  await using member = conclave(['server', '--listen', '0.0.0.0:0', '--listen-peer', '0.0.0.0:0'], { cwd, env });
+  await member.line(/member is running/, waitTimeoutMs);
+  assert.doesNotMatch(member.output(), /--insecure|needs attention/);
+}
+
+test('a member of the Compose file starts with the files from the setup service', async () => {
+  const { services } = parse(read('docker/compose.yaml'), { merge: true }) as {
+    services: { setup: { command: [string] }; 'conclave-1': { environment: Readonly<Record<string, string>> } };
+  };
+  await assertStarts(services.setup.command[0], { ...services['conclave-1'].environment, CONCLAVE_DATA: '/data/member' });
+});
+
+test('a member of the StatefulSet starts with the certificate that its comment creates', async () => {
+  const setup = `${/conclave certs create .*/.exec(read('kubernetes/conclave.yaml'))?.[0]}
+    mkdir /secrets/tls /secrets/founding
+    for type in crt key; do cp certs/conclave.conclave.svc.$type /secrets/tls/tls.$type; done
+    openssl rand -hex 32 > /secrets/founding/secret
+    echo '${manifests.find(({ kind }) => kind === 'ConfigMap')?.data?.['conclave.json']}' > conclave.json`;
+  await assertStarts(setup, { CONCLAVE_CONFIG: 'conclave.json', CONCLAVE_ID: '2' });
 });
 
 test('the Dockerfile passes the linter', () => {

@@ -1,5 +1,6 @@
 // Skips tests that need something this machine lacks: `test(name, { skip: requires('strace') }, …)`.
 import { spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
@@ -7,6 +8,7 @@ export type Facility =
   | 'chromium'
   | 'git'
   | 'linux'
+  | 'namespaces'
   | 'npm'
   | 'plpython'
   | 'postgres'
@@ -59,6 +61,7 @@ function searchPath(): string[] {
 function describeIfMissing(facility: Facility): string | undefined {
   if (facility === 'root') return process.getuid?.() === 0 ? undefined : 'no root for this test';
   if (facility === 'plpython') return hasPlPython() ? undefined : 'no PL/Python with PyJWT';
+  if (facility === 'namespaces') return hasNamespaces() ? undefined : 'no network and mount namespaces for this user';
   if (facility === 'linux') return process.platform === 'linux' ? undefined : 'no Linux';
   return programPath(facility) === undefined ? `no ${facility}` : undefined;
 }
@@ -66,6 +69,11 @@ function describeIfMissing(facility: Facility): string | undefined {
 function hasPlPython(): boolean {
   const hasExtension = searchPath().some((folder) => existsSync(join(folder, '../lib/plpython3.so')));
   return hasExtension && spawnSync('/usr/bin/python3', ['-c', 'import jwt, cryptography']).status === 0;
+}
+
+function hasNamespaces(): boolean {
+  const probe = 'ip link add type veth && ip link add type bridge && grep -q overlay /proc/filesystems';
+  return spawnSync('unshare', ['--net', '--mount', 'sh', '-c', probe]).status === 0;
 }
 
 function isExecutable(path: string): boolean {
