@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { type Client, ConclaveError, type ConclaveErrorCode, type ConnectOptions, connect } from '@conclave/client';
 import type { Arguments, Option } from './command.ts';
 import { parseCredentials } from './credentials.ts';
@@ -12,6 +12,7 @@ export const endpointOptions: Readonly<Record<string, Option>> = {
     help: 'comma-separated client URLs',
     default: '$CONCLAVE_ENDPOINTS or ws://127.0.0.1:7401 to 7403',
   },
+  ca: { type: 'string', value: 'FILE', help: 'certificate authorities to trust for wss://', default: '$CONCLAVE_CA' },
   'token-file': {
     type: 'string',
     value: 'FILE',
@@ -45,12 +46,26 @@ const defaultTimeoutMs = 10_000;
 const maxTimeoutMs = 3_600_000;
 
 /** The addresses of a cluster, and what the command presents there. */
-export interface Target extends Pick<ConnectOptions, 'credentials'> {
+export interface Target extends Pick<ConnectOptions, 'ca' | 'credentials'> {
   readonly endpoints: readonly string[];
 }
 
 export function parseTarget(parsed: Arguments): Target {
-  return { endpoints: parseEndpoints(parsed), credentials: parseCredentials(parsed) };
+  return { endpoints: parseEndpoints(parsed), ca: parseCa(parsed), credentials: parseCredentials(parsed) };
+}
+
+/** Without the flag, the SDK reads `$CONCLAVE_CA`. */
+function parseCa(parsed: Arguments): string | undefined {
+  const path = parsed.text('ca');
+  if (path === undefined) return undefined;
+  let problem = 'no certificate found';
+  try {
+    const text = readFileSync(path, 'utf8');
+    if (text.includes('CERTIFICATE-----')) return text;
+  } catch (error) {
+    problem = String((error as NodeJS.ErrnoException).code);
+  }
+  throw new UsageError(`--ca must name a file with PEM certificates, got ${path}: ${problem}`);
 }
 
 function parseEndpoints(parsed: Arguments): string[] {

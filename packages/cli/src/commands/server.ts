@@ -34,7 +34,8 @@ async function run(parsed: Arguments): Promise<number> {
     ...(dashboard === undefined ? {} : { dashboard }),
   });
   installShutdownHandlers(running);
-  if (configuration.tlsCert !== undefined) process.on('SIGHUP', () => void running.reloadCertificate());
+  // Also without a certificate, because `systemctl reload` must never end the member.
+  process.on('SIGHUP', () => void running.reloadCertificate());
   notifyParent(running);
   try {
     await running.stopped;

@@ -155,6 +155,7 @@ export class Endpoints {
 
   /** A client never falls back from TLS to plain text, or from an admin socket to the network. */
   #mayUse(advertised: string): boolean {
+    if (advertised.startsWith('unix:')) return false;
     const schemes = advertised.startsWith('wss:') ? /^wss?:/ : /^ws:/;
     return this.#configured.some((url) => schemes.test(url));
   }

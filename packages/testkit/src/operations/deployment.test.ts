@@ -51,9 +51,9 @@ test('the server accepts the configuration in the manifests and the Compose file
     services: Readonly<Record<string, { environment: Readonly<Record<string, string>> }>>;
   };
   const members = await Promise.all(
-    Object.entries(services).filter(([name]) => name !== 'setup').map(async ([, { environment }]) =>
-      resolveConfig([], { ...environment, CONCLAVE_DATA: '/data/member' }),
-    ),
+    Object.entries(services)
+      .filter(([name]) => name !== 'setup')
+      .map(async ([, { environment }]) => resolveConfig([], { ...environment, CONCLAVE_DATA: '/data/member' })),
   );
   const configs = members as readonly { id: number; members: unknown[]; listen: string; insecure: boolean }[];
   assert.deepEqual(
@@ -84,7 +84,10 @@ test('a member of the Compose file starts with the files from the setup service'
   const { services } = parse(read('docker/compose.yaml'), { merge: true }) as {
     services: { setup: { command: [string] }; 'conclave-1': { environment: Readonly<Record<string, string>> } };
   };
-  await assertStarts(services.setup.command[0], { ...services['conclave-1'].environment, CONCLAVE_DATA: '/data/member' });
+  await assertStarts(services.setup.command[0], {
+    ...services['conclave-1'].environment,
+    CONCLAVE_DATA: '/data/member',
+  });
 });
 
 test('a member of the StatefulSet starts with the certificate that its comment creates', async () => {

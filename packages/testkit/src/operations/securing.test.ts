@@ -38,7 +38,10 @@ async function startLoad(client: Client, name: string): Promise<AsyncDisposable>
   };
 }
 
-test('docs/securing-a-running-cluster.md fails no request and loses no lock', { skip: requires('linux'), timeout: 240_000 }, async () => {
+test('docs/securing-a-running-cluster.md fails no request and loses no lock', {
+  skip: requires('linux'),
+  timeout: 240_000,
+}, async () => {
   using directory = temporaryDirectory();
   const path = (name: string): string => join(directory.path, name);
   const ports = await stablePorts(6);
@@ -48,17 +51,23 @@ test('docs/securing-a-running-cluster.md fails no request and loses no lock', { 
 
   const running = new Map<number, RunningMember>();
   await using _members = {
-    [Symbol.asyncDispose]: async () => void (await Promise.all([...running.values()].map(async (member) => member.stop()))),
+    [Symbol.asyncDispose]: async () =>
+      void (await Promise.all([...running.values()].map(async (member) => member.stop()))),
   };
   const restart = async (id: number, scheme: string, options: Partial<FoundingOptions>): Promise<void> => {
     await running.get(id)?.retire();
-    const members = endpoints(scheme).map((clientUrl, i) => ({ id: i + 1, clientUrl, peerUrl: `ws://127.0.0.1:${ports[3 + i]}` }));
+    const members = endpoints(scheme).map((clientUrl, i) => ({
+      id: i + 1,
+      clientUrl,
+      peerUrl: `ws://127.0.0.1:${ports[3 + i]}`,
+    }));
     // Listening on all interfaces makes the rules for exposed members apply.
     const own = { id, directory: path(`member-${id}`), listen: `0.0.0.0:${ports[id - 1]}` };
     const started = await startMember({ cluster: 'securing', members, logLevel: 'error', ...own, ...options });
     running.set(id, started);
     const { member } = started;
-    const isReady = (): boolean => running.size < ids.length || (member.raft.leader !== null && member.unready === null);
+    const isReady = (): boolean =>
+      running.size < ids.length || (member.raft.leader !== null && member.unready === null);
     await waitFor(isReady, waitTimeoutMs, () => `member ${id} is not ready`);
   };
 
@@ -95,5 +104,8 @@ test('docs/securing-a-running-cluster.md fails no request and loses no lock', { 
   assert.deepEqual(blocks, []);
   await assert.rejects(connect(secure), { code: 'UNAUTHENTICATED' });
   await assert.rejects(connect({ endpoints: endpoints('ws') }), /requires TLS/);
-  assert.deepEqual(running.get(1)?.member.members.map(({ clientUrl }) => clientUrl), secure.endpoints);
+  assert.deepEqual(
+    running.get(1)?.member.members.map(({ clientUrl }) => clientUrl),
+    secure.endpoints,
+  );
 });

@@ -42,7 +42,11 @@ export class Machines implements AsyncDisposable {
     configure(this.#workstation, 'link add name lan up type bridge', 'address add 10.0.0.254/24 dev lan');
     for (const [i, address] of servers.entries()) {
       const pid = await this.#boot();
-      configure(this.#workstation, `link add name port${i} type veth peer name eth0 netns ${pid}`, `link set port${i} master lan up`);
+      configure(
+        this.#workstation,
+        `link add name port${i} type veth peer name eth0 netns ${pid}`,
+        `link set port${i} master lan up`,
+      );
       configure(pid, `address add ${address}/24 dev eth0`, 'link set eth0 up');
       this.#script(`root@${address}`, `SERVER=${address} exec nsenter -t ${pid} --net --mount sh -c "$*"`);
     }
@@ -52,7 +56,11 @@ export class Machines implements AsyncDisposable {
   /** Runs a Bash script on the workstation, in the repository. Services that it starts run until disposal. */
   run(script: string): Child {
     const bash = ['bash', '-euo', 'pipefail', '-c', `cd ${this.#scratch}/repository\n${script}`];
-    const env = { HOME: this.home, PATH: `${this.#bin}:${this.#scratch}:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin`, no_proxy: '*' };
+    const env = {
+      HOME: this.home,
+      PATH: `${this.#bin}:${this.#scratch}:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin`,
+      no_proxy: '*',
+    };
     const child = new Child(['-t', `${this.#workstation}`, '--net', '--mount', ...bash], { program: 'nsenter', env });
     this.#children.push(child);
     return child;
