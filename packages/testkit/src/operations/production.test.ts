@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { chromium } from 'playwright-core';
 import { readOutput } from '../processes/conclave-program.ts';
-import { Machines } from '../processes/machines.ts';
 import { programPath, requires } from '../processes/requires.ts';
 import { waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
+import { Machines } from './machines.ts';
 import { shellBlocks } from './shell-blocks.ts';
 
 test('docs/production.md leads from three empty servers to a signed-in dashboard', {

@@ -1,5 +1,5 @@
 // Skips tests that need something this machine lacks: `test(name, { skip: requires('strace') }, …)`.
-import { spawnSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 

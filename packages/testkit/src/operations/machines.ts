@@ -3,11 +3,11 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Child } from '../processes/child.ts';
+import { conclaveArguments } from '../processes/conclave-program.ts';
+import { temporaryDirectory } from '../processes/temporary-directory.ts';
+import { waitTimeoutMs } from '../processes/test-cluster.ts';
 import { root } from '../workspace/packages.ts';
-import { Child } from './child.ts';
-import { conclaveArguments } from './conclave-program.ts';
-import { temporaryDirectory } from './temporary-directory.ts';
-import { waitTimeoutMs } from './test-cluster.ts';
 
 /** Arguments: a scratch directory, the repository and Node.js. The last two are mounted where any user can read them. */
 const boot = `
