@@ -71,3 +71,17 @@ test('every flag of every command rejects an empty value', async () => {
       if (type === 'string') await assertUsageError([name, `--${option}=`]);
   }
 });
+
+test('auth rejects a bad command line before it connects', async () => {
+  for (const [line, message] of [
+    ['auth token', /token list \| token create PRINCIPAL \| token revoke ID$/],
+    ['auth role set payments', /usage: conclave auth role set NAME GRANT…/],
+    ['auth token create ana --hours 1 --no-expiry', /only one of/],
+    ['auth principal block ana --hours 1', /--hours does not apply/],
+    ['auth issuer set github --rule admin', /--rule must be roles and distinct claims/],
+    ['auth recover ana', /--data is required/],
+    ['auth status --data dir --endpoints ws://other:1', /cannot be combined/],
+  ] as const) {
+    await assertUsageError(line.split(' '), message);
+  }
+});
