@@ -45,7 +45,8 @@ export interface ConnectOptions extends CallOptions {
   /**
    * An access token or JWT, or a function that returns one. The client calls the function at the start, after a refusal
    * and halfway to expiry, and renews without reconnecting. Every result must be for the same principal. Endpoints
-   * beyond loopback must be `wss://`. See docs/security.md. Default: none.
+   * beyond loopback must be `wss://`. See docs/security.md.
+   * Default: `$CONCLAVE_TOKEN` or the file that `$CONCLAVE_TOKEN_FILE` names, but none if `endpoints` is set.
    */
   readonly credentials?: Credentials | undefined;
   /**
@@ -121,11 +122,13 @@ export async function createClient(environment: Environment, options: ConnectOpt
   const { onError: report = environment.report, tracer } = options;
   const { onWarning = environment.warn } = options;
   const warn = onWarning && reportingErrors(onWarning, report);
+  // The environment's token is for the environment's cluster, so other endpoints do not receive it.
+  const { credentials = options.endpoints === undefined ? defaultCredentials() : undefined } = options;
   const trust = parseTrust(options.ca);
   const openSocket: OpenSocket = (url, events) => environment.openSocket(url, events, trust);
   const core = new ClientCore(
     { ...environment, openSocket, report, tracer, warn },
-    { endpoints, author, credentials: options.credentials, identity, metadata },
+    { endpoints, author, credentials, identity, metadata },
   );
   try {
     if (options.waitForReady === false) void core.connectInBackground();
@@ -157,8 +160,24 @@ function reportingErrors(onWarning: (message: string) => void, report: Environme
 
 const devEndpoints = ['ws://127.0.0.1:7401', 'ws://127.0.0.1:7402', 'ws://127.0.0.1:7403'];
 
+/** What the defaults use in Node.js. An import would break browser bundles. */
+interface NodeGlobals {
+  readonly process?: {
+    readonly env?: Record<string, string | undefined>;
+    getBuiltinModule(name: 'fs/promises'): { readFile(path: string, encoding: 'utf8'): Promise<string> };
+  };
+}
+
+function defaultCredentials(): Credentials | undefined {
+  const { process } = globalThis as NodeGlobals;
+  const { CONCLAVE_TOKEN: token = '', CONCLAVE_TOKEN_FILE: path = '' } = process?.env ?? {};
+  if (token !== '') return token;
+  if (path === '' || process === undefined) return undefined;
+  return async () => process.getBuiltinModule('fs/promises').readFile(path, 'utf8');
+}
+
 function defaultEndpoints(): readonly string[] {
-  const { process } = globalThis as { readonly process?: { readonly env?: Record<string, string | undefined> } };
+  const { process } = globalThis as NodeGlobals;
   const endpoints = process?.env?.['CONCLAVE_ENDPOINTS']?.split(',').map((url) => url.trim()) ?? devEndpoints;
   for (const endpoint of endpoints) check('each entry of $CONCLAVE_ENDPOINTS', endpoint, memberUrl);
   return endpoints;

@@ -140,7 +140,7 @@ export interface VerifiedJwt {
   readonly claims: Readonly<Record<string, unknown>>;
 }
 
-/** A security-relevant event caused by a client of this member. It contains no value, secret or hash. */
+/** A security-relevant event. It contains no value, secret or hash. */
 export interface AuditEvent {
   /**
    * - `authenticated`: credentials were accepted
@@ -148,8 +148,9 @@ export interface AuditEvent {
    * - `denied`: a request was refused for lack of permission
    * - `observed`: a request was allowed, but enforcement would refuse it
    * - `action`: an administrative action took effect
+   * - `committed`: the leader applied an action, whichever member its client used. It has no token ID or address
    */
-  readonly event: 'authenticated' | 'unauthenticated' | 'denied' | 'observed' | 'action';
+  readonly event: 'authenticated' | 'unauthenticated' | 'denied' | 'observed' | 'action' | 'committed';
   readonly principal: string | null;
   readonly tokenId: string | null;
   /** Remote IP address, or `null` for a local client. */

@@ -1,5 +1,5 @@
 import {
-  type AuditedAction,
+  type AuditRecord,
   type ClientAddress,
   type Fence,
   type LeaseId,
@@ -83,7 +83,7 @@ export class ApplyContext {
   grants = 0;
   endedHolds = 0;
   membersChanged = false;
-  action: AuditedAction | null = null;
+  action: AuditRecord | null = null;
   notifications: Notification[] | null = null;
   deadlines: DeadlineChange[] | null = null;
 

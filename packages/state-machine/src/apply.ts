@@ -1,6 +1,6 @@
 // Applies one log entry: decode, check access, deduplicate, execute, advance the revision, cache the response.
 import {
-  type AuditedAction,
+  type AuditRecord,
   type Command,
   type CommandHeader,
   decodeCommand,
@@ -48,7 +48,7 @@ export interface Applied {
   /** Whether the member table or a cluster setting changed. */
   readonly membersChanged: boolean;
   /** The administrative action that the entry performed, or `null`. */
-  readonly action: AuditedAction | null;
+  readonly action: AuditRecord | null;
 }
 
 const none: readonly never[] = [];

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { z } from 'zod';
+import { until } from '../../testing/harness.ts';
 import { startSecured } from '../../testing/secured.ts';
 import { auditTrail, getAccessRules, revokeToken, setIssuer, setRole, watchStats, whoami } from '../admin.ts';
 import type { Client } from '../client.ts';
@@ -16,6 +17,7 @@ const features: Readonly<Record<string, (client: Client) => Promise<unknown>>> =
     await client.delete('KEY');
   },
   ifRevision: async (client) => client.put('KEY', '1', { ifRevision: 0, previous: true }),
+  announce: async (client) => (await client.announce('KEY', 'a')).update('b'),
   lock: async (client) => client.withLock('NAME', async (lock) => client.txn({ if: [lock.guard()], then: [] })),
   semaphore: async (client) => (await client.semaphore('NAME', { permits: 2 }).acquire()).release(),
   'election.campaign': async (client) => (await client.election('NAME').campaign('a')).proclaim('b'),
@@ -79,4 +81,15 @@ test('a secret in the wrong argument, or a key URL without TLS, is not sent to t
     });
   }
   assert.deepEqual((await getAccessRules(admin)).issuers, []);
+});
+
+test('an action that commits after its deadline still reaches the audit log', async (context) => {
+  const lines: string[] = [];
+  const { admin, harness } = await startSecured(context, ['wss://m1:1'], { audit: ({ details, event, principal }) => lines.push(`${event} ${principal}: ${details.join()}`) });
+  const resume = harness.cluster.stallDisk(1);
+  await assert.rejects(setRole(admin, 'hidden', [], { timeoutMs: 20 }), { outcome: 'unknown' });
+  await until(() => harness.cluster.member(1)?.stats.counts.pending === 0);
+  resume();
+  await admin.put('after', '');
+  assert.deepEqual(lines.filter((line) => line.includes('hidden')), ['committed ana: set role hidden to []']);
 });

@@ -50,6 +50,16 @@ test('credentials never travel in plain text beyond loopback, even to an adverti
   );
 });
 
+test("the environment's token goes only to the environment's endpoints", async (context) => {
+  const { harness, issue } = await startSecured(context, ['wss://m1:1']);
+  const { env } = process;
+  context.after(() => (process.env = env));
+  process.env = { CONCLAVE_ENDPOINTS: 'wss://m1:1', CONCLAVE_TOKEN: (await issue()).token };
+  await using client = await createClient(new TestNetwork(harness.cluster).environment, {});
+  assert.equal((await whoami(client)).principal, 'app');
+  await assert.rejects(harness.client(), unauthenticated);
+});
+
 test('renewal keeps the connection and its locks, even if the function fails or returns a bad token', async (context) => {
   const { harness, issue } = await startSecured(context);
   let calls = 0;

@@ -1,3 +1,4 @@
+import type { AuditRecord } from '@conclave/protocol';
 import type { MemberContext } from '../component.ts';
 import type { AuditEvent } from '../environment.ts';
 import { bounds } from '../settings.ts';
@@ -19,11 +20,16 @@ export class Auditor {
     this.#context = context;
   }
 
+  /** Records an action on the leader. The client's member misses it if the request timed out or was retried. */
+  committed({ action, details, principal }: AuditRecord): void {
+    this.record({ event: 'committed', principal, tokenId: null, address: null, request: action, details });
+  }
+
   record(auditEvent: AuditEvent): void {
     const { audit, clock, log, meters } = this.#context;
     audit?.(auditEvent);
     const { address, details, event, principal, request, tokenId } = auditEvent;
-    if (event === 'authenticated' || event === 'action') return;
+    if (event === 'authenticated' || event === 'action' || event === 'committed') return;
     meters.accessRefusals[event]++;
     const second = Math.floor(clock.nowMs() / 1_000);
     if (second !== this.#second) this.#logged.clear();

@@ -62,9 +62,10 @@ export class AuditLog {
 
   record(event: AuditEvent): void {
     this.#timer ??= setTimeout(() => void this.flush(), flushDelayMs).unref();
-    if (this.#exceedsRate(event)) {
+    const isAction = event.event === 'action' || event.event === 'committed';
+    if (!isAction && this.#exceedsRate(event)) {
       this.#gap.suppressed++;
-    } else if (this.#bytes >= (event.event === 'action' ? maxBufferedBytes : maxBufferedBytes / 2)) {
+    } else if (this.#bytes >= (isAction ? maxBufferedBytes : maxBufferedBytes / 2)) {
       this.#lose(1, 'the file is too slow');
     } else {
       const line = this.#format(event);
@@ -108,7 +109,7 @@ export class AuditLog {
   }
 
   #exceedsRate({ address, event, principal }: AuditEvent): boolean {
-    if (event === 'action' || event === 'authenticated') return false;
+    if (event === 'authenticated') return false;
     const second = Math.floor(this.#clock.nowMs() / 1_000);
     if (second !== this.#second) this.#refusals.clear();
     this.#second = second;

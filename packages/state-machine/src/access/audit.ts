@@ -32,12 +32,12 @@ export function auditedAction(state: State, { principal }: ApplyContext, operati
 /** Writes the audit record, unless the result shows that the operation changed nothing. */
 export function recordAction(state: State, context: ApplyContext, action: AuditedAction, result: Result): void {
   if (!hadEffect(result)) return;
-  context.action = action;
+  const { principal, reason, wallTimeMs } = context;
+  context.action = { ...action, principal, reason, wallTimeMs };
   // Revoking a lease of the maximum size leaves no room for another key. The member's audit log still gets the action.
   if (context.changes.length === limits.maxChangesPerEntry) return;
-  const { principal, reason, wallTimeMs } = context;
   const details = action.details.map((line) => line.slice(0, maxDetailCharacters / action.details.length));
-  const record: AuditRecord = { ...action, details, principal, reason, wallTimeMs };
+  const record: AuditRecord = { ...context.action, details };
   retainAuditRecords(state);
   const key = toLatin1(auditKey(action.subject));
   writeKey(state, context, key, state.keys.get(key), toAsciiJson(record), 0, false);

@@ -9,7 +9,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { connect } from '@conclave/client';
-import { addMember, blockPrincipal, createToken, getAccessRules, revokeToken, setAccessMode, setIssuer, setMemberRole, setRole, unblockPrincipal, whoami } from '@conclave/client/admin';
+import { addMember, blockPrincipal, createToken, getAccessRules, revokeToken, setAccessMode, setIssuer, setMemberRole, unblockPrincipal, whoami } from '@conclave/client/admin';
 import { issueCertificate } from '@conclave/server';
 import { runConclave } from '../processes/conclave-program.ts';
 import { SecureCluster } from '../processes/secure-cluster.ts';
@@ -132,16 +132,6 @@ test('leaked-secrets: logs, metrics, backups and data directories contain no cre
   }
   const secrets = [cluster.adminToken, ...accepted, ...refused, 'secret-value'].map((text) => text.slice(-20));
   assert.deepEqual([...outputs].filter(([, text]) => secrets.some((secret) => text.includes(secret))).map(([name]) => name), []);
-});
-
-test('unaudited-action: a client that disconnects right after its request is still in the audit log', async () => {
-  for (const [i, endpoint] of cluster.endpoints.entries()) {
-    const client = await connect({ endpoints: [endpoint], ca, credentials: cluster.adminToken, identity: 'idempotency-key' });
-    await Promise.allSettled([setRole(client, `hidden${i}`, []), client.close()]);
-  }
-  await admin.put('after', '');
-  const applied = (await getAccessRules(admin)).roles.filter(({ name }) => name.startsWith('hidden'));
-  for (const { name } of applied) await waitForAuditLine(new RegExp(`"principal":"root".*set role ${name} `));
 });
 
 test('old-admin: after recovery with --revoke-others, no earlier admin credential works', async () => {

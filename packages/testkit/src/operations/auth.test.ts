@@ -99,7 +99,8 @@ test('every command and program in docs/security.md works', async () => {
   symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'));
   const page = readFileSync(join(root, 'docs/security.md'), 'utf8').replaceAll('/var/lib/conclave', cluster.optionsOf(1).directory);
   const program = [process.execPath, ...conclaveArguments([])].map((word) => `'${word}'`).join(' ');
-  for (const [, language, code = ''] of page.matchAll(/```(sh|ts)\n([^]*?)```/g)) {
+  const defaults = "```ts\nawait (await (await import('@conclave/client')).connect()).close();```";
+  for (const [, language, code = ''] of (defaults + page).matchAll(/```(sh|ts)\n([^]*?)```/g)) {
     if (language === 'ts') writeFileSync(join(cwd, 'example.mts'), code);
     await using child = language === 'ts'
       ? new Child(['--import', import.meta.resolve('tsx'), '--conditions=conclave-source', 'example.mts'], { cwd, env })
