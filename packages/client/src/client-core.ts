@@ -81,6 +81,7 @@ export class ClientCore {
         this.exchange.failPending(error);
         // With a credentials function, watches resume as soon as it returns a valid token.
         if (!source.isRenewable) this.watches.failAll(error);
+        else if (!isRepeat && this.watches.count > 0) environment.warn?.(`watches are paused: ${error.message}`);
         if (!isRepeat) this.events.emit('unauthenticated', error);
       },
       welcomeTimeoutMs: () => this.#capByTtl(bounds.eventSilenceMs),

@@ -14,7 +14,8 @@ interface Secured {
 /** Starts a cluster that enforces access rules. */
 export async function startSecured(
   context: TestContext,
-  urls: readonly string[] = ['wss://m1:1', 'wss://m2:1', 'wss://m3:1'], settings: Parameters<typeof Harness.start>[3] = {},
+  urls: readonly string[] = ['wss://m1:1', 'wss://m2:1', 'wss://m3:1'],
+  settings: Parameters<typeof Harness.start>[3] = {},
 ): Promise<Secured> {
   const harness = await Harness.start(context, urls.length, urls, { ...settings, hash: sha256 });
   const { client: founder } = await harness.client();

@@ -85,11 +85,16 @@ test('a secret in the wrong argument, or a key URL without TLS, is not sent to t
 
 test('an action that commits after its deadline still reaches the audit log', async (context) => {
   const lines: string[] = [];
-  const { admin, harness } = await startSecured(context, ['wss://m1:1'], { audit: ({ details, event, principal }) => lines.push(`${event} ${principal}: ${details.join()}`) });
+  const { admin, harness } = await startSecured(context, ['wss://m1:1'], {
+    audit: ({ details, event, principal }) => lines.push(`${event} ${principal}: ${details.join()}`),
+  });
   const resume = harness.cluster.stallDisk(1);
   await assert.rejects(setRole(admin, 'hidden', [], { timeoutMs: 20 }), { outcome: 'unknown' });
   await until(() => harness.cluster.member(1)?.stats.counts.pending === 0);
   resume();
   await admin.put('after', '');
-  assert.deepEqual(lines.filter((line) => line.includes('hidden')), ['committed ana: set role hidden to []']);
+  assert.deepEqual(
+    lines.filter((line) => line.includes('hidden')),
+    ['committed ana: set role hidden to []'],
+  );
 });

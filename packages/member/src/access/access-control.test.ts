@@ -92,7 +92,14 @@ test('the principal replaces the claimed author, and audit events carry the addr
       { ...caller, event: 'authenticated', request: 'hello', details: [] },
       { ...caller, event: 'denied', request: 'range', details: ['keys read on "a"'] },
       { ...caller, event: 'action', request: 'compact', details: ['compact the history before revision 1'] },
-      { ...caller, event: 'committed', tokenId: null, address: null, request: 'compact', details: ['compact the history before revision 1'] },
+      {
+        ...caller,
+        event: 'committed',
+        tokenId: null,
+        address: null,
+        request: 'compact',
+        details: ['compact the history before revision 1'],
+      },
     ],
   );
 });

@@ -158,7 +158,8 @@ export class Gateway implements Component {
     // The response comes first: it may attach the session that the notifications are for.
     this.writes.waiters.applied(entry, result);
     this.attachments.notify(result.notifications);
-    if (result.action !== null && this.#leaderId === this.context.settings.id) this.access.auditor.committed(result.action);
+    if (result.action !== null && this.#leaderId === this.context.settings.id)
+      this.access.auditor.committed(result.action);
     this.recheckAccess();
   }
 

@@ -9,7 +9,18 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { connect } from '@conclave/client';
-import { addMember, blockPrincipal, createToken, getAccessRules, revokeToken, setAccessMode, setIssuer, setMemberRole, unblockPrincipal, whoami } from '@conclave/client/admin';
+import {
+  addMember,
+  blockPrincipal,
+  createToken,
+  getAccessRules,
+  revokeToken,
+  setAccessMode,
+  setIssuer,
+  setMemberRole,
+  unblockPrincipal,
+  whoami,
+} from '@conclave/client/admin';
 import { issueCertificate } from '@conclave/server';
 import { runConclave } from '../processes/conclave-program.ts';
 import { SecureCluster } from '../processes/secure-cluster.ts';
@@ -26,16 +37,28 @@ const { admin, ca } = cluster;
 const unauthenticated = { code: 'UNAUTHENTICATED' };
 const { privateKey, publicKey } = generateKeyPairSync('ed25519');
 const keys = JSON.stringify({ keys: [publicKey.export({ format: 'jwk' })] });
-const issuer = { name: 'idp', issuer: 'https://idp', audience: 'conclave', keys, rules: [{ claims: { sub: 'api' }, roles: ['viewer'] }] };
+const issuer = {
+  name: 'idp',
+  issuer: 'https://idp',
+  audience: 'conclave',
+  keys,
+  rules: [{ claims: { sub: 'api' }, roles: ['viewer'] }],
+};
 
 function jwt(changes: object = {}): string {
   const claims = { iss: issuer.issuer, aud: issuer.audience, sub: 'api', exp: Date.now() / 1_000 + 600, ...changes };
-  const text = [{ alg: 'EdDSA' }, claims].map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.');
+  const text = [{ alg: 'EdDSA' }, claims]
+    .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
+    .join('.');
   return `${text}.${sign(null, Buffer.from(text), privateKey).toString('base64url')}`;
 }
 
 async function waitForAuditLine(pattern: RegExp): Promise<void> {
-  await waitFor(() => pattern.test(readFileSync(auditLog, 'utf8')), waitTimeoutMs, () => `no audit line matches ${pattern}`);
+  await waitFor(
+    () => pattern.test(readFileSync(auditLog, 'utf8')),
+    waitTimeoutMs,
+    () => `no audit line matches ${pattern}`,
+  );
 }
 
 test('planted-admin: before enforcement, a client without credentials cannot change rules or members', async () => {
@@ -72,12 +95,15 @@ test('hostile-key-server: keys need a trusted, direct and small response, and on
   const [bearerFile, bearer] = [join(scratch.path, 'bearer'), jwt({ aud: 'idp' })];
   writeFileSync(bearerFile, `${bearer}\n`);
   const presented = new Set<string | undefined>();
-  const server = createServer(await issueCertificate(cluster.authority, ['127.0.0.1'], 1), ({ headers, url }, response) => {
-    presented.add(headers.authorization);
-    if (url === '/moved') response.writeHead(302, { location: '/keys' });
-    if (url === '/stalled') response.write(keys);
-    else response.end(url === '/huge' ? keys.padEnd(2 ** 20) : keys);
-  });
+  const server = createServer(
+    await issueCertificate(cluster.authority, ['127.0.0.1'], 1),
+    ({ headers, url }, response) => {
+      presented.add(headers.authorization);
+      if (url === '/moved') response.writeHead(302, { location: '/keys' });
+      if (url === '/stalled') response.write(keys);
+      else response.end(url === '/huge' ? keys.padEnd(2 ** 20) : keys);
+    },
+  );
   await once(server.listen(0, '127.0.0.1'), 'listening');
   context.after(() => server.close());
   const origin = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -107,7 +133,11 @@ test('revoked-token: every member closes the idle connections of a revoked token
   }
   bystander.on('state', () => reasons.push('bystander'));
   await revokeToken(admin, id);
-  await waitFor(() => reasons.length >= 3, waitTimeoutMs, () => `only ${reasons.length} connections were closed`);
+  await waitFor(
+    () => reasons.length >= 3,
+    waitTimeoutMs,
+    () => `only ${reasons.length} connections were closed`,
+  );
   await assert.rejects(cluster.connect(token), unauthenticated);
   assert.deepEqual(reasons, ['UNAUTHENTICATED', 'UNAUTHENTICATED', 'UNAUTHENTICATED']);
 });
@@ -115,23 +145,35 @@ test('revoked-token: every member closes the idle connections of a revoked token
 test('leaked-secrets: logs, metrics, backups and data directories contain no credentials', async () => {
   await setIssuer(admin, issuer);
   const token = await cluster.tokenFor('billing', 'keys write payments/');
-  const [accepted, refused] = [[token, jwt()], [`${token}0`, jwt({ aud: 'vault' }), jwt({ exp: 1 }), `x.${token}`]];
+  const [accepted, refused] = [
+    [token, jwt()],
+    [`${token}0`, jwt({ aud: 'vault' }), jwt({ exp: 1 }), `x.${token}`],
+  ];
   const outputs = new Map<string, string>();
   for (const credentials of [...refused, ...accepted]) {
     outputs.set(`HTTP response ${outputs.size}`, (await cluster.request('/metrics', { token: credentials })).body);
-    const outcome = await cluster.connect(credentials).then(async (client) => client.put('payroll', 'secret-value')).catch(String);
+    const outcome = await cluster
+      .connect(credentials)
+      .then(async (client) => client.put('payroll', 'secret-value'))
+      .catch(String);
     outputs.set(`error ${outputs.size}`, JSON.stringify(outcome));
   }
-  await waitForAuditLine(/"denied","principal":"billing","tokenId":"\w+","address":"127[^"]*","request":"put".*keys write/);
+  await waitForAuditLine(
+    /"denied","principal":"billing","tokenId":"\w+","address":"127[^"]*","request":"put".*keys write/,
+  );
   await waitForAuditLine(/"denied","principal":"idp\/api"/);
   await writeFile(join(scratch.path, 'backup'), admin.backup());
   outputs.set('log', cluster.log.join(''));
   for (const directory of [scratch.path, cluster.optionsOf(1).directory]) {
     const paths = readdirSync(directory, { recursive: true, encoding: 'utf8' }).map((name) => join(directory, name));
-    for (const path of paths) if (statSync(path, { throwIfNoEntry: false })?.isFile() === true) outputs.set(path, readFileSync(path, 'latin1'));
+    for (const path of paths)
+      if (statSync(path, { throwIfNoEntry: false })?.isFile() === true) outputs.set(path, readFileSync(path, 'latin1'));
   }
   const secrets = [cluster.adminToken, ...accepted, ...refused, 'secret-value'].map((text) => text.slice(-20));
-  assert.deepEqual([...outputs].filter(([, text]) => secrets.some((secret) => text.includes(secret))).map(([name]) => name), []);
+  assert.deepEqual(
+    [...outputs].filter(([, text]) => secrets.some((secret) => text.includes(secret))).map(([name]) => name),
+    [],
+  );
 });
 
 test('old-admin: after recovery with --revoke-others, no earlier admin credential works', async () => {
@@ -142,7 +184,14 @@ test('old-admin: after recovery with --revoke-others, no earlier admin credentia
   await setIssuer(admin, { ...issuer, rules: [...issuer.rules, { claims: { sub: 'boss' }, roles: ['metrics'] }] });
   const intruder = await cluster.connect(jwt({ sub: 'boss' }));
 
-  const { code, stderr, stdout } = await runConclave(['auth', 'recover', 'root', '--revoke-others', '--data', cluster.optionsOf(2).directory]);
+  const { code, stderr, stdout } = await runConclave([
+    'auth',
+    'recover',
+    'root',
+    '--revoke-others',
+    '--data',
+    cluster.optionsOf(2).directory,
+  ]);
   assert.equal(code, 0, stderr);
   assert.match(stderr, /revoked +token \w+ of root[^]*JWTs of idp[^]*other admins +none\nmembers +1: voter/);
   await unblockPrincipal(await cluster.connect(stdout), 'dormant');

@@ -16,7 +16,9 @@ import { root } from '../workspace/packages.ts';
 const cwd = temporaryDirectory().path;
 const logs = temporaryDirectory().path;
 // The first test turns enforcement on, and the last one revokes the admin token.
-const cluster = await SecureCluster.start({ member: { enforceAccess: false, insecure: true, auditLog: join(logs, 'audit.log') } });
+const cluster = await SecureCluster.start({
+  member: { enforceAccess: false, insecure: true, auditLog: join(logs, 'audit.log') },
+});
 after(async () => cluster[Symbol.asyncDispose]());
 const { admin, environment: env } = cluster;
 
@@ -50,7 +52,11 @@ test('a watch ends when its token is revoked, and an admin can revoke their own 
   const { id, token } = await createToken(admin, 'watcher', { roles: ['admin'] });
   writeFileSync(join(cwd, 'watcher.token'), token);
   await using watch = conclave(['watch', 'a', '--token-file', 'watcher.token'], { cwd, env });
-  await waitFor(() => cluster.member(1).member.stats.counts.watches > 0, waitTimeoutMs, () => readOutput(watch, 'stderr'));
+  await waitFor(
+    () => cluster.member(1).member.stats.counts.watches > 0,
+    waitTimeoutMs,
+    () => readOutput(watch, 'stderr'),
+  );
   assert.match(await run(`auth token revoke ${id}`, 0, token), /revoked/);
   assert.equal((await watch.waitForExit(waitTimeoutMs)).code, 7);
 });
@@ -60,9 +66,16 @@ test('a revocation lists the affected holds and waits, and --now ends only those
   const ttl = { ttlMs: 300_000 };
   const [kept] = await Promise.all([app.lock('kept', ttl), app.lock('lost', ttl), admin.lock('taken')]);
   const waiting = assert.rejects(app.lock('taken', { session: await app.session() }));
-  await waitFor(async () => (await inspectLock(admin, 'taken')).waiting > 0, waitTimeoutMs, () => 'no waiter');
+  await waitFor(
+    async () => (await inspectLock(admin, 'taken')).waiting > 0,
+    waitTimeoutMs,
+    () => 'no waiter',
+  );
 
-  assert.match(await run("auth role set app 'locks hold kept'"), /STATE\nlock +lost +app .* held.*\nlock +taken +app .* waiting\n$/);
+  assert.match(
+    await run("auth role set app 'locks hold kept'"),
+    /STATE\nlock +lost +app .* held.*\nlock +taken +app .* waiting\n$/,
+  );
   assert.equal(await admin.tryLock('lost'), null);
   await run("auth role set app 'locks hold kept' --now");
   await waiting;
@@ -77,10 +90,18 @@ test('a restore with --revoke-tokens keeps the roles, and does not mix with a re
   const url = 'ws://127.0.0.1:1';
   const founding = { id: 1, cluster: 'restored', members: [{ id: 1, clientUrl: url, peerUrl: url }] };
   const directory = join(cwd, 'without');
-  const output = await run(`snapshot restore backup --revoke-tokens --json --data ${directory} --id 1 --cluster restored --member 1=${url},${url}`);
+  const output = await run(
+    `snapshot restore backup --revoke-tokens --json --data ${directory} --id 1 --cluster restored --member 1=${url},${url}`,
+  );
   const plain = await restoreMember({ ...founding, file: join(cwd, 'backup'), directory: join(cwd, 'with') });
   assert.notEqual(JSON.parse(output).clusterId, plain.clusterId);
-  await using _member = await startMember({ ...founding, directory, listen: '127.0.0.1:0', listenPeer: '127.0.0.1:0', logLevel: 'silent' });
+  await using _member = await startMember({
+    ...founding,
+    directory,
+    listen: '127.0.0.1:0',
+    listenPeer: '127.0.0.1:0',
+    logLevel: 'silent',
+  });
   await using local = await connect({ endpoints: [`unix:${adminSocketPath(directory)}`] });
   assert.deepEqual(await getAccessRules(local), { ...(await getAccessRules(admin)), index: 0, tokens: [] });
 });
@@ -89,7 +110,11 @@ test('a member whose audit log fails raises an alarm and keeps serving', async (
   rmSync(logs, { recursive: true });
   await revokeToken(admin, (await createToken(admin, 'root')).id);
   const { alarmMonitor } = cluster.member(1).member.stats;
-  await waitFor(() => alarmMonitor.alarms.some(({ kind }) => kind === 'auditLog'), waitTimeoutMs, () => 'no alarm');
+  await waitFor(
+    () => alarmMonitor.alarms.some(({ kind }) => kind === 'auditLog'),
+    waitTimeoutMs,
+    () => 'no alarm',
+  );
   await admin.put('a', '1');
   mkdirSync(logs);
 });
@@ -97,14 +122,21 @@ test('a member whose audit log fails raises an alarm and keeps serving', async (
 test('every command and program in docs/security.md works', async () => {
   writeFileSync(join(cwd, 'kube-ca.crt'), cluster.ca);
   symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'));
-  const page = readFileSync(join(root, 'docs/security.md'), 'utf8').replaceAll('/var/lib/conclave', cluster.optionsOf(1).directory);
+  const page = readFileSync(join(root, 'docs/security.md'), 'utf8').replaceAll(
+    '/var/lib/conclave',
+    cluster.optionsOf(1).directory,
+  );
   const program = [process.execPath, ...conclaveArguments([])].map((word) => `'${word}'`).join(' ');
   const defaults = "```ts\nawait (await (await import('@conclave/client')).connect()).close();```";
   for (const [, language, code = ''] of (defaults + page).matchAll(/```(sh|ts)\n([^]*?)```/g)) {
     if (language === 'ts') writeFileSync(join(cwd, 'example.mts'), code);
-    await using child = language === 'ts'
-      ? new Child(['--import', import.meta.resolve('tsx'), '--conditions=conclave-source', 'example.mts'], { cwd, env })
-      : new Child(['-ec', `conclave() { ${program} "$@"; }\n${code}`], { cwd, env, program: 'sh' });
+    await using child =
+      language === 'ts'
+        ? new Child(['--import', import.meta.resolve('tsx'), '--conditions=conclave-source', 'example.mts'], {
+            cwd,
+            env,
+          })
+        : new Child(['-ec', `conclave() { ${program} "$@"; }\n${code}`], { cwd, env, program: 'sh' });
     assert.equal((await child.waitForExit(waitTimeoutMs)).code, 0, `${code}\n${readOutput(child, 'stderr')}`);
   }
   assert.equal(statSync(join(cwd, 'billing.token')).mode & 0o777, 0o600);
