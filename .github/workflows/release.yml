@@ -47,9 +47,11 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 24
+      # `npm run changeset` uses version 2, which runs on Node.js 20. That version would turn every minor release into
+      # a major one, because some packages are peer dependencies of others.
       - name: Apply the changesets
         run: |
-          if compgen -G '.changeset/*.md'; then npm run changeset -- version; fi
+          if compgen -G '.changeset/*.md'; then npx --yes @changesets/cli@3.2.0 version; fi
           mkdir -p "$RUNNER_TEMP/release"
           git add --all
           git diff --cached >"$RUNNER_TEMP/release/version.patch"

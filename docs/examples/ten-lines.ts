@@ -1,6 +1,6 @@
 import { connect } from '@conclave/client';
 
-await using client = await connect({ endpoints: ['ws://127.0.0.1:7401'] });
+await using client = await connect(); // Uses $CONCLAVE_ENDPOINTS, or else the local cluster.
 
 await using lock = await client.lock('deploy', { ttlMs: 10_000 }); // Waits until the lock is free.
 lock.signal.addEventListener('abort', () => console.log('lock no longer held'));

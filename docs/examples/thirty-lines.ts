@@ -2,7 +2,7 @@
 import { connect } from '@conclave/client';
 import { z } from 'zod';
 
-await using client = await connect({ endpoints: ['ws://127.0.0.1:7401'], author: 'thirty-lines' });
+await using client = await connect({ author: 'thirty-lines' });
 
 const Limits = z.object({ perSecond: z.number() }); // or any other Standard Schema
 await using limits = await client.config('payments/limits', Limits, { default: { perSecond: 10 } });

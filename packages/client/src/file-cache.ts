@@ -62,7 +62,8 @@ async function isFileOrMissing(path: string): Promise<boolean> {
 }
 
 function isMissing(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'ENOENT';
+  // Under Jest, errors from Node.js belong to another realm and fail `instanceof Error`.
+  return (error as { readonly code?: unknown }).code === 'ENOENT';
 }
 
 function rethrow(path: string, cause: unknown): never {

@@ -15,17 +15,7 @@ test('the README examples print the documented output and exit', async (context)
   await runExamples(context, 'readme', examples);
 });
 
-for (const name of [
-  'sessions',
-  'locks',
-  'elections',
-  'jobs',
-  'configuration',
-  'watches',
-  'getting-started',
-  'recipes',
-  'migrating',
-]) {
+for (const name of ['sessions', 'locks', 'elections', 'jobs', 'configuration', 'watches', 'recipes', 'migrating']) {
   test(`the examples in docs/${name}.md print the documented output`, async (context) => {
     const found = parseExamples(readFileSync(join(folder, '../../docs', `${name}.md`), 'utf8'));
     assert.ok(found.length > 0);

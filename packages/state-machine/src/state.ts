@@ -89,10 +89,11 @@ export class Counters implements StoredRecord {
 }
 
 // sorted-btree is CommonJS, and Node.js wraps its default export once more than bundlers do.
-const BTree: typeof sorted.default = 'default' in sorted ? sorted.default : sorted;
+type BTreeClass = typeof sorted extends { readonly default: infer Class } ? Class : typeof sorted;
+const BTree: BTreeClass = 'default' in sorted ? sorted.default : sorted;
 
 /** A map sorted by its Latin-1 string keys. */
-export type SortedMap<V> = sorted.default<string, V>;
+export type SortedMap<V> = InstanceType<typeof BTree<string, V>>;
 
 export function sortedMap<V>(): SortedMap<V> {
   return new BTree<string, V>(undefined, compareKeys);

@@ -1,14 +1,12 @@
 import assert from 'node:assert/strict';
-import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { Child } from '../processes/child.ts';
-import { temporaryDirectory } from '../processes/temporary-directory.ts';
 import { TestCluster } from '../processes/test-cluster.ts';
 import { root } from '../workspace/packages.ts';
+import { program } from './program.ts';
 
 const examples = join(root, 'docs/examples');
-const documentedEndpoint = 'ws://127.0.0.1:7401';
 const runTimeoutMs = 30_000;
 
 let cluster: TestCluster;
@@ -19,14 +17,7 @@ after(async () => cluster[Symbol.asyncDispose]());
 
 /** Runs an example against the test cluster and returns its output lines. */
 async function run(name: string): Promise<string[]> {
-  const text = readFileSync(join(examples, name), 'utf8');
-  assert.equal(text.split(documentedEndpoint).length, 2, 'the example must contain the endpoint exactly once');
-  using directory = temporaryDirectory();
-  symlinkSync(join(root, 'node_modules'), join(directory.path, 'node_modules'));
-  writeFileSync(join(directory.path, 'package.json'), '{"type":"module"}');
-  const file = join(directory.path, name);
-  writeFileSync(file, text.replace(documentedEndpoint, cluster.endpoints[0] as string));
-  await using child = new Child(['--import', 'tsx', '--conditions=conclave-source', file], { cwd: root });
+  await using child = program(name, [], { CONCLAVE_ENDPOINTS: cluster.endpoints.join() });
   const { code } = await child.waitForExit(runTimeoutMs);
   assert.equal(code, 0, child.output());
   return child.lines.map(({ text: line }) => line);

@@ -31,6 +31,16 @@ async function json(...args: string[]): Promise<Record<string, unknown>> {
   return JSON.parse(stdout) as Record<string, unknown>;
 }
 
+test('config set stores the exact text, and config get reads it with global flags in front', { timeout }, async () => {
+  const value = '{ "id": 9007199254740993 }';
+  assert.equal((await run('get', 'exact')).code, 1);
+  const { revision } = await json('set', 'exact', value, '--if-revision', '0');
+  assert.equal((await run('set', 'exact', '{}', '--if-revision', '0')).code, 1);
+  assert.equal((await client.get('config/exact'))?.text(), value);
+  assert.equal((await runConclave([...endpoints, 'config', 'get', 'exact'])).stdout, value);
+  assert.deepEqual(await json('get', 'exact'), { name: 'exact', revision, version: 1, value });
+});
+
 test('config history, diff and rollback work across a member restart', {
   timeout,
 }, async () => {

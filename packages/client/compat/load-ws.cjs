@@ -1,4 +1,4 @@
-// Loads `ws` in a bundle for Node.js. Only bundlers select this file, through the `module` condition.
+// Loads `ws` in a bundle for Node.js.
 //
 // `ws` requires Node.js modules. In ESM output, esbuild passes those calls to a global `require`, which does not exist.
 // This file provides one while `ws` loads. Loading is synchronous, so no other code sees it.
