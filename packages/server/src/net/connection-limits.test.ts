@@ -87,8 +87,9 @@ test('a flood of pending connections from many addresses closes no established c
   for (let i = 0; i < 100; i++) add(table, new FakeSocket(`10.0.1.${i}`));
   assert.equal(established.filter(({ destroyed }) => !destroyed).length, 30);
   // Among addresses with one connection each, the newcomer is not the one to lose it.
-  const newcomer = new FakeSocket('10.0.2.1');
-  assert.notEqual(add(table, newcomer), newcomer);
+  for (const newcomer of [new FakeSocket('10.0.2.1'), new FakeSocket('10.0.0.1')]) {
+    assert.notEqual(add(table, newcomer), newcomer);
+  }
 });
 
 test("a port filled by one client rejects that client's next WebSocket, but not another client's", () => {

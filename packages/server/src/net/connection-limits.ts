@@ -67,7 +67,8 @@ export class ConnectionTable {
   readonly limit: number;
   readonly #clients = new Map<string, ClientConnections>();
   readonly #tcpSockets = new WeakMap<Socket, Socket>();
-  #size = 0;
+  /** The client of each pending connection, oldest first. */
+  readonly #pending = new Map<Socket, string>();
   #established = 0;
 
   constructor(limit: number) {
@@ -89,15 +90,15 @@ export class ConnectionTable {
     const connections = this.#clients.get(client) ?? { pending: new Set(), established: new Set() };
     this.#clients.set(client, connections);
     connections.pending.add(socket);
-    this.#size++;
+    this.#pending.set(socket, client);
     socket.once('close', () => this.#remove(client, socket));
-    if (this.#size <= this.limit) return null;
-    const measure = this.#established > this.establishedLimit ? sizeOf : pendingOf;
-    // A client's only connection must not lose a tie, or enough addresses with one each would lock out all others.
-    const [oldestClient] = this.#clients;
-    const onTie =
-      measure(connections) === 1 && oldestClient !== undefined ? oldestClient : ([client, connections] as const);
-    const [largest, candidates] = this.#largest(onTie[0], onTie[1], measure);
+    if (this.#pending.size + this.#established <= this.limit) return null;
+    // The oldest pending connection loses a tie, or enough addresses with one each would lock out every newcomer.
+    const [oldestClient = client] = this.#pending.values();
+    const [largest, candidates] =
+      this.#established > this.establishedLimit
+        ? this.#largest(client, connections, sizeOf)
+        : this.#largest(oldestClient, this.#clients.get(oldestClient) ?? connections, pendingOf);
     const victim = oldest(candidates.pending) ?? newest(candidates.established) ?? socket;
     this.#remove(largest, victim);
     victim.destroy();
@@ -125,6 +126,7 @@ export class ConnectionTable {
     if (connections === undefined || !connections.pending.has(socket)) return false;
     if (!this.hasRoomFor(socket)) return false;
     connections.pending.delete(socket);
+    this.#pending.delete(socket);
     connections.established.add(socket);
     this.#established++;
     return true;
@@ -146,7 +148,7 @@ export class ConnectionTable {
     if (connections === undefined) return;
     if (connections.established.delete(socket)) this.#established--;
     else if (!connections.pending.delete(socket)) return;
-    this.#size--;
+    this.#pending.delete(socket);
     if (sizeOf(connections) === 0) this.#clients.delete(client);
   }
 }
