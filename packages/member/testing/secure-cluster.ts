@@ -83,7 +83,6 @@ export class SecureCluster {
     return this.connect({ isHostAdmin: true }, id);
   }
 
-  /** Submits the changes to member 1 before it returns, so that a test can send a request right behind them. */
   async change(...changes: readonly RuleChange[]): Promise<void> {
     await this.admin().call({ type: 'rulesSet', changes, ifIndex: null });
   }

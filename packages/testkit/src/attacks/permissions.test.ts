@@ -185,3 +185,20 @@ test('inspecting a member lists its clients only with sessions read', async () =
     assert.equal(stats.about === 'member' && stats.details.clients.length > 0, right === 'viewer');
   }
 });
+
+test('shares of a lock queue go by principal, so a flood does not shut out others at the same address', async () => {
+  const { client, name } = await cluster.user(grant('locks hold'));
+  const flood = async (): Promise<void> => {
+    for (let sessions = 0; sessions < 10; sessions++) {
+      const session = await client.openSession(60_000);
+      for (let sequence = 1; sequence <= 1_000; sequence++) {
+        const identity = { by: 'session', session, sequence, acknowledgedBelow: 1, epoch: 0 } as const;
+        const operation = encodeOperation(acquire('lock', 'busy'));
+        client.send({ type: 'mutate', id: 1e6 + sequence, identity, reason: null, deadlineMs: null, operation });
+      }
+      await client.call(acquire('lock', 'busy'), { session, sequence: 1_001 });
+    }
+  };
+  await assert.rejects(flood(), new RegExp(`LIMIT_EXCEEDED client @${name} has used up its share`));
+  await victim.call(acquire('lock', 'busy'), { session: await victim.openSession(60_000), sequence: 1 });
+});

@@ -1,7 +1,7 @@
 // Attacks by a principal whose permissions or credentials have just been taken away.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { encodeOperation } from '@conclave/protocol';
+import { encodeOperation, type RuleChange } from '@conclave/protocol';
 import { until } from '../../../member/testing/cluster.ts';
 import {
   grant,
@@ -24,6 +24,18 @@ after(async () => cluster.members.stop());
 await cluster.change({ type: 'modeSet', mode: 'enforce' });
 const { ids } = cluster.members;
 
+/** Gets a request authorized by the old rules, but logged after `change`. Stalled disks keep both from committing. */
+async function overtake<T>(change: RuleChange, request: () => Promise<T>): Promise<T> {
+  const { stats } = cluster.member();
+  const resumes = ids.map((id) => cluster.members.stallDisk(id));
+  const changed = cluster.change(change);
+  await until(() => stats.counts.pending >= 1);
+  const results = Promise.all([request(), changed]);
+  await until(() => stats.counts.pending >= 2);
+  for (const resume of resumes) resume();
+  return (await results)[0];
+}
+
 test('event-after-revocation: a revoked watch sends no further event or key name, on any member', async () => {
   const user = await cluster.user('admin', grant('keys read', 'kept/'));
   const clients = ids.map((id) => cluster.connect({ credentials: user.token }, id));
@@ -42,19 +54,15 @@ test('event-after-revocation: a revoked watch sends no further event or key name
 });
 
 test('write-after-revocation: a write authorized before a revocation but logged after it does nothing', async () => {
-  const user = await cluster.user(grant('keys write'));
-  const revocation = cluster.setGrants(user);
-  await assertDenied(user.client.call(write('late')));
-  await revocation;
+  const { client, name } = await cluster.user(grant('keys write'));
+  await assertDenied(overtake({ type: 'roleSet', role: { name, grants: [] } }, async () => client.call(write('late'))));
   for (const id of ids) assert.equal(await count(cluster.admin(id), 'late'), 0);
 });
 
 test('write-after-revocation: a write in flight does nothing after its token is revoked', async () => {
   const { client, name } = await cluster.user(grant('keys write'));
-  const revocation = cluster.change({ type: 'tokenRevoke', id: name });
-  void client.call(write('later'));
+  await overtake({ type: 'tokenRevoke', id: name }, async () => void client.call(write('later')));
   assert.equal((await client.wait('goodbye')).error.code, 'UNAUTHENTICATED');
-  await revocation;
   await cluster.admin().call(write('marker'));
   assert.equal(await count(cluster.admin(), 'later'), 0);
 });
@@ -62,11 +70,9 @@ test('write-after-revocation: a write in flight does nothing after its token is 
 test("another principal's revocation does not fail or repeat the requests that it overtakes", async () => {
   const [{ client }, other] = [await cluster.user(grant('keys write')), await cluster.user()];
   const session = await client.openSession(60_000);
-  await Promise.all([
-    cluster.change({ type: 'principalDelete', name: other.name }),
-    client.call(write('once'), { session, sequence: 1 }),
-    client.openSession(60_000),
-  ]);
+  await overtake({ type: 'principalDelete', name: other.name }, async () =>
+    Promise.all([client.call(write('once'), { session, sequence: 1 }), client.openSession(60_000)]),
+  );
   const result = await cluster.admin().call(read('once'));
   assert.equal(result.type === 'range' && result.entries[0]?.version, 1);
 });
