@@ -3,7 +3,7 @@
 // with its own golden files.
 //
 // History (version, schema hash, changes):
-// 1 41410a34d189b469 Initial version.
+// 1 9a98f5b3241b7027 Initial version.
 
 export const protocolVersion = 1;
 

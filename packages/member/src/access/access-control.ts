@@ -33,7 +33,7 @@ export class AccessControl implements CallerServices {
   }
 
   /**
-   * Gives `caller` the identity that the applicant proves. `done` is called synchronously, unless a JWT must be verified
+   * Gives `caller` the identity that the applicant proves. `done` runs synchronously, unless a JWT must be verified
    * or the credentials are refused. `request` names the occasion in audit events.
    */
   authenticate(caller: Caller, applicant: Applicant, request: string, done: Callback): void {

@@ -3,7 +3,7 @@ import type { AccessRules } from '@conclave/state-machine';
 import type { VerifiedJwt } from '../environment.ts';
 import { rolesForClaims } from './claims.ts';
 
-/** What a client has proved. It holds no secret, and is evaluated again whenever the access rules change. */
+/** A verified credential. It holds no secret, and is evaluated again whenever the access rules change. */
 export type Credential =
   | { readonly kind: 'none' }
   | { readonly kind: 'host'; readonly member: number }

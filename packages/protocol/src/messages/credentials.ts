@@ -21,7 +21,7 @@ export const Access = struct({
   /** Unix time in milliseconds at which the member closes the connection, or `null` for never. */
   expiresAtMs: nullable(wallTimeMs),
   roles: list(shortString, 2 * limits.maxRoles),
-  /** What the member allows now. Unless the mode is `enforce`, that is more than the roles grant. */
+  /** The effective grants. Unless the mode is `enforce`, they allow more than the roles grant. */
   grants: list<Grant>(Grant, 2 * limits.maxRoles * limits.maxGrantsPerRole),
   mode: AccessMode,
   /** The log index of the latest change to the access rules. */

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { type AuditRecord, type AuditSubject, auditKey, type Grant, limits, type RuleChange } from '@conclave/protocol';
 import { type Header, Member } from '../../testing/member.ts';
 import { put } from '../../testing/operations.ts';
-import { bytes } from '../../testing/plain.ts';
+import { bytes, hex } from '../../testing/plain.ts';
 import type { Applied } from '../apply.ts';
 
 const readAll: Grant = { permission: 'keys read', range: null };
@@ -182,4 +182,13 @@ test('a restore keeps the rules and their enforcement, resets both indexes, and 
     assert.equal(rules.revokedAt, 0);
     assert.equal(rules.findToken(token('t').hash)?.id, revokeTokens ? undefined : 't');
   }
+});
+
+test('the rules record is encoded as specified in docs/state-format.md', () => {
+  const member = new Member();
+  change(member, principal('ana'), token('t'), { type: 'modeSet', mode: 'enforce' });
+  const record = member.checkpoint().changes.find(({ key }) => hex(key) === '0b')?.value ?? assert.fail('no record');
+  const hashes = `0000000100000020${hex(token('t').hash)}`;
+  const rules = '0000001b98290102909192a3616e6190909195a174a3616e61a0cd03e8c090';
+  assert.equal(hex(record.subarray(0, -8)), `010000000000000001${hashes}${rules}`);
 });
