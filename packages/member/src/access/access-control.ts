@@ -64,12 +64,13 @@ export class AccessControl implements CallerServices {
       return done(unauthenticated(`the credentials exceed the limit of ${wireLimits.maxCredentialsBytes} bytes`));
     }
     if (!credentials.includes('.')) return done(caller.accept({ kind: 'token', hash: hash(encodeUtf8(credentials)) }));
-    this.#verify(credentials)
-      .then(
-        (credential) => done(caller.accept(credential)),
-        (error: unknown) => done(this.#toRefusal(error)),
-      )
-      .catch((error: unknown) => events.failed(error));
+    this.#attemptJwt(caller, credentials, done).catch((error: unknown) => events.failed(error));
+  }
+
+  /** `done` follows `accept` synchronously, so the rules cannot change in between. */
+  async #attemptJwt(caller: Caller, jwt: string, done: Callback): Promise<void> {
+    const verified = await this.#verify(jwt).catch((error: unknown) => this.#toRefusal(error));
+    done(verified instanceof ProtocolError ? verified : caller.accept(verified));
   }
 
   async #verify(jwt: string): Promise<Credential> {
