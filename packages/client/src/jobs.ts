@@ -3,15 +3,13 @@ export {
   type CatchUp,
   type CronContext,
   type CronHandle,
-  type CronInfo,
   type CronOptions,
   type CronRun,
   cron,
   cronRuns,
-  inspectCron,
   type RunsOptions,
 } from './jobs/cron.ts';
-export { resetCron } from './jobs/cron-state.ts';
+export { type CronInfo, inspectCron, resetCron } from './jobs/cron-state.ts';
 export {
   forgetOnce,
   inspectOnce,

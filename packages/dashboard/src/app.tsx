@@ -1,12 +1,17 @@
 import type { JSX } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
-import { author, setAuthor } from './cluster/connection.ts';
+import { useEffect, useRef } from 'preact/hooks';
+import { AccountButton, ExpiryBanner } from './auth/account.tsx';
+import { NoPermission } from './auth/no-permission.tsx';
+import { SignInPage } from './auth/sign-in.tsx';
+import { isRefused, user } from './auth/user.ts';
+import { offeredPages, pagePermissions } from './page-permissions.ts';
+import { AccessPage } from './pages/access/access-page.tsx';
+import { JobsPage } from './pages/jobs/jobs-page.tsx';
+import { ServicesPage } from './pages/services/services-page.tsx';
 import { activeAlarms } from './cluster/stats.ts';
 import { status } from './cluster/status.ts';
 import { ConnectionStatus, OutageBanner } from './connection-status.tsx';
-import { TextField } from './design/controls.tsx';
-import { Dialog } from './design/dialog.tsx';
-import { Notices } from './design/feedback.tsx';
+import { Empty, Notices } from './design/feedback.tsx';
 import { Icon } from './design/icon.tsx';
 import { switchTheme, theme } from './design/theme.ts';
 import { AlarmsPage } from './pages/alarms/alarms-page.tsx';
@@ -24,29 +29,37 @@ const views: Readonly<Record<PageName, () => JSX.Element>> = {
   load: LoadPage,
   keys: KeysPage,
   locks: LocksPage,
+  jobs: JobsPage,
+  services: ServicesPage,
   clients: ClientsPage,
   events: EventsPage,
   alarms: AlarmsPage,
+  access: AccessPage,
 };
 
 export function App(): JSX.Element {
-  const { page } = route.value;
-  const View = views[page];
+  return isRefused.value ? <SignInPage /> : <Dashboard />;
+}
+
+function Dashboard(): JSX.Element {
+  const page = route.value.page ?? offeredPages.value[0] ?? 'cluster';
   const main = useRef<HTMLElement>(null);
   const isFirst = useRef(true);
   useShortcuts();
   useEffect(() => {
     document.title = `${pages[page][1]} · Conclave`;
     // Move focus to the new page for keyboard and screen reader users.
-    if (!isFirst.current) main.current?.focus();
+    if (!isFirst.current) main.current?.focus({ preventScroll: true });
+scrollTo(0, 0);
     isFirst.current = false;
   }, [page]);
   return (
     <div class="app">
-      <Sidebar />
+      <Sidebar current={page} />
       <main ref={main} tabIndex={-1} aria-label={pages[page][1]}>
         <OutageBanner />
-        <View key={page} />
+        <ExpiryBanner />
+        <Page page={page} />
       </main>
       <Notices />
       <ShortcutHelp />
@@ -54,27 +67,37 @@ export function App(): JSX.Element {
   );
 }
 
-function Sidebar(): JSX.Element {
-  const { page: current } = route.value;
+function Page({ page }: { readonly page: PageName }): JSX.Element {
+  const View = views[page];
+  if (user.value === null) return <Empty title="Connecting…">Waiting for a member to respond.</Empty>;
+  // The key restarts the page's queries and watches when the permissions change, and discards what they had loaded.
+  if (offeredPages.value.includes(page)) return <View key={user.value.grants.join('\n')} />;
+  return (
+    <>
+      <div class="page-head">
+        <h1>{pages[page][1]}</h1>
+      </div>
+      <NoPermission needs={pagePermissions[page].needs} />
+    </>
+  );
+}
+
+function Sidebar({ current }: { readonly current: PageName }): JSX.Element {
+  const offered = offeredPages.value;
   const alarms = activeAlarms.value.length;
-  const nav = useRef<HTMLElement>(null);
-  useEffect(() => {
-    // On narrow screens the navigation scrolls horizontally.
-    nav.current?.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
-  }, [current]);
   return (
     <header class="sidebar">
       <div class="brand">
         <img src="./icon.svg" alt="" />
         <div>
           <strong>Conclave</strong>
-          <div class="muted truncate" title="Cluster ID">
-            {status.value?.clusterId ?? '…'}
+          <div class="muted truncate">
+            {status.value?.clusterId ?? location.host}
           </div>
         </div>
       </div>
-      <nav ref={nav} class="nav" aria-label="Pages">
-        {(Object.keys(pages) as PageName[]).map((page) => (
+      <nav class="nav" aria-label="Pages">
+        {offered.map((page) => (
           <a key={page} href={`#/${page}`} aria-current={page === current ? 'page' : undefined}>
             <Icon name={page} />
             {pages[page][0]}
@@ -84,42 +107,12 @@ function Sidebar(): JSX.Element {
       </nav>
       <div class="sidebar-footer">
         <ConnectionStatus />
-        <AuthorButton />
+        <AccountButton />
         <button type="button" class="button quiet theme" onClick={switchTheme}>
           <Icon name="theme" />
-          Theme: {theme.value}
+          <span>Theme: {theme.value}</span>
         </button>
       </div>
     </header>
-  );
-}
-
-function AuthorButton(): JSX.Element {
-  const [isOpen, setOpen] = useState(false);
-  const [name, setName] = useState(author);
-  return (
-    <div class="signature">
-      <button type="button" class="button quiet" onClick={() => setOpen(true)}>
-        <Icon name="pen" />
-        <span class="truncate">Author: {author}</span>
-      </button>
-      {isOpen ? (
-        <Dialog
-          title="Set your author name"
-          action="Save"
-          disabled={name.trim() === ''}
-          onClose={() => setOpen(false)}
-          onSubmit={async () => setAuthor(name.trim())}
-        >
-          <TextField
-            label="Name"
-            hint="Recorded with every change made from this browser. It is not verified."
-            value={name}
-            maxLength={100}
-            onInput={setName}
-          />
-        </Dialog>
-      ) : null}
-    </div>
   );
 }

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
+import { user } from './auth/user.ts';
 import { connection } from './cluster/connection.ts';
 import { status } from './cluster/status.ts';
 import { Callout } from './design/feedback.tsx';
@@ -31,7 +32,7 @@ export function ConnectionStatus(): JSX.Element {
   return (
     <output class="connection-status" id="link">
       <span class={`status-dot ${tone}`} />
-      {text}
+      <span>{text}</span>
     </output>
   );
 }
@@ -48,7 +49,7 @@ export function OutageBanner(): JSX.Element | null {
           Disconnected since <Clock timeMs={sinceMs} />.
         </strong>{' '}
         No member is reachable. Reconnecting automatically.{' '}
-        {cluster === null ? '' : 'The data below may be out of date.'}
+        {user.value === null ? '' : 'The data below may be out of date.'}
       </Callout>
     );
   }

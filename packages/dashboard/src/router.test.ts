@@ -7,7 +7,7 @@ test('a route with special characters round-trips through the URL', () => {
   assert.deepEqual(parseRoute(hrefTo('keys', { ...query, none: null })), { page: 'keys', query });
 });
 
-test('an unknown route falls back to the Cluster page', () => {
+test('an unknown route names no page', () => {
   for (const hash of ['', '#', '#/', '#/nothing', '#/constructor'])
-    assert.deepEqual(parseRoute(hash), { page: 'cluster', query: {} });
+    assert.deepEqual(parseRoute(hash), { page: null, query: {} });
 });

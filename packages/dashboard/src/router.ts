@@ -6,23 +6,27 @@ export const pages = {
   load: ['Load', 'Load'],
   keys: ['Keys', 'Keys & configuration'],
   locks: ['Locks', 'Locks, elections & sessions'],
+  jobs: ['Jobs', 'Jobs'],
+  services: ['Services', 'Services'],
   clients: ['Clients', 'Watches & clients'],
   events: ['Events', 'Events'],
   alarms: ['Alarms', 'Alarms'],
+  access: ['Access', 'Access control'],
 } as const;
 
 export type PageName = keyof typeof pages;
 
 /** The current view. It lives in the URL fragment, so links can be shared. */
 export interface Route {
-  readonly page: PageName;
+  /** `null` if the URL names no page. The dashboard then shows the first one that the user may see. */
+  readonly page: PageName | null;
   readonly query: Readonly<Record<string, string>>;
 }
 
-/** Parses a fragment such as `#/keys?prefix=config%2F`. Unknown paths fall back to the Cluster page. */
+/** Parses a fragment such as `#/keys?prefix=config%2F`. */
 export function parseRoute(hash: string): Route {
   const [path = '', search = ''] = hash.replace(/^#\/?/, '').split(/\?(.*)/s);
-  const page = Object.hasOwn(pages, path) ? (path as PageName) : 'cluster';
+  const page = Object.hasOwn(pages, path) ? (path as PageName) : null;
   return { page, query: Object.fromEntries(new URLSearchParams(search)) };
 }
 

@@ -1,8 +1,10 @@
 import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { navigate, type PageName, pages } from './router.ts';
+import { offeredPages } from './page-permissions.ts';
+import { navigate, pages } from './router.ts';
 
+const pageKeys = '1234567890';
 const isHelpOpen = signal(false);
 
 /** Installs the global keyboard shortcuts. They are inactive inside form fields and dialogs. */
@@ -12,7 +14,7 @@ export function useShortcuts(): void {
       const { altKey, ctrlKey, key, metaKey, target } = event;
       const isTyping = target instanceof HTMLElement && target.matches('input, textarea, select, dialog *');
       if (altKey || ctrlKey || metaKey || isTyping) return;
-      const page = (Object.keys(pages) as PageName[])[Number(key) - 1];
+      const page = offeredPages.value.find((_, index) => pageKeys[index] === key);
       if (page !== undefined) navigate(page);
       else if (key === '?') isHelpOpen.value = true;
       else if (key === '/') document.querySelector<HTMLInputElement>('input[type="search"]')?.focus();
@@ -39,18 +41,18 @@ export function ShortcutHelp(): JSX.Element | null {
       <form method="dialog">
         <h2>Keyboard shortcuts</h2>
         <dl class="facts">
-          {Object.values(pages).map(([, title], index) => [
-            <dt key={title}>{index + 1}</dt>,
-            <dd key={`${title}.`}>{title}</dd>,
+          {offeredPages.value.map((page, index) => [
+            <dt key={page}>{pageKeys[index]}</dt>,
+            <dd key={`${page}.`}>{pages[page][1]}</dd>,
           ])}
           <dt>/</dt>
           <dd>Search on this page</dd>
           <dt>?</dt>
           <dd>Show shortcuts</dd>
         </dl>
-        <footer>
+        <div class="dialog-buttons">
           <button class="button">Close</button>
-        </footer>
+        </div>
       </form>
     </dialog>
   );

@@ -1,7 +1,8 @@
 // The keys of a scheduled job:
 //   jobs/cron/NAME         the schedule, the last handled firing and the current run
 //   jobs/runs/NAME/FIRING  the outcome of each recent run, in chronological order
-import type { CallOptions } from '../call.ts';
+import { checkOptions } from '../argument.ts';
+import { type CallOptions, callRules } from '../call.ts';
 import type { Client } from '../client.ts';
 import { checkClient } from '../client-handle.ts';
 import type { Entry } from '../keys/entry.ts';
@@ -19,6 +20,7 @@ import {
   parseRunStart,
   type RunStart,
 } from './run.ts';
+import { parseSchedule } from './schedule.ts';
 
 /** Keeps the deletion of old runs within the size limit of a transaction. */
 const maxDeletesPerTrim = 500;
@@ -42,8 +44,8 @@ export type CronRun = JobOutcome & {
 };
 
 /** Returns `null` for a new job. */
-export async function readState(client: Client, path: string, call: CallOptions = {}): Promise<CronState | null> {
-  const entry = await client.get(`jobs/cron/${path}`, call);
+export async function readState(client: Client, path: string): Promise<CronState | null> {
+  const entry = await client.get(`jobs/cron/${path}`);
   return entry === null ? null : parseState(entry);
 }
 
@@ -60,8 +62,36 @@ function parseState(entry: Entry): CronState {
   return { ...state, running: { ...parseRunStart(entry, start), firing: parseDate(entry, start, 'firing') } };
 }
 
+/** The result of `inspectCron`. */
+export interface CronInfo extends CronState {
+  /**
+   * The first firing that has not started, or `null` if the schedule has no more. It is in the past if the job is
+   * overdue.
+   */
+  readonly next: Date | null;
+}
+
+/**
+ * Returns the schedule and progress of a job, or `null` if no instance has ever registered it.
+ * @throws `INVALID_ARGUMENT` if the job's key does not hold a valid record.
+ */
+export async function inspectCron(client: Client, name: string, options: CallOptions = {}): Promise<CronInfo | null> {
+  checkClient(client);
+  checkOptions(options, callRules);
+  const entry = await client.get(`jobs/cron/${escapeName(name)}`, options);
+  if (entry === null) return null;
+  const fields = parseFields(entry);
+  return { ...parseState(entry), next: fields['next'] === null ? null : parseDate(entry, fields, 'next') };
+}
+
+/** Includes the next firing, so that readers such as the dashboard need no cron parser. */
+function serializeState(state: CronState): string {
+  const { last, running, schedule, timezone } = state;
+  return JSON.stringify({ ...state, next: parseSchedule(schedule, timezone).next(running?.firing ?? last) });
+}
+
 export function stateSteps(path: string, state: CronState): readonly TxnStep[] {
-  return [{ put: `jobs/cron/${path}`, value: JSON.stringify(state) }];
+  return [{ put: `jobs/cron/${path}`, value: serializeState(state) }];
 }
 
 /** Returns the steps that atomically record an outcome and mark its firing as handled. */
@@ -114,7 +144,7 @@ export async function resetCron(client: Client, name: string, options: CallOptio
       last: currentTime,
       running: running !== null && running.firing <= currentTime ? running : null,
     };
-    const { ok } = await client.put(key, JSON.stringify(state), { ...options, ifRevision: entry.modRevision });
+    const { ok } = await client.put(key, serializeState(state), { ...options, ifRevision: entry.modRevision });
     if (ok) return true;
   }
 }

@@ -132,27 +132,6 @@ const cronRules: Rules<CronOptions> = {
 };
 const runsRules: Rules<RunsOptions> = { ...callRules, limit: integer(1) };
 
-/** The result of `inspectCron`. */
-export interface CronInfo extends CronState {
-  /**
-   * The first firing that has not started, or `null` if the schedule has no more. It is in the past if the job is
-   * overdue.
-   */
-  readonly next: Date | null;
-}
-
-/**
- * Returns the schedule and progress of a job, or `null` if no instance has ever registered it.
- * @throws `INVALID_ARGUMENT` if the job's key does not hold a valid record.
- */
-export async function inspectCron(client: Client, name: string, options: CallOptions = {}): Promise<CronInfo | null> {
-  checkClient(client);
-  checkOptions(options, callRules);
-  const state = await readState(client, escapeName(name), options);
-  if (state === null) return null;
-  return { ...state, next: parseSchedule(state.schedule, state.timezone).next(state.running?.firing ?? state.last) };
-}
-
 /** Returns the recent runs of a scheduled job on all instances, newest first. */
 export async function cronRuns(client: Client, name: string, options: RunsOptions = {}): Promise<CronRun[]> {
   checkClient(client);

@@ -32,6 +32,15 @@ test('connect rejects missing, unknown and unobtainable credentials, even while 
   );
 });
 
+test('after wss://, credentials do not go to an advertised loopback address', async (context) => {
+  const { harness, issue } = await startSecured(context, ['wss://m1:1', 'ws://127.0.0.1:2', 'ws://127.0.0.1:3']);
+  const { client, network } = await harness.client({ endpoints: ['wss://m1:1'], credentials: (await issue()).token });
+  await network.kill(1);
+  network.current?.cut();
+  await assert.rejects(client.get('a', { timeoutMs: 3_000 }));
+  assert.deepEqual(new Set(network.connections.map(({ url }) => url)), new Set(['wss://m1:1']));
+});
+
 test('credentials never travel in plain text beyond loopback, even to an advertised address', async (context) => {
   const { harness, issue } = await startSecured(context, ['ws://127.0.0.1:1', 'ws://m2:1', 'ws://m3:1']);
   const { token: credentials } = await issue();

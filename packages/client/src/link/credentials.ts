@@ -62,12 +62,15 @@ export class CredentialSource {
     return !this.isRenewable || (this.#replacements > 0 && ageMs < bounds.credentialsTimeoutMs);
   }
 
-  maySendTo(url: string): boolean {
-    return (this.token === null && !this.isRenewable) || isConfidential(url);
+  maySendTo(url: string, configured: readonly string[]): boolean {
+    if (this.token === null && !this.isRenewable) return true;
+    // A member behind a TLS proxy may advertise a loopback address, where another process listens on this machine.
+    const isDowngrade = !/^wss:/i.test(url) && configured.every((endpoint) => /^wss:/i.test(endpoint));
+    return isConfidential(url) && !isDowngrade;
   }
 
   checkEndpoints(urls: readonly string[]): void {
-    const exposed = urls.find((url) => !this.maySendTo(url));
+    const exposed = urls.find((url) => !this.maySendTo(url, urls));
     if (exposed !== undefined) throw invalidArgument('endpoints', 'wss:// or loopback to carry credentials', exposed);
   }
 

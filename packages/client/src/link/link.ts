@@ -192,7 +192,8 @@ export class Link {
   }
 
   #learn(members: readonly MemberAddress[]): void {
-    this.#endpoints.learn(members.filter(({ clientUrl }) => this.#options.credentials.maySendTo(clientUrl)));
+const { credentials, endpoints } = this.#options;
+    this.#endpoints.learn(members.filter(({ clientUrl }) => credentials.maySendTo(clientUrl, endpoints)));
   }
 
   #welcomed(connection: Connection, welcome: Welcome, helloSentMs: number): void {

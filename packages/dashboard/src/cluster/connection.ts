@@ -1,6 +1,7 @@
 import { type Client, type ClientState, connect } from '@conclave/client';
 import { connectedMember } from '@conclave/client/admin';
 import { type ReadonlySignal, signal } from '@preact/signals';
+import { token } from '../auth/token.ts';
 
 export interface Connection {
   readonly state: ClientState;
@@ -11,7 +12,7 @@ export interface Connection {
 
 const authorStorageKey = 'conclave.author';
 
-/** The unverified name recorded with changes made from this browser. */
+/** The unverified name recorded with changes while the user is not signed in. */
 export const author: string = localStorage.getItem(authorStorageKey) ?? 'dashboard';
 
 /** Reloads the page, because a client's author is fixed when it connects. */
@@ -20,19 +21,17 @@ export function setAuthor(name: string): void {
   location.reload();
 }
 
-/**
- * Returns the member that served the page. The client discovers the others from it. `?member=` overrides this for the
- * Vite dev server.
- */
-function firstEndpoint(): string {
-  const override = new URLSearchParams(location.search).get('member');
+/** Returns the member or proxy that served the page. The client discovers the other members from it. */
+export function firstEndpoint(): string {
+  // Only the Vite dev server accepts `?member=`. In a build, a link with it would send the token to any address.
+  const override = import.meta.env.DEV ? new URLSearchParams(location.search).get('member') : null;
   return override ?? `${location.protocol === 'https:' ? 'wss' : 'ws'}://${location.host}${location.pathname}`;
 }
 
 /** Uses idempotency keys, so that the dashboard does not add its own sessions to the list it shows. */
 export const client: Client = await connect({
   endpoints: [firstEndpoint()],
-  author,
+  ...(token === null ? { author } : { credentials: token }),
   identity: 'idempotency-key',
   waitForReady: false,
 });

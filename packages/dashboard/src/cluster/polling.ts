@@ -4,16 +4,14 @@ import { client } from './connection.ts';
 
 const count = signal(0);
 
-/**
- * The refresh clock. Watch progress notifications advance it about once a second, so polling pauses automatically while
- * the page is disconnected.
- */
+/** The refresh clock. It advances once a second, and pauses while the page is disconnected. */
 export const tick: ReadonlySignal<number> = count;
 
 const periodMs = 1_000;
 
-// The key is arbitrary. The watch exists only for its progress notifications.
-client.watch('\u0001', refreshNow, { progressMs: periodMs });
+setInterval(() => {
+  if (client.state === 'ready') refreshNow();
+}, periodMs);
 client.on('state', (state) => {
   if (state === 'ready') refreshNow();
 });
@@ -77,7 +75,7 @@ export interface Scan<T> {
 export const maxMatches = 1_000;
 const debounceMs = 200;
 const progressInterval = 5_000;
-/** After a pass, the scan idles for this multiple of its duration, so it loads the cluster at most 10% of the time. */
+/** After a pass, the scan idles for this multiple of its duration, so it loads the cluster about 10% of the time. */
 const idleFactor = 9;
 
 const initialState = { found: [], scanned: 0, isDone: false, error: null } as const;
@@ -96,6 +94,7 @@ export function useScan<T>(
     if (queryKey === null) return undefined;
     let isDisposed = false;
     let isFirst = true;
+let previousDurationMs = periodMs;
     let dueMs = Number.POSITIVE_INFINITY;
     const runScan = async (): Promise<void> => {
       const startedMs = performance.now();
@@ -116,7 +115,10 @@ export function useScan<T>(
         if (!isDisposed)
           setScan((last) => ({ ...(last.queryKey === queryKey ? last : initialState), queryKey, error }));
       }
-      dueMs = performance.now() + idleFactor * (performance.now() - startedMs);
+// A single slow pass usually means an outage rather than a long listing, and should not delay the next one.
+const durationMs = performance.now() - startedMs;
+dueMs = performance.now() + idleFactor * Math.min(durationMs, previousDurationMs);
+previousDurationMs = durationMs;
     };
     const timer = setTimeout(() => void runScan(), debounceMs);
     const stop = tick.subscribe(() => {

@@ -1,39 +1,46 @@
-import { inspectLease } from '@conclave/client/admin';
+import { inspectLease, type LeaseInfo } from '@conclave/client/admin';
 import { type Signal, signal } from '@preact/signals';
 import type { JSX } from 'preact';
+import { may } from '../auth/user.ts';
 import { hrefTo } from '../router.ts';
 import { client } from './connection.ts';
 
-type Metadata = Readonly<Record<string, string>>;
-
-/** Session metadata is immutable, so it is fetched once. `undefined` while loading, `null` if the session ended. */
-const cache = new Map<number, Signal<Metadata | null | undefined>>();
+/** Each session's label is fetched once. `undefined` while loading, `null` if the session ended. */
+const cache = new Map<number, Signal<string | null | undefined>>();
 const maxCached = 20_000;
 
-function loadMetadata(session: number): Signal<Metadata | null | undefined> {
+function loadLabel(session: number): Signal<string | null | undefined> {
   const cached = cache.get(session);
   if (cached !== undefined) return cached;
-  const metadata = signal<Metadata | null | undefined>(undefined);
+  const label = signal<string | null | undefined>(undefined);
   if (cache.size >= maxCached) cache.clear();
-  cache.set(session, metadata);
+  cache.set(session, label);
   inspectLease(client, session).then(
     (info) => {
-      metadata.value = info?.metadata ?? null;
+      label.value = info === null ? null : describeSession(info);
     },
     // Retry on the next render.
     () => cache.delete(session),
   );
-  return metadata;
+  return label;
 }
 
-export function formatMetadata(metadata: Metadata): string {
-  return Object.values(metadata).join(' · ');
+/** Lists the verified owner first, then the labels that the client chose. */
+export function describeSession({ metadata, owner }: LeaseInfo): string {
+  return [...new Set([...(owner === null ? [] : [owner]), ...Object.values(metadata)])].join(' · ');
 }
 
-/** A link to a session, showing its ID and metadata. */
-export function SessionLink({ id }: { readonly id: number }): JSX.Element {
-  const metadata = loadMetadata(id).value;
-  const label = metadata === null ? 'ended' : formatMetadata(metadata ?? {});
+interface SessionLinkProps {
+  readonly id: number;
+  /** Shown instead of the label if the user may not inspect sessions. */
+  readonly owner?: string | null;
+}
+
+/** A link to a session, showing its ID and label. */
+export function SessionLink({ id, owner }: SessionLinkProps): JSX.Element {
+  if (!may.value.readSessions) {return <span class="session">{id} <span class="muted">{owner}</span></span>;}
+  const { value = '' } = loadLabel(id);
+  const label = value ?? 'ended';
   return (
     <a class="session" href={hrefTo('locks', { show: 'sessions', session: `${id}` })} title={label}>
       {id}
@@ -42,8 +49,8 @@ export function SessionLink({ id }: { readonly id: number }): JSX.Element {
   );
 }
 
-/** Returns a session's metadata as plain text, or an empty string if it is not available. */
+/** Returns a session's label as plain text, or an empty string if it is not available. */
 export function sessionText(id: number): string {
-  const metadata = loadMetadata(id).value;
-  return metadata === null || metadata === undefined ? '' : formatMetadata(metadata);
+  if (!may.value.readSessions) return '';
+  return loadLabel(id).value ?? '';
 }

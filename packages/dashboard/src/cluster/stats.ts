@@ -1,5 +1,6 @@
 import { type Alarm, type MemberSample, type StatsSpan, type TermRecord, watchStats } from '@conclave/client/admin';
-import { type ReadonlySignal, signal } from '@preact/signals';
+import { effect, type ReadonlySignal, signal } from '@preact/signals';
+import { may } from '../auth/user.ts';
 import { client } from './connection.ts';
 
 export interface FreshSamples {
@@ -25,10 +26,10 @@ export const freshSamples: ReadonlySignal<readonly FreshSamples[]> = fresh;
 const staleAfterMs = 5_000;
 const retryMs = 5_000;
 
-async function subscribe(): Promise<void> {
-  for (;;) {
+async function subscribe(stopped: AbortSignal): Promise<void> {
+ while (!stopped.aborted) {
     try {
-      for await (const update of watchStats(client)) {
+      for await (const update of watchStats(client, { signal: stopped })) {
         terms.value = update.terms;
         alarms.value = update.members.flatMap((member) => member.alarms).toSorted((a, b) => a.sinceMs - b.sinceMs);
         fresh.value = update.members.map(({ day, hours, member, minutes }) => ({
@@ -60,4 +61,9 @@ function mergeLatest(
   return merged;
 }
 
-void subscribe();
+// A member silently ends the subscription when the permission is revoked, so every change to the rules renews it.
+effect(() => {
+ const abort = new AbortController();
+ if (may.value.readCluster) void subscribe(abort.signal);
+ return () => abort.abort();
+});

@@ -1,5 +1,6 @@
 import type { Client } from '@conclave/client';
 import { type ReadonlySignal, signal } from '@preact/signals';
+import { may } from '../auth/user.ts';
 import { client } from './connection.ts';
 import { tick } from './polling.ts';
 
@@ -8,7 +9,7 @@ export type MemberStatus = ClusterStatus['members'][number];
 
 const latest = signal<ClusterStatus | null>(null);
 
-/** The connected member's view of the cluster, or `null` before the first response. */
+/** The connected member's view of the cluster. `null` before the first response, or if the user may not see it. */
 export const status: ReadonlySignal<ClusterStatus | null> = latest;
 
 let isInFlight = false;
@@ -17,7 +18,7 @@ async function refreshStatus(): Promise<void> {
   if (isInFlight) return;
   isInFlight = true;
   try {
-    latest.value = await client.status();
+    latest.value = may.peek().readCluster ? await client.status() : null;
   } catch {
     // Keep the last status. The outage banner reports a lost connection.
   }
@@ -25,3 +26,4 @@ async function refreshStatus(): Promise<void> {
 }
 
 tick.subscribe(() => void refreshStatus());
+may.subscribe(() => void refreshStatus());

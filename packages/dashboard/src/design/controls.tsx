@@ -64,6 +64,22 @@ export function Segments<T extends string>({ label, onChange, options, value }: 
   );
 }
 
+export interface RowActionProps {
+  readonly text: string;
+  /** Names the row for screen readers. */
+  readonly subject: string;
+  readonly onClick: () => void;
+}
+
+/** A button that acts on one row of a list. */
+export function RowAction({ onClick, subject, text }: RowActionProps): JSX.Element {
+  return (
+    <button type="button" class="button quiet" aria-label={`${text}: ${subject}`} onClick={onClick}>
+      {text}
+    </button>
+  );
+}
+
 /** The Clipboard API requires HTTPS or localhost. Elsewhere the button selects the text for manual copying. */
 export function CopyButton({ text }: { readonly text: string }): JSX.Element {
   const [isCopied, setCopied] = useState(false);

@@ -1,5 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
+import { CopyButton } from './controls.tsx';
 import { Callout } from './feedback.tsx';
 import { formatError } from './format.ts';
 
@@ -45,14 +46,42 @@ export function Dialog(props: DialogProps): JSX.Element {
         <h2 id={heading}>{title}</h2>
         {children}
         {problem === null ? null : <Callout tone="bad">{problem}</Callout>}
-        <footer>
+        <div class="dialog-buttons">
           <button type="button" class="button" onClick={onClose}>
             Cancel
           </button>
           <button class={`button ${danger === true ? 'danger' : 'primary'}`} disabled={isBusy || disabled === true}>
             {isBusy ? 'Working…' : action}
           </button>
-        </footer>
+        </div>
+      </form>
+    </dialog>
+  );
+}
+
+export interface SecretDialogProps extends Pick<DialogProps, 'title' | 'onClose' | 'children'> {
+  readonly secret: string;
+  /** Completes the sentence "Anyone who has it can". */
+  readonly power: string;
+}
+
+/** Shows a new token that cannot be retrieved later. */
+export function SecretDialog({ children, onClose, power, secret, title }: SecretDialogProps): JSX.Element {
+  const element = useRef<HTMLDialogElement>(null);
+  useEffect(() => {
+    element.current?.showModal();
+  }, []);
+  return (
+    <dialog ref={element} aria-label={title} onClose={onClose}>
+      <form method="dialog">
+        <h2>{title}</h2>
+        <p>{children}</p>
+        <pre class="command">{secret}</pre>
+        <Callout tone="warn">This token is shown only once. Keep it secret: anyone who has it can {power}.</Callout>
+        <div class="dialog-buttons">
+          <CopyButton text={secret} />
+          <button class="button primary">Done</button>
+        </div>
       </form>
     </dialog>
   );

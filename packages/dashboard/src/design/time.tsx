@@ -32,6 +32,22 @@ export function Since({ timeMs }: { readonly timeMs: number }): JSX.Element {
   );
 }
 
+/** Shows a time that is expected to be in the future, such as "in 3 min". */
+export function Until({ timeMs }: { readonly timeMs: number }): JSX.Element {
+  const remainingMs = timeMs - nowMs.value;
+  if (remainingMs < -justNowMs) return <Ago timeMs={timeMs} />;
+  return (
+    <time dateTime={new Date(timeMs).toISOString()} title={formatDateTime(timeMs)}>
+      {remainingMs < 1_000 ? 'now' : `in ${formatDuration(remainingMs)}`}
+    </time>
+  );
+}
+
+/** Shows the date and time in the browser's time zone. */
+export function DateTime({ timeMs }: { readonly timeMs: number }): JSX.Element {
+  return <time dateTime={new Date(timeMs).toISOString()}>{formatDateTime(timeMs)}</time>;
+}
+
 /** Shows the time of day, with the date in a tooltip. */
 export function Clock({ timeMs }: { readonly timeMs: number }): JSX.Element {
   return (

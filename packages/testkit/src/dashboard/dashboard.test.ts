@@ -3,21 +3,18 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
 import { grantLease, inspectLock, revokeLease } from '@conclave/client/admin';
-import axe from 'axe-core';
+import { cron, once } from '@conclave/client/jobs';
 import type { BrowserContext, Locator, Page } from 'playwright-core';
 import { collectPageErrors, openBrowser } from '../processes/browser.ts';
 import { requires } from '../processes/requires.ts';
 import { type TemporaryDirectory, temporaryDirectory } from '../processes/temporary-directory.ts';
 import { TestCluster } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
-import { buildDashboard, saveScreenshot } from './harness.ts';
+import { buildDashboard, checkAppearance, desktop, expectText, phone, saveScreenshot } from './harness.ts';
 
 const skip = requires('chromium');
 const options = { skip, timeout: 180_000 };
 const waitTimeoutMs = 60_000;
-
-const wide = { width: 1_280, height: 800 };
-const narrow = { width: 390, height: 844 };
 
 /** The routes checked for accessibility. */
 const pages = {
@@ -30,6 +27,7 @@ const pages = {
   clients: '#/clients',
   events: '#/events?prefix=config/',
   alarms: '#/alarms',
+  access: '#/access',
 } as const;
 const manyKeys = 100_000;
 
@@ -52,7 +50,7 @@ before(async () => {
   [server = 0] = await cluster.followers();
   page = await browser.newPage();
   page.setDefaultTimeout(waitTimeoutMs);
-  await page.setViewportSize(wide);
+  await page.setViewportSize(desktop);
   pageErrors = await collectPageErrors(page);
 });
 
@@ -71,10 +69,6 @@ async function open(hash: string): Promise<void> {
   await page.evaluate((next) => {
     (globalThis as unknown as { location: { hash: string } }).location.hash = next;
   }, hash);
-}
-
-async function expectText(where: Page | Locator, text: string | RegExp): Promise<void> {
-  await where.getByText(text).first().waitFor();
 }
 
 function button(name: string | RegExp): Locator {
@@ -303,13 +297,59 @@ test('Events and Clients: show live changes and connections', options, async () 
   await expectText(page.getByRole('row', { name: /^test 127\.0\.0\.1/ }), 'test');
 });
 
-/** Returns the accessibility violations that axe finds on the current page. */
-async function violations(rules: axe.RunOptions): Promise<string[]> {
-  return page.evaluate(async (given) => {
-    const { violations: found } = await (globalThis as unknown as { axe: typeof axe }).axe.run(given);
-    return found.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html.slice(0, 120)).join(', ')}`);
-  }, rules);
-}
+test('Jobs: shows the schedule, failures and instances, also in a namespace', options, async () => {
+  await using worker = await cluster.connect();
+  let runs = 0;
+  const bill = (): unknown => {
+    if (++runs % 4 === 1) throw new Error('the payment provider timed out');
+    return { invoices: 12 };
+  };
+  await using billing = cron(worker, 'billing/eu', '* * * * * *', bill, { by: 'web-1' });
+  await using report = cron(worker, 'report', '0 0 29 2 *', () => {});
+  await once(worker, 'migrations/17', () => 'three tables');
+  await client.put('jobs/cron/damaged', 'not a record');
+  await open('#/jobs');
+  const row = (name: string): Locator => page.getByRole('row').filter({ hasText: name });
+  await expectText(row(billing.name), /[1-3] of the last \d+ runs failed/);
+  await expectText(row(report.name), /^in \d+ /);
+  await expectText(row('damaged'), 'Unreadable');
+  await checkAppearance(page, 'jobs');
+  await row(billing.name).click();
+  const panel = page.getByRole('region', { name: billing.name });
+  await expectText(panel, 'the payment provider timed out');
+  await expectText(panel, 'web-1');
+  await checkAppearance(page, 'job');
+  await billing.stop();
+  await expectText(panel, 'No instances');
+  await button('One-time').click();
+  await expectText(row('migrations/17'), 'Succeeded');
+
+  await using nested = cron(worker.namespace('shop/'), 'restock', '0 0 29 2 *', () => {});
+  await button('Scheduled').click();
+  await page.getByRole('link', { name: 'shop/' }).click();
+  await expectText(row(nested.name), 'Not run yet');
+});
+
+test('Services: follows announcements as they start, change and end', options, async () => {
+  await open('#/services');
+  await expectText(page, 'No services announced');
+  await using first = await client.announce('services/api/web-1', 'http://10.0.0.7:3000');
+  await using second = await client.announce('services/api/web-2', 'http://10.0.0.8:3000');
+  const service = page.getByRole('region', { name: 'services/api/' });
+  await expectText(service, '2 instances');
+  await first.update('http://10.0.0.9:3000');
+  await expectText(service, 'http://10.0.0.9:3000');
+  await checkAppearance(page, 'services');
+  await second.close();
+  await expectText(service, '1 instance');
+});
+
+test('the main button of a dialog in the sidebar is readable', options, async () => {
+  await button('Account: Not signed in').click();
+  await button('Save name').waitFor();
+  await checkAppearance(page, 'not-signed-in');
+  await button('Cancel').click();
+});
 
 /** Checks that the first chart has no near-white pixels in dark mode. axe cannot inspect a canvas. */
 async function hasDarkPlots(): Promise<boolean> {
@@ -331,23 +371,22 @@ test('every page is accessible on desktop and mobile', options, async () => {
   await using holder = await cluster.connect();
   await holder.lock('orders/42');
   for (const [name, hash] of Object.entries(pages)) {
-    await page.setViewportSize(wide);
-    await page.emulateMedia({ colorScheme: 'light', reducedMotion: 'reduce' });
     await open(hash);
     await page.locator(`[aria-current="page"][href="${hash.split('?')[0]}"]`).waitFor();
-    await page.getByText('Loading…').first().waitFor({ state: 'detached' });
-    await page.evaluate(axe.source);
-    assert.deepEqual(await violations({}), [], name);
-    await saveScreenshot(page, name);
-    await page.setViewportSize(narrow);
-    await page.emulateMedia({ colorScheme: 'dark', reducedMotion: 'reduce' });
-    assert.deepEqual(await violations({ runOnly: ['color-contrast'] }), [], `${name}, dark, on a phone`);
-    await saveScreenshot(page, `${name}-phone`);
-    if (name === 'load') await waitFor(hasDarkPlots, waitTimeoutMs, () => 'the charts kept their light colors');
-    const overflow = await page.evaluate('document.documentElement.scrollWidth - innerWidth');
-    assert.equal(overflow, 0, `${name} is wider than a phone`);
-  }
-  await page.setViewportSize(wide);
+    await checkAppearance(page, name);
+    }
+    });
+
+    test('Load: on a phone, the charts follow the theme and the header does not cover them', options, async () => {
+    await open('#/load');
+    await page.locator('.chart canvas').first().waitFor();
+    await page.setViewportSize(phone);
+    await page.emulateMedia({ colorScheme: 'dark' });
+    await waitFor(hasDarkPlots, waitTimeoutMs, () => 'the charts kept their light colors');
+    await page.getByRole('figure').last().scrollIntoViewIfNeeded();
+    const header = await page.getByRole('banner').boundingBox();
+    assert.ok(header !== null && header.y + header.height <= 0, 'the header scrolls away with the page');
+    await page.setViewportSize(desktop);
   await page.emulateMedia({ colorScheme: 'light' });
 });
 

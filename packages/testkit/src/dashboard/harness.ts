@@ -2,20 +2,23 @@ import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import type { Page } from 'playwright-core';
+import assert from 'node:assert/strict';
+import axe from 'axe-core';
+import type { Locator, Page } from 'playwright-core';
 import { waitFor } from '../processes/wait-for.ts';
 import { root } from '../workspace/packages.ts';
 
 const folder = join(root, 'packages/dashboard');
 const waitTimeoutMs = 120_000;
 
-/** Rebuilds the dashboard if its sources have changed, which matters when this test file is run on its own. */
-export async function buildDashboard(): Promise<void> {
+/** Returns the directory of the built dashboard, after rebuilding it if its sources have changed. */
+export async function buildDashboard(): Promise<string> {
   await waitFor(
     async () => isBuilt() || (await build()),
     waitTimeoutMs,
     () => 'timed out waiting for a concurrent dashboard build',
   );
+  return join(folder, 'dist');
 }
 
 function isBuilt(): boolean {
@@ -47,4 +50,44 @@ function latestMtime(source: string): number {
 /** Saves a screenshot for manual review in a directory that git ignores. */
 export async function saveScreenshot(page: Page, name: string): Promise<void> {
   await page.screenshot({ path: join(folder, 'screenshots', `${name}.png`) });
+}
+
+export async function expectText(where: Page | Locator, text: string | RegExp): Promise<void> {
+  await where.getByText(text).first().waitFor();
+}
+
+/** Submits the sign-in form. */
+export async function submitToken(page: Page, token: string): Promise<void> {
+  await page.getByLabel('Access token').fill(token);
+  await page.getByRole('button', { name: 'Sign in', exact: true }).click();
+}
+
+export const desktop = { width: 1_280, height: 800 } as const;
+export const phone = { width: 390, height: 844 } as const;
+
+/** Checks that the page is accessible and fits, on a desktop in light mode and on a phone in dark mode. */
+export async function checkAppearance(page: Page, name: string): Promise<void> {
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  await page.getByText('Loading…').first().waitFor({ state: 'detached' });
+  if (await page.evaluate('typeof axe === "undefined"')) await page.evaluate(axe.source);
+  await saveScreenshot(page, name);
+  assert.deepEqual(await violations(page, {}), [], name);
+  try {
+    await page.setViewportSize(phone);
+    await page.emulateMedia({ colorScheme: 'dark' });
+    await saveScreenshot(page, `${name}-phone`);
+    assert.deepEqual(await violations(page, { runOnly: ['color-contrast'] }), [], `${name}, dark, on a phone`);
+    const overflow = await page.evaluate('document.documentElement.scrollWidth - innerWidth');
+    assert.equal(overflow, 0, `${name} is wider than a phone`);
+  } finally {
+    await page.setViewportSize(desktop);
+    await page.emulateMedia({ colorScheme: 'light' });
+  }
+}
+
+async function violations(page: Page, rules: axe.RunOptions): Promise<string[]> {
+  return page.evaluate(async (given) => {
+    const { violations: found } = await (globalThis as unknown as { axe: typeof axe }).axe.run(given);
+    return found.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html.slice(0, 120)).join(', ')}`);
+  }, rules);
 }

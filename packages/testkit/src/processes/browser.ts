@@ -17,9 +17,9 @@ const flags = [
 ];
 
 /** Opens a browser that keeps its profile in the directory `profile`. */
-export async function openBrowser(profile: string): Promise<BrowserContext> {
+export async function openBrowser(profile: string, extraFlags: readonly string[] = []): Promise<BrowserContext> {
   const executablePath = programPath('chromium') as string;
-  return chromium.launchPersistentContext(profile, { executablePath, args: flags, timeout: startTimeoutMs });
+  return chromium.launchPersistentContext(profile, { executablePath, args: [...flags, ...extraFlags], timeout: startTimeoutMs });
 }
 
 /**

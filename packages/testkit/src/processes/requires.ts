@@ -8,6 +8,7 @@ export type Facility =
   | 'git'
   | 'linux'
   | 'namespaces'
+  | 'nginx'
   | 'npm'
   | 'plpython'
   | 'postgres'
@@ -22,6 +23,7 @@ export type Facility =
 const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   chromium: ['chromium', 'chromium-browser', 'google-chrome'],
   git: ['git'],
+  nginx: ['nginx'],
   npm: ['npm'],
   postgres: ['initdb'],
   promtool: ['promtool'],

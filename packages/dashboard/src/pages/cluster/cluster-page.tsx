@@ -1,6 +1,7 @@
 import type { TermCause, TermRecord } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { may } from '../../auth/user.ts';
 import { termHistory } from '../../cluster/stats.ts';
 import { type ClusterStatus, status } from '../../cluster/status.ts';
 import { Empty } from '../../design/feedback.tsx';
@@ -18,10 +19,10 @@ export function ClusterPage(): JSX.Element {
     <>
       <div class="page-head">
         <h1>Cluster</h1>
-        <button type="button" class="button side" onClick={() => setAdding(true)}>
+        {may.value.isAdmin ? (<button type="button" class="button side" onClick={() => setAdding(true)}>
           <Icon name="add" />
           Add member
-        </button>
+        </button>) : null}
       </div>
       {cluster === null ? (
         <Empty title="Connecting…">Waiting for a member to respond.</Empty>
@@ -55,21 +56,21 @@ function Summary({ cluster }: { readonly cluster: ClusterStatus }): JSX.Element 
           <small>{reachable < needed ? `${needed} needed` : `${reachable - needed} can fail`}</small>
         </dd>
       </div>
-      <div>
+      <div title="Increases with every leader election.">
         <dt>Term</dt>
         <dd>{formatCount(term)}</dd>
       </div>
-      <div>
+      <div title="Increases with every change to keys and locks.">
         <dt>Revision</dt>
         <dd>{formatCount(revision)}</dd>
       </div>
-      <div>
+      <div title="Whether the leader serves reads without first contacting the other members.">
         <dt>Lease reads</dt>
         <dd>{leaseReads ? 'On' : 'Off'}</dd>
       </div>
-      <div>
-        <dt>Cluster level</dt>
-        <dd>{level}</dd>
+      <div title="The cluster's level: the newest log entry format that all members support. It rises after an upgrade.">
+        <dt>Log format</dt>
+        <dd>Version {level}</dd>
       </div>
     </dl>
   );

@@ -1,12 +1,12 @@
 import { type AddedMember, addMember, setMemberRole } from '@conclave/client/admin';
 import type { JSX } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
 import { refreshNow } from '../../cluster/polling.ts';
 import type { MemberStatus } from '../../cluster/status.ts';
-import { CopyButton, Field, ReasonField, Segments, TextField } from '../../design/controls.tsx';
-import { Dialog } from '../../design/dialog.tsx';
-import { Callout, notify } from '../../design/feedback.tsx';
+import { Field, ReasonField, Segments, TextField } from '../../design/controls.tsx';
+import { Dialog, SecretDialog } from '../../design/dialog.tsx';
+import { notify } from '../../design/feedback.tsx';
 
 export type MemberAction = 'lead' | 'promote' | 'remove';
 
@@ -81,7 +81,7 @@ export function AddMember({ onClose }: { readonly onClose: () => void }): JSX.El
       <p>Enter the addresses of the new member. The next step shows the command that starts it.</p>
       <TextField
         label="Client URL"
-        placeholder="ws://10.0.0.4:7400"
+        placeholder={`${location.protocol === 'https:' ? 'wss' : 'ws'}://10.0.0.4:7400`}
         required
         value={clientUrl}
         onInput={setClientUrl}
@@ -101,25 +101,11 @@ export function AddMember({ onClose }: { readonly onClose: () => void }): JSX.El
 }
 
 function JoinCommand({ added, onClose }: { readonly added: AddedMember; readonly onClose: () => void }): JSX.Element {
-  const element = useRef<HTMLDialogElement>(null);
-  useEffect(() => {
-    element.current?.showModal();
-  }, []);
   const command = `conclave server --data DIR --join ${added.token}`;
   return (
-    <dialog ref={element} aria-label={`Start member ${added.id}`} onClose={onClose}>
-      <form method="dialog">
-        <h2>Start member {added.id}</h2>
-        <p>Run this on the new machine, replacing DIR with its data directory. Use the same command to restart it.</p>
-        <pre class="command">{command}</pre>
-        <Callout tone="warn">
-          This token is shown only once. Keep it secret: anyone who has it can join as this member.
-        </Callout>
-        <footer>
-          <CopyButton text={command} />
-          <button class="button primary">Done</button>
-        </footer>
-      </form>
-    </dialog>
+    <SecretDialog title={`Start member ${added.id}`} secret={command} power="join as this member" onClose={onClose}>
+      Run this on the new machine, replacing DIR with its data directory. Use the same command to restart it.
+      {location.protocol === 'https:' ? ' Add --tls-cert and --tls-key if it serves TLS itself.' : null}
+    </SecretDialog>
   );
 }

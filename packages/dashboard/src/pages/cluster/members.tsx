@@ -7,10 +7,12 @@ import {
 } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { may } from '../../auth/user.ts';
 import { client, connection } from '../../cluster/connection.ts';
 import { useQuery } from '../../cluster/polling.ts';
 import { latestSamples } from '../../cluster/stats.ts';
 import type { ClusterStatus, MemberStatus } from '../../cluster/status.ts';
+import { RowAction } from '../../design/controls.tsx';
 import { formatBytes, formatCount, formatLatency } from '../../design/format.ts';
 import { Since } from '../../design/time.tsx';
 import { MemberLabel } from '../../member-label.tsx';
@@ -158,24 +160,17 @@ function Process({ id, isReachable }: { readonly id: number; readonly isReachabl
 
 function Actions({ member, onAction, desiredRole }: Omit<RowProps, 'cluster' | 'delivery'>): JSX.Element {
   const { name, role, membership } = member;
+  const { isAdmin, operateCluster } = may.value;
   const actions: readonly (readonly [MemberAction, string, boolean])[] = [
-    ['lead', 'Make leader', membership === 'voter' && role !== 'leader' && role !== 'unreachable'],
-    ['promote', 'Promote', membership === 'learner' && desiredRole === 'learner'],
-    ['remove', 'Remove', membership !== 'leaving'],
+    ['lead', 'Make leader', operateCluster && membership === 'voter' && role !== 'leader' && role !== 'unreachable'],
+    ['promote', 'Promote', isAdmin && membership === 'learner' && desiredRole === 'learner'],
+    ['remove', 'Remove', isAdmin && membership !== 'leaving'],
   ];
   return (
     <>
       {actions.map(([action, text, isAvailable]) =>
         isAvailable ? (
-          <button
-            key={action}
-            type="button"
-            class="button quiet"
-            aria-label={`${text}: ${name}`}
-            onClick={() => onAction(action)}
-          >
-            {text}
-          </button>
+          <RowAction key={action} text={text} subject={name} onClick={() => onAction(action)} />
         ) : null,
       )}
     </>

@@ -1,6 +1,7 @@
-import { ConclaveError, type WatchBatch } from '@conclave/client';
+import { ConclaveError, type Selector, type WatchBatch } from '@conclave/client';
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
+import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { status } from '../../cluster/status.ts';
 import { Callout, Empty } from '../../design/feedback.tsx';
@@ -8,8 +9,7 @@ import { formatCount, formatError } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { Clock } from '../../design/time.tsx';
 import { hrefTo, navigate, route } from '../../router.ts';
-import { parseKey } from '../keys/key-name.ts';
-import { type Change, matches, toChanges } from './feed.ts';
+import { type Change, matches, mergeChanges, toChanges } from './feed.ts';
 
 /** Beyond this lag, the page offers to skip to the latest revision. */
 const maxLagRevisions = 10_000;
@@ -54,7 +54,8 @@ export function EventsPage(): JSX.Element {
             class="input mono grow"
             placeholder="Key prefix"
             aria-label="Key prefix"
-            value={prefix}
+            key={prefix}
+            defaultValue={prefix}
             onChange={({ currentTarget }) => navigate('events', { prefix: currentTarget.value })}
           />
           <input
@@ -74,6 +75,9 @@ export function EventsPage(): JSX.Element {
               <ChangeRow key={change.id} change={change} />
             ))}
           </ol>
+        )}
+        {may.value.readPrefix(prefix) ? null : (
+          <footer class="list-footer muted">Showing only the keys that you may read.</footer>
         )}
       </section>
     </>
@@ -126,43 +130,49 @@ const maxChanges = 1_000;
 const backfillRevisions = 2_000;
 const renderIntervalMs = 200;
 
-/** Streams the changes under a prefix. Incrementing `generation` restarts the feed at the current revision. */
+/**
+ * Streams the changes to the readable keys under a prefix. Incrementing `generation` restarts the feed at the current
+ * revision.
+ */
 function useFeed(prefix: string, generation: number): Feed {
   const [feed, setFeed] = useState<Feed>({ changes: [], revision: 0, problem: null });
-  const hasStatus = status.value !== null;
   useEffect(() => {
-    if (!hasStatus) return undefined;
+    let problem: string | null = null;
     let changes: readonly Change[] = [];
     let revision = 0;
     let timer: ReturnType<typeof setTimeout> | null = null;
     const abort = new AbortController();
-    const show = (problem: string | null = null): void => {
+    const show = (): void => {
       timer = null;
       if (!abort.signal.aborted) setFeed({ changes, revision, problem });
     };
     const handleBatch = (batch: WatchBatch): void => {
       revision = batch.revision;
-      if (batch.type === 'events') changes = [...toChanges(batch).toReversed(), ...changes].slice(0, maxChanges);
+      if (batch.type === 'events') changes = mergeChanges(changes, toChanges(batch)).slice(0, maxChanges);
       timer ??= setTimeout(show, renderIntervalMs);
     };
-    const follow = async (from: number | undefined): Promise<void> => {
-      const options = { keysOnly: true, progressMs: 1_000, ...(from === undefined ? {} : { from }) };
-      const run = client.watch({ prefix: parseKey(prefix) }, handleBatch as never, options);
-      abort.signal.addEventListener('abort', () => void run.close());
+    const follow = async (range: Selector, backfill: boolean): Promise<void> => {
       try {
+        const now = await client.list(range, { countOnly: true, consistency: 'local', signal: abort.signal });
+        if (abort.signal.aborted) return;
+        const from = backfill ? { from: Math.max(1, now.revision - backfillRevisions) } : {};
+        const run = client.watch(range, handleBatch as never, { keysOnly: true, progressMs: 1_000, ...from });
+        abort.signal.addEventListener('abort', () => void run.close());
         await run.done;
       } catch (error) {
         if (abort.signal.aborted) return;
         // The history we need was compacted, so continue from the current revision.
-        if (ConclaveError.is(error, 'COMPACTED')) await follow(undefined);
-        else show(formatError(error));
+        if (ConclaveError.is(error, 'COMPACTED')) return follow(range, false);
+        problem = formatError(error);
+        show();
       }
     };
-    void follow(generation === 0 ? Math.max(1, (status.value?.revision ?? 0) - backfillRevisions) : undefined);
+    show();
+    for (const range of may.value.readableRanges(prefix)) void follow(range, generation === 0);
     return () => {
       abort.abort();
       if (timer !== null) clearTimeout(timer);
     };
-  }, [prefix, generation, hasStatus]);
+  }, [prefix, generation]);
   return feed;
 }

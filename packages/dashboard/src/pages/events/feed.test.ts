@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EventsBatch } from '@conclave/client';
-import { matches, toChanges } from './feed.ts';
+import { type Change, matches, mergeChanges, toChanges } from './feed.ts';
 
 const bytes = (key: string): Uint8Array => new TextEncoder().encode(key);
 const put = (key: string, version: number): unknown => ({ type: 'put', key, entry: { keyBytes: bytes(key), version } });
@@ -21,13 +21,19 @@ test('watch events are classified by kind of change', () => {
   ];
   const rows = toChanges(batch(events)).map(({ id, key, kind }) => [id, key, kind]);
   assert.deepEqual(rows, [
-    ['7 0', 'a', 'created'],
-    ['7 1', 'b', 'updated'],
-    ['7 2', 'c', 'deleted'],
-    ['7 3', 'd', 'expired'],
-    ['7 4', '0x0065', 'released'],
-  ]);
-});
+    ['7 a', 'a', 'created'],
+    ['7 b', 'b', 'updated'],
+    ['7 c', 'c', 'deleted'],
+    ['7 d', 'd', 'expired'],
+    ['7 0x0065', '0x0065', 'released'],
+    ]);
+    });
+
+    test('changes from several watches are merged newest first', () => {
+      let feed: readonly Change[] = [];
+      for (const revision of [3, 8, 1, 5]) feed = mergeChanges(feed, toChanges({ ...batch([put('a', 1)]), revision }));
+      assert.deepEqual(feed.map(({ revision }) => revision), [8, 5, 3, 1]);
+    });
 
 test('the filter matches key, author, reason and kind', () => {
   const [change] = toChanges(batch([put('Flags/dark', 1)]));

@@ -1,6 +1,7 @@
 import type { Entry } from '@conclave/client';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { SessionLink } from '../../cluster/sessions.tsx';
 import { ReasonField, Segments } from '../../design/controls.tsx';
@@ -31,7 +32,7 @@ export function KeyDetail({ back, name }: { readonly name: string; readonly back
         <h2 id="key" class="mono key-title">
           {name}
         </h2>
-        <div class="toolbar side">
+        {may.value.writeKey(name) ? (<div class="toolbar side">
           <button
             type="button"
             class="button"
@@ -43,7 +44,7 @@ export function KeyDetail({ back, name }: { readonly name: string; readonly back
           <button type="button" class="button" disabled={entry === null} onClick={() => setDeleting(true)}>
             Delete
           </button>
-        </div>
+        </div>) : <span class="badge side">Read-only</span>}
       </header>
       <div class="body stack">
         {isEditing ? (

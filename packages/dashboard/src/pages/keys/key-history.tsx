@@ -2,6 +2,7 @@ import type { Entry } from '@conclave/client';
 import { type KeyRevision, keyHistory } from '@conclave/client/history';
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
+import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { ReasonField } from '../../design/controls.tsx';
 import { Dialog } from '../../design/dialog.tsx';
@@ -71,7 +72,7 @@ export function KeyHistory({ entry, name }: { readonly name: string; readonly en
                   before={loaded.revisions[index + 1]?.entry?.value ?? null}
                   after={item.entry === null ? null : item.entry.value}
                 />
-                {item.entry === null || item.revision === newest ? null : (
+                {item.entry === null || item.revision === newest || !may.value.writeKey(name) ? null : (
                   <button type="button" class="button" onClick={() => setRestoring(item)}>
                     Restore this revision
                   </button>

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { client } from '../../cluster/connection.ts';
+import { NoPermission } from '../../auth/no-permission.tsx';
+import { may } from '../../auth/user.ts';
 import { useQuery } from '../../cluster/polling.ts';
 import { TextField } from '../../design/controls.tsx';
 import { Dialog } from '../../design/dialog.tsx';
@@ -12,7 +13,7 @@ import { hrefTo, navigate, route } from '../../router.ts';
 import type { Item } from './folder-listing.ts';
 import { KeyDetail } from './key-detail.tsx';
 import { formatKey, parseKey } from './key-name.ts';
-import { useFolderListing, useSearch } from './queries.ts';
+import { countKeys, useFolderListing, useSearch } from './queries.ts';
 
 const rowHeight = 30;
 
@@ -28,10 +29,10 @@ export function KeysPage(): JSX.Element {
             <Icon name="events" />
             Watch live
           </a>
-          <button type="button" class="button" onClick={() => setAdding(true)}>
+          {may.value.writeUnder(prefix) ? (<button type="button" class="button" onClick={() => setAdding(true)}>
             <Icon name="add" />
             New key
-          </button>
+          </button>) : null}
         </div>
       </div>
       <div class={`split ${key === null ? '' : 'has-selection'}`}>
@@ -40,9 +41,9 @@ export function KeysPage(): JSX.Element {
           <section class="panel wide-only">
             <Empty title="Select a key">Its value and history appear here.</Empty>
           </section>
-        ) : (
+        ) : may.value.readKey(key) ? (
           <KeyDetail key={key} name={key} back={hrefTo('keys', { prefix })} />
-        )}
+        ) : (<NoPermission needs={`keys read ${key}`} />)}
       </div>
       {isAdding ? <NewKey prefix={prefix} onClose={() => setAdding(false)} /> : null}
     </>
@@ -51,7 +52,10 @@ export function KeysPage(): JSX.Element {
 
 function NewKey({ onClose, prefix }: { readonly prefix: string; readonly onClose: () => void }): JSX.Element {
   const [name, setName] = useState(prefix);
-  const open = async (): Promise<void> => navigate('keys', { prefix, key: name });
+  const open = async (): Promise<void> => {
+    if (!may.value.writeKey(name)) throw new Error(`Your roles do not allow you to write ${name}.`);
+    navigate('keys', { prefix, key: name });
+  };
   return (
     <Dialog title="New key" action="Continue" disabled={name === ''} onClose={onClose} onSubmit={open}>
       <TextField
@@ -107,7 +111,7 @@ function KeyList({ selected, prefix }: KeyListProps): JSX.Element {
       </header>
       {problem === null ? null : <Callout tone="bad">{problem}</Callout>}
       {names.length === 0 ? (
-        <NoKeys isSearch={isSearch} isLoaded={isSearch ? search.isDone : listing.isComplete} />
+        <NoKeys prefix={prefix} isSearch={isSearch} isLoaded={isSearch ? search.isDone : listing.isComplete} />
       ) : (
         <VirtualList
           label={isSearch ? 'Keys found' : 'Keys and folders'}
@@ -123,22 +127,27 @@ function KeyList({ selected, prefix }: KeyListProps): JSX.Element {
           : listing.keys === null
             ? 'Counting…'
             : `${formatCount(listing.keys)} ${listing.keys === 1 ? 'key' : 'keys'}${prefix === '' ? '' : ` under ${prefix}`}`}
+      {may.value.readPrefix(prefix) ? null : ' · showing only the keys that you may read'}
       </footer>
     </section>
   );
 }
 
 function FolderCount({ name }: { readonly name: string }): JSX.Element {
-  const { value } = useQuery(`count ${name}`, async (signal) => {
-    const { count } = await client.list({ prefix: parseKey(name) }, { countOnly: true, consistency: 'local', signal });
-    return count;
-  });
-  return <span class="muted side">{value === undefined ? '' : formatCount(value)}</span>;
+  const { value } = useQuery(`count ${name}`, (signal) => countKeys(name, signal));
+  return <span class="muted side">{value === undefined ? '' : formatCount(value.count)}</span>;
 }
 
-function NoKeys({ isLoaded, isSearch }: { readonly isLoaded: boolean; readonly isSearch: boolean }): JSX.Element {
+interface NoKeysProps {
+  readonly prefix: string;
+  readonly isLoaded: boolean;
+  readonly isSearch: boolean;
+}
+
+function NoKeys({ isLoaded, isSearch, prefix }: NoKeysProps): JSX.Element {
   if (!isLoaded) return <Empty title="Loading…" />;
   if (isSearch) return <Empty title="No matching keys" />;
+  if (!may.value.writeUnder(prefix)) return <Empty title="No keys to show" />;
   return <Empty title="No keys yet">Select “New key” to create one.</Empty>;
 }
 

@@ -1,16 +1,18 @@
-import type { Entry, WatchBatch } from '@conclave/client';
+import type { Entry, KeyEntry, WatchBatch } from '@conclave/client';
+import { keyHistory } from '@conclave/client/history';
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
-import { status } from '../../cluster/status.ts';
+import { tick } from '../../cluster/polling.ts';
 import { formatError } from '../../design/format.ts';
-import { FolderListing, type Item } from './folder-listing.ts';
+import { compareKeys, FolderListing, type Item, type ReadKeys } from './folder-listing.ts';
 import { formatKey, parseKey } from './key-name.ts';
 
 export interface LiveEntry {
   readonly name: string;
   /** `null` if the key does not exist. */
   readonly entry: Entry | null;
-  /** Known only for changes that arrive while the key is being watched. */
+  /** The author of the latest change, or `null` if unknown. */
   readonly author: string | null;
   readonly reason: string | null;
 }
@@ -19,9 +21,17 @@ export interface LiveEntry {
 export function useEntry(name: string): LiveEntry | undefined {
   const [live, setLive] = useState<LiveEntry>();
   useEffect(() => {
+    const addAuthor = async (initial: LiveEntry): Promise<void> => {
+      const [last] = (await keyHistory(client, parseKey(name), { limit: 1 })).revisions;
+      if (last === undefined || last.entry?.modRevision !== initial.entry?.modRevision) return;
+      setLive((shown) => (shown === initial ? { ...initial, author: last.author, reason: last.reason } : shown));
+    };
     const handleBatch = (batch: WatchBatch): void => {
       if (batch.type === 'snapshot') {
-        setLive({ name, entry: batch.entries[0] ?? null, author: null, reason: null });
+        const initial = { name, entry: batch.entries[0] ?? null, author: null, reason: null };
+        setLive(initial);
+        // The value is useful without its author.
+        addAuthor(initial).catch(() => {});
       } else if (batch.type === 'events') {
         const last = batch.events.at(-1);
         const entry = last?.type === 'put' ? last.entry : null;
@@ -29,9 +39,33 @@ export function useEntry(name: string): LiveEntry | undefined {
       }
     };
     const run = client.watch(parseKey(name), handleBatch, { initial: 'snapshot', onCompacted: 'resync' });
+    // If the permission is revoked, the page replaces this panel.
+    run.done.catch(() => {});
     return () => void run.close();
   }, [name]);
   return live?.name === name ? live : undefined;
+}
+
+/** Counts the readable keys under a prefix. */
+export async function countKeys(prefix: string, signal: AbortSignal): Promise<{ count: number; revision: number }> {
+  const options = { countOnly: true, consistency: 'local', signal } as const;
+  const lists = await Promise.all(may.peek().readableRanges(prefix).map(async (range) => client.list(range, options)));
+  return { count: lists.reduce((sum, { count }) => sum + count, 0), revision: lists[0]?.revision ?? 0 };
+}
+
+/** Reads the keys under a prefix range by range, because a member refuses a read that includes any forbidden key. */
+function readableKeys(prefix: string): ReadKeys {
+  return async (start, limit) => {
+    const entries: KeyEntry[] = [];
+    for (const range of may.peek().readableRanges(prefix)) {
+      if (range.to !== undefined && compareKeys(range.to, start) <= 0) continue;
+      const from = compareKeys(range.from, start) > 0 ? range.from : start;
+      const page = await client.list({ ...range, from }, { keysOnly: true, limit, consistency: 'local' });
+      entries.push(...page.entries);
+      if (page.more || entries.length >= limit) return { entries, more: true };
+    }
+    return { entries, more: false };
+  };
 }
 
 const prefetchRows = 500;
@@ -54,14 +88,14 @@ export function useFolderListing(prefix: string): LiveFolderListing {
   const viewport = useRef({ first: 0, last: 60 });
   const read = useRef<() => void>(() => {});
   useEffect(() => {
-    let isDisposed = false;
+    const abort = new AbortController();
     let keys: number | null = null;
-    let revision = -1;
-    const listing = new FolderListing(parseKey(prefix), async (from, limit) =>
-      client.list({ from }, { keysOnly: true, limit, consistency: 'local' }),
-    );
+    /** The revision and viewport of the last successful refresh. */
+    let refreshed = '';
+    let isRefreshing = false;
+    const listing = new FolderListing(parseKey(prefix), readableKeys(prefix));
     const show = (problem: string | null): void => {
-      if (!isDisposed) setState({ prefix, items: listing.items, isComplete: listing.isComplete, keys, problem });
+      if (!abort.signal.aborted) setState({ prefix, items: listing.items, isComplete: listing.isComplete, keys, problem });
     };
     const attempt = async (work: () => Promise<void>): Promise<void> => {
       try {
@@ -76,22 +110,26 @@ export function useFolderListing(prefix: string): LiveFolderListing {
       if (!listing.isComplete && listing.items.length < last + prefetchRows) await listing.readTo(last + prefetchRows);
     };
     const refresh = async (): Promise<void> => {
-      const count = await client.list({ prefix: parseKey(prefix) }, { countOnly: true, consistency: 'local' });
-      keys = count.count;
+      const { count, revision } = await countKeys(prefix, abort.signal);
+      keys = count;
       const { first, last } = viewport.current;
+      const current = `${revision} ${first} ${last}`;
+      if (current === refreshed) return;
       await listing.refresh(first, last);
       await loadMore();
+      refreshed = current;
     };
     read.current = () => void attempt(loadMore);
     void attempt(loadMore);
-    // Refresh only when the revision has changed.
-    const stop = status.subscribe((cluster) => {
-      if (cluster === null || cluster.revision === revision || document.hidden) return;
-      revision = cluster.revision;
-      void attempt(refresh);
+    const stop = tick.subscribe(() => {
+      if (isRefreshing || document.hidden) return;
+      isRefreshing = true;
+      void attempt(refresh).finally(() => {
+        isRefreshing = false;
+      });
     });
     return () => {
-      isDisposed = true;
+      abort.abort();
       stop();
     };
   }, [prefix]);
@@ -150,11 +188,13 @@ async function scanKeys(
   };
   try {
     const options = { keysOnly: true, consistency: 'local', signal } as const;
-    for await (const { keyBytes } of client.list({ prefix: parseKey(prefix) }, options)) {
+    for (const range of may.peek().readableRanges(prefix)) {
+    for await (const { keyBytes } of client.list(range, options)) {
       const name = formatKey(keyBytes);
       if (name.toLowerCase().includes(needle)) found.push(name);
       if (++scanned % progressInterval === 0) report(false);
-      if (found.length >= maxMatches || signal.aborted) break;
+      if (found.length >= maxMatches || signal.aborted) return report(true);
+    }
     }
     report(true);
   } catch (error) {

@@ -1,6 +1,7 @@
 import { inspectLock, type LockHolderInfo, type LockInfo, revokeLock } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { refreshNow, useQuery } from '../../cluster/polling.ts';
 import { SessionLink } from '../../cluster/sessions.tsx';
@@ -40,7 +41,7 @@ export function LockDetail({ kind, name }: LockDetailProps): JSX.Element {
         </a>
       </header>
       {error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>}
-      {lock === undefined ? <Empty title="Loading…" /> : <LockState lock={lock} onRelease={setReleasing} />}
+      {lock === undefined ? <Empty title="Loading…" /> : <LockState lock={lock} onRelease={may.value.revokeLock(kind, name) ? setReleasing : null} />}
       {releasing === null ? null : (
         <ForceRelease kind={kind} name={name} holder={releasing} onClose={() => setReleasing(null)} />
       )}
@@ -50,7 +51,8 @@ export function LockDetail({ kind, name }: LockDetailProps): JSX.Element {
 
 interface LockStateProps {
   readonly lock: LockInfo;
-  readonly onRelease: (holder: LockHolderInfo) => void;
+  /** `null` if the user may not force a release. */
+  readonly onRelease: ((holder: LockHolderInfo) => void) | null;
 }
 
 function LockState({ lock, onRelease }: LockStateProps): JSX.Element {
@@ -63,14 +65,14 @@ function LockState({ lock, onRelease }: LockStateProps): JSX.Element {
         {holders.map((holder) => (
           <li key={`${holder.session} ${holder.sequence}`}>
             <div>
-              <SessionLink id={holder.session} />
+              <SessionLink id={holder.session} owner={holder.owner} />
               <p class="muted">
                 {holder.delayMs === null ? null : 'release delayed · '}
                 {formatMode(holder)}
                 fence {formatCount(holder.fence)} · <Since timeMs={holder.since.getTime()} />
               </p>
             </div>
-            {holder.delayMs === null ? (
+            {holder.delayMs === null && onRelease !== null ? (
               <button type="button" class="button" onClick={() => onRelease(holder)}>
                 Force release
               </button>
@@ -85,7 +87,7 @@ function LockState({ lock, onRelease }: LockStateProps): JSX.Element {
             <li key={`${waiter.session} ${waiter.sequence}`}>
               <span class="muted mono">{index + 1}</span>
               <div>
-                <SessionLink id={waiter.session} />
+                <SessionLink id={waiter.session} owner={waiter.owner} />
                 <p class="muted">
                   {formatMode(waiter)}
                   <Since timeMs={waiter.since.getTime()} />

@@ -1,6 +1,8 @@
 import type { LockListing } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { NoPermission } from '../../auth/no-permission.tsx';
+import { may } from '../../auth/user.ts';
 import { SessionLink } from '../../cluster/sessions.tsx';
 import { Callout, Empty } from '../../design/feedback.tsx';
 import { formatCount, formatError } from '../../design/format.ts';
@@ -9,11 +11,26 @@ import { type Column, type OnViewportChange, VirtualTable } from '../../design/v
 import { hrefTo, navigate, route } from '../../router.ts';
 import { ListFooter } from './list-footer.tsx';
 import { LockDetail } from './lock-detail.tsx';
+import { LockLookup } from './lock-lookup.tsx';
 import { kinds, useLocks, useLocksWhere } from './queries.ts';
 
 /** Lists the locks, elections and semaphores in use, next to the details of the selected one. */
 export function LockList(): JSX.Element {
-  const { kind = 'lock', lock = null } = route.value.query;
+  const { kind: kindName = '', lock = null } = route.value.query;
+  const kind = Object.hasOwn(kinds, kindName) ? (kindName as keyof typeof kinds) : 'lock';
+  const { listedLockKinds, unlistedLockKinds } = may.value;
+  return (
+    <div class={lock === null ? 'stack' : 'split has-selection'}>
+      <div class="stack choices">
+        {unlistedLockKinds.length === 0 ? null : <LockLookup />}
+        {listedLockKinds.length === 0 ? null : <LocksInUse kind={kind} lock={lock} />}
+      </div>
+      {lock === null ? null : may.value.readLock(kind, lock) ? <LockDetail key={`${kind} ${lock}`} kind={kind} name={lock} /> : <NoPermission needs={`${kind}s read ${lock}`} />}
+    </div>
+  );
+  }
+
+  function LocksInUse({ kind, lock }: { readonly kind: string; readonly lock: string | null }): JSX.Element {
   const list = useLocks();
   const [searchText, setSearchText] = useState('');
   const needle = searchText.toLowerCase();
@@ -27,8 +44,7 @@ export function LockList(): JSX.Element {
     if (isSearch) navigate('locks', { kind: first?.kind ?? 'lock', lock: first?.name ?? searchText });
   };
   return (
-    <div class={lock === null ? 'stack' : 'split has-selection'}>
-      <section class="panel choices" aria-label="Locks, elections and semaphores">
+    <section class="panel" aria-label="Locks, elections and semaphores">
         <header>
           <form class="search" onSubmit={open}>
             <input
@@ -61,8 +77,6 @@ export function LockList(): JSX.Element {
         )}
         {(list.rows ?? []).length === 0 ? null : <ListFooter list={list} search={isSearch ? search : null} />}
       </section>
-      {lock === null ? null : <LockDetail key={`${kind} ${lock}`} kind={kind as keyof typeof kinds} name={lock} />}
-    </div>
   );
 }
 
@@ -106,7 +120,7 @@ function LockTable({ isSelected, isNarrow, locks, onViewportChange }: LockTableP
         <td class="muted wide-only">{kinds[kind]}</td>
         <td>
           {delayed ? <span class="badge warn">release delayed</span> : null}
-          {holder === null ? <span class="muted">none</span> : <SessionLink id={holder.session} />}
+          {holder === null ? <span class="muted">none</span> : <SessionLink id={holder.session} owner={holder.owner} />}
           {holding > 1 ? <span class="muted"> and {formatCount(holding - 1)} more</span> : null}
         </td>
         {isNarrow ? null : (

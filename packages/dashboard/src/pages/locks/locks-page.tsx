@@ -1,4 +1,6 @@
 import type { JSX } from 'preact';
+import { NoPermission } from '../../auth/no-permission.tsx';
+import { may } from '../../auth/user.ts';
 import { Segments } from '../../design/controls.tsx';
 import { navigate, route } from '../../router.ts';
 import { LockList } from './lock-list.tsx';
@@ -10,20 +12,22 @@ type ViewName = keyof typeof views;
 
 export function LocksPage(): JSX.Element {
   const { show = '' } = route.value.query;
-  const name = Object.hasOwn(views, show) ? (show as ViewName) : 'locks';
+  const { listedLockKinds, readSessions, unlistedLockKinds } = may.value;
+  const options: Readonly<Record<string, string>> = {
+    ...(listedLockKinds.length + unlistedLockKinds.length > 0 && { locks: 'In use' }),
+    ...(readSessions && { sessions: 'Sessions' }),
+    ...(listedLockKinds.length > 0 && { waits: 'Wait graph' }),
+  };
+  const offered = Object.keys(options);
+  const name = (Object.hasOwn(views, show) ? show : (offered[0] ?? 'locks')) as ViewName;
   const View = views[name];
   return (
     <>
       <div class="page-head">
         <h1>Locks, elections & sessions</h1>
-        <Segments
-          label="View"
-          options={{ locks: 'In use', sessions: 'Sessions', waits: 'Wait graph' }}
-          value={name}
-          onChange={(next) => navigate('locks', { show: next })}
-        />
-      </div>
-      <View />
+        {offered.length < 2 ? null : <Segments<string> label="View" options={options} value={name} onChange={(next) => navigate('locks', { show: next })} />}
+        </div>
+        {offered.includes(name) ? <View /> : <NoPermission needs={name === 'sessions' ? 'sessions read' : 'locks read'} />}
     </>
   );
 }

@@ -1,5 +1,6 @@
 import { type LeaseInfo, type LockListing, leaseTimesLeft, listLocks } from '@conclave/client/admin';
 import { useRef } from 'preact/hooks';
+import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { type Scan, useQuery, useScan } from '../../cluster/polling.ts';
 import { type LivePagedList, usePagedList } from '../../cluster/use-paged-list.ts';
@@ -11,9 +12,10 @@ export const kinds = { lock: 'Lock', election: 'Election', semaphore: 'Semaphore
 /** Rare kinds come first, so that they are not buried under thousands of locks. */
 const kindOrder = ['election', 'semaphore', 'lock'] as const;
 
-/** Lists locks of all kinds. Replaces `name` with the unambiguous form from `formatKey`. */
+/** Lists the locks of every kind that the user may list. Replaces `name` with the unambiguous form from `formatKey`. */
 async function* listLocksAfter(after: LockListing | null): AsyncGenerator<LockListing, void, void> {
   for (const kind of kindOrder.slice(after === null ? 0 : kindOrder.indexOf(after.kind))) {
+    if (!may.peek().listedLockKinds.includes(kind)) continue;
     const options = kind === after?.kind ? { kind, after: after.nameBytes } : { kind };
     for await (const lock of listLocks(client, options)) yield { ...lock, name: formatKey(lock.nameBytes) };
   }

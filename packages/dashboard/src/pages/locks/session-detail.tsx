@@ -1,6 +1,7 @@
 import { inspectLease, type LeaseInfo, leaseTimesLeft, listLeaseKeys, revokeLease } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { refreshNow, useQuery } from '../../cluster/polling.ts';
 import { ReasonField } from '../../design/controls.tsx';
@@ -9,6 +10,7 @@ import { Callout, Empty, notify } from '../../design/feedback.tsx';
 import { formatCount, formatDuration, formatError } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { hrefTo } from '../../router.ts';
+import { KeyLink } from '../keys/key-link.tsx';
 import { formatKey } from '../keys/key-name.ts';
 import { useLocksWhere } from './queries.ts';
 
@@ -43,9 +45,9 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
           {info?.isSession === false ? 'Lease' : 'Session'} {id}
         </h2>
         <div class="toolbar side">
-          <button type="button" class="button" disabled={info === null} onClick={() => setEnding(true)}>
+          {may.value.revokeSessions ? (<button type="button" class="button" disabled={info === null} onClick={() => setEnding(true)}>
             End session
-          </button>
+          </button>) : null}
           <a class="button quiet icon-only wide-only" href={hrefTo('locks', { show: 'sessions' })} aria-label="Close">
             <Icon name="close" />
           </a>
@@ -59,7 +61,8 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
       ) : (
         <div class="body stack">
           <dl class="facts">
-            <dt>Time left</dt>
+            {info.owner === null ? null : (<><dt>Owner</dt><dd>{info.owner} <span class="badge good">verified</span></dd></>)}
+<dt>Time left</dt>
             <dd>
               <TimeLeft leftMs={data.leftMs} ttlMs={info.ttlMs} />
             </dd>
@@ -87,9 +90,7 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
           <ul class="rows">
             {data.keys.map((key) => (
               <li key={key}>
-                <a class="mono" href={hrefTo('keys', { key })}>
-                  {key}
-                </a>
+                <KeyLink name={key} />
               </li>
             ))}
           </ul>

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useCallback, useState } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
 import { useScan } from '../../cluster/polling.ts';
-import { formatMetadata } from '../../cluster/sessions.tsx';
+import { describeSession } from '../../cluster/sessions.tsx';
 import { usePagedList } from '../../cluster/use-paged-list.ts';
 import { Callout, Empty } from '../../design/feedback.tsx';
 import { formatCount, formatError } from '../../design/format.ts';
@@ -26,7 +26,7 @@ export function SessionList(): JSX.Element {
   const search = useScan(
     isSearch ? needle : null,
     () => listLeases(client),
-    ({ id, metadata }) => `${id} ${formatMetadata(metadata)}`.toLowerCase().includes(needle),
+    (lease) => `${lease.id} ${describeSession(lease)}`.toLowerCase().includes(needle),
   );
   const shown = isSearch ? search.found : list.rows;
   const { error } = isSearch ? search : list;
@@ -37,7 +37,7 @@ export function SessionList(): JSX.Element {
           <input
             class="input"
             type="search"
-            placeholder="Search by ID or metadata"
+            placeholder="Search by ID, owner or metadata"
             aria-label="Search sessions"
             value={searchText}
             onInput={({ currentTarget }) => setSearchText(currentTarget.value.trim())}
@@ -74,7 +74,7 @@ interface SessionTableProps {
 /** The columns that fit next to the detail panel. */
 const narrowColumns: readonly Column[] = [
   { name: 'Session', width: '84px' },
-  { name: 'Metadata' },
+  { name: 'Client' },
   { name: 'Time left', width: '178px' },
 ];
 const wideColumns: readonly Column[] = [
@@ -97,7 +97,7 @@ function SessionTable({ selected, onViewportChange, sessions }: SessionTableProp
     const item = sessions[index] as LeaseInfo;
     const leftMs = times.get(item.id);
     const query = { show: 'sessions', session: `${item.id}` };
-    const label = item.isSession ? formatMetadata(item.metadata) : 'standalone lease';
+    const label = item.isSession ? describeSession(item) : 'standalone lease';
     return (
       <tr
         key={item.id}

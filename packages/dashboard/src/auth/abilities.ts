@@ -1,0 +1,98 @@
+import type { AccessInfo, LockListing } from '@conclave/client/admin';
+import { compareKeys } from '../pages/keys/folder-listing.ts';
+import { formatKey, parseKey } from '../pages/keys/key-name.ts';
+
+type LockKind = LockListing['kind'];
+
+/** Includes `from` and excludes `to`. Without `to`, it has no upper bound. */
+export interface KeyRange {
+  readonly from: Uint8Array;
+  readonly to?: Uint8Array;
+}
+
+/**
+ * What the dashboard offers to the user. Hiding an action is a courtesy: members check every request themselves.
+ * Keys, prefixes and lock names are in the form that `formatKey` returns.
+ */
+export interface Abilities {
+  readonly isAdmin: boolean;
+  readonly readCluster: boolean;
+  readonly operateCluster: boolean;
+  readonly readSessions: boolean;
+  readonly revokeSessions: boolean;
+  /** The kinds of which the user may read all locks. */
+  readonly listedLockKinds: readonly LockKind[];
+  /** The kinds of which the user may read only some. */
+  readonly unlistedLockKinds: readonly LockKind[];
+  /** The outermost namespaces whose job records the user may read. */
+  readonly jobNamespaces: readonly string[];
+  readLock(kind: LockKind, name: string): boolean;
+  revokeLock(kind: LockKind, name: string): boolean;
+  readKey(key: string): boolean;
+  writeKey(key: string): boolean;
+  /** Whether the user may read every key under the prefix. */
+  readPrefix(prefix: string): boolean;
+  /** Whether the user may write at least one key under the prefix. */
+  writeUnder(prefix: string): boolean;
+  /** Returns the parts of the prefix that the user may read, in key order. */
+  readableRanges(prefix: string): readonly KeyRange[];
+}
+
+const lockKinds: readonly LockKind[] = ['lock', 'election', 'semaphore'];
+
+export function toAbilities(identity: Pick<AccessInfo, 'ranges'>): Abilities {
+  type Permission = Parameters<AccessInfo['ranges']>[0];
+  const within = (permission: Permission, range: KeyRange): KeyRange[] =>
+    identity.ranges(permission).flatMap((granted) => intersect(granted, range) ?? []);
+  const covers = (permission: Permission, range = prefixRange('')): boolean =>
+    identity.ranges(permission).some((granted) => contains(granted, range));
+  const isAdmin = covers('admin');
+  const readPrefix = (prefix: string): boolean => covers('keys read', prefixRange(prefix));
+  const namespaces = identity.ranges('keys read').map(({ from }) => formatKey(from).replace(/jobs\/?$/, ''));
+  const readableKinds = lockKinds.filter((kind) => identity.ranges(`${kind}s read`).length > 0);
+  return {
+    isAdmin,
+    readCluster: covers('cluster read'),
+    operateCluster: covers('cluster operate'),
+    readSessions: covers('sessions read'),
+    revokeSessions: covers('sessions revoke'),
+    listedLockKinds: readableKinds.filter((kind) => covers(`${kind}s read`)),
+    unlistedLockKinds: readableKinds.filter((kind) => !covers(`${kind}s read`)),
+    jobNamespaces: [...new Set(['', ...namespaces])].filter((namespace) => readPrefix(`${namespace}jobs/`)),
+    readLock: (kind, name) => covers(`${kind}s read`, exactRange(name)),
+    revokeLock: (kind, name) => covers(`${kind}s revoke`, exactRange(name)),
+    readKey: (key) => (isReserved(key) ? isAdmin : covers('keys read', exactRange(key))),
+    writeKey: (key) => !isReserved(key) && covers('keys write', exactRange(key)),
+    readPrefix,
+    writeUnder: (prefix) => within('keys write', prefixRange(prefix)).length > 0,
+    readableRanges: (prefix) => within('keys read', prefixRange(prefix)),
+  };
+}
+
+function isReserved(key: string): boolean {
+  return parseKey(key)[0] === 0;
+}
+
+function exactRange(name: string): KeyRange {
+  const from = parseKey(name);
+  return { from, to: Uint8Array.from([...from, 0]) };
+}
+
+function prefixRange(prefix: string): KeyRange {
+  const from = parseKey(prefix);
+  const last = from.findLastIndex((byte) => byte !== 0xff);
+  return last === -1 ? { from } : { from, to: from.slice(0, last + 1).with(last, (from[last] as number) + 1) };
+}
+
+function contains(outer: KeyRange, inner: KeyRange): boolean {
+  return compareKeys(outer.from, inner.from) <= 0 && endsNoLater(inner, outer);
+}
+
+function intersect(a: KeyRange, b: KeyRange): KeyRange | null {
+  const range = { ...(endsNoLater(a, b) ? a : b), from: compareKeys(a.from, b.from) > 0 ? a.from : b.from };
+  return range.to === undefined || compareKeys(range.from, range.to) < 0 ? range : null;
+}
+
+function endsNoLater(a: KeyRange, b: KeyRange): boolean {
+  return b.to === undefined || (a.to !== undefined && compareKeys(a.to, b.to) <= 0);
+}

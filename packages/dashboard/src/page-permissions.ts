@@ -1,0 +1,35 @@
+import { computed, type ReadonlySignal } from '@preact/signals';
+import type { Abilities } from './auth/abilities.ts';
+import { may } from './auth/user.ts';
+import { type PageName, pages } from './router.ts';
+
+interface PagePermission {
+  /** A grant that would open the page. */
+  readonly needs: string;
+  readonly isMet: (abilities: Abilities) => boolean;
+}
+
+const cluster: PagePermission = { needs: 'cluster read', isMet: ({ readCluster }) => readCluster };
+const keys: PagePermission = { needs: 'keys read', isMet: (abilities) => abilities.readableRanges('').length > 0 };
+
+export const pagePermissions: Readonly<Record<PageName, PagePermission>> = {
+  cluster,
+  load: cluster,
+  keys,
+  locks: {
+    needs: 'locks read',
+    isMet: ({ listedLockKinds, readSessions, unlistedLockKinds }) =>
+      readSessions || listedLockKinds.length + unlistedLockKinds.length > 0,
+  },
+  jobs: { needs: 'keys read jobs/', isMet: ({ jobNamespaces }) => jobNamespaces.length > 0 },
+  services: { needs: 'sessions read', isMet: ({ readSessions }) => readSessions },
+  clients: cluster,
+  events: keys,
+  alarms: cluster,
+  access: { needs: 'admin', isMet: ({ isAdmin }) => isAdmin },
+};
+
+/** The pages that have something to show to this user, in navigation order. */
+export const offeredPages: ReadonlySignal<readonly PageName[]> = computed(() =>
+  (Object.keys(pages) as PageName[]).filter((page) => pagePermissions[page].isMet(may.value)),
+);

@@ -1,0 +1,64 @@
+import { auditTrail } from '@conclave/client/admin';
+import type { JSX } from 'preact';
+import { useRef, useState } from 'preact/hooks';
+import { client } from '../../cluster/connection.ts';
+import { useQuery } from '../../cluster/polling.ts';
+import { Callout, Empty } from '../../design/feedback.tsx';
+import { formatError } from '../../design/format.ts';
+import { DateTime } from '../../design/time.tsx';
+
+const maxRecords = 500;
+
+/** Lists the latest administrative actions, newest first. */
+export function AuditTrail(): JSX.Element {
+  const [searchText, setSearchText] = useState('');
+  const latest = useRef<Awaited<ReturnType<typeof auditTrail>>>([]);
+  const { error, value: records } = useQuery('audit', async (signal) => {
+    const [newest] = await auditTrail(client, { limit: 1, signal });
+    if (newest?.revision !== latest.current[0]?.revision) {
+      latest.current = await auditTrail(client, { limit: maxRecords, signal });
+    }
+    return latest.current;
+  });
+  const shown = (records ?? []).filter(({ details, principal, reason, subject }) =>
+    [principal, subject, reason, ...details].join(' ').toLowerCase().includes(searchText.toLowerCase()),
+  );
+  return (
+    <section class="panel" aria-label="Audit trail">
+      <header>
+        <input
+          class="input"
+          type="search"
+          placeholder="Filter by principal, action or reason"
+          aria-label="Filter the audit trail"
+          value={searchText}
+          onInput={({ currentTarget }) => setSearchText(currentTarget.value)}
+        />
+      </header>
+      {error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>}
+      {shown.length === 0 ? (
+        <Empty title={records === undefined ? 'Loading…' : 'No actions to show'} />
+      ) : (
+        <ol class="audit">
+          {shown.map(({ details, principal, reason, revision, subject, time }) => (
+            <li key={`${revision} ${subject}`}>
+              <DateTime timeMs={time.getTime()} />
+              {principal === null ? <em class="muted">not signed in</em> : <strong>{principal}</strong>}
+              <span class="badge wide-only">{subject}</span>
+              <div>
+                {details.map((detail) => (
+                  <p key={detail}>{detail}</p>
+                ))}
+                {reason === null ? null : <p class="muted">Reason: {reason}</p>}
+              </div>
+            </li>
+          ))}
+        </ol>
+      )}
+      <footer class="list-footer muted">
+        The latest {maxRecords} administrative actions, until history is compacted. For a permanent record that includes
+        refused requests, start members with <code>--audit-log</code>.
+      </footer>
+    </section>
+  );
+}

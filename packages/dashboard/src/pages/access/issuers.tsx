@@ -1,0 +1,45 @@
+import type { AccessRules } from '@conclave/client/admin';
+import type { JSX } from 'preact';
+import { GrantList, RoleList } from '../../auth/rule-lists.tsx';
+import { Empty } from '../../design/feedback.tsx';
+
+/** Lists the trusted identity providers, and the claims for which their JWTs get roles. */
+export function Issuers({ rules: { issuers } }: { readonly rules: AccessRules }): JSX.Element {
+  return (
+    <section class="panel" aria-label="JWT issuers">
+      {issuers.length === 0 ? (
+        <Empty title="No JWT issuers">
+          Workloads can authenticate with JWTs from Kubernetes, GitHub Actions or your own backend.
+        </Empty>
+      ) : (
+        <ul class="rules">
+          {issuers.map(({ audience, issuer, keysUrl, name, rules }) => (
+            <li key={name}>
+              <strong class="toolbar">{name}</strong>
+              <dl class="facts">
+                <dt>Issuer</dt>
+                <dd>{issuer}</dd>
+                <dt>Audience</dt>
+                <dd>{audience}</dd>
+                <dt>Public keys</dt>
+                <dd>{keysUrl ?? 'stored in the cluster'}</dd>
+                <dt>Rules</dt>
+                <dd class="stack">
+                  {rules.map(({ claims, roles }) => (
+                    <p key={JSON.stringify([claims, roles])}>
+                      <RoleList roles={roles} /> if{' '}
+                      <GrantList grants={Object.entries(claims).map(([claim, value]) => `${claim} = ${value}`)} />
+                    </p>
+                  ))}
+                </dd>
+              </dl>
+            </li>
+          ))}
+        </ul>
+      )}
+      <footer class="list-footer muted">
+        Manage issuers with <code>conclave auth issuer</code>.
+      </footer>
+    </section>
+  );
+}

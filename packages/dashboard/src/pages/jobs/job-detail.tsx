@@ -1,0 +1,158 @@
+import type { JobOutcome } from '@conclave/client/jobs';
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { SessionLink, sessionText } from '../../cluster/sessions.tsx';
+import { Segments } from '../../design/controls.tsx';
+import { Callout, Empty } from '../../design/feedback.tsx';
+import { formatCount, formatDuration, formatError } from '../../design/format.ts';
+import { Icon } from '../../design/icon.tsx';
+import { DateTime, nowMs, Since, Until } from '../../design/time.tsx';
+import { hrefTo } from '../../router.ts';
+import { assessJob, type Job, type JobId } from './job.ts';
+import { useJob } from './queries.ts';
+
+const maxRuns = 100;
+const maxInstances = 8;
+const maxResultLength = 500;
+
+/** Shows a job's schedule, instances and runs. */
+export function JobDetail({ id }: { readonly id: JobId }): JSX.Element {
+  const { error, value: job } = useJob(id, maxRuns);
+  const back = hrefTo('jobs', { show: id.kind, namespace: id.namespace });
+  return (
+    <section class="panel" aria-labelledby="job">
+      <header>
+        <a class="button quiet icon-only back" href={back} aria-label="Back to the list">
+          <Icon name="back" />
+        </a>
+        <h2 id="job" class="mono key-title">
+          {id.name}
+        </h2>
+        {job && <StatusBadge job={job} />}
+        <a class="button quiet icon-only side wide-only" href={back} aria-label="Close">
+          <Icon name="close" />
+        </a>
+      </header>
+      {error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>}
+      {job === undefined && error === null ? <Empty title="Loading…" /> : null}
+      {job === null ? <Empty title="Job not found" /> : null}
+      {job && (
+        <div class="body stack">
+          <Facts job={job} />
+          <Runs runs={job.runs} />
+        </div>
+      )}
+    </section>
+  );
+}
+
+export function StatusBadge({ job }: { readonly job: Job }): JSX.Element {
+  const { text, tone } = assessJob(job, nowMs.value);
+  return <span class={`badge ${tone}`}>{text}</span>;
+}
+
+export function NextRun({ job }: { readonly job: Job }): JSX.Element {
+  const next = job.cron?.next ?? null;
+  return next === null ? <>never</> : <Until timeMs={next.getTime()} />;
+}
+
+/** Names the instance of a run. The SDK's default name is only a session ID, so this prefers the session's label. */
+export function Instance({ by }: { readonly by: string }): JSX.Element {
+  const session = /^session ([1-9]\d{0,14})$/.exec(by)?.[1];
+  const label = session === undefined ? '' : sessionText(Number(session));
+  return <span title={by}>{label === '' ? by : label}</span>;
+}
+
+function Facts({ job }: { readonly job: Job }): JSX.Element | null {
+  const { cron, instances, running } = job;
+  const { advice } = assessJob(job, nowMs.value);
+  if (cron === null && running === null) return null;
+  return (
+    <>
+      {advice === undefined ? null : <Callout tone="warn">{advice}</Callout>}
+      <dl class="facts">
+        {cron === null ? null : (
+          <>
+            <dt>Schedule</dt>
+            <dd>
+              <code>{cron.schedule}</code> <span class="muted">· {cron.timezone}</span>
+            </dd>
+            <dt>Next run</dt>
+            <dd>
+              <NextRun job={job} /> <span class="muted">{cron.next && <>· <DateTime timeMs={cron.next.getTime()} /></>}</span>
+            </dd>
+          </>
+        )}
+        {running === null ? null : (
+          <>
+            <dt>Current run</dt>
+            <dd>
+              on <Instance by={running.by} /> for <Since timeMs={running.startedAt.getTime()} />
+              {formatAttempt(running.attempt)}
+            </dd>
+          </>
+        )}
+        {instances === null || instances.count === 0 ? null : (
+          <>
+            <dt>Instances</dt>
+            <dd>
+              {[...new Set(instances.sessions.slice(0, maxInstances))].map((session, index) => (
+                <p key={session}>
+                  session <SessionLink id={session} /> {index === 0 && running === null ? <span class="badge">runs next</span> : null}
+                </p>
+              ))}
+              {instances.count > maxInstances ? `and ${formatCount(instances.count - maxInstances)} more` : null}
+            </dd>
+          </>
+        )}
+      </dl>
+    </>
+  );
+}
+
+function Runs({ runs }: Pick<Job, 'runs'>): JSX.Element {
+  const [filter, setFilter] = useState<'all' | 'failed'>('all');
+  const failed = runs.filter(({ state }) => state === 'failed');
+  const options = { all: `Recent runs (${runs.length})`, failed: `Failures (${failed.length})` };
+  if (runs.length === 0) return <h3>No finished runs</h3>;
+  return (
+    <>
+      {runs.length === 1 ? <h3>Last run</h3> : <Segments label="Runs" options={options} value={filter} onChange={setFilter} />}
+      <ol class="rows runs">
+        {(filter === 'all' ? runs : failed).map((run) => (
+          <Run key={run.fence} run={run} />
+        ))}
+      </ol>
+    </>
+  );
+}
+
+function Run({ run }: { readonly run: JobOutcome }): JSX.Element {
+  const { attempt, by, endedAt, startedAt, state } = run;
+  const tookMs = Math.max(0, endedAt.getTime() - startedAt.getTime());
+  const result = run.state === 'done' && run.result !== null ? JSON.stringify(run.result) : '';
+  return (
+    <li>
+      <span class={state === 'done' ? 'good' : 'bad'}>
+        <Icon name={state === 'done' ? 'done' : 'close'} />
+        <span class="visually-hidden">{state}</span>
+      </span>
+      <div>
+        <DateTime timeMs={startedAt.getTime()} />{' '}
+        <span class="muted">
+          on <Instance by={by} />
+          {formatAttempt(attempt)}
+        </span>
+        {run.state === 'failed' ? <pre class="bad">{run.error}</pre> : null}
+        {result === '' ? null : (
+          <pre class="muted">{result.length > maxResultLength ? `${result.slice(0, maxResultLength)}…` : result}</pre>
+        )}
+      </div>
+      <span class="muted number">{tookMs < 1_000 ? `${tookMs} ms` : formatDuration(tookMs)}</span>
+    </li>
+  );
+}
+
+function formatAttempt(attempt: number): string {
+  return attempt === 1 ? '' : `, attempt ${attempt}`;
+}

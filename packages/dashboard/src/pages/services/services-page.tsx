@@ -1,0 +1,106 @@
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { maxMatches, useScan } from '../../cluster/polling.ts';
+import { SessionLink } from '../../cluster/sessions.tsx';
+import { Callout, Empty } from '../../design/feedback.tsx';
+import { formatCount, formatError } from '../../design/format.ts';
+import { KeyLink } from '../keys/key-link.tsx';
+import { useTimesLeft } from '../locks/queries.ts';
+import { TimeLeft } from '../locks/session-detail.tsx';
+import { type Announced, listAnnounced } from './announcements.ts';
+
+const collator = new Intl.Collator('en-US', { numeric: true });
+
+/** Lists announced keys. The keys of one folder count as the instances of one service. */
+export function ServicesPage(): JSX.Element {
+  const [searchText, setSearchText] = useState('');
+  const needle = searchText.toLowerCase();
+  const { error, found, isDone } = useScan(needle, listAnnounced, ({ key, preview }) =>
+    `${key} ${preview ?? ''}`.toLowerCase().includes(needle),
+  );
+  const timesLeft = useTimesLeft(found.map(({ session }) => session));
+  const sorted = found.toSorted((a, b) => collator.compare(a.key, b.key));
+  const services = Map.groupBy(sorted, ({ key }) => key.replace(/[^/]*\/?$/, ''));
+  return (
+    <>
+      <div class="page-head">
+        <h1>Services</h1>
+        <input
+          class="input side service-search"
+          type="search"
+          placeholder="Search by key or value"
+          aria-label="Search services"
+          value={searchText}
+          onInput={({ currentTarget }) => setSearchText(currentTarget.value.trim())}
+        />
+      </div>
+      {error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>}
+      {found.length < maxMatches ? null : (
+        <Callout tone="warn">Showing the first {formatCount(maxMatches)} instances. Search to find the others.</Callout>
+      )}
+      {[...services].map(([prefix, instances]) => (
+        <Service key={prefix} prefix={prefix} instances={instances} timesLeft={timesLeft} />
+      ))}
+      {found.length > 0 ? null : (
+        <section class="panel">
+          {isDone ? (
+            <Empty title={needle === '' ? 'No services announced' : 'No matching services'}>
+              A process appears here after it calls <code>client.announce('services/api/host-1', address)</code>.
+            </Empty>
+          ) : (
+            <Empty title="Loading…" />
+          )}
+        </section>
+      )}
+    </>
+  );
+}
+
+interface ServiceProps {
+  readonly prefix: string;
+  readonly instances: readonly Announced[];
+  readonly timesLeft: ReadonlyMap<number, number | null>;
+}
+
+function Service({ instances, prefix, timesLeft }: ServiceProps): JSX.Element {
+  const name = prefix === '' ? 'top level' : prefix;
+  return (
+    <section class="panel" aria-label={name}>
+      <header>
+        <h2 class="mono truncate">{name}</h2>
+        <span class="badge good">
+          {formatCount(instances.length)} {instances.length === 1 ? 'instance' : 'instances'}
+        </span>
+      </header>
+      <table class="table instances">
+        <thead>
+          <tr>
+            <th>Instance</th>
+            <th>Value</th>
+            <th class="wide-only">Session</th>
+            <th class="wide-only">Time left</th>
+          </tr>
+        </thead>
+        <tbody>
+          {instances.map(({ key, preview, session }) => {
+            const leftMs = timesLeft.get(session.id);
+            return (
+              <tr key={session.id}>
+                <td class="truncate" title={key}>
+                  <KeyLink name={key} text={key.slice(prefix.length)} />
+                </td>
+                <td class="truncate">
+                  {preview === null ? <span class="muted">no access</span> : <code title={preview}>{preview}</code>}
+                </td>
+                <td class="truncate wide-only">
+                  <SessionLink id={session.id} />
+                </td>
+                <td class="wide-only">{leftMs === undefined ? null : <TimeLeft leftMs={leftMs} ttlMs={session.ttlMs} />}</td>
+              </tr>
+            );
+          })}
+        </tbody>
+      </table>
+    </section>
+  );
+}
