@@ -173,9 +173,10 @@ export class ClientCore {
     options: WriteOptions,
     session?: SessionIdentity,
   ): Promise<ResultOf<M['type']>> {
+    // Encode first, because the operation may borrow a buffer and the check may run the application's listeners.
+    const mutation = encode(operation);
     this.checkDeadlines();
     if (this.isClosed) throw clientClosedError();
-    const mutation = encode(operation);
     const request = { label, deadline: toDeadline(this.environment, options), reason: options.reason };
     if (session !== undefined) return (await session.mutate(mutation, request)).result;
     if (!this.#usesImplicitSession) return (await this.exchange.mutate(mutation, request)).result;

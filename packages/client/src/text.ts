@@ -14,7 +14,7 @@ const loneSurrogate = /\p{Surrogate}/u;
  */
 export function toBytes(value: string | Uint8Array, name: string): Uint8Array {
   if (typeof value === 'string') {
-    const bytes = encoder.encode(value);
+    const bytes = encodeShortAscii(value) ?? encoder.encode(value);
     // Skip the surrogate check for ASCII, which has one byte per character and covers most keys.
     if (bytes.length > value.length && loneSurrogate.test(value)) {
       throw invalidArgument(name, 'well-formed Unicode', value);
@@ -30,6 +30,21 @@ export function toBytes(value: string | Uint8Array, name: string): Uint8Array {
   }
 }
 
+/** V8 allocates typed arrays of up to this size on its own heap, which is much faster than `TextEncoder`. */
+const maxShortBytes = 64;
+
+/** Returns `null` if the text is long or not ASCII. */
+function encodeShortAscii(text: string): Uint8Array | null {
+  if (text.length > maxShortBytes) return null;
+  const bytes = new Uint8Array(text.length);
+  for (let i = 0; i < text.length; i++) {
+    const unit = text.charCodeAt(i);
+    if (unit >= 0x80) return null;
+    bytes[i] = unit;
+  }
+  return bytes;
+}
+
 function conversionAdvice(value: unknown, name: string): string | undefined {
   if (typeof value === 'number' || typeof value === 'boolean') return 'Convert it with String()';
   const isJson = Array.isArray(value) || Object.prototype.toString.call(value) === '[object Object]';
@@ -41,6 +56,13 @@ export function toValue(value: string | Uint8Array, name = 'value'): Uint8Array 
   const bytes = toBytes(value, name);
   checkSize(name, bytes, 0, limits.maxValueBytes);
   return bytes;
+}
+
+/** Like `toValue`, but may return the application's own array. Encode it before returning to the application. */
+export function borrowValue(value: string | Uint8Array): Uint8Array {
+  // An empty array may have a detached buffer, which `toValue` rejects.
+  const isValid = value instanceof Uint8Array && value.length > 0 && value.length <= limits.maxValueBytes;
+  return isValid ? value : toValue(value);
 }
 
 /** Decodes UTF-8 for display. Different bytes can give the same string, so use `toLatin1` for comparisons. */

@@ -6,12 +6,14 @@ import { type Command, CommandHeader, commandVersion } from './command.ts';
 import { type ErrorCode, ProtocolError } from './error.ts';
 import { cursor } from './frequent/cursor.ts';
 import { readCommandHeader, readOperation } from './frequent/decoders.ts';
+import { operationEncoder, resultEncoder } from './frequent/encoders.ts';
+import { readResult } from './frequent/response-decoders.ts';
 import { limits, wireLimits } from './limits.ts';
 import { RevisionEvents } from './messages/watches.ts';
 import { KeyValue } from './operations/keys.ts';
 import { type ClientOperation, isClientOperation, Operation, Result } from './operations/operation.ts';
 import { list } from './schema/composites.ts';
-import { decodeExact, decodePrefix, encodeToView, type Schema } from './schema/schema.ts';
+import { decodeExact, decodePrefix, type Encoder, encodeToView, type Schema } from './schema/schema.ts';
 import { allocateSlice, copyToSlab } from './schema/slab.ts';
 import { SchemaViolation } from './schema/violation.ts';
 import { StatsQuery, StatsResult, StatsUpdate } from './stats.ts';
@@ -23,7 +25,7 @@ const snapshotEntries = list(KeyValue, limits.maxRangeEntries);
 
 /** @throws INVALID_ARGUMENT or TOO_LARGE */
 export function encodeOperation(operation: Operation): Uint8Array {
-  const view = encode(Operation, operation, 'INVALID_ARGUMENT', 'operation');
+  const view = encode(operationEncoder, operation, 'INVALID_ARGUMENT', 'operation');
   checkSize(view, limits.maxOperationBytes, 'operation');
   return copyToSlab(view);
 }
@@ -46,13 +48,13 @@ export function decodeClientOperation(input: Uint8Array): ClientOperation {
  * @throws TOO_LARGE above `limits.maxResponseBytes`
  */
 export function encodeResult(result: Result): Uint8Array {
-  const view = encode(Result, result, 'INTERNAL', 'result');
+  const view = encode(resultEncoder, result, 'INTERNAL', 'result');
   checkSize(view, limits.maxResponseBytes, 'result');
   return copyToSlab(view);
 }
 
 export function decodeResult(input: Uint8Array): Result {
-  return decode(Result, input, 'PROTOCOL', 'result');
+  return readResult(input) ?? decode(Result, input, 'PROTOCOL', 'result');
 }
 
 /** Encodes the events of a revision. The state machine has already bounded their size. */
@@ -139,7 +141,7 @@ function decodeCommandBySchema(input: Uint8Array): Command {
 }
 
 /** Like `encodeToView`, but reports a violation as a `ProtocolError` whose message starts with `label`. */
-export function encode<T>(schema: Schema<T>, value: T, code: ErrorCode, label: string): Uint8Array {
+export function encode<T>(schema: Encoder<T>, value: T, code: ErrorCode, label: string): Uint8Array {
   try {
     return encodeToView(schema, value);
   } catch (error) {

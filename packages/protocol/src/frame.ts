@@ -6,11 +6,13 @@
 import { checkSize, encode } from './codec.ts';
 import { ProtocolError } from './error.ts';
 import { readClientFrame } from './frequent/decoders.ts';
+import { clientMessageEncoder, memberMessageEncoder } from './frequent/encoders.ts';
+import { readMemberFrame } from './frequent/response-decoders.ts';
 import { wireLimits } from './limits.ts';
 import { ClientMessage, MemberMessage } from './messages/message.ts';
 import { list } from './schema/composites.ts';
 import { Reader } from './schema/reader.ts';
-import { decodeExact, type Schema } from './schema/schema.ts';
+import { decodeExact, type Encoder, type Schema } from './schema/schema.ts';
 import { copyToSlab } from './schema/slab.ts';
 import { prependPath, SchemaViolation, tooLarge } from './schema/violation.ts';
 
@@ -23,15 +25,15 @@ const smallFrameBytes = 1_024;
 
 /** Encodes one message for `joinFrame`. Encoding separately keeps an invalid message from failing its whole batch. */
 export function encodeClientMessage(message: ClientMessage): Uint8Array {
-  return encodeMessage(ClientMessage, message, wireLimits.maxClientFrameBytes);
+  return encodeMessage(clientMessageEncoder, message, wireLimits.maxClientFrameBytes);
 }
 
 /** Encodes one message for `joinFrame`. */
 export function encodeMemberMessage(message: MemberMessage): Uint8Array {
-  return encodeMessage(MemberMessage, message, wireLimits.maxMemberFrameBytes);
+  return encodeMessage(memberMessageEncoder, message, wireLimits.maxMemberFrameBytes);
 }
 
-function encodeMessage<T>(schema: Schema<T>, message: T, maxFrameBytes: number): Uint8Array {
+function encodeMessage<T>(schema: Encoder<T>, message: T, maxFrameBytes: number): Uint8Array {
   const view = encode(schema, message, 'INVALID_ARGUMENT', 'message');
   checkSize(view, maxFrameBytes - maxFrameHeaderBytes, 'message');
   return copyToSlab(view);
@@ -131,7 +133,7 @@ function readMessageCount(reader: Reader): number {
 /** Decodes a member's frame. Binary fields are views of the frame. */
 export function decodeMemberFrame(frame: Uint8Array): readonly MemberMessage[] {
   checkSize(frame, wireLimits.maxMemberFrameBytes, 'frame', 'PROTOCOL');
-  return decodeFrame(memberFrame, frame);
+  return readMemberFrame(frame) ?? decodeFrame(memberFrame, frame);
 }
 
 function decodeFrame<T>(schema: Schema<T>, frame: Uint8Array): T {

@@ -16,7 +16,7 @@ import type { Schema, Shape } from '../src/schema/schema.ts';
  */
 const constrained = new Map<Schema | undefined, fc.Arbitrary<unknown>>();
 
-function valuesOf<T>(schema: Schema<T>): fc.Arbitrary<T> {
+export function valuesOf<T>(schema: Schema<T>): fc.Arbitrary<T> {
   return (constrained.get(schema) ?? fromShape(schema.shape)) as fc.Arbitrary<T>;
 }
 

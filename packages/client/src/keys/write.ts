@@ -5,7 +5,7 @@ import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
 import type { SessionIdentity } from '../session/identity.ts';
 import { getIdentity, leaseRule, resolveLease, type Session, sessionRule } from '../session/session.ts';
-import { toValue } from '../text.ts';
+import { borrowValue } from '../text.ts';
 import { type Entry, toEntry, toEntryOrNull } from './entry.ts';
 import { formatKey, type Key, type KeySpace, type Selector } from './key-space.ts';
 import { rangeOperation } from './read.ts';
@@ -89,7 +89,7 @@ export async function put(
   const operation: Put = {
     type: 'put',
     key: space.key(key),
-    value: toValue(value),
+    value: borrowValue(value),
     lease: resolveLease(core, options),
     returnPrevious: options.previous ?? false,
   };

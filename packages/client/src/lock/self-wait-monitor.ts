@@ -8,8 +8,8 @@ import type { Hold } from './hold.ts';
 /** One call that acquires locks. */
 export interface LockCall {
   readonly claims: readonly LockClaim[];
-  /** Captures the call's stack, which is formatted only if there is a warning. */
-  readonly site: Error;
+  /** Holds the call's stack, which is formatted only for a warning. `null` if it was not captured. */
+  readonly site: Error | null;
   /** When the call started or, once it is granted, when that happened. */
   sinceMs: number;
 }
@@ -23,6 +23,8 @@ export class SelfWaitMonitor {
   readonly #sessions: Sessions;
   readonly #waiting = new Set<LockCall>();
   readonly #warnedSites = new Set<string>();
+  #stacksLeft = 0;
+  #refillAtMs = Number.NEGATIVE_INFINITY;
   #cancelTimer: Cancel | null = null;
 
   constructor(environment: Environment, sessions: Sessions) {
@@ -34,7 +36,8 @@ export class SelfWaitMonitor {
   begin(claims: readonly LockClaim[]): LockCall | null {
     const { clock, warn } = this.#environment;
     if (warn === undefined || claims[0]?.mode === 'permits') return null;
-    const call = { claims, site: new Error('lock call'), sinceMs: clock.nowMs() };
+    const sinceMs = clock.nowMs();
+    const call = { claims, site: this.#mayCaptureStack(sinceMs) ? new Error('lock call') : null, sinceMs };
     this.#waiting.add(call);
     if (this.#cancelTimer === null) this.#schedule();
     return call;
@@ -48,6 +51,14 @@ export class SelfWaitMonitor {
     if (this.#waiting.size > 0) return;
     this.#cancelTimer?.();
     this.#cancelTimer = null;
+  }
+
+  #mayCaptureStack(nowMs: number): boolean {
+    if (nowMs >= this.#refillAtMs) {
+      this.#refillAtMs = nowMs + 1_000;
+      this.#stacksLeft = bounds.maxLockStacksPerSecond;
+    }
+    return this.#stacksLeft-- > 0;
   }
 
   #schedule(): void {
@@ -75,7 +86,7 @@ export class SelfWaitMonitor {
   }
 
   #warn({ name }: LockClaim, holder: LockCall): void {
-    const frames = applicationFrames(holder.site);
+    const frames = holder.site === null ? ['    at an unrecorded location'] : applicationFrames(holder.site);
     const [site = ''] = frames;
     if (this.#warnedSites.has(site) || this.#warnedSites.size >= bounds.maxSelfWaitWarnings) return;
     this.#warnedSites.add(site);

@@ -278,14 +278,14 @@ export class SessionIdentity implements MutationSession {
  */
 export class SequenceLedger {
   #next = 1;
-  /** In ascending order, because a Set iterates in insertion order. */
+  #oldest = 1;
   readonly #open = new Set<number>();
   readonly #retained = new Set<number>();
 
   /** The cluster may forget all results below this sequence number. Never decreases. */
   get acknowledgedBelow(): number {
-    for (const sequence of this.#open) return sequence;
-    return this.#next;
+    while (this.#oldest < this.#next && !this.#open.has(this.#oldest)) this.#oldest++;
+    return this.#oldest;
   }
 
   /** Returns whether another number fits in the window, after evicting retained ones if necessary. */

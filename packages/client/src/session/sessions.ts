@@ -71,7 +71,6 @@ export class Sessions implements LinkListener {
 
   /** Returns the client's own session with this TTL. Opens a new one if there is none or the last one has ended. */
   getImplicit(ttlMs: number = bounds.defaultSessionTtlMs): SessionIdentity {
-    this.checkDeadlines();
     const existing = this.#implicit.get(ttlMs);
     if (existing !== undefined && !existing.liveness.hasEnded) return existing;
     const session = this.create({ ttlMs });

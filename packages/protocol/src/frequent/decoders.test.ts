@@ -3,16 +3,19 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import * as arbitrary from '../../testing/arbitrary.ts';
-import { encodeCommand, encodeOperation } from '../codec.ts';
+import { encodeCommand, encodeOperation, encodeResult } from '../codec.ts';
 import { CommandHeader, commandVersion } from '../command.ts';
-import { encodeClientFrame } from '../frame.ts';
+import { encodeClientFrame, encodeMemberFrame } from '../frame.ts';
 import { limits, wireLimits } from '../limits.ts';
-import { ClientMessage } from '../messages/message.ts';
-import { Operation } from '../operations/operation.ts';
+import { ClientMessage, MemberMessage } from '../messages/message.ts';
+import { ResultMessage } from '../messages/requests.ts';
+import { PutResult, RangeResult } from '../operations/keys.ts';
+import { Operation, Result } from '../operations/operation.ts';
 import { list } from '../schema/composites.ts';
 import { decodeExact, decodePrefix, type Schema } from '../schema/schema.ts';
 import { cursor } from './cursor.ts';
 import { readClientFrame, readCommandHeader, readOperation } from './decoders.ts';
+import { readMemberFrame, readResult } from './response-decoders.ts';
 
 const clientFrame = list(ClientMessage, wireLimits.maxFrameMessages);
 
@@ -87,6 +90,28 @@ const pairs: Readonly<Record<string, DecoderPair>> = {
       .map(encodeClientFrame),
     direct: readClientFrame,
     bySchema: bySchema(clientFrame),
+  },
+  'put result': {
+    bytes: arbitrary
+      .valuesOf(PutResult)
+      .chain((any) => fc.constantFrom(any, { ...any, previous: null }))
+      .map(encodeResult),
+    direct: readResult,
+    bySchema: bySchema(Result),
+  },
+  'range result': {
+    bytes: arbitrary.valuesOf(RangeResult).map(encodeResult),
+    direct: readResult,
+    bySchema: bySchema(Result),
+  },
+  'member frame': {
+    bytes: fc
+      .array(fc.oneof({ arbitrary: arbitrary.valuesOf(ResultMessage), weight: 9 }, arbitrary.memberMessage), {
+        maxLength: 3,
+      })
+      .map(encodeMemberFrame),
+    direct: readMemberFrame,
+    bySchema: bySchema(list(MemberMessage, wireLimits.maxFrameMessages)),
   },
   command: {
     bytes: fc.oneof(arbitrary.header, usualHeader).map((any) => encodeCommand(any, key)),

@@ -121,17 +121,27 @@ export class Struct<T = unknown> implements Schema<T> {
 
   write(value: T, writer: Writer): void {
     assertObject(value);
-    const { reserved, tag } = this.shape;
     const names = this.#names;
-    writer.array(this.#length);
-    if (tag !== null) writer.integer(tag.number);
+    this.writeStart(writer);
     let i = 0;
     try {
       for (; i < names.length; i++) this.#schemas[i]!.write(value[names[i]!], writer);
     } catch (error) {
       throw prependPath(error, names[i]!);
     }
-    for (let left = reserved; left > 0; left--) writer.null();
+    this.writeEnd(value, writer);
+  }
+
+  /** Writes the array header and the tag, which come before the fields. */
+  writeStart(writer: Writer): void {
+    const { tag } = this.shape;
+    writer.array(this.#length);
+    if (tag !== null) writer.integer(tag.number);
+  }
+
+  /** Writes the reserved elements, and checks the constraint across fields. */
+  writeEnd(value: T, writer: Writer): void {
+    for (let left = this.shape.reserved; left > 0; left--) writer.null();
     this.#check?.(value as never);
   }
 
