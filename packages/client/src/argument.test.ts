@@ -157,7 +157,7 @@ const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknow
   ],
   [(_, client) => rollbackConfig(client, 'n', {} as never), 'to must be an integer of at least 0, got undefined'],
   [(_, client) => keyHistory(client, 'n', { limit: '5' as never }), 'limit must be an integer from 1 to 1000, got "5"'],
-  [(client) => client.on('stat', () => {}), 'event must be one of "state", got "stat"'],
+  [(client) => client.on('stat', () => {}), 'event must be one of "state", "unauthenticated", got "stat"'],
   [(client) => client.on('state'), 'listener must be a function, got undefined'],
   [(client) => client.transferLeader('2'), 'to must be an integer of at least 1, or null, got "2"'],
   [(client) => client.perform(), 'operation must be an object, got undefined'],

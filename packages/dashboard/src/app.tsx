@@ -4,23 +4,23 @@ import { AccountButton, ExpiryBanner } from './auth/account.tsx';
 import { NoPermission } from './auth/no-permission.tsx';
 import { SignInPage } from './auth/sign-in.tsx';
 import { isRefused, user } from './auth/user.ts';
-import { offeredPages, pagePermissions } from './page-permissions.ts';
-import { AccessPage } from './pages/access/access-page.tsx';
-import { JobsPage } from './pages/jobs/jobs-page.tsx';
-import { ServicesPage } from './pages/services/services-page.tsx';
 import { activeAlarms } from './cluster/stats.ts';
 import { status } from './cluster/status.ts';
 import { ConnectionStatus, OutageBanner } from './connection-status.tsx';
 import { Empty, Notices } from './design/feedback.tsx';
 import { Icon } from './design/icon.tsx';
 import { switchTheme, theme } from './design/theme.ts';
+import { offeredPages, pagePermissions } from './page-permissions.ts';
+import { AccessPage } from './pages/access/access-page.tsx';
 import { AlarmsPage } from './pages/alarms/alarms-page.tsx';
 import { ClientsPage } from './pages/clients/clients-page.tsx';
 import { ClusterPage } from './pages/cluster/cluster-page.tsx';
 import { EventsPage } from './pages/events/events-page.tsx';
+import { JobsPage } from './pages/jobs/jobs-page.tsx';
 import { KeysPage } from './pages/keys/keys-page.tsx';
 import { LoadPage } from './pages/load/load-page.tsx';
 import { LocksPage } from './pages/locks/locks-page.tsx';
+import { ServicesPage } from './pages/services/services-page.tsx';
 import { type PageName, pages, route } from './router.ts';
 import { ShortcutHelp, useShortcuts } from './shortcuts.tsx';
 
@@ -50,7 +50,7 @@ function Dashboard(): JSX.Element {
     document.title = `${pages[page][1]} · Conclave`;
     // Move focus to the new page for keyboard and screen reader users.
     if (!isFirst.current) main.current?.focus({ preventScroll: true });
-scrollTo(0, 0);
+    scrollTo(0, 0);
     isFirst.current = false;
   }, [page]);
   return (
@@ -91,9 +91,7 @@ function Sidebar({ current }: { readonly current: PageName }): JSX.Element {
         <img src="./icon.svg" alt="" />
         <div>
           <strong>Conclave</strong>
-          <div class="muted truncate">
-            {status.value?.clusterId ?? location.host}
-          </div>
+          <div class="muted truncate">{status.value?.clusterId ?? location.host}</div>
         </div>
       </div>
       <nav class="nav" aria-label="Pages">

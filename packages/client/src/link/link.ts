@@ -192,7 +192,7 @@ export class Link {
   }
 
   #learn(members: readonly MemberAddress[]): void {
-const { credentials, endpoints } = this.#options;
+    const { credentials, endpoints } = this.#options;
     this.#endpoints.learn(members.filter(({ clientUrl }) => credentials.maySendTo(clientUrl, endpoints)));
   }
 

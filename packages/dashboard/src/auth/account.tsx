@@ -43,7 +43,8 @@ function Account({ identity }: { readonly identity: AccessInfo }): JSX.Element {
     <dl class="facts">
       <dt>Signed in as</dt>
       <dd>
-        <strong>{principal}</strong><p class="muted">Your changes carry this verified name.</p>
+        <strong>{principal}</strong>
+        <p class="muted">Your changes carry this verified name.</p>
       </dd>
       <dt>Token expires</dt>
       <dd>{expiresAt === null ? 'never' : <Until timeMs={expiresAt.getTime()} />}</dd>

@@ -54,7 +54,8 @@ export function SignInPage(): JSX.Element {
         </button>
       </form>
       <p class="muted">
-        No token? An admin can create one on the Access page, or with <code class="grant">conclave auth token create</code>
+        No token? An admin can create one on the Access page, or with{' '}
+        <code class="grant">conclave auth token create</code>
       </p>
     </main>
   );
@@ -64,13 +65,25 @@ export function SignInPage(): JSX.Element {
 export function SignInDialog({ onClose }: { readonly onClose: () => void }): JSX.Element {
   const [text, setText] = useState('');
   return (
-    <Dialog title="Sign in" action="Sign in" disabled={!isSecureContext} onClose={onClose} onSubmit={async () => signIn(text)}>
+    <Dialog
+      title="Sign in"
+      action="Sign in"
+      disabled={!isSecureContext}
+      onClose={onClose}
+      onSubmit={async () => signIn(text)}
+    >
       <TokenField value={text} onInput={setText} />
     </Dialog>
   );
 }
 
-function TokenField({ onInput, value }: { readonly value: string; readonly onInput: (text: string) => void }): JSX.Element {
+function TokenField({
+  onInput,
+  value,
+}: {
+  readonly value: string;
+  readonly onInput: (text: string) => void;
+}): JSX.Element {
   const input = useRef<HTMLInputElement>(null);
   useEffect(() => input.current?.focus(), []);
   if (!isSecureContext) {

@@ -94,7 +94,7 @@ export function useScan<T>(
     if (queryKey === null) return undefined;
     let isDisposed = false;
     let isFirst = true;
-let previousDurationMs = periodMs;
+    let previousDurationMs = periodMs;
     let dueMs = Number.POSITIVE_INFINITY;
     const runScan = async (): Promise<void> => {
       const startedMs = performance.now();
@@ -115,10 +115,10 @@ let previousDurationMs = periodMs;
         if (!isDisposed)
           setScan((last) => ({ ...(last.queryKey === queryKey ? last : initialState), queryKey, error }));
       }
-// A single slow pass usually means an outage rather than a long listing, and should not delay the next one.
-const durationMs = performance.now() - startedMs;
-dueMs = performance.now() + idleFactor * Math.min(durationMs, previousDurationMs);
-previousDurationMs = durationMs;
+      // A single slow pass usually means an outage rather than a long listing, and should not delay the next one.
+      const durationMs = performance.now() - startedMs;
+      dueMs = performance.now() + idleFactor * Math.min(durationMs, previousDurationMs);
+      previousDurationMs = durationMs;
     };
     const timer = setTimeout(() => void runScan(), debounceMs);
     const stop = tick.subscribe(() => {

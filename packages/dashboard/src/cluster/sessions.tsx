@@ -38,7 +38,13 @@ interface SessionLinkProps {
 
 /** A link to a session, showing its ID and label. */
 export function SessionLink({ id, owner }: SessionLinkProps): JSX.Element {
-  if (!may.value.readSessions) {return <span class="session">{id} <span class="muted">{owner}</span></span>;}
+  if (!may.value.readSessions) {
+    return (
+      <span class="session">
+        {id} <span class="muted">{owner}</span>
+      </span>
+    );
+  }
   const { value = '' } = loadLabel(id);
   const label = value ?? 'ended';
   return (

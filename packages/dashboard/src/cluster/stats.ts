@@ -27,7 +27,7 @@ const staleAfterMs = 5_000;
 const retryMs = 5_000;
 
 async function subscribe(stopped: AbortSignal): Promise<void> {
- while (!stopped.aborted) {
+  while (!stopped.aborted) {
     try {
       for await (const update of watchStats(client, { signal: stopped })) {
         terms.value = update.terms;
@@ -63,7 +63,7 @@ function mergeLatest(
 
 // A member silently ends the subscription when the permission is revoked, so every change to the rules renews it.
 effect(() => {
- const abort = new AbortController();
- if (may.value.readCluster) void subscribe(abort.signal);
- return () => abort.abort();
+  const abort = new AbortController();
+  if (may.value.readCluster) void subscribe(abort.signal);
+  return () => abort.abort();
 });

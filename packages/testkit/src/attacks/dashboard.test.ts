@@ -18,7 +18,10 @@ test('dashboard-link: a link cannot make the dashboard send its token to a forei
   page.on('websocket', (socket) => contacted.add(new URL(socket.url()).host));
   page.on('request', (request) => contacted.add(new URL(request.url()).host));
   const follow = async (foreign: string): Promise<void> => {
-    await Promise.all([page.waitForEvent('websocket'), page.goto(`https://${host}/?member=${foreign}#/cluster?member=${foreign}`)]);
+    await Promise.all([
+      page.waitForEvent('websocket'),
+      page.goto(`https://${host}/?member=${foreign}#/cluster?member=${foreign}`),
+    ]);
     assert.deepEqual([...contacted], [host]);
   };
 

@@ -374,19 +374,19 @@ test('every page is accessible on desktop and mobile', options, async () => {
     await open(hash);
     await page.locator(`[aria-current="page"][href="${hash.split('?')[0]}"]`).waitFor();
     await checkAppearance(page, name);
-    }
-    });
+  }
+});
 
-    test('Load: on a phone, the charts follow the theme and the header does not cover them', options, async () => {
-    await open('#/load');
-    await page.locator('.chart canvas').first().waitFor();
-    await page.setViewportSize(phone);
-    await page.emulateMedia({ colorScheme: 'dark' });
-    await waitFor(hasDarkPlots, waitTimeoutMs, () => 'the charts kept their light colors');
-    await page.getByRole('figure').last().scrollIntoViewIfNeeded();
-    const header = await page.getByRole('banner').boundingBox();
-    assert.ok(header !== null && header.y + header.height <= 0, 'the header scrolls away with the page');
-    await page.setViewportSize(desktop);
+test('Load: on a phone, the charts follow the theme and the header does not cover them', options, async () => {
+  await open('#/load');
+  await page.locator('.chart canvas').first().waitFor();
+  await page.setViewportSize(phone);
+  await page.emulateMedia({ colorScheme: 'dark' });
+  await waitFor(hasDarkPlots, waitTimeoutMs, () => 'the charts kept their light colors');
+  await page.getByRole('figure').last().scrollIntoViewIfNeeded();
+  const header = await page.getByRole('banner').boundingBox();
+  assert.ok(header !== null && header.y + header.height <= 0, 'the header scrolls away with the page');
+  await page.setViewportSize(desktop);
   await page.emulateMedia({ colorScheme: 'light' });
 });
 

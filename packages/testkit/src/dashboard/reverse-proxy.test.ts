@@ -48,7 +48,10 @@ test('behind the documented nginx configuration, the dashboard signs in and fail
     `--host-resolver-rules=MAP ${publicName} 127.0.0.1, MAP * ~NOTFOUND`,
   ]);
   const page = await browser.newPage();
-  await assert.rejects((await browser.newPage()).goto(`https://127.0.0.1:${cluster.member(2).clientPort}`), /NOT_RESOLVED/);
+  await assert.rejects(
+    (await browser.newPage()).goto(`https://127.0.0.1:${cluster.member(2).clientPort}`),
+    /NOT_RESOLVED/,
+  );
 
   const response = await page.goto(`https://${publicName}:${port}/#/keys?key=greeting`);
   assert.equal(response?.status(), 200, nginx.output());

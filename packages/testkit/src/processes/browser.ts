@@ -19,7 +19,11 @@ const flags = [
 /** Opens a browser that keeps its profile in the directory `profile`. */
 export async function openBrowser(profile: string, extraFlags: readonly string[] = []): Promise<BrowserContext> {
   const executablePath = programPath('chromium') as string;
-  return chromium.launchPersistentContext(profile, { executablePath, args: [...flags, ...extraFlags], timeout: startTimeoutMs });
+  return chromium.launchPersistentContext(profile, {
+    executablePath,
+    args: [...flags, ...extraFlags],
+    timeout: startTimeoutMs,
+  });
 }
 
 /**

@@ -43,14 +43,25 @@ export function PrincipalDialog({ action, name, onClose, rules }: PrincipalDialo
   const [roles, setRoles] = useState(rules.principals.find((principal) => principal.name === name)?.roles ?? []);
   if (action === 'Edit roles') {
     return (
-      <RuleDialog title={`Edit the roles of ${name}`} action="Save" onClose={onClose} change={async (options) => setPrincipal(client, name, roles, options)}>
+      <RuleDialog
+        title={`Edit the roles of ${name}`}
+        action="Save"
+        onClose={onClose}
+        change={async (options) => setPrincipal(client, name, roles, options)}
+      >
         <RolePicker rules={rules} value={roles} onChange={setRoles} />
       </RuleDialog>
     );
   }
   const [perform, consequence] = confirmations[action];
   return (
-    <RuleDialog title={`${action} ${name}?`} action={action} danger={action !== 'Unblock'} onClose={onClose} change={async (options) => perform(client, name, options)}>
+    <RuleDialog
+      title={`${action} ${name}?`}
+      action={action}
+      danger={action !== 'Unblock'}
+      onClose={onClose}
+      change={async (options) => perform(client, name, options)}
+    >
       <p>{consequence}</p>
     </RuleDialog>
   );
@@ -59,7 +70,13 @@ export function PrincipalDialog({ action, name, onClose, rules }: PrincipalDialo
 export function RevokeToken({ onClose, token }: { readonly token: Token; readonly onClose: () => void }): JSX.Element {
   const { id, principal } = token;
   return (
-    <RuleDialog title={`Revoke token ${id} of ${principal}?`} action="Revoke" danger onClose={onClose} change={async (options) => revokeToken(client, id, options)}>
+    <RuleDialog
+      title={`Revoke token ${id} of ${principal}?`}
+      action="Revoke"
+      danger
+      onClose={onClose}
+      change={async (options) => revokeToken(client, id, options)}
+    >
       <p>This cannot be undone. {disconnects}</p>
       {id === user.value?.tokenId ? <Callout tone="warn">You are signed in with this token.</Callout> : null}
     </RuleDialog>
@@ -90,8 +107,21 @@ export function NewToken({ onClose, rules }: RulesProps): JSX.Element {
     refreshNow();
   };
   return (
-    <Dialog title="New token" action="Create token" disabled={existing === undefined && roles.length === 0} onClose={onClose} onDone={() => {}} onSubmit={create}>
-      <TextField label="Principal" hint="A new or existing person or service, such as ana or billing." required value={name} onInput={(text) => setName(text.trim())} />
+    <Dialog
+      title="New token"
+      action="Create token"
+      disabled={existing === undefined && roles.length === 0}
+      onClose={onClose}
+      onDone={() => {}}
+      onSubmit={create}
+    >
+      <TextField
+        label="Principal"
+        hint="A new or existing person or service, such as ana or billing."
+        required
+        value={name}
+        onInput={(text) => setName(text.trim())}
+      />
       {existing === undefined ? (
         <RolePicker rules={rules} value={roles} onChange={setRoles} />
       ) : (

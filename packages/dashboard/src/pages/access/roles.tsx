@@ -60,7 +60,13 @@ function RoleRow({ role, rules }: { readonly role: Role; readonly rules: AccessR
       <GrantList grants={grants} />
       {action === 'edit' ? <RoleEditor existing={role} rules={rules} onClose={close} /> : null}
       {action === 'delete' ? (
-        <RuleDialog title={`Delete role ${name}?`} action="Delete" danger onClose={close} change={async (options) => deleteRole(client, name, options)}>
+        <RuleDialog
+          title={`Delete role ${name}?`}
+          action="Delete"
+          danger
+          onClose={close}
+          change={async (options) => deleteRole(client, name, options)}
+        >
           <p>No principal or issuer uses this role.</p>
         </RuleDialog>
       ) : null}
@@ -84,11 +90,23 @@ function RoleEditor({ existing, onClose, rules }: RoleEditorProps): JSX.Element 
       throw new Error(`Role ${name} ${existing === null ? 'already exists' : 'was changed while you were editing'}.`);
     }
     const lines = text.split('\n').map((line) => line.trim());
-    await setRole(client, name, lines.filter((line) => line !== ''), options);
+    await setRole(
+      client,
+      name,
+      lines.filter((line) => line !== ''),
+      options,
+    );
   };
   return (
-    <RuleDialog title={existing === null ? 'New role' : `Edit role ${name}`} action="Save" onClose={onClose} change={save}>
-      {existing === null ? <TextField label="Name" required value={name} onInput={(next) => setName(next.trim())} /> : null}
+    <RuleDialog
+      title={existing === null ? 'New role' : `Edit role ${name}`}
+      action="Save"
+      onClose={onClose}
+      change={save}
+    >
+      {existing === null ? (
+        <TextField label="Name" required value={name} onInput={(next) => setName(next.trim())} />
+      ) : null}
       <Field label="Grants" hint="One per line: area, permissions, scope. A scope that ends with / or * is a prefix.">
         <textarea
           class="textarea grants"

@@ -19,10 +19,12 @@ export function ClusterPage(): JSX.Element {
     <>
       <div class="page-head">
         <h1>Cluster</h1>
-        {may.value.isAdmin ? (<button type="button" class="button side" onClick={() => setAdding(true)}>
-          <Icon name="add" />
-          Add member
-        </button>) : null}
+        {may.value.isAdmin ? (
+          <button type="button" class="button side" onClick={() => setAdding(true)}>
+            <Icon name="add" />
+            Add member
+          </button>
+        ) : null}
       </div>
       {cluster === null ? (
         <Empty title="Connecting…">Waiting for a member to respond.</Empty>

@@ -169,9 +169,7 @@ function Actions({ member, onAction, desiredRole }: Omit<RowProps, 'cluster' | '
   return (
     <>
       {actions.map(([action, text, isAvailable]) =>
-        isAvailable ? (
-          <RowAction key={action} text={text} subject={name} onClick={() => onAction(action)} />
-        ) : null,
+        isAvailable ? <RowAction key={action} text={text} subject={name} onClick={() => onAction(action)} /> : null,
       )}
     </>
   );

@@ -26,14 +26,17 @@ test('watch events are classified by kind of change', () => {
     ['7 c', 'c', 'deleted'],
     ['7 d', 'd', 'expired'],
     ['7 0x0065', '0x0065', 'released'],
-    ]);
-    });
+  ]);
+});
 
-    test('changes from several watches are merged newest first', () => {
-      let feed: readonly Change[] = [];
-      for (const revision of [3, 8, 1, 5]) feed = mergeChanges(feed, toChanges({ ...batch([put('a', 1)]), revision }));
-      assert.deepEqual(feed.map(({ revision }) => revision), [8, 5, 3, 1]);
-    });
+test('changes from several watches are merged newest first', () => {
+  let feed: readonly Change[] = [];
+  for (const revision of [3, 8, 1, 5]) feed = mergeChanges(feed, toChanges({ ...batch([put('a', 1)]), revision }));
+  assert.deepEqual(
+    feed.map(({ revision }) => revision),
+    [8, 5, 3, 1],
+  );
+});
 
 test('the filter matches key, author, reason and kind', () => {
   const [change] = toChanges(batch([put('Flags/dark', 1)]));

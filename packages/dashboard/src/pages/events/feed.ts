@@ -20,13 +20,13 @@ export function toChanges({ author, events, reason, revision, wallTimeMs }: Even
     const key = formatKey(event.type === 'put' ? event.entry.keyBytes : event.keyBytes);
     return { id: `${revision} ${key}`, revision, atMs: wallTimeMs, author, reason, key, kind: classify(event) };
   });
-  }
+}
 
-  /** Inserts the changes of one revision into a feed that is sorted newest first. */
-  export function mergeChanges(feed: readonly Change[], added: readonly Change[]): Change[] {
-    const index = feed.findIndex(({ revision }) => revision <= (added[0]?.revision ?? 0));
-    return feed.toSpliced(index === -1 ? feed.length : index, 0, ...added.toReversed());
-  }
+/** Inserts the changes of one revision into a feed that is sorted newest first. */
+export function mergeChanges(feed: readonly Change[], added: readonly Change[]): Change[] {
+  const index = feed.findIndex(({ revision }) => revision <= (added[0]?.revision ?? 0));
+  return feed.toSpliced(index === -1 ? feed.length : index, 0, ...added.toReversed());
+}
 
 function classify(event: WatchEvent): Change['kind'] {
   if (event.type === 'put') return event.entry.version === 1 ? 'created' : 'updated';

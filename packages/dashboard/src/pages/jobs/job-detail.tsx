@@ -79,7 +79,14 @@ function Facts({ job }: { readonly job: Job }): JSX.Element | null {
             </dd>
             <dt>Next run</dt>
             <dd>
-              <NextRun job={job} /> <span class="muted">{cron.next && <>· <DateTime timeMs={cron.next.getTime()} /></>}</span>
+              <NextRun job={job} />{' '}
+              <span class="muted">
+                {cron.next && (
+                  <>
+                    · <DateTime timeMs={cron.next.getTime()} />
+                  </>
+                )}
+              </span>
             </dd>
           </>
         )}
@@ -98,7 +105,8 @@ function Facts({ job }: { readonly job: Job }): JSX.Element | null {
             <dd>
               {[...new Set(instances.sessions.slice(0, maxInstances))].map((session, index) => (
                 <p key={session}>
-                  session <SessionLink id={session} /> {index === 0 && running === null ? <span class="badge">runs next</span> : null}
+                  session <SessionLink id={session} />{' '}
+                  {index === 0 && running === null ? <span class="badge">runs next</span> : null}
                 </p>
               ))}
               {instances.count > maxInstances ? `and ${formatCount(instances.count - maxInstances)} more` : null}
@@ -117,7 +125,11 @@ function Runs({ runs }: Pick<Job, 'runs'>): JSX.Element {
   if (runs.length === 0) return <h3>No finished runs</h3>;
   return (
     <>
-      {runs.length === 1 ? <h3>Last run</h3> : <Segments label="Runs" options={options} value={filter} onChange={setFilter} />}
+      {runs.length === 1 ? (
+        <h3>Last run</h3>
+      ) : (
+        <Segments label="Runs" options={options} value={filter} onChange={setFilter} />
+      )}
       <ol class="rows runs">
         {(filter === 'all' ? runs : failed).map((run) => (
           <Run key={run.fence} run={run} />

@@ -38,7 +38,11 @@ export function assessJob({ cron, instances, running, runs: [last] }: Job, nowMs
   }
   if (cron !== null && cron.next !== null) {
     if (instances?.count === 0) {
-      return { tone: 'warn', text: 'No instances', advice: 'The job will not run until a process calls cron() for it.' };
+      return {
+        tone: 'warn',
+        text: 'No instances',
+        advice: 'The job will not run until a process calls cron() for it.',
+      };
     }
     if (cron.last.getTime() - nowMs > toleranceMs) {
       const advice = 'An instance recorded a run in the future. Fix its clock, then call resetCron().';

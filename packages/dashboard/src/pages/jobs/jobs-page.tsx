@@ -97,7 +97,11 @@ const columnsByKind: Readonly<Record<JobKind, readonly JobColumn[]>> = {
   ],
   once: [
     status,
-    { name: 'Run by', class: 'wide-only', cell: ({ running, runs }) => <Instance by={(running ?? runs[0])?.by ?? ''} /> },
+    {
+      name: 'Run by',
+      class: 'wide-only',
+      cell: ({ running, runs }) => <Instance by={(running ?? runs[0])?.by ?? ''} />,
+    },
     { ...lastRun, name: 'Started' },
   ],
 };

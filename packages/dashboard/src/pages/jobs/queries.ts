@@ -38,7 +38,9 @@ export function useJob(id: JobId, maxRuns: number): QueryResult<Job | null> {
     const before = previous.current?.instances ?? null;
     previous.current = record === null ? null : { ...record, instances };
     // A sole instance releases the lock for a moment after each run, so only a second empty result counts.
-    return record === null ? null : { ...record, instances: instances?.count === 0 ? (before ?? instances) : instances };
+    return record === null
+      ? null
+      : { ...record, instances: instances?.count === 0 ? (before ?? instances) : instances };
   });
 }
 
@@ -52,7 +54,9 @@ async function fetchRecord(
   if (kind === 'once') {
     const run = await inspectOnce(scoped, name, { signal });
     if (run === null) return null;
-    return run.state === 'running' ? { cron: null, running: run, runs: [] } : { cron: null, running: null, runs: [run] };
+    return run.state === 'running'
+      ? { cron: null, running: run, runs: [] }
+      : { cron: null, running: null, runs: [run] };
   }
   const cron = await inspectCron(scoped, name, { signal });
   if (cron === null) return null;

@@ -32,19 +32,23 @@ export function KeyDetail({ back, name }: { readonly name: string; readonly back
         <h2 id="key" class="mono key-title">
           {name}
         </h2>
-        {may.value.writeKey(name) ? (<div class="toolbar side">
-          <button
-            type="button"
-            class="button"
-            disabled={live === undefined || isEditing}
-            onClick={() => setEditing(true)}
-          >
-            {entry === null ? 'Create' : 'Edit'}
-          </button>
-          <button type="button" class="button" disabled={entry === null} onClick={() => setDeleting(true)}>
-            Delete
-          </button>
-        </div>) : <span class="badge side">Read-only</span>}
+        {may.value.writeKey(name) ? (
+          <div class="toolbar side">
+            <button
+              type="button"
+              class="button"
+              disabled={live === undefined || isEditing}
+              onClick={() => setEditing(true)}
+            >
+              {entry === null ? 'Create' : 'Edit'}
+            </button>
+            <button type="button" class="button" disabled={entry === null} onClick={() => setDeleting(true)}>
+              Delete
+            </button>
+          </div>
+        ) : (
+          <span class="badge side">Read-only</span>
+        )}
       </header>
       <div class="body stack">
         {isEditing ? (

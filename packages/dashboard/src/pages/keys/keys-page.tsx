@@ -29,10 +29,12 @@ export function KeysPage(): JSX.Element {
             <Icon name="events" />
             Watch live
           </a>
-          {may.value.writeUnder(prefix) ? (<button type="button" class="button" onClick={() => setAdding(true)}>
-            <Icon name="add" />
-            New key
-          </button>) : null}
+          {may.value.writeUnder(prefix) ? (
+            <button type="button" class="button" onClick={() => setAdding(true)}>
+              <Icon name="add" />
+              New key
+            </button>
+          ) : null}
         </div>
       </div>
       <div class={`split ${key === null ? '' : 'has-selection'}`}>
@@ -43,7 +45,9 @@ export function KeysPage(): JSX.Element {
           </section>
         ) : may.value.readKey(key) ? (
           <KeyDetail key={key} name={key} back={hrefTo('keys', { prefix })} />
-        ) : (<NoPermission needs={`keys read ${key}`} />)}
+        ) : (
+          <NoPermission needs={`keys read ${key}`} />
+        )}
       </div>
       {isAdding ? <NewKey prefix={prefix} onClose={() => setAdding(false)} /> : null}
     </>
@@ -127,7 +131,7 @@ function KeyList({ selected, prefix }: KeyListProps): JSX.Element {
           : listing.keys === null
             ? 'Counting…'
             : `${formatCount(listing.keys)} ${listing.keys === 1 ? 'key' : 'keys'}${prefix === '' ? '' : ` under ${prefix}`}`}
-      {may.value.readPrefix(prefix) ? null : ' · showing only the keys that you may read'}
+        {may.value.readPrefix(prefix) ? null : ' · showing only the keys that you may read'}
       </footer>
     </section>
   );

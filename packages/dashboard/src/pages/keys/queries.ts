@@ -49,7 +49,12 @@ export function useEntry(name: string): LiveEntry | undefined {
 /** Counts the readable keys under a prefix. */
 export async function countKeys(prefix: string, signal: AbortSignal): Promise<{ count: number; revision: number }> {
   const options = { countOnly: true, consistency: 'local', signal } as const;
-  const lists = await Promise.all(may.peek().readableRanges(prefix).map(async (range) => client.list(range, options)));
+  const lists = await Promise.all(
+    may
+      .peek()
+      .readableRanges(prefix)
+      .map(async (range) => client.list(range, options)),
+  );
   return { count: lists.reduce((sum, { count }) => sum + count, 0), revision: lists[0]?.revision ?? 0 };
 }
 
@@ -95,7 +100,8 @@ export function useFolderListing(prefix: string): LiveFolderListing {
     let isRefreshing = false;
     const listing = new FolderListing(parseKey(prefix), readableKeys(prefix));
     const show = (problem: string | null): void => {
-      if (!abort.signal.aborted) setState({ prefix, items: listing.items, isComplete: listing.isComplete, keys, problem });
+      if (!abort.signal.aborted)
+        setState({ prefix, items: listing.items, isComplete: listing.isComplete, keys, problem });
     };
     const attempt = async (work: () => Promise<void>): Promise<void> => {
       try {
@@ -189,12 +195,12 @@ async function scanKeys(
   try {
     const options = { keysOnly: true, consistency: 'local', signal } as const;
     for (const range of may.peek().readableRanges(prefix)) {
-    for await (const { keyBytes } of client.list(range, options)) {
-      const name = formatKey(keyBytes);
-      if (name.toLowerCase().includes(needle)) found.push(name);
-      if (++scanned % progressInterval === 0) report(false);
-      if (found.length >= maxMatches || signal.aborted) return report(true);
-    }
+      for await (const { keyBytes } of client.list(range, options)) {
+        const name = formatKey(keyBytes);
+        if (name.toLowerCase().includes(needle)) found.push(name);
+        if (++scanned % progressInterval === 0) report(false);
+        if (found.length >= maxMatches || signal.aborted) return report(true);
+      }
     }
     report(true);
   } catch (error) {

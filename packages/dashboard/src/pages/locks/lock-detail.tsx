@@ -41,7 +41,11 @@ export function LockDetail({ kind, name }: LockDetailProps): JSX.Element {
         </a>
       </header>
       {error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>}
-      {lock === undefined ? <Empty title="Loading…" /> : <LockState lock={lock} onRelease={may.value.revokeLock(kind, name) ? setReleasing : null} />}
+      {lock === undefined ? (
+        <Empty title="Loading…" />
+      ) : (
+        <LockState lock={lock} onRelease={may.value.revokeLock(kind, name) ? setReleasing : null} />
+      )}
       {releasing === null ? null : (
         <ForceRelease kind={kind} name={name} holder={releasing} onClose={() => setReleasing(null)} />
       )}

@@ -25,12 +25,16 @@ export function LockList(): JSX.Element {
         {unlistedLockKinds.length === 0 ? null : <LockLookup />}
         {listedLockKinds.length === 0 ? null : <LocksInUse kind={kind} lock={lock} />}
       </div>
-      {lock === null ? null : may.value.readLock(kind, lock) ? <LockDetail key={`${kind} ${lock}`} kind={kind} name={lock} /> : <NoPermission needs={`${kind}s read ${lock}`} />}
+      {lock === null ? null : may.value.readLock(kind, lock) ? (
+        <LockDetail key={`${kind} ${lock}`} kind={kind} name={lock} />
+      ) : (
+        <NoPermission needs={`${kind}s read ${lock}`} />
+      )}
     </div>
   );
-  }
+}
 
-  function LocksInUse({ kind, lock }: { readonly kind: string; readonly lock: string | null }): JSX.Element {
+function LocksInUse({ kind, lock }: { readonly kind: string; readonly lock: string | null }): JSX.Element {
   const list = useLocks();
   const [searchText, setSearchText] = useState('');
   const needle = searchText.toLowerCase();
@@ -45,38 +49,38 @@ export function LockList(): JSX.Element {
   };
   return (
     <section class="panel" aria-label="Locks, elections and semaphores">
-        <header>
-          <form class="search" onSubmit={open}>
-            <input
-              class="input"
-              type="search"
-              placeholder="Search locks"
-              aria-label="Search locks"
-              value={searchText}
-              onInput={({ currentTarget }) => setSearchText(currentTarget.value.trim())}
-            />
-          </form>
-        </header>
-        {error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>}
-        {shown === undefined || (isSearch && shown.length === 0 && !search.isDone) ? (
-          <Empty title="Loading…" />
-        ) : shown.length === 0 ? (
-          <Empty title={isSearch ? 'No matching locks' : 'No locks in use'}>
-            {isSearch
-              ? 'Press Enter to see the past holders of a lock with this exact name.'
-              : 'Locks, elections and semaphores appear here while they are in use.'}
-          </Empty>
-        ) : (
-          <LockTable
-            key={isSearch}
-            locks={shown}
-            isNarrow={lock !== null}
-            isSelected={(item) => item.name === lock && item.kind === kind}
-            onViewportChange={isSearch ? undefined : list.onViewportChange}
+      <header>
+        <form class="search" onSubmit={open}>
+          <input
+            class="input"
+            type="search"
+            placeholder="Search locks"
+            aria-label="Search locks"
+            value={searchText}
+            onInput={({ currentTarget }) => setSearchText(currentTarget.value.trim())}
           />
-        )}
-        {(list.rows ?? []).length === 0 ? null : <ListFooter list={list} search={isSearch ? search : null} />}
-      </section>
+        </form>
+      </header>
+      {error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>}
+      {shown === undefined || (isSearch && shown.length === 0 && !search.isDone) ? (
+        <Empty title="Loading…" />
+      ) : shown.length === 0 ? (
+        <Empty title={isSearch ? 'No matching locks' : 'No locks in use'}>
+          {isSearch
+            ? 'Press Enter to see the past holders of a lock with this exact name.'
+            : 'Locks, elections and semaphores appear here while they are in use.'}
+        </Empty>
+      ) : (
+        <LockTable
+          key={isSearch}
+          locks={shown}
+          isNarrow={lock !== null}
+          isSelected={(item) => item.name === lock && item.kind === kind}
+          onViewportChange={isSearch ? undefined : list.onViewportChange}
+        />
+      )}
+      {(list.rows ?? []).length === 0 ? null : <ListFooter list={list} search={isSearch ? search : null} />}
+    </section>
   );
 }
 

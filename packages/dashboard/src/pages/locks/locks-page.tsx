@@ -25,9 +25,20 @@ export function LocksPage(): JSX.Element {
     <>
       <div class="page-head">
         <h1>Locks, elections & sessions</h1>
-        {offered.length < 2 ? null : <Segments<string> label="View" options={options} value={name} onChange={(next) => navigate('locks', { show: next })} />}
-        </div>
-        {offered.includes(name) ? <View /> : <NoPermission needs={name === 'sessions' ? 'sessions read' : 'locks read'} />}
+        {offered.length < 2 ? null : (
+          <Segments<string>
+            label="View"
+            options={options}
+            value={name}
+            onChange={(next) => navigate('locks', { show: next })}
+          />
+        )}
+      </div>
+      {offered.includes(name) ? (
+        <View />
+      ) : (
+        <NoPermission needs={name === 'sessions' ? 'sessions read' : 'locks read'} />
+      )}
     </>
   );
 }

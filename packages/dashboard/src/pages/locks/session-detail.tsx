@@ -45,9 +45,11 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
           {info?.isSession === false ? 'Lease' : 'Session'} {id}
         </h2>
         <div class="toolbar side">
-          {may.value.revokeSessions ? (<button type="button" class="button" disabled={info === null} onClick={() => setEnding(true)}>
-            End session
-          </button>) : null}
+          {may.value.revokeSessions ? (
+            <button type="button" class="button" disabled={info === null} onClick={() => setEnding(true)}>
+              End session
+            </button>
+          ) : null}
           <a class="button quiet icon-only wide-only" href={hrefTo('locks', { show: 'sessions' })} aria-label="Close">
             <Icon name="close" />
           </a>
@@ -61,8 +63,15 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
       ) : (
         <div class="body stack">
           <dl class="facts">
-            {info.owner === null ? null : (<><dt>Owner</dt><dd>{info.owner} <span class="badge good">verified</span></dd></>)}
-<dt>Time left</dt>
+            {info.owner === null ? null : (
+              <>
+                <dt>Owner</dt>
+                <dd>
+                  {info.owner} <span class="badge good">verified</span>
+                </dd>
+              </>
+            )}
+            <dt>Time left</dt>
             <dd>
               <TimeLeft leftMs={data.leftMs} ttlMs={info.ttlMs} />
             </dd>

@@ -95,7 +95,9 @@ function Service({ instances, prefix, timesLeft }: ServiceProps): JSX.Element {
                 <td class="truncate wide-only">
                   <SessionLink id={session.id} />
                 </td>
-                <td class="wide-only">{leftMs === undefined ? null : <TimeLeft leftMs={leftMs} ttlMs={session.ttlMs} />}</td>
+                <td class="wide-only">
+                  {leftMs === undefined ? null : <TimeLeft leftMs={leftMs} ttlMs={session.ttlMs} />}
+                </td>
               </tr>
             );
           })}
