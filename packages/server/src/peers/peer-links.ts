@@ -186,7 +186,11 @@ export class PeerLink {
       const connection = describeConnection(this.#transport as TLSSocket);
       socket.send(this.#member().hello(this.#peer, connection));
       this.#connection = connection;
+      // A stranger at this address must not keep the link from trying the peer's other addresses.
+      const timer = setTimeout(() => socket.terminate(), bounds.peerHelloTimeoutMs);
+      socket.once('close', () => clearTimeout(timer));
       socket.once('message', (data: Buffer) => {
+        clearTimeout(timer);
         this.#onHello(socket, connection, data).catch((error: unknown) => this.#refuse(socket, error));
       });
     } catch (error) {

@@ -110,7 +110,7 @@ test('conclave dev prints one ready line, keeps its data, and leaves no process 
   }
   await using dev = await Dev.start(data);
   await assertDataKept(dev);
-  assert.deepEqual(readdirSync(data).toSorted(), ['member-1', 'member-2', 'member-3']);
+  assert.deepEqual(readdirSync(data).toSorted(), ['founding.secret', 'member-1', 'member-2', 'member-3']);
   process.kill(dev.child.pid, 'SIGKILL');
   await dev.waitForAllToExit();
 });
