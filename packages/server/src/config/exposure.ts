@@ -1,4 +1,4 @@
-// Decides which protection the client port needs, from where it listens and where clients are told to connect.
+// Decides which protection the client port needs, from where it listens and which URL it advertises.
 import type { CertificateOptions } from '../tls/certificate-files.ts';
 import { type ClientPortOptions, isLoopback, OptionError, parseEndpoint, parseListen } from './options.ts';
 

@@ -2,8 +2,8 @@ import type { IncomingMessage } from 'node:http';
 import { ProtocolError, wireLimits } from '@conclave/protocol';
 
 /**
- * Returns the credentials in `Authorization: Bearer` (RFC 6750 §2.1), or `null`. Other schemes belong to a proxy and are
- * ignored. Throws ProtocolError if the header is malformed or repeated.
+ * Returns the credentials in `Authorization: Bearer` (RFC 6750 §2.1), or `null`. Other schemes belong to a proxy and
+ * are ignored. Throws ProtocolError if the header is malformed or repeated.
  */
 export function bearerCredentials({ headersDistinct }: IncomingMessage): string | null {
   const headers = headersDistinct['authorization'] ?? [];

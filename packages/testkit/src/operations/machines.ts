@@ -9,7 +9,7 @@ import { temporaryDirectory } from '../processes/temporary-directory.ts';
 import { waitTimeoutMs } from '../processes/test-cluster.ts';
 import { root } from '../workspace/packages.ts';
 
-/** Arguments: a scratch directory, the repository and Node.js. The last two are mounted where any user can read them. */
+/** Arguments: a scratch directory, the repository and Node.js. The last two are mounted for all users. */
 const boot = `
   mount -t tmpfs -o mode=755 tmpfs "$1"
   cd "$1"

@@ -34,7 +34,11 @@ const entryMayImport: Readonly<Record<string, readonly string[]>> = {
 
 /** Packages that run unchanged in a browser. */
 const portable = new Set(['core', 'protocol', 'state-machine', 'member', 'client']);
-const nodeOnlyFiles = new Set(['packages/client/src/websocket.node.ts', 'packages/client/src/file-cache.ts']);
+const nodeOnlyFiles = new Set([
+  'packages/client/src/transport.node.ts',
+  'packages/client/src/websocket.node.ts',
+  'packages/client/src/file-cache.ts',
+]);
 
 const privateToTests = new Set(['sim', 'testkit', 'bench']);
 
