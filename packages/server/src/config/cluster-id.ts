@@ -6,7 +6,7 @@ import { originalClusterId } from '@conclave/protocol';
 const founderDigits = 4;
 const uniqueDigits = 8;
 
-/** Derives the ID that all founders agree on. It is unique only if `seed` is. Addresses are excluded: they can change. */
+/** Derives the ID that all founders agree on. It is unique only if `seed` is. It does not depend on addresses. */
 export function deriveClusterId(name: string, founders: readonly number[], seed: Uint8Array | null): string {
   const description = JSON.stringify([name, founders.toSorted((a, b) => a - b)]);
   const common = createHash('sha256').update(description).digest('hex');
