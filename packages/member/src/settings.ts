@@ -85,11 +85,11 @@ export const bounds = {
   maxApplySliceMs: 4,
   applyBatchEntries: 64,
   /** A checkpoint starts when this many bytes were applied, or after this interval. */
-  checkpointBytes: 262_144,
+  checkpointBytes: 1_048_576,
   checkpointIntervalMs: 500,
-  /** Records of compacted history to delete per turn and per checkpoint. */
-  sweptPerTurn: 512,
-  sweptPerCheckpoint: 16_384,
+  /** Versions of compacted history to remove per turn and per checkpoint. */
+  sweptPerTurn: 1_024,
+  sweptPerCheckpoint: 32_768,
   /** Interval for measuring free disk space. */
   diskCheckMs: 1_000,
 

@@ -365,7 +365,7 @@ function finalRecords(member: Member): unknown {
   while (!member.machine.sweep(3).done);
   member.checkpoint();
   assert.ok(member.machine.query(range(everything)).type === 'range');
-  return [...member.store.records.keys()].toSorted().map((key) => [key, plain(member.store.records.get(key)!.value)]);
+  return plain(member.store.comparable());
 }
 
 function sortedDeadlines(member: Member): unknown {

@@ -7,7 +7,7 @@ import {
   type Revision,
   type SessionEndCause,
 } from '@conclave/protocol';
-import type { PinnedChange } from './mvcc/pinned-history.ts';
+import type { Version } from './mvcc/version.ts';
 import type { SessionLease } from './sessions/lease.ts';
 
 /** An update that the member pushes to a session's client, in addition to the command's response. */
@@ -58,7 +58,13 @@ export type DeadlineChange =
     }
   | { readonly type: 'delayEnded'; readonly session: LeaseId; readonly sequence: number };
 
-const noChanges: readonly PinnedChange[] = [];
+/** A version that the entry wrote. Its event uses `value` instead of reading it back. */
+export interface WrittenVersion {
+  readonly version: Version;
+  readonly value: Uint8Array;
+}
+
+const noChanges: readonly WrittenVersion[] = [];
 
 /** The entry being applied: its log position, its sender, and its effects so far. */
 export class ApplyContext {
@@ -79,7 +85,7 @@ export class ApplyContext {
 
   /** Set by operations that recognize their own duplicates, such as `sessionOpen`. */
   isDuplicate = false;
-  changes: readonly PinnedChange[] = noChanges;
+  changes: readonly WrittenVersion[] = noChanges;
   grants = 0;
   endedHolds = 0;
   membersChanged = false;
@@ -119,13 +125,10 @@ export class ApplyContext {
     return this.advances ? this.revision : this.revision - 1;
   }
 
-  /**
-   * Most entries change one key, and the array lives until the next checkpoint. It starts as a literal because the
-   * first `push` would make V8 reserve 17 slots.
-   */
-  addChange(change: PinnedChange): void {
+  /** Most entries change one key. The array starts as a literal, because `push` would make V8 reserve 17 slots. */
+  addChange(change: WrittenVersion): void {
     if (this.changes === noChanges) this.changes = [change];
-    else (this.changes as PinnedChange[]).push(change);
+    else (this.changes as WrittenVersion[]).push(change);
   }
 
   notify(notification: Notification): void {

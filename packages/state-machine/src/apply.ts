@@ -14,18 +14,17 @@ import {
 import { auditedAction, recordAction } from './access/audit.ts';
 import { checkOwner, checkRevocation, principalOf } from './access/checks.ts';
 import { rulesSet } from './access/rules-set.ts';
-import { ApplyContext, type DeadlineChange, type Notification } from './apply-context.ts';
+import { ApplyContext, type DeadlineChange, type Notification, type WrittenVersion } from './apply-context.ts';
 import { unknownClient } from './bounds.ts';
 import { DamagedStateError, invariant, type Response, toErrorResponse, UnknownCommandError } from './errors.ts';
 import { compact } from './keys/compaction.ts';
-import { pinnedEvents } from './keys/events.ts';
+import { LazyEvents } from './keys/events.ts';
 import { deleteKeys, put, txn } from './keys/operations.ts';
 import { hasExtendedRetention, retentionApply, retentionSet } from './keys/retention.ts';
 import { lockAcquire, lockConvert } from './locks/acquire.ts';
 import { proclaim } from './locks/election.ts';
 import { lockCancel, lockDelayEnd, lockRelease, lockRevoke } from './locks/release.ts';
 import { clusterLevel, clusterSet, memberAdd, memberEnroll, memberRole, memberSeed, memberUpdate } from './members.ts';
-import type { PinnedChange, PinnedRevision } from './mvcc/pinned-history.ts';
 import { cacheResponse, checkEpoch, findDuplicate, resolveSession } from './sessions/deduplication.ts';
 import { cacheResponseByKey, evictExpired, findDuplicateByKey } from './sessions/idempotency-keys.ts';
 import type { SessionLease } from './sessions/lease.ts';
@@ -242,34 +241,22 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
   }
 }
 
-/** Advances the revision if a key changed or a lock was granted, and pins the changes until they are checkpointed. */
+/** Advances the revision if a key changed or a lock was granted, and returns the entry's events. */
 export function commitRevision(state: State, context: ApplyContext): RevisionEvents | null {
   const { counters } = state;
   if (!context.advances) return null;
   counters.revision = context.revision;
   const { changes } = context;
   if (changes.length === 0) return null;
-  const pinned: PinnedRevision = {
-    revision: context.revision,
-    origin: {
-      previousRevision: counters.lastChange,
-      changes: changes.length,
-      wallTimeMs: context.wallTimeMs,
-      author: context.author,
-      reason: context.reason,
-    },
-    changes,
-  };
   countExtendedRetentionChanges(state, changes);
-  counters.lastChange = context.revision;
-  state.pinned.push(pinned);
-  return pinnedEvents(state.values, pinned, counters.compacted);
+  return new LazyEvents(state.keys, context, changes);
 }
 
 /** Counts changes to extended-retention keys toward the `extendedChanges` limit. */
-function countExtendedRetentionChanges({ tracker, retention }: State, changes: readonly PinnedChange[]): void {
+function countExtendedRetentionChanges({ keys, tracker, retention }: State, changes: readonly WrittenVersion[]): void {
   if (retention.prefixes.length === 0) return;
-  const counted = changes.filter(({ node }) => hasExtendedRetention(retention, node.key)).length;
+  let counted = 0;
+  for (const { version } of changes) if (hasExtendedRetention(retention, keys.key(version))) counted += 1;
   if (counted === 0) return;
   retention.counted += counted;
   tracker.markDirty(retention);

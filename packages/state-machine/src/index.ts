@@ -1,8 +1,9 @@
 export type { AccessRules } from './access/rules.ts';
 export type { Applied } from './apply.ts';
 export type { DeadlineChange, Notification, SessionEnd } from './apply-context.ts';
-export type { Change, Digest } from './checkpoint/change-tracker.ts';
 export { type LoadOptions, StateLoader, type StateRecord } from './checkpoint/load.ts';
+export type { Digest } from './encoding/digest.ts';
+export type { Change } from './encoding/tables.ts';
 export {
   DamagedStateError,
   type ErrorResponse,
@@ -10,11 +11,11 @@ export {
   toProtocolError,
   UnknownCommandError,
 } from './errors.ts';
-export type { Sweep } from './keys/compaction.ts';
 export { isRewrite } from './keys/events.ts';
 export type { HistoryPage } from './keys/history.ts';
+export type { Sweep } from './keys/sweeper.ts';
 export type { Membership } from './members.ts';
-export type { ValueSource } from './mvcc/value-cache.ts';
+export type { ValueSource } from './mvcc/block-store.ts';
 export {
   type AppliedPosition,
   type Checkpoint,

@@ -1,8 +1,8 @@
 import { type Delete, limits, type Operation, type Range } from '@conclave/protocol';
 import { overheadBytes } from './bounds.ts';
-import { spanOf, toLatin1 } from './encoding/key-bytes.ts';
+import { spanOf } from './encoding/key-bytes.ts';
 import { type Lock, lockKey } from './locks/lock.ts';
-import { type KeyNode, versionAt } from './mvcc/key-version.ts';
+import type { Version } from './mvcc/version.ts';
 import type { State } from './state.ts';
 
 /** Ranges with more entries are not summed. They count as a maximum-size response. */
@@ -54,12 +54,13 @@ function toRangeQuery(range: Range['range']): Range {
 function rangeBytes({ counters, keys }: State, { countOnly, keysOnly, limit, order, range, revision }: Range): number {
   const readRevision = revision ?? counters.revision;
   let bytes = overheadBytes;
-  const add = (node: KeyNode): void => {
-    bytes += overheadBytes + node.key.length + (keysOnly ? 0 : (versionAt(node, readRevision)?.valueBytes ?? 0));
+  const add = (latest: Version): void => {
+    const version = keysOnly ? null : keys.putAt(latest, readRevision);
+    bytes += overheadBytes + keys.key(latest).length + (version === null ? 0 : keys.valueBytes(version));
   };
   if (range.end === null) {
-    const node = keys.get(toLatin1(range.key));
-    if (node !== undefined && !countOnly) add(node);
+    const latest = keys.latest(range.key);
+    if (latest !== null && !countOnly) add(latest);
     return bytes;
   }
   // At an old revision, even a count may need a scan.
@@ -68,12 +69,11 @@ function rangeBytes({ counters, keys }: State, { countOnly, keysOnly, limit, ord
   const span = spanOf(range);
   let entriesLeft = limit === 0 || limit > maxEntries ? keys.count(span) : limit;
   if (entriesLeft > maxEntries) return limits.maxRangeBytes;
-  const visit = (node: KeyNode): boolean => {
-    add(node);
+  const visit = (latest: Version): boolean => {
+    add(latest);
     return --entriesLeft > 0;
   };
-  if (order === 'ascending') keys.forEach(span, visit, true);
-  else keys.forEachDescending(span, visit, true);
+  keys.scan(span, visit, { order });
   return countBytes + bytes;
 }
 

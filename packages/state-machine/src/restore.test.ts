@@ -45,7 +45,8 @@ test('a restore ends all sessions and holds, advances fences, and compacts histo
     found.entries.map(({ key }) => text(key)),
     ['kept', 'keyed'],
   );
-  assert.equal(member.store.records.size, 3, 'the counters and the two keys');
+  assert.equal(member.store.comparable().length, 2, 'the counters and the history digest');
+  assert.equal(member.store.versionCount, 2);
   // The client may have cached a write that the backup lacks, so `modifiedSince` is ignored.
   const known = machine.query(range(everything, { modifiedSince: before + 5 }));
   assert.ok(known.type === 'range' && known.entries.every(({ value }) => value !== null));

@@ -46,7 +46,6 @@ export function reincarnate(state: State, wallTimeMs: number, incarnation: numbe
   // Retention rules are reset like the other cluster settings.
   state.tracker.markDeleted(state.retention);
   Object.assign(state.retention, new RetentionRecord());
-  state.timeline.prepend(state.extendedTimeline);
   counters.revision += revisionsPerIncarnation * (incarnation - counters.incarnation);
   // A lease ID that a client got from the old cluster must not match a new lease.
   counters.nextLease += revisionsPerIncarnation * (incarnation - counters.incarnation);

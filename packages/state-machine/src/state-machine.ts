@@ -12,17 +12,18 @@ import {
 } from '@conclave/protocol';
 import type { AccessRules } from './access/rules.ts';
 import { type Applied, applyCommand, applyEmptyEntry } from './apply.ts';
-import type { Change, Digest } from './checkpoint/change-tracker.ts';
 import { flush } from './checkpoint/encode.ts';
+import type { Digest } from './encoding/digest.ts';
 import { allUserKeys } from './encoding/key-bytes.ts';
 import { RecordWriter } from './encoding/record-codec.ts';
+import type { Change } from './encoding/tables.ts';
 import { type ErrorResponse, fail, invariant, toErrorResponse } from './errors.ts';
-import { type Sweep, sweep } from './keys/compaction.ts';
 import { type HistoryPage, historyPage, historyPageInSteps } from './keys/history.ts';
 import { isRetentionDue } from './keys/retention.ts';
+import type { Sweep } from './keys/sweeper.ts';
 import { describeHold, findRequest, type HoldDescription } from './locks/queries.ts';
 import { describeMembership, type Membership } from './members.ts';
-import type { ValueSource } from './mvcc/value-cache.ts';
+import type { ValueSource } from './mvcc/block-store.ts';
 import { createCompactionCheck, oldestRead, runQuery, runQueryInSteps } from './query.ts';
 import { estimateResponseBytes } from './response-size.ts';
 import { reincarnate } from './restore.ts';
@@ -47,7 +48,8 @@ export interface Checkpoint {
 }
 
 export interface CheckpointToken {
-  readonly revision: Revision;
+  /** The first history block that the checkpoint does not contain. */
+  readonly nextBlock: number;
 }
 
 /** Identifies the connection that currently owns a session. */
@@ -81,7 +83,7 @@ export interface LoadedState {
 
 /**
  * The replicated state machine. It is synchronous and deterministic: the same entries produce the same state, responses
- * and records on every member. If `apply` or `query` throws, the member must stop.
+ * and digest on every member. If `apply` or `query` throws, the member must stop.
  */
 export class StateMachine {
   #state: State;
@@ -130,11 +132,6 @@ export class StateMachine {
 
   get incarnation(): number {
     return this.#state.counters.incarnation;
-  }
-
-  /** Number of revisions that are held in memory until their checkpoint is durable. */
-  get pinnedRevisions(): number {
-    return this.#state.pinned.length;
   }
 
   /** Takes over the newer state of `loaded`, so that references to this machine stay valid. Discard `loaded`. */
@@ -301,8 +298,10 @@ export class StateMachine {
   }
 
   /** Removes a batch of compacted history, which the next checkpoint deletes from disk. Repeat until `done`. */
-  sweep(maxRecords: number): Sweep {
-    return sweep(this.#state, maxRecords);
+  sweep(maxVersions: number): Sweep {
+    this.#assertHealthy();
+    const { counters, retention, sweeper } = this.#state;
+    return sweeper.sweep(counters.compacted, retention, maxVersions);
   }
 
   /** Returns the digest of the whole state. This encodes all pending changes. */
@@ -314,19 +313,20 @@ export class StateMachine {
   /** Returns the changes since the previous checkpoint. */
   takeCheckpoint(): Checkpoint {
     this.#flush();
-    const changes = this.#encoded;
+    const history = this.#state.blocks.takeChanges();
+    const changes = this.#encoded.concat(history.changes);
     this.#encoded = [];
     return {
       applied: this.#applied,
       digest: this.#state.tracker.digest,
       changes,
-      token: { revision: this.#state.counters.revision },
+      token: { nextBlock: history.nextBlock },
     };
   }
 
   /** Unpins the checkpoint's values. Its records must now be readable from `values`. */
-  checkpointDurable({ revision }: CheckpointToken): void {
-    this.#state.pinned.releaseUpTo(revision);
+  checkpointDurable({ nextBlock }: CheckpointToken): void {
+    this.#state.blocks.unpinBefore(nextBlock);
   }
 
   /** An entry that throws may be half applied. Such a state must never be read, saved or changed. */

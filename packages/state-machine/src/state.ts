@@ -3,30 +3,26 @@ import sorted from 'sorted-btree';
 import { RulesRecord } from './access/rules.ts';
 import { Shares } from './bounds.ts';
 import { ChangeTracker } from './checkpoint/change-tracker.ts';
+import { RunningDigest } from './encoding/digest.ts';
 import type { StoredRecord } from './encoding/tables.ts';
 import { RetentionRecord } from './keys/retention.ts';
+import { Sweeper } from './keys/sweeper.ts';
 import type { Lock, LockRequest } from './locks/lock.ts';
 import { PastLocks } from './locks/past-holds.ts';
 import { ClusterRecord, type MemberRecord } from './members.ts';
-import { KeyIndex } from './mvcc/key-index.ts';
-import { PinnedHistory } from './mvcc/pinned-history.ts';
-import { SweepCursor, Timeline } from './mvcc/timeline.ts';
-import { ValueCache, type ValueSource } from './mvcc/value-cache.ts';
+import { BlockStore, type ValueSource } from './mvcc/block-store.ts';
+import { VersionStore } from './mvcc/version-store.ts';
 import { IdempotencyKeys } from './sessions/idempotency-keys.ts';
 import type { Lease, SessionLease } from './sessions/lease.ts';
 
 /** The in-memory state that all operations work on. */
 export interface State {
   readonly counters: Counters;
-  readonly values: ValueCache;
-  readonly keys: KeyIndex;
-  readonly timeline: Timeline;
-  readonly sweepCursor: SweepCursor;
+  readonly keys: VersionStore;
+  /** The stored form of `keys`. Operations do not use it. */
+  readonly blocks: BlockStore;
+  readonly sweeper: Sweeper;
   readonly retention: RetentionRecord;
-  /** Changes to extended-retention keys that the sweep moved out of `timeline`. */
-  readonly extendedTimeline: Timeline;
-  readonly extendedCursor: SweepCursor;
-  readonly pinned: PinnedHistory;
   /** In ID order. */
   readonly leases: Map<LeaseId, Lease>;
   /** Sessions, keyed by the hash of their secret as a Latin-1 string. */
@@ -46,16 +42,15 @@ export interface State {
 }
 
 export function emptyState(source: ValueSource): State {
+  const digest = new RunningDigest();
+  const blocks = new BlockStore(source);
+  const keys = new VersionStore(blocks, digest);
   return {
     counters: new Counters(),
-    values: new ValueCache(source),
-    keys: new KeyIndex(),
-    timeline: new Timeline(),
-    sweepCursor: new SweepCursor(),
+    keys,
+    blocks,
+    sweeper: new Sweeper(keys, blocks),
     retention: new RetentionRecord(),
-    extendedTimeline: new Timeline(),
-    extendedCursor: new SweepCursor(),
-    pinned: new PinnedHistory(),
     leases: new Map(),
     secrets: new Map(),
     locks: sortedMap(),
@@ -66,7 +61,7 @@ export function emptyState(source: ValueSource): State {
     rules: new RulesRecord(),
     members: new Map(),
     shares: new Shares(),
-    tracker: new ChangeTracker(),
+    tracker: new ChangeTracker(digest),
   };
 }
 
@@ -75,8 +70,6 @@ export class Counters implements StoredRecord {
   revision: Revision = 0;
   /** Oldest readable revision, or 0 if nothing has been compacted. */
   compacted: Revision = 0;
-  /** The last revision that changed a key. */
-  lastChange: Revision = 0;
   clusterTimeMs = 0;
   nextLease: LeaseId = 1;
   /** Increases with each restore from a backup. History does not continue across incarnations. */

@@ -1,6 +1,6 @@
 // Measures apply, checkpoint and load times. Run from the repository root:
 //   node --import tsx --conditions=conclave-source --expose-gc packages/state-machine/testing/measure.ts [keys]
-import { StateLoader, type StateRecord } from '../src/checkpoint/load.ts';
+import { StateLoader } from '../src/checkpoint/load.ts';
 import { StateMachine } from '../src/state-machine.ts';
 import { command, Store } from './member.ts';
 import { acquire, lock, put, release, session, sessionOpen } from './operations.ts';
@@ -65,39 +65,43 @@ function measureLocks(count: number): void {
   console.log(`lock and unlock, session: ${perPair.toFixed(2)} us per pair, checkpoints included`);
 }
 
+function usedBytes(): number {
+  const { arrayBuffers, heapUsed } = process.memoryUsage();
+  return arrayBuffers + heapUsed;
+}
+
 function measureLoad(keys: number): void {
-  const batch: StateRecord[] = [];
+  const store = new Store();
   let machine = new StateMachine({ values: { read: () => undefined } });
   for (let i = 0; i < keys; i++) {
     machine.apply(i + 1, 1, command(put(keyName(i), value)));
     if ((i + 1) % checkpointEvery !== 0 && i + 1 < keys) continue;
     const taken = machine.takeCheckpoint();
-    for (const { key, value: bytes } of taken.changes)
-      if (bytes !== null && key[0] !== 1) batch.push({ key, value: bytes });
+    store.write(taken.changes);
     machine.checkpointDurable(taken.token);
   }
-  const { applied, digest, changes } = machine.takeCheckpoint();
-  const records = changes.map(({ key, value: bytes }) => ({ key, value: bytes! })).concat(batch);
+  const { applied, digest } = machine.takeCheckpoint();
+  const records = store.sorted();
   machine = new StateMachine({ values: { read: () => undefined } });
   globalThis.gc?.();
   globalThis.gc?.();
-  const before = process.memoryUsage().heapUsed;
+  const before = usedBytes();
   const began = performance.now();
   const loader = new StateLoader({ values: { read: () => undefined }, applied, digest });
   let longest = 0;
-  for (let at = 0; at < records.length; at += 1_000) {
+  for (let at = 0; at < records.length; at += 100) {
     const from = performance.now();
-    loader.add(records.slice(at, at + 1_000));
+    loader.add(records.slice(at, at + 100));
     longest = Math.max(longest, performance.now() - from);
   }
   const loaded = loader.finish();
   const took = performance.now() - began;
   globalThis.gc?.();
   globalThis.gc?.();
-  const after = process.memoryUsage().heapUsed;
+  const after = usedBytes();
   const perKey = (after - before) / keys;
   console.log(
-    `load of ${keys} keys of 256 B: ${(took / 1_000).toFixed(2)} s, 1,000 records ${longest.toFixed(1)} ms at most;` +
+    `load of ${keys} keys of 256 B: ${(took / 1_000).toFixed(2)} s, 100 blocks ${longest.toFixed(1)} ms at most;` +
       ` index ${perKey.toFixed(0)} B per key (${loaded.revision} revisions)`,
   );
   const from = performance.now();

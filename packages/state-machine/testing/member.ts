@@ -1,9 +1,9 @@
 // A minimal member for tests. It feeds entries to a state machine and stores its checkpoints in memory.
 import { type CommandHeader, commandVersion, encodeCommand, encodeOperation, type Operation } from '@conclave/protocol';
 import type { Applied } from '../src/apply.ts';
-import type { Change } from '../src/checkpoint/change-tracker.ts';
 import { StateLoader, type StateRecord } from '../src/checkpoint/load.ts';
-import type { ValueSource } from '../src/mvcc/value-cache.ts';
+import { type Change, historyDigestKey, read64, tables } from '../src/encoding/tables.ts';
+import type { ValueSource } from '../src/mvcc/block-store.ts';
 import { type Checkpoint, StateMachine } from '../src/state-machine.ts';
 import { hex } from './plain.ts';
 
@@ -25,6 +25,17 @@ export class Store implements ValueSource {
 
   sorted(): StateRecord[] {
     return [...this.records.entries()].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, record]) => record);
+  }
+
+  /** Number of retained key versions. */
+  get versionCount(): number {
+    const record = this.records.get(hex(historyDigestKey));
+    return record === undefined ? 0 : read64(record.value, 1);
+  }
+
+  /** Omits the records that depend on when a member checkpoints. The history digest stands in for their contents. */
+  comparable(): StateRecord[] {
+    return this.sorted().filter(({ key }) => key[0] !== tables.historyBlocks && key[0] !== tables.removedSlots);
   }
 
   copy(): Store {

@@ -31,31 +31,9 @@ export const maxValueBytes: number = 64 * mib;
 /** The state machine's digest in a checkpoint. */
 export const maxDigestBytes = 256;
 
-/** Changes added to a checkpoint batch before yielding to the event loop (about 1 ms). */
+/** A checkpoint yields to the event loop after adding this much to its batch (about 1 ms). */
 export const checkpointSliceRecords = 512;
-
-/**
- * A history block closes at either limit. Blocks of 128 records are no faster to write than blocks of 16, and reading
- * one record verifies its whole block.
- */
-export const maxBlockRecords = 16;
-export const maxBlockBytes: number = 8 * kib;
-
-/** Range of revisions in one block. Keeps a record's offset within its block a safe integer. */
-export const maxBlockSpan: number = 2 ** 20;
-
-/** Blocks read or deleted before yielding to the event loop (1 to 2 ms). */
-export const blockReadsPerSlice = 32;
-export const blockDeletesPerSlice = 512;
-
-/** Blocks examined for rewriting per checkpoint, once tombstones outnumber live records. */
-export const rewriteCandidatesPerCheckpoint = 2048;
-
-/** Tombstone lists are rebuilt when obsolete tombstones outnumber current ones by more than this. */
-export const obsoleteTombstoneSlack = 16_384;
-
-/** Tombstones in one list (192 KiB, about 2 ms to encode). */
-export const maxTombstonesPerList = 16_384;
+export const checkpointSliceBytes: number = mib;
 
 /** A scan batch ends at either limit. */
 export const scanBatchRecords = 512;

@@ -21,8 +21,6 @@ export {
 } from './snapshot/snapshot-file.ts';
 export {
   type Checkpoint,
-  historyKeyBytes,
-  historyPrefix,
   type Identity,
   type LogStore,
   type RecoveredLog,

@@ -20,8 +20,6 @@ import { chainAfterSnapshot, encodeMeta, initialChain } from './log/meta.ts';
 import { metaKey } from './log/record.ts';
 import { initialVotingState } from './log/voting-state.ts';
 import { encodeCheckpoint } from './state/checkpoint-record.ts';
-import { frameSeed } from './state/frame.ts';
-import { HistoryBlocks } from './state/history-blocks.ts';
 import { checkpointKey } from './state/keys.ts';
 import { LevelState } from './state/level-state.ts';
 import type { Identity, StateStore } from './storage.ts';
@@ -158,7 +156,7 @@ async function createStores(
   const record = { storeUuid: member.storeUuid, generation: 0, checkpoint: null };
   await createStore(stateDatabase(layout, 0), checkpointKey, encodeCheckpoint(record), async (level) => {
     if (restored === undefined) return;
-    const state = new LevelState(level, record, new HistoryBlocks(level, frameSeed(member.storeUuid, 0)));
+    const state = new LevelState(level, record);
     await restored.writeInto(state);
     const { index, term } = state.checkpointed?.position ?? {};
     assertUse(

@@ -23,8 +23,6 @@ import { readMeta, verifyLog } from './log/read.ts';
 import { assertSameOwner, checkAgainstAnchor, reconcile } from './recovery.ts';
 import { LevelSnapshots } from './snapshot/level-snapshots.ts';
 import { type CheckpointRecord, decodeCheckpoint } from './state/checkpoint-record.ts';
-import { frameSeed } from './state/frame.ts';
-import { HistoryBlocks } from './state/history-blocks.ts';
 import { checkpointKey } from './state/keys.ts';
 import { LevelState } from './state/level-state.ts';
 import type { Identity, Space, Storage } from './storage.ts';
@@ -108,14 +106,13 @@ async function open(
   opened.push(stateLevel);
   const record = await readCheckpoint(stateLevel);
   const recovered = reconcile(meta, terms, record, member);
-  const history = await HistoryBlocks.open(stateLevel, frameSeed(record.storeUuid, record.generation));
   // Delete only after all checks pass. If the log were outdated, an "unused" generation could be the only good one.
   notes.push(...(await removeUnusedStates(layout, basename(state.directory))));
 
   const lowSpaceBytes = options.lowSpaceBytes ?? defaultLowSpaceBytes;
   const snapshots = new LevelSnapshots(
     { layout, member, lowSpaceBytes },
-    new LevelState(stateLevel, record, history),
+    new LevelState(stateLevel, record),
     meta.stateGeneration,
   );
   const storage = new LevelStorage({

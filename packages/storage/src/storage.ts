@@ -59,17 +59,7 @@ export interface LogStore {
   notePeerStore(memberId: MemberId, storeUuid: string, removed?: readonly MemberId[]): Promise<void>;
 }
 
-/**
- * First byte of a history key. It is followed by a u64 revision and a u32 part number.
- *
- * History records are stored in blocks, which makes them cheap to write but imposes rules. Keys are added in increasing
- * order and never overwritten. A record can only be removed by a later checkpoint. Within a checkpoint, removals come
- * first.
- */
-export const historyPrefix = 0x03;
-export const historyKeyBytes = 13;
-
-/** One change in a checkpoint. A `null` value deletes the key. See `historyPrefix` for the rules on history keys. */
+/** One change in a checkpoint. A `null` value deletes the key. The last change to a key wins. */
 export interface StateChange {
   readonly key: Uint8Array;
   readonly value: Uint8Array | null;

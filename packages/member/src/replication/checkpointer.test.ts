@@ -1,17 +1,33 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { StateMachine } from '@conclave/state-machine';
-import { historyKeyBytes, historyPrefix } from '@conclave/storage';
-import { command } from '../../../state-machine/testing/member.ts';
-import { put } from '../../testing/raw-client.ts';
+import type { Configuration, Index } from '@conclave/core';
+import { Member } from '../../../state-machine/testing/member.ts';
+import { compact, put } from '../../../state-machine/testing/operations.ts';
+import { idleDriver, stub, stubContext } from '../../testing/stubs.ts';
+import { Checkpointer } from './checkpointer.ts';
+import type { DiskMonitor } from './disk-monitor.ts';
 
-test('the state machine stores values under the keys that storage recognizes as history', () => {
-  const machine = new StateMachine({ values: { read: () => undefined } });
-  machine.apply(1, 1, command(put('key', 'the value')));
-  const { changes } = machine.takeCheckpoint();
-  const holding = changes.filter(({ value }) => value !== null && Buffer.from(value).includes('the value'));
-  assert.deepEqual(
-    holding.map(({ key }) => [key[0], key.length]),
-    [[historyPrefix, historyKeyBytes]],
-  );
+test('no sweep reads the state store while a snapshot replaces it', async ({ mock }) => {
+  const member = new Member();
+  member.do(compact(member.do(put('key', 'value')).revision));
+  const sweep = mock.method(member.machine, 'sweep');
+  const turns: (() => void)[] = [];
+  const position = { index: 0 as Index };
+  const context = stubContext({
+    machine: member.machine,
+    raft: { configurationAt: () => stub<Configuration>({}) },
+    store: { state: { checkpointed: { position }, checkpoint: async () => void position.index++ } },
+    timers: { after: () => () => {}, soon: (run) => turns.push(run) },
+  });
+  const checkpointer = new Checkpointer(context, idleDriver, stub<DiskMonitor>({}));
+
+  await checkpointer.flushUpTo(1 as Index);
+  await checkpointer.suspend();
+  turns.shift()!();
+  assert.equal(sweep.mock.callCount(), 0);
+
+  checkpointer.resume();
+  await checkpointer.flushUpTo(2 as Index);
+  turns.shift()!();
+  assert.equal(sweep.mock.callCount(), 1);
 });

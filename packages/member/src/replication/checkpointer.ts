@@ -102,9 +102,11 @@ export class Checkpointer {
     }
   }
 
-  /** Pauses checkpoints until `resume`. Resolves when the one in progress has finished. */
+  /** Pauses checkpoints and sweeps until `resume`. Resolves when the one in progress has finished. */
   async suspend(): Promise<void> {
     this.#isSuspended = true;
+    // A sweep reads history blocks, and the store that a snapshot brings numbers them differently.
+    this.#sweeper.stop();
     this.#timer?.();
     this.#timer = null;
     this.#dirtyBytes = 0;
@@ -115,6 +117,7 @@ export class Checkpointer {
 
   resume(): void {
     this.#isSuspended = false;
+    this.#sweeper.resume();
   }
 
   /** Resolves when the checkpoint in progress has finished. */

@@ -29,6 +29,11 @@ export class HistorySweeper {
     this.#isStopped = true;
   }
 
+  /** Undoes `stop`. Sweeping continues after the next checkpoint. */
+  resume(): void {
+    this.#isStopped = false;
+  }
+
   #schedule(): void {
     if (this.#isScheduled || this.#isStopped || this.#removedSinceCheckpoint >= bounds.sweptPerCheckpoint) return;
     this.#isScheduled = true;

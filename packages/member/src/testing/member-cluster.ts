@@ -10,8 +10,8 @@ import type { EnrollmentMethod, MemberSettings } from '../settings.ts';
 import { fingerprint } from './fingerprint.ts';
 
 const clusterId = 'test';
-/** First key byte of history records (docs/state-format.md). */
-const historyTable = 3;
+/** Key of the record that counts the stored versions (docs/state-format.md). */
+const historyDigestKey = Uint8Array.of(3);
 
 /** The time and network of a test cluster, real or virtual. */
 export interface World {
@@ -299,13 +299,10 @@ export class MemberCluster {
     this.#partitions.delete(id);
   }
 
-  /** Counts the history records on a member's disk. */
-  async countHistoryRecords(id: number): Promise<number> {
-    let count = 0;
-    for await (const records of this.#storages.get(id)?.state.scan({}) ?? []) {
-      count += records.filter(({ key }) => key[0] === historyTable).length;
-    }
-    return count;
+  /** Returns the number of key versions in a member's last checkpoint. */
+  countStoredVersions(id: number): number {
+    const record = this.#storages.get(id)?.state.get(historyDigestKey) ?? null;
+    return record === null ? 0 : Number(new DataView(record.buffer, record.byteOffset).getBigUint64(1));
   }
 
   get leader(): number | null {

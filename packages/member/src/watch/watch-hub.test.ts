@@ -78,7 +78,7 @@ test('unsynced watches at different revisions share one read of history', () => 
     assert.equal(client.transcript(5).length, revisions - i);
     assert.equal(client.transcript(5)[0], `${i + 1}: a=${i + 1}`);
   }
-  assert.equal(store.reads, revisions);
+  assert.equal(store.reads, 2, 'each of the two history blocks is read once');
 });
 
 test('an event that matches many watches is sent once per connection', () => {

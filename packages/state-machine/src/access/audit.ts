@@ -8,7 +8,7 @@ import {
   type Result,
 } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
-import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
+import { fromLatin1 } from '../encoding/key-bytes.ts';
 import { retainAuditRecords } from '../keys/retention.ts';
 import { writeKey } from '../keys/write.ts';
 import type { State } from '../state.ts';
@@ -39,7 +39,7 @@ export function recordAction(state: State, context: ApplyContext, action: Audite
   const details = action.details.map((line) => line.slice(0, maxDetailCharacters / action.details.length));
   const record: AuditRecord = { ...context.action, details };
   retainAuditRecords(state);
-  const key = toLatin1(auditKey(action.subject));
+  const key = auditKey(action.subject);
   writeKey(state, context, key, state.keys.get(key), toAsciiJson(record), 0, false);
 }
 

@@ -1,6 +1,8 @@
 import type { RulesRecord } from '../access/rules.ts';
+import type { Digest, RunningDigest } from '../encoding/digest.ts';
 import type { Hash64 } from '../encoding/hash.ts';
 import {
+  type Change,
   clusterKey,
   countersKey,
   idempotencyKey,
@@ -20,31 +22,18 @@ import type { IdempotencyRecord, ResponseRecord } from '../sessions/cached-respo
 import type { Lease } from '../sessions/lease.ts';
 import type { Counters } from '../state.ts';
 
-/** Order-independent hash of the state. Members at the same log index must have the same digest. */
-export interface Digest {
-  /** Number of live records. */
-  readonly count: number;
-  /** Sums of the high and low halves of the record checksums, modulo 2^32. */
-  readonly high: number;
-  readonly low: number;
-}
-
-/** One write in a checkpoint. A `null` value deletes the record. */
-export interface Change {
-  readonly key: Uint8Array;
-  readonly value: Uint8Array | null;
-}
-
 /** Tracks the records that the next checkpoint must write or delete, and maintains the digest. */
 export class ChangeTracker {
   #dirty = new Set<LiveRecord>();
   #removed: Change[] = [];
-  #count = 0;
-  #high = 0;
-  #low = 0;
+  readonly #digest: RunningDigest;
+
+  constructor(digest: RunningDigest) {
+    this.#digest = digest;
+  }
 
   get digest(): Digest {
-    return { count: this.#count, high: this.#high >>> 0, low: this.#low >>> 0 };
+    return this.#digest.value;
   }
 
   markDirty(record: LiveRecord): void {
@@ -58,11 +47,6 @@ export class ChangeTracker {
     this.subtract(record);
     record.stored = false;
     this.#removed.push({ key: encodeRecordKey(record), value: null });
-  }
-
-  /** Deletes a record of compacted history, which the digest does not cover. */
-  deleteHistory(key: Uint8Array): void {
-    this.#removed.push({ key, value: null });
   }
 
   takeRemoved(): Change[] {
@@ -79,15 +63,11 @@ export class ChangeTracker {
   }
 
   add(checksum: Hash64): void {
-    this.#count += 1;
-    this.#high = (this.#high + checksum.high) | 0;
-    this.#low = (this.#low + checksum.low) | 0;
+    this.#digest.add(checksum);
   }
 
   subtract(checksum: Hash64): void {
-    this.#count -= 1;
-    this.#high = (this.#high - checksum.high) | 0;
-    this.#low = (this.#low - checksum.low) | 0;
+    this.#digest.subtract(checksum);
   }
 }
 

@@ -1,16 +1,8 @@
 // Decodes the live records that `encode.ts` writes. See docs/state-format.md.
 import type { ClientAddress, LeaseId, PastHold } from '@conclave/protocol';
 import { toLatin1 } from '../encoding/key-bytes.ts';
-import { RecordReader } from '../encoding/record-codec.ts';
-import {
-  decodeHoldEnd,
-  decodeMode,
-  decodeRole,
-  read32,
-  read64,
-  recordFormat,
-  upgradingNumber,
-} from '../encoding/tables.ts';
+import { openRecord, type RecordReader } from '../encoding/record-codec.ts';
+import { decodeHoldEnd, decodeMode, decodeRole, read32, read64, upgradingNumber } from '../encoding/tables.ts';
 import { DamagedStateError } from '../errors.ts';
 import type { ExtendedPrefix, RetentionRecord, RevisionSample } from '../keys/retention.ts';
 import { type Claim, Lock, LockRequest, lockKey, parseLockKey } from '../locks/lock.ts';
@@ -20,13 +12,12 @@ import { IdempotencyRecord, ResponseRecord } from '../sessions/cached-response.t
 import { isSession, Lease, Session, type SessionLease } from '../sessions/lease.ts';
 import type { Counters, State } from '../state.ts';
 import type { LiveRecord } from './change-tracker.ts';
-import { readResponse } from './response-record.ts';
+import { readPutResponses, readResponse } from './response-record.ts';
 
 export function loadCounters(counters: Counters, key: Uint8Array, value: Uint8Array): void {
   const reader = openRecord(key, value);
   counters.revision = reader.u64();
   counters.compacted = reader.u64();
-  counters.lastChange = reader.u64();
   counters.clusterTimeMs = reader.u64();
   counters.nextLease = reader.u64();
   counters.incarnation = reader.u64();
@@ -60,7 +51,9 @@ function readSession(reader: RecordReader): Session {
   const epoch = reader.u64();
   const metadata: [string, string][] = [];
   for (let left = reader.u16(); left > 0; left--) metadata.push([reader.text(), reader.text()]);
-  return new Session(secretHash, Object.fromEntries(metadata), acknowledgedBelow, epoch);
+  const session = new Session(secretHash, Object.fromEntries(metadata), acknowledgedBelow, epoch);
+  readPutResponses(reader, session.responses);
+  return session;
 }
 
 /** The caller adds the request to its locks later, because table order differs from queue order. */
@@ -144,6 +137,7 @@ export function loadResponse(state: State, key: Uint8Array, value: Uint8Array): 
   const bytes = reader.u32();
   const record = new ResponseRecord(session.id, read64(key, 9), readResponse(reader), bytes);
   finishRecord(reader, record);
+  if (!session.session.responses.isInWindow(record.sequence)) reader.fail('response is outside the session window');
   session.session.responses.set(record.sequence, record);
   session.session.cachedBytes += bytes;
   if (bytes > 0) state.shares.responses.take(session.client.host, bytes);
@@ -242,12 +236,6 @@ function getOrCreateLock(state: State, key: string, limit: number): Lock {
   const lock = new Lock(key, name, limit);
   state.locks.set(key, lock);
   return lock;
-}
-
-function openRecord(key: Uint8Array, value: Uint8Array): RecordReader {
-  const reader: RecordReader = new RecordReader(key, value);
-  reader.expect(reader.u8() === recordFormat, 'unknown format');
-  return reader;
 }
 
 function finishRecord(reader: RecordReader, record: LiveRecord): void {

@@ -1,20 +1,22 @@
 // Encodes the changed parts of the state as records. See docs/state-format.md.
 import type { ClientAddress } from '@conclave/protocol';
 import type { RecordWriter } from '../encoding/record-codec.ts';
-import { endNumbers, historyKey, modeNumbers, recordFormat, roleNumbers, upgradingNumber } from '../encoding/tables.ts';
+import {
+  type Change,
+  endNumbers,
+  modeNumbers,
+  recordFormat,
+  roleNumbers,
+  upgradingNumber,
+} from '../encoding/tables.ts';
 import type { RetentionRecord } from '../keys/retention.ts';
 import type { LockRequest } from '../locks/lock.ts';
 import type { PastHolds } from '../locks/past-holds.ts';
 import type { ClusterRecord, MemberRecord } from '../members.ts';
-import { VersionKind } from '../mvcc/key-version.ts';
-import type { PinnedRevision } from '../mvcc/pinned-history.ts';
 import type { Lease } from '../sessions/lease.ts';
 import type { Counters, State } from '../state.ts';
-import { type Change, encodeRecordKey, type LiveRecord } from './change-tracker.ts';
-import { writeHistory } from './history-record.ts';
-import { writeResponse } from './response-record.ts';
-
-const noValue = new Uint8Array(0);
+import { encodeRecordKey, type LiveRecord } from './change-tracker.ts';
+import { writePutResponses, writeResponse } from './response-record.ts';
 
 /**
  * Encodes each record that changed since the last flush and updates the digest. Deletions come first, because an
@@ -24,7 +26,6 @@ export function flush(state: State, writer: RecordWriter): Change[] {
   const { tracker } = state;
   tracker.markDirty(state.counters);
   const changes = tracker.takeRemoved();
-  for (const revision of state.pinned.takeUnencoded()) encodeRevision(state, writer, revision, changes);
   for (const record of tracker.takeDirty()) {
     const key = encodeRecordKey(record);
     if (record.stored) tracker.subtract(record);
@@ -33,19 +34,6 @@ export function flush(state: State, writer: RecordWriter): Change[] {
     record.stored = true;
   }
   return changes;
-}
-
-/** The digest covers only current values, so each version replaces its predecessor in the digest. */
-function encodeRevision(state: State, writer: RecordWriter, pinned: PinnedRevision, changes: Change[]): void {
-  for (const { node, version, previous } of pinned.changes) {
-    const key = historyKey(version.revision, version.sub);
-    const origin = version.sub === 0 ? pinned.origin : null;
-    const replaces = previous === null ? 0 : previous.revision;
-    const value = writeHistory(writer, key, node.key, version, version.value ?? noValue, replaces, origin);
-    changes.push({ key, value });
-    if (previous !== null) state.tracker.subtract(previous);
-    if (version.kind === VersionKind.Put) state.tracker.add(version);
-  }
 }
 
 /** Encodes the record and stores its new checksum in `record`. */
@@ -86,11 +74,11 @@ export function encodeRecord(writer: RecordWriter, key: Uint8Array, record: Live
       writeRetention(writer, record);
       break;
   }
-  return writer.appendChecksum(key, record).take();
+  return writer.finish(key, record);
 }
 
 function writeCounters(writer: RecordWriter, counters: Counters): void {
-  writer.u64(counters.revision).u64(counters.compacted).u64(counters.lastChange);
+  writer.u64(counters.revision).u64(counters.compacted);
   writer.u64(counters.clusterTimeMs).u64(counters.nextLease).u64(counters.incarnation);
 }
 
@@ -109,6 +97,7 @@ function writeLease(writer: RecordWriter, lease: Lease): void {
   writer.u8(1).blob(session.secretHash).u64(session.acknowledgedBelow).u64(session.epoch);
   writer.u16(metadata.length);
   for (const [name, text] of metadata) writer.text(name).text(text);
+  writePutResponses(writer, session.responses);
 }
 
 function writeRequest(writer: RecordWriter, request: LockRequest): void {

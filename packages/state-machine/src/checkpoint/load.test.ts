@@ -46,23 +46,23 @@ test('loading detects flipped bits and missing, truncated or misplaced records',
   }
 });
 
-test('loading detects missing history, which the digest does not cover', () => {
+test('loading detects missing history, which the state digest does not cover', () => {
   const member = new Member();
-  for (const value of ['1', '2', '3', '4', '5']) member.do(put('a', value));
+  for (const value of ['1', '2', '3', '4', '5']) {
+    member.do(put('a', value));
+    member.checkpoint();
+  }
   member.do(compact(2));
   member.checkpoint();
   const { applied, digest } = member.saved!;
   const records = member.store.sorted();
   for (const [i, { key }] of records.entries()) {
-    const revision = key[8];
     const loader = new StateLoader({ values: member.store, applied, digest });
     const load = (): unknown => {
       loader.add(records.toSpliced(i, 1));
       return loader.finish();
     };
-    // Revision 1 was compacted: whether its record was swept or not must not matter.
-    if (key[0] === 0x03 && revision === 1) assert.ok(load());
-    else assert.throws(load, DamagedStateError);
+    assert.throws(load, DamagedStateError, `without ${hex(key)}`);
   }
 });
 
@@ -70,7 +70,7 @@ test('a stored value that is damaged or missing is never served', () => {
   const member = populatedMember();
   const [key, record] = [...member.store.records].find(([, { value }]) => hex(value).includes(hex(bytes('kept'))))!;
   const value = record.value.slice();
-  value[value.length - 10]! ^= 1;
+  value[Buffer.from(value).indexOf('kept')]! ^= 1;
   member.store.records.set(key, { key: record.key, value });
   assert.throws(() => member.machine.query(range(one('k'))), DamagedStateError);
   member.store.records.delete(key);
@@ -80,6 +80,12 @@ test('a stored value that is damaged or missing is never served', () => {
   assert.throws(() => member.do(put('z', 'x')), /must stop/);
   assert.throws(() => member.machine.takeCheckpoint(), /must stop/);
   assert.throws(() => member.machine.query(range(everything)), /must stop/);
+});
+
+test('a read reports a missing history block', () => {
+  const member = populatedMember();
+  member.store.records.clear();
+  assert.throws(() => member.machine.query(range(one('k'))), /history block 0 is missing/);
 });
 
 test('loading rejects records that are out of order', () => {
@@ -135,7 +141,6 @@ test('values stay in memory until a durable checkpoint holds them', () => {
   assert.equal(member.store.reads, 0);
   member.store.write(taken.changes);
   member.machine.checkpointDurable(taken.token);
-  assert.equal(member.machine.pinnedRevisions, 1);
   member.machine.query(range(everything));
   assert.equal(member.store.reads, 1);
 });

@@ -1,9 +1,10 @@
 // Rebuilds the state from records, in batches so that the member can serve its peers in between. The loader verifies
-// each record's checksum, the chain of revisions, each key's chain of versions, and finally the digest.
-import { compareBytes, type Revision } from '@conclave/protocol';
+// each record's checksum, the digest of the history, and finally the digest of the state.
+import { compareBytes } from '@conclave/protocol';
+import { type Digest, isSameDigest } from '../encoding/digest.ts';
 import { tables } from '../encoding/tables.ts';
 import { DamagedStateError } from '../errors.ts';
-import { attachToLease, detachFromLease } from '../keys/write.ts';
+import { attachToLease } from '../keys/write.ts';
 import {
   byGrantOrder,
   fits,
@@ -16,12 +17,10 @@ import {
 } from '../locks/lock.ts';
 import type { PastHolds } from '../locks/past-holds.ts';
 import { addWaiter } from '../locks/quotas.ts';
-import { KeyNode, liveVersion, pushVersion, VersionKind } from '../mvcc/key-version.ts';
-import type { ValueSource } from '../mvcc/value-cache.ts';
+import type { ValueSource } from '../mvcc/block-store.ts';
 import type { IdempotencyRecord } from '../sessions/cached-response.ts';
 import { emptyState, type State } from '../state.ts';
 import { type AppliedPosition, StateMachine } from '../state-machine.ts';
-import type { Digest } from './change-tracker.ts';
 import {
   loadCluster,
   loadCounters,
@@ -34,7 +33,6 @@ import {
   loadRetention,
   loadRules,
 } from './decode.ts';
-import { type HistoryRecord, type RevisionOrigin, readHistory } from './history-record.ts';
 
 export interface StateRecord {
   readonly key: Uint8Array;
@@ -52,7 +50,6 @@ export interface LoadOptions {
 export class StateLoader {
   readonly #state: State;
   readonly #options: LoadOptions;
-  readonly #chain: RevisionChain;
   readonly #requests: LockRequest[] = [];
   readonly #idempotencyRecords: IdempotencyRecord[] = [];
   readonly #past: PastHolds[] = [];
@@ -61,7 +58,6 @@ export class StateLoader {
   constructor(options: LoadOptions) {
     this.#options = options;
     this.#state = emptyState(options.values);
-    this.#chain = new RevisionChain(this.#state);
   }
 
   /** Adds the next batch. Records must arrive in key order. */
@@ -76,8 +72,8 @@ export class StateLoader {
   finish(): StateMachine {
     const state = this.#state;
     if (!state.counters.stored) throw new DamagedStateError('the counters record is missing');
-    this.#chain.end();
     state.keys.finishLoading();
+    attachKeysToLeases(state);
     for (const request of this.#requests.toSorted(holdersFirst)) restoreRequest(state, request);
     for (const request of this.#requests) linkHeldLocks(request);
     const byExpiry = this.#idempotencyRecords.toSorted((a, b) => a.order - b.order);
@@ -86,7 +82,7 @@ export class StateLoader {
     for (const lock of state.locks.values()) checkLock(lock);
     const { digest, applied } = this.#options;
     const actual = state.tracker.digest;
-    if (actual.count !== digest.count || actual.high !== digest.high || actual.low !== digest.low) {
+    if (!isSameDigest(actual, digest)) {
       throw new DamagedStateError(
         `digest mismatch: loaded ${actual.count} records, the checkpoint has ${digest.count}`,
       );
@@ -108,8 +104,10 @@ export class StateLoader {
       case tables.leases:
         state.tracker.add(loadLease(state, key, value));
         return;
-      case tables.history:
-        this.#addHistory(readHistory(key, value));
+      case tables.historyDigest:
+      case tables.removedSlots:
+      case tables.historyBlocks:
+        state.keys.load(key, value);
         return;
       case tables.requests: {
         const request = loadRequest(state, key, value);
@@ -150,97 +148,13 @@ export class StateLoader {
         throw new DamagedStateError(`unknown table ${table}`);
     }
   }
-
-  #addHistory(record: HistoryRecord): void {
-    const state = this.#state;
-    const { version, key } = record;
-    this.#chain.add(version.revision, version.sub, record.origin);
-    const existingNode = state.keys.get(key);
-    this.#checkReplaces(record, existingNode);
-    const previous = existingNode === undefined ? null : liveVersion(existingNode);
-    const node = existingNode ?? new KeyNode(key, version);
-    if (existingNode === undefined) {
-      state.keys.load(node);
-    } else {
-      if (previous !== null) {
-        detachFromLease(state, node, previous);
-        state.tracker.subtract(previous);
-      }
-      pushVersion(node, version);
-    }
-    attachToLease(state, node, version);
-    if (version.kind === VersionKind.Put) state.tracker.add(version);
-    state.timeline.append(version.revision, node);
-  }
-
-  /**
-   * Checks that the put this record replaces was loaded. Compaction removes the oldest versions first, so only a key's
-   * first remaining version, at or before the compacted revision, may refer to a missing put.
-   */
-  #checkReplaces({ version, replaces }: HistoryRecord, existingNode: KeyNode | undefined): void {
-    if (existingNode === undefined && version.revision <= this.#state.counters.compacted) return;
-    const previous = existingNode === undefined ? null : liveVersion(existingNode);
-    if (replaces === (previous === null ? 0 : previous.revision)) return;
-    throw new DamagedStateError(
-      `history ${version.revision}.${version.sub} replaces revision ${replaces}, which is not its predecessor`,
-    );
-  }
 }
 
-/**
- * Detects missing history from the compacted revision on. Each revision records its predecessor and its number of
- * changes.
- */
-class RevisionChain {
-  readonly #state: State;
-  #revision: Revision = 0;
-  #origin: RevisionOrigin | null = null;
-  #changes = 0;
-
-  constructor(state: State) {
-    this.#state = state;
-  }
-
-  add(revision: Revision, sub: number, origin: RevisionOrigin | null): void {
-    if (revision === this.#revision) {
-      this.#changes += 1;
-    } else {
-      this.#checkChangeCount();
-      if (revision > this.#state.counters.lastChange) throw new DamagedStateError(`revision ${revision} is too new`);
-      if (revision >= this.#compacted && origin !== null) this.#checkPredecessor(revision, origin.previousRevision);
-      this.#revision = revision;
-      this.#origin = origin;
-      this.#changes = 1;
-    }
-    if (revision >= this.#compacted && sub !== this.#changes - 1) {
-      throw new DamagedStateError(`history ${revision}.${this.#changes - 1} is missing`);
-    }
-  }
-
-  end(): void {
-    this.#checkChangeCount();
-    const { lastChange } = this.#state.counters;
-    if (lastChange >= this.#compacted && lastChange !== this.#revision) {
-      throw new DamagedStateError(`history ends at revision ${this.#revision}; the last change was at ${lastChange}`);
-    }
-  }
-
-  #checkPredecessor(revision: Revision, expected: Revision): void {
-    const actual = this.#revision;
-    if (expected === actual || (expected < this.#compacted && actual < this.#compacted)) return;
-    throw new DamagedStateError(`expected revision ${expected} before revision ${revision}, found ${actual}`);
-  }
-
-  #checkChangeCount(): void {
-    if (this.#revision < this.#compacted || this.#origin === null) return;
-    if (this.#origin.changes === this.#changes) return;
-    throw new DamagedStateError(
-      `revision ${this.#revision} has ${this.#changes} of its ${this.#origin.changes} changes`,
-    );
-  }
-
-  get #compacted(): Revision {
-    return this.#state.counters.compacted;
+function attachKeysToLeases(state: State): void {
+  const { timeline } = state.keys;
+  for (let position = timeline.start; position < timeline.end; position++) {
+    const version = timeline.at(position);
+    if (state.keys.isLatest(version)) attachToLease(state, version);
   }
 }
 

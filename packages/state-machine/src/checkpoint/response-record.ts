@@ -1,7 +1,8 @@
-// Encoding of a cached response, shared by session response records and idempotency records.
+// Encoding of cached responses, for sessions and for idempotency keys.
 import { type ErrorCode, encodeResult, errorCodes } from '@conclave/protocol';
 import type { RecordReader, RecordWriter } from '../encoding/record-codec.ts';
 import type { CachedResponse } from '../sessions/cached-response.ts';
+import type { ResponseRing } from '../sessions/response-ring.ts';
 
 /** Stored on disk. Never renumber. */
 const form = { result: 0, error: 1, forgotten: 2, request: 3, refused: 4, cancelled: 5, released: 6 } as const;
@@ -65,4 +66,20 @@ function readError(reader: RecordReader): CachedResponse {
   reader.expect(code !== undefined, 'unknown error code');
   const outcome = reader.u8() === 0 ? 'not-applied' : 'unknown';
   return { form: 'error', code, outcome, number: reader.u8() === 0 ? null : reader.u64() };
+}
+
+/** Writes one revision for each sequence number up to the ring's last put, or 0 if it has no put response. */
+export function writePutResponses(writer: RecordWriter, ring: ResponseRing): void {
+  const entries = ring.toArray();
+  const count = entries.findLastIndex((entry) => typeof entry === 'number') + 1;
+  writer.u16(count);
+  for (const entry of entries.slice(0, count)) writer.varint(typeof entry === 'number' ? entry : 0);
+}
+
+export function readPutResponses(reader: RecordReader, ring: ResponseRing): void {
+  const count = reader.u16();
+  for (let offset = 0; offset < count; offset++) {
+    const revision = reader.varint();
+    if (revision > 0) ring.set(ring.start + offset, revision);
+  }
 }

@@ -1,5 +1,5 @@
-// A 64-bit checksum made of two 32-bit halves, because BigInt is ten times slower. Each half uses the MurmurHash3 mixer
-// with its own constants. It detects corruption and divergence but is not cryptographic.
+// A 64-bit checksum made of two 32-bit halves, because BigInt is ten times slower. It runs the four lanes of xxHash32
+// and folds them in two ways. It detects corruption and divergence but is not cryptographic.
 
 /** Two signed 32-bit integers. */
 export interface Hash64 {
@@ -7,46 +7,74 @@ export interface Hash64 {
   low: number;
 }
 
+const prime1 = 0x9e37_79b1 | 0;
+const prime2 = 0x85eb_ca77 | 0;
+const prime3 = 0xc2b2_ae3d | 0;
+
+/** Input for one round of all four lanes. */
+const stripeBytes = 16;
+
 /** Updates `hash` with `bytes[start, end)`, so that a record's key and value can be hashed without a copy. */
 export function hashInto(hash: Hash64, bytes: Uint8Array, start: number, end: number): void {
-  let high = hash.high;
-  let low = hash.low;
-  let offset = start;
-  for (; offset + 4 <= end; offset += 4) {
-    const word = bytes[offset]! | (bytes[offset + 1]! << 8) | (bytes[offset + 2]! << 16) | (bytes[offset + 3]! << 24);
-    high = stepHigh(high, word);
-    low = stepLow(low, word);
-  }
-  let tail = 0;
-  for (let shift = 0; offset < end; offset++, shift += 8) tail |= bytes[offset]! << shift;
+  let a = hash.high ^ prime1;
+  let b = hash.low ^ prime2;
+  let c = prime3;
   // Hash the length too, so that trailing zeros and the boundary between key and value matter.
-  high = stepHigh(stepHigh(high, tail), end - start);
-  low = stepLow(stepLow(low, tail), end - start);
-  const mixedHigh = finish(high + low);
-  hash.low = finish(low ^ mixedHigh);
-  hash.high = (mixedHigh + hash.low) | 0;
+  let d = (end - start) | 0;
+  let offset = start;
+  if (end - start >= minStripedBytes) {
+    const view = viewOf(bytes);
+    for (const last = end - stripeBytes; offset <= last; offset += stripeBytes) {
+      a = round(a, view.getInt32(offset, true));
+      b = round(b, view.getInt32(offset + 4, true));
+      c = round(c, view.getInt32(offset + 8, true));
+      d = round(d, view.getInt32(offset + 12, true));
+    }
+  }
+  for (; offset < end; offset += 4) {
+    const word = readWord(bytes, offset, end);
+    c = round(c, word);
+    d = round(d, c);
+  }
+  hash.high = avalanche(round(round(round(round(prime1, a), b), c), d));
+  hash.low = avalanche(round(round(round(round(prime2, d), c), b), a));
 }
 
-function stepHigh(half: number, word: number): number {
-  let mixed = Math.imul(word, 0xcc9e2d51);
-  mixed = (mixed << 15) | (mixed >>> 17);
-  half ^= Math.imul(mixed, 0x1b873593);
-  half = (half << 13) | (half >>> 19);
-  return (Math.imul(half, 5) + 0xe6546b64) | 0;
+/** Reads a little-endian 32-bit word. Bytes from `end` on count as zero. */
+export function readWord(bytes: Uint8Array, offset: number, end: number): number {
+  if (offset + 4 <= end) {
+    return bytes[offset]! | (bytes[offset + 1]! << 8) | (bytes[offset + 2]! << 16) | (bytes[offset + 3]! << 24);
+  }
+  let word = 0;
+  for (let i = end - 1; i >= offset; i--) word = (word << 8) | bytes[i]!;
+  return word;
 }
 
-function stepLow(half: number, word: number): number {
-  let mixed = Math.imul(word, 0x239b961b);
-  mixed = (mixed << 16) | (mixed >>> 16);
-  half ^= Math.imul(mixed, 0xab0e9789);
-  half = (half << 19) | (half >>> 13);
-  return (Math.imul(half, 5) + 0x561ccd1b) | 0;
+export function rotateLeft(word: number, bits: number): number {
+  return (word << bits) | (word >>> (32 - bits));
 }
 
-function finish(half: number): number {
-  half ^= half >>> 16;
-  half = Math.imul(half, 0x85ebca6b);
-  half ^= half >>> 13;
-  half = Math.imul(half, 0xc2b2ae35);
+/** V8 keeps arrays of up to 64 bytes on its heap, and a `DataView` would force it to move them. */
+const minStripedBytes = 65;
+
+let viewedBytes: Uint8Array = new Uint8Array(0);
+let cachedView: DataView = new DataView(viewedBytes.buffer);
+
+/** Consecutive calls usually hash parts of one buffer, and creating a view costs as much as hashing 200 bytes. */
+function viewOf(bytes: Uint8Array): DataView {
+  if (bytes !== viewedBytes) {
+    viewedBytes = bytes;
+    cachedView = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  }
+  return cachedView;
+}
+
+function round(lane: number, word: number): number {
+  return Math.imul(rotateLeft((lane + Math.imul(word, prime2)) | 0, 13), prime1);
+}
+
+function avalanche(half: number): number {
+  half = Math.imul(half ^ (half >>> 15), prime2);
+  half = Math.imul(half ^ (half >>> 13), prime3);
   return half ^ (half >>> 16);
 }

@@ -1,81 +1,97 @@
 import { DamagedStateError } from '../errors.ts';
 import { type Hash64, hashInto } from './hash.ts';
 import { toLatin1 } from './key-bytes.ts';
-import { high32, read32 } from './tables.ts';
-
-const initialBytes = 4_096;
+import { put32, put64, read32, read64, recordFormat } from './tables.ts';
 
 /** The protocol's limits keep all strings far below this. */
 const maxTextLength = 0xffff;
 
 /** Size of the checksum that ends each record. */
-export const checksumBytes = 8;
+const checksumBytes = 8;
+
+/** A safe integer has 53 bits, and each byte of a varint holds seven. */
+const maxVarintBytes = 8;
 
 /**
- * Small records share a slab, because allocating a buffer (about 1 µs) costs more than encoding a record. All records
- * of a checkpoint are freed together.
+ * Records share a slab, because allocating a buffer (about 1 µs) costs more than encoding a record. All records of a
+ * checkpoint are freed together.
  */
-const slabBytes = 65_536;
-const maxSliceBytes = 4_096;
+const slabBytes = 131_072;
 
-/** Encodes one record at a time into a reusable buffer. Integers are big-endian. */
+/** Encodes one record at a time, directly into the memory that it returns. Integers are big-endian. */
 export class RecordWriter {
-  #slab: Uint8Array = new Uint8Array(slabBytes);
-  #slabUsed = 0;
-  #bytes: Uint8Array = new Uint8Array(initialBytes);
-  #length = 0;
+  #slab: Uint8Array = new Uint8Array(0);
+  /** Extent of the current record in the slab. */
+  #start = 0;
+  #end = 0;
+
+  /** Size of the current record so far. */
+  get length(): number {
+    return this.#end - this.#start;
+  }
+
+  /** A view of the current record so far. */
+  get written(): Uint8Array {
+    return this.#slab.subarray(this.#start, this.#end);
+  }
 
   begin(): this {
-    this.#length = 0;
+    this.#start = this.#end;
     return this;
   }
 
   u8(value: number): this {
-    this.#reserve(1);
-    this.#bytes[this.#length++] = value;
+    const offset = this.#advance(1);
+    this.#slab[offset] = value;
     return this;
   }
 
   u16(value: number): this {
-    return this.u8(value >>> 8).u8(value);
+    const offset = this.#advance(2);
+    this.#slab[offset] = value >>> 8;
+    this.#slab[offset + 1] = value;
+    return this;
   }
 
   u32(value: number): this {
-    this.#reserve(4);
-    this.#put32(value);
+    const offset = this.#advance(4);
+    put32(this.#slab, offset, value);
     return this;
   }
 
   u64(value: number): this {
-    if (!Number.isSafeInteger(value) || value < 0)
-      throw new Error(`record field must be a non-negative safe integer, got ${value}`);
-    this.#reserve(8);
-    this.#put32(Math.floor(value / high32));
-    this.#put32(value >>> 0);
+    assertUnsigned(value);
+    const offset = this.#advance(8);
+    put64(this.#slab, offset, value);
+    return this;
+  }
+
+  /** LEB128: seven bits per byte, lowest first. The top bit is set in all bytes but the last. */
+  varint(value: number): this {
+    assertUnsigned(value);
+    let offset = this.#advance(maxVarintBytes);
+    for (; value >= 0x80; value = Math.floor(value / 0x80)) this.#slab[offset++] = value | 0x80;
+    this.#slab[offset] = value;
+    this.#end = offset + 1;
+    return this;
+  }
+
+  /** The bytes without a length. */
+  raw(value: Uint8Array): this {
+    const offset = this.#advance(value.length);
+    this.#slab.set(value, offset);
     return this;
   }
 
   /** Length as u32, then the bytes. */
   blob(value: Uint8Array): this {
-    this.u32(value.length);
-    this.#reserve(value.length);
-    this.#bytes.set(value, this.#length);
-    this.#length += value.length;
-    return this;
+    return this.u32(value.length).raw(value);
   }
 
   /** Like `blob`, for a string with one byte per character. */
   latin1(value: string): this {
-    this.u32(value.length);
-    return this.rawLatin1(value);
-  }
-
-  rawLatin1(value: string): this {
-    this.#reserve(value.length);
-    const bytes = this.#bytes;
-    let offset = this.#length;
-    for (let i = 0; i < value.length; i++) bytes[offset++] = value.charCodeAt(i);
-    this.#length = offset;
+    const offset = this.u32(value.length).#advance(value.length);
+    for (let i = 0; i < value.length; i++) this.#slab[offset + i] = value.charCodeAt(i);
     return this;
   }
 
@@ -95,67 +111,65 @@ export class RecordWriter {
     return value === null ? this.u8(0) : this.u8(1).blob(value);
   }
 
-  /** Appends the checksum of `key` and the fields written so far, and stores it in `hash`. */
-  appendChecksum(key: Uint8Array, hash: Hash64): this {
+  /** Overwrites a field at `offset` in the current record. */
+  patchU32(offset: number, value: number): void {
+    put32(this.#slab, this.#start + offset, value);
+  }
+
+  /** Updates `hash` with the current record from `offset` on. */
+  hashFrom(offset: number, hash: Hash64): void {
+    hashInto(hash, this.#slab, this.#start + offset, this.#end);
+  }
+
+  /** Appends the checksum of `key` and the fields, stores it in `hash`, and returns the record. */
+  finish(key: Uint8Array, hash: Hash64 = { high: 0, low: 0 }): Uint8Array {
     hash.high = 0;
     hash.low = 0;
     hashInto(hash, key, 0, key.length);
-    hashInto(hash, this.#bytes, 0, this.#length);
-    return this.u32(hash.high).u32(hash.low);
+    this.hashFrom(0, hash);
+    return this.u32(hash.high).u32(hash.low).written;
   }
 
-  take(): Uint8Array {
-    const written = this.#bytes.subarray(0, this.#length);
-    if (written.length > maxSliceBytes) return written.slice();
-    if (this.#slabUsed + written.length > slabBytes) {
-      this.#slab = new Uint8Array(slabBytes);
-      this.#slabUsed = 0;
-    }
-    const record = this.#slab.subarray(this.#slabUsed, this.#slabUsed + written.length);
-    record.set(written);
-    this.#slabUsed += written.length;
-    return record;
+  /** Extends the record and returns the offset of the new bytes. This may replace the slab. */
+  #advance(bytes: number): number {
+    if (this.#end + bytes > this.#slab.length) this.#moveToNewSlab(bytes);
+    this.#end += bytes;
+    return this.#end - bytes;
   }
 
-  #put32(value: number): void {
-    const bytes = this.#bytes;
-    const offset = this.#length;
-    bytes[offset] = value >>> 24;
-    bytes[offset + 1] = value >>> 16;
-    bytes[offset + 2] = value >>> 8;
-    bytes[offset + 3] = value;
-    this.#length = offset + 4;
-  }
-
-  #reserve(bytes: number): void {
-    const needed = this.#length + bytes;
-    if (needed <= this.#bytes.length) return;
-    const larger = new Uint8Array(Math.max(needed, this.#bytes.length * 2));
-    larger.set(this.#bytes.subarray(0, this.#length));
-    this.#bytes = larger;
+  #moveToNewSlab(bytes: number): void {
+    const { written } = this;
+    this.#slab = new Uint8Array(written.length + bytes + slabBytes);
+    this.#slab.set(written);
+    this.#start = 0;
+    this.#end = written.length;
   }
 }
 
-/** Decodes the fields of one record. Throws `DamagedStateError` if it is malformed. */
-export class RecordReader {
-  readonly key: Uint8Array;
-  /** The verified checksum. */
-  readonly hash: Hash64 = { high: 0, low: 0 };
+function assertUnsigned(value: number): void {
+  if (Number.isSafeInteger(value) && value >= 0) return;
+  throw new Error(`record field must be a non-negative safe integer, got ${value}`);
+}
+
+/** Decodes fields without verifying a checksum. Throws `DamagedStateError` if they are malformed. */
+export class FieldReader {
+  readonly #key: Uint8Array;
   readonly #bytes: Uint8Array;
-  readonly #end: number;
   #offset = 0;
 
-  /** Verifies the checksum before any field can be read. */
+  /** `key` identifies the record in errors. */
   constructor(key: Uint8Array, bytes: Uint8Array) {
-    this.key = key;
+    this.#key = key;
     this.#bytes = bytes;
-    this.#end = bytes.length - checksumBytes;
-    if (this.#end < 1) this.#fail('too short for a checksum');
-    hashInto(this.hash, key, 0, key.length);
-    hashInto(this.hash, bytes, 0, this.#end);
-    const high = read32(bytes, this.#end) | 0;
-    const low = read32(bytes, this.#end + 4) | 0;
-    if (high !== this.hash.high || low !== this.hash.low) this.#fail('checksum mismatch');
+  }
+
+  get offset(): number {
+    return this.#offset;
+  }
+
+  seek(offset: number): this {
+    this.#offset = offset;
+    return this;
   }
 
   u8(): number {
@@ -171,17 +185,30 @@ export class RecordReader {
   }
 
   u64(): number {
-    const offset = this.#advance(8);
-    const value = read32(this.#bytes, offset) * high32 + read32(this.#bytes, offset + 4);
-    if (!Number.isSafeInteger(value)) this.#fail('integer exceeds 2^53 - 1');
+    const value = read64(this.#bytes, this.#advance(8));
+    if (!Number.isSafeInteger(value)) this.fail('integer exceeds 2^53 - 1');
     return value;
+  }
+
+  varint(): number {
+    let value = 0;
+    for (let scale = 1; ; scale *= 0x80) {
+      const byte = this.u8();
+      value += (byte & 0x7f) * scale;
+      if (!Number.isSafeInteger(value)) this.fail('integer exceeds 2^53 - 1');
+      if (byte < 0x80) return value;
+    }
+  }
+
+  /** Returns a view into the record's bytes. */
+  raw(length: number): Uint8Array {
+    const offset = this.#advance(length);
+    return this.#bytes.subarray(offset, offset + length);
   }
 
   /** Returns a view into the record's bytes. */
   blob(): Uint8Array {
-    const length = this.u32();
-    const offset = this.#advance(length);
-    return this.#bytes.subarray(offset, offset + length);
+    return this.raw(this.u32());
   }
 
   latin1(): string {
@@ -204,24 +231,53 @@ export class RecordReader {
   }
 
   expect(condition: boolean, problem: string): asserts condition {
-    if (!condition) this.#fail(problem);
+    if (!condition) this.fail(problem);
   }
 
   /** Verifies that the whole record has been read. */
   end(): void {
-    if (this.#offset !== this.#end) this.#fail(`${this.#end - this.#offset} trailing bytes`);
+    if (this.#offset !== this.#bytes.length) this.fail(`${this.#bytes.length - this.#offset} trailing bytes`);
   }
 
   #advance(bytes: number): number {
     const offset = this.#offset;
-    if (offset + bytes > this.#end) this.#fail('truncated');
+    if (bytes < 0 || offset + bytes > this.#bytes.length) this.fail('truncated');
     this.#offset = offset + bytes;
     return offset;
   }
 
-  #fail(problem: string): never {
-    throw new DamagedStateError(`record ${hex(this.key)}: ${problem}`);
+  fail(problem: string): never {
+    throw new DamagedStateError(`record ${hex(this.#key)}: ${problem}`);
   }
+}
+
+/** Verifies a record's checksum before any field can be read. */
+export class RecordReader extends FieldReader {
+  /** The verified checksum. */
+  readonly hash: Hash64 = { high: 0, low: 0 };
+
+  constructor(key: Uint8Array, record: Uint8Array) {
+    const fields = withoutChecksum(record);
+    super(key, fields);
+    if (fields.length === 0) this.fail('too short for a checksum');
+    hashInto(this.hash, key, 0, key.length);
+    hashInto(this.hash, fields, 0, fields.length);
+    const high = read32(record, fields.length) | 0;
+    const low = read32(record, fields.length + 4) | 0;
+    if (high !== this.hash.high || low !== this.hash.low) this.fail('checksum mismatch');
+  }
+}
+
+/** Verifies a record's checksum and format, and returns a reader at its first field. */
+export function openRecord(key: Uint8Array, record: Uint8Array): RecordReader {
+  const reader: RecordReader = new RecordReader(key, record);
+  reader.expect(reader.u8() === recordFormat, 'unknown format');
+  return reader;
+}
+
+/** Returns a plain view even of a Node.js `Buffer`, whose `slice` would not copy. */
+export function withoutChecksum(record: Uint8Array): Uint8Array {
+  return new Uint8Array(record.buffer, record.byteOffset, Math.max(0, record.length - checksumBytes));
 }
 
 function hex(bytes: Uint8Array): string {

@@ -6,7 +6,7 @@ import { fromLatin1 } from './key-bytes.ts';
 export const tables = {
   counters: 0x01,
   leases: 0x02,
-  history: 0x03,
+  historyDigest: 0x03,
   requests: 0x04,
   past: 0x05,
   responses: 0x06,
@@ -15,7 +15,16 @@ export const tables = {
   members: 0x09,
   retention: 0x0a,
   rules: 0x0b,
+  // The bulk of the data comes last, so that LevelDB does not rewrite it along with the small, busy tables.
+  removedSlots: 0xf0,
+  historyBlocks: 0xf1,
 } as const;
+
+/** One write in a checkpoint. A `null` value deletes the record. */
+export interface Change {
+  readonly key: Uint8Array;
+  readonly value: Uint8Array | null;
+}
 
 /** First byte of every record's value. */
 export const recordFormat = 1;
@@ -29,8 +38,7 @@ export interface StoredRecord {
   stored: boolean;
 }
 
-export const high32 = 0x1_0000_0000;
-const historyKeyBytes = 13;
+const high32 = 0x1_0000_0000;
 
 export const countersKey: Uint8Array = Uint8Array.of(tables.counters);
 
@@ -40,19 +48,18 @@ export const rulesKey: Uint8Array = Uint8Array.of(tables.rules);
 
 export const retentionKey: Uint8Array = Uint8Array.of(tables.retention);
 
-export function historyKey(revision: number, sub: number): Uint8Array {
-  const key = new Uint8Array(historyKeyBytes);
-  key[0] = tables.history;
-  put64(key, 1, revision);
-  put32(key, 9, sub);
-  return key;
+export const historyDigestKey: Uint8Array = Uint8Array.of(tables.historyDigest);
+
+export function removedSlotsKey(group: number): Uint8Array {
+  return numberKey(tables.removedSlots, group);
+}
+
+export function blockKey(block: number): Uint8Array {
+  return numberKey(tables.historyBlocks, block);
 }
 
 export function leaseKey(lease: number): Uint8Array {
-  const key = new Uint8Array(9);
-  key[0] = tables.leases;
-  put64(key, 1, lease);
-  return key;
+  return numberKey(tables.leases, lease);
 }
 
 export function memberKey(member: number): Uint8Array {
@@ -87,6 +94,13 @@ export function read32(key: Uint8Array, offset: number): number {
   return ((key[offset]! << 24) | (key[offset + 1]! << 16) | (key[offset + 2]! << 8) | key[offset + 3]!) >>> 0;
 }
 
+function numberKey(table: number, number: number): Uint8Array {
+  const key = new Uint8Array(9);
+  key[0] = table;
+  put64(key, 1, number);
+  return key;
+}
+
 function pairKey(table: number, first: number, second: number): Uint8Array {
   const key = new Uint8Array(17);
   key[0] = table;
@@ -102,12 +116,12 @@ function namedKey(table: number, name: string): Uint8Array {
   return key;
 }
 
-function put64(key: Uint8Array, offset: number, value: number): void {
+export function put64(key: Uint8Array, offset: number, value: number): void {
   put32(key, offset, Math.floor(value / high32));
   put32(key, offset + 4, value >>> 0);
 }
 
-function put32(key: Uint8Array, offset: number, value: number): void {
+export function put32(key: Uint8Array, offset: number, value: number): void {
   key[offset] = value >>> 24;
   key[offset + 1] = value >>> 16;
   key[offset + 2] = value >>> 8;

@@ -9,27 +9,17 @@ import {
   type RevisionEvents,
 } from '@conclave/protocol';
 import { overheadBytes } from '../bounds.ts';
-import type { RevisionOrigin } from '../checkpoint/history-record.ts';
-import { allUserKeys, fromLatin1, spanOf } from '../encoding/key-bytes.ts';
-import { DamagedStateError } from '../errors.ts';
-import {
-  countUpTo,
-  type KeyNode,
-  type KeyVersion,
-  liveVersionBefore,
-  VersionKind,
-  versionAt,
-} from '../mvcc/key-version.ts';
-import { entryOf } from '../mvcc/value-cache.ts';
+import { allUserKeys, spanOf } from '../encoding/key-bytes.ts';
+import type { Version } from '../mvcc/version.ts';
 import type { State } from '../state.ts';
 import { runToCompletion, type Steps } from '../steps.ts';
-import { keyEvent, pinnedEvents } from './events.ts';
+import { keyEvent } from './events.ts';
 import { checkReadable } from './range.ts';
-import { describeRetention, hasExtendedRetention, oldestReadable } from './retention.ts';
+import { describeRetention, oldestReadable } from './retention.ts';
 import { eventBytes } from './write.ts';
 
-/** Records that one step reads from the store. */
-const recordsPerStep = 16;
+/** Versions that one step reads, possibly from disk. */
+const versionsPerStep = 16;
 
 /** A page of history for a watch that is catching up. */
 export interface HistoryPage {
@@ -51,160 +41,84 @@ export function historyPage(state: State, from: Revision, maxBytes: number): His
 
 /** Incremental `historyPage`. Entries may be applied between steps, as long as `from` is not compacted. */
 export function* historyPageInSteps(state: State, from: Revision, maxBytes: number): Steps<HistoryPage> {
-  const { timeline, counters } = state;
+  const { counters, keys } = state;
+  const { timeline } = keys;
   const first = Math.max(from, 1);
   if (first > counters.revision) return { revisions: [], next: first, done: true };
   checkReadable(state, first);
   const revisions: RevisionEvents[] = [];
   let bytes = 0;
-  for (let next = first; ; ) {
-    // Look up the position again, because a sweep between steps shifts the timeline.
-    const position = timeline.find(next);
-    if (position === timeline.length) return { revisions, next: counters.revision + 1, done: true };
-    const revision = timeline.revision(position);
-    const versions = versionsOf(state, position);
-    bytes += sumEventBytes(state, position, versions);
+  for (let position = timeline.find(first); position < timeline.end; ) {
+    const revision = keys.revision(timeline.at(position));
+    const versions = timeline.versionsOf(revision, position);
+    for (const version of versions) bytes += eventBytesOf(state, version);
     if (bytes > maxBytes && revisions.length > 0) return { revisions, next: revision, done: false };
-    const nodes = versions.map((_, i) => timeline.node(position + i));
-    revisions.push(yield* readEvents(state, revision, nodes, versions));
-    next = revision + 1;
+    revisions.push(yield* readEvents(state, versions));
+    position += versions.length;
   }
+  return { revisions, next: counters.revision + 1, done: true };
 }
 
-/** Returns the changes of the revision that starts at `position` in the timeline. */
-function versionsOf({ timeline }: State, position: number): KeyVersion[] {
-  const revision = timeline.revision(position);
-  const versions: KeyVersion[] = [];
-  for (let next = position; next < timeline.length && timeline.revision(next) === revision; next++) {
-    const version = versionAt(timeline.node(next), revision);
-    if (version === null || version.revision !== revision || version.sub !== versions.length) {
-      throw new DamagedStateError(`history ${revision}.${versions.length} is not in the index`);
-    }
-    versions.push(version);
-  }
-  if (versions.length > limits.maxChangesPerEntry)
-    throw new DamagedStateError(`revision ${revision} has too many changes`);
-  return versions;
-}
-
-function sumEventBytes(state: State, position: number, versions: readonly KeyVersion[]): number {
-  return versions.reduce((bytes, version, i) => {
-    const node = state.timeline.node(position + i);
-    const previous = previousOf(state, node, version);
-    return bytes + eventBytes(node.key.length, version.valueBytes, previous === null ? 0 : previous.valueBytes);
-  }, 0);
+function eventBytesOf(state: State, version: Version): number {
+  const { keys } = state;
+  const previous = previousOf(state, version);
+  const previousBytes = previous === null ? 0 : keys.valueBytes(previous);
+  return eventBytes(keys.key(version).length, keys.valueBytes(version), previousBytes);
 }
 
 /** Returns `null` for a compacted version even if it has not been swept, so that all members agree. */
-function previousOf({ counters }: State, node: KeyNode, version: KeyVersion): KeyVersion | null {
-  return version.revision <= counters.compacted ? null : liveVersionBefore(node, version.revision);
+function previousOf({ counters, keys }: State, version: Version): Version | null {
+  return keys.revision(version) <= counters.compacted ? null : keys.replaced(version);
 }
 
-function* readEvents(
-  state: State,
-  revision: Revision,
-  nodes: readonly KeyNode[],
-  versions: readonly KeyVersion[],
-): Steps<RevisionEvents> {
-  const { values } = state;
-  const pinned = state.pinned.find(revision);
-  if (pinned !== undefined) return pinnedEvents(values, pinned, state.counters.compacted);
-  let origin: RevisionOrigin | null = null;
+/** Reads the versions of one revision. */
+function* readEvents(state: State, versions: readonly Version[]): Steps<RevisionEvents> {
+  const { keys } = state;
+  const { author, reason, revision, wallTimeMs } = keys.origin(versions[0]!);
   const events: KeyEvent[] = [];
-  for (const [i, version] of versions.entries()) {
-    const node = nodes[i]!;
-    const record = values.record(node, version);
-    origin ??= record.origin;
-    events.push(keyEvent(values, node, fromLatin1(node.key), version, record.value, previousOf(state, node, version)));
-    if (events.length % recordsPerStep === 0) yield;
+  for (const version of versions) {
+    const value = keys.isPut(version) ? keys.value(version, true) : null;
+    events.push(keyEvent(keys, version, value, previousOf(state, version)));
+    if (events.length % versionsPerStep === 0) yield;
   }
-  const { author, reason, wallTimeMs } = checkOrigin(origin, revision, versions.length);
   return { revision, events, author, reason, wallTimeMs };
 }
 
-function checkOrigin(origin: RevisionOrigin | null, revision: Revision, changes: number): RevisionOrigin {
-  if (origin === null || origin.changes !== changes) {
-    throw new DamagedStateError(`stored revision ${revision} does not match the ${changes} changes in the index`);
-  }
-  return origin;
-}
-
-/** Changes that one step reads: each takes up to two records from the store. */
+/** Changes that one step reads. Each takes a value and an origin. */
 const changesPerStep = 8;
 
 /** Returns the changes of one key. The cost does not depend on changes to other keys. */
 export function* queryHistoryInSteps(state: State, { before, key, limit }: HistoryQuery): Steps<HistoryResult> {
+  const { keys } = state;
   const { revision } = state.counters;
-  const span = key === null ? allUserKeys : spanOf({ key, end: null });
-  const oldest = oldestReadable(state, span);
-  const node = key === null ? undefined : state.keys.get(span.low);
-  const { more, versions } = collectPage(
-    node,
-    oldest,
-    before ?? revision + 1,
-    limit === 0 ? limits.maxListEntries : limit,
-  );
+  const oldest = oldestReadable(state, key === null ? allUserKeys : spanOf({ key, end: null }));
+  const maxChanges = limit === 0 ? limits.maxListEntries : limit;
   const changes: KeyChange[] = [];
-  for (const version of versions) {
-    changes.push(readChange(state, node as KeyNode, version, version.revision >= oldest));
+  let bytes = 0;
+  let more = false;
+  for (const version of key === null ? [] : readableVersions(state, key, oldest, before ?? revision + 1)) {
+    bytes += overheadBytes + keys.key(version).length + keys.valueBytes(version);
+    more = changes.length === maxChanges || (changes.length > 0 && bytes > limits.maxRangeBytes);
+    if (more) break;
+    changes.push(readChange(state, version, oldest));
     if (changes.length % changesPerStep === 0) yield;
   }
   return { type: 'history', revision, retention: describeRetention(state), oldest, changes, more };
 }
 
-/**
- * Collects the versions of one page before any of them is read: sweeps between the steps move the positions in the
- * index.
- */
-function collectPage(
-  node: KeyNode | undefined,
-  oldest: number,
-  before: number,
-  limit: number,
-): { readonly versions: readonly KeyVersion[]; readonly more: boolean } {
-  const versions: KeyVersion[] = [];
-  let bytes = 0;
-  for (const version of node === undefined ? [] : retainedVersions(node, oldest, before)) {
-    bytes += overheadBytes + (node?.key.length ?? 0) + version.valueBytes;
-    const isFull = versions.length > 0 && bytes > limits.maxRangeBytes;
-    if (isFull || versions.length === limit) return { versions, more: true };
-    versions.push(version);
-  }
-  return { versions, more: false };
-}
-
 /** Yields, newest first, the changes since `oldest` and the value that was current at `oldest`. */
-function* retainedVersions(node: KeyNode, oldest: number, before: number): Generator<KeyVersion> {
-  const older = node.older ?? [];
-  const first = node.latest.revision < before ? older.length : countUpTo(node, before - 1) - 1;
-  for (let i = first; i >= 0; i--) {
-    const version = older[i] ?? node.latest;
-    if (version.revision > oldest) {
-      yield version;
-      continue;
-    }
-    const next = i === older.length ? null : (older[i + 1] ?? node.latest);
-    const wasCurrent = next === null || next.revision > oldest;
-    if (wasCurrent && (version.revision === oldest || version.kind === VersionKind.Put)) yield version;
-    return;
-  }
+function* readableVersions({ keys }: State, key: Uint8Array, oldest: Revision, before: Revision): Generator<Version> {
+  let version = keys.versionAt(keys.latest(key), Math.max(before - 1, oldest));
+  for (; version !== null && keys.revision(version) > oldest; version = keys.previous(version)) yield version;
+  if (version === null || keys.revision(version) >= before) return;
+  if (keys.isPut(version) || keys.revision(version) === oldest) yield version;
 }
 
-function readChange(state: State, node: KeyNode, version: KeyVersion, withOrigin: boolean): KeyChange {
-  const isPut = version.kind === VersionKind.Put;
-  const entry = isPut ? entryOf(node, version, state.values.get(node, version)) : null;
-  const origin = withOrigin ? readOrigin(state, version) : null;
-  const { author = null, reason = null, wallTimeMs = null } = origin ?? {};
-  return { revision: version.revision, entry, author, reason, wallTimeMs };
-}
-
-/** The origin is stored in the revision's first record, which may belong to a key with shorter retention. */
-function readOrigin({ counters, pinned, retention, values }: State, { revision }: KeyVersion): RevisionOrigin | null {
-  const pinnedRevision = pinned.find(revision);
-  if (pinnedRevision !== undefined) return pinnedRevision.origin;
-  const record = values.readRecord(revision, 0);
-  if (record === null) return null;
-  const { key, origin } = record;
-  // The result must not depend on whether this member has swept the record.
-  return revision >= counters.compacted || hasExtendedRetention(retention, key) ? origin : null;
+/** A value from before `oldest` is reported without its origin, which belongs to the compacted history. */
+function readChange({ keys }: State, version: Version, oldest: Revision): KeyChange {
+  const revision = keys.revision(version);
+  const entry = keys.isPut(version) ? keys.entry(version) : null;
+  if (revision < oldest) return { revision, entry, author: null, reason: null, wallTimeMs: null };
+  const { author, reason, wallTimeMs } = keys.origin(version);
+  return { revision, entry, author, reason, wallTimeMs };
 }

@@ -152,8 +152,10 @@ test('values read from disk are cached, except in large scans', () => {
       member.machine.query(operation);
       return reads;
     });
-  assert.deepEqual(readsOf(range(between('many/', 'many0'), { limit: 2 })), [2, 2]);
+  assert.deepEqual(readsOf(range(between('many/', 'many0'), { limit: 40 })), [2, 2], 'two blocks each time');
   assert.deepEqual(readsOf(range(between('few', 'few0'))), [1, 0]);
+  readsOf(range(one('many/1000')));
+  assert.deepEqual(readsOf(range(one('few'))), [0, 0], 'cached, although another block was read in between');
 });
 
 test('a delete at the compacted revision is still delivered to a watch from there (etcd#18089, #19179)', () => {
@@ -204,6 +206,7 @@ test('sweeping removes what was compacted, a bounded number of records at a time
   const member = new Member();
   for (let i = 0; i < 50; i++) member.do(put('a', `${i}`));
   member.do(remove(one('a')));
+  member.checkpoint();
   member.do(put('b', ''));
   member.checkpoint();
   member.do(compact(52));
@@ -215,7 +218,7 @@ test('sweeping removes what was compacted, a bounded number of records at a time
   }
   assert.equal(removed, 51);
   member.checkpoint();
-  assert.equal(member.store.records.size, 2, 'the counters and the one key');
+  assert.equal(member.store.records.size, 3, 'the counters, the history digest and one block');
 });
 
 test('history keeps the author, reason and time of each revision', () => {

@@ -4,7 +4,6 @@ import {
   compareBytes,
   type Delete,
   type DeleteResult,
-  type KeyValue,
   limits,
   ProtocolError,
   type Put,
@@ -17,11 +16,9 @@ import {
 } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
 import { maxComparedBytes, maxTxnResponseBytes } from '../bounds.ts';
-import { toLatin1 } from '../encoding/key-bytes.ts';
 import { tooLarge } from '../errors.ts';
 import { isHeld } from '../locks/queries.ts';
-import { type KeyNode, type KeyVersion, liveVersion } from '../mvcc/key-version.ts';
-import { entryOf } from '../mvcc/value-cache.ts';
+import type { Version } from '../mvcc/version.ts';
 import type { State } from '../state.ts';
 import type { Steps } from '../steps.ts';
 import { readRange, readRangeInSteps } from './range.ts';
@@ -36,32 +33,16 @@ export function deleteKeys(state: State, context: ApplyContext, operation: Delet
   return runDelete(state, context, operation, new WritePlan(state).delete(operation));
 }
 
-export function runPut(state: State, context: ApplyContext, operation: Put, { key, node }: PlannedPut): PutResult {
-  const previous = operation.returnPrevious && node !== undefined ? readCurrent(state, node) : null;
-  writeKey(state, context, key, node, operation.value, operation.lease ?? 0, false);
+function runPut(state: State, context: ApplyContext, operation: Put, current: PlannedPut): PutResult {
+  const previous = operation.returnPrevious && current !== null ? state.keys.entry(current) : null;
+  writeKey(state, context, operation.key, current, operation.value, operation.lease ?? 0, false);
   return { type: 'put', revision: context.revision, previous };
 }
 
-export function runDelete(
-  state: State,
-  context: ApplyContext,
-  operation: Delete,
-  { nodes }: PlannedDelete,
-): DeleteResult {
-  const previous: KeyValue[] = [];
-  if (operation.returnPrevious) {
-    for (const node of nodes) {
-      const version = liveVersion(node)!;
-      previous.push(entryOf(node, version, state.values.get(node, version)));
-    }
-  }
-  for (const node of nodes) deleteKey(state, context, node, 'delete');
-  return { type: 'delete', revision: context.currentRevision, deleted: nodes.length, previous };
-}
-
-function readCurrent(state: State, node: KeyNode): KeyValue | null {
-  const version = liveVersion(node);
-  return version === null ? null : entryOf(node, version, state.values.get(node, version));
+function runDelete(state: State, context: ApplyContext, operation: Delete, versions: PlannedDelete): DeleteResult {
+  const previous = operation.returnPrevious ? versions.map((version) => state.keys.entry(version)) : [];
+  for (const version of versions) deleteKey(state, context, version, 'delete');
+  return { type: 'delete', revision: context.currentRevision, deleted: versions.length, previous };
 }
 
 /** Ranges of a read-only transaction that one step reads: each may count many keys. */
@@ -129,34 +110,34 @@ function planStep(plan: WritePlan, step: TxnOperation): PlannedPut | PlannedDele
 
 /** Returns whether all compares are true. Throws TOO_LARGE if too many bytes of values would have to be read. */
 export function evaluateCompares(state: State, compares: readonly Compare[]): boolean {
+  const { keys } = state;
   let comparedBytes = 0;
   return compares.every((compare) => {
     if (compare.target === 'lock') return isHeld(state, compare.name, compare.fence, compare.holder);
-    const node = state.keys.get(toLatin1(compare.key));
-    const version = node === undefined ? null : liveVersion(node);
+    const version = keys.get(compare.key);
     if (compare.target !== 'value') {
-      return satisfies(counterOf(version, compare.target) - compare.operand, compare.relation);
+      return satisfies(counterOf(state, version, compare.target) - compare.operand, compare.relation);
     }
-    if (node === undefined || version === null) return compare.relation === '!=';
+    if (version === null) return compare.relation === '!=';
     const isEquality = compare.relation === '=' || compare.relation === '!=';
-    if (isEquality && version.valueBytes !== compare.operand.length) return compare.relation === '!=';
-    comparedBytes += version.valueBytes;
+    if (isEquality && keys.valueBytes(version) !== compare.operand.length) return compare.relation === '!=';
+    comparedBytes += keys.valueBytes(version);
     if (comparedBytes > maxComparedBytes) throw tooLarge('compares too many value bytes', maxComparedBytes);
-    return satisfies(compareBytes(state.values.get(node, version), compare.operand), compare.relation);
+    return satisfies(compareBytes(keys.value(version), compare.operand), compare.relation);
   });
 }
 
-function counterOf(version: KeyVersion | null, target: 'version' | 'create' | 'mod' | 'lease'): number {
+function counterOf({ keys }: State, version: Version | null, target: 'version' | 'create' | 'mod' | 'lease'): number {
   if (version === null) return 0;
   switch (target) {
     case 'version':
-      return version.version;
+      return keys.putCount(version);
     case 'create':
-      return version.create;
+      return keys.createRevision(version);
     case 'mod':
-      return version.revision;
+      return keys.revision(version);
     case 'lease':
-      return version.lease;
+      return keys.lease(version);
   }
 }
 

@@ -1,8 +1,7 @@
 import { type KeyValue, limits, ProtocolError, type Range, type RangeResult, type Revision } from '@conclave/protocol';
 import { overheadBytes, revisionsPerIncarnation } from '../bounds.ts';
-import { type Span, spanOf, toLatin1 } from '../encoding/key-bytes.ts';
-import { countUpTo, type KeyNode, type KeyVersion, VersionKind, versionAt } from '../mvcc/key-version.ts';
-import { entryOf } from '../mvcc/value-cache.ts';
+import { type Span, spanOf } from '../encoding/key-bytes.ts';
+import type { Version } from '../mvcc/version.ts';
 import type { State } from '../state.ts';
 import { runToCompletion, type Steps, visitsPerStep, visitsPerValue } from '../steps.ts';
 import { oldestReadable } from './retention.ts';
@@ -90,9 +89,9 @@ export function readRange(
   if (end !== null)
     return runToCompletion(readRangeInSteps(state, operation, revision, reportedRevision, maxBytes, atLeastOne));
   // Fast path: a single key needs neither a generator nor the sorted index.
-  const node = state.keys.get(toLatin1(key));
-  const page = new Page(state, operation, revision, existence(node, revision), maxBytes, atLeastOne);
-  if (node !== undefined) page.offer(node);
+  const version = state.keys.putAt(state.keys.latest(key), revision);
+  const page = new Page(state, operation, version === null ? 0 : 1, maxBytes, atLeastOne);
+  if (version !== null) page.offer(version);
   return page.finish(reportedRevision);
 }
 
@@ -108,7 +107,7 @@ export function* readRangeInSteps(
   if (operation.range.end === null)
     return readRange(state, operation, revision, reportedRevision, maxBytes, atLeastOne);
   const span = spanOf(operation.range);
-  const page = new Page(state, operation, revision, yield* countAt(state, span, revision), maxBytes, atLeastOne);
+  const page = new Page(state, operation, yield* countAt(state, span, revision), maxBytes, atLeastOne);
   yield* fillPage(page, state, span, revision, operation.order);
   return page.finish(reportedRevision);
 }
@@ -123,20 +122,17 @@ function* fillPage(
 ): Steps<void> {
   let rest = span;
   while (!page.isFull) {
-    const isCurrent = revision >= counters.revision;
     let visits = 0;
     let lastKey = '';
-    const visit = (node: KeyNode): boolean => {
-      visits += page.offer(node) ? visitsPerValue : 1;
-      lastKey = node.key;
+    const visit = (latest: Version): boolean => {
+      const version = keys.putAt(latest, revision);
+      visits += version !== null && page.offer(version) ? visitsPerValue : 1;
+      lastKey = keys.key(latest);
       return !page.isFull && visits < visitsPerStep;
     };
-    const isAscending = order === 'ascending';
-    const isComplete = isAscending
-      ? keys.forEach(rest, visit, isCurrent)
-      : keys.forEachDescending(rest, visit, isCurrent);
+    const isComplete = keys.scan(rest, visit, { order, includeDeleted: revision < counters.revision });
     if (isComplete || page.isFull) return;
-    rest = isAscending ? { low: `${lastKey}\u0000`, high: rest.high } : { low: rest.low, high: lastKey };
+    rest = order === 'ascending' ? { low: `${lastKey}\u0000`, high: rest.high } : { low: rest.low, high: lastKey };
     yield;
   }
 }
@@ -148,7 +144,6 @@ class Page {
   #bytes = 0;
   readonly #state: State;
   readonly #operation: Range;
-  readonly #revision: Revision;
   /** Number of keys in the range. */
   readonly #count: number;
   readonly #maxEntries: number;
@@ -157,17 +152,9 @@ class Page {
   /** The range is too large for a cache, so its values should not displace others. */
   readonly #bypassCache: boolean;
 
-  constructor(
-    state: State,
-    operation: Range,
-    revision: Revision,
-    count: number,
-    maxBytes: number,
-    atLeastOne: boolean,
-  ) {
+  constructor(state: State, operation: Range, count: number, maxBytes: number, atLeastOne: boolean) {
     this.#state = state;
     this.#operation = operation;
-    this.#revision = revision;
     this.#count = count;
     const limit = operation.limit === 0 ? limits.maxRangeEntries : Math.min(operation.limit, limits.maxRangeEntries);
     this.#maxEntries = operation.countOnly ? 0 : Math.min(limit, count);
@@ -177,21 +164,20 @@ class Page {
     this.isFull = this.#maxEntries === 0;
   }
 
-  /** Adds the key if it existed at the page's revision and fits. Returns whether a value was read. */
-  offer(node: KeyNode): boolean {
+  /** Adds a put if it fits. Returns whether its value was read. */
+  offer(version: Version): boolean {
     if (this.isFull) return false;
-    const version = versionAt(node, this.#revision);
-    if (version === null || version.kind !== VersionKind.Put) return false;
+    const { keys } = this.#state;
     const withValue = this.#sendsValue(version);
-    const bytes = overheadBytes + node.key.length + (withValue ? version.valueBytes : 0);
+    const bytes = overheadBytes + keys.key(version).length + (withValue ? keys.valueBytes(version) : 0);
     const isFirst = this.#atLeastOne && this.entries.length === 0;
     if (this.#bytes + bytes > this.#maxBytes && !isFirst) {
       this.isFull = true;
       return false;
     }
     this.#bytes += bytes;
-    const value = withValue ? this.#state.values.get(node, version, this.#bypassCache) : null;
-    this.entries.push(entryOf(node, version, value));
+    const value = withValue ? keys.value(version, this.#bypassCache) : null;
+    this.entries.push(keys.entry(version, value));
     this.isFull = this.entries.length === this.#maxEntries;
     return withValue;
   }
@@ -202,9 +188,9 @@ class Page {
     return { result: { type: 'range', revision, entries, more, count: this.#count }, bytes: this.#bytes };
   }
 
-  #sendsValue(version: KeyVersion): boolean {
+  #sendsValue(version: Version): boolean {
     const { keysOnly, modifiedSince } = this.#operation;
-    return !keysOnly && (modifiedSince === null || version.revision > modifiedSince);
+    return !keysOnly && (modifiedSince === null || this.#state.keys.revision(version) > modifiedSince);
   }
 }
 
@@ -215,8 +201,8 @@ class Page {
  * keys, whichever is cheaper.
  */
 export function* countAt(state: State, span: Span, revision: Revision): Steps<number> {
-  const { counters, keys, timeline } = state;
-  const changes = timeline.length - timeline.find(revision + 1);
+  const { counters, keys } = state;
+  const changes = keys.timeline.end - keys.timeline.find(revision + 1);
   if (changes === 0) return keys.count(span);
   // Below the compacted revision, only keys with extended retention can be read, and the timeline has gaps.
   if (revision < counters.compacted || changes > keys.size) return yield* countByScan(state, span, revision);
@@ -224,46 +210,19 @@ export function* countAt(state: State, span: Span, revision: Revision): Steps<nu
 }
 
 /** Subtracts the changes after `revision` from the current count. Ignores changes applied after the first step. */
-function* countBack({ keys, timeline }: State, span: Span, revision: Revision): Steps<number> {
-  const last = timeline.revision(timeline.length - 1);
+function* countBack({ keys }: State, span: Span, revision: Revision): Steps<number> {
+  const { timeline } = keys;
+  const { end } = timeline;
   let count = keys.count(span);
-  for (let from = revision + 1; ; ) {
-    // Look up the position again, because a sweep between steps shifts the timeline.
-    const first = timeline.find(from);
-    let position = first;
-    // A step must end on a revision boundary, because the next step resumes by revision.
-    while (position < timeline.length && (position - first < visitsPerStep || timeline.revision(position) === from)) {
-      from = timeline.revision(position);
-      if (from > last) return count;
-      count -= countDelta(timeline.node(position++), span, revision, from, last);
-    }
-    if (position === timeline.length) return count;
-    from = timeline.revision(position);
-    yield;
+  for (let position = timeline.find(revision + 1); position < end; position++) {
+    if ((end - position) % visitsPerStep === 0) yield;
+    const version = timeline.at(position);
+    const key = keys.key(version);
+    if (key < span.low || key >= span.high) continue;
+    if (!keys.isPut(version)) count += 1;
+    else if (keys.replaced(version) === null) count -= 1;
   }
-}
-
-/**
- * Returns 1 if the key was created between `revision` and `last`, -1 if it was deleted, and 0 otherwise. To count each
- * key once, the result is 0 unless `changeRevision` is the key's first change after `revision`.
- */
-function countDelta(
-  node: KeyNode,
-  { high, low }: Span,
-  revision: Revision,
-  changeRevision: Revision,
-  last: Revision,
-): number {
-  if (node.key < low || node.key >= high) return 0;
-  const firstChange = node.older?.[countUpTo(node, revision)] ?? node.latest;
-  if (firstChange.revision !== changeRevision) return 0;
-  return existence(node, last) - existence(node, revision);
-}
-
-/** Returns 1 if the key existed at `revision`, and 0 if not. */
-export function existence(node: KeyNode | undefined, revision: Revision): 0 | 1 {
-  const version = node === undefined ? null : versionAt(node, revision);
-  return version !== null && version.kind === VersionKind.Put ? 1 : 0;
+  return count;
 }
 
 function* countByScan({ keys }: State, { high, low }: Span, revision: Revision): Steps<number> {
@@ -271,12 +230,12 @@ function* countByScan({ keys }: State, { high, low }: Span, revision: Revision):
   for (let from = low; ; ) {
     let visits = 0;
     let lastKey = from;
-    const isComplete = keys.forEach({ low: from, high }, (node) => {
-      count += existence(node, revision);
-      lastKey = node.key;
+    const visit = (latest: Version): boolean => {
+      if (keys.putAt(latest, revision) !== null) count += 1;
+      lastKey = keys.key(latest);
       return ++visits < visitsPerStep;
-    });
-    if (isComplete) return count;
+    };
+    if (keys.scan({ low: from, high }, visit, { includeDeleted: true })) return count;
     from = `${lastKey}\u0000`;
     yield;
   }

@@ -98,10 +98,10 @@ test('extended-retention keys keep their values and authors after other keys are
     assert.deepEqual([readAt(member, 'other', 2), readAt(member, 'config/a', 2)], ['COMPACTED', '2']);
     const found = historyOf(member, 'config/a');
     assert.equal(formatChanges(found), '4=4 3- 2=2 1=1');
-    // The author of revision 1 was stored with `other`, which has been compacted.
+    // Revision 1 keeps its author, although its first key, `other`, has been compacted.
     assert.deepEqual(
       found.changes.map(({ author }) => author),
-      ['ann', 'ann', 'ann', null],
+      ['ann', 'ann', 'ann', 'ann'],
     );
     assert.equal(formatChanges(historyOf(member, 'config/a', { before: 4, limit: 1 })), '3-');
     assert.equal(historyOf(member, 'config/a', { before: 4, limit: 1 }).more, true);
@@ -140,11 +140,11 @@ test('manual compaction sweeps an extended-retention key that was written at the
   member.do(put('b', '2'));
   member.do(compact(2));
   sweep();
-  const before = member.store.records.size;
+  const before = member.store.versionCount;
   member.do(put('l/a', '3'));
   member.do(compact(3));
   sweep();
-  assert.equal(member.store.records.size, before);
+  assert.equal(member.store.versionCount, before);
 });
 
 const keys = ['a', 'b', 'l/a', 'l/b', 'm/a'];
@@ -202,7 +202,7 @@ test('historical reads are correct on members that sweep and restart at differen
         member.checkpoint();
         assert.equal(member.machine.query(range(everything)).type, 'range');
       }
-      assert.deepEqual([...busy.store.records.keys()].toSorted(), [...idle.store.records.keys()].toSorted());
+      assert.deepEqual(busy.store.comparable(), idle.store.comparable());
     }),
     { numRuns: 60 },
   );

@@ -124,16 +124,12 @@ function activate({ counters, tracker, retention }: State): void {
   retention.prefixes = [{ text: defaultExtendedPrefix, from: counters.compacted }];
 }
 
-function setPrefixes(state: State, names: ReadonlySet<string>): void {
-  const { counters, extendedTimeline, retention, sweepCursor, timeline } = state;
+function setPrefixes({ counters, retention }: State, names: ReadonlySet<string>): void {
   const existing = new Map(retention.prefixes.map((prefix) => [prefix.text, prefix]));
   retention.prefixes = [...names].toSorted().map((text) => existing.get(text) ?? { text, from: counters.compacted });
-  // Sweep the extended-retention changes again, because their prefix may have been removed.
-  timeline.prepend(extendedTimeline);
-  sweepCursor.revision = -1;
 }
 
-export function hasExtendedRetention({ prefixes }: RetentionRecord, key: string): boolean {
+export function hasExtendedRetention({ prefixes }: Pick<RetentionRecord, 'prefixes'>, key: string): boolean {
   return prefixes.some(({ text }) => key.startsWith(text));
 }
 

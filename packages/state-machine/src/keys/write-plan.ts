@@ -2,23 +2,18 @@
 // is made.
 import { type Delete, type LeaseId, limits, ProtocolError, type Put } from '@conclave/protocol';
 import { maxPreviousBytes, overheadBytes } from '../bounds.ts';
-import { spanOf, toLatin1 } from '../encoding/key-bytes.ts';
+import { spanOf } from '../encoding/key-bytes.ts';
 import { limitExceeded, tooLarge } from '../errors.ts';
-import { type KeyNode, type KeyVersion, liveVersion } from '../mvcc/key-version.ts';
+import type { Version } from '../mvcc/version.ts';
 import type { Lease } from '../sessions/lease.ts';
 import type { State } from '../state.ts';
 import { deletionBytes, eventBytes } from './write.ts';
 
-export interface PlannedPut {
-  readonly key: string;
-  /** The key's index node, if it has one. No other write in the transaction touches it. */
-  readonly node: KeyNode | undefined;
-}
+/** The put that a put will replace. No other write touches it, because the protocol rejects overlapping writes. */
+export type PlannedPut = Version | null;
 
-/** The keys that a delete will remove. No other write touches them, because the protocol rejects overlapping writes. */
-export interface PlannedDelete {
-  readonly nodes: readonly KeyNode[];
-}
+/** The current puts of the keys that a delete will remove. */
+export type PlannedDelete = readonly Version[];
 
 interface LeaseGrowth {
   keys: number;
@@ -49,39 +44,36 @@ export class WritePlan {
   }
 
   put(operation: Put): PlannedPut {
-    const key = toLatin1(operation.key);
-    const node = this.#state.keys.get(key);
-    const previous = node === undefined ? null : liveVersion(node);
-    const previousBytes = previous === null ? 0 : previous.valueBytes;
-    this.#addChange(eventBytes(key.length, operation.value.length, previousBytes));
-    if (operation.returnPrevious && previous !== null) this.#addPrevious(key.length, previousBytes);
-    if (operation.lease !== null) this.#attach(operation, operation.lease, node, previous);
-    return { key, node };
+    const { keys } = this.#state;
+    const { key, lease, returnPrevious, value } = operation;
+    const current = keys.get(key);
+    const previousBytes = current === null ? 0 : keys.valueBytes(current);
+    this.#addChange(eventBytes(key.length, value.length, previousBytes));
+    if (returnPrevious && current !== null) this.#addPrevious(key.length, previousBytes);
+    if (lease !== null) this.#attach(operation, lease, current);
+    return current;
   }
 
-  delete(operation: Delete): PlannedDelete {
-    const nodes: KeyNode[] = [];
-    let bytes = 0;
-    const span = spanOf(operation.range);
-    // Check the count first, so that a huge range is rejected without a scan.
-    this.#addChanges(operation.range.end === null ? 0 : this.#state.keys.count(span));
-    const visit = (node: KeyNode): boolean => {
-      const version = liveVersion(node);
-      if (version === null) return true;
-      nodes.push(node);
-      bytes += deletionBytes(node, version);
-      if (operation.returnPrevious) this.#addPrevious(node.key.length, version.valueBytes);
-      return true;
-    };
-    if (operation.range.end === null) {
-      const node = this.#state.keys.get(span.low);
-      if (node !== undefined) visit(node);
-      this.#addChanges(nodes.length);
+  delete({ range, returnPrevious }: Delete): PlannedDelete {
+    const { keys } = this.#state;
+    const versions: Version[] = [];
+    if (range.end === null) {
+      const current = keys.get(range.key);
+      if (current !== null) versions.push(current);
+      this.#addChanges(versions.length);
     } else {
-      this.#state.keys.forEach(span, visit, true);
+      const span = spanOf(range);
+      // Check the count first, so that a huge range is rejected without a scan.
+      this.#addChanges(keys.count(span));
+      keys.scan(span, (current) => versions.push(current) > 0);
+    }
+    let bytes = 0;
+    for (const version of versions) {
+      bytes += deletionBytes(this.#state, version);
+      if (returnPrevious) this.#addPrevious(keys.key(version).length, keys.valueBytes(version));
     }
     this.#addEventBytes(bytes);
-    return { nodes };
+    return versions;
   }
 
   #addChange(bytes: number): void {
@@ -114,17 +106,18 @@ export class WritePlan {
     }
   }
 
-  #attach({ key, value }: Put, id: LeaseId, node: KeyNode | undefined, previous: KeyVersion | null): void {
-    const lease = this.#state.leases.get(id);
+  #attach({ key, value }: Put, id: LeaseId, current: Version | null): void {
+    const { keys, leases } = this.#state;
+    const lease = leases.get(id);
     if (lease === undefined) throw new ProtocolError('NOT_FOUND', `there is no lease ${id}`);
     this.#growth ??= new Map();
     const growth = this.#growth.get(id) ?? { keys: 0, eventBytes: 0 };
     this.#growth.set(id, growth);
-    if (node === undefined || previous === null || previous.lease !== id) {
+    if (current === null || keys.lease(current) !== id) {
       growth.keys += 1;
       growth.eventBytes += eventBytes(key.length, 0, value.length);
     } else {
-      growth.eventBytes += value.length - previous.valueBytes;
+      growth.eventBytes += value.length - keys.valueBytes(current);
     }
     checkLeaseCapacity(lease, growth.keys, growth.eventBytes);
   }

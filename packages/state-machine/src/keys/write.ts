@@ -2,60 +2,45 @@
 import { type DeleteCause, type LeaseId, limits } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
 import { overheadBytes } from '../bounds.ts';
-import { isReserved } from '../encoding/key-bytes.ts';
+import { fromLatin1, isReserved } from '../encoding/key-bytes.ts';
 import { invariant } from '../errors.ts';
-import { KeyNode, KeyVersion, kindOfCause, liveVersion, pushVersion, VersionKind } from '../mvcc/key-version.ts';
+import type { Version, VersionFields } from '../mvcc/version.ts';
+import type { Lease } from '../sessions/lease.ts';
 import type { State } from '../state.ts';
 
+const noValue = new Uint8Array(0);
+
 /**
- * Adds a version to a key. `existingNode` is the key's index node, if it has one. `recreate` resets the create
- * revision and the version counter.
+ * Puts a value. `current` is the result of `state.keys.get(key)`. `recreate` resets the create revision and the version
+ * counter.
  */
 export function writeKey(
   state: State,
   context: ApplyContext,
-  key: string,
-  existingNode: KeyNode | undefined,
+  key: Uint8Array,
+  current: Version | null,
   value: Uint8Array,
   lease: LeaseId,
   recreate: boolean,
 ): void {
-  const previous = existingNode === undefined ? null : liveVersion(existingNode);
-  const isUpdate = previous !== null && !recreate;
-  const version = new KeyVersion(
-    context.revision,
-    context.changes.length,
-    VersionKind.Put,
-    isUpdate ? previous.create : context.revision,
-    isUpdate ? previous.version + 1 : 1,
-    lease,
-    value.length,
-    value,
-  );
-  const node = existingNode ?? new KeyNode(key, version);
-  if (existingNode === undefined) {
-    state.keys.insert(node);
-  } else {
-    if (previous !== null) detachFromLease(state, node, previous);
-    appendVersion(node, version);
-    if (previous === null) state.keys.markLive(key);
-  }
-  attachToLease(state, node, version);
-  state.timeline.append(context.revision, node);
-  context.addChange({ node, version, previous });
-  assertChangeLimit(context);
+  const isUpdate = current !== null && !recreate;
+  const createRevision = isUpdate ? state.keys.createRevision(current) : context.revision;
+  const putCount = isUpdate ? state.keys.putCount(current) + 1 : 1;
+  change(state, context, current, { kind: 'put', key, value, createRevision, putCount, lease });
 }
 
-export function deleteKey(state: State, context: ApplyContext, node: KeyNode, cause: DeleteCause): void {
-  const previous = liveVersion(node);
-  invariant(previous !== null, 'cannot delete a key that does not exist');
-  const version = new KeyVersion(context.revision, context.changes.length, kindOfCause(cause), 0, 0, 0, 0, null);
-  detachFromLease(state, node, previous);
-  appendVersion(node, version);
-  state.keys.markDeleted(node.key);
-  state.timeline.append(context.revision, node);
-  context.addChange({ node, version, previous });
-  assertChangeLimit(context);
+/** Deletes the key whose current put is `current`. */
+export function deleteKey(state: State, context: ApplyContext, current: Version, cause: DeleteCause): void {
+  const key = fromLatin1(state.keys.key(current));
+  change(state, context, current, { kind: cause, key, value: noValue, createRevision: 0, putCount: 0, lease: 0 });
+}
+
+function change(state: State, context: ApplyContext, current: Version | null, fields: VersionFields): void {
+  invariant(context.changes.length < limits.maxChangesPerEntry, 'entry exceeded maxChangesPerEntry');
+  if (current !== null) detachFromLease(state, current);
+  const version = state.keys.append(context, fields, current);
+  attachToLease(state, version);
+  context.addChange({ version, value: fields.value });
 }
 
 /** Returns the size of an event, as counted against `limits.maxEventBytesPerEntry`. */
@@ -63,32 +48,28 @@ export function eventBytes(keyBytes: number, valueBytes: number, previousBytes: 
   return overheadBytes + keyBytes + valueBytes + previousBytes;
 }
 
-/** Returns the size of the event that deleting this version would produce. */
-export function deletionBytes(node: KeyNode, version: KeyVersion): number {
-  return eventBytes(node.key.length, 0, version.valueBytes);
+/** Returns the size of the event that deleting this put would produce. */
+export function deletionBytes({ keys }: State, version: Version): number {
+  return eventBytes(keys.key(version).length, 0, keys.valueBytes(version));
 }
 
-/** The lease can be missing during loading, because old versions may refer to leases that have ended. */
-export function attachToLease(state: State, node: KeyNode, version: KeyVersion): void {
-  if (version.lease === 0 || isReserved(node.key)) return;
-  const lease = state.leases.get(version.lease);
+/** Adds a key's latest version to its lease, if it has one. */
+export function attachToLease(state: State, version: Version): void {
+  const lease = leaseOf(state, version);
   if (lease === undefined) return;
-  lease.keys.add(node);
-  lease.keyEventBytes += deletionBytes(node, version);
+  lease.keys.add(version);
+  lease.keyEventBytes += deletionBytes(state, version);
 }
 
-export function detachFromLease(state: State, node: KeyNode, version: KeyVersion): void {
-  if (version.lease === 0 || isReserved(node.key)) return;
-  const lease = state.leases.get(version.lease);
-  if (lease === undefined || !lease.keys.delete(node)) return;
-  lease.keyEventBytes -= deletionBytes(node, version);
+function detachFromLease(state: State, version: Version): void {
+  const lease = leaseOf(state, version);
+  if (lease === undefined) return;
+  lease.keys.delete(version);
+  lease.keyEventBytes -= deletionBytes(state, version);
 }
 
-function appendVersion(node: KeyNode, version: KeyVersion): void {
-  invariant(node.latest.revision < version.revision, 'key was written twice in one revision');
-  pushVersion(node, version);
-}
-
-function assertChangeLimit(context: ApplyContext): void {
-  invariant(context.changes.length <= limits.maxChangesPerEntry, 'entry exceeded maxChangesPerEntry');
+/** An election key names its leader's session, but it belongs to the hold. */
+function leaseOf({ keys, leases }: State, version: Version): Lease | undefined {
+  const id = keys.lease(version);
+  return id === 0 || isReserved(keys.key(version)) ? undefined : leases.get(id);
 }

@@ -1,12 +1,12 @@
 // An election is an exclusive lock whose holder publishes a value under a reserved key, which observers watch.
-import { type LeaseId, type Proclaim, type ProclaimResult, ProtocolError } from '@conclave/protocol';
+import { electionKey, type LeaseId, type Proclaim, type ProclaimResult, ProtocolError } from '@conclave/protocol';
 import { type ApplyContext, requireSession } from '../apply-context.ts';
 import { maxElectionValueBytes } from '../bounds.ts';
 import { invariant } from '../errors.ts';
 import { writeKey } from '../keys/write.ts';
-import { type KeyNode, liveVersion } from '../mvcc/key-version.ts';
+import type { Version } from '../mvcc/version.ts';
 import type { State } from '../state.ts';
-import { type Lock, publishedKey } from './lock.ts';
+import type { Lock } from './lock.ts';
 import { findHolds } from './queries.ts';
 
 /** Updates the leader's published value without a new election. */
@@ -39,13 +39,13 @@ export function publish(
   session: LeaseId,
   recreate: boolean,
 ): void {
-  const key = publishedKey(name);
+  const key = electionKey(name.name);
   writeKey(state, context, key, state.keys.get(key), value, session, recreate);
 }
 
-/** Returns the election's key, which exists as long as the election has a leader. */
-export function publishedNode(state: State, lock: Lock): KeyNode {
-  const node = state.keys.get(publishedKey(lock.name));
-  invariant(node !== undefined && liveVersion(node) !== null, 'election has a leader but no key');
-  return node;
+/** Returns the current put of the election's key, which exists as long as the election has a leader. */
+export function publishedVersion(state: State, { name }: Lock): Version {
+  const version = state.keys.get(electionKey(name.name));
+  invariant(version !== null, 'election has a leader but no key');
+  return version;
 }

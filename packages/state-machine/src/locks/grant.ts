@@ -6,7 +6,7 @@ import { invariant } from '../errors.ts';
 import { deleteKey } from '../keys/write.ts';
 import type { SessionLease } from '../sessions/lease.ts';
 import type { State } from '../state.ts';
-import { publish, publishedNode } from './election.ts';
+import { publish, publishedVersion } from './election.ts';
 import {
   byGrantOrder,
   type Claim,
@@ -137,8 +137,7 @@ export function endHold(state: State, context: ApplyContext, request: LockReques
     grantWaiting(state, context, locksOf(request));
   }
   if (lock.name.kind !== 'election' || hasActiveHolder(lock)) return;
-  const node = publishedNode(state, lock);
-  deleteKey(state, context, node, options.cause);
+  deleteKey(state, context, publishedVersion(state, lock), options.cause);
 }
 
 /** Removes a waiting request. The caller must then call `grantWaiting` for its locks. */
@@ -229,7 +228,7 @@ function notifyGranted(context: ApplyContext, request: LockRequest): void {
 /** Updates the cached response, so that a retried acquire reports that the hold has ended. */
 function cacheReleased(state: State, request: LockRequest): void {
   const record = sessionOf(request).session.responses.get(request.sequence);
-  if (record === undefined) return;
+  if (typeof record !== 'object') return;
   record.cached = { form: 'released', fence: request.fence };
   state.tracker.markDirty(record);
 }

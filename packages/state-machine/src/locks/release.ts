@@ -84,7 +84,7 @@ export function lockCancel(state: State, context: ApplyContext, operation: LockC
   }
   cancelWaiting(state, request);
   const record = session.responses.get(sequence);
-  if (record !== undefined) {
+  if (typeof record === 'object') {
     record.cached = { form: 'cancelled' };
     state.tracker.markDirty(record);
   }

@@ -1,70 +1,68 @@
+// Tests `KeyTable`, `OrderedKeys` and `SortedRuns` together, with enough keys to split buckets and merge runs.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { KeyIndex } from './key-index.ts';
-import { KeyNode, KeyVersion, liveVersion, pushVersion, VersionKind } from './key-version.ts';
+import { fromLatin1 } from '../encoding/key-bytes.ts';
+import { type KeyId, KeyTable } from './key-table.ts';
+import { OrderedKeys } from './ordered-keys.ts';
+import { SortedRuns } from './sorted-runs.ts';
 
-function version(revision: number, kind: VersionKind): KeyVersion {
-  return new KeyVersion(revision, 0, kind, 0, 0, 0, 0, null);
-}
-
-/** Applies each change to a `KeyIndex` and to a plain map that records whether the key is live. */
+/** Applies each change to the indexes and to a plain map that records whether the key is live. */
 class IndexWithModel {
-  readonly index = new KeyIndex();
+  readonly table = new KeyTable();
   readonly model = new Map<string, boolean>();
-  #revision = 0;
+  readonly #nameOf = (id: KeyId): string => this.table.name(id);
+  readonly #isLive = (id: KeyId): boolean => this.model.get(this.table.name(id))!;
+  readonly index = new OrderedKeys(this.#nameOf, this.#isLive);
 
   put(key: string): void {
-    const node = this.index.get(key);
-    const latest = version(++this.#revision, VersionKind.Put);
-    if (node === undefined) this.index.insert(new KeyNode(key, latest));
-    else {
-      const wasThere = liveVersion(node) !== null;
-      pushVersion(node, latest);
-      if (!wasThere) this.index.markLive(key);
-    }
+    const wasLive = this.model.get(key);
+    const id = this.table.findOrAdd(fromLatin1(key));
     this.model.set(key, true);
+    if (wasLive === undefined) this.index.insert(id);
+    else if (!wasLive) this.index.adjustLiveCount(id, 1);
+    assert.equal(this.table.size, this.model.size);
   }
 
   delete(key: string): void {
-    const node = this.index.get(key);
-    if (node === undefined || liveVersion(node) === null) return;
-    pushVersion(node, version(++this.#revision, VersionKind.Delete));
-    this.index.markDeleted(key);
+    if (this.model.get(key) !== true) return;
     this.model.set(key, false);
+    this.index.adjustLiveCount(this.#find(key)!, -1);
   }
 
   compact(key: string): void {
     if (this.model.get(key) !== false) return;
-    this.index.remove(key);
+    const id = this.#find(key)!;
+    this.index.remove(id);
+    this.table.remove(id);
     this.model.delete(key);
+    assert.equal(this.#find(key), null);
   }
 
   /** Rebuilds the index with the bulk loader. */
-  reloaded(): KeyIndex {
-    const loaded = new KeyIndex();
-    for (const key of this.model.keys()) loaded.load(this.index.get(key) as KeyNode);
-    loaded.finishLoading();
+  reloaded(): OrderedKeys {
+    const runs = new SortedRuns(this.#nameOf);
+    for (const key of this.model.keys()) runs.add(this.#find(key)!);
+    const loaded = new OrderedKeys(this.#nameOf, this.#isLive);
+    loaded.fill(runs.take());
     return loaded;
   }
 
-  check(index: KeyIndex, low: string, high: string): void {
+  check(index: OrderedKeys, low: string, high: string): void {
     const inRange = [...this.model.keys()].filter((key) => key >= low && key < high).toSorted();
-    const visited: string[] = [];
-    const note = ({ key }: KeyNode): boolean => visited.push(key) > 0;
-    index.forEach({ low, high }, note);
-    assert.deepEqual(visited, inRange);
-    visited.length = 0;
-    index.forEachDescending({ low, high }, note);
-    assert.deepEqual(visited.toReversed(), inRange);
-    const existing = inRange.filter((key) => this.model.get(key));
-    visited.length = 0;
-    index.forEach({ low, high }, note, true);
-    assert.deepEqual(visited, existing);
-    visited.length = 0;
-    index.forEachDescending({ low, high }, note, true);
-    assert.deepEqual(visited.toReversed(), existing);
-    assert.equal(index.count({ low, high }), inRange.filter((key) => this.model.get(key)).length);
+    const live = inRange.filter((key) => this.model.get(key));
+    for (const order of ['ascending', 'descending'] as const) {
+      for (const includeDeleted of [false, true]) {
+        const visited: string[] = [];
+        index.scan({ low, high }, (id) => visited.push(this.table.name(id)) > 0, { order, includeDeleted });
+        assert.deepEqual(order === 'ascending' ? visited : visited.toReversed(), includeDeleted ? inRange : live);
+      }
+    }
+    assert.equal(index.count({ low, high }), live.length);
+  }
+
+  #find(key: string): KeyId | null {
+    return this.table.find(fromLatin1(key));
   }
 }
 
@@ -98,7 +96,7 @@ test('buckets are split and removed correctly in any insertion order', () => {
     subject.check(subject.index, '000100', '022000');
     for (const key of keys) subject.delete(key);
     for (const key of keys) subject.compact(key);
-    assert.equal(subject.index.size, 0);
+    assert.equal(subject.table.size, 0);
     subject.check(subject.index, '', 'z');
     subject.put('again');
     subject.check(subject.index, '', 'z');
@@ -109,8 +107,8 @@ test('iteration stops when the callback returns false', () => {
   const subject = new IndexWithModel();
   for (const key of ['a', 'b', 'c']) subject.put(key);
   const seen: string[] = [];
-  const twice = ({ key }: KeyNode): boolean => seen.push(key) % 2 === 1;
-  subject.index.forEach({ low: '', high: 'z' }, twice);
-  subject.index.forEachDescending({ low: '', high: 'z' }, twice);
+  const twice = (id: KeyId): boolean => seen.push(subject.table.name(id)) % 2 === 1;
+  subject.index.scan({ low: '', high: 'z' }, twice, {});
+  subject.index.scan({ low: '', high: 'z' }, twice, { order: 'descending' });
   assert.deepEqual(seen, ['a', 'b', 'c', 'b']);
 });

@@ -1,68 +1,27 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { KeyNode, KeyVersion, VersionKind } from './key-version.ts';
 import { Timeline } from './timeline.ts';
+import type { Version } from './version.ts';
 
-const nodes = Array.from({ length: 7 }, (_, i) => {
-  return new KeyNode(`k${i}`, new KeyVersion(1, 0, VersionKind.Put, 1, 1, 0, 0, null));
-});
-
-interface Change {
-  readonly revision: number;
-  readonly node: KeyNode;
-}
-
-/** Each revision has one to three changes. */
-function changesFrom(first: number, count: number): Change[] {
-  return Array.from({ length: count }, (_, i) => {
-    return { revision: first + Math.floor(i / 2) + (i % 3 === 0 ? 1 : 0), node: nodes[i % nodes.length]! };
-  }).toSorted((a, b) => a.revision - b.revision);
-}
-
-function assertMatches(timeline: Timeline, model: readonly Change[]): void {
-  assert.equal(timeline.length, model.length);
-  for (const at of [0, 1, 4_095, 4_096, 8_191, model.length >>> 1, model.length - 1]) {
-    const change = model[at];
-    if (change === undefined) continue;
-    assert.equal(timeline.revision(at), change.revision);
-    assert.equal(timeline.node(at), change.node);
-    for (const revision of [change.revision - 1, change.revision, change.revision + 1]) {
-      const first = model.findIndex((item) => item.revision >= revision);
-      assert.equal(timeline.find(revision), first < 0 ? model.length : first);
-    }
-  }
-}
-
-test('the timeline matches an array under appends, drops and prepends', () => {
-  // Cover tiny counts, the segment boundary, and several segments.
-  const many = fc.oneof(fc.nat({ max: 10 }), fc.integer({ min: 4_090, max: 4_100 }), fc.nat({ max: 12_000 }));
-  const step = fc.record({ what: fc.constantFrom('append', 'drop', 'prepend'), count: many });
+test('versions keep their positions while the timeline grows and shrinks across pages', () => {
+  const many = fc.oneof(fc.nat(10), fc.integer({ min: 4_090, max: 4_100 }), fc.nat(12_000));
   fc.assert(
-    fc.property(fc.array(step, { maxLength: 12 }), (steps) => {
-      const timeline = new Timeline();
-      let model: Change[] = [];
-      for (const { count, what } of steps) {
-        if (what === 'append') {
-          const more = changesFrom((model.at(-1)?.revision ?? 1_000_000) + 1, count);
-          for (const { node, revision } of more) timeline.append(revision, node);
-          model = model.concat(more);
-        } else if (what === 'drop') {
-          const fewer = Math.min(count, model.length);
-          timeline.drop(fewer);
-          model = model.slice(fewer);
-        } else {
-          const first = model[0]?.revision ?? 1_000_000;
-          const before = changesFrom(first - count - 2, count).filter(({ revision }) => revision < first);
-          const earlier = new Timeline();
-          for (const { node, revision } of before) earlier.append(revision, node);
-          timeline.prepend(earlier);
-          assert.equal(earlier.length, 0);
-          model = before.concat(model);
+    fc.property(fc.array(fc.tuple(many, many), { maxLength: 6 }), (steps) => {
+      // Each version equals its position, and each revision has three versions.
+      const timeline = new Timeline((version) => Math.floor(version / 3));
+      let [start, end] = [0, 0];
+      for (const [pushed, shifted] of steps) {
+        for (let i = 0; i < pushed; i++) timeline.push(end++ as Version);
+        for (let i = 0; i < shifted && start < end; i++) assert.equal(timeline.shift(), start++);
+        assert.deepEqual([timeline.start, timeline.end], [start, end]);
+        for (const position of [0, start, 4_096, (start + end) / 2, end, end + 3]) {
+          const revision = Math.floor(position / 3);
+          const versions = [0, 1, 2].map((i) => revision * 3 + i).filter((at) => at >= start && at < end);
+          assert.equal(timeline.find(revision), Math.min(end, Math.max(start, revision * 3)));
+          assert.deepEqual(timeline.versionsOf(revision), versions);
         }
-        assertMatches(timeline, model);
       }
     }),
-    { numRuns: 200 },
   );
 });

@@ -1,100 +1,69 @@
 import type { Revision } from '@conclave/protocol';
-import type { KeyNode } from './key-version.ts';
+import { partitionPoint } from './binary-search.ts';
+import type { Version } from './version.ts';
 
-/** The segment length is a power of two, so that indexing is a shift and a mask. */
-const segmentBits = 12;
-const segmentLength = 2 ** segmentBits;
-const segmentMask = segmentLength - 1;
-
-/** Up to `segmentLength` changes. */
-interface Segment {
-  readonly revisions: Revision[];
-  readonly nodes: KeyNode[];
-}
+const pageLength = 4_096;
 
 /**
- * Key changes in revision order, at 16 bytes each. Watches use it to resume, and compaction uses it to find garbage
- * without scanning all keys. It is segmented because copying one large array would pause the member for tens of
- * milliseconds.
+ * A queue of versions in revision order, at 4 bytes each. Watches use it to resume, and compaction uses it to find
+ * garbage without scanning all keys. A version keeps its position while earlier ones leave.
  */
 export class Timeline {
-  #segments: Segment[] = [];
-  /** Number of changes dropped from the first segment. */
+  readonly #revisionOf: (version: Version) => Revision;
+  readonly #pages: Int32Array[] = [];
+  /** Position of the first element of the first page. */
+  #base = 0;
   #start = 0;
-  #length = 0;
+  #end = 0;
 
-  /** Number of changes. */
-  get length(): number {
-    return this.#length;
+  constructor(revisionOf: (version: Version) => Revision) {
+    this.#revisionOf = revisionOf;
   }
 
-  append(revision: Revision, node: KeyNode): void {
-    let last = this.#segments.at(-1);
-    if (last === undefined || last.revisions.length === segmentLength) {
-      last = { revisions: [], nodes: [] };
-      this.#segments.push(last);
-    }
-    last.revisions.push(revision);
-    last.nodes.push(node);
-    this.#length += 1;
+  /** Position of the oldest version. */
+  get start(): number {
+    return this.#start;
   }
 
-  revision(index: number): Revision {
-    const position = this.#start + index;
-    return this.#segments[position >>> segmentBits]!.revisions[position & segmentMask]!;
+  /** Position after the newest version. */
+  get end(): number {
+    return this.#end;
   }
 
-  node(index: number): KeyNode {
-    const position = this.#start + index;
-    return this.#segments[position >>> segmentBits]!.nodes[position & segmentMask]!;
+  at(position: number): Version {
+    const index = position - this.#base;
+    return this.#pages[Math.floor(index / pageLength)]![index % pageLength] as Version;
   }
 
-  /** Returns the index of the first change at or after `revision`. */
+  /** Returns the position of the first version at or after `revision`, or `end`. */
   find(revision: Revision): number {
-    let low = 0;
-    let high = this.#length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.revision(middle) < revision) low = middle + 1;
-      else high = middle;
+    return partitionPoint(this.#start, this.#end, (position) => this.#revisionOf(this.at(position)) < revision);
+  }
+
+  /** Returns the versions of `revision`, in the order in which they were written. */
+  versionsOf(revision: Revision, first: number = this.find(revision)): Version[] {
+    const versions: Version[] = [];
+    for (let position = first; position < this.#end && this.#revisionOf(this.at(position)) === revision; position++) {
+      versions.push(this.at(position));
     }
-    return low;
+    return versions;
   }
 
-  /** Moves all changes from `earlier` to the front. They must precede this timeline's changes. */
-  prepend(earlier: Timeline): void {
-    if (earlier.length === 0) return;
-    const merged = new Timeline();
-    for (const source of [earlier, this])
-      for (let i = 0; i < source.length; i++) merged.append(source.revision(i), source.node(i));
-    this.#segments = merged.#segments;
-    this.#start = 0;
-    this.#length = merged.#length;
-    earlier.drop(earlier.length);
+  push(version: Version): void {
+    const index = (this.#end - this.#base) % pageLength;
+    if (index === 0) this.#pages.push(new Int32Array(pageLength));
+    this.#pages[this.#pages.length - 1]![index] = version;
+    this.#end += 1;
   }
 
-  /** Removes the first `count` changes. */
-  drop(count: number): void {
-    this.#start += count;
-    this.#length -= count;
-    const emptySegments = this.#start >>> segmentBits;
-    if (emptySegments === 0) return;
-    this.#segments.splice(0, emptySegments);
-    this.#start &= segmentMask;
-  }
-}
-
-/**
- * The sweep's progress within the compacted revision. That revision's changes stay in the timeline for watches, so
- * `handled` counts how many of them the sweep can skip.
- */
-export class SweepCursor {
-  revision: Revision = 0;
-  handled = 0;
-
-  moveTo(revision: Revision): void {
-    if (revision === this.revision) return;
-    this.revision = revision;
-    this.handled = 0;
+  /** Removes and returns the oldest version, which must exist. */
+  shift(): Version {
+    const version = this.at(this.#start);
+    this.#start += 1;
+    if (this.#start - this.#base === pageLength) {
+      this.#pages.shift();
+      this.#base = this.#start;
+    }
+    return version;
   }
 }

@@ -33,11 +33,12 @@ export function findDuplicate(state: State, lease: SessionLease, identity: Sessi
       'unknown',
     );
   }
-  const record = session.responses.get(sequence);
-  if (record !== undefined) {
-    return replayResponse(record.cached, session.requests.get(sequence), state.counters.revision);
+  const entry = session.responses.get(sequence);
+  if (entry !== undefined) {
+    if (typeof entry === 'number') return { type: 'put', revision: entry, previous: null };
+    return replayResponse(entry.cached, session.requests.get(sequence), state.counters.revision);
   }
-  if (sequence >= session.acknowledgedBelow + limits.maxSessionWindow) {
+  if (!session.responses.isInWindow(sequence)) {
     throw limitExceeded(
       `sequence ${sequence} is beyond the session window, which starts at ${session.acknowledgedBelow}`,
       limits.maxSessionWindow,
@@ -63,6 +64,11 @@ export function checkEpoch({ session }: SessionLease, { epoch, session: id }: Se
 export function cacheResponse(state: State, lease: SessionLease, sequence: number, response: Response): void {
   if (state.leases.get(lease.id) !== lease) return;
   const { client, session } = lease;
+  if (response.type === 'put' && response.previous === null) {
+    session.responses.set(sequence, response.revision);
+    state.tracker.markDirty(lease);
+    return;
+  }
   const { responses } = state.shares;
   const budgetBytes = Math.min(maxCachedBytesPerSession - session.cachedBytes, responses.roomFor(client.host));
   const { cached, bytes } = prepareForSession(response, state.counters.revision, budgetBytes);
@@ -74,21 +80,20 @@ export function cacheResponse(state: State, lease: SessionLease, sequence: numbe
 }
 
 function acknowledge(state: State, lease: SessionLease, below: number): void {
-  const { session } = lease;
-  const from = session.acknowledgedBelow;
-  if (below <= from) return;
-  session.acknowledgedBelow = below;
+  const { responses } = lease.session;
+  if (below <= responses.start) return;
+  responses.advance(below, (record) => releaseResponse(state, lease, record));
   state.tracker.markDirty(lease);
-  if (below - from <= session.responses.size) {
-    for (let sequence = from; sequence < below; sequence++) evictResponse(state, lease, sequence);
-  } else {
-    for (const [sequence] of session.responses.entries()) if (sequence < below) evictResponse(state, lease, sequence);
+}
+
+/** Deletes the cached responses of a session that has ended. */
+export function releaseResponses(state: State, lease: SessionLease): void {
+  for (const entry of lease.session.responses.toArray()) {
+    if (typeof entry === 'object') releaseResponse(state, lease, entry);
   }
 }
 
-function evictResponse(state: State, { client, session }: SessionLease, sequence: number): void {
-  const record = session.responses.delete(sequence);
-  if (record === undefined) return;
+function releaseResponse(state: State, { client, session }: SessionLease, record: ResponseRecord): void {
   session.cachedBytes -= record.bytes;
   if (record.bytes > 0) state.shares.responses.release(client.host, record.bytes);
   state.tracker.markDeleted(record);

@@ -1,8 +1,8 @@
 import { type ClientAddress, IdMap, type LeaseId } from '@conclave/protocol';
 import type { StoredRecord } from '../encoding/tables.ts';
 import type { LockRequest } from '../locks/lock.ts';
-import type { KeyNode } from '../mvcc/key-version.ts';
-import type { ResponseRecord } from './cached-response.ts';
+import type { Version } from '../mvcc/version.ts';
+import { ResponseRing } from './response-ring.ts';
 
 /** A replicated TTL that keys can be attached to. A session is a lease with lock requests and cached responses. */
 export class Lease implements StoredRecord {
@@ -23,8 +23,8 @@ export class Lease implements StoredRecord {
   /** `null` for a plain lease. */
   readonly session: Session | null;
 
-  /** Attached keys. Election keys are not included, because they belong to the leader's hold. */
-  readonly keys: Set<KeyNode> = new Set();
+  /** Current puts of the attached keys. Election keys are not included, because they belong to the leader's hold. */
+  readonly keys: Set<Version> = new Set();
   /** Total size of the events that deleting `keys` would produce. */
   keyEventBytes = 0;
 
@@ -52,8 +52,6 @@ export class Lease implements StoredRecord {
 export class Session {
   readonly secretHash: Uint8Array;
   readonly metadata: Readonly<Record<string, string>>;
-  /** The client will not retry lower sequence numbers, so their responses are no longer cached. */
-  acknowledgedBelow: number;
   /** Epoch of the last resumption, initially 0. New commands with an older epoch are rejected. */
   epoch: number;
 
@@ -65,8 +63,7 @@ export class Session {
   /** Number of queued or upgrading requests. */
   waiting = 0;
 
-  /** Cached responses to commands that the client may still retry, by sequence number. */
-  readonly responses: IdMap<ResponseRecord> = new IdMap();
+  readonly responses: ResponseRing;
   cachedBytes = 0;
 
   constructor(
@@ -77,8 +74,13 @@ export class Session {
   ) {
     this.secretHash = secretHash;
     this.metadata = metadata;
-    this.acknowledgedBelow = acknowledgedBelow;
+    this.responses = new ResponseRing(acknowledgedBelow);
     this.epoch = epoch;
+  }
+
+  /** The client will not retry lower sequence numbers, so their responses are no longer cached. */
+  get acknowledgedBelow(): number {
+    return this.responses.start;
   }
 }
 

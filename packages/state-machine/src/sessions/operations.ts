@@ -122,7 +122,7 @@ export function queryLeaseKeys(state: State, { after, lease: id, limit }: LeaseK
   const start = after === null ? '' : toLatin1(after);
   const keys: Uint8Array[] = [];
   let bytes = 0;
-  for (const key of keysOf(state.leases.get(id)).toSorted()) {
+  for (const key of keysOf(state, state.leases.get(id)).toSorted()) {
     if (after !== null && key <= start) continue;
     bytes += key.length + overheadBytes;
     if (keys.length === max || bytes > limits.maxRangeBytes) return { type: 'leaseKeys', keys, more: true };
@@ -132,8 +132,8 @@ export function queryLeaseKeys(state: State, { after, lease: id, limit }: LeaseK
 }
 
 /** Returns at most `limits.maxChangesPerEntry` keys. */
-function keysOf(lease: Lease | undefined): string[] {
-  const keys = [...(lease?.keys ?? [])].map(({ key }) => key);
+function keysOf(state: State, lease: Lease | undefined): string[] {
+  const keys = [...(lease?.keys ?? [])].map((version) => state.keys.key(version));
   for (const request of lease?.session?.requests.values() ?? []) {
     const [claim] = request.claims;
     if (!request.isWaiting && request.value !== null && claim !== undefined) keys.push(publishedKey(claim.lock.name));

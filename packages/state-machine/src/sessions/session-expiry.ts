@@ -8,6 +8,7 @@ import { cancelWaiting, endHold, grantWaiting, locksOf, stopUpgrading } from '..
 import { byGrantOrder, type LockRequest } from '../locks/lock.ts';
 import { checkDelayQuota } from '../locks/quotas.ts';
 import type { State } from '../state.ts';
+import { releaseResponses } from './deduplication.ts';
 import { isSession, type Lease, type SessionLease } from './lease.ts';
 
 /**
@@ -50,16 +51,15 @@ function revoke(state: State, context: ApplyContext, lease: Lease): void {
  */
 export function endLease(state: State, context: ApplyContext, lease: Lease, end: SessionEnd): void {
   if (isSession(lease)) releaseLocks(state, context, lease, end);
-  const nodes = [...lease.keys].toSorted((a, b) => (a.key < b.key ? -1 : 1));
-  for (const node of nodes) deleteKey(state, context, node, 'lease');
+  const versions = [...lease.keys].toSorted((a, b) => (state.keys.key(a) < state.keys.key(b) ? -1 : 1));
+  for (const version of versions) deleteKey(state, context, version, 'lease');
   state.leases.delete(lease.id);
   state.shares.leases.release(lease.client);
   state.tracker.markDeleted(lease);
   context.changeDeadline({ type: 'leaseEnded', lease: lease.id });
   if (!isSession(lease)) return;
   state.secrets.delete(toLatin1(lease.session.secretHash));
-  for (const record of lease.session.responses.values()) state.tracker.markDeleted(record);
-  if (lease.session.cachedBytes > 0) state.shares.responses.release(lease.client.host, lease.session.cachedBytes);
+  releaseResponses(state, lease);
   context.notify({ type: 'sessionEnded', session: lease.id, cause: end });
 }
 

@@ -131,8 +131,9 @@ test('a malformed operation is rejected, and the error is cached', () => {
 
 test('acknowledged responses are evicted, and their sequence numbers become stale', () => {
   const member = withSession();
-  for (let sequence = 1; sequence <= 5; sequence++) member.do(put('a', '1'), session(1, sequence));
-  member.do(put('a', '1'), session(1, 6, 5));
+  const swap = put('a', '1', { returnPrevious: true });
+  for (let sequence = 1; sequence <= 5; sequence++) member.do(swap, session(1, sequence));
+  member.do(swap, session(1, 6, 5));
   const { response } = member.do(put('a', '1'), session(1, 4));
   assert.ok(response?.type === 'error');
   assert.deepEqual([response.code, response.outcome], ['STALE_SEQUENCE', 'unknown']);
@@ -141,6 +142,18 @@ test('acknowledged responses are evicted, and their sequence numbers become stal
     changes.filter(({ key }) => key[0] === 0x06).map(({ key }) => key.at(-1)),
     [5, 6],
   );
+});
+
+test("a window of put responses is stored in the session's record and survives a restart", () => {
+  const member = withSession();
+  member.checkpoint();
+  const sendAll = (): unknown[] =>
+    Array.from({ length: limits.maxSessionWindow }, (_, i) => member.do(put('a', '1'), session(1, i + 1)).response);
+  const responses = sendAll();
+  member.checkpoint();
+  assert.equal(member.store.comparable().length, 3, 'the counters, the session and the history digest');
+  member.restart();
+  assert.deepEqual(sendAll(), responses);
 });
 
 test('a sequence number beyond the window is rejected until the window advances', () => {

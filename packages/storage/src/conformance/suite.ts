@@ -2,7 +2,6 @@
 import { afterEach, beforeEach, describe } from 'node:test';
 import { compactionTests } from './compaction.ts';
 import { Harness, type Implementation } from './harness.ts';
-import { historyTests } from './history.ts';
 import { logTests } from './log.ts';
 import { modelTests } from './model.ts';
 import { snapshotTests } from './snapshot.ts';
@@ -21,5 +20,4 @@ export function conformance(implementation: Implementation): void {
     snapshotTests(implementation, () => harness);
   });
   describe(implementation.name, () => modelTests(implementation));
-  describe(implementation.name, () => historyTests(implementation));
 }

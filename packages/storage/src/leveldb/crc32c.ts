@@ -9,19 +9,21 @@ const slices = 8;
 const table: Int32Array = makeTable();
 
 export function crc32c(bytes: Uint8Array): number {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   let crc = -1;
   let offset = 0;
   for (const end = bytes.length - (slices - 1); offset < end; offset += slices) {
-    crc ^= bytes[offset]! | (bytes[offset + 1]! << 8) | (bytes[offset + 2]! << 16) | (bytes[offset + 3]! << 24);
+    crc ^= view.getInt32(offset, true);
+    const next = view.getInt32(offset + 4, true);
     crc =
       table[0x700 + (crc & 0xff)]! ^
       table[0x600 + ((crc >>> 8) & 0xff)]! ^
       table[0x500 + ((crc >>> 16) & 0xff)]! ^
       table[0x400 + (crc >>> 24)]! ^
-      table[0x300 + bytes[offset + 4]!]! ^
-      table[0x200 + bytes[offset + 5]!]! ^
-      table[0x100 + bytes[offset + 6]!]! ^
-      table[bytes[offset + 7]!]!;
+      table[0x300 + (next & 0xff)]! ^
+      table[0x200 + ((next >>> 8) & 0xff)]! ^
+      table[0x100 + ((next >>> 16) & 0xff)]! ^
+      table[next >>> 24]!;
   }
   for (; offset < bytes.length; offset++) crc = (crc >>> 8) ^ table[(crc ^ bytes[offset]!) & 0xff]!;
   return ~crc >>> 0;

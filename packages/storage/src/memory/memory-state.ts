@@ -3,7 +3,6 @@ import { SerialQueue } from '../serial-queue.ts';
 import { assertCheckpoint } from '../state/checkpoint-rules.ts';
 import {
   type Checkpoint,
-  historyPrefix,
   type ScanRange,
   type ScrubOptions,
   type StateChange,
@@ -12,9 +11,6 @@ import {
 } from '../storage.ts';
 import { assertUse, Poison, StorageError } from '../storage-error.ts';
 import { fromBinaryString, type MemoryDisk, type StateImage, toBinaryString } from './memory-disk.ts';
-
-const historyStart = Uint8Array.of(historyPrefix);
-const historyEnd = Uint8Array.of(historyPrefix + 1);
 
 export interface StateView {
   readonly checkpoint: Checkpoint;
@@ -28,8 +24,6 @@ export class MemoryState implements StateStore {
   readonly #queue = new SerialQueue();
   readonly #poison = new Poison();
   #checkpointed: Checkpoint | null;
-  /** Highest history key added so far. */
-  #lastAppended: Uint8Array;
   #writing = false;
   #closed = false;
 
@@ -38,8 +32,6 @@ export class MemoryState implements StateStore {
     this.#image = image;
     this.#alive = alive;
     this.#checkpointed = image.checkpoint;
-    const last = this.#snapshot({ from: historyStart, to: historyEnd, reverse: true, limit: 1 })[0];
-    this.#lastAppended = last?.key ?? new Uint8Array(0);
   }
 
   get checkpointed(): Checkpoint | null {
@@ -49,7 +41,7 @@ export class MemoryState implements StateStore {
   async checkpoint(next: Checkpoint & { readonly changes: readonly StateChange[] }): Promise<void> {
     this.assertOpen();
     assertUse(!this.#writing, 'another checkpoint is in flight');
-    const lastAppended = assertCheckpoint(this.#checkpointed, this.#lastAppended, next);
+    assertCheckpoint(this.#checkpointed, next);
     const { position, configuration, digest } = next;
     const checkpoint = { position, configuration, digest: digest.slice() };
     // Copy the bytes, as a real disk would.
@@ -67,7 +59,6 @@ export class MemoryState implements StateStore {
       await this.#queue.run(async () => {
         await this.#poison.guard('the state', async () => this.#disk.write('state', apply));
         this.#checkpointed = checkpoint;
-        this.#lastAppended = lastAppended.slice();
       });
     } finally {
       this.#writing = false;

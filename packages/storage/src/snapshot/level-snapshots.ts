@@ -98,12 +98,12 @@ export class LevelSnapshots implements SnapshotStore, StateSwitch {
 
   adopt(): void {
     assertUse(this.#claimed !== null, 'no snapshot was claimed');
-    const { generation, level, history, record } = this.#claimed;
+    const { generation, level, record } = this.#claimed;
     const old = { state: this.#state, directory: stateDatabase(this.#options.layout, this.#generation).directory };
     this.#claimed = null;
     this.#staging = null;
     this.#generation = generation;
-    this.#state = new LevelState(level, record, history);
+    this.#state = new LevelState(level, record);
     this.#retiring = this.#retire(old.state, old.directory).catch(() => undefined);
   }
 

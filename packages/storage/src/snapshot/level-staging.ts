@@ -8,9 +8,8 @@ import { freeBytes } from '../directory/reserve.ts';
 import { createLevel, type Level, staggerWriteBuffer } from '../leveldb/open-level.ts';
 import { type CheckpointRecord, encodeCheckpoint } from '../state/checkpoint-record.ts';
 import { frameSeed, frameValue } from '../state/frame.ts';
-import { HistoryBlocks } from '../state/history-blocks.ts';
-import { checkpointKey, dataKey, isHistoryKey } from '../state/keys.ts';
-import type { SnapshotStaging, StateRecord } from '../storage.ts';
+import { checkpointKey, dataKey } from '../state/keys.ts';
+import type { SnapshotStaging } from '../storage.ts';
 import { asStorageError, assertUse, Poison, StorageError } from '../storage-error.ts';
 import { checkpointOf } from './chunk.ts';
 import { ChunkDecoder } from './chunk-decoder.ts';
@@ -30,7 +29,6 @@ type Batch = ReturnType<Level['batch']>;
 export interface ClaimedState {
   readonly level: Level;
   readonly record: CheckpointRecord;
-  readonly history: HistoryBlocks;
 }
 
 /** Writes an incoming snapshot to the next generation's directory, which is unused until the log switches to it. */
@@ -40,7 +38,6 @@ export class LevelStaging implements SnapshotStaging {
   readonly #options: LevelStagingOptions;
   readonly #level: Level;
   readonly #seed: number;
-  readonly #history: HistoryBlocks;
   readonly #decoder: ChunkDecoder;
   readonly #poison = new Poison();
   #batch: Batch | null = null;
@@ -57,7 +54,6 @@ export class LevelStaging implements SnapshotStaging {
     this.#options = options;
     this.#level = level;
     this.#seed = frameSeed(options.member.storeUuid, options.generation);
-    this.#history = new HistoryBlocks(level, this.#seed);
     this.#decoder = new ChunkDecoder({ clusterId: options.member.clusterId, meta: options.meta }, crc32);
   }
 
@@ -90,9 +86,7 @@ export class LevelStaging implements SnapshotStaging {
       const records = this.#decoder.take(chunk);
       await this.#writeOrAbort(async () => {
         if (this.next === 1) await assertEnoughSpace(this.#options, this.#decoder.head?.bytes ?? 0);
-        for (const record of records) this.#add(record);
-        // Encode the open block now: its records are views into `chunk`, which the caller may reuse.
-        this.#history.close(this);
+        for (const { key, value } of records) this.#put(dataKey(key), frameValue(key, value, this.#seed));
         if (this.#batchBytes >= stagingBatchBytes) await this.#flush();
         this.#bytesSinceSpaceCheck += chunk.length;
         if (this.#bytesSinceSpaceCheck < stagingSpaceCheckBytes) return;
@@ -110,7 +104,7 @@ export class LevelStaging implements SnapshotStaging {
       const record = { storeUuid: member.storeUuid, generation: this.generation, checkpoint };
       await this.#writeOrAbort(async () => {
         // The checkpoint record goes in the last batch, so its presence proves that the state is complete.
-        this.put(checkpointKey, encodeCheckpoint(record));
+        this.#put(checkpointKey, encodeCheckpoint(record));
         await this.#flush();
         await syncDirectory(this.#level.location);
         await syncDirectory(layout.directory);
@@ -135,7 +129,7 @@ export class LevelStaging implements SnapshotStaging {
       `snapshot ${this.meta.id} is unfinished, aborted or already claimed`,
     );
     this.#status = 'claimed';
-    return { level: this.#level, record, history: this.#history };
+    return { level: this.#level, record };
   }
 
   async abort(): Promise<void> {
@@ -173,14 +167,8 @@ export class LevelStaging implements SnapshotStaging {
     }
   }
 
-  #add(record: StateRecord): void {
-    const { key, value } = record;
-    if (isHistoryKey(key)) this.#history.add(this, record);
-    else this.put(dataKey(key), frameValue(key, value, this.#seed));
-  }
-
   /** Adds to the current batch. */
-  put(key: Buffer, value: Buffer): void {
+  #put(key: Buffer, value: Buffer): void {
     this.#batch ??= this.#level.batch();
     this.#batch.put(key, value);
     this.#batchBytes += key.length + value.length;
@@ -193,7 +181,6 @@ export class LevelStaging implements SnapshotStaging {
     this.#batchBytes = 0;
     // `write` also closes the batch.
     await batch.write({ sync: true });
-    this.#history.onBatchDurable();
   }
 
   #assertReceiving(): void {

@@ -8,23 +8,23 @@ import { asBuffer, FieldWriter, uuidBytes } from '../encoding.ts';
 import { asStorageError, StorageError } from '../storage-error.ts';
 
 const format = 1;
-export const frameHeaderBytes = 5;
+const frameHeaderBytes = 5;
 
 /** Returns the CRC seed for all values in one state generation. */
 export function frameSeed(storeUuid: string, generation: number): number {
   return crc32(new FieldWriter(20).bytes(uuidBytes(storeUuid)).u32(generation).buffer);
 }
 
-export function frameValue(key: Uint8Array, value: Uint8Array, seed: number): Buffer {
-  const framed = Buffer.allocUnsafe(frameHeaderBytes + value.length);
-  framed.set(value, frameHeaderBytes);
-  return sealFrame(key, framed, seed);
-}
+/** Allocating a buffer for each history block would cost more than copying it. */
+const scratch = Buffer.allocUnsafeSlow(131_072);
 
-/** Writes the header of a frame that already contains its value. */
-export function sealFrame(key: Uint8Array, framed: Buffer, seed: number): Buffer {
+/** The result is valid until the next call, which suffices because LevelDB's batches copy it. */
+export function frameValue(key: Uint8Array, value: Uint8Array, seed: number): Buffer {
+  const length = frameHeaderBytes + value.length;
+  const framed = length <= scratch.length ? scratch.subarray(0, length) : Buffer.allocUnsafe(length);
+  framed.set(value, frameHeaderBytes);
   framed[0] = format;
-  framed.writeUInt32BE(checksum(key, framed.subarray(frameHeaderBytes), seed), 1);
+  framed.writeUInt32BE(checksum(key, value, seed), 1);
   return framed;
 }
 

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { checkpointSliceRecords, scanBatchBytes, scanBatchRecords } from '../bounds.ts';
+import { checkpointSliceBytes, checkpointSliceRecords, scanBatchBytes, scanBatchRecords } from '../bounds.ts';
 import { scrubTables } from '../leveldb/inspect.ts';
 import type { Level } from '../leveldb/open-level.ts';
 import { SerialQueue } from '../serial-queue.ts';
@@ -9,8 +9,7 @@ import { assertUse, Poison, StorageError } from '../storage-error.ts';
 import { type CheckpointRecord, encodeCheckpoint } from './checkpoint-record.ts';
 import { assertCheckpoint } from './checkpoint-rules.ts';
 import { frameSeed, frameValue, throwReadError, verifyValue } from './frame.ts';
-import type { Batch, HistoryBlocks } from './history-blocks.ts';
-import { checkpointKey, dataKey, isHistoryKey } from './keys.ts';
+import { checkpointKey, dataKey } from './keys.ts';
 import { LevelRecordSource, StateView } from './state-view.ts';
 
 const scanSize = { records: scanBatchRecords, bytes: scanBatchBytes };
@@ -26,16 +25,14 @@ export interface CheckpointView {
 export class LevelState implements StateStore {
   readonly #level: Level;
   readonly #seed: number;
-  readonly #history: HistoryBlocks;
   readonly #queue = new SerialQueue();
   readonly #poison = new Poison();
   #record: CheckpointRecord;
   #writing = false;
   #closed = false;
 
-  constructor(level: Level, record: CheckpointRecord, history: HistoryBlocks) {
+  constructor(level: Level, record: CheckpointRecord) {
     this.#level = level;
-    this.#history = history;
     this.#seed = frameSeed(record.storeUuid, record.generation);
     this.#record = record;
   }
@@ -47,7 +44,7 @@ export class LevelState implements StateStore {
   async checkpoint(next: Checkpoint & { readonly changes: readonly StateChange[] }): Promise<void> {
     this.#assertOpen();
     assertUse(!this.#writing, 'another checkpoint is in flight');
-    assertCheckpoint(this.checkpointed, this.#history.lastKey, next);
+    assertCheckpoint(this.checkpointed, next);
     const { position, configuration, digest } = next;
     const record = { ...this.#record, checkpoint: { position, configuration, digest: digest.slice() } };
     const encodedCheckpoint = encodeCheckpoint(record);
@@ -65,7 +62,6 @@ export class LevelState implements StateStore {
   get(key: Uint8Array): Uint8Array | null {
     this.#assertOpen();
     try {
-      if (isHistoryKey(key)) return this.#history.get(key);
       const stored = this.#level.getSync(dataKey(key));
       return stored === undefined ? null : verifyValue(key, stored, this.#seed);
     } catch (error) {
@@ -126,26 +122,20 @@ export class LevelState implements StateStore {
     try {
       // This goes first because it contains the store UUID, which `readBlockLog` looks for at the start of a batch.
       batch.put(checkpointKey, encodedCheckpoint);
-      for (let i = 0; i < changes.length; i++) {
-        this.#addChange(batch, changes[i]!);
-        if (i % checkpointSliceRecords === checkpointSliceRecords - 1) await setImmediate();
+      let slice = { records: 0, bytes: 0 };
+      for (const { key, value } of changes) {
+        if (slice.records >= checkpointSliceRecords || slice.bytes >= checkpointSliceBytes) {
+          await setImmediate();
+          slice = { records: 0, bytes: 0 };
+        }
+        if (value === null) batch.del(dataKey(key));
+        else batch.put(dataKey(key), frameValue(key, value, this.#seed));
+        slice.records += 1;
+        slice.bytes += value?.length ?? 0;
       }
-      await this.#history.finishBatch(batch);
       await batch.write({ sync: true });
-      this.#history.onBatchDurable();
     } finally {
       await batch.close();
-    }
-  }
-
-  #addChange(batch: Batch, { key, value }: StateChange): void {
-    if (isHistoryKey(key)) {
-      if (value === null) this.#history.remove(key);
-      else this.#history.add(batch, { key, value });
-    } else if (value === null) {
-      batch.del(dataKey(key));
-    } else {
-      batch.put(dataKey(key), frameValue(key, value, this.#seed));
     }
   }
 

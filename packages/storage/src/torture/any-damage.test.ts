@@ -8,7 +8,6 @@ import { type TestContext, test } from 'node:test';
 import type { Entry } from '@conclave/core';
 import * as fc from 'fast-check';
 import { bytes, entries, founders, index, job, plain, position, text } from '../conformance/fixtures.ts';
-import { historyKey } from '../state/keys.ts';
 import type { Storage } from '../storage.ts';
 import { StorageError } from '../storage-error.ts';
 import { killedCopy, newDirectory, reopen } from './directories.ts';
@@ -44,21 +43,20 @@ async function killedMember(context: TestContext): Promise<Written> {
       key: bytes(`${run}/${i}`),
       value: randomBytes(100 + i * 10),
     }));
-    // Cover history blocks and tombstone lists too.
-    const history = Array.from({ length: 40 }, (_, i) => ({
-      key: historyKey(run * 256 + i, 0),
+    // Cover small records and deletions too.
+    const small = Array.from({ length: 40 }, (_, i) => ({
+      key: bytes(`small/${run}/${i}`),
       value: randomBytes(i),
     }));
-    const removed =
-      run === 1 ? [] : [1, 2, 30].map((at) => ({ key: historyKey((run - 1) * 256 + at, 0), value: null }));
+    const removed = run === 1 ? [] : [1, 2, 30].map((at) => ({ key: bytes(`small/${run - 1}/${at}`), value: null }));
     for (const { key } of removed) gone.add(text(key)!);
-    for (const { key, value } of [...changes, ...history]) values.set(text(key)!, value);
+    for (const { key, value } of [...changes, ...small]) values.set(text(key)!, value);
     const at = position(log.length - 1, run);
     await storage.state.checkpoint({
       position: at,
       configuration: founders,
       digest: bytes(`${run}`),
-      changes: [...removed, ...changes, ...history],
+      changes: [...removed, ...changes, ...small],
     });
     if (run === runs) killed = await killedCopy(directory);
     await storage.close();

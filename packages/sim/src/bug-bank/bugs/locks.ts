@@ -169,10 +169,10 @@ const planted: readonly Bug[] = [
     seenIn: 'Raft dissertation §6.3, sessions of bounded size',
     edits: [
       {
-        file: 'state-machine/src/sessions/deduplication.ts',
-        find: '  session.responses.set(sequence, record);\n',
+        file: 'state-machine/src/sessions/response-ring.ts',
+        find: '    this.#length = Math.max(this.#length, offset + 1);\n',
         replace:
-          '  session.responses.set(sequence, record);\n  for (const [old, { cached }] of session.responses.entries()) {\n    if (session.responses.size <= 2) break;\n    if (cached.form !== "request") evictResponse(state, lease, old);\n  }\n',
+          '    this.#length = Math.max(this.#length, offset + 1);\n    let size = this.toArray().filter(Boolean).length;\n    for (const [i, old] of this.toArray().entries()) {\n      if (size <= 2 || old === undefined || (typeof old === "object" && old.cached.form === "request")) continue;\n      this.#slots[this.#slotOf(this.#start + i)] = undefined;\n      size--;\n    }\n',
       },
     ],
   },
@@ -185,7 +185,7 @@ const planted: readonly Bug[] = [
         file: 'state-machine/src/checkpoint/load.ts',
         find: '    return new StateMachine({ values: this.#options.values }, { state, applied });\n',
         replace:
-          '    state.counters.revision = state.counters.lastChange;\n    return new StateMachine({ values: this.#options.values }, { state, applied });\n',
+          '    const { timeline } = state.keys;\n    state.counters.revision = timeline.end === 0 ? 0 : state.keys.revision(timeline.at(timeline.end - 1));\n    return new StateMachine({ values: this.#options.values }, { state, applied });\n',
       },
     ],
   },

@@ -9,9 +9,8 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'state-machine/src/sessions/deduplication.ts',
-        find: '  if (record !== undefined) {\n    return replayResponse(record.cached, session.requests',
-        replace:
-          '  if (record !== undefined && sequence < 0) {\n    return replayResponse(record.cached, session.requests',
+        find: '  if (entry !== undefined) {\n',
+        replace: '  if (entry !== undefined && sequence < 0) {\n',
       },
     ],
   },
@@ -21,6 +20,11 @@ const planted: readonly Bug[] = [
     seenIn: 'Raft dissertation §6.3: the table is part of the state',
     edits: [
       {
+        file: 'state-machine/src/checkpoint/response-record.ts',
+        find: '    if (revision > 0) ring.set(',
+        replace: '    if (revision < 0) ring.set(',
+      },
+      {
         file: 'state-machine/src/checkpoint/decode.ts',
         find: '  session.session.responses.set(record.sequence, record);\n  session.session.cachedBytes += bytes;\n',
         replace: '',
@@ -29,6 +33,66 @@ const planted: readonly Bug[] = [
         file: 'state-machine/src/checkpoint/load.ts',
         find: '    const byExpiry = this.#idempotencyRecords.toSorted((a, b) => a.order - b.order);\n    for (const record of byExpiry) state.idempotencyKeys.add(record);\n',
         replace: '',
+      },
+    ],
+  },
+  {
+    name: 'block-unpinned-early',
+    what: 'a checkpoint also frees the history blocks that were written after it began',
+    seenIn: 'values stay in memory until they are durable',
+    edits: [
+      {
+        file: 'state-machine/src/mvcc/block-store.ts',
+        find: '    this.#firstPinned += this.#pinned.splice(0, nextBlock - this.#firstPinned).length;\n',
+        replace: '    this.#close();\n    if (nextBlock > 0) this.#firstPinned += this.#pinned.splice(0).length;\n',
+      },
+    ],
+  },
+  {
+    name: 'block-number-reused',
+    what: 'after a restart, the first new history block overwrites the last stored one',
+    seenIn: 'an off-by-one in a recovered counter',
+    edits: [
+      {
+        file: 'state-machine/src/mvcc/block-store.ts',
+        find: '    this.#nextNumber = number + 1;\n    this.#firstPinned = number + 1;\n',
+        replace: '    this.#nextNumber = number;\n    this.#firstPinned = number;\n',
+      },
+    ],
+  },
+  {
+    name: 'removed-versions-return',
+    what: 'a restart loads versions that compaction had removed',
+    seenIn: 'Cassandra, deleted data that returns after its tombstone is purged',
+    edits: [
+      {
+        file: 'state-machine/src/mvcc/removed-slots.ts',
+        find: '.u32(removedSlots)',
+        replace: '.u32(removedSlots & 1)',
+      },
+    ],
+  },
+  {
+    name: 'lease-keys-lost-on-load',
+    what: 'keys that were loaded from a checkpoint outlive their lease',
+    seenIn: 'loading rebuilds all derived state',
+    edits: [
+      {
+        file: 'state-machine/src/checkpoint/load.ts',
+        find: 'if (state.keys.isLatest(version)) attachToLease',
+        replace: 'if (position < 0) attachToLease',
+      },
+    ],
+  },
+  {
+    name: 'ring-wraps-around',
+    what: 'a new command gets the response of an older one in the same ring slot',
+    seenIn: 'Raft dissertation §6.3',
+    edits: [
+      {
+        file: 'state-machine/src/sessions/response-ring.ts',
+        find: 'offset >= 0 && offset < this.#length ?',
+        replace: 'offset >= 0 ?',
       },
     ],
   },

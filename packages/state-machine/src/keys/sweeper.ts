@@ -1,0 +1,108 @@
+import type { Revision } from '@conclave/protocol';
+import { slotsPerBlock } from '../mvcc/block-format.ts';
+import type { BlockStore } from '../mvcc/block-store.ts';
+import { Timeline } from '../mvcc/timeline.ts';
+import type { Version } from '../mvcc/version.ts';
+import type { VersionStore } from '../mvcc/version-store.ts';
+import { type ExtendedPrefix, hasExtendedRetention, type RetentionRecord } from './retention.ts';
+
+export interface Sweep {
+  /** Work added to the next checkpoint, in versions. A rewritten block counts as a full block of versions. */
+  readonly removed: number;
+  /** Whether sweeping is finished until the next compaction. */
+  readonly done: boolean;
+}
+
+/** The history that clients can still read. It never grows backward, so an outdated horizon is safe to sweep to. */
+interface Horizon {
+  readonly floor: Revision;
+  /** The floor for keys under `prefixes`. At most `floor`. */
+  readonly extendedFloor: Revision;
+  readonly prefixes: readonly ExtendedPrefix[];
+}
+
+/**
+ * Removes versions that were replaced at or before their key's floor, and deletions before it. A deletion exactly at
+ * the floor stays, because a watch that resumes there must see it (etcd#18089).
+ */
+export class Sweeper {
+  readonly #keys: VersionStore;
+  readonly #blocks: BlockStore;
+  /** Versions of extended-retention keys that have left the store's timeline. */
+  readonly #extended: Timeline;
+  /** The horizon of the current or last pass. */
+  #horizon: Horizon = { floor: 0, extendedFloor: 0, prefixes: [] };
+  #pass: Iterator<number, void> | null = null;
+
+  constructor(keys: VersionStore, blocks: BlockStore) {
+    this.#keys = keys;
+    this.#blocks = blocks;
+    this.#extended = new Timeline((version) => keys.revision(version));
+  }
+
+  /** Continues sweeping until about `maxVersions` have been visited or removed. */
+  sweep(floor: Revision, { extendedFrom, prefixes }: RetentionRecord, maxVersions: number): Sweep {
+    const horizon = { floor, extendedFloor: Math.min(floor, extendedFrom), prefixes };
+    let removed = 0;
+    for (let visited = 0; visited < maxVersions && removed < maxVersions; visited++) {
+      if (this.#pass === null && isSameHorizon(horizon, this.#horizon)) return { removed, done: true };
+      this.#pass ??= this.#sweepTo(horizon);
+      const { done, value } = this.#pass.next();
+      if (done === true) this.#pass = null;
+      else removed += value;
+    }
+    return { removed, done: false };
+  }
+
+  /** Yields the number of removed versions after each step. Each key's versions are removed oldest first. */
+  *#sweepTo(horizon: Horizon): Generator<number, void> {
+    const { extendedFloor, floor, prefixes } = horizon;
+    const { timeline } = this.#keys;
+    const extended = this.#extended;
+    const hasNewPrefixes = prefixes !== this.#horizon.prefixes;
+    this.#horizon = horizon;
+    // A key may have lost its extended retention, so each deferred version goes through the queue once.
+    if (hasNewPrefixes)
+      for (const { end } = extended; extended.start < end; ) yield this.#expireOrDefer(extended.shift());
+
+    for (const end = timeline.find(floor); timeline.start < end; ) yield this.#expireOrDefer(timeline.shift());
+    for (const end = extended.find(extendedFloor); extended.start < end; ) yield this.#expire(extended.shift());
+
+    // Versions exactly at a floor stay in their queue, but the versions before them can no longer be read.
+    for (const version of extended.versionsOf(extendedFloor)) yield this.#removePrevious(version);
+    for (const version of timeline.versionsOf(floor)) {
+      yield extendedFloor < floor && this.#isExtended(version) ? 0 : this.#removePrevious(version);
+    }
+
+    for (const _ of this.#blocks.rewriteSparseBlocks()) yield slotsPerBlock;
+  }
+
+  #expireOrDefer(version: Version): number {
+    if (!this.#isExtended(version)) return this.#expire(version);
+    this.#extended.push(version);
+    return 0;
+  }
+
+  /** Handles a version below its floor. A put stays until the version that replaces it reaches the floor. */
+  #expire(version: Version): number {
+    const removed = this.#removePrevious(version);
+    if (this.#keys.isPut(version)) return removed;
+    this.#keys.remove(version);
+    return removed + 1;
+  }
+
+  #removePrevious(version: Version): number {
+    const previous = this.#keys.previous(version);
+    if (previous === null) return 0;
+    this.#keys.remove(previous);
+    return 1;
+  }
+
+  #isExtended(version: Version): boolean {
+    return hasExtendedRetention(this.#horizon, this.#keys.key(version));
+  }
+}
+
+function isSameHorizon(a: Horizon, b: Horizon): boolean {
+  return a.floor === b.floor && a.extendedFloor === b.extendedFloor && a.prefixes === b.prefixes;
+}

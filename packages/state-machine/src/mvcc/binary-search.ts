@@ -1,0 +1,9 @@
+/** Returns the first index in [low, high) that is not `isBefore`, or `high`. All that are must precede the others. */
+export function partitionPoint(low: number, high: number, isBefore: (index: number) => boolean): number {
+  while (low < high) {
+    const middle = low + ((high - low) >>> 1);
+    if (isBefore(middle)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

@@ -1,0 +1,149 @@
+// A history block is one record that holds consecutive versions (docs/state-format.md):
+//
+//     block     format u8 | origin | version | version | origin | version | ... | record checksum
+//     origin    0xff u8 | length u24 | revision | wall time | author | reason
+//     version   slot u8 | length u24 | kind | create revision | put count | lease | key | value
+//
+// An origin applies to the versions that follow it. A version keeps its slot when the block is rewritten. Its checksum
+// covers its origin and its fields, but not its slot, so it is the same on members that cut their blocks differently.
+import type { Revision } from '@conclave/protocol';
+import { type Hash64, hashInto } from '../encoding/hash.ts';
+import { FieldReader, RecordWriter } from '../encoding/record-codec.ts';
+import { read32, recordFormat } from '../encoding/tables.ts';
+import { type Origin, type VersionFields, versionKinds } from './version.ts';
+
+/** A set of slots fits in a 32-bit mask. */
+export const slotsPerBlock = 32;
+
+const originTag = 0xff;
+const itemHeaderBytes = 4;
+const lengthBits = 24;
+const lengthMask = (1 << lengthBits) - 1;
+
+/** Encodes one block at a time. */
+export class BlockWriter {
+  readonly #writer = new RecordWriter();
+  /** Revision and checksum of the block's last origin. */
+  #revision: Revision = 0;
+  readonly #originChecksum: Hash64 = { high: 0, low: 0 };
+
+  get length(): number {
+    return this.#writer.length;
+  }
+
+  /** A view of the unfinished block. Its bytes never change. */
+  get written(): Uint8Array {
+    return this.#writer.written;
+  }
+
+  begin(): void {
+    this.#writer.begin().u8(recordFormat);
+    this.#revision = 0;
+  }
+
+  /** Appends a version and returns its checksum. */
+  add(slot: number, origin: Origin, { createRevision, key, kind, lease, putCount, value }: VersionFields): Hash64 {
+    if (origin.revision !== this.#revision) this.#addOrigin(origin);
+    const start = this.#beginItem();
+    this.#writer.u8(versionKinds.indexOf(kind)).varint(createRevision).varint(putCount).varint(lease);
+    this.#writer.varint(key.length).raw(key).raw(value);
+    const checksum = { high: this.#originChecksum.high, low: this.#originChecksum.low };
+    this.#finishItem(slot, start, checksum);
+    return checksum;
+  }
+
+  finish(recordKey: Uint8Array): Uint8Array {
+    return this.#writer.finish(recordKey);
+  }
+
+  #addOrigin({ author, reason, revision, wallTimeMs }: Origin): void {
+    const start = this.#beginItem();
+    this.#writer.varint(revision).u64(wallTimeMs).nullableText(author).nullableText(reason);
+    this.#revision = revision;
+    this.#originChecksum.high = 0;
+    this.#originChecksum.low = 0;
+    this.#finishItem(originTag, start, this.#originChecksum);
+  }
+
+  /** Leaves room for the header, and returns the offset of the item's fields. */
+  #beginItem(): number {
+    return this.#writer.u32(0).length;
+  }
+
+  #finishItem(tag: number, start: number, checksum: Hash64): void {
+    this.#writer.patchU32(start - itemHeaderBytes, (tag << lengthBits) | (this.#writer.length - start));
+    this.#writer.hashFrom(start, checksum);
+  }
+}
+
+/** A cursor over the versions of a block. It decodes only on request. Throws `DamagedStateError` on malformed input. */
+export class BlockReader {
+  /** Slot of the current version. */
+  slot = -1;
+  readonly #reader: FieldReader;
+  readonly #bytes: Uint8Array;
+  /** Extent of the current version's fields, and of its origin's. The first item follows the format byte. */
+  #start = 1;
+  #end = 1;
+  #originStart = 0;
+  #originEnd = 0;
+
+  /** `bytes` excludes the record checksum. */
+  constructor(recordKey: Uint8Array, bytes: Uint8Array) {
+    this.#reader = new FieldReader(recordKey, bytes);
+    this.#bytes = bytes;
+  }
+
+  /** Moves to the next version. Returns false at the end of the block. */
+  next(): boolean {
+    while (this.#end < this.#bytes.length) {
+      const header = read32(this.#bytes, this.#end);
+      this.#start = this.#end + itemHeaderBytes;
+      this.#end = this.#start + (header & lengthMask);
+      if (this.#end > this.#bytes.length) this.#reader.fail('truncated');
+      this.slot = header >>> lengthBits;
+      if (this.slot !== originTag) return true;
+      this.#originStart = this.#start;
+      this.#originEnd = this.#end;
+    }
+    return false;
+  }
+
+  /** Moves forward to the version in `slot`. */
+  seek(slot: number): this {
+    while (this.slot !== slot) if (!this.next()) this.#reader.fail(`slot ${slot} is missing`);
+    return this;
+  }
+
+  checksum(): Hash64 {
+    const checksum = { high: 0, low: 0 };
+    hashInto(checksum, this.#bytes, this.#originStart, this.#originEnd);
+    hashInto(checksum, this.#bytes, this.#start, this.#end);
+    return checksum;
+  }
+
+  revision(): Revision {
+    return this.#reader.seek(this.#originStart).varint();
+  }
+
+  origin(): Origin {
+    const reader = this.#reader.seek(this.#originStart);
+    return {
+      revision: reader.varint(),
+      wallTimeMs: reader.u64(),
+      author: reader.nullableText(),
+      reason: reader.nullableText(),
+    };
+  }
+
+  /** The key and the value are views into the block. */
+  fields(): VersionFields {
+    const reader = this.#reader.seek(this.#start);
+    const kind = versionKinds[reader.u8()] ?? reader.fail('unknown kind of version');
+    const createRevision = reader.varint();
+    const putCount = reader.varint();
+    const lease = reader.varint();
+    const key = reader.raw(reader.varint());
+    return { kind, key, value: reader.raw(this.#end - reader.offset), createRevision, putCount, lease };
+  }
+}
