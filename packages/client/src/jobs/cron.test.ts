@@ -338,3 +338,14 @@ test('inspectCron and cronRuns show a job without registering it, and follow a n
   await until(async () => (await inspectCron(client, 'job'))?.timezone === 'Asia/Tokyo');
   await moved.stop();
 });
+
+test('closing the client stops a waiting instance without reporting a lost lock', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client } = await harness.client();
+  const errors: unknown[] = [];
+  const handle = cron(client, 'job', hourly().schedule, () => {}, { onError: (error) => errors.push(error) });
+  await until(async () => (await inspectCron(client, 'job')) !== null);
+  await client.close();
+  await handle.stop();
+  assert.deepEqual(errors, []);
+});

@@ -192,7 +192,7 @@ class CronInstance implements CronHandle {
         await this.#takeTurn();
       } catch (error) {
         if (this.#isStopping) return;
-        if (ConclaveError.is(error, 'CLIENT_CLOSED')) return;
+        if (getCore(this.#client).isClosed) return;
         this.#handleError(error);
         await this.#sleep(retryMs);
       }
