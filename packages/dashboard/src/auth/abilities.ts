@@ -11,7 +11,7 @@ export interface KeyRange {
 }
 
 /**
- * What the dashboard offers to the user. Hiding an action is a courtesy: members check every request themselves.
+ * The pages and actions to offer to the user. This is not a security check: members authorize every request.
  * Keys, prefixes and lock names are in the form that `formatKey` returns.
  */
 export interface Abilities {
