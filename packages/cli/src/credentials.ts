@@ -7,7 +7,7 @@ import { UsageError } from './exit.ts';
 /** A pipe, as in `--token-file <(vault …)`, can be read only once. */
 const tokensByPipe = new Map<string, string>();
 
-/** Reads `--token-file`, `$CONCLAVE_TOKEN` or `$CONCLAVE_TOKEN_FILE`. No flag takes a token, because `ps` shows flags. */
+/** Reads `--token-file`, `$CONCLAVE_TOKEN` or `$CONCLAVE_TOKEN_FILE`. A token in a flag would show in `ps`. */
 export function parseCredentials(parsed: Arguments): Credentials | undefined {
   const path = parsed.text('token-file');
   if (path !== undefined) return fromFile('--token-file', path);

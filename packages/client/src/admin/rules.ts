@@ -151,8 +151,8 @@ export async function setAccessMode(client: Client, mode: AccessMode, options: W
 }
 
 /**
- * Creates or replaces a role. A grant is an area, actions and a scope, such as `keys read,write payments/`. A scope that
- * ends with `/` or `*` is a prefix. See docs/security.md.
+ * Creates or replaces a role. A grant is an area, actions and a scope, such as `keys read,write payments/`. A scope
+ * that ends with `/` or `*` is a prefix. See docs/security.md.
  */
 export async function setRole(
   client: Client,

@@ -52,7 +52,7 @@ export async function whoami(client: Client, options: CallOptions = {}): Promise
   };
 }
 
-/** Returns a function like `AccessInfo.allows` for any grants, such as those of a role. It takes full keys and names. */
+/** Returns a function like `AccessInfo.allows` for any grants, such as those of a role. It has no namespace. */
 export function compileGrants(grants: readonly string[]): AccessInfo['allows'] {
   return toPredicate(new Permissions(grants.flatMap(parseGrant)), new KeySpace());
 }
