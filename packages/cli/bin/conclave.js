@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 // This file is committed because a fresh install does not link a bin that points into dist/.
+// oxlint-disable-next-line import/no-unassigned-import -- the check must run before other modules do
 import './check-node.js';
 
 // Each synchronous LevelDB write occupies a libuv thread, which can exhaust the default pool of four. libuv reads this

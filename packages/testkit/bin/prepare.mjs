@@ -4,6 +4,7 @@
 // The first step of the root npm scripts: installs dependencies if needed, then runs the given steps. It has no
 // dependencies because it runs before the install. All output goes to stderr, which leaves stdout to the command that
 // follows (`npm start -- --json`).
+// oxlint-disable-next-line import/no-unassigned-import -- the check must run before other modules do
 import '../../cli/bin/check-node.js';
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';

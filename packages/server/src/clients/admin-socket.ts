@@ -44,6 +44,8 @@ function removeShortcuts(): void {
 /**
  * Opens the socket. The caller must hold the directory's lock, so that an existing socket is left over from a crash.
  * A failure is only logged, because some file systems have no sockets and the member can serve without one.
+ *
+ * @internal Keeps the types of `ws`, which users may not have, out of the published declarations.
  */
 export async function listenOnAdminSocket(listener: ClientListener, directory: string, log: Logger): Promise<void> {
   try {

@@ -7,7 +7,7 @@ import { gzipSync } from 'node:zlib';
 import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
 import { connect } from '@conclave/client';
 import { inspectLock } from '@conclave/client/admin';
-import { build as esbuild } from 'esbuild';
+import { build as esbuild, stop as stopEsbuild } from 'esbuild';
 import { publint } from 'publint';
 import { formatMessage } from 'publint/utils';
 import { build, createServer, type Rollup } from 'vite';
@@ -39,6 +39,7 @@ before(async () => {
 });
 
 after(async () => {
+  await stopEsbuild();
   await cluster?.[Symbol.asyncDispose]();
   directory[Symbol.dispose]();
 });
