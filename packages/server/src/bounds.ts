@@ -89,6 +89,10 @@ export const bounds = {
   handshakeTimeoutMs: 5_000,
   /** Input buffered before a handshake starts. It fits the largest TLS record. */
   maxClientHelloBytes: 17_408,
+  /** TLS records that a port decrypts on arrival in one event loop turn. A key update takes about 11 µs. */
+  maxTlsRecordsPerTurn: 256,
+  /** Share of the event loop for the records beyond that. */
+  tlsOverflowShare: 0.5,
   certificateReloadMs: 60_000,
   /** A certificate raises an alarm at most this long before it expires: 30 days. */
   certificateWarningMs: 2_592_000_000,

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { X509Certificate } from 'node:crypto';
+import { createCipheriv, createHmac, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { connect as connectTcp, type Socket } from 'node:net';
+import { type AddressInfo, connect as connectTcp, createServer, type Socket } from 'node:net';
+import { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
@@ -79,4 +80,79 @@ test('a TLS 1.2 client cannot renegotiate', async (context) => {
   const outcome = await new Promise((resolve) => socket.on('error', resolve).resume().renegotiate({}, resolve));
   assert.match(String(outcome), /no renegotiation/);
   socket.destroy();
+});
+
+/** Encrypts records with TLS_AES_128_GCM_SHA256 (RFC 8446 §5.2 and §7). Node.js cannot send a key update itself. */
+class RecordWriter {
+  #secret: Buffer;
+  #sequence = 0;
+
+  constructor(secret: Buffer) {
+    this.#secret = secret;
+  }
+
+  data(content: string): Buffer {
+    return this.#encrypt(Buffer.from(`${content}\x17`));
+  }
+
+  keyUpdate(): Buffer {
+    const record = this.#encrypt(Buffer.of(24, 0, 0, 1, 0, 0x16));
+    this.#secret = this.#derive('traffic upd', 32);
+    this.#sequence = 0;
+    return record;
+  }
+
+  #encrypt(content: Buffer): Buffer {
+    const nonce = this.#derive('iv', 12);
+    nonce.writeUInt8(nonce.readUInt8(11) ^ this.#sequence++, 11);
+    const header = Buffer.of(0x17, 3, 3, 0, content.length + 16);
+    const cipher = createCipheriv('aes-128-gcm', this.#derive('key', 16), nonce).setAAD(header);
+    return Buffer.concat([header, cipher.update(content), cipher.final(), cipher.getAuthTag()]);
+  }
+
+  #derive(name: string, length: number): Buffer {
+    const label = Buffer.from(`tls13 ${name}`);
+    const info = Buffer.of(0, length, label.length, ...label, 0, 1);
+    return createHmac('sha256', this.#secret).update(info).digest().subarray(0, length);
+  }
+}
+
+/** Completes a handshake. Returns the accepted side, and the client's TCP socket for crafted records. */
+async function connectRaw(context: TestContext) {
+  const acceptor = new TlsAcceptor(certificate);
+  const server = createServer({ allowHalfOpen: true }, (socket) =>
+    acceptor.accept(socket, (transport) => server.emit('ready', transport)),
+  );
+  await once(server.listen(0, host), 'listening');
+  const raw = connectTcp((server.address() as AddressInfo).port, host).on('error', () => {});
+  const socket = Duplex.from({ readable: raw, writable: raw });
+  let secret = '';
+  connect({ socket, host, ca: authority.cert, ciphers: 'TLS_AES_128_GCM_SHA256' })
+    .on('keylog', (line) => (secret ||= /^CLIENT_TRAFFIC_SECRET_0 \w+ (\w+)/.exec(String(line))?.[1] ?? ''))
+    .on('error', () => {});
+  const [accepted] = (await once(server, 'ready')) as [Socket];
+  context.after(() => {
+    accepted.destroy();
+    raw.destroy();
+    server.close();
+  });
+  return { accepted, raw, records: new RecordWriter(Buffer.from(secret, 'hex')) };
+}
+
+test('the event loop keeps turning during a flood of key updates', async (context) => {
+  const { accepted, raw, records } = await connectRaw(context);
+  const seen: string[] = [];
+  accepted.on('data', (data) => seen.push(String(data))).once('data', () => setImmediate(() => seen.push('next turn')));
+  const first = records.data('first');
+  const flood = Array.from({ length: 1_000 }, () => records.keyUpdate());
+  raw.end(Buffer.concat([first, ...flood, records.data('last')]));
+  await once(accepted, 'end');
+  assert.deepEqual(seen, ['first', 'next turn', 'last']);
+});
+
+test('an accepted connection knows its remote address, and closes after an invalid record', async (context) => {
+  const { accepted, raw, records } = await connectRaw(context);
+  assert.deepEqual([accepted.remoteAddress, accepted.remotePort], [host, raw.localPort]);
+  raw.write(records.data('damaged').fill(0, 5));
+  await new Promise((resolve) => accepted.on('close', resolve));
 });
