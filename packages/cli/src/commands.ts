@@ -14,6 +14,7 @@ const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   cluster: async () => (await import('./commands/cluster.ts')).cluster,
   leader: async () => (await import('./commands/leader.ts')).leader,
   auth: async () => (await import('./commands/auth.ts')).auth,
+  quota: async () => (await import('./commands/quota.ts')).quota,
   put: async () => (await import('./commands/keys.ts')).put,
   get: async () => (await import('./commands/keys.ts')).get,
   list: async () => (await import('./commands/keys.ts')).list,

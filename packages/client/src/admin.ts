@@ -1,7 +1,17 @@
-// `@conclave/client/admin`: access rules, leases, lock inspection, membership and monitoring.
+// `@conclave/client/admin`: access rules, quotas, leases, lock inspection, membership and monitoring.
 
 /** The policy for how long history is kept. Change it with the `retentionSet` operation. */
-export type { AccessMode, AuditSubject, ClaimRule, Issuer, Permission, Principal, Retention } from '@conclave/protocol';
+export type {
+  AccessMode,
+  AuditSubject,
+  ClaimRule,
+  Issuer,
+  Permission,
+  PrefixUsage,
+  Principal,
+  PrincipalUsage,
+  Retention,
+} from '@conclave/protocol';
 export { type AuditEntry, type AuditTrailOptions, auditTrail } from './admin/audit-trail.ts';
 export {
   type GrantLeaseOptions,
@@ -40,6 +50,15 @@ export {
   type MemberRecord,
   setMemberRole,
 } from './admin/members.ts';
+export {
+  type GetQuotasOptions,
+  getQuotas,
+  type PrefixQuota,
+  type PrincipalQuota,
+  type Quotas,
+  setPrefixQuota,
+  setPrincipalQuota,
+} from './admin/quotas.ts';
 export {
   type AccessRules,
   blockPrincipal,

@@ -10,6 +10,7 @@ import {
   type WatchCreate,
 } from '@conclave/protocol';
 import { Member as StoredMachine } from '../../state-machine/testing/member.ts';
+import { MemberQuotas } from '../src/admission/member-quotas.ts';
 import type { Throttle } from '../src/admission/throttle.ts';
 import type { ClientSocket, Timers } from '../src/environment.ts';
 import { Outbox } from '../src/gateway/outbox.ts';
@@ -114,7 +115,8 @@ export class WatchConnection {
     Object.defineProperty(socket, 'bufferedBytes', { get: () => this.bufferedBytes });
     const address = { host: 'test', port: nextPort++ };
     const outbox = new Outbox(world, { socket, client: address, onOverflow: () => {} });
-    this.client = new WatchClient(world.hub, outbox, address);
+    const quota = new MemberQuotas(world.state.machine).account('watches', { principal: null });
+    this.client = new WatchClient(world.hub, outbox, address, quota);
   }
 
   /** Creates a watch, by default on all keys from `a` upward, starting now. */

@@ -1,6 +1,6 @@
 // Each schema has the same name as its type. Only the types are public: other packages use the codec functions.
 export * from './access/audit.ts';
-export { builtInRoles, describeGrant, nonAdminGrants, Permissions } from './access/permissions.ts';
+export { builtInRoles, describeGrant, nonAdminGrants, Permissions, printable } from './access/permissions.ts';
 export * from './access/required-permissions.ts';
 export {
   decodeClientOperation,
@@ -50,6 +50,7 @@ export type * from './operations/leases.ts';
 export type * from './operations/locks.ts';
 export type * from './operations/operation.ts';
 export { isClientOperation, isLeaderOperation, isQuery, isReadOnly } from './operations/operation.ts';
+export type * from './operations/quotas.ts';
 export type * from './operations/rules.ts';
 export type * from './operations/txn.ts';
 export * from './protocol-version.ts';

@@ -93,6 +93,12 @@ export const limits = {
   maxRuleTextBytes: 1_024,
   /** The key set or the CA bundle of an issuer. */
   maxIssuerDocumentBytes: 32_768,
+  maxPrefixQuotas: 64,
+  maxQuotaPrefixBytes: 256,
+  /** Principals with limits of their own. */
+  maxPrincipalQuotas: 1_024,
+  /** Changes in each list of one `quotaSet`. */
+  maxQuotaChanges: 128,
 } as const;
 
 /** Limits on one client connection. They are part of the protocol version too. */

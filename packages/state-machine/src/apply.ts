@@ -15,7 +15,7 @@ import { auditedAction, recordAction } from './access/audit.ts';
 import { checkOwner, checkRevocation, principalOf } from './access/checks.ts';
 import { rulesSet } from './access/rules-set.ts';
 import { ApplyContext, type DeadlineChange, type Notification, type WrittenVersion } from './apply-context.ts';
-import { unknownClient } from './bounds.ts';
+import { keysCountedPerCommand, unknownClient } from './bounds.ts';
 import { DamagedStateError, invariant, type Response, toErrorResponse, UnknownCommandError } from './errors.ts';
 import { compact } from './keys/compaction.ts';
 import { LazyEvents } from './keys/events.ts';
@@ -25,6 +25,7 @@ import { lockAcquire, lockConvert } from './locks/acquire.ts';
 import { proclaim } from './locks/election.ts';
 import { lockCancel, lockDelayEnd, lockRelease, lockRevoke } from './locks/release.ts';
 import { clusterLevel, clusterSet, memberAdd, memberEnroll, memberRole, memberSeed, memberUpdate } from './members.ts';
+import { quotaSet } from './quotas/operations.ts';
 import { cacheResponse, checkEpoch, findDuplicate, resolveSession } from './sessions/deduplication.ts';
 import { cacheResponseByKey, evictExpired, findDuplicateByKey } from './sessions/idempotency-keys.ts';
 import type { SessionLease } from './sessions/lease.ts';
@@ -85,6 +86,7 @@ export function applyCommand(state: State, index: number, term: number, data: Ui
     if (!(error instanceof ProtocolError)) throw error;
     return withoutEffects(state, toErrorResponse(error), false);
   }
+  if (!state.prefixQuotas.isEmpty) state.prefixQuotas.count(keysCountedPerCommand);
   const context = createContext(state, index, term, header, session, sequence);
   context.principal = principalOf(header);
   const response = execute(state, context, operation);
@@ -205,6 +207,8 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
       return clusterSet(state, context, operation);
     case 'rulesSet':
       return rulesSet(state, context, operation);
+    case 'quotaSet':
+      return quotaSet(state, operation);
     case 'retentionSet':
       return retentionSet(state, operation);
     case 'retentionApply':
@@ -237,6 +241,7 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
     case 'locks':
     case 'members':
     case 'rules':
+    case 'quotas':
       throw new ProtocolError('INVALID_ARGUMENT', `${operation.type} is a query and cannot be applied as a command`);
   }
 }

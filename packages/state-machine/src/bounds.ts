@@ -45,6 +45,12 @@ export const maxEvictionsPerEntry = 512;
 export const lockWeight = 2;
 export const electionWeight = 3;
 
+/** Existing keys that one `quotaSet` counts for new prefix quotas. */
+export const keysCountedPerQuotaSet = 10_000;
+
+/** Every command also counts this many, so that the count completes even if the admin's client has disconnected. */
+export const keysCountedPerCommand = 64;
+
 /** A lock with more holders than this sends no `contended` notifications. */
 export const maxContendedNotifications = 64;
 

@@ -4,6 +4,7 @@ import { queryTxnInSteps } from './keys/operations.ts';
 import { queryRange, queryRangeInSteps } from './keys/range.ts';
 import { listLocks, queryLock, queryLockRequest } from './locks/queries.ts';
 import { listMembers } from './members.ts';
+import { queryQuotas } from './quotas/operations.ts';
 import { listLeasesInSteps, queryLease, queryLeaseKeys } from './sessions/operations.ts';
 import type { State } from './state.ts';
 import { runToCompletion, type Steps } from './steps.ts';
@@ -37,6 +38,8 @@ export function* runQueryInSteps(state: State, query: Query | Txn): Steps<Result
       return listLocks(state, query);
     case 'rules':
       return state.rules.current.listing;
+    case 'quotas':
+      return queryQuotas(state, query);
     case 'members':
       return listMembers(state);
   }

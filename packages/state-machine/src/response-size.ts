@@ -26,7 +26,7 @@ export function estimateResponseBytes(state: State, operation: Operation): numbe
   if (type === 'delete') return deleteBytes(state, operation);
   if (type === 'txn') return Math.max(sumResponseBytes(state, operation.then), sumResponseBytes(state, operation.else));
   if (type === 'rules') return state.rules.current.encodedListing.length;
-  if (type === 'history') return limits.maxRangeBytes;
+  if (type === 'history' || type === 'quotas') return limits.maxRangeBytes;
   if (type === 'leaseKeys') return listBytes(operation.limit, state.leases.get(operation.lease)?.keys.size ?? 0);
   if (type === 'leases') return listBytes(operation.limit, state.leases.size);
   if (type === 'locks') return listBytes(operation.limit, state.locks.size);

@@ -25,6 +25,7 @@ import { describeHold, findRequest, type HoldDescription } from './locks/queries
 import { describeMembership, type Membership } from './members.ts';
 import type { ValueSource } from './mvcc/block-store.ts';
 import { createCompactionCheck, oldestRead, runQuery, runQueryInSteps } from './query.ts';
+import type { PrincipalQuotas } from './quotas/principal-quotas.ts';
 import { estimateResponseBytes } from './response-size.ts';
 import { reincarnate } from './restore.ts';
 import { isSession } from './sessions/lease.ts';
@@ -233,6 +234,10 @@ export class StateMachine {
 
   get rules(): AccessRules {
     return this.#state.rules.current;
+  }
+
+  get principalQuotas(): Pick<PrincipalQuotas, 'limitOf'> {
+    return this.#state.principalQuotas;
   }
 
   /** The ID that the next lease or session gets. */

@@ -12,6 +12,8 @@ import { PastLocks } from './locks/past-holds.ts';
 import { ClusterRecord, type MemberRecord } from './members.ts';
 import { BlockStore, type ValueSource } from './mvcc/block-store.ts';
 import { VersionStore } from './mvcc/version-store.ts';
+import { PrefixQuotas } from './quotas/prefix-quotas.ts';
+import { PrincipalCounter, PrincipalQuotas } from './quotas/principal-quotas.ts';
 import { IdempotencyKeys } from './sessions/idempotency-keys.ts';
 import type { Lease, SessionLease } from './sessions/lease.ts';
 
@@ -38,6 +40,10 @@ export interface State {
   readonly members: Map<number, MemberRecord>;
   /** Per-client usage of the shared tables. */
   readonly shares: Shares;
+  readonly prefixQuotas: PrefixQuotas;
+  readonly principalQuotas: PrincipalQuotas;
+  /** Usage by owner. Like `shares`, it is derived from the records. */
+  readonly owned: Readonly<Record<'sessions' | 'waiters', PrincipalCounter>>;
   readonly tracker: ChangeTracker;
 }
 
@@ -45,6 +51,7 @@ export function emptyState(source: ValueSource): State {
   const digest = new RunningDigest();
   const blocks = new BlockStore(source);
   const keys = new VersionStore(blocks, digest);
+  const tracker = new ChangeTracker(digest);
   return {
     counters: new Counters(),
     keys,
@@ -61,7 +68,10 @@ export function emptyState(source: ValueSource): State {
     rules: new RulesRecord(),
     members: new Map(),
     shares: new Shares(),
-    tracker: new ChangeTracker(digest),
+    prefixQuotas: new PrefixQuotas(keys, tracker),
+    principalQuotas: new PrincipalQuotas(),
+    owned: { sessions: new PrincipalCounter('sessions'), waiters: new PrincipalCounter('waiters') },
+    tracker,
   };
 }
 

@@ -97,6 +97,8 @@ export function runInModel(model: Model, operation: Operation): Result | null {
     case 'retentionApply':
     case 'rulesSet':
     case 'rules':
+    case 'quotaSet':
+    case 'quotas':
       throw new Error(`${operation.type} is not modeled; see retention.test.ts`);
     case 'history':
     case 'members':

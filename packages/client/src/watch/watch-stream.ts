@@ -57,6 +57,7 @@ export class WatchStream {
   wireId: number | null = null;
   /** The last delivered revision, or `null` if there is none yet. */
   #position: Revision | null = null;
+  #wasCreated = false;
   #incarnation = 0;
   #fragments: Uint8Array[] = [];
   #fragmentBytes = 0;
@@ -156,6 +157,7 @@ export class WatchStream {
   }
 
   created(revision: Revision): void {
+    this.#wasCreated = true;
     // Pin "now" to this revision, so that a reconnect resumes from here.
     if (this.#snapshot === null && this.#position === null && this.options.start.at === 'now') this.#advance(revision);
     this.#markUpdated();
@@ -244,6 +246,8 @@ export class WatchStream {
   endedByMember(error: ErrorBody | null): boolean {
     this.disconnected();
     if (error === null || error.code === 'UNAVAILABLE' || error.code === 'OVERLOADED') return true;
+    // A failover must not end a watch just because the next member has no room in the principal's quota.
+    if (error.code === 'LIMIT_EXCEEDED' && this.#wasCreated) return true;
     this.fail(fromBody(error));
     return false;
   }

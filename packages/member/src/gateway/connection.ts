@@ -24,6 +24,7 @@ import { Caller } from '../access/caller.ts';
 import { Budget } from '../admission/budget.ts';
 import { costMs, stepsOf } from '../admission/cost.ts';
 import { FrameQueue } from '../admission/frame-queue.ts';
+import type { QuotaAccount } from '../admission/member-quotas.ts';
 import { RequestWindow } from '../admission/request-window.ts';
 import { Writer } from '../admission/write-window.ts';
 import { assertCommandEnabled, commandsOf } from '../command-level.ts';
@@ -45,6 +46,8 @@ import { Mutation, type MutationResult } from './writes/mutation.ts';
 
 /** Retry delay suggested to a client whose handshake failed for lack of a leader. */
 const leaderlessRetryMs = 100;
+/** Retry delay suggested to a client whose principal has too many connections. */
+const overQuotaRetryMs = 1_000;
 
 /** One client connection: performs the handshake, authorizes each request and passes it to the right pipeline. */
 export class ClientConnection {
@@ -60,6 +63,7 @@ export class ClientConnection {
   readonly #gateway: Gateway;
   readonly #socket: ClientSocket;
   readonly #budget: Budget;
+  readonly #quota: QuotaAccount;
   readonly #frames: FrameQueue;
   readonly #authorizer: RequestAuthorizer;
   readonly #sessions: ConnectionSessions;
@@ -108,7 +112,9 @@ export class ClientConnection {
       }
     });
     this.#sessions = new ConnectionSessions(gateway, this);
-    this.#watches = new WatchClient(gateway.watches, this.outbox, this.address);
+    this.#quota = gateway.quotas.account('connections', this.access);
+    const watchQuota = gateway.quotas.account('watches', this.access);
+    this.#watches = new WatchClient(gateway.watches, this.outbox, this.address, watchQuota);
     this.#proofs = new ProofRequests(gateway, this, this.#sessions);
     this.#admin = new AdminRequests(gateway, stats, this);
     this.#connectedAtMs = clock.wallMs();
@@ -205,6 +211,9 @@ export class ClientConnection {
       const message = `this is cluster ${settings.clusterId}, not ${hello.clusterId}`;
       return this.#closeWithError(new ProtocolError('INVALID_ARGUMENT', message));
     }
+    const refusal = this.#quota.refusal();
+    if (refusal !== null) return this.goodbye(refusal, overQuotaRetryMs);
+    this.#quota.use(1);
     const { principal } = this.access;
     if (principal !== null) {
       this.address.host = `@${principal}`;
@@ -356,7 +365,10 @@ export class ClientConnection {
         // The rules in the state that was read decide, so a linearizable read respects every acknowledged revocation.
         const error =
           this.access.permissions === permissions ? null : this.access.recheck(missingForOperation, read.query);
-        const result = error === null ? outcome : { error };
+        let result = error === null ? outcome : { error };
+        if (type === 'quotas' && 'response' in result) {
+          result = { ...result, response: this.#gateway.quotas.complete(result.response) };
+        }
         leaveWindow();
         const tookMs = context.clock.nowMs() - startedMs;
         if (!('error' in result)) context.meters.reads.record(tookMs);
@@ -442,6 +454,7 @@ export class ClientConnection {
     this.#frames.close();
     this.outbox.close();
     this.window.close();
+    this.#quota.use(0);
     this.#watches.close();
     this.#sessions.detachAll();
     this.#gateway.writes.connectionClosed(this.writer);

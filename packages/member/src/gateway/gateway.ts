@@ -3,6 +3,7 @@ import { type MemberMessage, ProtocolError } from '@conclave/protocol';
 import type { AccessRules, Applied } from '@conclave/state-machine';
 import { AccessControl } from '../access/access-control.ts';
 import { FrameScheduler } from '../admission/frame-scheduler.ts';
+import { MemberQuotas } from '../admission/member-quotas.ts';
 import { RequestTables } from '../admission/request-window.ts';
 import { Throttle } from '../admission/throttle.ts';
 import type { Component, Leadership, MemberContext } from '../component.ts';
@@ -50,6 +51,7 @@ export class Gateway implements Component {
   readonly keepalives: Keepalives;
   readonly attachments: Attachments = new Attachments();
   readonly backups: Backups;
+  readonly quotas: MemberQuotas;
   readonly throttle: Throttle;
   readonly frames: FrameScheduler;
   readonly requestTables: RequestTables = new RequestTables();
@@ -78,6 +80,7 @@ export class Gateway implements Component {
 
     this.access = new AccessControl(context, barrier);
     this.#rules = context.machine.rules;
+    this.quotas = new MemberQuotas(context.machine);
     this.throttle = new Throttle(context, peers, driver);
     this.frames = new FrameScheduler(clock, timers);
     this.flusher = new OutboxFlusher(clock, timers);

@@ -103,6 +103,8 @@ const grows: Readonly<Record<Exclude<Operation['type'], 'txn'>, boolean>> = {
   clusterSet: false,
   rulesSet: false,
   rules: false,
+  quotaSet: false,
+  quotas: false,
   retentionSet: false,
   retentionApply: false,
   leaseExpire: false,

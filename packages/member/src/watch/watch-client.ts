@@ -15,6 +15,7 @@ import {
 import type { Caller } from '../access/caller.ts';
 import type { Budget } from '../admission/budget.ts';
 import { costMs } from '../admission/cost.ts';
+import type { QuotaAccount } from '../admission/member-quotas.ts';
 import { SharedBlocks } from '../admission/shared-blocks.ts';
 import { bounds } from '../settings.ts';
 import type { Watch } from './watch.ts';
@@ -33,11 +34,13 @@ export class WatchClient {
   readonly #hub: WatchHub;
   readonly #watches = new Map<number, Watch>();
   readonly #share: SharedBlocks;
+  readonly #quota: QuotaAccount;
   #bytes = 0;
   /** Whether the last revision exceeded `maxUnthrottledFanOut` on this connection, which throttles live events. */
   #hasLargeFanout = false;
 
-  constructor(hub: WatchHub, outbox: WatchOutbox, client: ClientAddress) {
+  constructor(hub: WatchHub, outbox: WatchOutbox, client: ClientAddress, quota: QuotaAccount) {
+    this.#quota = quota;
     this.#hub = hub;
     this.outbox = outbox;
     this.#share = new SharedBlocks(hub.memory, client, bounds.watchBlockBytes);
@@ -70,6 +73,9 @@ export class WatchClient {
         `watchCreate: the limit of ${wireLimits.maxWatchesPerConnection} watches is reached`,
       );
     }
+    const refusal = this.#quota.refusal();
+    if (refusal !== null)
+      return this.outbox.add({ type: 'watchEnded', watch: message.watch, error: toErrorBody(refusal) });
     if (!this.#share.hasRoom(this.#bytes + estimateMemory(message))) {
       const reason = `the ${this.#watches.size} watches on this connection have used up the client's memory quota`;
       const error = toErrorBody(new ProtocolError('OVERLOADED', reason));
@@ -77,13 +83,14 @@ export class WatchClient {
     }
     const watch = this.#hub.create(this, message);
     this.#watches.set(message.watch, watch);
-    this.#adjustMemory(estimateMemory(watch.filter));
+    this.#updateUsage(estimateMemory(watch.filter));
   }
 
-  /** Adds to the memory usage of this connection's watches. `bytes` can be negative. */
-  #adjustMemory(bytes: number): void {
+  /** Accounts for watches that were added or removed. `bytes` is the change in their memory usage. */
+  #updateUsage(bytes: number): void {
     this.#bytes += bytes;
     this.#share.use(this.#bytes);
+    this.#quota.use(this.#watches.size);
   }
 
   credit({ bytes, watch: id }: WatchCredit): void {
@@ -113,13 +120,13 @@ export class WatchClient {
   }
 
   ended(watch: Watch): void {
-    if (this.#watches.delete(watch.id)) this.#adjustMemory(-estimateMemory(watch.filter));
+    if (this.#watches.delete(watch.id)) this.#updateUsage(-estimateMemory(watch.filter));
   }
 
   close(): void {
     for (const watch of this.#watches.values()) this.#hub.forget(watch);
     this.#watches.clear();
-    this.#adjustMemory(-this.#bytes);
+    this.#updateUsage(-this.#bytes);
   }
 }
 

@@ -3,6 +3,7 @@
 
 import type { Key } from '../operations/keys.ts';
 import type { Operation } from '../operations/operation.ts';
+import type { PrefixLimit, PrincipalLimit } from '../operations/quotas.ts';
 import type { Issuer, RuleChange } from '../operations/rules.ts';
 import { describeGrant, printable } from './permissions.ts';
 
@@ -59,6 +60,13 @@ const describers: Describers = {
       ...assignments({ extendedPrefixes: extendedPrefixes?.map(printable) ?? null }),
     ],
   ],
+  quotaSet: [
+    'settings',
+    ({ prefixes, principals }) => [
+      ...prefixes.map((change) => describeLimit(`prefix "${printable(change.prefix)}"`, change)),
+      ...principals.map((change) => describeLimit(change.principal, change)),
+    ],
+  ],
   compact: ['settings', ({ revision }) => [`compact the history before revision ${revision}`]],
   lockRevoke: [
     'locks',
@@ -104,6 +112,10 @@ function describeChange(change: RuleChange): string {
     case 'issuerDelete':
       return `delete issuer ${change.name}`;
   }
+}
+
+function describeLimit(name: string, { limit, resource }: PrefixLimit | PrincipalLimit): string {
+  return limit === null ? `reset the ${resource} quota of ${name}` : `set the ${resource} quota of ${name} to ${limit}`;
 }
 
 function describeIssuer({ audience, issuer, keysUrl, name, rules }: Issuer): string {

@@ -77,6 +77,8 @@ const operations: Table<ClientOperation> = {
   memberRole: admin,
   rules: admin,
   rulesSet: admin,
+  quotas: clusterRead,
+  quotaSet: admin,
 };
 
 const messages: Table<ClientMessage> = {

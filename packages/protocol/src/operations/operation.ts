@@ -7,6 +7,7 @@ import * as history from './history.ts';
 import * as keys from './keys.ts';
 import * as leases from './leases.ts';
 import * as locks from './locks.ts';
+import * as quotas from './quotas.ts';
 import * as rules from './rules.ts';
 import { Txn, TxnResult } from './txn.ts';
 
@@ -31,6 +32,7 @@ const clientMutations = [
   cluster.MemberRoleChange,
   cluster.ClusterSet,
   rules.RulesSet,
+  quotas.QuotaSet,
 ];
 
 /** Tags 32 to 47. */
@@ -45,6 +47,7 @@ const queries = [
   history.HistoryQuery,
   cluster.MemberList,
   rules.RulesQuery,
+  quotas.QuotasQuery,
 ];
 
 /** Tags 48 to 63. Only members may propose these. */
@@ -92,6 +95,8 @@ const results = [
   cluster.MemberListResult,
   rules.RulesSetResult,
   rules.RulesResult,
+  quotas.QuotaSetResult,
+  quotas.QuotasResult,
 ];
 
 /** A mutation that a client may send. */

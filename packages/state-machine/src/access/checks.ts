@@ -32,8 +32,11 @@ export function checkOwner(session: Lease, principal: string | null): void {
 }
 
 /** Gives a session that was opened without credentials to the first principal that presents its secret. */
-export function adopt({ tracker }: State, session: Lease, principal: string | null): void {
+export function adopt({ owned, tracker }: State, session: Lease, principal: string | null): void {
   if (session.owner !== null || principal === null) return;
   session.owner = principal;
   tracker.markDirty(session);
+  // This may exceed a quota. Refusing would cost the client its locks.
+  owned.sessions.add(principal, 1);
+  owned.waiters.add(principal, session.session?.waiting ?? 0);
 }

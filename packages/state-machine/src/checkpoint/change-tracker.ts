@@ -13,11 +13,14 @@ import {
   responseKey,
   retentionKey,
   rulesKey,
+  tables,
 } from '../encoding/tables.ts';
 import type { RetentionRecord } from '../keys/retention.ts';
 import type { LockRequest } from '../locks/lock.ts';
 import type { PastHolds } from '../locks/past-holds.ts';
 import type { ClusterRecord, MemberRecord } from '../members.ts';
+import type { PrefixQuotas } from '../quotas/prefix-quotas.ts';
+import type { PrincipalQuotas } from '../quotas/principal-quotas.ts';
 import type { IdempotencyRecord, ResponseRecord } from '../sessions/cached-response.ts';
 import type { Lease } from '../sessions/lease.ts';
 import type { Counters } from '../state.ts';
@@ -82,6 +85,8 @@ export type LiveRecord =
   | ClusterRecord
   | MemberRecord
   | RulesRecord
+  | PrefixQuotas
+  | PrincipalQuotas
   | RetentionRecord;
 
 export function encodeRecordKey(record: LiveRecord): Uint8Array {
@@ -104,6 +109,9 @@ export function encodeRecordKey(record: LiveRecord): Uint8Array {
       return retentionKey;
     case 'rules':
       return rulesKey;
+    case 'prefixQuotas':
+    case 'principalQuotas':
+      return Uint8Array.of(tables[record.table]);
     case 'member':
       return memberKey(record.id);
   }

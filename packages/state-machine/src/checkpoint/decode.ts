@@ -37,6 +37,7 @@ export function loadLease(state: State, key: Uint8Array, value: Uint8Array): Lea
   finishRecord(reader, lease);
   state.leases.set(lease.id, lease);
   state.shares.leases.take(client);
+  state.owned.sessions.add(owner, 1);
   if (isSession(lease)) state.secrets.set(toLatin1(lease.session.secretHash), lease);
   return lease;
 }
@@ -175,11 +176,16 @@ export function loadCluster(cluster: ClusterRecord, key: Uint8Array, value: Uint
   finishRecord(reader, cluster);
 }
 
-export function loadRules({ rules }: State, key: Uint8Array, value: Uint8Array): LiveRecord {
+/** Loads a table that consists of one record, which decodes itself. */
+export function loadSingleton(
+  record: Extract<LiveRecord, { read: unknown }>,
+  key: Uint8Array,
+  value: Uint8Array,
+): LiveRecord {
   const reader = openRecord(key, value);
-  rules.read(reader);
-  finishRecord(reader, rules);
-  return rules;
+  record.read(reader);
+  finishRecord(reader, record);
+  return record;
 }
 
 export function loadRetention(record: RetentionRecord, key: Uint8Array, value: Uint8Array): void {

@@ -65,6 +65,8 @@ export function encodeRecord(writer: RecordWriter, key: Uint8Array, record: Live
       writeCluster(writer, record);
       break;
     case 'rules':
+    case 'prefixQuotas':
+    case 'principalQuotas':
       record.write(writer);
       break;
     case 'member':

@@ -31,7 +31,7 @@ import {
   loadRequest,
   loadResponse,
   loadRetention,
-  loadRules,
+  loadSingleton,
 } from './decode.ts';
 
 export interface StateRecord {
@@ -138,8 +138,12 @@ export class StateLoader {
         state.tracker.add(loadMember(state, key, value));
         return;
       case tables.rules:
-        state.tracker.add(loadRules(state, key, value));
+        state.tracker.add(loadSingleton(state.rules, key, value));
         return;
+      case tables.prefixQuotas:
+        return state.tracker.add(loadSingleton(state.prefixQuotas, key, value));
+      case tables.principalQuotas:
+        return state.tracker.add(loadSingleton(state.principalQuotas, key, value));
       case tables.retention:
         loadRetention(state.retention, key, value);
         state.tracker.add(state.retention);

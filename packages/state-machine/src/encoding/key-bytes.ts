@@ -43,6 +43,13 @@ export interface Span {
 /** All keys except the reserved ones. */
 export const allUserKeys: Span = { low: firstUserKey, high: afterLastKey };
 
+/** Returns the exclusive upper bound of the keys that start with `prefix`. */
+export function prefixEnd(prefix: string): string {
+  const end = prefix.replace(/\u00ff+$/, '');
+  if (end === '') return afterLastKey;
+  return end.slice(0, -1) + String.fromCharCode(end.charCodeAt(end.length - 1) + 1);
+}
+
 /** Converts a range to a span. A range that starts at the empty key excludes the reserved keys. */
 export function spanOf(range: KeyRange): Span {
   const key = toLatin1(range.key);

@@ -15,6 +15,8 @@ export const tables = {
   members: 0x09,
   retention: 0x0a,
   rules: 0x0b,
+  prefixQuotas: 0x0c,
+  principalQuotas: 0x0d,
   // The bulk of the data comes last, so that LevelDB does not rewrite it along with the small, busy tables.
   removedSlots: 0xf0,
   historyBlocks: 0xf1,

@@ -26,7 +26,10 @@ import { deleteKey, writeKey } from './write.ts';
 import { type PlannedDelete, type PlannedPut, WritePlan } from './write-plan.ts';
 
 export function put(state: State, context: ApplyContext, operation: Put): PutResult {
-  return runPut(state, context, operation, new WritePlan(state).put(operation));
+  const plan = new WritePlan(state);
+  const current = plan.put(operation);
+  plan.checkQuotas();
+  return runPut(state, context, operation, current);
 }
 
 export function deleteKeys(state: State, context: ApplyContext, operation: Delete): DeleteResult {
@@ -54,6 +57,7 @@ export function txn(state: State, context: ApplyContext, operation: Txn): TxnRes
   const branch = succeeded ? operation.then : operation.else;
   const plan = new WritePlan(state);
   const planned = branch.map((step) => planStep(plan, step));
+  plan.checkQuotas();
   let bytesLeft = maxTxnResponseBytes - plan.previousBytes;
   let readsLeft = limits.maxReadsPerEntry - plan.previousEntries;
   const results = branch.map((step, i): TxnResult['results'][number] => {

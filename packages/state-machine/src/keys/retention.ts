@@ -2,7 +2,7 @@
 // history and a new leader continues where the old one stopped. Keys under configured prefixes have extended retention,
 // with separate limits.
 import type { Retention, RetentionApplyResult, RetentionSet, RetentionSetResult, Revision } from '@conclave/protocol';
-import { afterLastKey, fromLatin1, type Span, toLatin1 } from '../encoding/key-bytes.ts';
+import { fromLatin1, prefixEnd, type Span, toLatin1 } from '../encoding/key-bytes.ts';
 import type { StoredRecord } from '../encoding/tables.ts';
 import type { State } from '../state.ts';
 
@@ -141,13 +141,6 @@ export function oldestReadable({ counters: { compacted }, retention }: State, { 
       oldest = Math.min(oldest, Math.max(from, retention.extendedFrom));
   }
   return oldest;
-}
-
-/** Returns the exclusive upper bound of the keys that start with `prefix`. */
-function prefixEnd(prefix: string): string {
-  const end = prefix.replace(/\u00ff+$/, '');
-  if (end === '') return afterLastKey;
-  return end.slice(0, -1) + String.fromCharCode(end.charCodeAt(end.length - 1) + 1);
 }
 
 /** The revision at a point in cluster time. Samples translate an age or a change count into a revision. */

@@ -2,9 +2,10 @@
 // is made.
 import { type Delete, type LeaseId, limits, ProtocolError, type Put } from '@conclave/protocol';
 import { maxPreviousBytes, overheadBytes } from '../bounds.ts';
-import { spanOf } from '../encoding/key-bytes.ts';
+import { spanOf, toLatin1 } from '../encoding/key-bytes.ts';
 import { limitExceeded, tooLarge } from '../errors.ts';
 import type { Version } from '../mvcc/version.ts';
+import { type KeyGrowth, keyGrowth } from '../quotas/prefix-quotas.ts';
 import type { Lease } from '../sessions/lease.ts';
 import type { State } from '../state.ts';
 import { deletionBytes, eventBytes } from './write.ts';
@@ -28,9 +29,12 @@ export class WritePlan {
   #previousEntries = 0;
   /** Growth of each lease. Keys that the command detaches are not subtracted. */
   #growth: Map<LeaseId, LeaseGrowth> | null = null;
+  /** `null` if no prefix has a quota. */
+  readonly #writes: KeyGrowth[] | null;
 
   constructor(state: State) {
     this.#state = state;
+    this.#writes = state.prefixQuotas.isEmpty ? null : [];
   }
 
   /** Total size of the previous entries in the response. */
@@ -51,6 +55,7 @@ export class WritePlan {
     this.#addChange(eventBytes(key.length, value.length, previousBytes));
     if (returnPrevious && current !== null) this.#addPrevious(key.length, previousBytes);
     if (lease !== null) this.#attach(operation, lease, current);
+    this.#writes?.push(keyGrowth(keys, toLatin1(key), current, value));
     return current;
   }
 
@@ -70,10 +75,16 @@ export class WritePlan {
     let bytes = 0;
     for (const version of versions) {
       bytes += deletionBytes(this.#state, version);
+      this.#writes?.push(keyGrowth(keys, keys.key(version), version, null));
       if (returnPrevious) this.#addPrevious(keys.key(version).length, keys.valueBytes(version));
     }
     this.#addEventBytes(bytes);
     return versions;
+  }
+
+  /** Call this after the last write, because a later delete can make room for an earlier put. */
+  checkQuotas(): void {
+    if (this.#writes !== null) this.#state.prefixQuotas.check(this.#writes);
   }
 
   #addChange(bytes: number): void {

@@ -5,6 +5,7 @@ import { overheadBytes } from '../bounds.ts';
 import { fromLatin1, isReserved } from '../encoding/key-bytes.ts';
 import { invariant } from '../errors.ts';
 import type { Version, VersionFields } from '../mvcc/version.ts';
+import { keyGrowth } from '../quotas/prefix-quotas.ts';
 import type { Lease } from '../sessions/lease.ts';
 import type { State } from '../state.ts';
 
@@ -41,6 +42,9 @@ function change(state: State, context: ApplyContext, current: Version | null, fi
   const version = state.keys.append(context, fields, current);
   attachToLease(state, version);
   context.addChange({ version, value: fields.value });
+  const { keys, prefixQuotas } = state;
+  if (prefixQuotas.isEmpty) return;
+  prefixQuotas.record(keyGrowth(keys, keys.key(version), current, fields.kind === 'put' ? fields.value : null));
 }
 
 /** Returns the size of an event, as counted against `limits.maxEventBytesPerEntry`. */

@@ -3,25 +3,29 @@ import { type ClientAddress, ConnectionShare, limits } from '@conclave/protocol'
 import type { ApplyContext } from '../apply-context.ts';
 import { checkShare } from '../bounds.ts';
 import { limitExceeded } from '../errors.ts';
+import { checkOwnerQuota } from '../quotas/operations.ts';
 import type { SessionLease } from '../sessions/lease.ts';
 import type { State } from '../state.ts';
 import type { Lock } from './lock.ts';
 
-/** Throws LIMIT_EXCEEDED if the session or its client has too many waiting requests. */
-export function checkWaiterQuota({ shares }: State, { client, session }: SessionLease): void {
+/** Throws LIMIT_EXCEEDED if the session, its owner or its client has too many waiting requests. */
+export function checkWaiterQuota(state: State, { client, owner, session }: SessionLease): void {
   if (session.waiting >= limits.maxWaitingRequestsPerSession) {
     throw limitExceeded('the session has too many waiting lock requests', limits.maxWaitingRequestsPerSession);
   }
-  checkShare(shares.waiting, client, 'waiting lock requests');
+  checkOwnerQuota(state, owner, 'waiters');
+  checkShare(state.shares.waiting, client, 'waiting lock requests');
 }
 
-export function addWaiter({ shares }: State, { client, session }: SessionLease): void {
+export function addWaiter({ owned, shares }: State, { client, owner, session }: SessionLease): void {
   shares.waiting.take(client);
+  owned.waiters.add(owner, 1);
   session.waiting += 1;
 }
 
-export function removeWaiter({ shares }: State, { client, session }: SessionLease): void {
+export function removeWaiter({ owned, shares }: State, { client, owner, session }: SessionLease): void {
   shares.waiting.release(client);
+  owned.waiters.add(owner, -1);
   session.waiting -= 1;
 }
 

@@ -33,6 +33,7 @@ const administrative: ReadonlySet<Operation['type']> = new Set<Operation['type']
   'clusterSet',
   'retentionSet',
   'rulesSet',
+  'quotaSet',
 ]);
 
 /** The idempotency records, with their expiry order and per-client quotas. */

@@ -23,6 +23,7 @@ import type { ApplyContext } from '../apply-context.ts';
 import { checkShare, overheadBytes } from '../bounds.ts';
 import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
 import { publishedKey } from '../locks/lock.ts';
+import { checkOwnerQuota } from '../quotas/operations.ts';
 import type { State } from '../state.ts';
 import { type Steps, visitsPerStep } from '../steps.ts';
 import { isSession, Lease, Session } from './lease.ts';
@@ -100,10 +101,12 @@ export function restoreFullTtl(state: State, lease: Lease): boolean {
 function createLease(state: State, context: ApplyContext, ttlMs: number, session: Session | null): Lease {
   const { counters } = state;
   // Plain leases share the session quota, because the leader runs a timer for each.
+  checkOwnerQuota(state, context.principal, 'sessions');
   checkShare(state.shares.leases, context.client, 'sessions and leases');
   const lease = new Lease(counters.nextLease, ttlMs, firstGeneration, null, context.client, session);
   lease.owner = context.principal;
   state.shares.leases.take(lease.client);
+  state.owned.sessions.add(lease.owner, 1);
   counters.nextLease += 1;
   state.leases.set(lease.id, lease);
   state.tracker.markDirty(lease);

@@ -55,6 +55,7 @@ export function endLease(state: State, context: ApplyContext, lease: Lease, end:
   for (const version of versions) deleteKey(state, context, version, 'lease');
   state.leases.delete(lease.id);
   state.shares.leases.release(lease.client);
+  state.owned.sessions.add(lease.owner, -1);
   state.tracker.markDeleted(lease);
   context.changeDeadline({ type: 'leaseEnded', lease: lease.id });
   if (!isSession(lease)) return;

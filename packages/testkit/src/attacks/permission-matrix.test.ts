@@ -167,6 +167,8 @@ const operations: Cases<ClientOperation> = {
   memberUpdate: [[adminOnly, () => ({ member: 9, name: null, clientUrl: null, peerUrl: null })]],
   memberRole: [[adminOnly, () => ({ member: 9, role: 'removed' })]],
   clusterSet: [[adminOnly, () => ({ leaseReads: null })]],
+  quotas: [[monitors, () => ({ principal: null })]],
+  quotaSet: [[adminOnly, () => ({ prefixes: [], principals: [] })]],
   rules: [[adminOnly, () => ({})]],
   rulesSet: [[adminOnly, () => ({ changes: [], ifIndex: null })]],
 };

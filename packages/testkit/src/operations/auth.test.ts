@@ -119,13 +119,18 @@ test('a member whose audit log fails raises an alarm and keeps serving', async (
   mkdirSync(logs);
 });
 
-test('every command and program in docs/security.md works', async () => {
+test('quota shows usage and limits, and rejects flags that do not apply', async () => {
+  await admin.put('small/a', 'xyz');
+  assert.match(await run('quota set --prefix small/ --bytes 1KiB'), /small\/ +keys +1 +none\n.* bytes +10 +1024/);
+  assert.match(await run('quota list --principal root'), /root +connections +[1-9]\d* on member 1 +2000/);
+  assert.match(await run('quota set --prefix small/ --watches 1', 2), /--watches requires set --principal/);
+});
+
+test('every command and program in docs/quotas.md and docs/security.md works', async () => {
   writeFileSync(join(cwd, 'kube-ca.crt'), cluster.ca);
   symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'));
-  const page = readFileSync(join(root, 'docs/security.md'), 'utf8').replaceAll(
-    '/var/lib/conclave',
-    cluster.optionsOf(1).directory,
-  );
+  const pages = ['quotas.md', 'security.md'].map((name) => readFileSync(join(root, 'docs', name), 'utf8'));
+  const page = pages.join('').replaceAll('/var/lib/conclave', cluster.optionsOf(1).directory);
   const program = [process.execPath, ...conclaveArguments([])].map((word) => `'${word}'`).join(' ');
   const defaults = "```ts\nawait (await (await import('@conclave/client')).connect()).close();```";
   for (const [, language, code = ''] of (defaults + page).matchAll(/```(sh|ts)\n([^]*?)```/g)) {

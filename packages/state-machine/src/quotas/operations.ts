@@ -1,0 +1,76 @@
+// Setting and reading quotas. See docs/decisions/quotas.md.
+import {
+  isReservedKey,
+  limits,
+  ProtocolError,
+  printable,
+  type QuotaSet,
+  type QuotaSetResult,
+  type QuotasQuery,
+  type QuotasResult,
+} from '@conclave/protocol';
+import type { AccessRules } from '../access/rules.ts';
+import { invalid } from '../access/validation.ts';
+import { keysCountedPerQuotaSet } from '../bounds.ts';
+import { toLatin1 } from '../encoding/key-bytes.ts';
+import { limitExceeded } from '../errors.ts';
+import type { State } from '../state.ts';
+import { everyPrincipal, principalResources } from './principal-quotas.ts';
+
+export function quotaSet(state: State, operation: QuotaSet): QuotaSetResult {
+  validate(state, operation);
+  const { prefixQuotas, principalQuotas, tracker } = state;
+  let changed = prefixQuotas.set(operation.prefixes);
+  for (const change of operation.principals) {
+    if (!principalQuotas.set(change)) continue;
+    changed = true;
+    tracker.markDirty(principalQuotas);
+  }
+  prefixQuotas.count(keysCountedPerQuotaSet);
+  return { type: 'quotaSet', changed, counting: prefixQuotas.isCounting };
+}
+
+/** Removals always pass, even for a principal that no longer exists. */
+function validate({ prefixQuotas, principalQuotas, rules }: State, operation: QuotaSet): void {
+  const prefixes = operation.prefixes.filter(({ limit }) => limit !== null).map(({ prefix }) => prefix);
+  const reserved = prefixes.find(isReservedKey);
+  if (reserved !== undefined) throw invalid(`a prefix must not begin with 0x00, got "${printable(reserved)}"`);
+  checkCount('prefixes', [...prefixQuotas.prefixes, ...prefixes.map(toLatin1)], limits.maxPrefixQuotas);
+
+  const principals = operation.principals.filter(({ limit }) => limit !== null).map(({ principal }) => principal);
+  for (const principal of principals) requirePrincipal(rules.current, principal);
+  checkCount('principals', [...principalQuotas.names, ...principals], limits.maxPrincipalQuotas);
+}
+
+function checkCount(plural: string, names: readonly string[], limit: number): void {
+  const { size } = new Set(names);
+  if (size > limit) throw limitExceeded(`${size} ${plural} would have quotas`, limit);
+}
+
+/** A typo would otherwise leave the intended principal at its old limit without notice. */
+function requirePrincipal({ issuers, principals }: AccessRules, principal: string): void {
+  const [name = '', subject] = principal.split('/');
+  const [kind, table] = subject === undefined ? ['principal', principals] : ['issuer', issuers];
+  if (principal === everyPrincipal || table.has(name)) return;
+  throw new ProtocolError('NOT_FOUND', `there is no ${kind} ${JSON.stringify(name)}`);
+}
+
+/** Reports 0 for connections and watches, which only the member knows. */
+export function queryQuotas({ owned, prefixQuotas, principalQuotas }: State, query: QuotasQuery): QuotasResult {
+  const names = query.principal === null ? [...new Set([everyPrincipal, ...principalQuotas.names])] : [query.principal];
+  const principals = names.flatMap((principal) =>
+    principalResources.map((resource) => ({
+      principal,
+      resource,
+      used: resource === 'sessions' || resource === 'waiters' ? owned[resource].usedBy(principal) : 0,
+      limit: principalQuotas.limitOf(principal, resource),
+    })),
+  );
+  return { type: 'quotas', prefixes: prefixQuotas.describe(), principals };
+}
+
+/** Throws LIMIT_EXCEEDED if the principal may not own one more session or waiting request. */
+export function checkOwnerQuota(state: State, principal: string | null, resource: keyof State['owned']): void {
+  const refusal = state.owned[resource].refusal(principal, state.principalQuotas);
+  if (refusal !== null) throw refusal;
+}

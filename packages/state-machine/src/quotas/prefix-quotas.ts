@@ -1,0 +1,181 @@
+// Quotas on the keys under a prefix. Counting a million existing keys at once would stall the log, so a new quota counts
+// them over several entries. Its cursor is replicated, so all members reject the same writes in the meantime.
+import { type PrefixLimit, type PrefixResource, type PrefixUsage, ProtocolError, printable } from '@conclave/protocol';
+import type { ChangeTracker } from '../checkpoint/change-tracker.ts';
+import { allUserKeys, fromLatin1, prefixEnd, type Span, toLatin1 } from '../encoding/key-bytes.ts';
+import type { RecordReader, RecordWriter } from '../encoding/record-codec.ts';
+import type { StoredRecord } from '../encoding/tables.ts';
+import type { Version } from '../mvcc/version.ts';
+import type { VersionStore } from '../mvcc/version-store.ts';
+import { LimitTable } from './limit-table.ts';
+
+/** Stored in this order. Never reorder. */
+const resources: readonly PrefixResource[] = ['keys', 'bytes'];
+
+/** The effect of one write on the usage. Both amounts can be negative. */
+export interface KeyGrowth extends Readonly<Record<PrefixResource, number>> {
+  readonly key: string;
+}
+
+/** `current` is the put that the write replaces. `value` is `null` for a deletion. */
+export function keyGrowth(
+  store: VersionStore,
+  key: string,
+  current: Version | null,
+  value: Uint8Array | null,
+): KeyGrowth {
+  const keys = Number(value !== null) - Number(current !== null);
+  const valueBytes = (value?.length ?? 0) - (current === null ? 0 : store.valueBytes(current));
+  return { key, keys, bytes: keys * key.length + valueBytes };
+}
+
+class PrefixQuota {
+  readonly prefix: string;
+  readonly span: Span;
+  readonly limits: LimitTable<PrefixResource> = new LimitTable(resources);
+  /** Covers exactly the keys before `cursor`. */
+  readonly used: Record<PrefixResource, number> = { keys: 0, bytes: 0 };
+  /** Where counting continues, or `null` once all keys are counted. */
+  cursor: string | null;
+
+  constructor(prefix: string) {
+    this.prefix = prefix;
+    this.span = prefix === '' ? allUserKeys : { low: prefix, high: prefixEnd(prefix) };
+    this.cursor = this.span.low;
+  }
+
+  covers(key: string): boolean {
+    return key >= this.span.low && key < this.span.high;
+  }
+
+  check(resource: PrefixResource, added: number): void {
+    const [used, limit] = [this.used[resource], this.limits.get(resource)];
+    if (limit === null || used + added <= limit) return;
+    const name = printable(fromLatin1(this.prefix));
+    const message = `the prefix "${name}" would have ${used + added} ${resource}; the quota is ${limit}`;
+    throw new ProtocolError('LIMIT_EXCEEDED', message, 'not-applied', { resource, used, limit });
+  }
+}
+
+/** The limits and usage of all prefixes. They are one record, stored on first use. */
+export class PrefixQuotas implements StoredRecord {
+  readonly table = 'prefixQuotas';
+  readonly #store: VersionStore;
+  readonly #tracker: ChangeTracker;
+  /** Sorted by prefix. */
+  #quotas: PrefixQuota[] = [];
+
+  high = 0;
+  low = 0;
+  stored = false;
+
+  constructor(store: VersionStore, tracker: ChangeTracker) {
+    this.#store = store;
+    this.#tracker = tracker;
+  }
+
+  get isEmpty(): boolean {
+    return this.#quotas.length === 0;
+  }
+
+  get isCounting(): boolean {
+    return this.#quotas.some(({ cursor }) => cursor !== null);
+  }
+
+  get prefixes(): string[] {
+    return this.#quotas.map(({ prefix }) => prefix);
+  }
+
+  /** Returns whether a limit changed. A prefix keeps its count as long as it has a limit after all the changes. */
+  set(changes: readonly PrefixLimit[]): boolean {
+    const quotas = new Map(this.#quotas.map((quota) => [quota.prefix, quota]));
+    let changed = false;
+    for (const { limit, prefix, resource } of changes) {
+      const quota = quotas.get(toLatin1(prefix)) ?? new PrefixQuota(toLatin1(prefix));
+      quotas.set(quota.prefix, quota);
+      if (quota.limits.set(resource, limit)) changed = true;
+    }
+    const kept = [...quotas.values()].filter(({ limits }) => !limits.isEmpty);
+    this.#quotas = kept.toSorted((a, b) => (a.prefix < b.prefix ? -1 : 1));
+    if (changed) this.#tracker.markDirty(this);
+    return changed;
+  }
+
+  /** Counts up to `maxKeys` existing keys for the quotas that are new. */
+  count(maxKeys: number): void {
+    const store = this.#store;
+    let left = maxKeys;
+    for (const quota of this.#quotas) {
+      if (quota.cursor === null || left === 0) continue;
+      const isComplete = store.scan({ low: quota.cursor, high: quota.span.high }, (version) => {
+        const key = store.key(version);
+        quota.cursor = key;
+        if (left === 0) return false;
+        left -= 1;
+        quota.used.keys += 1;
+        quota.used.bytes += key.length + store.valueBytes(version);
+        return true;
+      });
+      if (isComplete) quota.cursor = null;
+      this.#tracker.markDirty(this);
+    }
+  }
+
+  /** Throws LIMIT_EXCEEDED if the writes together increase a usage and leave it above its limit. */
+  check(writes: readonly KeyGrowth[]): void {
+    for (const quota of this.#quotas) {
+      let keys = 0;
+      let bytes = 0;
+      for (const write of writes) {
+        if (!quota.covers(write.key)) continue;
+        keys += write.keys;
+        bytes += write.bytes;
+      }
+      if (keys > 0) quota.check('keys', keys);
+      if (bytes > 0) quota.check('bytes', bytes);
+    }
+  }
+
+  /** Adds a completed write to the usage. */
+  record({ bytes, key, keys }: KeyGrowth): void {
+    if (keys === 0 && bytes === 0) return;
+    for (const quota of this.#quotas) {
+      if (!quota.covers(key) || (quota.cursor !== null && key >= quota.cursor)) continue;
+      quota.used.keys += keys;
+      quota.used.bytes += bytes;
+      this.#tracker.markDirty(this);
+    }
+  }
+
+  describe(): PrefixUsage[] {
+    return this.#quotas.flatMap(({ cursor, limits, prefix, used }) =>
+      resources.map((resource) => ({
+        prefix: fromLatin1(prefix),
+        resource,
+        used: used[resource],
+        limit: limits.get(resource),
+        counting: cursor !== null,
+      })),
+    );
+  }
+
+  write(writer: RecordWriter): void {
+    writer.u16(this.#quotas.length);
+    for (const { cursor, limits, prefix, used } of this.#quotas) {
+      writer.latin1(prefix).latin1(cursor ?? '');
+      limits.write(writer.u64(used.keys).u64(used.bytes));
+    }
+  }
+
+  read(reader: RecordReader): void {
+    for (let left = reader.u16(); left > 0; left--) {
+      const quota = new PrefixQuota(reader.latin1());
+      const cursor = reader.latin1();
+      quota.cursor = cursor === '' ? null : cursor;
+      quota.used.keys = reader.u64();
+      quota.used.bytes = reader.u64();
+      quota.limits.read(reader);
+      this.#quotas.push(quota);
+    }
+  }
+}

@@ -1,0 +1,94 @@
+import { type PrincipalLimit, type PrincipalResource, ProtocolError } from '@conclave/protocol';
+import type { RecordReader, RecordWriter } from '../encoding/record-codec.ts';
+import type { StoredRecord } from '../encoding/tables.ts';
+import { LimitTable } from './limit-table.ts';
+
+/** Stored in this order. Never reorder. */
+export const principalResources: readonly PrincipalResource[] = ['connections', 'watches', 'sessions', 'waiters'];
+
+/** The name whose limits apply to each principal that has none of its own. */
+export const everyPrincipal = '*';
+
+/** These affect the result of applying an entry, so changing one requires a new command version. */
+const builtIn: Readonly<Record<PrincipalResource, { readonly limit: number; readonly noun: string }>> = {
+  connections: { limit: 2_000, noun: 'connections to this member' },
+  watches: { limit: 20_000, noun: 'watches on this member' },
+  sessions: { limit: 10_000, noun: 'sessions and leases' },
+  waiters: { limit: 10_000, noun: 'waiting lock requests' },
+};
+
+/** The limits of all principals. They are one record, stored on first use. */
+export class PrincipalQuotas implements StoredRecord {
+  readonly table = 'principalQuotas';
+  readonly #limits = new Map<string, LimitTable<PrincipalResource>>();
+
+  high = 0;
+  low = 0;
+  stored = false;
+
+  /** The names that have limits of their own, sorted. */
+  get names(): string[] {
+    return [...this.#limits.keys()].toSorted();
+  }
+
+  /** Returns `null` for host administrators. They have no limits, so that they can correct one that is too low. */
+  limitOf(principal: string, resource: PrincipalResource): number | null {
+    if (principal.startsWith('host/')) return null;
+    const own = this.#limits.get(principal)?.get(resource);
+    return own ?? this.#limits.get(everyPrincipal)?.get(resource) ?? builtIn[resource].limit;
+  }
+
+  /** Returns whether the limit changed. */
+  set({ limit, principal, resource }: PrincipalLimit): boolean {
+    const limits = this.#limits.get(principal) ?? new LimitTable(principalResources);
+    const changed = limits.set(resource, limit);
+    if (limits.isEmpty) this.#limits.delete(principal);
+    else this.#limits.set(principal, limits);
+    return changed;
+  }
+
+  write(writer: RecordWriter): void {
+    writer.u16(this.#limits.size);
+    for (const name of this.names) this.#limits.get(name)!.write(writer.text(name));
+  }
+
+  read(reader: RecordReader): void {
+    for (let left = reader.u16(); left > 0; left--) {
+      const limits = new LimitTable(principalResources);
+      this.#limits.set(reader.text(), limits);
+      limits.read(reader);
+    }
+  }
+}
+
+/** Counts one resource by principal. Clients without credentials (`null`) are limited only by fair shares. */
+export class PrincipalCounter {
+  readonly #resource: PrincipalResource;
+  readonly #used = new Map<string, number>();
+
+  constructor(resource: PrincipalResource) {
+    this.#resource = resource;
+  }
+
+  usedBy(principal: string): number {
+    return this.#used.get(principal) ?? 0;
+  }
+
+  /** `amount` can be negative. */
+  add(principal: string | null, amount: number): void {
+    if (principal === null) return;
+    const used = this.usedBy(principal) + amount;
+    if (used === 0) this.#used.delete(principal);
+    else this.#used.set(principal, used);
+  }
+
+  /** Returns LIMIT_EXCEEDED if the principal may not take one more, and otherwise `null`. */
+  refusal(principal: string | null, quotas: Pick<PrincipalQuotas, 'limitOf'>): ProtocolError | null {
+    if (principal === null) return null;
+    const resource = this.#resource;
+    const [used, limit] = [this.usedBy(principal), quotas.limitOf(principal, resource)];
+    if (limit === null || used < limit) return null;
+    const message = `${principal} would have ${used + 1} ${builtIn[resource].noun}; the quota is ${limit}`;
+    return new ProtocolError('LIMIT_EXCEEDED', message, 'not-applied', { resource, used, limit });
+  }
+}
