@@ -11,6 +11,7 @@ import { formatRestart, measureRestart } from './benchmarks/restart.ts';
 import { formatRevisions, measureRevisions } from './benchmarks/revisions.ts';
 import { formatRolling, measureRolling } from './benchmarks/rolling.ts';
 import { formatScaling, measureScaling } from './benchmarks/scaling.ts';
+import { formatSecurity, measureSecurity } from './benchmarks/security.ts';
 import { formatSessions, measureSessions } from './benchmarks/sessions.ts';
 import { formatSnapshot, measureSnapshot } from './benchmarks/snapshot.ts';
 import { formatSoak, measureSoak } from './benchmarks/soak.ts';
@@ -35,6 +36,7 @@ const usage = `usage: npm run bench -- spine [--seconds N] [--directory DIR] [--
        npm run bench -- restart [--keys N] [--directory DIR] [--json]
        npm run bench -- revisions [--seconds N] [--directory DIR] [--json]
        npm run bench -- fan-out [--seconds N] [--directory DIR] [--json]
+       npm run bench -- security [--connections N] [--seconds N] [--directory DIR] [--json]
        npm run bench -- hostile [--only TEXT,...] [--same-address] [--seconds N] [--directory DIR] [--json]
        npm run bench:etcd -- [--quick] [--only TEXT] [--directory DIR] [--json]`;
 
@@ -140,6 +142,12 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
   'fan-out': async ({ directory, seconds: flagValue }) => {
     const seconds = parseSeconds(flagValue ?? '4');
     return toOutcome(await measureFanOutScaling({ directory, progress, seconds }), formatFanOutScaling);
+  },
+  security: async (values) => {
+    const { directory } = values;
+    const connections = parseInteger('connections', values.connections ?? '3000', 1, 10_000);
+    const seconds = parseSeconds(values.seconds ?? '2.5');
+    return toOutcome(await measureSecurity({ directory, progress, seconds, connections }), formatSecurity);
   },
   hostile: async ({ directory, only, 'same-address': sameAddress, seconds: flagValue }) => {
     const seconds = parseSeconds(flagValue ?? '5');

@@ -17,23 +17,31 @@ export async function conclave(...args: readonly string[]): Promise<string> {
   return runCommand(process.execPath, [command, ...args]);
 }
 
+/** Paths of the PEM files for the client port. */
+interface Certificate {
+  readonly cert: string;
+  readonly key: string;
+}
+
 /** Three independent `conclave server` processes that can be stopped, restarted or restored individually. */
 export class ServerCluster implements AsyncDisposable {
   readonly ids: readonly number[] = Array.from({ length: memberCount }, (_, i) => i + 1);
   readonly #name: string;
   readonly #directory: string;
   readonly #ports: readonly number[];
+  readonly #certificate: Certificate | null;
   readonly #running = new Map<number, RunningProcess>();
 
-  private constructor(name: string, directory: string, ports: readonly number[]) {
+  private constructor(name: string, directory: string, ports: readonly number[], certificate: Certificate | null) {
     this.#name = name;
     this.#directory = directory;
     this.#ports = ports;
+    this.#certificate = certificate;
   }
 
-  /** Allocates ports without starting any member. */
-  static async plan(name: string, directory: string): Promise<ServerCluster> {
-    return new ServerCluster(name, directory, await freePorts(2 * memberCount));
+  /** Allocates ports without starting any member. With a certificate, use `run` and your own clients. */
+  static async plan(name: string, directory: string, certificate: Certificate | null = null): Promise<ServerCluster> {
+    return new ServerCluster(name, directory, await freePorts(2 * memberCount), certificate);
   }
 
   get endpoints(): readonly string[] {
@@ -69,6 +77,7 @@ export class ServerCluster implements AsyncDisposable {
 
   run(id: number): void {
     const args = [command, 'server', ...this.identityFlags(id), '--log-level', 'warn'];
+    if (this.#certificate !== null) args.push('--tls-cert', this.#certificate.cert, '--tls-key', this.#certificate.key);
     this.#running.set(id, new RunningProcess(process.execPath, args, `${this.directoryOf(id)}.log`));
   }
 
@@ -99,7 +108,7 @@ export class ServerCluster implements AsyncDisposable {
   }
 
   #clientUrl(id: number): string {
-    return `ws://127.0.0.1:${this.#ports[id - 1]}`;
+    return `${this.#certificate === null ? 'ws' : 'wss'}://127.0.0.1:${this.#ports[id - 1]}`;
   }
 
   #httpUrl(id: number): string {
