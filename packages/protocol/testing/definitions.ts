@@ -81,6 +81,7 @@ function formatType({ shape }: Schema): string {
     case 'list':
       return `readonly ${formatReference(shape.inner)}[]`;
     case 'record':
+      return `Readonly<Record<string, ${shape.allowsIntegers ? 'string | number' : 'string'}>>`;
     case 'union':
     case 'struct':
       throw new Error(`the SDK reference cannot print an inline ${shape.kind}`);
