@@ -4,11 +4,12 @@ import { availableParallelism } from 'node:os';
 import { runBankCommand } from './bug-bank/command.ts';
 import { bundleWorker } from './bundle.ts';
 import { parseArguments } from './command-line.ts';
+import { rulesSettingsFor } from './members/access/settings.ts';
 import { simulateMembers } from './members/run.ts';
 import { memberSettingsFor, steadySettings } from './members/settings.ts';
 import { simulate } from './run.ts';
 import { settingsFor } from './swarm.ts';
-import { isWhole, type Level, type Outcome, type SeedRange } from './worker.ts';
+import { type Level, levelOf, type Outcome, type SeedRange } from './worker.ts';
 
 const usage = `usage: npm run sim -- [options]
 
@@ -20,6 +21,7 @@ const usage = `usage: npm run sim -- [options]
   --members N   Cluster size (default: chosen by the seed)
   --core        Simulate the Raft core alone (default: four seeds out of five)
   --whole       Simulate whole members and clients (default: every fifth seed)
+  --rules       Like --whole, with access rules that change (default: a quarter of those seeds)
   --steady      Measure the simulator's speed with a fixed load and no faults
 
   --bug-bank    Plant known bugs and check that the simulator finds them
@@ -36,6 +38,8 @@ const workerFlags = [
   '--enable-source-maps',
 ];
 
+const levelNames = { core: 'core alone', whole: 'whole members', rules: 'changing rules' };
+
 type RunOptions = Pick<SeedRange, 'members' | 'faultPhaseMs' | 'level' | 'steady'>;
 
 await main();
@@ -51,6 +55,7 @@ async function main(): Promise<void> {
       trace: { type: 'boolean', default: false },
       core: { type: 'boolean', default: false },
       whole: { type: 'boolean', default: false },
+      rules: { type: 'boolean', default: false },
       steady: { type: 'boolean', default: false },
       'bug-bank': { type: 'boolean', default: false },
       bug: { type: 'string', multiple: true, default: [] },
@@ -69,7 +74,8 @@ async function main(): Promise<void> {
   }
   const members = values.members === undefined ? null : parseInteger('members', values.members);
   const { steady } = values;
-  const level: Level = steady ? 'whole' : values.whole === values.core ? 'both' : values.whole ? 'whole' : 'core';
+  const withoutRules = values.whole === values.core ? 'mixed' : values.whole ? 'whole' : 'core';
+  const level: Level = steady ? 'whole' : values.rules ? 'rules' : withoutRules;
   const options: RunOptions = {
     members,
     faultPhaseMs: parseInteger('seconds', values.seconds ?? '60') * 1_000,
@@ -95,8 +101,9 @@ async function replay(
   trace: boolean,
 ): Promise<void> {
   const print = trace ? (line: string): void => console.log(line) : null;
-  if (isWhole(seed, level)) {
-    const settings = steady ? steadySettings(faultPhaseMs) : memberSettingsFor(seed, members, faultPhaseMs);
+  if (levelOf(seed, level) !== 'core') {
+    const derive = levelOf(seed, level) === 'rules' ? rulesSettingsFor : memberSettingsFor;
+    const settings = steady ? steadySettings(faultPhaseMs) : derive(seed, members, faultPhaseMs);
     console.log(JSON.stringify(settings, null, 2));
     console.log(JSON.stringify(await simulateMembers(seed, settings, print), null, 2));
     return;
@@ -128,9 +135,9 @@ function summarize(outcomes: readonly Outcome[], seeds: number, seconds: number,
     console.log(`seed ${seed}: ${error}`);
     console.log(`    ${commandFor(seed, options)}`);
   }
-  for (const whole of [false, true]) {
-    const levelOutcomes = outcomes.filter(({ seed }) => isWhole(seed, options.level) === whole);
-    if (levelOutcomes.length > 0) summarizeLevel(whole ? 'whole members' : 'core alone', levelOutcomes);
+  for (const [level, name] of Object.entries(levelNames)) {
+    const levelOutcomes = outcomes.filter(({ seed }) => levelOf(seed, options.level) === level);
+    if (levelOutcomes.length > 0) summarizeLevel(name, levelOutcomes);
   }
   console.log(`${outcomes.length - failed.length} seeds passed, ${failed.length} failed, in ${seconds.toFixed(1)} s`);
   process.exitCode = failed.length > 0 || outcomes.length < seeds ? 1 : 0;
@@ -145,7 +152,7 @@ function summarizeLevel(name: string, outcomes: readonly Outcome[]): void {
       for (const [part, count] of Object.entries(value)) add(`${label}: ${part}`, count);
   };
   for (const outcome of outcomes) if ('report' in outcome) add('', { [name]: outcome.report });
-  for (const [label, value] of totals) console.log(`${label.slice(2).padEnd(36)} ${Math.round(value)}`);
+  for (const [label, value] of totals) console.log(`${label.slice(2).padEnd(42)} ${Math.round(value)}`);
   const cpuSeconds = outcomes.reduce((sum, { cpuMs }) => sum + cpuMs, 0) / 1_000;
   const simulated = (totals.get(`: ${name}: simulatedMs`) ?? 0) / 1_000;
   console.log(`${name}: ${(simulated / cpuSeconds).toFixed(0)} simulated seconds per CPU second`);
@@ -153,6 +160,6 @@ function summarizeLevel(name: string, outcomes: readonly Outcome[]): void {
 
 function commandFor(seed: number, { members, level, faultPhaseMs, steady }: RunOptions): string {
   const size = members === null ? '' : ` --members ${members}`;
-  const levelFlag = steady ? '--steady' : isWhole(seed, level) ? '--whole' : '--core';
+  const levelFlag = steady ? '--steady' : `--${levelOf(seed, level)}`;
   return `npm run sim -- ${levelFlag} --seed ${seed}${size} --seconds ${faultPhaseMs / 1_000} --trace`;
 }

@@ -1,10 +1,11 @@
 // A worker process that runs its share of the seeds for main.ts.
+import { rulesSettingsFor } from './members/access/settings.ts';
 import { type MemberRunReport, simulateMembers } from './members/run.ts';
 import { memberSettingsFor, steadySettings } from './members/settings.ts';
 import { type RunReport, simulate } from './run.ts';
 import { settingsFor } from './swarm.ts';
 
-export type Level = 'core' | 'whole' | 'both';
+export type Level = 'core' | 'whole' | 'rules' | 'mixed';
 
 /** Every `step`-th seed from `first` to `last`. */
 export interface SeedRange {
@@ -25,10 +26,13 @@ export type Outcome = { readonly seed: number; readonly cpuMs: number } & (
 
 /** Every fifth seed runs whole members, which gives both levels about the same CPU time. */
 const wholeEvery = 5;
+/** A quarter of those also change the access rules. */
+const rulesEvery = 20;
 
-/** Returns whether `seed` simulates whole members instead of core alone. */
-export function isWhole(seed: number, level: Level): boolean {
-  return level === 'both' ? seed % wholeEvery === 0 : level === 'whole';
+export function levelOf(seed: number, level: Level): Exclude<Level, 'mixed'> {
+  if (level !== 'mixed') return level;
+  if (seed % rulesEvery === 0) return 'rules';
+  return seed % wholeEvery === 0 ? 'whole' : 'core';
 }
 
 if (process.send !== undefined && process.argv[2] !== undefined) await work(JSON.parse(process.argv[2]) as SeedRange);
@@ -54,6 +58,7 @@ async function run(
   { members, level, faultPhaseMs, steady }: SeedRange,
 ): Promise<RunReport | MemberRunReport> {
   if (steady) return simulateMembers(seed, steadySettings(faultPhaseMs));
-  if (isWhole(seed, level)) return simulateMembers(seed, memberSettingsFor(seed, members, faultPhaseMs));
+  if (levelOf(seed, level) === 'rules') return simulateMembers(seed, rulesSettingsFor(seed, members, faultPhaseMs));
+  if (levelOf(seed, level) === 'whole') return simulateMembers(seed, memberSettingsFor(seed, members, faultPhaseMs));
   return simulate(seed, settingsFor(seed, members, faultPhaseMs));
 }

@@ -1,4 +1,5 @@
 import type { Bug } from './bug.ts';
+import { accessBugs } from './bugs/access.ts';
 import { durabilityBugs } from './bugs/durability.ts';
 import { electionBugs } from './bugs/elections.ts';
 import { lockBugs } from './bugs/locks.ts';
@@ -17,4 +18,5 @@ export const bugs: readonly Bug[] = [
   ...snapshotBugs,
   ...wholeBugs,
   ...lockBugs,
+  ...accessBugs,
 ];

@@ -1,5 +1,6 @@
 // The worker process that runs inside a patched copy of the sources and searches for failing seeds.
 import { setImmediate as turn } from 'node:timers/promises';
+import { rulesSettingsFor } from '../members/access/settings.ts';
 import { simulateMembers } from '../members/run.ts';
 import { type MemberRunSettings, memberSettingsFor } from '../members/settings.ts';
 import { simulate } from '../run.ts';
@@ -82,6 +83,7 @@ async function attempt(options: Attempt): Promise<{ readonly by: string; readonl
 
 async function run({ level, faultPhaseMs, seed }: Attempt, print: ((line: string) => void) | null): Promise<object> {
   if (level === undefined) return simulate(seed, settingsFor(seed, null, faultPhaseMs), print);
+  if (level === 'changing rules') return simulateMembers(seed, rulesSettingsFor(seed, null, faultPhaseMs), print);
   return simulateMembers(seed, memberSettingsFor(seed, null, faultPhaseMs), print);
 }
 

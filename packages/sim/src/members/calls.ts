@@ -33,12 +33,14 @@ const expectedCodes: ReadonlySet<ConclaveErrorCode> = new Set<ConclaveErrorCode>
   'SESSION_EXPIRED',
 ]);
 
-/** Returns `error` if faults can explain it or its code is in `extraCodes`. Throws a Violation otherwise. */
+/** Returns `error` if faults or rules explain it or its code is in `extraCodes`. Throws a Violation otherwise. */
 export function expectedError(
+  client: ClientProcess,
   error: unknown,
   name: string,
   extraCodes: readonly ConclaveErrorCode[] = [],
 ): ConclaveError {
+  if (ConclaveError.is(error) && client.isExpectedRefusal(error)) return error;
   if (ConclaveError.is(error) && (expectedCodes.has(error.code) || extraCodes.includes(error.code))) return error;
   throw new Violation(
     'no unexpected errors',
@@ -99,7 +101,7 @@ export class Calls {
       return result;
     } catch (error) {
       if (error instanceof Violation) throw error;
-      this.#recordFailure(call, expectedError(error, `${describe(call)},`));
+      this.#recordFailure(call, expectedError(client, error, `${describe(call)},`));
       return null;
     } finally {
       client.pending--;

@@ -16,7 +16,16 @@ export interface TargetedPauses {
   readonly afterWelcomeShare: number;
 }
 
+export interface ClientAccess {
+  /** Whether the client can lose permissions, lose its token or be blocked. */
+  readonly isRestricted: boolean;
+  /** Returns the principal's newest token, or `null` before the first one is committed. */
+  readonly token: () => string | null;
+}
+
 export interface ClientWorld {
+  /** `null` in a run without access rules. */
+  readonly access: ClientAccess | null;
   readonly scheduler: Scheduler;
   readonly microtasks: Microtasks;
   readonly sockets: SocketWorld;
@@ -33,6 +42,8 @@ const maxStallMs = 4_000;
 const meanPauseDelayMs = 2;
 /** Delay before a connection to a stopped member fails. */
 const refusalDelayMs = 2;
+/** Delay before an application tries again after it had no valid token. */
+const tokenRetryMs = 20;
 
 /** A simulated process that runs the real SDK. It can pause, lose its connections, and be killed. */
 export class ClientProcess {
@@ -76,6 +87,8 @@ export class ClientProcess {
 
   async #connect(): Promise<Client> {
     const { identity } = this;
+    const { access } = this.#world;
+    while (access?.token() === null) await this.process.sleep(tokenRetryMs);
     const endpoints = this.#world.hosts.filter(({ isPresent }) => isPresent).map(({ clientUrl }) => clientUrl);
     for (;;) {
       try {
@@ -84,14 +97,16 @@ export class ClientProcess {
           author: this.name,
           identity,
           timeoutMs: 10_000,
+          ...(access !== null && { credentials: () => access.token() ?? '' }),
         });
         client.on('state', (_state, cause) => {
           if (cause?.code === 'PROTOCOL') this.#fail(`its connection ended: ${cause.message}`);
         });
         return client;
       } catch (error) {
-        // Retry until a member is reachable.
-        if (!ConclaveError.is(error, 'DEADLINE_EXCEEDED')) throw error;
+        // Retry until a member is reachable and accepts the token.
+        if (this.isExpectedRefusal(error)) await this.process.sleep(tokenRetryMs);
+        else if (!ConclaveError.is(error, 'DEADLINE_EXCEEDED')) throw error;
       }
     }
   }
@@ -142,6 +157,16 @@ export class ClientProcess {
     this.#world.fail(new Violation('no unexpected errors', `${this.name}: ${message}`));
   }
 
+  get isRestricted(): boolean {
+    return this.#world.access?.isRestricted === true;
+  }
+
+  isExpectedRefusal(error: unknown): boolean {
+    return (
+      this.isRestricted && (ConclaveError.is(error, 'PERMISSION_DENIED') || ConclaveError.is(error, 'UNAUTHENTICATED'))
+    );
+  }
+
   /** Resolves once the client has connected for the first time. */
   async client(): Promise<Client> {
     return this.#connected;
@@ -155,7 +180,13 @@ export class ClientProcess {
 
   async #openSession(): Promise<Session> {
     const client = await this.#connected;
-    const session = await client.session({ ttlMs: this.ttlMs, timeoutMs: Number.MAX_SAFE_INTEGER });
+    let session: Session;
+    try {
+      session = await client.session({ ttlMs: this.ttlMs, timeoutMs: Number.MAX_SAFE_INTEGER });
+    } catch (error) {
+      this.#session = null;
+      throw error;
+    }
     this.counts.sessions++;
     session.on('state', (state) => {
       // Only another connection can fence a session, and this client has just one.

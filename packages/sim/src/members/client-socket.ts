@@ -3,6 +3,7 @@ import type { ClientConnection, ClientSocket } from '@conclave/member';
 import type { Random, Scheduler, VirtualProcess } from '@conclave/member/testing';
 import type { Trace } from '../trace.ts';
 import { assertInvariant } from '../violation.ts';
+import { tap, type WireObserver } from './access/wiretap.ts';
 import type { MemberHost } from './host.ts';
 
 export interface SocketWorld {
@@ -11,6 +12,10 @@ export interface SocketWorld {
   readonly trace: Trace;
   readonly minDelayMs: number;
   readonly meanDelayMs: number;
+  /** Receive the messages at the member's end. */
+  readonly observers?: readonly WireObserver[] | undefined;
+  /** Whether connections stand in for the Unix socket in the data directory. */
+  readonly isHostAdmin?: boolean;
 }
 
 /** A member notices a lost connection within this time. */
@@ -26,6 +31,7 @@ export class SimulatedSocket implements Socket {
   readonly #events: SocketEvents;
   readonly #incarnation: number;
   #connection: ClientConnection | null = null;
+  #reportFrame: ((frame: Uint8Array) => void) | null = null;
   #isClientClosed = false;
   /** Set once the network drops all traffic on this connection. */
   #isLost = false;
@@ -47,6 +53,7 @@ export class SimulatedSocket implements Socket {
       const { member } = host;
       if (member === null) return this.#scheduleReset();
       this.#connection = member.connectClient(this.#memberSide());
+      if (world.observers !== undefined) this.#reportFrame = tap(member, this.#connection, world.observers);
       this.#toClient(() => this.#events.opened());
     });
   }
@@ -114,6 +121,7 @@ export class SimulatedSocket implements Socket {
     const { scheduler, trace } = this.#world;
     const { id } = this.#host;
     trace.record(scheduler.now, 10, id, 0, frame.length, () => `client -> ${id} ${frame.length} bytes`);
+    this.#reportFrame?.(frame);
     this.#connection?.receive(frame);
   }
 
@@ -150,6 +158,7 @@ export class SimulatedSocket implements Socket {
       );
     const buffered = (): number => this.#bufferedBytes;
     return {
+      isHostAdmin: this.#world.isHostAdmin === true,
       get bufferedBytes() {
         return buffered();
       },

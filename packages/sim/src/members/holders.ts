@@ -113,7 +113,8 @@ export class Holders {
     } catch (error) {
       // A request that jumps the queue can close a cycle even if it holds nothing.
       const extraCodes: ConclaveErrorCode[] = outerHolds.length > 0 || priority > 0 ? ['DEADLOCK'] : [];
-      if (expectedError(error, `a hold of ${client.name}`, extraCodes).code === 'DEADLOCK') this.counts.deadlocks++;
+      if (expectedError(client, error, `a hold of ${client.name}`, extraCodes).code === 'DEADLOCK')
+        this.counts.deadlocks++;
     }
     this.counts.denied++;
     return null;
@@ -213,7 +214,7 @@ export class Holders {
       }
     } catch (error) {
       const extraCodes = ['DEADLOCK'] as const;
-      if (expectedError(error, `a lock conversion of ${client.name}`, extraCodes).code === 'DEADLOCK')
+      if (expectedError(client, error, `a lock conversion of ${client.name}`, extraCodes).code === 'DEADLOCK')
         this.counts.deadlocks++;
     }
   }
@@ -241,7 +242,7 @@ export class Holders {
       await leadership.transfer(random.pick(candidates));
       return true;
     } catch (error) {
-      expectedError(error, `a handover of ${client.name}`, ['NOT_FOUND']);
+      expectedError(client, error, `a handover of ${client.name}`, ['NOT_FOUND']);
       return false;
     }
   }

@@ -106,7 +106,7 @@ export class MemberOperator implements MemberObserver {
   }
 
   #runOnClient(action: (sdk: Client) => Promise<unknown>): void {
-    const client = this.#world.random.pick(this.#world.clients);
+    const client = this.#world.random.pick(this.#world.clients.filter(({ isRestricted }) => !isRestricted));
     client.process.spawn(async () => this.#try(async () => action(await client.client())));
   }
 
@@ -168,7 +168,7 @@ export class MemberOperator implements MemberObserver {
     const { hosts, random } = this.#world;
     const machine = this.#world.settings.founders + this.#secrets.size + 1;
     if (machine > maxMachines || hosts.filter(({ isPresent }) => isPresent).length >= maxPresent) return;
-    const [clientUrl, peerUrl] = [`ws://m${machine}:1`, `ws://p${machine}:1`];
+    const [clientUrl, peerUrl] = [`wss://m${machine}:1`, `ws://p${machine}:1`];
     const secret = Uint8Array.from({ length: 32 }, () => random.integer(0, 256));
     this.#secrets.set(peerUrl, secret);
     const joinSecretHash = createHash('sha256').update(secret).digest();

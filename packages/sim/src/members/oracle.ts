@@ -54,6 +54,10 @@ export class Oracle {
     return this.#machine.compacted;
   }
 
+  ownerOf(lease: number): string | null | undefined {
+    return this.#machine.ownerOf(lease);
+  }
+
   /** Records that `member` applied `entry`, and checks it against the history. */
   recordApplied(member: MemberId, entry: Entry, atMs: number): void {
     const recorded = this.log[entry.index - 1];

@@ -144,6 +144,10 @@ export class PeerNetwork {
     });
   }
 
+  get isPartitioned(): boolean {
+    return this.#cut.size > 0;
+  }
+
   heal(): void {
     this.#cut.clear();
     for (const { sides } of this.#links) {

@@ -44,6 +44,7 @@ interface World {
   readonly sockets: SocketWorld;
   readonly observers: readonly MemberObserver[];
   readonly counts: RogueCounts;
+  readonly credentials: string | null;
   /** Returns a value that no other request writes. */
   readonly nextValue: () => string;
 }
@@ -175,7 +176,7 @@ export class RogueClient {
               maxVersion: protocolVersion,
               author: this.#name,
               clusterId: null,
-              credentials: null,
+              credentials: this.#world.credentials,
               sessions: claims,
             },
           ]),

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
+import { rulesSettingsFor } from './access/settings.ts';
 import { type MemberRunReport, simulateMembers } from './run.ts';
 import { memberSettingsFor } from './settings.ts';
 
@@ -16,11 +17,12 @@ function seedOfCommit(): number {
 const fewSeeds = 18;
 const manySeeds = 60;
 
-async function run(seed: number): Promise<MemberRunReport> {
+async function run(seed: number, level: 'whole' | 'rules' = 'whole'): Promise<MemberRunReport> {
+  const settingsFor = level === 'rules' ? rulesSettingsFor : memberSettingsFor;
   try {
-    return await simulateMembers(seed, memberSettingsFor(seed, null, seconds * 1_000));
+    return await simulateMembers(seed, settingsFor(seed, null, seconds * 1_000));
   } catch (error) {
-    throw new Error(`npm run sim -- --whole --seed ${seed} --seconds ${seconds} --trace`, { cause: error });
+    throw new Error(`npm run sim -- --${level} --seed ${seed} --seconds ${seconds} --trace`, { cause: error });
   }
 }
 
@@ -37,6 +39,20 @@ test('fixed seeds: every invariant holds, the cluster heals, and every kind of f
     }
   }
   assert.ok(!isMissing(), never().join());
+});
+
+test('changing rules: every invariant holds, and every race with a rule change occurs', async () => {
+  const { access } = await run(1, 'rules');
+  let missing = Object.keys(access).filter((name) => access[name] === 0);
+  for (let seed = 2; seed <= fewSeeds / 3 || (missing.length > 0 && seed <= manySeeds); seed++) {
+    const report = await run(seed, 'rules');
+    missing = missing.filter((name) => report.access[name] === 0);
+  }
+  assert.deepEqual(missing, []);
+});
+
+test('changing rules: the same seed produces the same trace and counters', async () => {
+  assert.deepEqual(await run(7, 'rules'), await run(7, 'rules'));
 });
 
 test('seeds of this commit: every invariant holds, and the cluster heals', async () => {

@@ -5,9 +5,12 @@ import { Clock } from '../clock.ts';
 import { type FaultCounts, Nemesis } from '../nemesis.ts';
 import { Trace } from '../trace.ts';
 import { assertInvariant, Violation } from '../violation.ts';
+import { root } from './access/rules-admin.ts';
+import { AccessSimulation } from './access/simulation.ts';
 import { type CallCounts, Calls } from './calls.ts';
 import { type CheckCounts, Checkers } from './checkers.ts';
 import { ClientProcess } from './client-process.ts';
+import type { SocketWorld } from './client-socket.ts';
 import { Holders } from './holders.ts';
 import { MemberHost } from './host.ts';
 import { LockAdmin } from './lock-admin.ts';
@@ -33,6 +36,7 @@ export interface MemberRunReport {
   readonly operator: MemberOperator['counts'];
   readonly disk: MemberHost['counts'];
   readonly rogues: RogueCounts;
+  readonly access: AccessSimulation['counts'];
   readonly load: CallCounts & Holders['counts'] & LockAdmin['counts'] & Workload['counts'];
   readonly seen: CheckCounts &
     ReaderCounts & {
@@ -102,6 +106,7 @@ class MemberRun {
   readonly #staleLeader: StaleLeader;
   readonly #operator: MemberOperator;
   readonly #clientRandom: Random;
+  readonly #access: AccessSimulation | undefined;
   #clientCount = 0;
   #areFaultsStopped = false;
   readonly #rogues: RogueClient[] = [];
@@ -169,9 +174,15 @@ class MemberRun {
       start: (joiner) => this.#join(joiner),
     });
     this.#observers.push(this.#operator);
+    const cluster = { hosts: this.#hosts, network: this.#network, clients };
+    if (settings.access !== undefined) {
+      const access = random.fork('access');
+      const io = { scheduler, process: this.#createProcess(access), sockets: this.#socketWorld(access) };
+      const world = { ...cluster, ...io, oracle: this.#oracle, locks: history, observers: this.#observers };
+      this.#access = new AccessSimulation(settings.access, access, world);
+    }
     for (let count = 0; count < settings.clients.count; count++) this.#addClient();
     for (let id = 1; id <= settings.rogues.count; id++) this.#addRogue(id, random.fork(`rogue ${id}`));
-    const cluster = { hosts: this.#hosts, network: this.#network, clients };
     this.#nemesis = new Nemesis(cluster, scheduler, random.fork('nemesis'), settings.faults);
     const timing = { everyMs: settings.staleLeaderEveryMs, electionMs: settings.electionMs };
     this.#staleLeader = new StaleLeader(cluster, scheduler, random.fork('stale'), timing);
@@ -184,7 +195,7 @@ class MemberRun {
 
   #createInitialMembers(): void {
     const ids = Array.from({ length: this.#settings.members }, (_, i) => (i + 1) as MemberId);
-    const addresses = ids.map((id) => ({ id, name: `m${id}`, clientUrl: `ws://m${id}:1`, peerUrl: `ws://p${id}:1` }));
+    const addresses = ids.map((id) => ({ id, name: `m${id}`, clientUrl: `wss://m${id}:1`, peerUrl: `ws://p${id}:1` }));
     const enrollment = { by: 'secret', secret: new Uint8Array(32).fill(1) } as const;
     for (const id of ids) this.#hosts.push(this.#createHost(id, addresses, configurationOf(ids), enrollment));
   }
@@ -227,6 +238,7 @@ class MemberRun {
       enrollment,
       ...limits,
       pid: null,
+      access: this.#settings.access?.exposure ?? 'open',
     };
     return new MemberHost(settings, configuration, this.#createClock(random, faults.clockDrift), random, {
       scheduler: this.#scheduler,
@@ -257,7 +269,7 @@ class MemberRun {
   }
 
   #addClient(): void {
-    const { clients, clientBreakEveryMs, faults, meanDelayMs, minDelayMs } = this.#settings;
+    const { clients, clientBreakEveryMs, faults } = this.#settings;
     const scheduler = this.#scheduler;
     const name = `c${++this.#clientCount}`;
     const random = this.#clientRandom.fork(name);
@@ -265,33 +277,39 @@ class MemberRun {
     const client = new ClientProcess(name, random.pick(clients.ttlsMs), clock, random, {
       scheduler,
       microtasks: this.#microtasks,
-      sockets: { scheduler, random: random.fork('socket'), trace: this.#trace, minDelayMs, meanDelayMs },
+      sockets: this.#socketWorld(random),
       hosts: this.#hosts,
+      access: this.#access?.nextClient() ?? null,
       breakEveryMs: clientBreakEveryMs,
       targetedPauses: clients.targetedPauses,
       fail: (error) => this.fail(error),
     });
     this.#clients.push(client);
     const { revision } = this.#oracle;
-    this.#readers.push(...startReaders(client, random, clients.watchBufferBytes, revision, this.#observers));
+    if (!client.isRestricted)
+      this.#readers.push(...startReaders(client, random, clients.watchBufferBytes, revision, this.#observers));
     this.#workload.begin(client);
   }
 
+  #socketWorld(random: Random): SocketWorld {
+    const { meanDelayMs, minDelayMs } = this.#settings;
+    const shared = { scheduler: this.#scheduler, trace: this.#trace, observers: this.#access?.observers };
+    return { ...shared, random: random.fork('socket'), minDelayMs, meanDelayMs };
+  }
+
+  #createProcess(random: Random): VirtualProcess {
+    const clock = this.#createClock(random, this.#settings.faults.clockDrift);
+    const fail = (error: unknown): void => this.fail(error);
+    return new VirtualProcess(this.#scheduler, () => this.#microtasks.touch(), clock, fail);
+  }
+
   #addRogue(id: number, random: Random): void {
-    const { faults, meanDelayMs, minDelayMs, rogues } = this.#settings;
-    const scheduler = this.#scheduler;
-    const clock = this.#createClock(random, faults.clockDrift);
-    const process = new VirtualProcess(
-      scheduler,
-      () => this.#microtasks.touch(),
-      clock,
-      (error) => this.fail(error),
-    );
-    const rogue = new RogueClient(`rogue ${id}`, process, {
-      settings: rogues,
+    const rogue = new RogueClient(`rogue ${id}`, this.#createProcess(random), {
+      settings: this.#settings.rogues,
+      credentials: this.#access === undefined ? null : root,
       random: random.fork('work'),
       hosts: this.#hosts,
-      sockets: { scheduler, random: random.fork('socket'), trace: this.#trace, minDelayMs, meanDelayMs },
+      sockets: this.#socketWorld(random),
       observers: this.#observers,
       counts: this.#rogueCounts,
       nextValue: () => `v${id}-${++this.#rogueValues}`,
@@ -318,6 +336,7 @@ class MemberRun {
     while (this.#scheduler.step(timeMs)) {
       microtasks.settle();
       if (this.#failure !== null) throw this.#failure;
+      this.#access?.afterEvent();
     }
   }
 
@@ -328,6 +347,7 @@ class MemberRun {
     this.#operator.stop();
     this.#nemesis.stop();
     this.#staleLeader.stop();
+    this.#access?.stopFaults();
     for (const client of this.#clients) client.becomeReliable();
     for (const reader of this.#readers) reader.finish();
     for (const rogue of this.#rogues) rogue.stop();
@@ -344,7 +364,7 @@ class MemberRun {
         waiting.delete(client);
       });
     }
-    while (!(waiting.size === 0 && this.#isSettled())) {
+    while (!((this.#access?.tryFinish() ?? true) && waiting.size === 0 && this.#isSettled())) {
       assertInvariant(this.#scheduler.now < deadline, 'liveness', () => this.#describeUnsettled());
       this.runUntil(this.#scheduler.now + electionMs / 2);
     }
@@ -452,6 +472,7 @@ class MemberRun {
         installed: sum(({ counts }) => counts.installed),
       },
       rogues: this.#rogueCounts,
+      access: this.#access?.counts ?? {},
       load: { ...this.#calls.counts, ...this.#holders.counts, ...this.#lockAdmin.counts, ...this.#workload.counts },
       seen: {
         ...this.#checkers.counts,

@@ -1,6 +1,7 @@
 import { defaultLeaseCheckpointSchedule, type LeaseCheckpointSchedule } from '@conclave/member';
 import { Random } from '@conclave/member/testing';
 import { type DiskSettings, type FaultSettings, leaderFaults } from '../swarm.ts';
+import type { AccessSettings } from './access/settings.ts';
 import type { TargetedPauses } from './client-process.ts';
 import type { RogueSettings } from './rogue-client.ts';
 
@@ -35,6 +36,8 @@ export interface MemberRunSettings {
   readonly operator: OperatorSettings;
   readonly clients: ClientSettings;
   readonly rogues: RogueSettings;
+  /** Absent if the run uses no credentials and no access rules. */
+  readonly access?: AccessSettings;
   /** Simulated time during which faults are injected. */
   readonly faultPhaseMs: number;
 }

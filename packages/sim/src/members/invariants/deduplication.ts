@@ -1,5 +1,6 @@
 import type { Response } from '@conclave/state-machine';
 import { assertInvariant } from '../../violation.ts';
+import { principalOf } from '../access/history.ts';
 import type { MemberObserver } from '../observer.ts';
 import { type AppliedEntry, textOf } from '../oracle.ts';
 
@@ -14,7 +15,10 @@ export class Deduplication implements MemberObserver {
     if (command === null || response === null || response.type === 'error') return;
     const { identity } = command.header;
     if (identity.by === 'none') return;
-    const request = identity.by === 'session' ? `${identity.session}/${identity.sequence}` : textOf(identity.key);
+    const request =
+      identity.by === 'session'
+        ? `${identity.session}/${identity.sequence}`
+        : `${principalOf(command.header)}/${textOf(identity.key)}`;
     const revision = revisionOf(response);
     const first = this.#revisions.get(request);
     const label = (): string => `${command.operation.type} ${request} at ${entry.index}`;

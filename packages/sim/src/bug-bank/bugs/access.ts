@@ -1,0 +1,78 @@
+import type { Bug } from '../bug.ts';
+
+const planted: readonly Bug[] = [
+  {
+    name: 'revocation-check-skipped',
+    what: 'a write that was authorized before a revocation takes effect after it',
+    seenIn: 'etcd#11651',
+    edits: [
+      {
+        file: 'state-machine/src/access/checks.ts',
+        find: 'rulesIndex >= rules.revokedAt',
+        replace: 'rulesIndex >= 0',
+      },
+    ],
+  },
+  {
+    name: 'watches-not-rechecked',
+    what: 'a watch continues after its permission was revoked',
+    seenIn: 'ZooKeeper CVE-2024-23944',
+    edits: [
+      { file: 'member/src/gateway/connection.ts', find: '    this.#watches.recheck(this.access);\n', replace: '' },
+    ],
+  },
+  {
+    name: 'no-recheck-after-snapshot',
+    what: 'connections and watches outlive a revocation that their member skipped with a snapshot',
+    seenIn: 'the rule that a snapshot has the same effect as the entries it replaces',
+    edits: [
+      // A snapshot disconnects all clients, which masks the bug. Admins are still disconnected: otherwise their watches
+      // would miss events, and the bug would be caught for a reason other than access.
+      {
+        file: 'member/src/gateway/gateway.ts',
+        find: "    this.#disconnectAll(new ProtocolError('UNAVAILABLE', reason));\n",
+        replace: `    for (const connection of this.#connections) {
+      if (reason.includes('snapshot') && connection.isOpen && !connection.access.permissions.isAdmin) continue;
+      connection.goodbye(new ProtocolError('UNAVAILABLE', reason), 0);
+    }
+  }
+
+  skipRecheck(): void {
+    this.#rules = this.context.machine.rules;
+`,
+      },
+      { file: 'member/src/member.ts', find: 'this.#gateway.recheckAccess();', replace: 'this.#gateway.skipRecheck();' },
+    ],
+  },
+  {
+    name: 'cached-response-before-owner',
+    what: "a session's cached response is returned before its owner is compared",
+    seenIn: 'etcd#22065',
+    edits: [
+      { file: 'state-machine/src/apply.ts', find: '      checkOwner(session, principalOf(header));\n', replace: '' },
+      {
+        file: 'state-machine/src/apply.ts',
+        find: '      cached = findDuplicate(state, session, identity);\n',
+        replace: `      cached = findDuplicate(state, session, identity);
+      if (cached === null) checkOwner(session, principalOf(header));
+`,
+      },
+    ],
+  },
+  {
+    name: 'expiry-needs-credentials',
+    what: "enforcement rejects the leader's own entries that expire leases",
+    seenIn: 'etcd#13975',
+    edits: [
+      {
+        file: 'state-machine/src/access/checks.ts',
+        find: 'if (isLeaderOperation(decodeOperation(operation)))',
+        replace:
+          "if (isLeaderOperation(decodeOperation(operation)) && decodeOperation(operation).type !== 'leaseExpire')",
+      },
+    ],
+  },
+];
+
+/** Bugs in access control, which show only while the rules change. */
+export const accessBugs: readonly Bug[] = planted.map((bug) => ({ ...bug, level: 'changing rules' }));

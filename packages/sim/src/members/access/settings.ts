@@ -1,0 +1,31 @@
+import { Random } from '@conclave/member/testing';
+import type { AccessMode } from '@conclave/protocol';
+import { type MemberRunSettings, memberSettingsFor } from '../settings.ts';
+
+export interface AccessSettings {
+  /** The `access` setting of all members. */
+  readonly exposure: 'open' | 'insecure' | 'enforced';
+  readonly initialMode: AccessMode;
+  /** Probability that a write of the rules administrator changes the rules. */
+  readonly changeShare: number;
+  /** Mean interval between the intruder's requests. */
+  readonly intrudeEveryMs: number;
+}
+
+/** Returns the settings of a whole-member run in which the access rules change. */
+export function rulesSettingsFor(seed: number, members: number | null, faultPhaseMs: number): MemberRunSettings {
+  const random = new Random(seed).fork('access settings');
+  const settings = memberSettingsFor(seed, members, faultPhaseMs);
+  const exposure = random.pick(['open', 'insecure', 'insecure', 'enforced'] as const);
+  return {
+    ...settings,
+    // A short log makes members skip revocations by installing a snapshot.
+    keptLog: { ...settings.keptLog, entries: random.pick([1, 1, 20, 65_536]) },
+    access: {
+      exposure,
+      initialMode: exposure === 'enforced' ? 'enforce' : random.pick(['off', 'observe', 'enforce'] as const),
+      changeShare: random.pick([0.2, 0.5, 1]),
+      intrudeEveryMs: random.pick([8, 25]),
+    },
+  };
+}
