@@ -13,7 +13,7 @@ const amount = integer(0);
 export type PrefixResource = Infer<typeof PrefixResource>;
 export const PrefixResource = choice({ keys: 0, bytes: 1 });
 
-/** `connections` and `watches` count per member. `sessions` includes leases, and `waiters` are waiting lock requests. */
+/** `connections` and `watches` count per member. `sessions` includes leases. `waiters` are waiting lock requests. */
 export type PrincipalResource = Infer<typeof PrincipalResource>;
 export const PrincipalResource = choice({ connections: 0, watches: 1, sessions: 2, waiters: 3 });
 

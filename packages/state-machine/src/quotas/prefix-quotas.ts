@@ -1,4 +1,4 @@
-// Quotas on the keys under a prefix. Counting a million existing keys at once would stall the log, so a new quota counts
+// Quotas on key prefixes. Counting a million existing keys at once would stall the log, so a new quota counts
 // them over several entries. Its cursor is replicated, so all members reject the same writes in the meantime.
 import { type PrefixLimit, type PrefixResource, type PrefixUsage, ProtocolError, printable } from '@conclave/protocol';
 import type { ChangeTracker } from '../checkpoint/change-tracker.ts';
