@@ -41,7 +41,7 @@ export interface Applied {
   readonly repeated: boolean;
   /** Store revision after the entry. */
   readonly revision: Revision;
-  /** `null` if no key changed. */
+  /** `null` if no key changed. Valid only until the next entry is applied, because their rows may then be reused. */
   readonly events: RevisionEvents | null;
   readonly notifications: readonly Notification[];
   readonly deadlines: readonly DeadlineChange[];

@@ -202,10 +202,11 @@ class Page {
  */
 export function* countAt(state: State, span: Span, revision: Revision): Steps<number> {
   const { counters, keys } = state;
+  // Keys with extended retention can be read below the compacted revision, where the timeline is incomplete.
+  if (revision < counters.compacted) return yield* countByScan(state, span, revision);
   const changes = keys.timeline.end - keys.timeline.find(revision + 1);
   if (changes === 0) return keys.count(span);
-  // Below the compacted revision, only keys with extended retention can be read, and the timeline has gaps.
-  if (revision < counters.compacted || changes > keys.size) return yield* countByScan(state, span, revision);
+  if (changes > keys.size) return yield* countByScan(state, span, revision);
   return yield* countBack(state, span, revision);
 }
 

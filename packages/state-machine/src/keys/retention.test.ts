@@ -3,7 +3,20 @@ import { test } from 'node:test';
 import type { HistoryResult, RetentionSet } from '@conclave/protocol';
 import * as fc from 'fast-check';
 import { Member } from '../../testing/member.ts';
-import { between, compact, everything, one, put, range, remove, txn } from '../../testing/operations.ts';
+import {
+  acquire,
+  between,
+  compact,
+  everything,
+  lock,
+  one,
+  put,
+  range,
+  remove,
+  session,
+  sessionOpen,
+  txn,
+} from '../../testing/operations.ts';
 import { bytes, text } from '../../testing/plain.ts';
 
 const apply = { type: 'retentionApply' } as const;
@@ -126,6 +139,20 @@ test('extended-retention keys keep their values and authors after other keys are
   // Manual compaction also applies to extended-retention keys.
   member.do(compact(member.machine.revision));
   assert.equal(historyOf(member, 'config/b').changes.length, 1);
+});
+
+test('an old range of extended-retention keys is complete when only lock grants are left uncompacted', () => {
+  const member = new Member();
+  member.do(rules({ ageMs: 0, revisions: 16 }));
+  const { revision } = member.do(txn([put('config/a', '1'), put('config/b', '1')]));
+  member.do(remove(one('config/a')));
+  member.do(sessionOpen());
+  for (let n = 1; n <= 20; n++) member.do(acquire(lock(`${n}`)), session(1, n));
+  member.do(apply);
+  while (!member.machine.sweep(100).done);
+  const found = member.machine.query(range(between('config/', 'config0'), { revision }));
+  assert.ok(found.type === 'range', found.type);
+  assert.deepEqual([found.count, ...found.entries.map(({ key }) => text(key))], [2, 'config/a', 'config/b']);
 });
 
 test('manual compaction sweeps an extended-retention key that was written at the compacted revision', () => {

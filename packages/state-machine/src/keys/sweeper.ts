@@ -13,7 +13,7 @@ export interface Sweep {
   readonly done: boolean;
 }
 
-/** The history that clients can still read. It never grows backward, so an outdated horizon is safe to sweep to. */
+/** The history that clients can still read. Floors only rise, so sweeping to an outdated horizon is safe. */
 interface Horizon {
   readonly floor: Revision;
   /** The floor for keys under `prefixes`. At most `floor`. */
@@ -62,16 +62,20 @@ export class Sweeper {
     const hasNewPrefixes = prefixes !== this.#horizon.prefixes;
     this.#horizon = horizon;
     // A key may have lost its extended retention, so each deferred version goes through the queue once.
-    if (hasNewPrefixes)
-      for (const { end } = extended; extended.start < end; ) yield this.#expireOrDefer(extended.shift());
+    const recheckEnd = hasNewPrefixes ? extended.end : extended.start;
+    while (extended.start < recheckEnd) yield this.#expireOrDefer(extended.shift());
 
-    for (const end = timeline.find(floor); timeline.start < end; ) yield this.#expireOrDefer(timeline.shift());
-    for (const end = extended.find(extendedFloor); extended.start < end; ) yield this.#expire(extended.shift());
+    const compactedEnd = timeline.find(floor);
+    while (timeline.start < compactedEnd) yield this.#expireOrDefer(timeline.shift());
+
+    const expiredEnd = extended.find(extendedFloor);
+    while (extended.start < expiredEnd) yield this.#expire(extended.shift());
 
     // Versions exactly at a floor stay in their queue, but the versions before them can no longer be read.
     for (const version of extended.versionsOf(extendedFloor)) yield this.#removePrevious(version);
     for (const version of timeline.versionsOf(floor)) {
-      yield extendedFloor < floor && this.#isExtended(version) ? 0 : this.#removePrevious(version);
+      const keepsHistory = extendedFloor < floor && this.#isExtended(version);
+      yield keepsHistory ? 0 : this.#removePrevious(version);
     }
 
     for (const _ of this.#blocks.rewriteSparseBlocks()) yield slotsPerBlock;

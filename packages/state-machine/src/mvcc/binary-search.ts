@@ -1,4 +1,4 @@
-/** Returns the first index in [low, high) that is not `isBefore`, or `high`. All that are must precede the others. */
+/** Returns the first index in [low, high) where `isBefore` is false, or `high`. It must stay false from there on. */
 export function partitionPoint(low: number, high: number, isBefore: (index: number) => boolean): number {
   while (low < high) {
     const middle = low + ((high - low) >>> 1);

@@ -103,6 +103,14 @@ test('buckets are split and removed correctly in any insertion order', () => {
   }
 });
 
+test('descending inserts after a full bucket do not get a bucket each', () => {
+  const subject = new IndexWithModel();
+  for (let i = 0; i < 512; i++) subject.put(`a/${i}`);
+  for (let i = 9_999; i >= 8_000; i--) subject.put(`b/${i}`);
+  assert.ok(subject.index.bucketCount <= 20, `${subject.index.bucketCount} buckets`);
+  subject.check(subject.index, '', 'z');
+});
+
 test('iteration stops when the callback returns false', () => {
   const subject = new IndexWithModel();
   for (const key of ['a', 'b', 'c']) subject.put(key);

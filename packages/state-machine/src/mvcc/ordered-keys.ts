@@ -38,6 +38,11 @@ export class OrderedKeys {
     this.#isLive = isLive;
   }
 
+  /** The time that `count` takes is proportional to this number. */
+  get bucketCount(): number {
+    return this.#buckets.length;
+  }
+
   /** Fills an empty index. `sorted` must be ascending and free of duplicates. */
   fill(sorted: readonly KeyId[]): void {
     for (let index = 0; index < sorted.length; index += loadedBucketSize) {
@@ -56,9 +61,8 @@ export class OrderedKeys {
     ids.splice(position, 0, id);
     bucket.liveCount += 1;
     if (ids.length <= maxBucketSize) return;
-    // Split at the end for sequential inserts, so that they leave full buckets.
-    const splitIndex = position === ids.length - 1 ? position : ids.length >>> 1;
-    const upper = this.#createBucket(ids.splice(splitIndex));
+    // Splitting at the new key would pack ascending inserts better, but give each descending insert its own bucket.
+    const upper = this.#createBucket(ids.splice(ids.length >>> 1));
     bucket.liveCount -= upper.liveCount;
     this.#buckets.splice(index + 1, 0, upper);
   }

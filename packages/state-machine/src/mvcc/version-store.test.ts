@@ -5,12 +5,14 @@ import type { Operation } from '@conclave/protocol';
 import * as fc from 'fast-check';
 import { command, type LogEntry, Member } from '../../testing/member.ts';
 import { between, compact, everything, one, put, range, remove, txn } from '../../testing/operations.ts';
-import { bytes, text } from '../../testing/plain.ts';
+import { bytes, plain, plainEvents, text } from '../../testing/plain.ts';
 import { RunningDigest } from '../encoding/digest.ts';
 import { tables } from '../encoding/tables.ts';
 import { DamagedStateError } from '../errors.ts';
 import { RetentionRecord } from '../keys/retention.ts';
 import { Sweeper } from '../keys/sweeper.ts';
+import type { StateMachine } from '../state-machine.ts';
+import { runToCompletion, type Steps } from '../steps.ts';
 import { BlockStore } from './block-store.ts';
 import type { Version, VersionKind } from './version.ts';
 import { VersionStore } from './version-store.ts';
@@ -78,6 +80,54 @@ function maintain(member: Member, random: Random, log: readonly LogEntry[]): voi
   if (random(40) === 0) member.finishCheckpoint();
   if (random(150) === 0) for (const entry of log.slice(member.restart())) member.apply(entry);
 }
+
+test('a paused read is correct while a sweep frees rows and writes reuse them', () => {
+  const reads: readonly ((machine: StateMachine) => Steps<unknown>)[] = [
+    (machine) => machine.queryInSteps(range(everything, { revision: 21 })),
+    (machine) => machine.queryInSteps({ type: 'history', key: bytes('k/0'), before: 41, limit: 0 }),
+    function* (machine) {
+      return plainEvents((yield* machine.historyInSteps(20, 20_000)).revisions);
+    },
+  ];
+  const putAll = (prefix: string, value: number): Operation =>
+    txn(Array.from({ length: 60 }, (_, i) => put(`${prefix}/${i}`, `${value}`)));
+  for (const begin of reads) {
+    const member = new Member();
+    for (let revision = 1; revision <= 40; revision++) member.do(putAll('k', revision));
+    member.do(compact(20));
+    const expected = plain(runToCompletion(begin(member.machine)));
+    const steps = begin(member.machine);
+    let step = steps.next();
+    assert.equal(step.done, false);
+    for (; step.done !== true; step = steps.next()) {
+      member.machine.sweep(700);
+      member.do(putAll('j', 0));
+      member.checkpoint();
+    }
+    assert.deepEqual(plain(step.value), expected);
+  }
+});
+
+test('a value from disk does not keep its block in memory', () => {
+  const member = new Member();
+  member.do(txn([put('a', 'small'), put('b', 'x'.repeat(5_000))]));
+  member.checkpoint();
+  const result = member.machine.query(range(one('a')));
+  assert.equal(result.type === 'range' && result.entries[0]?.value?.buffer.byteLength, 5);
+});
+
+test('steady churn uses bounded space and keeps an old removal', () => {
+  const member = withRemovedPut();
+  for (let round = 0; round < 300; round++) {
+    member.do(txn([put('busy', `${round}`), put(`slow/${round % 3}`, '')]));
+    compactAll(member);
+    if (round % 50 === 0) member.restart();
+    assert.ok(member.store.records.size <= 10, `${member.store.records.size} records in round ${round}`);
+  }
+  assert.ok(storedText(member).includes('doomed'), 'the block was not rewritten');
+  member.restart();
+  assert.equal(read(member).has('doomed'), false);
+});
 
 test('a deleted key stays deleted when its put is still on disk and its deletion is not', () => {
   const member = withRemovedPut();

@@ -50,6 +50,15 @@ export function stateTests(implementation: Implementation, harness: () => Harnes
     assert.equal(text(state().get(bytes('c'))), '');
   });
 
+  // One checkpoint can write a history block, and then rewrite or delete it.
+  test('the last change to a key in a checkpoint wins', async () => {
+    await fillLog(1);
+    await checkpoint(1, [...puts({ a: 'first', b: 'first', c: null }), ...puts({ a: '1', b: null, c: '3' })]);
+    assert.deepEqual(await scan(), ['a=1', 'c=3']);
+    await harness().reopen();
+    assert.deepEqual(await scan(), ['a=1', 'c=3']);
+  });
+
   test('the recovered commit index is at least the checkpoint index', async () => {
     await fillLog(9);
     await checkpoint(7, []);
