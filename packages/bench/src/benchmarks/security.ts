@@ -139,8 +139,10 @@ function withClients(
 
 /** Returns the token of an ordinary principal, because an admin's requests skip the permission check. */
 async function enforceAccess({ endpoints }: ServerCluster, ca: string, fleetSize: number): Promise<string> {
-  const founder = await connect({ endpoints, ca });
-  const { token } = await createToken(founder, 'root', { roles: ['admin'] }).finally(async () => founder.close());
+  await using founder = await connect({ endpoints, ca });
+  const { token } = await createToken(founder, 'root', { roles: ['admin'] });
+  // Under enforcement, it could no longer close its session.
+  await founder.close();
   await using admin = await connect({ endpoints, ca, credentials: token });
   await setRole(admin, 'bench', [`keys read,write ${prefilledKeys.prefix}`]);
   const created = await createToken(admin, 'bench', { roles: ['bench'] });
