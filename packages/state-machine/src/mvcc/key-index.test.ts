@@ -1,11 +1,10 @@
-// Tests `KeyTable`, `OrderedKeys` and `SortedRuns` together, with enough keys to split buckets and merge runs.
+// Tests `KeyTable`, `OrderedKeys` and `sortKeys` together, with enough keys to split buckets and grow shards.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { fromLatin1 } from '../encoding/key-bytes.ts';
 import { type KeyId, KeyTable } from './key-table.ts';
 import { OrderedKeys } from './ordered-keys.ts';
-import { SortedRuns } from './sorted-runs.ts';
 
 /** Applies each change to the indexes and to a plain map that records whether the key is live. */
 class IndexWithModel {
@@ -41,10 +40,8 @@ class IndexWithModel {
 
   /** Rebuilds the index with the bulk loader. */
   reloaded(): OrderedKeys {
-    const runs = new SortedRuns(this.#nameOf);
-    for (const key of this.model.keys()) runs.add(this.#find(key)!);
     const loaded = new OrderedKeys(this.#nameOf, this.#isLive);
-    loaded.fill(runs.take());
+    loaded.load([...this.model.keys()].map((key) => this.#find(key)!));
     return loaded;
   }
 
@@ -67,7 +64,7 @@ class IndexWithModel {
 }
 
 test('ranges and counts match a full scan, after inserts and after a bulk load', () => {
-  const key = fc.string({ maxLength: 3, unit: fc.constantFrom('a', 'b', 'c', '\u00ff') });
+  const key = fc.string({ maxLength: 3, unit: fc.constantFrom('a', 'aaa', 'b', '\u0000', '\u00ff') });
   const step = fc.tuple(fc.constantFrom('put', 'delete', 'compact'), key);
   fc.assert(
     fc.property(fc.array(step, { maxLength: 300, size: 'max' }), fc.array(fc.tuple(key, key)), (steps, spans) => {

@@ -2,6 +2,7 @@ import type { Range } from '@conclave/protocol';
 import type { Span } from '../encoding/key-bytes.ts';
 import { partitionPoint } from './binary-search.ts';
 import type { KeyId } from './key-table.ts';
+import { sortKeys } from './sort-keys.ts';
 
 /** Larger buckets are split. A million keys need 2,000 to 4,000 buckets. */
 const maxBucketSize = 512;
@@ -43,16 +44,17 @@ export class OrderedKeys {
     return this.#buckets.length;
   }
 
-  /** Fills an empty index. `sorted` must be ascending and free of duplicates. */
-  fill(sorted: readonly KeyId[]): void {
-    for (let index = 0; index < sorted.length; index += loadedBucketSize) {
-      this.#buckets.push(this.#createBucket(sorted.slice(index, index + loadedBucketSize)));
+  /** Fills an empty index with distinct keys. Reorders `ids`. */
+  load(ids: KeyId[]): void {
+    sortKeys(ids, this.#nameOf);
+    for (let index = 0; index < ids.length; index += loadedBucketSize) {
+      this.#buckets.push(this.#createBucket(ids.slice(index, index + loadedBucketSize)));
     }
   }
 
   /** The key must be live and not in the index yet. */
   insert(id: KeyId): void {
-    if (this.#buckets.length === 0) return this.fill([id]);
+    if (this.#buckets.length === 0) return this.load([id]);
     const key = this.#nameOf(id);
     const index = this.#findBucket(key);
     const bucket = this.#buckets[index]!;

@@ -23,7 +23,6 @@ import { ColumnTable } from './column-table.ts';
 import { type KeyId, KeyTable } from './key-table.ts';
 import { OrderedKeys, type ScanOptions } from './ordered-keys.ts';
 import { Shortcuts } from './shortcuts.ts';
-import { SortedRuns } from './sorted-runs.ts';
 import { Timeline } from './timeline.ts';
 import { ValueCache } from './value-cache.ts';
 import { type Origin, type Version, type VersionFields, type VersionKind, versionKinds } from './version.ts';
@@ -52,7 +51,7 @@ export class VersionStore {
     (id) => this.isPut(this.#keys.latest.get(id)!),
   );
   /** Keys that are waiting for `finishLoading`. */
-  readonly #loadedKeys = new SortedRuns((id) => this.#keys.name(id));
+  #loadedKeys: KeyId[] = [];
   readonly #blocks: BlockStore;
   readonly #digest: RunningDigest;
 
@@ -222,7 +221,7 @@ export class VersionStore {
   load(recordKey: Uint8Array, record: Uint8Array): void {
     this.#blocks.load(recordKey, record, (revision, fields, location) => {
       const id = this.#keys.findOrAdd(fields.key);
-      if (this.#keys.latest.get(id) === null) this.#loadedKeys.add(id);
+      if (this.#keys.latest.get(id) === null) this.#loadedKeys.push(id);
       this.#addRow(id, revision, fields, location);
     });
   }
@@ -230,7 +229,8 @@ export class VersionStore {
   /** Builds the sorted index. Throws `DamagedStateError` if history is incomplete. */
   finishLoading(): void {
     this.#blocks.finishLoading();
-    this.#ordered.fill(this.#loadedKeys.take());
+    this.#ordered.load(this.#loadedKeys);
+    this.#loadedKeys = [];
   }
 
   #addRow(id: KeyId, revision: Revision, fields: VersionFields, location: Location): Version {
