@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatKey, jsonKey } from './output.ts';
+import { formatKey, jsonKey, printJson } from './output.ts';
 
 const keys = [
   [0xff],
@@ -43,4 +43,10 @@ test('UTF-8 keys are printed as text and other keys as base64', () => {
   assert.equal(formatKey(Buffer.from('config/a b')), 'config/a b');
   assert.deepEqual(jsonKey(Uint8Array.of(0xff, 0)), { key: '/wA=', keyEncoding: 'base64' });
   assert.equal(formatKey(Uint8Array.of(0xff, 0)), 'base64:/wA=');
+});
+
+test('JSON output contains no characters that control a terminal', (context) => {
+  const { mock } = context.mock.method(console, 'log', () => {});
+  printJson('\u009b2J\u202e\n');
+  assert.deepEqual(mock.calls[0]?.arguments, [String.raw`"\u009b2J\u202e\n"`]);
 });

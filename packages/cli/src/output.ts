@@ -81,7 +81,8 @@ export function printError(text: string): void {
 }
 
 export function printJson(value: unknown): void {
-  console.log(JSON.stringify(value));
+  // JSON.stringify leaves C1 controls and bidirectional characters as they are. The escapes are valid JSON.
+  printLine(JSON.stringify(value));
 }
 
 /** Prints escaped, tab-separated cells. */

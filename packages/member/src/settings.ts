@@ -257,6 +257,8 @@ export const bounds = {
   watchBlockBytes: 65_536,
   /** Bytes of one revision to deliver in one turn. The remaining watches catch up from history. */
   maxDeliveredBytes: 8_388_608,
+  /** Limit on filters × revisions while applying entries. Beyond it, widely watched keys are served from history. */
+  liveChecksPerTurn: 16_384,
   /** Size of one history read, which unsynced watches share. */
   historyPageBytes: 131_072,
   /** Keys per message of a watch's initial snapshot. */

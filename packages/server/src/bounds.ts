@@ -108,6 +108,8 @@ export const bounds = {
   maxUnparsedBytes: 65_536,
   /** Input passed to the HTTP parser at once, which limits how many pipelined requests it sees. */
   maxParsedBytes: 1_024,
+  /** Output passed to a connection at once: one TLS record. */
+  outputPieceBytes: 16_384,
   /** Queued tasks run this long before they yield to the event loop. */
   taskSliceMs: 1,
   /** Length of a burst in which tasks may exceed their share of the event loop. */

@@ -1,4 +1,4 @@
-import { type Delete, limits, type Operation, type Range } from '@conclave/protocol';
+import { type Compare, type Delete, limits, type Operation, type Range, type Txn } from '@conclave/protocol';
 import { overheadBytes } from './bounds.ts';
 import { spanOf } from './encoding/key-bytes.ts';
 import { type Lock, lockKey } from './locks/lock.ts';
@@ -24,14 +24,31 @@ export function estimateResponseBytes(state: State, operation: Operation): numbe
   if (type === 'put' && operation.returnPrevious)
     return rangeBytes(state, toRangeQuery({ key: operation.key, end: null }));
   if (type === 'delete') return deleteBytes(state, operation);
-  if (type === 'txn') return Math.max(sumResponseBytes(state, operation.then), sumResponseBytes(state, operation.else));
+  if (type === 'txn') return txnBytes(state, operation);
   if (type === 'rules') return state.rules.current.encodedListing.length;
   if (type === 'history' || type === 'quotas') return limits.maxRangeBytes;
-  if (type === 'leaseKeys') return listBytes(operation.limit, state.leases.get(operation.lease)?.keys.size ?? 0);
+  // Even the smallest page sorts all keys of the lease.
+  if (type === 'leaseKeys') return listBytes(0, state.leases.get(operation.lease)?.keys.size ?? 0);
   if (type === 'leases') return listBytes(operation.limit, state.leases.size);
   if (type === 'locks') return listBytes(operation.limit, state.locks.size);
   if (type === 'lock') return requestsBytes(state.locks.get(lockKey(operation.name)));
   return overheadBytes;
+}
+
+/** Compares return nothing, but they can take longer than the largest response. */
+function txnBytes(state: State, txn: Txn): number {
+  let compared = 0;
+  for (const compare of txn.compares) compared += comparedBytes(state, compare);
+  const slowBytes = compared > limits.maxRangeBytes ? limits.maxRangeBytes : 0;
+  return Math.max(slowBytes, sumResponseBytes(state, txn.then), sumResponseBytes(state, txn.else));
+}
+
+function comparedBytes({ keys, locks }: State, compare: Compare): number {
+  if (compare.target === 'lock' && compare.holder === null) {
+    return overheadBytes * (locks.get(lockKey(compare.name))?.holders.size ?? 0);
+  }
+  const version = compare.target === 'value' ? keys.get(compare.key) : null;
+  return version === null ? 0 : keys.valueBytes(version);
 }
 
 /** A range delete is charged per key even if it returns nothing, because deleting many keys is slow. */

@@ -31,6 +31,8 @@ export class FrameQueue {
   /** A decoded request that the window had no room for. */
   #blockedMessage: ClientMessage | null = null;
   /** Average message size in the current frame. */
+  #averageBytes = 0;
+  /** Size of the latest decoded message in the window. */
   #messageBytes = 0;
   /** Bytes received since the queue was last empty. */
   #backlogBytes = 0;
@@ -127,9 +129,12 @@ export class FrameQueue {
     if (this.#reader === null) {
       const frame = this.#frames.shift() as Uint8Array;
       this.#reader = new ClientFrameReader(frame);
-      this.#messageBytes = Math.floor(frame.length / Math.max(1, this.#reader.length));
+      this.#averageBytes = Math.floor(frame.length / Math.max(1, this.#reader.length));
     }
     const message = this.#reader.next();
+    // Padding a frame with tiny messages must not make a large operation count as small.
+    const operationBytes = message !== null && 'operation' in message ? message.operation.length : 0;
+    this.#messageBytes = Math.max(this.#averageBytes, operationBytes);
     if (this.#reader.isAtEnd) this.#reader = null;
     return message;
   }

@@ -37,6 +37,7 @@ import type { Gateway } from './gateway.ts';
 import { Outbox } from './outbox.ts';
 import { ProofRequests } from './proof-requests.ts';
 import type { PendingRead } from './reads/read-pipeline.ts';
+import { toQuery, toWaitingQuery } from './reads/waiting-query.ts';
 import { RequestAuthorizer } from './request-authorizer.ts';
 import { RequestTrace } from './request-trace.ts';
 import { Responder } from './responder.ts';
@@ -355,7 +356,7 @@ export class ClientConnection {
     const trace = this.#startTrace(id, type);
     const read: PendingRead = {
       sequence: 0,
-      query,
+      query: toWaitingQuery(query, operation),
       outbox: this.outbox,
       consistency,
       minRevision,
@@ -364,7 +365,9 @@ export class ClientConnection {
       respond: (outcome) => {
         // The rules in the state that was read decide, so a linearizable read respects every acknowledged revocation.
         const error =
-          this.access.permissions === permissions ? null : this.access.recheck(missingForOperation, read.query);
+          this.access.permissions === permissions
+            ? null
+            : this.access.recheck(missingForOperation, toQuery(read.query));
         let result = error === null ? outcome : { error };
         if (type === 'quotas' && 'response' in result) {
           result = { ...result, response: this.#gateway.quotas.complete(result.response) };

@@ -3,12 +3,12 @@ import type { Meters } from '../meters.ts';
 import { bounds } from '../settings.ts';
 import type { Watch } from './watch.ts';
 import type { WatchClient } from './watch-client.ts';
-import { projectEvents, type WatchFilter } from './watch-filter.ts';
+import { keyOf, projectEvents, type WatchFilter } from './watch-filter.ts';
 
 /** Placeholder for events that are not encoded, because they are not sent in this turn. */
 export const deferredEvents: Uint8Array = new Uint8Array();
 
-/** Cost of matching one selector against one event, expressed as bytes that could be encoded in the same time. */
+/** Minimum cost of matching one selector against one event, expressed as bytes that could be encoded in the same time. */
 const bytesPerMatch = 16;
 
 /** Sends one revision to many watches. Each distinct set of events is encoded once, and sent once per connection. */
@@ -20,14 +20,21 @@ export class EventFanout {
   readonly #batches = new Map<WatchClient, Map<Uint8Array, number[]>>();
   /** Work so far for matching, encoding and sending, in bytes. */
   #bytes = 0;
+  /** Cost of matching one selector against all events. Comparing long keys takes longer. */
+  #matchBytes = 0;
 
   constructor(revision: RevisionEvents, meters: Pick<Meters, 'events'>) {
     this.#revision = revision;
     this.#meters = meters;
+    for (const event of revision.events) this.#matchBytes += Math.max(bytesPerMatch, keyOf(event).length);
   }
 
   get revision(): Revision {
     return this.#revision.revision;
+  }
+
+  get workBytes(): number {
+    return this.#bytes;
   }
 
   /** True when this turn's budget is used up. The remaining watches must get the revision later. */
@@ -38,7 +45,7 @@ export class EventFanout {
   /** Returns the encoded events that pass the filter, or `null` if there are none. */
   bytesFor(filter: WatchFilter): Uint8Array | null {
     const { events } = this.#revision;
-    this.#bytes += events.length * filter.selectors.length * bytesPerMatch;
+    this.#bytes += filter.selectors.length * this.#matchBytes;
     const positions: number[] = [];
     for (const [position, event] of events.entries()) if (filter.matches(event)) positions.push(position);
     if (positions.length === 0) return null;

@@ -46,18 +46,22 @@ export class RangeIndex<T> {
     this.#root = removeNode(this.#root, span);
   }
 
-  /** Calls `onMatch` for every range that contains `key`. The callback must not modify the index. */
-  match(key: string, onMatch: (value: T) => void): void {
-    visit(this.#root, key, onMatch);
+  /**
+   * Calls `onMatch` for every range that contains `key`, except those that start at or before `after`. The callback must
+   * not modify the index.
+   */
+  match(key: string, onMatch: (value: T) => void, after: string | null = null): void {
+    visit(this.#root, key, after, onMatch);
   }
 }
 
-function visit<T>(node: Node<T> | null, key: string, onMatch: (value: T) => void): void {
+function visit<T>(node: Node<T> | null, key: string, after: string | null, onMatch: (value: T) => void): void {
   if (node === null || node.maxEnd <= key) return;
-  visit(node.left, key, onMatch);
+  if (after !== null && node.start <= after) return visit(node.right, key, after, onMatch);
+  visit(node.left, key, after, onMatch);
   if (node.start > key) return;
   if (key < node.end) onMatch(node.value);
-  visit(node.right, key, onMatch);
+  visit(node.right, key, after, onMatch);
 }
 
 function compareSpans(a: Span, b: Span): number {

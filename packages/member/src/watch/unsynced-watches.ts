@@ -93,7 +93,7 @@ export class UnsyncedWatches {
     this.#hasTime = () => this.#clock.nowMs() < untilMs;
     let bytes = 0;
     for (const watch of ready) {
-      if (bytes >= bounds.catchUpBytesPerTurn) break;
+      if (bytes >= bounds.catchUpBytesPerTurn || (bytes > 0 && !this.#hasTime())) break;
       // An earlier iteration may have synced this watch, ended it or used up its credit.
       if (!this.#waiting.has(watch) || !this.#isReady(watch)) continue;
       // Move it to the back of the queue.
@@ -158,10 +158,10 @@ export class UnsyncedWatches {
       else sameFilter.push(watch);
     }
     const nowMs = this.#clock.nowMs();
-    let [bytes, checks, resumeAt] = [0, 0, next];
+    let [bytes, workBytes, checks, resumeAt] = [0, 0, 0, next];
     const stalled = new Set<Watch>();
     for (const revision of revisions) {
-      if (checks >= bounds.catchUpChecksPerPage) {
+      if (checks >= bounds.catchUpChecksPerPage || workBytes >= bounds.maxDeliveredBytes) {
         resumeAt = revision.revision;
         break;
       }
@@ -185,6 +185,7 @@ export class UnsyncedWatches {
         }
       }
       fanout.send();
+      workBytes += fanout.workBytes;
     }
     for (const watch of group) if (!stalled.has(watch)) this.#advance(watch, resumeAt, done && resumeAt === next);
     return bytes;

@@ -2,7 +2,7 @@ import type { KeyEvent, KeyRange, RevisionEvents, WatchCreate, WatchedEvents } f
 import { isRewrite } from '@conclave/state-machine';
 import type { Watch } from './watch.ts';
 import type { WatchClient } from './watch-client.ts';
-import { selects, toLatin1 } from './watch-index.ts';
+import { selectsAny, toLatin1 } from './watch-index.ts';
 
 /** Selects events and their fields. Equal watches share one filter, so each event is matched once for all of them. */
 export class WatchFilter {
@@ -33,11 +33,14 @@ export class WatchFilter {
   matches(event: KeyEvent): boolean {
     const { events } = this;
     if (event.type === 'put' ? events === 'delete' : events === 'put' || events === 'changedPut') return false;
-    const key = event.type === 'put' ? event.entry.key : event.key;
-    if (!this.selectors.some((range) => selects(range, key))) return false;
+    if (!selectsAny(this.selectors, keyOf(event))) return false;
     // This check comes last, because it may read from disk.
     return !((events === 'changed' || events === 'changedPut') && isRewrite(event));
   }
+}
+
+export function keyOf(event: KeyEvent): Uint8Array {
+  return event.type === 'put' ? event.entry.key : event.key;
 }
 
 /** Returns a string that is equal for equal filters. `selectors` must be merged. */

@@ -17,11 +17,14 @@ import { deferredEvents, EventFanout } from './event-fanout.ts';
 import { UnsyncedWatches } from './unsynced-watches.ts';
 import { Watch } from './watch.ts';
 import type { WatchClient } from './watch-client.ts';
-import { filterKey, WatchFilter } from './watch-filter.ts';
+import { filterKey, keyOf, WatchFilter } from './watch-filter.ts';
 import { mergeRanges, skipReserved, WatchIndex } from './watch-index.ts';
 
 /** Interval for retrying congested watches and sending periodic progress notifications. */
 const pollIntervalMs = 50;
+
+/** V8 hashes a longer string by its length alone, so a client could make thousands of filter names collide. */
+const maxSharedNameLength = 16_383;
 
 /**
  * Delivers each applied revision to the live watches of this member.
@@ -46,6 +49,8 @@ export class WatchHub implements Component {
   /** The lowest revision that a progress request waits for. */
   #nextProgressRevision: Revision = Number.POSITIVE_INFINITY;
   #isPollScheduled = false;
+  /** Filters that were checked against the current batch of applied entries. */
+  #checks = 0;
 
   constructor(context: MemberContext) {
     this.#meters = context.meters;
@@ -123,14 +128,16 @@ export class WatchHub implements Component {
     if (filters.size === 0) return;
     const fanout = new EventFanout(revision, this.#meters);
     const nowMs = this.#clock.nowMs();
+    const isDeferred = this.#checks >= bounds.liveChecksPerTurn && filters.size > bounds.maxUnthrottledFanOut;
+    this.#checks += filters.size;
     for (const filter of filters) {
       // Watches that exceed this turn's budget read the revision from history later.
-      const bytes = fanout.isFull ? deferredEvents : fanout.bytesFor(filter);
+      const bytes = isDeferred || fanout.isFull ? deferredEvents : fanout.bytesFor(filter);
       if (bytes === null) continue;
       for (const [{ isCongested }, watches] of filter.live) {
         for (const watch of watches) {
           if (fanout.revision < watch.next) continue;
-          if (isCongested || watch.credit <= 0 || fanout.isFull) {
+          if (isCongested || watch.credit <= 0 || isDeferred || fanout.isFull) {
             this.#markUnsynced(watch, fanout.revision);
             continue;
           }
@@ -148,7 +155,7 @@ export class WatchHub implements Component {
     const addFilter = (filter: WatchFilter): void => {
       filters.add(filter);
     };
-    for (const event of events) this.#live.match(event.type === 'put' ? event.entry.key : event.key, addFilter);
+    this.#live.match(events.map(keyOf), addFilter);
     return filters;
   }
 
@@ -158,7 +165,7 @@ export class WatchHub implements Component {
     let filter = this.#filters.get(name);
     if (filter === undefined) {
       filter = new WatchFilter(name, copyViews(selectors), options);
-      this.#filters.set(name, filter);
+      if (name.length <= maxSharedNameLength) this.#filters.set(name, filter);
     }
     filter.references++;
     return filter;
@@ -205,6 +212,7 @@ export class WatchHub implements Component {
 
   /** Completes the progress requests whose revision has been reached. */
   appliedUpTo(): void {
+    this.#checks = 0;
     const { revision } = this.#machine;
     if (this.#nextProgressRevision > revision) return;
     this.#sendProgress(

@@ -2,21 +2,27 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { KeyRange } from '@conclave/protocol';
 import * as fc from 'fast-check';
-import { mergeRanges, selects, skipReserved, toLatin1, WatchIndex } from './watch-index.ts';
+import { mergeRanges, selects, selectsAny, skipReserved, toLatin1, WatchIndex } from './watch-index.ts';
 
 const key = fc.uint8Array({ min: 97, max: 99, maxLength: 3 });
+const keys = fc.uniqueArray(key, { selector: toLatin1 });
 const range: fc.Arbitrary<KeyRange> = fc.record({ key, end: fc.option(key) });
 
-test('a key matches exactly the watches that select it, even after removals', () => {
+test('keys match exactly the watches that select them, once each, even after removals', () => {
   fc.assert(
-    fc.property(fc.array(fc.tuple(range, fc.boolean()), { maxLength: 12 }), key, (ranges, changedKey) => {
+    fc.property(fc.array(fc.tuple(range, fc.boolean()), { maxLength: 12 }), keys, (ranges, changed) => {
       const index = new WatchIndex<number>();
       for (const [i, [item]] of ranges.entries()) index.add(item, i);
       for (const [i, [item, isRemoved]] of ranges.entries()) if (isRemoved) index.remove(item, i);
-      const found = new Set<number>();
-      index.match(changedKey, (watch) => found.add(watch));
-      const expected = ranges.flatMap(([item, isRemoved], at) => (!isRemoved && selects(item, changedKey) ? [at] : []));
-      assert.deepEqual(found, new Set(expected));
+      const found: number[] = [];
+      index.match(changed, (watch) => found.push(watch));
+      const expected = ranges.flatMap(([item, isRemoved], at) =>
+        !isRemoved && changed.some((one) => selects(item, one)) ? [at] : [],
+      );
+      assert.deepEqual(
+        found.toSorted((a, b) => a - b),
+        expected,
+      );
     }),
   );
 });
@@ -27,6 +33,7 @@ test('merged ranges are sorted, disjoint, and select the same keys', () => {
       const result = mergeRanges(ranges);
       for (const item of keys) {
         const times = result.filter((keyRange) => selects(keyRange, item)).length;
+        assert.equal(selectsAny(result, item), times === 1);
         assert.equal(times, ranges.some((keyRange) => selects(keyRange, item)) ? 1 : 0);
       }
       const starts = result.map((keyRange) => toLatin1(keyRange.key));

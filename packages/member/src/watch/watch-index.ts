@@ -3,14 +3,23 @@ import { afterAllKeys, RangeIndex } from './range-index.ts';
 
 /** Converts a key to Latin-1, one character per byte, so that it can be compared and used as a map key. */
 export function toLatin1(key: Uint8Array): string {
-  let text = '';
-  for (const byte of key) text += String.fromCharCode(byte);
-  return text;
+  return Reflect.apply(String.fromCharCode, null, key);
 }
 
 export function selects({ end, key: from }: KeyRange, key: Uint8Array): boolean {
   if (end === null) return compareBytes(from, key) === 0;
   return compareBytes(from, key) <= 0 && (end.length === 0 || compareBytes(key, end) < 0);
+}
+
+/** Returns whether one of the ranges selects `key`. They must be sorted and disjoint. */
+export function selectsAny(ranges: readonly KeyRange[], key: Uint8Array): boolean {
+  let [low, high] = [0, ranges.length];
+  while (high - low > 1) {
+    const middle = (low + high) >>> 1;
+    if (compareBytes(ranges[middle]!.key, key) <= 0) low = middle;
+    else high = middle;
+  }
+  return low < high && selects(ranges[low]!, key);
 }
 
 const firstUnreserved = Uint8Array.of(1);
@@ -87,15 +96,19 @@ export class WatchIndex<T> {
     return this.#keys.size === 0 && this.#ranges.isEmpty;
   }
 
-  /** Calls `onMatch` for each item that selects `key`, once per matching range. */
-  match(key: Uint8Array, onMatch: (item: T) => void): void {
-    const text = toLatin1(key);
+  /** Calls `onMatch` for each item that selects one of the distinct `keys`, once per matching range. */
+  match(keys: readonly Uint8Array[], onMatch: (item: T) => void): void {
     const visitAll = (items: ReadonlySet<T>): void => {
       for (const item of items) onMatch(item);
     };
-    const exact = this.#keys.get(text);
-    if (exact !== undefined) visitAll(exact);
-    this.#ranges.match(text, visitAll);
+    let previous: string | null = null;
+    for (const key of keys.map(toLatin1).toSorted()) {
+      const exact = this.#keys.get(key);
+      if (exact !== undefined) visitAll(exact);
+      // Skipping the ranges that an earlier key has found keeps the cost from growing with keys × watches.
+      this.#ranges.match(key, visitAll, previous);
+      previous = key;
+    }
   }
 }
 

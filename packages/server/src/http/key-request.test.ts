@@ -108,3 +108,13 @@ test('an invalid body is an error that names the problem', () => {
     assert.throws(() => put(body), { code: 'INVALID_ARGUMENT', message }, body.toString());
   }
 });
+
+test('a body with very many values is refused without being parsed, but a string may contain anything', (context) => {
+  const value = '\\"[{,'.repeat(1_000);
+  assert.equal(put(JSON.stringify({ value })), value);
+  const parse = context.mock.method(JSON, 'parse');
+  for (const body of ['['.repeat(1_000), `{"value":"\\\\"${',"a":0'.repeat(1_000)}}`]) {
+    assert.throws(() => put(body), { message: /more than 256 values/ });
+  }
+  assert.equal(parse.mock.callCount(), 0);
+});

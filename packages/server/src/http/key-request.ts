@@ -66,8 +66,9 @@ export interface PutBody {
 }
 
 export function parsePutBody(json: Uint8Array): PutBody {
-  const body = parseJson(json);
   const form = 'the body must be a JSON object such as {"value":"hello"}';
+  if (hasManyValues(json)) throw invalid(`${form}, got more than ${maxJsonValues} values`);
+  const body = parseJson(json);
   if (typeof body !== 'object' || body === null || Array.isArray(body))
     throw invalid(`${form}, got ${formatValue(body)}`);
   const { encoding, ifRevision, value, ...others } = body as Readonly<Record<string, unknown>>;
@@ -90,6 +91,23 @@ export function parsePutBody(json: Uint8Array): PutBody {
     value: encoding === undefined ? encodeUtf8('value', value) : decodeBase64('value', value),
     ifRevision: ifRevision as number | undefined,
   };
+}
+
+/** A valid body has three. Parsing a megabyte of tiny values would block the member for a large part of a second. */
+const maxJsonValues = 256;
+const [quote, backslash, comma, bracket, brace] = Buffer.from('"\\,[{');
+
+/** Counts the commas and opening brackets outside of strings. */
+function hasManyValues(json: Uint8Array): boolean {
+  let values = 0;
+  let isInString = false;
+  for (let i = 0; i < json.length && values <= maxJsonValues; i++) {
+    const byte = json[i];
+    if (byte === backslash) i++;
+    else if (byte === quote) isInString = !isInString;
+    else if (!isInString && (byte === comma || byte === bracket || byte === brace)) values++;
+  }
+  return values > maxJsonValues;
 }
 
 /** Parses UTF-8 JSON with an optional byte order mark. Rejects invalid bytes instead of replacing them. */

@@ -72,7 +72,8 @@ async function put(
     const got = JSON.stringify(request.headers['content-type'] ?? '');
     throw new ProtocolError('INVALID_ARGUMENT', `content-type must be application/json, got ${got}`);
   }
-  const { ifRevision, value } = parsePutBody(await readBody(request));
+  const json = await readBody(request);
+  const { ifRevision, value } = await connection.inTurn(() => parsePutBody(json));
   const operation: Put = { type: 'put', key, value, lease: null, returnPrevious: false };
   if (ifRevision === undefined) {
     const result = await connection.request(operation, options);

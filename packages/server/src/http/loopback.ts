@@ -91,7 +91,12 @@ export class LoopbackConnection {
         : { type: 'mutate', identity, reason: null, ...request },
     );
     if (response.type !== 'result') throw new ProtocolError('INTERNAL', `expected a result, got ${response.type}`);
-    return this.#tasks.run(this.#client, () => decodeResult(response.result));
+    return this.inTurn(() => decodeResult(response.result));
+  }
+
+  /** Runs an expensive task in this client's turn. */
+  async inTurn<T>(task: () => T): Promise<T> {
+    return this.#tasks.run(this.#client, task);
   }
 
   async #exchange(message: ClientMessage): Promise<MemberMessage> {

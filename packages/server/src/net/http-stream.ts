@@ -81,8 +81,12 @@ export class HttpStream extends Duplex {
     this.#advance();
   }
 
-  override _write(chunk: Buffer, _encoding: BufferEncoding, done: (error?: Error | null) => void): void {
-    this.#transport.write(chunk, done);
+  /** TLS copies all that it is given, so a client that does not read would otherwise pin a copy of a whole file. */
+  override _write(chunk: Buffer, encoding: BufferEncoding, done: (error?: Error | null) => void): void {
+    this.#transport.write(chunk.subarray(0, bounds.outputPieceBytes), (error) => {
+      if (error instanceof Error || chunk.length <= bounds.outputPieceBytes) done(error);
+      else this._write(chunk.subarray(bounds.outputPieceBytes), encoding, done);
+    });
   }
 
   /**

@@ -80,3 +80,10 @@ test('the buffer is bounded and keeps room for actions', async (context) => {
   ]);
   assert.equal(log.problem, 'the file is too slow, lines lost so far: 6');
 });
+
+test('repeated sign-ins cannot fill the disk, and do not hide a sign-in from another address', async (context) => {
+  const { log, read } = await openLog(context);
+  for (let i = 0; i < 1_000; i++) log.record({ ...action, event: 'authenticated' });
+  for (let i = 0; i < 250; i++) log.record({ ...action, event: 'authenticated', address: `10.0.1.${i}` });
+  assert.equal((await read()).filter(({ event }) => event === 'authenticated').length, 20 + 250);
+});

@@ -36,7 +36,7 @@ export class AuditLog {
   #lastLoss = { atMs: Number.NEGATIVE_INFINITY, reason: '' };
   #hasWriteFailed = false;
   #second = 0;
-  /** Refusals in the current second, by kind and by kind and source. */
+  /** Refusals and sign-ins in the current second, by kind and by kind and source. */
   readonly #refusals = new Map<string, number>();
 
   /** Creates the file if necessary. Rejects with OptionError if it cannot be opened. */
@@ -108,14 +108,15 @@ export class AuditLog {
     this.#lastLoss = { atMs: this.#clock.nowMs(), reason };
   }
 
-  #exceedsRate({ address, event, principal }: AuditEvent): boolean {
-    if (event === 'authenticated') return false;
+  #exceedsRate({ address, event, principal, tokenId }: AuditEvent): boolean {
     const second = Math.floor(this.#clock.nowMs() / 1_000);
     if (second !== this.#second) this.#refusals.clear();
     this.#second = second;
-    const source = `${event} ${principal ?? address}`;
+    // Only repeated sign-ins are suppressed, so a flood cannot hide where another credential is used.
+    const isSignIn = event === 'authenticated';
+    const source = isSignIn ? `${event} ${tokenId} ${address} ${principal}` : `${event} ${principal ?? address}`;
     const [total, fromSource] = [this.#refusals.get(event) ?? 0, this.#refusals.get(source) ?? 0];
-    if (total >= maxRefusalsPerSecond || fromSource >= maxRefusalsPerSourcePerSecond) return true;
+    if ((total >= maxRefusalsPerSecond && !isSignIn) || fromSource >= maxRefusalsPerSourcePerSecond) return true;
     this.#refusals.set(event, total + 1).set(source, fromSource + 1);
     return false;
   }

@@ -20,8 +20,9 @@ import {
 } from '@conclave/protocol';
 import { adopt, checkOwner, isForeign } from '../access/checks.ts';
 import type { ApplyContext } from '../apply-context.ts';
-import { checkShare, overheadBytes } from '../bounds.ts';
+import { checkShare, maxMetadataFields, overheadBytes } from '../bounds.ts';
 import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
+import { tooLarge } from '../errors.ts';
 import { publishedKey } from '../locks/lock.ts';
 import { checkOwnerQuota } from '../quotas/operations.ts';
 import type { State } from '../state.ts';
@@ -52,6 +53,8 @@ export function sessionOpen(state: State, context: ApplyContext, operation: Sess
 }
 
 function createSession(state: State, context: ApplyContext, operation: SessionOpen, secret: string): Lease {
+  const fields = Object.keys(operation.metadata).length;
+  if (fields > maxMetadataFields) throw tooLarge(`has ${fields} fields of metadata`, maxMetadataFields);
   const session = new Session(operation.secretHash.slice(), operation.metadata, firstSequence, firstEpoch);
   const lease = createLease(state, context, operation.ttlMs, session);
   if (isSession(lease)) state.secrets.set(secret, lease);

@@ -78,6 +78,10 @@ export class ReadPipeline {
   #evaluate(request: ReadRequest): void {
     const { consistency, outbox, query, respond } = request;
     const { machine } = this.#context;
+    if (query instanceof Uint8Array) {
+      // One revision can release thousands of reads, so decoding them must wait for the scheduler's time slices.
+      return this.#scheduler.submit(new ScheduledRead(this.#context, this.#staleness, request, null), 'large');
+    }
     // Most reads are for a single key. They are fast even if the value is large, so skip the estimate.
     const isSingleKey = query.type === 'range' && query.range.end === null;
     const responseBytes = isSingleKey ? 0 : machine.estimateResponseBytes(query);

@@ -1,10 +1,11 @@
-import type { ProtocolError, Query, Txn } from '@conclave/protocol';
+import type { ProtocolError } from '@conclave/protocol';
 import type { Response, StateMachine } from '@conclave/state-machine';
 import type { MemberContext } from '../../component.ts';
 import { copyViews } from '../../copy-views.ts';
 import type { Outbox } from '../outbox.ts';
 import type { Progress, ScheduledRequest } from '../request-scheduler.ts';
 import type { Staleness } from './staleness.ts';
+import { toQuery, type WaitingQuery } from './waiting-query.ts';
 
 export type ReadResult =
   /** `stalenessMs` is `null` for a linearizable read. */
@@ -13,7 +14,7 @@ export type ReadResult =
 export interface ReadRequest {
   readonly outbox: Outbox;
   /** Replaced with a copy if the read has to wait. */
-  query: Query | Txn;
+  query: WaitingQuery;
   readonly consistency: 'linearizable' | 'local';
   readonly deadlineMs: number;
   readonly respond: (result: ReadResult) => void;
@@ -26,14 +27,15 @@ export class ScheduledRead implements ScheduledRequest {
   readonly #context: MemberContext;
   readonly #staleness: Staleness;
   readonly #request: ReadRequest;
-  readonly #responseBytes: number;
+  /** Estimated size of the response. `null` until an encoded query first runs. */
+  #responseBytes: number | null;
   #steps: ReturnType<StateMachine['queryInSteps']> | null = null;
   /** When evaluation began, and the staleness of the state at that time. */
   #readAtMs = 0;
   #stalenessMs = 0;
   #sweeps = 0;
 
-  constructor(context: MemberContext, staleness: Staleness, request: ReadRequest, responseBytes: number) {
+  constructor(context: MemberContext, staleness: Staleness, request: ReadRequest, responseBytes: number | null) {
     this.outbox = request.outbox;
     this.deadlineMs = request.deadlineMs;
     this.#context = context;
@@ -56,16 +58,17 @@ export class ScheduledRead implements ScheduledRequest {
   }
 
   #begin(): ReturnType<StateMachine['queryInSteps']> | null {
+    const { clock, machine } = this.#context;
+    this.#responseBytes ??= machine.estimateResponseBytes(toQuery(this.#request.query));
     if (!this.outbox.hasRoom(this.#responseBytes)) return null;
     this.outbox.reserve(this.#responseBytes);
-    const { clock, machine } = this.#context;
     this.#readAtMs = clock.nowMs();
     if (this.#request.consistency === 'local') this.#stalenessMs = this.#staleness.boundMs();
-    return machine.queryInSteps(this.#request.query);
+    return machine.queryInSteps(toQuery(this.#request.query));
   }
 
   #end(response: Response): void {
-    this.outbox.unreserve(this.#responseBytes);
+    this.outbox.unreserve(this.#responseBytes ?? 0);
     const { clock } = this.#context;
     const ageMs = Math.ceil(clock.nowMs() - this.#readAtMs) + this.#stalenessMs;
     const stalenessMs = Math.min(ageMs, Number.MAX_SAFE_INTEGER);
@@ -73,7 +76,7 @@ export class ScheduledRead implements ScheduledRequest {
   }
 
   reject(error: ProtocolError): void {
-    if (this.#steps !== null) this.outbox.unreserve(this.#responseBytes);
+    if (this.#steps !== null) this.outbox.unreserve(this.#responseBytes ?? 0);
     this.#request.respond({ error });
   }
 

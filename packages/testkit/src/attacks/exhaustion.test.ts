@@ -1,0 +1,110 @@
+// Attacks in which a few cheap requests take far more of a member's memory or time than they are charged for.
+import assert from 'node:assert/strict';
+import { after, type TestContext, test } from 'node:test';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { type ClientMessage, type Compare, encodeOperation, limits } from '@conclave/protocol';
+import { WatchFilter } from '../../../member/src/watch/watch-filter.ts';
+import { bytes, someSecret } from '../../../member/testing/raw-client.ts';
+import { grant, outcomeOf, SecureCluster, scope } from '../../../member/testing/secure-cluster.ts';
+import { WatchWorld } from '../../../member/testing/watching.ts';
+import { between, txn, write } from './access-requests.ts';
+
+setFlagsFromString('--expose-gc');
+const collect = runInNewContext('gc') as () => void;
+
+const cluster = await SecureCluster.start(1);
+after(async () => cluster.members.stop());
+
+const ping = (id: number) => ({ type: 'ping', id }) as const;
+
+function times<T>(length: number, build: (i: number) => T): T[] {
+  return Array.from({ length }, (_, i) => build(i));
+}
+
+function valueCompare(operandBytes: number): Compare {
+  return { target: 'value', key: bytes('a'), relation: '>', operand: new Uint8Array(operandBytes) };
+}
+
+/** Builds a read that waits until its deadline, because its revision never comes. */
+function waitingRead(compares: readonly Compare[], deadlineMs: number): ClientMessage {
+  const operation = encodeOperation(txn({ compares }));
+  return { type: 'query', id: 1e6, consistency: 'local', minRevision: 2 ** 50, deadlineMs, operation };
+}
+
+function heapBytes(): number {
+  collect();
+  return process.memoryUsage().heapUsed;
+}
+
+function countMatches(context: TestContext): () => number {
+  const { mock } = context.mock.method(WatchFilter.prototype, 'matches');
+  return () => mock.callCount();
+}
+
+test('padded-frame: a large request fills the window even if its frame has many tiny messages', async () => {
+  const { client } = await cluster.user(grant('keys read', 'a'));
+  const padding = times(100, () => ({ type: 'watchCancel', watch: 1 }) as const);
+  for (let i = 0; i < 12; i++) client.send(waitingRead([valueCompare(1_000_000)], 2_000), ...padding);
+  await client.request(ping);
+  assert.equal(client.received[1]?.type, 'error', 'the member read past 12 MB of pending requests');
+  client.close();
+});
+
+test('decoding-bomb: waiting transactions take about as much memory as the window counts', async () => {
+  const { client } = await cluster.user(grant('keys read', 'a'));
+  const read = waitingRead(
+    times(limits.maxTxnCompares, () => valueCompare(0)),
+    3_600_000,
+  );
+  const before = heapBytes();
+  for (let i = 0; i < 100; i++) client.send(read);
+  await client.request(ping);
+  const grown = heapBytes() - before;
+  assert.ok(grown < 8_000_000, `1 MB of requests take ${grown} bytes`);
+  client.close();
+});
+
+test('slow-compares: a transaction that compares much counts as large, although its response is small', () => {
+  const world = new WatchWorld();
+  world.do(write('a', { value: new Uint8Array(1_000_000) }));
+  const compares = times(8, () => valueCompare(0));
+  assert.equal(world.state.machine.estimateResponseBytes(txn({ compares })), limits.maxRangeBytes);
+});
+
+test('unlistable-sessions: metadata cannot make the list of sessions too large for an admin to read', async () => {
+  const { client } = await cluster.user();
+  for (const [fields, outcome] of [
+    [64, 'result'],
+    [65, 'TOO_LARGE'],
+  ] as const) {
+    const metadata = Object.fromEntries(times(fields, (i) => [`${i}`, '']));
+    const open = (id: number) => ({ type: 'sessionOpen', id, ttlMs: 60_000, secret: someSecret(), metadata }) as const;
+    assert.equal(await outcomeOf(client, open), outcome);
+  }
+});
+
+test('long-keys: matching long keys against many watches is spread over several turns', (context) => {
+  const world = new WatchWorld();
+  const client = world.client();
+  const prefix = `${'a'.repeat(4_000)}/`;
+  for (let id = 1; id <= 50; id++) client.watch(id, { selectors: [scope(`${prefix}${id}`)] });
+  const matches = countMatches(context);
+  world.do(txn({ then: times(100, (i) => write(`${prefix}${i}`)) }));
+  assert.ok(matches() < 2_500, `one turn compared ${matches()} keys`);
+  world.settle();
+  for (let id = 1; id <= 50; id++) assert.equal(client.transcript(id).length, 1);
+});
+
+test('silent-watches: watches that discard every event cannot hold up the log', (context) => {
+  const world = new WatchWorld();
+  const client = world.client();
+  for (let id = 1; id <= 500; id++) client.watch(id, { selectors: [between('a', `b${id}`)], events: 'delete' });
+  const matches = countMatches(context);
+  for (let i = 0; i < 64; i++) world.hub.publish(world.state.do(write('a')).events ?? assert.fail('no events'));
+  assert.ok(matches() < 17_000, `one turn checked ${matches()} filters`);
+  context.mock.reset();
+  world.do({ type: 'delete', range: scope('a'), returnPrevious: false });
+  world.settle();
+  for (let id = 1; id <= 500; id++) assert.deepEqual(client.transcript(id), ['65: -a']);
+});
