@@ -40,7 +40,7 @@ const reservedKeys = [auditKey('rules'), electionKey(Buffer.from('l0'))];
  */
 export class Intruder {
   readonly #world: ActorWorld;
-  readonly #clients: WireClient[] = [];
+  readonly #clients: (WireClient | undefined)[] = [];
   readonly #watches = new WeakMap<WireClient, number[]>();
   #session: SharedSession;
   #keyed: { readonly key: Uint8Array; readonly mutation: ClientMutation } | null = null;
@@ -145,6 +145,8 @@ export class Intruder {
     const { id } = this.#session;
     if (id !== null && this.#world.random.chance(0.3)) client.mutate({ type: 'leaseRevoke', lease: id });
     this.#session = this.#newSession();
+    // Prefer a session without an owner, which a principal can adopt while its first connection still uses it.
+    this.#claimSession(this.#clients.findLast((other) => other?.isAnonymous === true && other.isReady) ?? client);
   }
 
   #claimSession(client: WireClient): void {

@@ -19,6 +19,7 @@ import type { MemberHost } from '../host.ts';
 /** One connection that speaks the wire protocol directly. It never retries, and ignores failed requests. */
 export class WireClient {
   readonly host: MemberHost;
+  readonly isAnonymous: boolean;
   readonly socket: SimulatedSocket;
   readonly #callbacks = new Map<number, (result: Result) => void>();
   #isWelcomed = false;
@@ -32,6 +33,7 @@ export class WireClient {
   ) {
     const versions = { minVersion: minProtocolVersion, maxVersion: protocolVersion };
     this.host = host;
+    this.isAnonymous = sender.credentials === null;
     this.socket = new SimulatedSocket(host, process, sockets, {
       opened: () => this.send(() => ({ type: 'hello', ...versions, ...sender, clusterId: null, sessions: [] })),
       received: (frame) => this.#receive(frame),
