@@ -10,9 +10,9 @@ import { temporaryDirectory } from '../processes/temporary-directory.ts';
 import { type Account, kinds, openAccount } from './accounts.ts';
 import { skipReason, startStore } from './stores.ts';
 
-/** Returns the fence that it used. */
+/** Waits for the member to start. Returns the fence that it used. */
 async function writeUnderLock(endpoint: string, accounts: readonly Account[], text: string): Promise<number> {
-  await using client = await connect({ endpoints: [endpoint] });
+  await using client = await connect({ endpoints: [endpoint], timeoutMs: 30_000 });
   await using lock = await client.lock('account');
   for (const account of accounts) await account.write(lock, text);
   return lock.fence;

@@ -22,6 +22,18 @@ const planted: readonly Bug[] = [
     ],
   },
   {
+    name: 'revoked-connection-stays-open',
+    what: 'a connection stays open after its token was revoked or its principal was blocked',
+    seenIn: 'nats-server#5477',
+    edits: [
+      {
+        file: 'member/src/gateway/connection.ts',
+        find: '      this.goodbye(refusal, null);\n    } else if (mayForbidWatches)',
+        replace: '    } else if (mayForbidWatches)',
+      },
+    ],
+  },
+  {
     name: 'no-recheck-after-snapshot',
     what: 'connections and watches outlive a revocation that their member skipped with a snapshot',
     seenIn: 'the rule that a snapshot has the same effect as the entries it replaces',
