@@ -3,7 +3,7 @@
 // with its own golden files.
 //
 // History (version, schema hash, changes):
-// 1 9a98f5b3241b7027 Initial version.
+// 1 63be763d4762ccad Initial version.
 
 export const protocolVersion = 1;
 

@@ -112,12 +112,12 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
   }),
   fc.record({
     type: fc.constant('forward' as const),
-    rulesIndex: fc.option(fc.nat()),
     request: number,
     identity,
     author: text,
     reason: text,
     client: fc.option(fc.record({ host: fc.string(), port: fc.nat({ max: 65_535 }) })),
+    rulesIndex: fc.option(fc.nat()),
     operation: bytes,
   }),
   fc.record({ type: fc.constant('proposed' as const), request: number, index: number, term: number }),
