@@ -89,6 +89,8 @@ export const bounds = {
   handshakeTimeoutMs: 5_000,
   /** Input buffered before a handshake starts. It fits the largest TLS record. */
   maxClientHelloBytes: 17_408,
+  /** The rest of a handshake with a client certificate. A member sends about 600 bytes. */
+  maxCertificateHandshakeBytes: 2_048,
   /** TLS records that a port decrypts on arrival in one event loop turn. A key update takes about 11 µs. */
   maxTlsRecordsPerTurn: 256,
   /** Share of the event loop for the records beyond that. */

@@ -35,6 +35,12 @@ export const maxCachedBytesPerSession = 1_048_576;
 /** Response cache budget for all sessions, shared fairly among hosts. */
 export const maxCachedBytes = 268_435_456;
 
+/** Cached responses of all sessions, whatever their size. Members check this before they propose a command. */
+const maxCachedResponses = 1_048_576;
+
+/** Estimated memory of all lock requests. One client's share holds about half a million locks with short names. */
+const maxLockBytes = 1_073_741_824;
+
 /** Largest response that is cached in full for an idempotency key. */
 export const maxIdempotentResponseBytes = 4_096;
 
@@ -75,6 +81,9 @@ export class Shares {
   readonly delayed: ConnectionShare = new ConnectionShare(limits.maxDelayedHolds);
   /** Bytes of cached responses, by host. */
   readonly responses: FairShare = new FairShare(maxCachedBytes);
+  readonly responseRecords: FairShare = new FairShare(maxCachedResponses);
+  /** Memory of lock requests, by host. A revoked hold is charged to the client that revoked it. */
+  readonly lockBytes: FairShare = new FairShare(maxLockBytes);
 }
 
 /** Placeholder for commands without a client. Members always set the client on commands that use a quota. */

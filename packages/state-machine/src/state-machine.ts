@@ -1,5 +1,6 @@
 import {
   type HoldRef,
+  type Identity,
   type LeaseId,
   type LockName,
   type LockRequestId,
@@ -28,6 +29,7 @@ import { createCompactionCheck, oldestRead, runQuery, runQueryInSteps } from './
 import type { PrincipalQuotas } from './quotas/principal-quotas.ts';
 import { estimateResponseBytes } from './response-size.ts';
 import { reincarnate } from './restore.ts';
+import { hasRoomForResponse } from './sessions/deduplication.ts';
 import { isSession } from './sessions/lease.ts';
 import { emptyState, type State } from './state.ts';
 import { runToCompletion, type Steps } from './steps.ts';
@@ -248,6 +250,11 @@ export class StateMachine {
   /** Returns the principal that owns a lease or session, `null` if none does, or `undefined` if it does not exist. */
   ownerOf(id: LeaseId): string | null | undefined {
     return this.#state.leases.get(id)?.owner;
+  }
+
+  /** Returns false if the command must wait, because its client has left too many responses unacknowledged. */
+  hasRoomForResponse(identity: Identity, operation: Operation): boolean {
+    return identity.by !== 'session' || hasRoomForResponse(this.#state, identity, operation);
   }
 
   /** Returns the first lock of a waiting or granted request, or `null` if there is no such request. */

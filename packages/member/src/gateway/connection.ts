@@ -301,6 +301,9 @@ export class ClientConnection {
       if (decoded.type === 'rulesSet') this.#gateway.access.policy.assertModeAllowed(decoded);
       assertCommandEnabled(decoded.type, machine.level, commandsOf(settings));
       if (identity.by === 'session') this.#sessions.assertAttached(identity);
+      if (!machine.hasRoomForResponse(identity, decoded)) {
+        throw new ProtocolError('OVERLOADED', "the client's sessions have too many unacknowledged responses");
+      }
     } catch (error) {
       return this.responder.reject(id, error, identity);
     }

@@ -39,6 +39,8 @@ export class RecordStream extends Duplex {
   #hasEnded = false;
   #wantsInput = false;
   #isQueued = false;
+  /** Input that a restricted stream may still pass on, or `null` if it is not restricted. */
+  #allowedBytes: number | null = null;
 
   /** `received` is the input that the caller has already read from the socket. */
   constructor(socket: Socket, received: Buffer, budget: RecordBudget) {
@@ -56,6 +58,12 @@ export class RecordStream extends Duplex {
       this.#advance();
     });
     socket.on('close', () => this.destroy());
+  }
+
+  /** Queues every record, and closes the connection after `maxBytes`, until the returned function is called. */
+  restrict(maxBytes: number): () => void {
+    this.#allowedBytes = maxBytes;
+    return () => (this.#allowedBytes = null);
   }
 
   override _read(): void {
@@ -86,6 +94,7 @@ export class RecordStream extends Duplex {
       if (this.#hasEnded) this.push(null);
       else this.#socket.resume();
     } else if (!this.#wantsInput || this.#isQueued) this.#socket.pause();
+    else if (this.#allowedBytes !== null) this.#enqueue(end);
     // A connection's only record always passes, so that a flood does not delay heartbeats and single requests.
     else if (end === this.#received.length || this.#budget.take()) this.#passOn(end);
     else this.#enqueue(end);
@@ -101,6 +110,10 @@ export class RecordStream extends Duplex {
   }
 
   #passOn(end: number): void {
+    if (this.#allowedBytes !== null) {
+      if (end > this.#allowedBytes) return void this.destroy();
+      this.#allowedBytes -= end;
+    }
     const record = this.#received.subarray(0, end);
     this.#received = end === this.#received.length ? emptyBuffer : this.#received.subarray(end);
     this.#wantsInput = false;

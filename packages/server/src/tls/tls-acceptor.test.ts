@@ -156,3 +156,16 @@ test('an accepted connection knows its remote address, and closes after an inval
   raw.write(records.data('damaged').fill(0, 5));
   await new Promise((resolve) => accepted.on('close', resolve));
 });
+
+test('a long chain of client certificates ends the connection, but a large request does not', async (context) => {
+  const acceptor = new TlsAcceptor({ ...certificate, requestCert: true, rejectUnauthorized: false });
+  const { dial } = await open(context, acceptor);
+  const { cert, key } = await createSelfSigned('peer');
+  assert.equal(
+    await dial({ cert: cert.repeat(10), key })
+      .then(get)
+      .catch(() => ''),
+    '',
+  );
+  assert.match(await get(await dial({ cert, key }), `Connection: close\r\nA: ${'a'.repeat(8_000)}`), /served$/);
+});

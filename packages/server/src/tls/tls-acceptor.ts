@@ -88,7 +88,13 @@ export class TlsAcceptor {
 
   #wrap(socket: Socket, received: Buffer): TLSSocket {
     const options = { ...this.#options, isServer: true, secureContext: this.#secureContext };
-    const transport = new TLSSocket(new RecordStream(socket, received, this.#budget), options);
+    const records = new RecordStream(socket, received, this.#budget);
+    const transport = new TLSSocket(records, options);
+    if (options.requestCert === true) {
+      // OpenSSL verifies every signature in a client's chain, even an untrusted one. A long chain takes 350 ms.
+      const helloBytes = recordEnd(received, 0) ?? 0;
+      transport.once('secure', records.restrict(helloBytes + bounds.maxCertificateHandshakeBytes));
+    }
     // Without a tls.Server, Node.js reports an invalid record only as `_tlsError`, and leaves the socket open.
     for (const event of ['error', '_tlsError']) transport.on(event, () => transport.destroy());
     return Object.defineProperties(transport, {

@@ -141,6 +141,7 @@ export function loadResponse(state: State, key: Uint8Array, value: Uint8Array): 
   if (!session.session.responses.isInWindow(record.sequence)) reader.fail('response is outside the session window');
   session.session.responses.set(record.sequence, record);
   session.session.cachedBytes += bytes;
+  state.shares.responseRecords.take(session.client.host);
   if (bytes > 0) state.shares.responses.take(session.client.host, bytes);
   return record;
 }

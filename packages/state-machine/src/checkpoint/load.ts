@@ -16,7 +16,7 @@ import {
   requestWeight,
 } from '../locks/lock.ts';
 import type { PastHolds } from '../locks/past-holds.ts';
-import { addWaiter } from '../locks/quotas.ts';
+import { addWaiter, takeLockMemory } from '../locks/quotas.ts';
 import type { ValueSource } from '../mvcc/block-store.ts';
 import type { IdempotencyRecord } from '../sessions/cached-response.ts';
 import { emptyState, type State } from '../state.ts';
@@ -179,6 +179,7 @@ function restoreRequest(state: State, request: LockRequest): void {
     if (request.lock.upgrading !== null) throw new DamagedStateError('a lock has two pending upgrades');
     request.lock.upgrading = request;
   }
+  takeLockMemory(state, request);
   if (session === null) {
     state.delayed.set(requestName(owner, sequence), request);
     return;

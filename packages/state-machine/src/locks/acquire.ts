@@ -19,7 +19,7 @@ import { checkElectionValue } from './election.ts';
 import { canGrantImmediately, convert, grant, grantWaiting, stopUpgrading } from './grant.ts';
 import { type Claim, inGrantOrder, Lock, LockRequest, lockKey, requestEventBytes, requestWeight } from './lock.ts';
 import { requestState } from './queries.ts';
-import { addWaiter, checkLockQuota, checkWaiterQuota } from './quotas.ts';
+import { addWaiter, checkLockMemory, checkLockQuota, checkWaiterQuota, takeLockMemory } from './quotas.ts';
 
 export function lockAcquire(state: State, context: ApplyContext, operation: LockAcquire): LockAcquireResult {
   const session = requireSession(context, 'lockAcquire');
@@ -29,6 +29,7 @@ export function lockAcquire(state: State, context: ApplyContext, operation: Lock
   if (!isImmediate && !operation.wait) return acquireResult(context, { state: 'refused' });
   if (!isImmediate) checkWaiterQuota(state, session);
   checkLeaseCapacity(session, requestWeight(request.claims), requestEventBytes(request.claims));
+  checkLockMemory(state, session.client, request);
   if (!isImmediate) enqueue(session, request);
   registerRequest(state, session, request);
   if (!isImmediate) {
@@ -100,6 +101,7 @@ function enqueue({ session }: SessionLease, request: LockRequest): void {
 }
 
 function registerRequest(state: State, { client, session }: SessionLease, request: LockRequest): void {
+  takeLockMemory(state, request);
   session.requests.set(request.sequence, request);
   session.requestWeight += requestWeight(request.claims);
   session.requestEventBytes += requestEventBytes(request.claims);

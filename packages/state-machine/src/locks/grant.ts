@@ -21,7 +21,7 @@ import {
   vacate,
 } from './lock.ts';
 import { recordPastHold } from './past-holds.ts';
-import { removeWaiter } from './quotas.ts';
+import { releaseLockMemory, removeWaiter, takeLockMemory } from './quotas.ts';
 
 /** Returns whether a new request would be first in all its queues and is compatible with the holders. */
 export function canGrantImmediately({ claims, priority }: LockRequest): boolean {
@@ -125,7 +125,7 @@ export function endHold(state: State, context: ApplyContext, request: LockReques
   if (isUpgrading) stopUpgrading(state, request);
   recordPastHold(state, context, request, sessionOf(request).client.host, options.end);
   cacheReleased(state, request);
-  detachFromSession(request);
+  detachFromSession(state, request);
   if (options.delayMs > 0) {
     beginDelay(state, context, request, options);
     // The delayed hold is still shared, so readers that queued behind its upgrade can proceed.
@@ -145,7 +145,7 @@ export function cancelWaiting(state: State, request: LockRequest): void {
   invariant(request.isWaiting, 'request is not waiting');
   dequeue(state, request);
   unlinkHeldLocks(request);
-  detachFromSession(request);
+  detachFromSession(state, request);
   state.tracker.markDeleted(request);
 }
 
@@ -154,6 +154,7 @@ export function endDelay(state: State, context: ApplyContext, request: LockReque
   vacate(request);
   state.delayed.delete(requestName(request.owner, request.sequence));
   if (request.endedBy !== null) state.shares.delayed.release(request.endedBy);
+  releaseLockMemory(state, request);
   state.tracker.markDeleted(request);
   context.changeDeadline({ type: 'delayEnded', session: request.owner, sequence: request.sequence });
   grantWaiting(state, context, locksOf(request));
@@ -202,6 +203,7 @@ function beginDelay(state: State, context: ApplyContext, request: LockRequest, {
   if (end !== 'expired') {
     request.endedBy = context.client;
     state.shares.delayed.take(context.client);
+    takeLockMemory(state, request);
   }
   request.sinceWallMs = context.wallTimeMs;
   state.delayed.set(requestName(request.owner, request.sequence), request);
@@ -209,7 +211,8 @@ function beginDelay(state: State, context: ApplyContext, request: LockRequest, {
   context.changeDeadline({ type: 'delayStarted', session: request.owner, sequence: request.sequence, delayMs });
 }
 
-function detachFromSession(request: LockRequest): void {
+function detachFromSession(state: State, request: LockRequest): void {
+  releaseLockMemory(state, request);
   const { client, session } = sessionOf(request);
   for (const { lock } of request.claims) lock.requestCounts?.release(client);
   session.requests.delete(request.sequence);

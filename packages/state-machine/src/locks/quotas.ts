@@ -6,7 +6,7 @@ import { limitExceeded } from '../errors.ts';
 import { checkOwnerQuota } from '../quotas/operations.ts';
 import type { SessionLease } from '../sessions/lease.ts';
 import type { State } from '../state.ts';
-import type { Lock } from './lock.ts';
+import type { Lock, LockRequest } from './lock.ts';
 
 /** Throws LIMIT_EXCEEDED if the session, its owner or its client has too many waiting requests. */
 export function checkWaiterQuota(state: State, { client, owner, session }: SessionLease): void {
@@ -32,6 +32,32 @@ export function removeWaiter({ owned, shares }: State, { client, owner, session 
 /** Throws LIMIT_EXCEEDED if the client's revocations have caused too many running lock delays. */
 export function checkDelayQuota({ shares }: State, { client }: ApplyContext): void {
   checkShare(shares.delayed, client, 'revoked holds that are waiting for their lock delay');
+}
+
+/** Estimated memory of a lock and one claim on it. Its name is stored both as bytes and as a string. */
+const claimBytes = 1_024;
+
+function memoryOf({ claims, value }: LockRequest): number {
+  let bytes = value?.length ?? 0;
+  for (const { lock } of claims) bytes += claimBytes + 2 * lock.key.length;
+  return bytes;
+}
+
+/** Throws LIMIT_EXCEEDED if the client's lock requests would take more than their share of memory. */
+export function checkLockMemory({ shares: { lockBytes } }: State, { host }: ClientAddress, request: LockRequest): void {
+  if (lockBytes.hasRoom(host, memoryOf(request))) return;
+  throw limitExceeded(`client ${host} has used up its share of the bytes for locks`, lockBytes.limit);
+}
+
+/** Charges the client of the request's session, or else the client that revoked it. An expired hold has neither. */
+export function takeLockMemory({ shares }: State, request: LockRequest): void {
+  const client = request.session?.client ?? request.endedBy;
+  if (client !== null) shares.lockBytes.take(client.host, memoryOf(request));
+}
+
+export function releaseLockMemory({ shares }: State, request: LockRequest): void {
+  const client = request.session?.client ?? request.endedBy;
+  if (client !== null) shares.lockBytes.release(client.host, memoryOf(request));
 }
 
 /** With fewer requests, no client can exceed its share, so most locks skip per-client counting. */

@@ -1,6 +1,6 @@
 // Recognizes duplicate requests by session and sequence number (Raft dissertation §6.3). A duplicate gets the cached
 // response and has no effect. Commands without a session use `idempotency-keys.ts`.
-import { type Identity, limits, ProtocolError } from '@conclave/protocol';
+import { type Identity, limits, type Operation, ProtocolError } from '@conclave/protocol';
 import { maxCachedBytesPerSession } from '../bounds.ts';
 import { limitExceeded, type Response } from '../errors.ts';
 import type { State } from '../state.ts';
@@ -60,6 +60,18 @@ export function checkEpoch({ session }: SessionLease, { epoch, session: id }: Se
   );
 }
 
+/** Unacknowledged commands that every session may have, so that it always makes progress. */
+const guaranteedWindow = 16;
+
+/** Returns false if the command must wait, because its client has left too many responses unacknowledged. */
+export function hasRoomForResponse(state: State, identity: SessionIdentity, operation: Operation): boolean {
+  // A cancel also caches a response for the sequence number that it cancels.
+  const sequence = Math.max(identity.sequence, operation.type === 'lockCancel' ? operation.sequence : 0);
+  if (sequence - identity.acknowledgedBelow < guaranteedWindow) return true;
+  const lease = state.leases.get(identity.session);
+  return lease === undefined || state.shares.responseRecords.hasRoom(lease.client.host);
+}
+
 /** Caches the response, unless the command ended its own session. */
 export function cacheResponse(state: State, lease: SessionLease, sequence: number, response: Response): void {
   if (state.leases.get(lease.id) !== lease) return;
@@ -75,6 +87,7 @@ export function cacheResponse(state: State, lease: SessionLease, sequence: numbe
   const record = new ResponseRecord(lease.id, sequence, cached, bytes);
   session.responses.set(sequence, record);
   session.cachedBytes += bytes;
+  state.shares.responseRecords.take(client.host);
   if (bytes > 0) responses.take(client.host, bytes);
   state.tracker.markDirty(record);
 }
@@ -95,6 +108,7 @@ export function releaseResponses(state: State, lease: SessionLease): void {
 
 function releaseResponse(state: State, { client, session }: SessionLease, record: ResponseRecord): void {
   session.cachedBytes -= record.bytes;
+  state.shares.responseRecords.release(client.host);
   if (record.bytes > 0) state.shares.responses.release(client.host, record.bytes);
   state.tracker.markDeleted(record);
 }

@@ -21,7 +21,8 @@ import {
   unblockPrincipal,
   whoami,
 } from '@conclave/client/admin';
-import { issueCertificate } from '@conclave/server';
+import { issueCertificate, testRestore } from '@conclave/server';
+import { Member } from '../../../member/src/member.ts';
 import { runConclave } from '../processes/conclave-program.ts';
 import { SecureCluster } from '../processes/secure-cluster.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
@@ -79,6 +80,24 @@ test('planted-admin: before enforcement, a client without credentials cannot cha
     }
     assert.deepEqual(await getAccessRules(open.admin), before);
   }
+});
+
+test('trial-restore: checking a backup does not open it to the other users of the machine', async (context) => {
+  await using open = await SecureCluster.start({ member: { enforceAccess: false } });
+  const file = join(open.directory.path, 'backup');
+  await writeFile(file, open.admin.backup());
+  const { mock } = context.mock.method(Member, 'open');
+  await testRestore(file, open.directory.path);
+  assert.equal((await mock.calls[0]?.result)?.accessMode, 'enforce');
+});
+
+test('spoiled-backup: a key that is attached to a session does not make the check of a backup fail', async () => {
+  await using client = await cluster.connect(await cluster.tokenFor('service', 'keys read,write services/'));
+  await client.announce('services/a', 'here');
+  const file = join(cluster.directory.path, 'backup');
+  await writeFile(file, admin.backup());
+  const { restored, saved } = await testRestore(file, cluster.directory.path);
+  assert.equal(restored.keys, saved.keys - 1);
 });
 
 test('wrong-audience: a JWT that the trusted issuer signed for another service is refused', async () => {

@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { after, type TestContext, test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { type ClientMessage, type Compare, encodeOperation, limits } from '@conclave/protocol';
+import { type ClientMessage, type Compare, encodeOperation, FairShare, limits } from '@conclave/protocol';
 import { WatchFilter } from '../../../member/src/watch/watch-filter.ts';
 import { bytes, someSecret } from '../../../member/testing/raw-client.ts';
 import { grant, outcomeOf, SecureCluster, scope } from '../../../member/testing/secure-cluster.ts';
 import { WatchWorld } from '../../../member/testing/watching.ts';
-import { between, txn, write } from './access-requests.ts';
+import { acquire, between, named, txn, write } from './access-requests.ts';
 
 setFlagsFromString('--expose-gc');
 const collect = runInNewContext('gc') as () => void;
@@ -107,4 +107,43 @@ test('silent-watches: watches that discard every event cannot hold up the log', 
   world.do({ type: 'delete', range: scope('a'), returnPrevious: false });
   world.settle();
   for (let id = 1; id <= 500; id++) assert.deepEqual(client.transcript(id), ['65: -a']);
+});
+
+/** Shrinks each client's share of the table with `limit` slots, because filling the real one takes minutes. */
+function shrinkShare(context: TestContext, limit: number, share: number): void {
+  context.mock.getter(FairShare.prototype, 'share', function (this: FairShare) {
+    return this.limit === limit ? share : this.limit;
+  });
+}
+
+test('unacknowledged-responses: a principal without grants cannot fill the state with cached responses', async (context) => {
+  shrinkShare(context, 2 ** 20, 100);
+  const [{ client }, { client: other }] = [await cluster.user(), await cluster.user()];
+  const [session, second] = [await client.openSession(60_000), await client.openSession(60_000)];
+  const cancel = (sequence: number) => ({ type: 'lockCancel', sequence }) as const;
+  for (let sequence = 1; sequence <= 50; sequence++) await client.call(cancel(500 + sequence), { session, sequence });
+  await assert.rejects(client.call(cancel(1), { session, sequence: 51 }), /OVERLOADED/);
+  await assert.rejects(client.call(cancel(500), { session: second, sequence: 1 }), /OVERLOADED/);
+  await other.call(cancel(500), { session: await other.openSession(60_000), sequence: 1 });
+  await client.call({ type: 'sessionClose', session }, { session: second, sequence: 1 });
+  await client.call(cancel(500), { session: second, sequence: 2 });
+});
+
+test('hoarded-locks: locks count against a share of memory until they are free', async (context) => {
+  shrinkShare(context, 2 ** 30, 100_000);
+  const { client: first, token } = await cluster.user(grant('locks hold', 'a/'));
+  const locks = (group: number) => acquire('lock', ...times(64, (i) => `a/${group}/${i}`));
+  const session = await first.openSession(60_000);
+  await first.call(locks(1), { session, sequence: 1 });
+  await assert.rejects(first.call(locks(2), { session, sequence: 2 }), /LIMIT_EXCEEDED/);
+  await first.call({ type: 'lockCancel', sequence: 1 }, { session, sequence: 3 });
+  const hold = await first.call(locks(2), { session, sequence: 4 });
+  await first.call({ type: 'leaseRevoke', lease: session });
+
+  const client = cluster.connect({ credentials: token });
+  const next = await client.openSession(60_000);
+  await assert.rejects(client.call(locks(3), { session: next, sequence: 1 }), /LIMIT_EXCEEDED/);
+  const fence = hold.type === 'lockAcquire' && hold.state === 'held' ? hold.fence : 0;
+  await cluster.admin().call({ type: 'lockRevoke', name: named('lock', 'a/2/0'), fence, holder: null, now: true });
+  await client.call(locks(3), { session: next, sequence: 2 });
 });
