@@ -16,6 +16,7 @@ test('a command without -- is a usage error that shows the corrected line', asyn
     ['lock deploy ./deploy.sh', /`conclave lock deploy -- \.\/deploy\.sh`.*--hold/],
     ['lock deploy make release', /`conclave lock deploy -- make release`/],
     ['lock ./deploy.sh', /`conclave lock NAME -- \.\/deploy\.sh`/],
+    ['elect job ./script.sh', /`conclave elect job VALUE -- \.\/script\.sh`.*--hold/],
     ['elect billing /bin/sh', /`conclave elect billing VALUE -- \/bin\/sh`/],
     ['elect billing host-a make', /`conclave elect billing host-a -- make`/],
     ['once migrate echo $HOME', /`conclave once migrate -- echo '\$HOME'`\?$/],

@@ -8,7 +8,7 @@ const checkIntervalMs = 250;
 /** Matches command lines such as `npm exec conclave` and `node /usr/bin/pnpm run deploy`. */
 const launcherPattern = /^(\S*node )?(\S*\/)?(np[mx]|pnp[mx]|yarn)\b/;
 const shellPattern = /^\S*sh -c /;
-/** Matches a package script that detaches a process on purpose. `&&` and `2>&1` do not count. */
+/** `&&` and `2>&1` do not count. */
 const detachPattern = /(?<![&<>])&(?![&>])|\b(nohup|setsid)\b/;
 
 const exited = new AbortController();
@@ -19,7 +19,7 @@ export const launcherExited: AbortSignal = exited.signal;
 /** Starts watching the launcher, if there is one. Call it early, because a launcher that has exited cannot be found. */
 export function watchLauncher(): void {
   if (process.env['npm_execpath'] === undefined && process.env['npm_command'] === undefined) return;
-  if (detachPattern.test(process.env['npm_lifecycle_script'] ?? '')) return;
+  if (detaches(process.env['npm_lifecycle_script'] ?? '')) return;
   // All descendants of a launcher inherit those variables, so only the process tree shows who started this process.
   const parentPid = process.ppid;
   const parent = inspectProcess(parentPid);
@@ -35,6 +35,13 @@ export function watchLauncher(): void {
     exited.abort();
   }, checkIntervalMs);
   timer.unref();
+}
+
+/** Returns whether a package script detaches this process on purpose. */
+export function detaches(script: string): boolean {
+  // Quoted text is an argument, such as a URL, unless it is a nested script that runs the CLI.
+  const unquoted = script.replaceAll(/'[^']*'|"[^"]*"/g, (quoted) => (/\bconclave /.test(quoted) ? quoted : ''));
+  return detachPattern.test(unquoted);
 }
 
 /** Returns `null` if the process does not exist or cannot be inspected. */

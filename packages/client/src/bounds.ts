@@ -49,6 +49,8 @@ export const bounds = {
   watchBufferBytes: 1_048_576,
   /** Unread updates that `watchStats` buffers. One arrives every second. */
   maxStatsUpdates: 120,
+  /** After this long without an update, `watchStats` checks its permission and subscribes again. */
+  statsSilenceMs: 3_000,
   /** Default `progressMs` of a watch. */
   watchProgressMs: 5_000,
   /** Default `maxBytes` of a mirror. */

@@ -14,8 +14,8 @@ export interface CallOptions {
    */
   readonly signal?: AbortSignal;
   /**
-   * Time limit in milliseconds for the whole call, including retries. The call then rejects with `DEADLINE_EXCEEDED`.
-   * Default: 30,000, unless the method says otherwise.
+   * Time limit in milliseconds, 0 to `Infinity`, for the whole call including retries. The call then rejects with
+   * `DEADLINE_EXCEEDED`. Default: 30,000, unless the method says otherwise.
    */
   readonly timeoutMs?: number;
 }

@@ -29,6 +29,7 @@ interface CoreOptions {
   readonly credentials: Credentials | undefined;
   readonly identity: 'session' | 'idempotency-key';
   readonly metadata: Readonly<Record<string, string>>;
+  readonly waitForReady: boolean;
 }
 
 export type ClientEvents = {
@@ -54,6 +55,7 @@ export class ClientCore {
   readonly sessions: Sessions;
   readonly watches: Watches;
   readonly selfWaits: SelfWaitMonitor;
+  readonly waitForReady: boolean;
   /** Number of running `watchStats` iterations. */
   statsSubscribers = 0;
   readonly #usesImplicitSession: boolean;
@@ -63,9 +65,10 @@ export class ClientCore {
   #onRefused: (() => void) | null = null;
   #closed: Promise<void> | null = null;
 
-  constructor(base: Environment, { author, credentials, endpoints, identity, metadata }: CoreOptions) {
+  constructor(base: Environment, { author, credentials, endpoints, identity, metadata, waitForReady }: CoreOptions) {
     const environment = { ...base, timers: this.#withDeadlineChecks(base.timers) };
     this.environment = environment;
+    this.waitForReady = waitForReady;
     this.#usesImplicitSession = identity === 'session';
     this.events = new Emitter(environment.report, ['state', 'unauthenticated']);
     const source = new CredentialSource(environment, credentials, async (token) => {
@@ -152,7 +155,8 @@ export class ClientCore {
       };
     });
     const cause = this.link.lastError;
-    const advice = 'Check the endpoints, or start a local cluster with `npx conclave dev`';
+    // Without the CLI installed, `npx conclave` would download whichever package has that unscoped name.
+    const advice = 'Check the endpoints, or start a local cluster with `conclave dev` from @conclave/cli';
     throw new ConclaveError('UNAVAILABLE', `connect: no member is reachable (${cause?.message}). ${advice}`, { cause });
   }
 

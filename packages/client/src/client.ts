@@ -154,7 +154,7 @@ export interface Client extends AsyncDisposable {
    * Transfers Raft leadership to member `to`, or by default to the most up-to-date voter. Writes are delayed during the
    * transfer. Returns the ID of the new leader.
    * @throws `INVALID_ARGUMENT` if there is no such voter.
-   * @throws `UNAVAILABLE` if the transfer did not complete.
+   * @throws `UNAVAILABLE` if the transfer did not complete. If `outcome` is `unknown`, leadership may still move.
    */
   transferLeader(to?: number | null, options?: CallOptions): Promise<{ readonly leader: number }>;
   /**

@@ -34,8 +34,8 @@ export interface ConnectOptions extends CallOptions {
    */
   readonly endpoints?: readonly string[];
   /**
-   * Milliseconds to keep trying, for example while the cluster starts. Default: 10,000, but `connect` then gives up
-   * early if every endpoint refuses the connection.
+   * Milliseconds to keep trying, 0 to `Infinity`, for example while the cluster starts. Default: 10,000, but `connect`
+   * then gives up early if every endpoint refuses the connection.
    */
   readonly timeoutMs?: number;
   /**
@@ -120,7 +120,7 @@ export async function createClient(environment: Environment, options: ConnectOpt
   checkEndpoints(endpoints);
   const space = namespace === undefined ? new KeySpace() : new KeySpace().within(namespace);
   const { onError: report = environment.report, tracer } = options;
-  const { onWarning = environment.warn } = options;
+  const { onWarning = environment.warn, waitForReady = true } = options;
   const warn = onWarning && reportingErrors(onWarning, report);
   // The environment's token is for the environment's cluster, so other endpoints do not receive it.
   const { credentials = options.endpoints === undefined ? defaultCredentials() : undefined } = options;
@@ -128,11 +128,11 @@ export async function createClient(environment: Environment, options: ConnectOpt
   const openSocket: OpenSocket = (url, events) => environment.openSocket(url, events, trust);
   const core = new ClientCore(
     { ...environment, openSocket, report, tracer, warn },
-    { endpoints, author, credentials, identity, metadata },
+    { endpoints, author, credentials, identity, metadata, waitForReady },
   );
   try {
-    if (options.waitForReady === false) void core.connectInBackground();
-    else await core.connect(options);
+    if (waitForReady) await core.connect(options);
+    else void core.connectInBackground();
   } catch (error) {
     await core.close();
     throw error;

@@ -66,6 +66,18 @@ test('cluster down: timeoutMs waits for it, and waitForReady: false starts from 
   await (await patient).close();
 });
 
+test('cluster down after the start: config uses its default only with waitForReady: false', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const loadOffline = async (waitForReady: boolean): Promise<unknown> => {
+    const { client, network } = await harness.client({ waitForReady });
+    await client.get('k');
+    network.cutOff();
+    return (await client.config('flags', anySchema, { default: 'default', timeoutMs: 2_000 })).value;
+  };
+  assert.equal(await loadOffline(false), 'default');
+  await assert.rejects(loadOffline(true), { code: 'DEADLINE_EXCEEDED' });
+});
+
 test('rejected origin: the page learns the reason even if it does not wait for the connection', async (context) => {
   const { cluster } = await Harness.start(context, 1);
   const { environment, warnings } = new TestNetwork(cluster);
@@ -155,6 +167,14 @@ test('tasks that take turns, or wait for another client, cause no warning', asyn
   await sleep(network, 4_000);
   await foreign.release();
   await Promise.all(tasks);
+  assert.deepEqual(network.warnings, []);
+});
+
+test('a tryLock that an outage delays causes no warning', async (context) => {
+  const { client, network } = await (await Harness.start(context, 1)).client();
+  await client.lock('deploy');
+  network.cutOff();
+  await assert.rejects(client.tryLock('deploy', { timeoutMs: 4_000 }), { code: 'DEADLINE_EXCEEDED' });
   assert.deepEqual(network.warnings, []);
 });
 

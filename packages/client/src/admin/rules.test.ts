@@ -98,3 +98,21 @@ test('an action that commits after its deadline still reaches the audit log', as
     ['committed ana: set role hidden to []'],
   );
 });
+
+test('watchStats survives a brief loss of its permission, and fails after a lasting one', async (context) => {
+  const { admin, harness, issue } = await startSecured(context, ['wss://m1:1']);
+  await setRole(admin, 'app', ['cluster read']);
+  const { client, network } = await harness.client({ credentials: (await issue()).token });
+  const stalled = new AbortController();
+  network.environment.timers.after(30_000, () => stalled.abort());
+  const updates = watchStats(client, { signal: stalled.signal });
+  const readSome = async (): Promise<void> => {
+    for (let i = 0; i < 3; i++) await updates.next();
+  };
+  await updates.next();
+  await setRole(admin, 'app', []);
+  await setRole(admin, 'app', ['cluster read']);
+  await readSome();
+  await setRole(admin, 'app', []);
+  await assert.rejects(readSome(), { code: 'PERMISSION_DENIED' });
+});

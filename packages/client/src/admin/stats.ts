@@ -14,7 +14,7 @@ import {
 } from '@conclave/protocol';
 import { checkOptions, integer, needsValue, oneOf, type Rules } from '../argument.ts';
 import { bounds } from '../bounds.ts';
-import { type CallOptions, Condition, callRules, noDeadline, signalRules } from '../call.ts';
+import { type CallOptions, Condition, callRules, signalRules, toDeadline } from '../call.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
 import { asConclaveError, ConclaveError, clientClosedError } from '../error.ts';
@@ -96,7 +96,8 @@ export async function snapshotDeliveries(
 /**
  * Yields the latest statistics, then an update every second. Samples may repeat after a reconnect: compare `atMs`. If
  * the consumer falls two minutes behind, the oldest updates are dropped.
- * @throws `PERMISSION_DENIED` if the client lacks `cluster read` at the start.
+ * @throws `PERMISSION_DENIED` if the client lacks `cluster read`, or a few seconds after it loses that permission.
+ * @throws `UNAUTHENTICATED` if the cluster refuses the client's credentials.
  * @throws `CANCELLED` when `signal` aborts.
  */
 export async function* watchStats(
@@ -106,10 +107,17 @@ export async function* watchStats(
   checkOptions(options, signalRules);
   const core = getCore(client);
   const { environment, events, link } = core;
-  const deadline = { ...noDeadline, signal: options.signal };
   const updates: Uint8Array[] = [];
   const changed = new Condition(environment, 'stats.watch');
   const subscribe = (): void => link.send({ type: 'statsSubscribe', on: true });
+  // A member silently ignores or ends a subscription that is not permitted.
+  const subscribeOrThrow = async (): Promise<void> => {
+    subscribe();
+    const { allows } = await whoami(client, { ...options, timeoutMs: Number.POSITIVE_INFINITY });
+    if (allows('cluster read')) return;
+    const details = { permission: 'cluster read' };
+    throw new ConclaveError('PERMISSION_DENIED', 'watchStats requires the permission cluster read', { details });
+  };
   const listener: LinkListener = {
     connected: subscribe,
     handleMessage: (message) => {
@@ -125,15 +133,16 @@ export async function* watchStats(
   link.addListener(listener);
   core.statsSubscribers++;
   try {
-    subscribe();
-    // A member ignores a subscription that is not permitted.
-    const { allows } = await whoami(client, { ...options, timeoutMs: Number.POSITIVE_INFINITY });
-    if (!allows('cluster read')) {
-      const details = { permission: 'cluster read' };
-      throw new ConclaveError('PERMISSION_DENIED', 'watchStats requires the permission cluster read', { details });
-    }
+    await subscribeOrThrow();
     for (;;) {
-      await changed.until(() => updates.length > 0 || core.isClosed, deadline);
+      try {
+        const deadline = toDeadline(environment, options, bounds.statsSilenceMs);
+        await changed.until(() => updates.length > 0 || core.isClosed, deadline);
+      } catch (error) {
+        if (!ConclaveError.is(error, 'DEADLINE_EXCEEDED')) throw error;
+        await subscribeOrThrow();
+        continue;
+      }
       const update = updates.shift();
       if (update === undefined) throw clientClosedError();
       yield decodeWith(decodeStatsUpdate, update);

@@ -123,11 +123,17 @@ export class ConfigHandle<T> implements Config<T> {
     const useCacheAtMs = this.#core.environment.clock.nowMs() + cacheAfterMs;
     const cached = this.#cache === null ? null : await this.#load(this.#cache);
     const fallbackAtMs = Math.min(deadline.atMs, useCacheAtMs);
-    const atMs = cached === null ? deadline.atMs : fallbackAtMs;
-    if (cached === null && this.#canStartOffline) await this.#waitForCluster({ ...deadline, atMs: fallbackAtMs });
-    if (cached === null && this.#canStartOffline) this.#useDefaults();
-    else await this.#waitForCluster({ ...deadline, atMs });
-    if (this.#current === null && cached !== null) this.#useCached(cached);
+    if (cached !== null) {
+      await this.#waitForCluster({ ...deadline, atMs: fallbackAtMs });
+      if (this.#current === null) this.#useCached(cached);
+    } else if (this.#canStartFromDefaults) {
+      await this.#waitForCluster({ ...deadline, atMs: fallbackAtMs });
+      // A connected member is probably only slow, and a default may be far from the stored value.
+      if (this.#current === null && this.#core.link.isReady) await this.#waitForCluster(deadline);
+      if (this.#current === null) this.#useDefaults();
+    } else {
+      await this.#waitForCluster(deadline);
+    }
     if (this.#current === null) throw this.#startError();
     const deferred = this.#deferredEvents ?? [];
     this.#deferredEvents = null;
@@ -148,9 +154,8 @@ export class ConfigHandle<T> implements Config<T> {
     }
   }
 
-  /** Whether every document has a default and the client has never connected, which requires `waitForReady: false`. */
-  get #canStartOffline(): boolean {
-    return this.#core.link.state === 'connecting' && this.#documents.every(({ spec }) => spec.fallback !== null);
+  get #canStartFromDefaults(): boolean {
+    return !this.#core.waitForReady && this.#documents.every(({ spec }) => spec.fallback !== null);
   }
 
   #useDefaults(): void {

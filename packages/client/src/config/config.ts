@@ -38,7 +38,10 @@ export interface ConfigSetOptions extends CallOptions {
    * cache.
    */
   readonly cache?: ConfigCache;
-  /** Milliseconds to wait before using the cache or, if the client has never connected, `default`. Default: 1,000. */
+  /**
+   * Milliseconds to wait, 0 to `Infinity`, before using the cache. A disconnected client with `waitForReady: false`
+   * uses `default` after the same time. Default: 1,000.
+   */
   readonly cacheAfterMs?: number;
 }
 

@@ -51,13 +51,13 @@ export interface CronOptions {
   readonly catchUp?: CatchUp;
   /** IANA time zone of the schedule. Default: `UTC`, regardless of the machine's time zone. */
   readonly timezone?: string;
-  /** With `catchUp: 'none'`, how many milliseconds late a run may still start. Default: 10,000. */
+  /** With `catchUp: 'none'`, how many milliseconds late a run may still start, 0 to `Infinity`. Default: 10,000. */
   readonly graceMs?: number;
   /** Milliseconds until another instance takes over from a crashed one, 1,000 to 300,000. Default: 15,000. */
   readonly ttlMs?: number;
   /** A name for this instance, up to 1,024 bytes, recorded with each run. Default: `session ID`. */
   readonly by?: string;
-  /** A firing is recorded as failed after this many interrupted attempts. Default: 5. */
+  /** A firing is recorded as failed after this many interrupted attempts, at least 1. Default: 5. */
   readonly maxAttempts?: number;
   /** Number of runs to keep in the history, 1 to 1,000. Default: 100. */
   readonly keep?: number;

@@ -34,7 +34,7 @@ export interface OnceOptions extends CallOptions {
   readonly session?: Session;
   /** A name for this instance, up to 1,024 bytes, recorded with the outcome. Default: `session ID`. */
   readonly by?: string;
-  /** The job is recorded as failed after this many interrupted attempts. Default: 5. */
+  /** The job is recorded as failed after this many interrupted attempts, at least 1. Default: 5. */
   readonly maxAttempts?: number;
 }
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { decodeResult } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
 import { inspectLease, revokeLease } from '../admin.ts';
 
@@ -99,4 +100,29 @@ test('a repair that keeps failing is reported once and retried', async (context)
   await other.delete('api');
   await becomes('first');
   assert.deepEqual(network.errors.map(String), ['ConclaveError: full']);
+});
+
+test('updates still reach the key after a repair that was applied but reported as unknown', async (context) => {
+  const { announcement, becomes, network, other, read } = await start(context);
+  const error = { code: 'OUTCOME_UNKNOWN', message: 'lost', outcome: 'unknown', details: {} } as const;
+  network.filters.replace = (message) => {
+    if (message.type !== 'result') return message;
+    const result = decodeResult(message.result);
+    if (result.type !== 'txn' || !result.succeeded) return message;
+    network.filters = {};
+    return { type: 'error', id: message.id, error };
+  };
+  await revokeLease(other, (await other.get('api'))?.lease ?? 0);
+  await becomes('first');
+  await announcement.update('second');
+  assert.equal(await read(), 'second');
+});
+
+test('an update that times out names the error that keeps it from being written', async (context) => {
+  const { announcement, network } = await start(context);
+  const error = { code: 'PERMISSION_DENIED', message: 'no keys write', outcome: 'not-applied', details: {} } as const;
+  network.filters.reject = ({ type }) => (type === 'mutate' ? error : null);
+  const expected = { code: 'DEADLINE_EXCEEDED', outcome: 'unknown', message: /no keys write/ };
+  await assert.rejects(announcement.update('second', { timeoutMs: 200 }), expected);
+  network.filters = {};
 });

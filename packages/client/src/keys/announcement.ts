@@ -13,7 +13,7 @@ import {
   waitFor,
 } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
-import { asConclaveError, ConclaveError, clientClosedError } from '../error.ts';
+import { asConclaveError, ConclaveError, clientClosedError, timeoutError } from '../error.ts';
 import { backoffMs } from '../link/endpoints.ts';
 import type { SessionIdentity } from '../session/identity.ts';
 import { ttlRule } from '../session/session.ts';
@@ -92,6 +92,8 @@ class AnnouncementHandle implements Announcement {
   #finishedUpdates = 0;
   /** ID of the session that this announcement last attached the key to. */
   #lease = noLease;
+  /** The error that was reported for the current run of failures, if any. */
+  #failure: ConclaveError | null = null;
 
   constructor(core: ClientCore, key: Uint8Array, value: Uint8Array, ttlMs: number) {
     this.#core = core;
@@ -120,6 +122,8 @@ class AnnouncementHandle implements Announcement {
       await this.#changed.until(() => this.#finishedUpdates >= update, toDeadline(this.#core.environment, options));
     } catch (cause) {
       const { code, message } = asConclaveError(cause);
+      if (code === 'DEADLINE_EXCEEDED')
+        throw timeoutError(message, this.#core.link.lastError ?? this.#failure, 'unknown');
       throw new ConclaveError(code, message, { outcome: 'unknown', cause });
     }
   }
@@ -143,20 +147,21 @@ class AnnouncementHandle implements Announcement {
   async #maintain(revision: Revision): Promise<void> {
     const { environment } = this.#core;
     let failures = 0;
-    let isReported = false;
     let isInPlace = true;
     while (this.#isOpen) {
       try {
         if (isInPlace) {
           await this.#waitUntilOutdated(revision);
-          [failures, isReported] = [0, false];
-        } else revision = await this.#repair();
-        isInPlace = !isInPlace;
+          failures = 0;
+          this.#failure = null;
+        }
+        if (this.#isOpen) revision = await this.#repair();
+        isInPlace = true;
       } catch (error) {
         if (!this.#isOpen) break;
         isInPlace = false;
-        if (!isReported && !routineErrors.has(asConclaveError(error).code)) {
-          isReported = true;
+        if (this.#failure === null && !routineErrors.has(asConclaveError(error).code)) {
+          this.#failure = asConclaveError(error);
           environment.report(error, this.#label);
         }
         const retry = toDeadline(environment, { timeoutMs: backoffMs(failures++, environment.random) });
@@ -195,11 +200,19 @@ class AnnouncementHandle implements Announcement {
       await this.#session.open();
     }
     const updates = this.#updates;
-    let result = await this.#putIfLease('=', this.#lease);
-    if (!result.succeeded) result = await this.#putIfLease('=', noLease);
+    let revision = 0;
+    // A write with an unknown outcome may have attached the key to the current session. `noLease` comes last, so that
+    // a deletion between two attempts is not missed.
+    const ownLeases = new Set([this.#lease, this.#session.id]);
+    ownLeases.delete(noLease);
+    for (const lease of [...ownLeases, noLease]) {
+      const result = await this.#putIfLease('=', lease);
+      revision = result.revision;
+      if (result.succeeded) break;
+    }
     this.#finishedUpdates = updates;
     this.#changed.notify();
-    return result.revision;
+    return revision;
   }
 
   async #putIfLease(relation: Relation, operand: number, deadline: Deadline = noDeadline): Promise<TxnResult> {

@@ -38,7 +38,7 @@ import { requestLock } from './request.ts';
 
 /** Options for acquiring a lock, a permit or a leadership. */
 export interface HoldOptions extends CallOptions {
-  /** Time limit in milliseconds. Default: none for calls that wait for the lock, and 30,000 for `try…` calls. */
+  /** Time limit in milliseconds, 0 to `Infinity`. Default: none for calls that wait, and 30,000 for `try…` calls. */
   readonly timeoutMs?: number;
   /** The session that holds the lock. Default: a session that the client manages. */
   readonly session?: Session;
@@ -132,7 +132,7 @@ export async function acquireHold(
   // Encoding validates the claims. Do it first, so that an invalid request opens no session.
   encode(operation);
   const deadline = toDeadline(core.environment, options, wait ? Number.POSITIVE_INFINITY : undefined);
-  const call = core.selfWaits.begin(claims);
+  const call = core.selfWaits.begin(claims, wait);
   let hold: Hold | null = null;
   try {
     for (;;) {

@@ -33,11 +33,12 @@ export class SelfWaitMonitor {
   }
 
   /** Must run synchronously within the application's call. Returns `null` if the call is not monitored. */
-  begin(claims: readonly LockClaim[]): LockCall | null {
+  begin(claims: readonly LockClaim[], wait: boolean): LockCall | null {
     const { clock, warn } = this.#environment;
     if (warn === undefined || claims[0]?.mode === 'permits') return null;
     const sinceMs = clock.nowMs();
     const call = { claims, site: this.#mayCaptureStack(sinceMs) ? new Error('lock call') : null, sinceMs };
+    if (!wait) return call;
     this.#waiting.add(call);
     if (this.#cancelTimer === null) this.#schedule();
     return call;

@@ -17,7 +17,8 @@ import { type MirrorListOptions, type MirrorView, nameRange, View } from './view
 /** Options for `Client.mirror`. */
 export interface MirrorOptions extends CallOptions {
   /**
-   * Memory limit in bytes, including overhead. A mirror that exceeds it ends with `LIMIT_EXCEEDED`. Default: 64 MiB.
+   * Memory limit in bytes, at least 1, including overhead. A mirror that exceeds it ends with `LIMIT_EXCEEDED`.
+   * Default: 64 MiB.
    */
   readonly maxBytes?: number;
 }

@@ -23,7 +23,7 @@ export interface TestClusterOptions {
    * Called for every 10 ms of virtual time. Use it to drive mock timers: `(ms) => mock.timers.tick(ms)`. Default: none.
    */
   readonly tick?: (ms: number) => void;
-  /** Fails the test after this many milliseconds of virtual time. Default: one hour. */
+  /** Fails the test after this many milliseconds of virtual time, 0 to `Infinity`. Default: one hour. */
   readonly limitMs?: number;
 }
 

@@ -61,7 +61,6 @@ function mergeLatest(
   return merged;
 }
 
-// A member silently ends the subscription when the permission is revoked, so every change to the rules renews it.
 effect(() => {
   const abort = new AbortController();
   if (may.value.readCluster) void subscribe(abort.signal);

@@ -70,7 +70,10 @@ export class AdminRequests {
     const leaveWindow = this.#connection.window.enter(bytes);
     const transfer = this.#gateway.replication.transfers.request(to as MemberId | null).catch((error: unknown) => {
       const isInvalid = error instanceof TransferError && error.reason === 'invalid-target';
-      throw new ProtocolError(isInvalid ? 'INVALID_ARGUMENT' : 'UNAVAILABLE', asError(error).message);
+      const outcome = error instanceof TransferError ? error.outcome : 'unknown';
+      if (outcome === 'unknown')
+        this.#connection.access.audit('action', 'transferLeader', ['attempt to transfer leadership, outcome unknown']);
+      throw new ProtocolError(isInvalid ? 'INVALID_ARGUMENT' : 'UNAVAILABLE', asError(error).message, outcome);
     });
     this.#respond(id, leaveWindow, transfer, (leaderId) => {
       this.#connection.access.audit('action', 'transferLeader', [`transfer leadership to member ${leaderId}`]);

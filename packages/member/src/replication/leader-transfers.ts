@@ -1,4 +1,5 @@
 import type { Failure, MemberId, RaftStatus, TransferId } from '@conclave/core';
+import type { Outcome } from '@conclave/protocol';
 import type { Leadership, MemberContext } from '../component.ts';
 import type { PeerLinks } from '../peers/links.ts';
 import {
@@ -16,14 +17,19 @@ interface Waiter<Value = void> {
   readonly reject: (error: TransferError) => void;
 }
 
+/** Every other failure can also occur after the leader has sent its timeoutNow, so the target may still take over. */
+const failuresBeforeStart: ReadonlySet<TransferFailure> = new Set(['invalid-target', 'transferring'] as const);
+
 /** A leadership transfer failed. */
 export class TransferError extends Error {
   override readonly name = 'TransferError';
   readonly reason: TransferFailure;
+  readonly outcome: Outcome;
 
-  constructor(reason: TransferFailure) {
+  constructor(reason: TransferFailure, outcome: Outcome = failuresBeforeStart.has(reason) ? 'not-applied' : 'unknown') {
     super(transferFailures[reason].text);
     this.reason = reason;
+    this.outcome = outcome;
   }
 }
 
@@ -71,7 +77,7 @@ export class LeaderTransfers {
    */
   async request(to: MemberId | null): Promise<MemberId> {
     const oldLeader = this.#leader;
-    if (oldLeader === null) throw new TransferError('not-leader');
+    if (oldLeader === null) throw new TransferError('not-leader', 'not-applied');
     await (this.#isLeader ? this.begin(to) : this.#forward(oldLeader, to));
     if (this.#leader !== null && this.#leader !== oldLeader) return this.#leader;
     return this.#withTimeout<MemberId>((waiter) => {

@@ -95,6 +95,7 @@ test('conclave dev prints one ready line, keeps its data, and leaves no process 
   {
     await using dev = await Dev.start(data);
     await write(dev);
+    await assertAllowsOnlyLocalPages(dev);
     assert.ok(dev.child.runningPids.length > 3, 'the members must be among the tracked processes');
     dev.child.signal('SIGTERM');
     assert.deepEqual(await dev.child.waitForExit(waitTimeoutMs), { code: 0, signal: null });
@@ -170,3 +171,15 @@ test('conclave dev prints a command that restarts a dead member', { timeout }, a
   await using pinned = await connect({ endpoints: [dev.endpoints[leader - 1] ?? ''] });
   assert.equal((await pinned.get('while'))?.text(), 'it comes back');
 });
+
+async function assertAllowsOnlyLocalPages({ endpoints: [endpoint = ''] }: Dev): Promise<void> {
+  const statusFor = async (origin: string): Promise<number> => {
+    const response = await fetch(`${endpoint.replace(/^ws/, 'http')}/v1/fence-keys`, { headers: { origin } });
+    await response.text();
+    return response.status;
+  };
+  for (const origin of ['http://localhost:5173', 'https://localhost', 'http://127.0.0.1:3000', 'http://[::1]:8080'])
+    assert.equal(await statusFor(origin), 200, origin);
+  for (const origin of ['https://example.com', 'http://localhost.example.com:5173', 'null'])
+    assert.equal(await statusFor(origin), 403, origin);
+}

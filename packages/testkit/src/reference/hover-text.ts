@@ -4,6 +4,10 @@ import type { Declaration } from './declarations.ts';
 const member =
   /^(?<comment> {2}\/\*\*(?:(?!\*\/)[^])*\*\/\n)? {2}(?:(?:readonly|static|get) )*(?<name>\w+)(?<optional>\?)?(?<next>[:(<])/gm;
 
+/** Matches the names of durations, sizes and counts. IDs and revisions have no range worth stating. */
+const quantityName = /Ms$|^max[A-Z]|^(?:count|keep|limit|members|permits|priority)$/;
+const statedRange = /(?:\d|KiB|second)[\s*]+to\b|at least \d/;
+
 /** Lists the functions, methods and options of a declaration that lack a doc comment or do not state their default. */
 export function missingHoverText({ comment, isValue, name, text }: Declaration): string[] {
   const problems = isValue && comment === '' ? [`${name}: no doc comment`] : [];
@@ -17,6 +21,8 @@ export function missingHoverText({ comment, isValue, name, text }: Declaration):
     if (groups['comment'] === undefined) problems.push(`${path}: no doc comment`);
     else if (isOptions && isOptional && groups['name'] !== 'signal' && !/default/i.test(groups['comment']))
       problems.push(`${path}: no default`);
+    else if (isOptions && quantityName.test(groups['name'] ?? '') && !statedRange.test(groups['comment']))
+      problems.push(`${path}: no range`);
   }
   return problems;
 }

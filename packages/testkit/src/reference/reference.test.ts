@@ -17,7 +17,7 @@ for (const entry of Object.keys(entries) as EntryName[]) {
   });
 }
 
-test('every public function, method and option has hover text, and every option states its default', () => {
+test('every public function, method and option has hover text, and every option states its default and range', () => {
   assert.deepEqual((Object.keys(entries) as EntryName[]).flatMap(declarationsOf).flatMap(missingHoverText), []);
 });
 
