@@ -172,3 +172,46 @@ test('the founding secret does not let a wiped founder back in', async () => {
   await fixture.logged(/member 3 has a different key than before: was its disk wiped/);
   assert.equal(fixture.member(3).applied, 0);
 });
+
+test('founders that crash right after they met can form a majority more than a day later', async () => {
+  const fixture = await Fixture.start(1, 2);
+  const { cluster } = fixture;
+  await cluster.restart(3);
+  await fixture.enrolled([3], [1, 2, 3]);
+  for (const id of cluster.ids) await cluster.kill(id);
+  fixture.wallOffsetMs = limits.enrollmentMs + 1;
+  await cluster.restart(1);
+  await fixture.enrolled([1, 2], [1]);
+  await cluster.restart(3);
+  await fixture.until(() => cluster.leader !== null);
+});
+
+test('a founder that still needs the founding secret after a crash asks for it', async () => {
+  const fixture = await Fixture.start(1, 2, 3);
+  const { cluster } = fixture;
+  for (const id of cluster.ids) await cluster.kill(id);
+  cluster.enrollments.set(1, { by: 'none' });
+  await cluster.restart(1);
+  const connection = { key: 'key-3', binding: joinSecret };
+  assert.throws(() => fixture.member(1).hello(3 as MemberId, connection), /restart member 1 with --founding-secret/);
+  await cluster.kill(1);
+  cluster.enrollments.set(1, foundingSecret);
+  for (const id of cluster.ids) await cluster.restart(id);
+  await fixture.until(() => cluster.leader !== null);
+});
+
+test('a member that missed an enrollment does not blame the enrolled member', async () => {
+  const fixture = await Fixture.start(1, 2, 3);
+  const { cluster } = fixture;
+  await fixture.add();
+  await fixture.until(() => fixture.member(3).status.members.at(-1)?.membership === 'learner');
+  await cluster.kill(3);
+  await cluster.join(4, joinSecret);
+  await fixture.enrolled([4], [4]);
+  for (const id of [1, 2]) await cluster.kill(id);
+  fixture.wallOffsetMs = limits.enrollmentMs + 1;
+  await cluster.restart(3);
+  await fixture.logged(/member 3 is behind/);
+  await cluster.restart(1);
+  await fixture.enrolled([4], [3]);
+});

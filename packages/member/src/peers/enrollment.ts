@@ -45,7 +45,10 @@ export class Enrollment {
   /** Returns the proof to put in a hello. Throws `PeerRefusedError` if the other end must not receive a hello. */
   proofFor(to: MemberId, connection: PeerConnection): Uint8Array | null {
     const { enrollment, id } = this.#context.settings;
-    if (!this.#hasKnownKey(to, connection) && !this.#acceptsAsFounder(to)) throw new EnrollmentPendingError(to);
+    if (!this.#hasKnownKey(to, connection) && !this.#acceptsAsFounder(to)) {
+      if (enrollment.by !== 'none' || !this.#directory.isUnenrolledFounder(to)) throw new EnrollmentPendingError(to);
+      throw new PeerRefusedError(`the key of founder ${to} is unknown: restart member ${id} with --founding-secret`);
+    }
     // A founder always sends its proof, because the receiver may be a founder that has no member table yet.
     if (enrollment.by === 'secret') return this.#foundingProof(enrollment.secret, id, to, connection);
     return enrollment.by === 'token' && !this.#isRecorded(id) ? enrollment.secret : null;
@@ -55,13 +58,19 @@ export class Enrollment {
   authenticate(member: MemberId, proof: Uint8Array | null, connection: PeerConnection): void {
     if (this.#hasKnownKey(member, connection)) return;
     if (this.#directory.statusOf(member) !== 'member') {
-      throw new PeerRefusedError(`member ${member} is not a member of this cluster`);
+      throw this.#unrecognized(`member ${member} is not a member of this cluster`);
     }
     if (this.#directory.participants.some(({ id }) => this.keyOf(id) === connection.key)) {
       throw new PeerRefusedError(`member ${member} uses the key of another member: was identity.key copied?`);
     }
     const record = this.#directory.recordOf(member);
-    if (record !== null && this.#context.clock.wallMs() > record.enrollByMs) {
+    // An enrolled member no longer sends its join secret, so this member may just have missed the enrollment.
+    if (proof === null && record !== null && record.joinSecretHash !== null) {
+      throw this.#unrecognized(`member ${member} has a missing or wrong join token`);
+    }
+    // A founder that was admitted before did start in time, and may be needed to commit its own key.
+    const hasStarted = this.#directory.isUnenrolledFounder(member) && this.#context.store.log.peerStores.has(member);
+    if (record !== null && !hasStarted && this.#context.clock.wallMs() > record.enrollByMs) {
       throw new PeerRefusedError(`member ${member} did not start within a day of being added. ${seeReplace}`);
     }
     if (record === null || record.joinSecretHash === null) return this.#checkFounder(member, proof, connection);
@@ -71,6 +80,11 @@ export class Enrollment {
     }
     this.#remember(this.#joiners, member, connection);
     throw new EnrollmentPendingError(member);
+  }
+
+  #unrecognized(problem: string): PeerRefusedError {
+    const { id } = this.#context.settings;
+    return new PeerRefusedError(`${problem}, or member ${id} is behind: see docs/operations.md#member-keys`);
   }
 
   /** Pins the key of a peer that passed the whole handshake. */
