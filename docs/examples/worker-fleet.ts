@@ -26,8 +26,11 @@ while (!shutdown.signal.aborted) {
     console.log(`${name} leads, fence ${leadership.fence}`);
     await work(leadership);
   } catch (error) {
-    // Losing leadership and shutting down are expected. Any other error ends this worker.
-    if (!ConclaveError.is(error, 'LOCK_LOST') && !shutdown.signal.aborted) throw error;
+    if (!shutdown.signal.aborted) {
+      if (!ConclaveError.is(error)) throw error;
+      console.error(error.message); // In an outage, any call can fail. Campaign again.
+      await pause(1_000);
+    }
   }
   console.log(`${name} is no longer the leader`);
 }

@@ -1,4 +1,5 @@
 import { readFileSync, statSync } from 'node:fs';
+import { userInfo } from 'node:os';
 import { type Client, ConclaveError, type ConclaveErrorCode, type ConnectOptions, connect } from '@conclave/client';
 import type { Arguments, Option } from './command.ts';
 import { parseCredentials } from './credentials.ts';
@@ -97,13 +98,22 @@ export function parseReason(parsed: Arguments): { readonly reason?: string } {
   return reason === undefined ? {} : { reason };
 }
 
+function userName(): string {
+  try {
+    return process.env['USER'] || userInfo().username;
+  } catch {
+    // A container can run under a user ID that has no name.
+    return `uid ${process.getuid?.()}`;
+  }
+}
+
 /** Connects, runs `work` and disconnects. Uses idempotency keys by default, to avoid opening a session. */
 export async function withClient<T>(
   parsed: Arguments,
   work: (client: Client) => Promise<T>,
   identity: 'session' | 'idempotency-key' = 'idempotency-key',
 ): Promise<T> {
-  const author = `${process.env['USER'] ?? 'unknown'} (conclave)`;
+  const author = `${userName()} (conclave)`;
   // Without a timeout, `connect` fails early if the cluster is down.
   const timeout = parsed.has('timeout-ms') ? { timeoutMs: Math.min(parseTimeout(parsed), defaultTimeoutMs) } : {};
   await using client = await connect({ ...parseTarget(parsed), author, identity, ...timeout });

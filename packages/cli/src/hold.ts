@@ -3,7 +3,7 @@ import type { Client, Held, LockOptions, Session } from '@conclave/client';
 import { ConclaveError, clientOptions, parseTimeout, toJsonNameFields, withClient } from './client.ts';
 import type { Arguments, Option } from './command.ts';
 import { exitCode, onTerminationSignal, UsageError } from './exit.ts';
-import { escapeControls, printError, printJson } from './output.ts';
+import { escapeControls, formatError, printError, printJson } from './output.ts';
 import { supervise } from './supervisor.ts';
 
 export const holdOptions: Readonly<Record<string, Option>> = {
@@ -45,6 +45,7 @@ const defaultTtlMs = 15_000;
 const minTtlMs = 1_000;
 const maxTtlMs = 300_000;
 const maxPriority = 255;
+const waitNoticeMs = 1_000;
 const releaseTimeoutMs = 5_000;
 
 type AcquireOptions = LockOptions & {
@@ -126,7 +127,10 @@ async function hold<H extends Held>(
   const isTry = parsed.flag('try') || waitMs === 0;
   const timeoutMs = isTry ? remainingMs() : waitMs;
   const options = { session, signal, isTry, priority, ...(timeoutMs !== undefined && { timeoutMs }) };
-  const held = await acquire(target, client, options);
+  const notice = setTimeout(() => {
+    if (!isTry && !parsed.flag('json')) printError(`waiting for ${name}`);
+  }, waitNoticeMs);
+  const held = await acquire(target, client, options).finally(() => clearTimeout(notice));
   if (held === null) {
     if (!interrupted.signal.aborted) printError(`conclave ${command}: ${name} was not acquired`);
     return exitCode.negative;
@@ -171,7 +175,7 @@ async function acquire<H extends Held>(
 /** Prints to stderr if there is a child, because stdout belongs to it. */
 function announce<H extends Held>(parsed: Arguments, { fence }: H, { extraJson, name }: HoldTarget<H>): void {
   const data = { ...toJsonNameFields(parsed, name), fence, ...extraJson };
-  const line = parsed.flag('json') ? JSON.stringify(data) : `${name} is held, fence ${fence}`;
+  const line = parsed.flag('json') ? JSON.stringify(data) : `acquired ${name}, fence ${fence}`;
   if (parsed.childCommand.length > 0) printError(line);
   else if (parsed.flag('json')) printJson(data);
   else {
@@ -200,7 +204,7 @@ async function waitForEnd<H extends Held>(
   }
   if (!held.signal.aborted) return exitCode.ok;
   const { reason } = held.signal;
-  printError(`conclave ${command}: ${name}: lost: ${reason instanceof Error ? reason.message : reason}`);
+  printError(`conclave ${command}: ${name}: lost: ${formatError(reason)}`);
   return exitCode.holdLost;
 }
 

@@ -4,7 +4,7 @@ import { type Command, formatFlags, formatHelp, parse, splitCommandLine } from '
 import { allCommands, loadCommand } from './commands.ts';
 import { CommandNotStarted, exitCode, exitDescriptions, UsageError } from './exit.ts';
 import { watchLauncher } from './launcher.ts';
-import { printError } from './output.ts';
+import { formatError, printError } from './output.ts';
 
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   // The reader has closed the pipe, as `head` does.
@@ -96,7 +96,7 @@ function reportError(command: Command, error: unknown): number {
   }
   if (ConclaveError.is(error)) {
     printError(
-      `conclave ${command.name}: ${error.message} (${error.code}${error.outcome === 'unknown' ? ', outcome unknown' : ''})`,
+      `conclave ${command.name}: ${formatError(error)} (${error.code}${error.outcome === 'unknown' ? ', outcome unknown' : ''})`,
     );
     if (error.code === 'UNAUTHENTICATED') printError('Pass a valid token with --token-file FILE or $CONCLAVE_TOKEN.');
     return toExitCode(error);

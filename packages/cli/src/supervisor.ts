@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ConclaveError } from './client.ts';
 import { CommandNotStarted, exitCode, terminationSignals } from './exit.ts';
 import { launcherExited } from './launcher.ts';
-import { printError } from './output.ts';
+import { formatError, printError } from './output.ts';
 
 export interface SupervisorOptions {
   readonly command: readonly string[];
@@ -137,7 +137,7 @@ class Supervisor {
       else if (this.#killAtMs !== null) this.#killAtMs = this.#safeUntilMs;
     } else {
       const untilMs = isNextGrantDelayed(signal.reason) ? this.#safeUntilMs : nowMs;
-      this.#terminate(`lost: ${errorMessage(signal.reason)}`, Math.min(untilMs, nowMs + killAfterMs));
+      this.#terminate(`lost: ${formatError(signal.reason)}`, Math.min(untilMs, nowMs + killAfterMs));
     }
     this.#schedule(leftMs - killAfterMs);
   }
@@ -214,10 +214,6 @@ function isNextGrantDelayed(reason: unknown): boolean {
   if (!ConclaveError.is(reason.cause, 'SESSION_EXPIRED')) return false;
   const { cause } = reason.cause.details;
   return cause === 'revoked';
-}
-
-function errorMessage(reason: unknown): string {
-  return reason instanceof Error ? reason.message : String(reason);
 }
 
 /** The result of kill(2): success, ESRCH or EPERM. */

@@ -61,11 +61,15 @@ export class ClientCore {
   readonly #usesImplicitSession: boolean;
   readonly #livenessProbe: LivenessProbe;
   /** Resolves with `null` at the first welcome, or with the error once every endpoint has rejected the client. */
+  readonly #hasCredentials: boolean;
+  readonly #usesTls: boolean;
   readonly #firstConnection = createDeferred<ConclaveError | null>();
   #onRefused: (() => void) | null = null;
   #closed: Promise<void> | null = null;
 
   constructor(base: Environment, { author, credentials, endpoints, identity, metadata, waitForReady }: CoreOptions) {
+    this.#hasCredentials = credentials !== undefined;
+    this.#usesTls = endpoints.some((url) => /^wss:/i.test(url));
     const environment = { ...base, timers: this.#withDeadlineChecks(base.timers) };
     this.environment = environment;
     this.waitForReady = waitForReady;
@@ -136,14 +140,14 @@ export class ClientCore {
       deadline: toDeadline(this.environment, options, bounds.connectTimeoutMs),
       lastError: () => this.link.lastError,
     });
-    if (cause !== null) throw rejectedError(cause);
+    if (cause !== null) throw rejectedError(cause, this.#hasCredentials);
   }
 
-  /** Connects without a caller that waits, so a permanent rejection becomes a warning. */
+  /** Starts connecting. No caller is waiting, so a permanent rejection becomes a warning. */
   async connectInBackground(): Promise<void> {
     this.link.start();
     const cause = await this.#firstConnection.promise;
-    if (cause !== null) this.environment.warn?.(rejectedError(cause).message);
+    if (cause !== null) this.environment.warn?.(rejectedError(cause, this.#hasCredentials).message);
   }
 
   async #failWhenRefused(): Promise<never> {
@@ -156,7 +160,9 @@ export class ClientCore {
     });
     const cause = this.link.lastError;
     // Without the CLI installed, `npx conclave` would download whichever package has that unscoped name.
-    const advice = 'Check the endpoints, or start a local cluster with `conclave dev` from @conclave/cli';
+    const advice = this.#usesTls
+      ? 'Check the endpoints and their certificates'
+      : 'Check the endpoints, or start a local cluster with `conclave dev` from @conclave/cli';
     throw new ConclaveError('UNAVAILABLE', `connect: no member is reachable (${cause?.message}). ${advice}`, { cause });
   }
 
@@ -250,8 +256,13 @@ export class ClientCore {
   }
 }
 
-function rejectedError(cause: ConclaveError): ConclaveError {
-  if (cause.code === 'UNAUTHENTICATED') return cause;
+function rejectedError(cause: ConclaveError, hasCredentials: boolean): ConclaveError {
+  if (cause.code === 'UNAUTHENTICATED') {
+    if (hasCredentials) return cause;
+    const advice =
+      'Pass credentials to connect(). It ignores $CONCLAVE_TOKEN and $CONCLAVE_TOKEN_FILE if you pass endpoints';
+    return new ConclaveError(cause.code, `${cause.message}. ${advice}`, { cause });
+  }
   const message = `connect: every endpoint rejected this client (${cause.message})`;
   return new ConclaveError(cause.code, message, { details: cause.details, cause });
 }

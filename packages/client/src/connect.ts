@@ -39,7 +39,8 @@ export interface ConnectOptions extends CallOptions {
    */
   readonly timeoutMs?: number;
   /**
-   * A name stored with every revision that this client writes, up to 128 bytes. A principal replaces it. Default: none.
+   * A name stored with every revision that this client writes, up to 128 bytes. With `credentials`, the principal's
+   * name is stored instead. Default: none.
    */
   readonly author?: string;
   /**

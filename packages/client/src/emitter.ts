@@ -30,6 +30,10 @@ export class Emitter<Events extends Record<string, readonly unknown[]>> {
     };
   }
 
+  hasListeners(event: keyof Events): boolean {
+    return (this.#listeners?.get(event)?.size ?? 0) > 0;
+  }
+
   emit<E extends keyof Events>(event: E, ...values: Events[E]): void {
     if (this.#listeners === null) return;
     // Iterate over a copy, because a listener may add or remove listeners.

@@ -9,6 +9,8 @@ const policyViolation = 1008;
 /** Adapts a WHATWG WebSocket. */
 export function openStandardSocket(Implementation: typeof WebSocket, url: string, events: SocketEvents): Socket {
   let closed = false;
+  // Browsers do not tell a page why a connection failed.
+  let hint = /^wss:/i.test(url) ? ': the member is unreachable, or this browser does not trust its certificate' : '';
   const end = (reason: string, isPermanent = false): void => {
     if (closed) return;
     closed = true;
@@ -23,6 +25,7 @@ export function openStandardSocket(Implementation: typeof WebSocket, url: string
   }
   socket.binaryType = 'arraybuffer';
   socket.addEventListener('open', () => {
+    hint = '';
     if (!closed) events.opened();
   });
   socket.addEventListener('message', ({ data }: MessageEvent<unknown>) => {
@@ -33,7 +36,7 @@ export function openStandardSocket(Implementation: typeof WebSocket, url: string
   // Error events carry no detail. The close event that follows has the reason.
   socket.addEventListener('error', () => {});
   socket.addEventListener('close', ({ code, reason }) => {
-    end(reason === '' ? `closed with code ${code}` : reason, code === policyViolation);
+    end(reason === '' ? `closed with code ${code}${hint}` : reason, code === policyViolation);
   });
   return {
     send: (frame) => {

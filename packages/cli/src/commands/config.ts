@@ -10,7 +10,16 @@ import {
 import { clientOptions, parseReason, parseTimeout, reasonOption, withClient } from '../client.ts';
 import { type Arguments, type Command, expectArgument, runSubcommand } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
-import { formatValue, jsonValue, printError, printJson, printLine, printTable, printValue } from '../output.ts';
+import {
+  formatError,
+  formatValue,
+  jsonValue,
+  printError,
+  printJson,
+  printLine,
+  printTable,
+  printValue,
+} from '../output.ts';
 import { putKey } from './keys.ts';
 
 const maxRevision = Number.MAX_SAFE_INTEGER;
@@ -34,7 +43,7 @@ export const config: Command = {
     'Read, write or roll back a configuration document.',
     '',
     '  get       Print the document',
-    '  set       Replace the document. If JSON is -, it is read from stdin. Checks the syntax, but no schema',
+    '  set       Replace the document and print the changes. Does not check your schema. Pass - to read stdin',
     '  history   List the revisions of the key config/NAME, newest first',
     '  diff      Compare two revisions, by default the latest two',
     '  rollback  Write an earlier value as a new revision',
@@ -99,7 +108,22 @@ async function set(parsed: Arguments): Promise<number> {
     throw new UsageError(`the document is not valid JSON: ${(error as Error).message}${hint}`);
   }
   // Store the text as given, because JavaScript rounds long numbers.
-  return putKey(parsed, 'config', `config/${name}`, text);
+  return putKey(parsed, 'config', `config/${name}`, text, async (revision) => printChanges(parsed, name, revision));
+}
+
+async function printChanges(parsed: Arguments, name: string, revision: number): Promise<void> {
+  if (parsed.flag('json')) return;
+  printLine(`wrote ${name} at revision ${revision}`);
+  try {
+    const options = { to: revision, timeoutMs: parseTimeout(parsed) };
+    const { differences, from } = await withClient(parsed, (client) => configDiff(client, name, options));
+    for (const difference of differences) printLine(formatDifference(difference));
+    if (differences.length === 0) printLine('no changes');
+    else if (from !== null) printLine(`to undo: conclave config rollback ${name} --to ${from}`);
+  } catch (error) {
+    // The write succeeded, even if this principal may not read the document.
+    printError(`conclave config: cannot show the changes: ${formatError(error)}`);
+  }
 }
 
 async function history(parsed: Arguments): Promise<number> {

@@ -58,6 +58,7 @@ export async function putKey(
   command: string,
   key: string,
   value: string | Uint8Array,
+  onWritten?: (revision: number) => Promise<void>,
 ): Promise<number> {
   const ifRevision = parsed.number('if-revision', 0, maxRevision);
   const options = { ...parseReason(parsed), timeoutMs: parseTimeout(parsed) };
@@ -71,6 +72,7 @@ export async function putKey(
     return exitCode.negative;
   }
   if (parsed.flag('json')) printJson({ revision: result.revision });
+  await onWritten?.(result.revision);
   return exitCode.ok;
 }
 

@@ -37,7 +37,7 @@ export const memberOptions: Readonly<Record<string, Option>> = {
   'listen-peer': { type: 'string', value: 'HOST:PORT', help: 'address for peers', default: 'from the peer URL' },
   'tls-cert': { type: 'string', value: 'FILE', help: 'TLS certificate chain for the client port, in PEM format' },
   'tls-key': { type: 'string', value: 'FILE', help: 'private key of that certificate' },
-  plaintext: { type: 'boolean', help: 'also accept clients without TLS, while they move to it' },
+  plaintext: { type: 'boolean', help: 'also accept clients without TLS, during a migration to TLS' },
   'enforce-access': { type: 'boolean', help: 'enforce access rules even on loopback or with --insecure' },
   ...allowOptions,
   ...timeOptions,

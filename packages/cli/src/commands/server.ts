@@ -34,7 +34,7 @@ async function run(parsed: Arguments): Promise<number> {
     ...(dashboard === undefined ? {} : { dashboard }),
   });
   installShutdownHandlers(running);
-  // Also without a certificate, because `systemctl reload` must never end the member.
+  // Handle SIGHUP even without a certificate, because `systemctl reload` must never end the member.
   process.on('SIGHUP', () => void running.reloadCertificate());
   notifyParent(running);
   try {

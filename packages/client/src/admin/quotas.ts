@@ -64,7 +64,7 @@ export async function getQuotas(client: Client, options: GetQuotasOptions = {}):
  * Limits the keys under a prefix of up to 256 bytes. The empty prefix covers all keys. Requires `admin`.
  *
  * Resolves once the existing keys are counted, which takes one request per 10,000 keys. `timeoutMs` applies to each. If
- * one after the first fails, the quota is set nevertheless, and it is safe to call this again.
+ * the count is interrupted, the quota stays set, and it is safe to call this again.
  * @throws `LIMIT_EXCEEDED` if 64 other prefixes have quotas.
  */
 export async function setPrefixQuota(

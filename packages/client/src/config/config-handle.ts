@@ -294,6 +294,7 @@ export class ConfigHandle<T> implements Config<T> {
       // An invalid version leaves the value unchanged.
       isNew ||= issues === null;
       if (isInvalid && issues !== null) {
+        this.#emitOrDefer(() => this.#warnIfUnobserved(document, issues));
         this.#emitOrDefer(() => this.#events.emit('invalid', issues, change?.revision ?? view.revision, spec.name));
       }
     }
@@ -309,6 +310,12 @@ export class ConfigHandle<T> implements Config<T> {
       this.#unusableError = new ConclaveError(code, `config ${unusable.spec.name}: ${issues}, and there is no default`);
     }
     this.#changed.notify();
+  }
+
+  #warnIfUnobserved({ spec, valid }: TrackedDocument, issues: readonly SchemaIssue[]): void {
+    if (this.#events.hasListeners('invalid')) return;
+    const fallback = valid === null ? 'the default' : 'the last valid value';
+    this.#core.environment.warn?.(`config ${spec.name} is invalid, so ${fallback} applies (${formatIssues(issues)})`);
   }
 
   #publish(change: MirrorChange | null): void {

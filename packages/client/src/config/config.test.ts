@@ -31,6 +31,17 @@ test('a document is typed and live, and an invalid one leaves the last valid val
   assert.ok(limits.staleMs >= 0);
 });
 
+test('an instance that starts with an invalid document warns that it uses the default', async (context) => {
+  const harness = await Harness.start(context);
+  const warnings: string[] = [];
+  const { client } = await harness.client({ onWarning: (message) => void warnings.push(message) });
+  await client.put('config/l', '{"perSceond":5}');
+  await using limits = await client.config('l', schema, { default: { perSecond: 1 } });
+  await until(() => warnings.length > 0);
+  assert.match(warnings.join(), /^config l is invalid, so the default applies/);
+  assert.equal(limits.value.perSecond, 1);
+});
+
 test('a slow consumer of changes skips to the latest value, across a reconnect', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();

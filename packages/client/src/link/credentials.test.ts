@@ -15,7 +15,7 @@ test('connect rejects missing, unknown and unobtainable credentials, even while 
   const network = new TestNetwork(harness.cluster);
   network.down.add(2);
   for (const [credentials, message] of [
-    [undefined, /requires an access token/],
+    [undefined, /requires an access token.*Pass credentials.*CONCLAVE_TOKEN_FILE/],
     ['wrong', /unknown/],
     [async () => 'wrong', /unknown/],
     [() => assert.fail('vault is sealed'), /credentials function failed: vault is sealed/],

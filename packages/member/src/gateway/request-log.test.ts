@@ -50,7 +50,7 @@ test('log lines are limited per second, and the next line reports how many were 
   reject(1_001);
   reject(1_002);
   assert.deepEqual(
-    lines.slice(-2).map(({ leftOut, request }) => [request, leftOut]),
+    lines.slice(-2).map(({ suppressedLines, request }) => [request, suppressedLines]),
     [
       [1_001, 1_000 - bounds.maxRequestsLogged],
       [1_002, undefined],

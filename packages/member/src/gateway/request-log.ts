@@ -25,23 +25,24 @@ export class RequestLog {
   }
 
   slow(info: RequestInfo, operation: string, tookMs: number): void {
-    const leftOut = this.#checkRateLimit(this.#slow);
+    const suppressedLines = this.#checkRateLimit(this.#slow);
     const timing = { operation, tookMs: Math.round(tookMs) };
-    if (leftOut !== null) this.#log.warn({ ...logFields(info), ...timing, ...leftOut }, 'slow request');
+    if (suppressedLines !== null) this.#log.warn({ ...logFields(info), ...timing, ...suppressedLines }, 'slow request');
   }
 
   rejected(info: RequestInfo, code: ErrorCode): void {
-    const leftOut = this.#checkRateLimit(this.#rejected);
-    if (leftOut !== null) this.#log.warn({ ...logFields(info), code, ...leftOut }, 'rejected a request');
+    const suppressedLines = this.#checkRateLimit(this.#rejected);
+    if (suppressedLines !== null)
+      this.#log.warn({ ...logFields(info), code, ...suppressedLines }, 'rejected a request');
   }
 
   /** Returns `null` if the per-second limit is reached. The next logged line reports how many were suppressed. */
-  #checkRateLimit(lines: { second: number; count: number }): { readonly leftOut?: number } | null {
+  #checkRateLimit(lines: { second: number; count: number }): { readonly suppressedLines?: number } | null {
     const second = Math.floor(this.#clock.nowMs() / 1_000);
-    const leftOut = lines.second === second ? 0 : lines.count - bounds.maxRequestsLogged;
+    const suppressedLines = lines.second === second ? 0 : lines.count - bounds.maxRequestsLogged;
     if (lines.second !== second) Object.assign(lines, { second, count: 0 });
     if (++lines.count > bounds.maxRequestsLogged) return null;
-    return leftOut > 0 ? { leftOut } : {};
+    return suppressedLines > 0 ? { suppressedLines } : {};
   }
 }
 

@@ -52,7 +52,7 @@ export interface ClientPortOptions {
   readonly tlsCert?: string | undefined;
   /** Path of a PEM file with the certificate's unencrypted private key. */
   readonly tlsKey?: string | undefined;
-  /** Also accepts clients without TLS, while they move to it. */
+  /** Also accepts clients without TLS, during a migration to TLS. */
   readonly plaintext?: boolean;
   /** Enforces access rules even on loopback or with `insecure`. */
   readonly enforceAccess?: boolean;

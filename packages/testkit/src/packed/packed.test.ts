@@ -1,7 +1,7 @@
 // Tests the public packages as users get them: packed, installed by npm, and used from a separate project.
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
@@ -168,7 +168,10 @@ function createApp(name: string, type: 'module' | 'commonjs', files: Readonly<Re
   const folder = join(project, name);
   mkdirSync(folder);
   writeFileSync(join(folder, 'package.json'), JSON.stringify({ type }));
-  for (const [file, text] of Object.entries(files)) writeFileSync(join(folder, file), text);
+  for (const [file, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, file)), { recursive: true });
+    writeFileSync(join(folder, file), text);
+  }
   return folder;
 }
 
@@ -324,8 +327,8 @@ test('the application in getting-started.md does what the page says', {
   skip: requires('chromium'),
 }, async (context) => {
   const files = readNamedSamples('docs/getting-started.md');
-  const status = files['status.ts']?.replace('connect()', `connect(${JSON.stringify({ endpoints })})`) ?? '';
-  const shop = createApp('shop', 'module', { ...files, 'status.ts': status });
+  const status = files['web/status.ts']?.replace('connect()', `connect(${JSON.stringify({ endpoints })})`) ?? '';
+  const shop = createApp('shop', 'module', { ...files, 'web/status.ts': status, 'admin.token': 'secret' });
   const tsx = ['--import', import.meta.resolve('tsx')];
   const start = (file: string): Child => new Child([...tsx, file], { cwd: shop });
   const conclave = (...args: string[]): string => run(join(project, 'node_modules/.bin/conclave'), args, shop);
@@ -340,7 +343,7 @@ test('the application in getting-started.md does what the page says', {
   await using api = start('api.ts');
   await api.line(/^listening/, readyTimeoutMs);
   conclave('config', 'set', 'flags', '{"sale":"yes"}');
-  await api.line(/^ignored invalid flags$/, readyTimeoutMs);
+  await api.line(/^ignored invalid flags: /, readyTimeoutMs);
   conclave('config', 'set', 'flags', '{"sale":true}');
   await api.line(/^sale is now true$/, readyTimeoutMs);
   const [url, ...response] = run(process.execPath, [...tsx, 'call.ts'], shop).split(' ');
@@ -350,9 +353,10 @@ test('the application in getting-started.md does what the page says', {
   await using deploy = npx('lock', 'deploy', '--', 'sh', 'shop/deploy.sh');
   await deploy.line(/^deploying with fence \d+$/, readyTimeoutMs);
 
-  const vite = await createServer({ root: shop, logLevel: 'error', server: { port: 0 } });
+  const vite = await createServer({ root: join(shop, 'web'), logLevel: 'error', server: { port: 0 } });
   context.after(async () => vite.close());
   await vite.listen();
+  assert.equal((await fetch(`${vite.resolvedUrls?.local[0]}@fs${shop}/admin.token`)).status, 403);
   await using browser = await openBrowser(join(directory.path, 'profile'));
   const page = await browser.newPage();
   await page.goto(vite.resolvedUrls?.local[0] ?? '');

@@ -41,6 +41,13 @@ test('config set stores the exact text, and config get reads it with global flag
   assert.deepEqual(await json('get', 'exact'), { name: 'exact', revision, version: 1, value });
 });
 
+test('config set shows what it changed and how to undo it', { timeout }, async () => {
+  const { revision } = await client.put('config/typo', '{"sale":true}');
+  const { stdout } = await run('set', 'typo', '{"sael":true}');
+  for (const text of ['- /sale  true', '+ /sael  true', `rollback typo --to ${revision}`])
+    assert.ok(stdout.includes(text), stdout);
+});
+
 test('config history, diff and rollback work across a member restart', {
   timeout,
 }, async () => {

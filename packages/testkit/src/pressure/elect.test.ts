@@ -50,7 +50,7 @@ test('elect without a command leads until it is interrupted; the next candidate 
   );
   first.signal('SIGINT');
   assert.equal((await first.waitForExit(timeoutMs)).code, 0);
-  const line = await second.line(/^scheduler is held, fence \d+$/, timeoutMs);
+  const line = await second.line(/^acquired scheduler, fence \d+$/, timeoutMs);
   assert.ok(Number(/\d+$/.exec(line)?.[0]) > firstGrant.fence);
   assert.equal((await election.leader())?.text(), 'host-b');
   second.signal('SIGTERM');

@@ -272,7 +272,7 @@ test('control characters in names and metadata are escaped in the output', { tim
     run('lock', lock.name, '--try'),
   ]);
   await using holder = conclave(['lock', `another ${lock.name}`, ...endpoints]);
-  const line = await holder.line(/is held/, waitTimeoutMs);
+  const line = await holder.line(/^acquired /, waitTimeoutMs);
   for (const text of [line, ...shown.map(({ stderr, stdout }) => `${stdout}\n${stderr}`)]) {
     assert.ok(
       ['\u001b', '\u202e'].every((character) => !text.includes(character)),

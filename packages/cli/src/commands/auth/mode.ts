@@ -66,7 +66,7 @@ async function enforce(context: Context): Promise<void> {
     printTable([...(await memberRows(context)), ...labeledRows('admins', describeAdminCredentials(rules))]);
   if (
     !parsed.flag('yes') &&
-    !(await confirm('These keep full control, and clients without credentials are disconnected. Enforce?'))
+    !(await confirm('Everyone listed keeps full control. Clients without credentials are disconnected. Enforce?'))
   ) {
     throw new UsageError('not confirmed, so nothing changed: answer yes or pass --yes');
   }
