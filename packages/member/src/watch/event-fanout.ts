@@ -8,7 +8,7 @@ import { keyOf, projectEvents, type WatchFilter } from './watch-filter.ts';
 /** Placeholder for events that are not encoded, because they are not sent in this turn. */
 export const deferredEvents: Uint8Array = new Uint8Array();
 
-/** Minimum cost of matching one selector against one event, expressed as bytes that could be encoded in the same time. */
+/** Minimum cost of matching one selector against one event, in bytes that could be encoded in the same time. */
 const bytesPerMatch = 16;
 
 /** Sends one revision to many watches. Each distinct set of events is encoded once, and sent once per connection. */

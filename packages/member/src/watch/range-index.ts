@@ -47,8 +47,8 @@ export class RangeIndex<T> {
   }
 
   /**
-   * Calls `onMatch` for every range that contains `key`, except those that start at or before `after`. The callback must
-   * not modify the index.
+   * Calls `onMatch` for every range that contains `key`, except those that start at or before `after`. The callback
+   * must not modify the index.
    */
   match(key: string, onMatch: (value: T) => void, after: string | null = null): void {
     visit(this.#root, key, after, onMatch);

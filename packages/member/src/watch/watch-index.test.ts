@@ -5,12 +5,12 @@ import * as fc from 'fast-check';
 import { mergeRanges, selects, selectsAny, skipReserved, toLatin1, WatchIndex } from './watch-index.ts';
 
 const key = fc.uint8Array({ min: 97, max: 99, maxLength: 3 });
-const keys = fc.uniqueArray(key, { selector: toLatin1 });
+const distinctKeys = fc.uniqueArray(key, { selector: toLatin1 });
 const range: fc.Arbitrary<KeyRange> = fc.record({ key, end: fc.option(key) });
 
 test('keys match exactly the watches that select them, once each, even after removals', () => {
   fc.assert(
-    fc.property(fc.array(fc.tuple(range, fc.boolean()), { maxLength: 12 }), keys, (ranges, changed) => {
+    fc.property(fc.array(fc.tuple(range, fc.boolean()), { maxLength: 12 }), distinctKeys, (ranges, changed) => {
       const index = new WatchIndex<number>();
       for (const [i, [item]] of ranges.entries()) index.add(item, i);
       for (const [i, [item, isRemoved]] of ranges.entries()) if (isRemoved) index.remove(item, i);

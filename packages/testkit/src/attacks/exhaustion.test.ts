@@ -116,7 +116,7 @@ function shrinkShare(context: TestContext, limit: number, share: number): void {
   });
 }
 
-test('unacknowledged-responses: a principal without grants cannot fill the state with cached responses', async (context) => {
+test('unacknowledged-responses: a principal without grants cannot fill the response cache', async (context) => {
   shrinkShare(context, 2 ** 20, 100);
   const [{ client }, { client: other }] = [await cluster.user(), await cluster.user()];
   const [session, second] = [await client.openSession(60_000), await client.openSession(60_000)];
