@@ -188,3 +188,9 @@ test('a token of ten days or more is reported during the last tenth of its lifet
   assert.equal(describe(10, 9), 'token t of ana expires in 24 h');
   assert.deepEqual([describe(10, 8.9), describe(10, 10), describe(9, 8.9)], [null, null, null]);
 });
+
+test('a numeric claim that JSON rounds does not match the rule for a neighboring ID', () => {
+  const rules = [{ claims: { id: '9007199254740992' }, roles: ['admin'] }];
+  assert.equal(rolesForClaims({ rules }, JSON.parse('{"id":9007199254740993}')), null);
+  assert.deepEqual(rolesForClaims({ rules }, { id: '9007199254740992' }), ['admin']);
+});

@@ -30,5 +30,7 @@ function unescapeSegment(segment: string): string {
 
 function matches(value: unknown, expected: string): boolean {
   if (typeof value !== 'string' && typeof value !== 'number' && typeof value !== 'boolean') return false;
+  // JSON.parse rounds a 64-bit ID, which could then equal the ID of another account.
+  if (typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER) return false;
   return expected.endsWith('*') ? String(value).startsWith(expected.slice(0, -1)) : String(value) === expected;
 }

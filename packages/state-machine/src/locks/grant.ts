@@ -203,8 +203,8 @@ function beginDelay(state: State, context: ApplyContext, request: LockRequest, {
   if (end !== 'expired') {
     request.endedBy = context.client;
     state.shares.delayed.take(context.client);
-    takeLockMemory(state, request);
   }
+  takeLockMemory(state, request);
   request.sinceWallMs = context.wallTimeMs;
   state.delayed.set(requestName(request.owner, request.sequence), request);
   state.tracker.markDirty(request);

@@ -1,7 +1,7 @@
 // Quotas that keep one session or client from filling the lock queues.
 import { type ClientAddress, ConnectionShare, limits } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
-import { checkShare } from '../bounds.ts';
+import { checkShare, unknownClient } from '../bounds.ts';
 import { limitExceeded } from '../errors.ts';
 import { checkOwnerQuota } from '../quotas/operations.ts';
 import type { SessionLease } from '../sessions/lease.ts';
@@ -49,15 +49,17 @@ export function checkLockMemory({ shares: { lockBytes } }: State, { host }: Clie
   throw limitExceeded(`client ${host} has used up its share of the bytes for locks`, lockBytes.limit);
 }
 
-/** Charges the client of the request's session, or else the client that revoked it. An expired hold has neither. */
+/** Returns the host of the request's session, or else the one that revoked it. Expired holds share one account. */
+function chargedHost({ endedBy, session }: LockRequest): string {
+  return (session?.client ?? endedBy ?? unknownClient).host;
+}
+
 export function takeLockMemory({ shares }: State, request: LockRequest): void {
-  const client = request.session?.client ?? request.endedBy;
-  if (client !== null) shares.lockBytes.take(client.host, memoryOf(request));
+  shares.lockBytes.take(chargedHost(request), memoryOf(request));
 }
 
 export function releaseLockMemory({ shares }: State, request: LockRequest): void {
-  const client = request.session?.client ?? request.endedBy;
-  if (client !== null) shares.lockBytes.release(client.host, memoryOf(request));
+  shares.lockBytes.release(chargedHost(request), memoryOf(request));
 }
 
 /** With fewer requests, no client can exceed its share, so most locks skip per-client counting. */

@@ -8,6 +8,7 @@ import { WatchFilter } from '../../../member/src/watch/watch-filter.ts';
 import { bytes, someSecret } from '../../../member/testing/raw-client.ts';
 import { grant, outcomeOf, SecureCluster, scope } from '../../../member/testing/secure-cluster.ts';
 import { WatchWorld } from '../../../member/testing/watching.ts';
+import { Member } from '../../../state-machine/testing/member.ts';
 import { acquire, between, named, txn, write } from './access-requests.ts';
 
 setFlagsFromString('--expose-gc');
@@ -146,4 +147,24 @@ test('hoarded-locks: locks count against a share of memory until they are free',
   const fence = hold.type === 'lockAcquire' && hold.state === 'held' ? hold.fence : 0;
   await cluster.admin().call({ type: 'lockRevoke', name: named('lock', 'a/2/0'), fence, holder: null, now: true });
   await client.call(locks(3), { session: next, sequence: 2 });
+});
+
+test('abandoned-locks: expired holds count as memory until their lock delay ends, also after a restart', (context) => {
+  const { mock } = context.mock.method(FairShare.prototype, 'take');
+  const lockBytes = (): number =>
+    mock.calls.map((call) => call.this as FairShare).findLast(({ limit }) => limit === 2 ** 30)?.taken ?? 0;
+  const member = new Member();
+  member.do({ type: 'sessionOpen', ttlMs: 1_000, secretHash: new Uint8Array(32), metadata: {} });
+  const identity = { by: 'session', session: 1, sequence: 1, acknowledgedBelow: 1, epoch: 0 } as const;
+  member.do({ ...acquire('lock', 'a', 'b'), lockDelayMs: 60_000 }, { identity });
+  const heldBytes = lockBytes();
+  assert.notEqual(heldBytes, 0);
+  member.do({ type: 'leaseExpire', lease: 1, generation: 1, term: 1 });
+  assert.equal(lockBytes(), heldBytes);
+  member.checkpoint();
+  mock.resetCalls();
+  member.restart();
+  assert.equal(lockBytes(), heldBytes);
+  member.do({ type: 'lockDelayEnd', session: 1, sequence: 1, term: 1 });
+  assert.equal(lockBytes(), 0);
 });

@@ -6,6 +6,7 @@ import { UsageError } from '../../exit.ts';
 import { printTable } from '../../output.ts';
 import { type Action, type Context, formatTime, labeledRows, report } from './action.ts';
 import { describeAdminCredentials, memberRows } from './admins.ts';
+import { reportRevocation } from './revocation.ts';
 
 export const modeActions: readonly Action[] = [
   { name: 'whoami', help: 'Show your principal and what it may do', prepare: () => showIdentity },
@@ -13,7 +14,7 @@ export const modeActions: readonly Action[] = [
   relax('observe', 'Allow requests that the rules would refuse, but log and count them'),
   {
     name: 'enforce',
-    flags: ['yes'],
+    flags: ['yes', 'now'],
     help: 'Refuse everything that no role grants',
     prepare: (parsed) => {
       if (parsed.flag('json') && !parsed.flag('yes')) throw new UsageError('enforce --json requires --yes');
@@ -73,7 +74,11 @@ async function enforce(context: Context): Promise<void> {
   const changes = [{ type: 'modeSet', mode: 'enforce' }] as const;
   const { succeeded } = await client.perform({ type: 'rulesSet', changes, ifIndex: rules.index }, call);
   if (!succeeded) throw new Error('the access rules changed after they were listed: run the command again');
-  report(parsed, { mode: 'enforce' }, 'the access rules are now enforced');
+  await reportRevocation(context, { mode: 'enforce' }, 'the access rules are now enforced', {
+    lost: 'permissions',
+    // Host administrators may hold any lock, but the rules do not list them.
+    concerns: (owner) => !owner.startsWith('host/'),
+  });
 }
 
 async function confirm(question: string): Promise<boolean> {

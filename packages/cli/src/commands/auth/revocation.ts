@@ -128,7 +128,11 @@ async function end(
   }
   for (const session of sessions) await revokeLease(client, session, call);
   for (const { fence, kind, nameBytes, sequence, session } of requests) {
-    if (fence !== null)
-      await revokeLock(client, nameBytes, { ...call, kind, fence, holder: { session, sequence }, now: true });
+    if (fence === null) continue;
+    const options = { ...call, kind, holder: { session, sequence }, now: true };
+    if ((await revokeLock(client, nameBytes, { ...options, fence })).revoked) continue;
+    // A downgrade changes the fence and needs no permission. It cannot be repeated, because an upgrade needs one.
+    const { request } = await client.perform({ type: 'lockRequest', session, sequence }, call);
+    if (request?.state === 'held') await revokeLock(client, nameBytes, { ...options, fence: request.fence });
   }
 }
