@@ -25,6 +25,8 @@ export const bounds = {
   timerToleranceMs: 2,
   /** Concurrent connection attempts. */
   maxConnectionAttempts: 4,
+  /** Concurrent TLS handshakes with one URL, for all clients of a Node.js process together. */
+  maxHandshakesPerUrl: 16,
   /** Delay before the next address is tried in parallel (the Connection Attempt Delay of RFC 8305). */
   attemptDelayMs: 250,
   /** Delay before a second, parallel attempt at an address that has worked before. */

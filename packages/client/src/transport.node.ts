@@ -1,7 +1,7 @@
 // The connection below a WebSocket in Node.js: TCP, TLS or a Unix socket.
 import { readFileSync } from 'node:fs';
 import { connect, isIP, type Socket } from 'node:net';
-import { connect as connectTls } from 'node:tls';
+import { connect as connectTls, createSecureContext, type SecureContext } from 'node:tls';
 import type { Trust } from './environment.ts';
 
 interface TlsSession {
@@ -26,11 +26,26 @@ export function openTransport(url: string, trust: Trust): Socket {
   // A resumed session skips certificate checks, so it is valid only for the same host and the same authorities.
   const session = sessions.get(trust)?.find((known) => known.url === url && known.ca === ca)?.ticket;
   const servername = isIP(host) === 0 ? host : '';
-  const socket = connectTls({ host, port: Number(port || 443), servername, ca, session, ALPNProtocols: ['http/1.1'] });
+  const socket = connectTls({
+    host,
+    port: Number(port || 443),
+    servername,
+    secureContext: secureContextFor(ca),
+    session,
+    ALPNProtocols: ['http/1.1'],
+  });
   const others = (): TlsSession[] => (sessions.get(trust) ?? []).filter((known) => known.url !== url);
   sessions.set(trust, others());
   socket.on('session', (ticket) => sessions.set(trust, [...others(), { url, ca, ticket }].slice(-maxSessions)));
   return socket.setNoDelay();
+}
+
+let latestContext: { readonly ca: string | undefined; readonly context: SecureContext } | null = null;
+
+/** Reuses the latest context, because creating one parses the certificates again. */
+function secureContextFor(ca: string | undefined): SecureContext {
+  if (latestContext === null || latestContext.ca !== ca) latestContext = { ca, context: createSecureContext({ ca }) };
+  return latestContext.context;
 }
 
 class CaFileError extends Error {}

@@ -2,10 +2,16 @@ import type { IncomingMessage } from 'node:http';
 import { subprotocol, wireLimits } from '@conclave/protocol';
 import { WebSocket } from '#ws';
 import type { OpenSocket, Socket, SocketEvents, Trust } from './environment.ts';
+import { limitHandshakes } from './link/handshake-limit.ts';
 import { explainTlsError, openTransport, unixScheme } from './transport.node.ts';
 
+const openInTurn = limitHandshakes(openNow);
+
 /** Uses `ws`, because Node.js 20 has no global WebSocket. */
-export const openSocket: OpenSocket = (url, events, trust = {}) => {
+export const openSocket: OpenSocket = (url, events, trust) =>
+  (url.startsWith('wss:') ? openInTurn : openNow)(url, events, trust);
+
+function openNow(url: string, events: SocketEvents, trust: Trust = {}): Socket {
   try {
     return open(url, events, trust);
   } catch (error) {
@@ -13,7 +19,7 @@ export const openSocket: OpenSocket = (url, events, trust = {}) => {
     queueMicrotask(() => events.closed(reason, true));
     return { send: () => {}, close: () => {} };
   }
-};
+}
 
 function open(url: string, events: SocketEvents, trust: Trust): Socket {
   const socket = new WebSocket(url.startsWith(unixScheme) ? 'ws://localhost' : url, subprotocol, {
