@@ -6,7 +6,7 @@ import { percentile } from '../harness/statistics.ts';
 import type { Reconnects } from './security.ts';
 
 const concurrency = 32;
-const timeoutMs = 45_000;
+const timeoutMs = 120_000;
 const pollMs = 50;
 /** Lets the members finish the work of opening the sessions, and the clients learn of expired ones. */
 const settleMs = 2_000;

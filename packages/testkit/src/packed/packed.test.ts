@@ -88,6 +88,7 @@ function writeSamples(): string[] {
     return blocks.flatMap(({ groups }, block) => {
       const { code = '', file = `example-${i}-${block}.ts` } = groups ?? {};
       if (!code.includes("from '@conclave/client")) return [];
+      mkdirSync(dirname(join(project, file)), { recursive: true });
       writeFileSync(join(project, file), code);
       return [file];
     });

@@ -59,6 +59,9 @@ export class RulesAdmin {
 
   restore(): void {
     this.#phase = 'restoring';
+    // A silent crash leaves the connection half-open, and a wire client has no timeout that would notice.
+    this.#client?.socket.close();
+    this.#client = null;
   }
 
   stop(): void {
