@@ -86,7 +86,6 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 24
-          registry-url: https://registry.npmjs.org
       - uses: actions/download-artifact@v6
         with:
           name: release
@@ -111,6 +110,8 @@ jobs:
           NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
         run: |
           cd "$RUNNER_TEMP/release"
+          registry=$(npm config get registry)
+          echo "${registry#https:}:_authToken=\${NODE_AUTH_TOKEN}" >>~/.npmrc
           for tarball in ./*.tgz; do
             name=$(tar -xOf "$tarball" package/package.json | jq --raw-output .name)
             if [ -z "$(npm view "$name@${TAG#v}" version 2>/dev/null)" ]; then

@@ -161,7 +161,7 @@ function reportingErrors(onWarning: (message: string) => void, report: Environme
 
 const devEndpoints = ['ws://127.0.0.1:7401', 'ws://127.0.0.1:7402', 'ws://127.0.0.1:7403'];
 
-/** What the defaults use in Node.js. An import would break browser bundles. */
+/** The Node.js APIs that the defaults use. An import would break browser bundles. */
 interface NodeGlobals {
   readonly process?: {
     readonly env?: Record<string, string | undefined>;

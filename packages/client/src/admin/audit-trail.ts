@@ -17,7 +17,7 @@ import { toText } from '../text.ts';
 /** An administrative action, such as a change to the access rules or a forced lock release. */
 export interface AuditEntry {
   readonly revision: Revision;
-  /** By the leader's wall clock. */
+  /** Time on the leader's wall clock. */
   readonly time: Date;
   /** `null` if the client was not authenticated. */
   readonly principal: string | null;

@@ -9,7 +9,7 @@ import type { Client } from '../client.ts';
 import { configHistory } from '../history.ts';
 import { cron, once } from '../jobs.ts';
 
-/** By the first name in each row of the table in docs/security.md. */
+/** Keyed by the first name in each row of the table in docs/security.md. */
 const features: Readonly<Record<string, (client: Client) => Promise<unknown>>> = {
   get: async (client) => Promise.all([client.get('KEY'), client.mirror('KEY')]),
   put: async (client) => {

@@ -15,7 +15,7 @@ export interface AccessInfo {
   /** `null` if the credentials never expire. */
   readonly expiresAt: Date | null;
   readonly roles: readonly string[];
-  /** What the member allows. Unless `mode` is `enforce`, that is more than the roles grant. */
+  /** The effective grants. Unless `mode` is `enforce`, they exceed what the roles grant. */
   readonly grants: readonly string[];
   readonly mode: AccessMode;
   /** The log index of the latest change to the access rules, or 0. */
