@@ -116,7 +116,8 @@ export async function withClient<T>(
   const author = `${userName()} (conclave)`;
   // Without a timeout, `connect` fails early if the cluster is down.
   const timeout = parsed.has('timeout-ms') ? { timeoutMs: Math.min(parseTimeout(parsed), defaultTimeoutMs) } : {};
-  await using client = await connect({ ...parseTarget(parsed), author, identity, ...timeout });
+  // A command may be aimed at one member, so it stays there.
+  await using client = await connect({ ...parseTarget(parsed), author, identity, preferLeader: false, ...timeout });
   if (identity === 'session') return await work(client);
   // A watch would wait forever for the token file to change.
   let refusal = null as ConclaveError | null;

@@ -33,6 +33,13 @@ export const bounds = {
   silentAttemptMs: 1_000,
   /** Time limit for a socket to open, and for the welcome. Matches the member's time limit for the hello. */
   maxWelcomeMs: 5_000,
+  /** A move to another member waits this long for watches to catch up, and then this long for pending responses. */
+  maxMoveStepMs: 250,
+  movePollMs: 1,
+  /** How long the old connection stays open after a move, for notifications that are still on their way. */
+  moveLingerMs: 1_000,
+  /** After losing a connection, the client does not move back to that address for this long. */
+  moveBackAfterMs: 10_000,
   /** Time limit for one call of the `credentials` function. */
   credentialsTimeoutMs: 10_000,
   /** The delay between calls of that function grows in these steps, up to the maximum. */

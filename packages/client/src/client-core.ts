@@ -29,6 +29,7 @@ interface CoreOptions {
   readonly credentials: Credentials | undefined;
   readonly identity: 'session' | 'idempotency-key';
   readonly metadata: Readonly<Record<string, string>>;
+  readonly preferLeader: boolean | undefined;
   readonly waitForReady: boolean;
 }
 
@@ -58,6 +59,8 @@ export class ClientCore {
   readonly waitForReady: boolean;
   /** Number of running `watchStats` iterations. */
   statsSubscribers = 0;
+  /** Number of running backups. */
+  backups = 0;
   readonly #usesImplicitSession: boolean;
   readonly #livenessProbe: LivenessProbe;
   /** Resolves with `null` at the first welcome, or with the error once every endpoint has rejected the client. */
@@ -67,7 +70,8 @@ export class ClientCore {
   #onRefused: (() => void) | null = null;
   #closed: Promise<void> | null = null;
 
-  constructor(base: Environment, { author, credentials, endpoints, identity, metadata, waitForReady }: CoreOptions) {
+  constructor(base: Environment, options: CoreOptions) {
+    const { author, credentials, endpoints, identity, metadata, preferLeader, waitForReady } = options;
     this.#hasCredentials = credentials !== undefined;
     this.#usesTls = endpoints.some((url) => /^wss:/i.test(url));
     const environment = { ...base, timers: this.#withDeadlineChecks(base.timers) };
@@ -82,6 +86,7 @@ export class ClientCore {
     this.link = new Link(environment, {
       endpoints,
       author,
+      preferLeader,
       credentials: source,
       unauthenticated: (error, isRepeat) => {
         this.#firstConnection.resolve(error);
@@ -110,9 +115,11 @@ export class ClientCore {
       this.#livenessProbe.reschedule(),
     );
     this.selfWaits = new SelfWaitMonitor(environment, this.sessions);
-    this.watches = new Watches(environment, this.link, (revision) => this.exchange.observeRevision(revision));
+    this.watches = new Watches(environment, this.link, this.exchange);
     for (const listener of [this.#livenessProbe, this.sessions, this.exchange, this.watches])
       this.link.addListener(listener);
+    // A move would fail a backup and repeat statistics.
+    this.link.addListener({ canMove: () => this.backups + this.statsSubscribers === 0 });
   }
 
   get isClosed(): boolean {
@@ -207,10 +214,10 @@ export class ClientCore {
     type: T,
     fields: ControlFields<T>,
     options: CallOptions,
-    { retry = true }: Pick<ControlOptions, 'retry'> = {},
+    sending: Pick<ControlOptions, 'queue' | 'retry'> = {},
   ): Promise<ControlResult<T>> {
     const deadline = toDeadline(this.environment, options);
-    return (await this.exchange.control(type, fields, { label, deadline, retry })).result;
+    return (await this.exchange.control(type, fields, { label, deadline, ...sending })).result;
   }
 
   async close(): Promise<void> {

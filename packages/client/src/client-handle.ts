@@ -223,11 +223,16 @@ export class ClientHandle implements Client {
 
   async *backup(options: CallOptions = {}): AsyncGenerator<Uint8Array, void, void> {
     checkOptions(options, callRules);
-    for (let chunk = 0; ; chunk++) {
-      // A backup cannot continue on another connection.
-      const { bytes } = await this.#core.control('backup', 'backupRead', { chunk }, options, { retry: chunk === 0 });
-      if (bytes === null) return;
-      yield bytes;
+    this.#core.backups++;
+    try {
+      for (let chunk = 0; ; chunk++) {
+        // A backup cannot continue on another connection.
+        const { bytes } = await this.#core.control('backup', 'backupRead', { chunk }, options, { retry: chunk === 0 });
+        if (bytes === null) return;
+        yield bytes;
+      }
+    } finally {
+      this.#core.backups--;
     }
   }
 

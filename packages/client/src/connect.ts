@@ -72,6 +72,12 @@ export interface ConnectOptions extends CallOptions {
    * application can start from its configuration cache or defaults. Default: `true`.
    */
   readonly waitForReady?: boolean;
+  /**
+   * Whether a busy client moves its connection to the leader, where requests are fastest. Calls, watches and sessions
+   * continue through a move. With `false`, the client changes members only after a failure. With `true`, it also
+   * bypasses a proxy or load balancer if it can reach the leader. Default: it moves, but bypasses no proxy.
+   */
+  readonly preferLeader?: boolean | undefined;
   /** Receives errors that have no caller, such as exceptions from event listeners. Default: `console.error`. */
   readonly onError?: (error: unknown, where: string) => void;
   /** Receives warnings about probable mistakes, such as waiting for one's own lock. Default: `console.warn`. */
@@ -92,6 +98,7 @@ const connectRules: Rules<ConnectOptions> = {
   namespace: needsValue(textOrBytes),
   identity: oneOf('session', 'idempotency-key'),
   waitForReady: boolean,
+  preferLeader: boolean,
   onError: callback,
   onWarning: callback,
   tracer: {
@@ -121,7 +128,7 @@ export async function createClient(environment: Environment, options: ConnectOpt
   checkEndpoints(endpoints);
   const space = namespace === undefined ? new KeySpace() : new KeySpace().within(namespace);
   const { onError: report = environment.report, tracer } = options;
-  const { onWarning = environment.warn, waitForReady = true } = options;
+  const { onWarning = environment.warn, preferLeader, waitForReady = true } = options;
   const warn = onWarning && reportingErrors(onWarning, report);
   // The environment's token is for the environment's cluster, so other endpoints do not receive it.
   const { credentials = options.endpoints === undefined ? defaultCredentials() : undefined } = options;
@@ -129,7 +136,7 @@ export async function createClient(environment: Environment, options: ConnectOpt
   const openSocket: OpenSocket = (url, events) => environment.openSocket(url, events, trust);
   const core = new ClientCore(
     { ...environment, openSocket, report, tracer, warn },
-    { endpoints, author, credentials, identity, metadata, waitForReady },
+    { endpoints, author, credentials, identity, metadata, preferLeader, waitForReady },
   );
   try {
     if (waitForReady) await core.connect(options);

@@ -103,7 +103,7 @@ export const bounds = {
   expressWritesPerConnection: 2,
   maxExpressWrites: 512,
   maxExpressWriteMs: 0.2,
-  /** A hello that resumes at most this many sessions bypasses the write window. */
+  /** A connection's claims bypass the write window until it has claimed this many sessions. */
   maxReservedClaims: 8,
   /** The quota of a throttled client is refilled every tick, and its rate is adjusted every period. */
   throttleTickMs: 10,
@@ -166,6 +166,32 @@ export const bounds = {
   slowRequestMs: 1_000,
   /** Log lines per second, counted separately for slow and for rejected requests. */
   maxRequestsLogged: 10,
+
+  // Placement of clients
+
+  /** A client is busy after two sweeps of 250 ms in a row with this many writes and linearizable reads. */
+  busyRequestsPerSweep: 3,
+  /** Suggestions to move, for all followers together. With TLS, each move costs the leader a handshake. */
+  maxMovesPerSecond: 250,
+  /** Initial and maximum delay of the exponential backoff between suggestions to one connection. */
+  moveRetryMs: 2_000,
+  maxMoveRetryMs: 300_000,
+  /** Interval for sampling event loop utilization, and the value below which the leader does not report it. */
+  loadSampleMs: 1_000,
+  minReportedUtilization: 0.1,
+  /** The leader is saturated after this many samples in a row at this utilization. */
+  saturatedSamples: 3,
+  saturatedUtilization: 0.9,
+  /** Readers return after this many samples in a row in which all members together stay below this utilization. */
+  calmSamples: 30,
+  calmUtilization: 0.7,
+  /** A follower takes readers only if this much of its machine is idle. */
+  minIdleCores: 0.6,
+  /** Share of its requests that a saturated leader sheds per sample and follower. */
+  shedShare: 0.1,
+  /** Shares of writes that make a client a reader, which can be shed, or a writer, which always prefers the leader. */
+  maxReaderWriteShare: 0.15,
+  minWriterWriteShare: 0.5,
 
   // Access control
 

@@ -3,7 +3,7 @@
 // with its own golden files.
 //
 // History (version, schema hash, changes):
-// 1 63be763d4762ccad Initial version.
+// 1 aea2afba936a2daa Initial version.
 
 export const protocolVersion = 1;
 

@@ -88,6 +88,8 @@ export interface ControlOptions extends RequestOptions {
   readonly urgent?: boolean;
   /** Whether to resend after a transient error or a lost connection. Default: true. */
   readonly retry?: boolean;
+  /** The queue of a session that must be attached before this request is sent. */
+  readonly queue?: RequestQueue;
   /** A queue that waits for this request. Timeouts in that queue report this request's last error. */
   readonly blocks?: RequestQueue;
 }
@@ -200,11 +202,11 @@ export class Exchange implements LinkListener {
   control<T extends ControlType>(
     type: T,
     fields: ControlFields<T> | (() => ControlFields<T>),
-    { blocks, deadline, label, retry = true, urgent = false }: ControlOptions,
+    { blocks, deadline, label, queue = this.#defaultQueue, retry = true, urgent = false }: ControlOptions,
   ): Promise<Reply<ControlResult<T>>> {
     return this.#submit(deadline, {
       label,
-      queue: urgent ? this.#urgentQueue : this.#defaultQueue,
+      queue: urgent ? this.#urgentQueue : queue,
       bytes: 0,
       mutates: type === 'transferLeader',
       retry,
@@ -272,6 +274,15 @@ export class Exchange implements LinkListener {
     this.#incarnation = welcome.incarnation;
     this.#welcome = welcome;
     // Let the other link listeners handle the new connection first.
+    this.scheduleFlush();
+  }
+
+  /** Keepalives do not count. Members delay their responses on purpose, and another one follows the move. */
+  isDrained(): boolean {
+    return this.#inFlight.toArray().every(({ spec }) => spec.resultType === controlResultTypes.keepalive);
+  }
+
+  moveCanceled(): void {
     this.scheduleFlush();
   }
 
@@ -347,6 +358,7 @@ export class Exchange implements LinkListener {
   }
 
   #hasRoom(request: Request): boolean {
+    if (this.#link.isDraining && request.spec.queue !== this.#urgentQueue) return false;
     return this.#link.isReady && this.#welcome !== null && this.#inFlight.fits(request, this.#welcome);
   }
 

@@ -23,6 +23,8 @@ interface Address {
   isTried: boolean;
   /** The earliest retry time that the member requested. */
   notBeforeMs: number;
+  /** When an established connection to this URL was last lost. */
+  lostMs: number;
 }
 
 export interface NextAddress {
@@ -98,6 +100,11 @@ export class Endpoints {
     this.#wasDoubtful = this.#isDoubtful(address);
   }
 
+  /** Whether the client may use this URL and has not lost a connection to it lately. */
+  isStable(url: string, nowMs: number): boolean {
+    return nowMs - (this.#find(url)?.lostMs ?? nowMs) >= bounds.moveBackAfterMs;
+  }
+
   hasWorked(url: string): boolean {
     return this.#find(url)?.hasWorked === true;
   }
@@ -119,7 +126,10 @@ export class Endpoints {
 
   /** Starts a new round after an established connection is lost. */
   lost(url: string, nowMs: number, end: ConnectionEnd, lastedMs: number): void {
-    for (const address of this.#addresses) address.isTried = false;
+    for (const address of this.#addresses) {
+      address.isTried = false;
+      if (address.url === url) address.lostMs = nowMs;
+    }
     this.#shortConnections = lastedMs < bounds.stableConnectionMs ? this.#shortConnections + 1 : 0;
     // Stop preferring a member that keeps accepting connections and then dropping them.
     const shouldRetryFirst = end.kind === 'broken' && !this.isFlapping;
@@ -186,7 +196,15 @@ export class Endpoints {
 }
 
 function createAddress(url: string, isAdvertised: boolean): Address {
-  return { url, isAdvertised, hasWorked: false, failure: null, isTried: false, notBeforeMs: 0 };
+  return {
+    url,
+    isAdvertised,
+    hasWorked: false,
+    failure: null,
+    isTried: false,
+    notBeforeMs: 0,
+    lostMs: Number.NEGATIVE_INFINITY,
+  };
 }
 
 /** Returns an exponential backoff with full jitter. `attempt` counts from 0. */

@@ -10,21 +10,24 @@ import {
   type Welcome,
 } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
-import type { Environment } from '../environment.ts';
+import type { Cancel, Environment } from '../environment.ts';
 import { ConclaveError } from '../error.ts';
 import { Connection, type ConnectionEnd, endByClient } from './connection.ts';
 import type { CredentialSource } from './credentials.ts';
 import { Dialer } from './dialer.ts';
 import { Endpoints } from './endpoints.ts';
+import { Move, type MoveListener } from './move.ts';
 
 /** The state of a client's connection. `connecting` occurs only before the first connection, and `closed` is final. */
 export type ClientState = 'connecting' | 'ready' | 'reconnecting' | 'closed';
 
 /** A component that uses the link. Listeners are called in the order they were added. */
-export interface LinkListener {
+export interface LinkListener extends MoveListener {
   /** A new connection is ready. The member has no state from the previous one. */
   connected?(welcome: Welcome, helloSentMs: number): void;
   disconnected?(): void;
+  /** Follows `disconnected` and `connected` if the client has replaced a working connection. */
+  moved?(): void;
   /** Returns true if the message was consumed, which hides it from later listeners. */
   handleMessage?(message: MemberMessage): boolean;
 }
@@ -32,6 +35,7 @@ export interface LinkListener {
 export interface LinkOptions {
   readonly endpoints: readonly string[];
   readonly author: string | null;
+  readonly preferLeader?: boolean | undefined;
   readonly credentials: CredentialSource;
   /** Called for each refusal of the latest credentials, once every address has been tried. The link keeps trying. */
   readonly unauthenticated: (error: ConclaveError, isRepeat: boolean) => void;
@@ -54,6 +58,10 @@ export class Link {
   #listeners: readonly LinkListener[] = [];
   #tracing = false;
   #connection: Connection | null = null;
+  #members: readonly MemberAddress[] = [];
+  #move: Move | null = null;
+  /** Closes the connection that the last move replaced. */
+  #closePrevious: Cancel | null = null;
   #state: ClientState = 'connecting';
   #welcomedMs = 0;
   #clusterId: string | null = null;
@@ -80,6 +88,11 @@ export class Link {
 
   get isReady(): boolean {
     return this.#state === 'ready';
+  }
+
+  /** Whether new requests must wait, because the client is about to move. */
+  get isDraining(): boolean {
+    return this.#move?.isDraining === true;
   }
 
   get lastReceivedMs(): number {
@@ -142,6 +155,8 @@ export class Link {
   close(): void {
     if (this.#state === 'closed') return;
     this.#dialer.stop();
+    this.#cancelMove();
+    this.#closePrevious?.();
     this.#options.credentials.close();
     this.#connection?.close();
     this.#connection = null;
@@ -154,11 +169,14 @@ export class Link {
     this.#options.stateChanged(state, error);
   }
 
-  #connect(url: string): Connection {
+  #connect(url: string, isMove = false): Connection {
     const { isLatest, token } = this.#options.credentials;
-    if (isLatest) this.#triedUrls.add(url);
+    if (isLatest && !isMove) this.#triedUrls.add(url);
+    let wasWelcomed = false;
     const connection: Connection = new Connection(this.#environment, url, {
-      opened: () => this.#dialer.opened(connection),
+      opened: () => {
+        if (!isMove) this.#dialer.opened(connection);
+      },
       hello: () => ({
         type: 'hello',
         minVersion: minProtocolVersion,
@@ -166,15 +184,24 @@ export class Link {
         author: this.#options.author,
         clusterId: this.#clusterId,
         credentials: token,
-        sessions: this.#options.claimSessions(),
+        sessions: isMove ? [] : this.#options.claimSessions(),
       }),
       beforeFrame: () => {
-        this.#lastReceivedMs = this.#environment.clock.nowMs();
+        if (connection === this.#connection) this.#lastReceivedMs = this.#environment.clock.nowMs();
         this.#options.beforeFrame();
       },
-      welcomed: (welcome, helloSentMs) => this.#welcomed(connection, welcome, helloSentMs),
-      message: (message) => this.#handleMessage(message),
+      welcomed: (welcome, helloSentMs) => {
+        if (isMove) this.#moveWelcomed(welcome, helloSentMs, token);
+        else this.#welcomed(connection, welcome, helloSentMs);
+        wasWelcomed = true;
+      },
+      message: (message) => {
+        // The previous member reports the sessions as fenced. Only `contended` cannot be recovered from the new one.
+        if (connection === this.#connection || message.type === 'contended') this.#handleMessage(message);
+      },
       ended: (end) => {
+        if (connection === this.#move?.connection) return this.#cancelMove();
+        if (wasWelcomed && connection !== this.#connection) return;
         this.#ended(connection, end);
         if (end.error?.code !== 'UNAUTHENTICATED') return;
         this.#options.credentials.replace();
@@ -193,6 +220,7 @@ export class Link {
 
   #learn(members: readonly MemberAddress[]): void {
     const { credentials, endpoints } = this.#options;
+    this.#members = members;
     this.#endpoints.learn(members.filter(({ clientUrl }) => credentials.maySendTo(clientUrl, endpoints)));
   }
 
@@ -211,21 +239,85 @@ export class Link {
     this.#isUnauthenticated = false;
     this.#options.credentials.connected(welcome);
     this.#dialer.welcomed(connection);
+    this.#adopt(connection, welcome, helloSentMs);
+    // Notify the application last, because its listener may send a request immediately.
+    this.#options.stateChanged('ready', null);
+  }
+
+  #adopt(connection: Connection, welcome: Welcome, helloSentMs: number): void {
     this.#connection = connection;
     this.#clusterId = welcome.clusterId;
     this.#member = welcome.memberId;
     this.#incarnation = welcome.incarnation;
     this.#tracing = welcome.tracing;
     this.#welcomedMs = this.#environment.clock.nowMs();
+    this.#lastReceivedMs = this.#welcomedMs;
     this.#learn(welcome.members);
     this.#state = 'ready';
     for (const listener of this.#listeners) listener.connected?.(welcome, helloSentMs);
-    // Notify the application last, because its listener may send a request immediately.
-    this.#options.stateChanged('ready', null);
+  }
+
+  #startMove(member: number): void {
+    const url = this.#urlOf(member);
+    if (this.#move !== null || url === undefined || !this.#mayMoveTo(url)) return;
+    this.#move = new Move(this.#environment, member, this.#connect(url, true), () => this.#cancelMove());
+  }
+
+  #urlOf(member: number | null): string | undefined {
+    return this.#members.find(({ id }) => id === member)?.clientUrl;
+  }
+
+  /** Stricter than failover, because the client has a working connection. */
+  #mayMoveTo(url: string): boolean {
+    const { credentials, endpoints, preferLeader } = this.#options;
+    const current = this.#connection?.url ?? url;
+    if (preferLeader === false || url === current) return false;
+    if (!this.#endpoints.isStable(url, this.#environment.clock.nowMs())) return false;
+    const isPlain = !url.startsWith('wss:');
+    if (isPlain && !current.startsWith('ws:')) return false;
+    if (endpoints.includes(url)) return true;
+    // Behind a tunnel, any local process could be listening on a member's loopback address.
+    if (isPlain && credentials.token !== null) return false;
+    return preferLeader ?? current === this.#urlOf(this.#member);
+  }
+
+  #moveWelcomed(welcome: Welcome, helloSentMs: number, token: string | null): void {
+    const move = this.#move;
+    const { access, clusterId, leaderId, memberId } = welcome;
+    const isSameCluster = clusterId === this.#clusterId && welcome.incarnation === this.#incarnation;
+    const isSamePrincipal = this.#principal === null || access.principal === this.#principal;
+    if (memberId !== move?.member || leaderId === null || !isSameCluster || !isSamePrincipal) return this.#cancelMove();
+    move.welcomed(this.#listeners, () => {
+      // The move may have been canceled in this turn. A token that was renewed meanwhile is not on the new connection.
+      if (move !== this.#move || token !== this.#options.credentials.token) return this.#cancelMove();
+      this.#move = null;
+      this.#retire(this.#connection);
+      this.#endpoints.worked(move.connection.url);
+      for (const listener of this.#listeners) listener.disconnected?.();
+      this.#adopt(move.connection, welcome, helloSentMs);
+      for (const listener of this.#listeners) listener.moved?.();
+    });
+  }
+
+  #retire(connection: Connection | null): void {
+    this.#closePrevious?.();
+    this.#closePrevious = () => {
+      cancelTimer();
+      connection?.close();
+    };
+    const cancelTimer = this.#environment.timers.after(bounds.moveLingerMs, this.#closePrevious);
+  }
+
+  #cancelMove(): void {
+    if (this.#move === null) return;
+    this.#move.close();
+    this.#move = null;
+    for (const listener of this.#listeners) listener.moveCanceled?.();
   }
 
   #handleMessage(message: MemberMessage): void {
     if (message.type === 'membersChanged') return this.#learn(message.members);
+    if (message.type === 'moveSuggested') return this.#startMove(message.memberId);
     for (const listener of this.#listeners) if (listener.handleMessage?.(message) === true) return;
   }
 
@@ -238,6 +330,7 @@ export class Link {
       else if (this.#endpoints.areAllRefusing) this.#options.refused();
       return;
     }
+    this.#cancelMove();
     this.#connection = null;
     const nowMs = this.#environment.clock.nowMs();
     this.#endpoints.lost(connection.url, nowMs, end, nowMs - this.#welcomedMs);

@@ -180,7 +180,9 @@ export class LockHandle implements Lock {
     if (cached !== undefined && nowMs < cached.untilMs) return cached.jwt;
 
     const name = chosen === undefined ? first : { ...first, name: toBytes(chosen, 'name') };
-    const request = this.core.control(`proof of ${this.name}`, 'proofRequest', { audience, holder, name }, call);
+    const { queue } = this.hold.session;
+    const fields = { audience, holder, name };
+    const request = this.core.control(`proof of ${this.name}`, 'proofRequest', fields, call, { queue });
     const { jwt } = await request.finally(() => this.assertHeld());
     if (jwt === null) {
       this.hold.end('revoked');

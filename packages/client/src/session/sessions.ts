@@ -107,6 +107,11 @@ export class Sessions implements LinkListener {
     this.#keepalives.connected();
   }
 
+  /** The hello of a move claims nothing, because a claim would fence the connection that is still in use. */
+  moved(): void {
+    for (const session of this.#sessions) void session.resume().then(() => this.#keepalives.connected());
+  }
+
   disconnected(): void {
     for (const session of this.#sessions) session.disconnected();
   }

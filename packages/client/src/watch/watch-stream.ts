@@ -70,6 +70,8 @@ export class WatchStream {
   #isEnded = false;
   /** The revision of a pending progress request. */
   #requestedProgress: Revision | null = null;
+  /** The revision of a pending progress request that a move made. The application does not see the response. */
+  #moveProgress: Revision | null = null;
   #lastUpdateMs: number;
 
   constructor(wire: StreamWire, options: StreamOptions) {
@@ -112,6 +114,7 @@ export class WatchStream {
   /** Discards partly received revisions and snapshots. The next member sends them again. */
   disconnected(): void {
     this.wireId = null;
+    this.#moveProgress = null;
     this.#fragments = [];
     this.#fragmentBytes = 0;
     this.#snapshotEntries = [];
@@ -144,6 +147,17 @@ export class WatchStream {
     if (this.#isEnded) return;
     this.#requestedProgress = Math.max(this.#requestedProgress ?? 0, revision);
     this.#wire.requestProgress(this, revision);
+  }
+
+  /** Brings the position up to date. That of a quiet watch may be compacted, so the watch could not resume from it. */
+  prepareMove(revision: Revision): void {
+    this.#moveProgress = revision;
+    this.#wire.requestProgress(this, revision);
+  }
+
+  /** Whether the watch can resume elsewhere without restarting a snapshot or choosing a later "now". */
+  get canMove(): boolean {
+    return this.#moveProgress === null && this.#snapshot === null && this.#position !== null;
   }
 
   get requestedProgress(): Revision | null {
@@ -233,13 +247,16 @@ export class WatchStream {
 
   progress(revision: Revision): void {
     this.#markUpdated();
+    const isForMove = this.#moveProgress !== null && this.#moveProgress <= revision;
+    const isHidden = isForMove && this.#requestedProgress === null;
+    if (isForMove) this.#moveProgress = null;
     if (this.#requestedProgress !== null && this.#requestedProgress <= revision) this.#requestedProgress = null;
     // Ignore progress below a future start revision. It would make the watch resume too early.
     const { start } = this.options;
     const minRevision = this.#position ?? (start.at === 'revision' ? start.revision : 0);
     if (this.#snapshot !== null || revision < minRevision) return;
     this.#advance(revision);
-    this.buffer.add({ type: 'progress', revision }, 0);
+    if (!isHidden) this.buffer.add({ type: 'progress', revision }, 0);
   }
 
   /** Returns true if the error is transient and the watch should be recreated. */

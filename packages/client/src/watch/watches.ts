@@ -8,6 +8,7 @@ import {
 } from '@conclave/protocol';
 import type { Environment } from '../environment.ts';
 import { asConclaveError, ConclaveError, clientClosedError } from '../error.ts';
+import type { Exchange } from '../exchange/exchange.ts';
 import { backoffMs } from '../link/endpoints.ts';
 import type { Link, LinkListener } from '../link/link.ts';
 import { ReceivedEvents } from './batch.ts';
@@ -19,17 +20,17 @@ const maxWatchId = 0xffff_ffff;
 export class Watches implements LinkListener, StreamWire {
   readonly #environment: Environment;
   readonly #link: Link;
-  readonly #observeRevision: (revision: Revision) => void;
+  readonly #exchange: Exchange;
   readonly #streams = new Set<WatchStream>();
   readonly #byWireId = new Map<number, WatchStream>();
   #nextId = 1;
   #rejections = 0;
   #isClosed = false;
 
-  constructor(environment: Environment, link: Link, observeRevision: (revision: Revision) => void) {
+  constructor(environment: Environment, link: Link, exchange: Exchange) {
     this.#environment = environment;
     this.#link = link;
-    this.#observeRevision = observeRevision;
+    this.#exchange = exchange;
   }
 
   get count(): number {
@@ -89,7 +90,7 @@ export class Watches implements LinkListener, StreamWire {
   }
 
   observeRevision(revision: Revision): void {
-    this.#observeRevision(revision);
+    this.#exchange.observeRevision(revision);
   }
 
   nowMs(): number {
@@ -101,6 +102,14 @@ export class Watches implements LinkListener, StreamWire {
       stream.connected(welcome);
       this.create(stream);
     }
+  }
+
+  prepareMove(): void {
+    for (const stream of this.#streams) stream.prepareMove(this.#exchange.revision);
+  }
+
+  canMove(): boolean {
+    return [...this.#streams].every((stream) => stream.canMove);
   }
 
   disconnected(): void {

@@ -33,6 +33,8 @@ export const client: Client = await connect({
   endpoints: [firstEndpoint()],
   ...(token === null ? { author } : { credentials: token }),
   identity: 'idempotency-key',
+  // The page shows which member it is connected to, and a browser may trust only that member's certificate.
+  preferLeader: false,
   waitForReady: false,
 });
 

@@ -17,6 +17,13 @@ export class MemberQuotas {
     return new QuotaAccount(this.#machine, this.#counters[resource], caller);
   }
 
+  /** Whether one member's quota could hold the principal's watches, if each of `members` has as many as this one. */
+  fitsOnOneMember(principal: string | null, members: number): boolean {
+    if (principal === null) return true;
+    const limit = this.#machine.principalQuotas.limitOf(principal, 'watches');
+    return limit === null || this.#counters.watches.usedBy(principal) * members <= limit;
+  }
+
   /** Adds this member's counts to the response of a `quotas` query. */
   complete(result: Response): Response {
     if (result.type !== 'quotas') return result;

@@ -35,6 +35,7 @@ import { AdminRequests, type StatsService } from './admin-requests.ts';
 import { clientIdentity } from './client-identity.ts';
 import type { Gateway } from './gateway.ts';
 import { Outbox } from './outbox.ts';
+import { Activity } from './placement/activity.ts';
 import { ProofRequests } from './proof-requests.ts';
 import type { PendingRead } from './reads/read-pipeline.ts';
 import { toQuery, toWaitingQuery } from './reads/waiting-query.ts';
@@ -60,6 +61,7 @@ export class ClientConnection {
   readonly outbox: Outbox;
   readonly responder: Responder;
   readonly window: RequestWindow;
+  readonly activity: Activity = new Activity();
   writer: Writer;
   readonly #gateway: Gateway;
   readonly #socket: ClientSocket;
@@ -129,6 +131,13 @@ export class ClientConnection {
 
   get isClosed(): boolean {
     return this.#state === 'closed';
+  }
+
+  /** Whether another member would take over the sessions and watches without delay. */
+  get isMovable(): boolean {
+    const { cluster, quotas } = this.#gateway;
+    if (!this.isOpen || this.#sessions.count > bounds.maxReservedClaims) return false;
+    return quotas.fitsOnOneMember(this.access.principal, cluster.members.length);
   }
 
   receive(frame: Uint8Array): void {
@@ -223,7 +232,7 @@ export class ClientConnection {
     this.charge(hello.sessions.length * costMs.step);
     this.#state = 'handshake';
     this.responder.author = principal ?? hello.author;
-    this.#sessions.claim(hello.sessions, 'hello', (sessions) => {
+    this.#sessions.claim(hello.sessions, (sessions) => {
       if (this.#state !== 'handshake') return;
       if (sessions === null) {
         return this.goodbye(new ProtocolError('UNAVAILABLE', 'no leader confirmed the sessions'), leaderlessRetryMs);
@@ -330,6 +339,7 @@ export class ClientConnection {
       stepsOf(decoded),
     );
     throttle.requested(this.address.host);
+    this.activity.countWrite();
     mutation.trace = this.#startTrace(id, decoded.type);
     const responseBytes = machine.estimateResponseBytes(decoded);
     if (responseBytes <= bounds.smallResponseBytes) return writes.submit(mutation);
@@ -355,6 +365,7 @@ export class ClientConnection {
     const startedMs = context.clock.nowMs();
     const { type } = query;
     throttle.requested(this.address.host);
+    this.activity.countRead(consistency);
     this.charge(costMs.read);
     const trace = this.#startTrace(id, type);
     const read: PendingRead = {

@@ -16,6 +16,7 @@ import type { StatsService } from './admin-requests.ts';
 import { Backups } from './backups.ts';
 import { ClientConnection } from './connection.ts';
 import { OutboxFlusher } from './outbox-flusher.ts';
+import { Placement } from './placement/placement.ts';
 import { ReadPipeline } from './reads/read-pipeline.ts';
 import { Staleness } from './reads/staleness.ts';
 import { RequestLog } from './request-log.ts';
@@ -59,6 +60,7 @@ export class Gateway implements Component {
   readonly flusher: OutboxFlusher;
   readonly requestLog: RequestLog;
   readonly #directory: Directory;
+  readonly #placement: Placement;
   readonly #staleness: Staleness;
   readonly #connections = new Set<ClientConnection>();
   /** The access rules that all connections were last checked against. */
@@ -93,6 +95,7 @@ export class Gateway implements Component {
     this.renewals = new Renewals(context, links);
     this.keepalives = new Keepalives(context, this.renewals, barrier);
     this.backups = new Backups(context, barrier, checkpointer);
+    this.#placement = new Placement(context, peers, this.#connections);
 
     links.on('usage', (peer, report) => this.throttle.receive(peer, report));
     replication.attach(this.writes, this.flusher);
@@ -143,6 +146,7 @@ export class Gateway implements Component {
       this.writes.sweep(nowMs);
       this.reads.sweep(nowMs);
       this.scheduler.sweep(nowMs);
+      this.#placement.sweep(nowMs);
       const wallMs = this.context.clock.wallMs();
       for (const connection of this.#connections)
         if (connection.access.hasExpired(wallMs)) connection.recheckAccess(false);
@@ -155,6 +159,7 @@ export class Gateway implements Component {
     this.writes.leadershipChanged(leadership);
     this.renewals.leadershipChanged(leadership);
     this.reads.leadershipChanged(leadership);
+    this.#placement.leaderChanged(leadership.leaderId);
   }
 
   applied(entry: Entry, result: Applied): void {
@@ -200,7 +205,7 @@ export class Gateway implements Component {
 
   stop(reason: ProtocolError): void {
     this.#sweepTimer?.();
-    for (const part of [this.#staleness, this.throttle, this.backups]) part.stop();
+    for (const part of [this.#staleness, this.#placement, this.throttle, this.backups]) part.stop();
     // Fail pending requests before the goodbye, so that each client learns their exact outcome.
     for (const part of [this.writes, this.keepalives, this.renewals, this.reads, this.scheduler]) part.stop();
     this.#disconnectAll(reason);

@@ -79,6 +79,17 @@ export interface MemberKeys {
   readonly keys: readonly (readonly [MemberId, string])[];
 }
 
+/** The leader's event loop utilization. Sent once a second under load. */
+interface LeaderLoadReport {
+  readonly type: 'leaderLoad';
+  readonly percent: number;
+}
+
+/** A follower's offer to take readers from a saturated leader. */
+interface SpareCapacity {
+  readonly type: 'spareCapacity';
+}
+
 /** The work that clients have caused on one member in about the last second. Sent ten times a second under load. */
 export interface UsageReport {
   readonly type: 'usage';
@@ -187,6 +198,8 @@ export type PeerMessage =
   | Enroll
   | MemberKeys
   | UsageReport
+  | LeaderLoadReport
+  | SpareCapacity
   | TransferRequest
   | TransferResponse
   | StatsReport

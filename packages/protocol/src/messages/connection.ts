@@ -73,6 +73,10 @@ export const MembersChanged = variant('membersChanged', 78, {
   members: list(MemberAddress, wireLimits.maxMembers),
 });
 
+/** Names a member that would serve this client's requests at a lower cost. The client is free to ignore it. */
+export interface MoveSuggested extends Infer<typeof MoveSuggested> {}
+export const MoveSuggested = variant('moveSuggested', 95, { memberId });
+
 /** The member's last message before it closes the connection. */
 export interface Goodbye extends Infer<typeof Goodbye> {}
 export const Goodbye = variant('goodbye', 79, {

@@ -41,6 +41,7 @@ export type MemberMessage = Infer<typeof MemberMessage>;
 export const MemberMessage = union('member message', [
   connection.Welcome,
   connection.MembersChanged,
+  connection.MoveSuggested,
   connection.Goodbye,
   connection.Pong,
   credentials.AccessMessage,

@@ -32,6 +32,7 @@ export class ConnectionSessions implements SessionOwner {
   readonly #attached = new Set<LeaseId>();
   /** Late requests of these sessions fail with `SESSION_EXPIRED` rather than `FENCED`. */
   readonly #recentlyEnded = new Set<LeaseId>();
+  #claims = 0;
 
   constructor(gateway: Gateway, connection: ClientConnection) {
     this.#gateway = gateway;
@@ -100,7 +101,7 @@ export class ConnectionSessions implements SessionOwner {
     const { outbox, responder, window } = this.#connection;
     this.#connection.charge(costMs.write + claims.length * costMs.step);
     const leaveWindow = window.enter(bytes);
-    this.claim(claims, 'resume', (sessions) => {
+    this.claim(claims, (sessions) => {
       leaveWindow();
       if (sessions === null) responder.reject(id, unconfirmedError('sessions'));
       else outbox.add({ type: 'sessionsResumed', id, sessions });
@@ -111,7 +112,7 @@ export class ConnectionSessions implements SessionOwner {
    * Moves sessions to this connection and renews them. The new epochs go through the log, so a command with an older
    * epoch is rejected no matter which member received it.
    */
-  claim(claims: readonly SessionClaim[], source: 'hello' | 'resume', done: ClaimCallback): void {
+  claim(claims: readonly SessionClaim[], done: ClaimCallback): void {
     if (claims.length === 0) return done([]);
     const { attachments, cluster, context, writes } = this.#gateway;
     const { access: caller, responder, writer } = this.#connection;
@@ -140,7 +141,8 @@ export class ConnectionSessions implements SessionOwner {
     const deadlineMs = context.clock.nowMs() + bounds.renewalTimeoutMs;
     const mutation = new Mutation(intent, { from: 'client', writer, caller, respond }, deadlineMs);
     // Bypass the write window, or the sessions could expire behind a flood of writes from the same address.
-    if (source === 'hello' && claims.length <= bounds.maxReservedClaims) mutation.slot = 'reserved';
+    this.#claims += claims.length;
+    if (this.#claims <= bounds.maxReservedClaims) mutation.slot = 'reserved';
     writes.submit(mutation);
   }
 
