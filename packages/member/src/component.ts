@@ -1,5 +1,5 @@
 import type { Entry, Index, MemberId, Leadership as RaftLeadership, RaftNode, Term } from '@conclave/core';
-import type { CommandHeader, LeaseId, ProtocolError } from '@conclave/protocol';
+import type { EntryPayload, LeaseId, ProtocolError } from '@conclave/protocol';
 import type { Applied, StateMachine } from '@conclave/state-machine';
 import type { Channel, Environment } from './environment.ts';
 import type { Meters } from './meters.ts';
@@ -9,9 +9,9 @@ import type { MemberSettings } from './settings.ts';
 export interface Component {
   start?(): void;
   leadershipChanged?(leadership: Leadership): void;
-  /** Called after each log entry is applied, in log order. */
-  applied?(entry: Entry, result: Applied): void;
-  /** Called after a batch of entries is applied. Work that need not be done per entry belongs here. */
+  /** Called after each command is applied, with its position in the entry, and after each entry without commands. */
+  applied?(entry: Entry, result: Applied, position: number): void;
+  /** Called after a batch of entries is applied. Work that need not be done per command belongs here. */
   appliedUpTo?(index: Index): void;
   /** Called when the member table or the Raft configuration may have changed. */
   membersChanged?(): void;
@@ -32,7 +32,7 @@ export interface MemberContext extends Omit<Environment, 'onFatal'> {
 /** Events that components report to `Member`. They let a lower layer reach a higher one without importing it. */
 export interface MemberEvents {
   leadershipChanged(leadership: RaftLeadership): void;
-  applied(entry: Entry, result: Applied): void;
+  applied(entry: Entry, result: Applied, position: number): void;
   appliedUpTo(index: Index): void;
   /** A snapshot replaced the state. Entries up to `index` will not be reported through `applied`. */
   snapshotInstalled(index: Index): void;
@@ -64,7 +64,7 @@ export interface LocalLeader {
   readonly space: { allows(operation: Uint8Array): boolean };
 }
 
-export type Timestamps = Pick<CommandHeader, 'clusterTimeMs' | 'wallTimeMs'>;
+export type Timestamps = Pick<EntryPayload, 'clusterTimeMs' | 'wallTimeMs'>;
 
 /**
  * Receives one TTL per lease, in request order, with `null` for a lease that no longer exists. The whole list is `null`

@@ -94,8 +94,8 @@ export class Member {
         const local = this.#leaderRole.transition(role === 'leader' ? term : null);
         for (const component of this.#components) component.leadershipChanged?.({ term, leaderId, local });
       },
-      applied: (entry, result) => {
-        for (const component of this.#components) component.applied?.(entry, result);
+      applied: (entry, result, position) => {
+        for (const component of this.#components) component.applied?.(entry, result, position);
         if (result.membersChanged || entry.kind === EntryKind.Configuration) this.#membersChanged();
       },
       appliedUpTo: (index) => {

@@ -81,9 +81,17 @@ export const bounds = {
   maxInputsPerTurn: 4_096,
   maxProposalsPerTurn: 1_024,
   maxProposedBytesPerTurn: 4_194_304,
-  /** The applier yields after this time. It checks the clock at least once per batch. */
+  /** Size of a log entry that several writes share. */
+  maxSharedEntryBytes: 262_144,
+  /** Queued writes of this size are proposed at once. Each counts with its fixed overhead. */
+  fullBatchBytes: 262_144,
+  /** Time for which a batch in flight holds back the next one. On slower links and disks, batches overlap. */
+  maxBatchHoldMs: 5,
+  /** Time for which the leader waits for busy clients to write again, if it expects at least `minLingerWrites`. */
+  maxBatchLingerMs: 1,
+  minLingerWrites: 8,
+  /** The applier yields after the entry that exceeds this time. */
   maxApplySliceMs: 4,
-  applyBatchEntries: 64,
   /** A checkpoint starts when this many bytes were applied, or after this interval. */
   checkpointBytes: 1_048_576,
   checkpointIntervalMs: 500,

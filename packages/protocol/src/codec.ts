@@ -2,11 +2,10 @@
 //
 // Decoded binary fields are views of the input. Copy a key or value to keep it without retaining the input.
 
-import { type Command, CommandHeader, commandVersion } from './command.ts';
+import { type Command, commandVersion, EntryPayload } from './command.ts';
 import { type ErrorCode, ProtocolError } from './error.ts';
-import { cursor } from './frequent/cursor.ts';
-import { readCommandHeader, readOperation } from './frequent/decoders.ts';
-import { operationEncoder, resultEncoder } from './frequent/encoders.ts';
+import { isPut, readEntryPayload, readOperation } from './frequent/decoders.ts';
+import { entryPayloadEncoder, operationEncoder, resultEncoder } from './frequent/encoders.ts';
 import { readResult } from './frequent/response-decoders.ts';
 import { limits, wireLimits } from './limits.ts';
 import { RevisionEvents } from './messages/watches.ts';
@@ -14,12 +13,9 @@ import { KeyValue } from './operations/keys.ts';
 import { type ClientOperation, isClientOperation, Operation, Result } from './operations/operation.ts';
 import { list } from './schema/composites.ts';
 import { decodeExact, decodePrefix, type Encoder, encodeToView, type Schema } from './schema/schema.ts';
-import { allocateSlice, copyToSlab } from './schema/slab.ts';
+import { copyToSlab } from './schema/slab.ts';
 import { SchemaViolation } from './schema/violation.ts';
 import { StatsQuery, StatsResult, StatsUpdate } from './stats.ts';
-
-/** Upper bound on the size of an encoded `CommandHeader`. */
-const maxHeaderBytes = 1_024;
 
 const snapshotEntries = list(KeyValue, limits.maxRangeEntries);
 
@@ -101,42 +97,43 @@ export function decodeStatsUpdate(input: Uint8Array): StatsUpdate {
 }
 
 /**
- * Prepends a header to an encoded operation.
- * @throws INVALID_ARGUMENT or TOO_LARGE
+ * Returns whether a command may share its log entry with others, which is true for the puts of sessions.
+ *
+ * Other commands can take long to apply, or need a log index of their own: the index orders lock requests, idempotency
+ * keys and changes to the access rules.
  */
-export function encodeCommand(header: CommandHeader, operation: Uint8Array): Uint8Array {
-  const headerBytes = encode(CommandHeader, header, 'INVALID_ARGUMENT', 'command');
-  const command = allocateSlice(headerBytes.length + operation.length);
-  command.set(headerBytes, 0);
-  command.set(operation, headerBytes.length);
-  return command;
+export function canShareEntry({ identity, operation }: Command): boolean {
+  return identity.by === 'session' && isPut(operation);
+}
+
+/** @throws INVALID_ARGUMENT or TOO_LARGE */
+export function encodeEntryPayload(payload: EntryPayload): Uint8Array {
+  return copyToSlab(encode(entryPayloadEncoder, payload, 'INVALID_ARGUMENT', 'entry'));
 }
 
 /**
- * Decodes the header of a command and leaves its operation encoded.
- * @throws UNSUPPORTED_VERSION if a newer release wrote the command, or INTERNAL if it is malformed
+ * Decodes a log entry, and leaves the operations of its commands encoded.
+ * @throws UNSUPPORTED_VERSION if a newer release wrote the entry, or INTERNAL if it is malformed
  */
-export function decodeCommand(input: Uint8Array): Command {
-  const header = readCommandHeader(input, maxHeaderBytes);
-  return header === null ? decodeCommandBySchema(input) : { header, operation: cursor.rest() };
+export function decodeEntryPayload(input: Uint8Array): EntryPayload {
+  return readEntryPayload(input) ?? decodeEntryPayloadBySchema(input);
 }
 
-/** Reads only the first element of a header, because a newer version may lay out the rest differently. */
-const headerVersion: Pick<Schema<number>, 'read'> = {
+/** Reads only the first element of a payload, because a newer version may lay out the rest differently. */
+const payloadVersion: Pick<Schema<number>, 'read'> = {
   read: (reader) => (reader.array() === 0 ? 0 : reader.integer()),
 };
 
-function decodeCommandBySchema(input: Uint8Array): Command {
+function decodeEntryPayloadBySchema(input: Uint8Array): EntryPayload {
   try {
-    const version = decodePrefix(headerVersion, input, maxHeaderBytes).value;
+    const version = decodePrefix(payloadVersion, input, input.length).value;
     if (version > commandVersion) {
       const message = `command version ${version} is too new: this release supports up to ${commandVersion}`;
       throw new ProtocolError('UNSUPPORTED_VERSION', message);
     }
-    const { end, value: header } = decodePrefix(CommandHeader, input, maxHeaderBytes);
-    return { header, operation: input.subarray(end) };
+    return decodeExact(EntryPayload, input);
   } catch (error) {
-    throw toProtocolError(error, 'INTERNAL', 'command');
+    throw toProtocolError(error, 'INTERNAL', 'entry');
   }
 }
 

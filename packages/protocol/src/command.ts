@@ -1,13 +1,13 @@
-// A command is the payload of a log entry: a header written by the leader, followed by the operation exactly as the
-// client encoded it.
+// The payload of a log entry: the leader's timestamps and one or more commands.
 
 import { author, reason, wallTimeMs } from './fields.ts';
 import { limits } from './limits.ts';
 import { Identity } from './messages/requests.ts';
 import type { Mutation } from './operations/operation.ts';
-import { nullable, struct } from './schema/composites.ts';
-import { integer, string } from './schema/primitives.ts';
+import { list, nullable, struct } from './schema/composites.ts';
+import { bytes, integer, string } from './schema/primitives.ts';
 import type { Infer } from './schema/schema.ts';
+import { SchemaViolation } from './schema/violation.ts';
 
 /**
  * The newest command version that this release can apply. Increment it when a mutation is added or changes meaning.
@@ -34,14 +34,9 @@ export const ClientAddress = struct({
   port: integer(0, 0xffff),
 });
 
-/** Internal. Precedes the encoded operation in a log entry. */
-export interface CommandHeader extends Infer<typeof CommandHeader> {}
-export const CommandHeader = struct({
-  version: integer(1, commandVersion),
-  /** The state machine's clock. It never decreases, and advances only while there is a leader. */
-  clusterTimeMs: integer(0),
-  /** The leader's wall clock. For display only. */
-  wallTimeMs,
+/** Internal. A mutation and its sender. */
+export interface Command extends Infer<typeof Command> {}
+export const Command = struct({
   identity: Identity,
   author,
   reason,
@@ -49,10 +44,23 @@ export const CommandHeader = struct({
   client: nullable(ClientAddress),
   /** The access rules under which `author` was authorized. `null` if the client was not authenticated. */
   rulesIndex: nullable(integer(0)),
+  /** The operation, exactly as the client encoded it. */
+  operation: bytes(0, limits.maxOperationBytes),
 });
 
-export interface Command {
-  readonly header: CommandHeader;
-  /** The encoded operation, as a view of the log entry. */
-  readonly operation: Uint8Array;
-}
+/** A member applies an entry without yielding to the event loop. This many puts take about a millisecond. */
+export const maxEntryCommands = 256;
+
+/** Internal. The payload of a log entry. Its commands are applied in order, and each succeeds or fails by itself. */
+export interface EntryPayload extends Infer<typeof EntryPayload> {}
+export const EntryPayload = struct({
+  version: integer(1, commandVersion),
+  /** The state machine's clock. It never decreases, and advances only while there is a leader. */
+  clusterTimeMs: integer(0),
+  /** The leader's wall clock. For display only. */
+  wallTimeMs,
+  /** Either one command, or several for which `canShareEntry` is true. */
+  commands: list(Command, maxEntryCommands),
+}).where(({ commands }) => {
+  if (commands.length === 0) throw new SchemaViolation('must not be empty', null, 'commands');
+});

@@ -3,17 +3,18 @@ export * from './access/audit.ts';
 export { builtInRoles, describeGrant, nonAdminGrants, Permissions, printable } from './access/permissions.ts';
 export * from './access/required-permissions.ts';
 export {
+  canShareEntry,
   decodeClientOperation,
-  decodeCommand,
   decodeEntries,
+  decodeEntryPayload,
   decodeEvents,
   decodeOperation,
   decodeResult,
   decodeStatsQuery,
   decodeStatsResult,
   decodeStatsUpdate,
-  encodeCommand,
   encodeEntries,
+  encodeEntryPayload,
   encodeEvents,
   encodeOperation,
   encodeResult,
@@ -22,7 +23,7 @@ export {
   encodeStatsUpdate,
 } from './codec.ts';
 export type * from './command.ts';
-export { commandVersion, levelOf } from './command.ts';
+export { commandVersion, levelOf, maxEntryCommands } from './command.ts';
 export * from './error.ts';
 export * from './fair-share.ts';
 export type { Fence, LeaseId, Revision } from './fields.ts';

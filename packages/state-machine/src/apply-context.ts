@@ -58,7 +58,7 @@ export type DeadlineChange =
     }
   | { readonly type: 'delayEnded'; readonly session: LeaseId; readonly sequence: number };
 
-/** A version that the entry wrote. Its event uses `value` instead of reading it back. */
+/** A version that the command wrote. Its event uses `value` instead of reading it back. */
 export interface WrittenVersion {
   readonly version: Version;
   readonly value: Uint8Array;
@@ -66,14 +66,14 @@ export interface WrittenVersion {
 
 const noChanges: readonly WrittenVersion[] = [];
 
-/** The entry being applied: its log position, its sender, and its effects so far. */
+/** The command being applied: its log position, its sender, and its effects so far. */
 export class ApplyContext {
   readonly index: number;
   readonly term: number;
   readonly wallTimeMs: number;
   readonly author: string | null;
   readonly reason: string | null;
-  /** The revision that the entry gets if it changes a key or grants a lock. */
+  /** The revision that the command gets if it changes a key or grants a lock. */
   readonly revision: Revision;
   /** `null` if the command was not sent by a session. */
   readonly session: SessionLease | null;
@@ -115,17 +115,17 @@ export class ApplyContext {
     this.client = client;
   }
 
-  /** Whether the entry advances the revision. */
+  /** Whether the command advances the revision. */
   get advances(): boolean {
     return this.changes.length > 0 || this.grants > 0;
   }
 
-  /** The store revision, including the entry's effects so far. */
+  /** The store revision, including the command's effects so far. */
   get currentRevision(): Revision {
     return this.advances ? this.revision : this.revision - 1;
   }
 
-  /** Most entries change one key. The array starts as a literal, because `push` would make V8 reserve 17 slots. */
+  /** Most commands change one key. The array starts as a literal, because `push` would make V8 reserve 17 slots. */
   addChange(change: WrittenVersion): void {
     if (this.changes === noChanges) this.changes = [change];
     else (this.changes as WrittenVersion[]).push(change);

@@ -1,10 +1,10 @@
-// Applies one log entry: decode, check access, deduplicate, execute, advance the revision, cache the response.
+// Applies one command: check access, deduplicate, execute, advance the revision, cache the response.
 import {
   type AuditRecord,
   type Command,
-  type CommandHeader,
-  decodeCommand,
+  decodeEntryPayload,
   decodeOperation,
+  type EntryPayload,
   type Operation,
   ProtocolError,
   type Result,
@@ -33,21 +33,21 @@ import { leaseCheckpoint, leaseGrant, restoreFullTtl, sessionAttach, sessionOpen
 import { leaseExpire, leaseRevoke, sessionClose } from './sessions/session-expiry.ts';
 import type { State } from './state.ts';
 
-/** The effects of one log entry. */
+/** The effects of one command. */
 export interface Applied {
   /** `null` for entries without a command and for the leader's internal commands. */
   readonly response: Response | null;
   /** Whether the command was a duplicate, which has no effect. */
   readonly repeated: boolean;
-  /** Store revision after the entry. */
+  /** Store revision after the command. */
   readonly revision: Revision;
-  /** `null` if no key changed. Valid only until the next entry is applied, because their rows may then be reused. */
+  /** `null` if no key changed. Valid only until the next command is applied, which may reuse their rows. */
   readonly events: RevisionEvents | null;
   readonly notifications: readonly Notification[];
   readonly deadlines: readonly DeadlineChange[];
   /** Whether the member table or a cluster setting changed. */
   readonly membersChanged: boolean;
-  /** The administrative action that the entry performed, or `null`. */
+  /** The administrative action that the command performed, or `null`. */
   readonly action: AuditRecord | null;
 }
 
@@ -58,28 +58,34 @@ export function applyEmptyEntry(state: State): Applied {
   return withoutEffects(state, null, false);
 }
 
-export function applyCommand(state: State, index: number, term: number, data: Uint8Array): Applied {
-  const { header, operation } = readCommand(index, data);
+/** A decoded log entry. */
+interface CommandEntry {
+  readonly index: number;
+  readonly term: number;
+  readonly payload: EntryPayload;
+}
+
+export function applyCommand(state: State, entry: CommandEntry, command: Command): Applied {
   const { counters } = state;
   // A new leader's clock may lag behind its predecessor's, but cluster time must not go backward.
-  counters.clusterTimeMs = Math.max(counters.clusterTimeMs, header.clusterTimeMs);
+  counters.clusterTimeMs = Math.max(counters.clusterTimeMs, entry.payload.clusterTimeMs);
   evictExpired(state);
-  const { identity } = header;
+  const { identity, operation } = command;
   let session: SessionLease | null = null;
   let sequence = 0;
   let renewals: readonly DeadlineChange[] = none;
   try {
-    checkRevocation(state.rules.current, header, operation);
+    checkRevocation(state.rules.current, command);
     let cached: Response | null = null;
     if (identity.by === 'session') {
       session = resolveSession(state, identity);
-      checkOwner(session, principalOf(header));
+      checkOwner(session, principalOf(command));
       sequence = identity.sequence;
       cached = findDuplicate(state, session, identity);
       if (cached === null) checkEpoch(session, identity);
       if (restoreFullTtl(state, session)) renewals = [{ type: 'leaseTtlRestored', lease: session.id }];
     } else if (identity.by === 'key') {
-      cached = findDuplicateByKey(state, identity, header, operation);
+      cached = findDuplicateByKey(state, identity, command, operation);
     }
     if (cached !== null) return { ...withoutEffects(state, cached, true), deadlines: renewals };
   } catch (error) {
@@ -87,13 +93,13 @@ export function applyCommand(state: State, index: number, term: number, data: Ui
     return withoutEffects(state, toErrorResponse(error), false);
   }
   if (!state.prefixQuotas.isEmpty) state.prefixQuotas.count(keysCountedPerCommand);
-  const context = createContext(state, index, term, header, session, sequence);
-  context.principal = principalOf(header);
+  const context = createContext(state, entry, command, session, sequence);
+  context.principal = principalOf(command);
   const response = execute(state, context, operation);
   const events = commitRevision(state, context);
   if (response !== null) {
     if (session !== null) cacheResponse(state, session, sequence, response);
-    else if (identity.by === 'key') cacheResponseByKey(state, identity, header, operation, index, response);
+    else if (identity.by === 'key') cacheResponseByKey(state, identity, command, operation, entry.index, response);
   }
   return {
     response,
@@ -107,9 +113,9 @@ export function applyCommand(state: State, index: number, term: number, data: Ui
   };
 }
 
-function readCommand(index: number, data: Uint8Array): Command {
+export function decodeEntry(index: number, term: number, data: Uint8Array): CommandEntry {
   try {
-    return decodeCommand(data);
+    return { index, term, payload: decodeEntryPayload(data) };
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
     const message = `entry ${index}: ${error.message}`;
@@ -120,15 +126,14 @@ function readCommand(index: number, data: Uint8Array): Command {
 
 function createContext(
   state: State,
-  index: number,
-  term: number,
-  { author, client, reason, wallTimeMs }: CommandHeader,
+  { index, payload, term }: CommandEntry,
+  { author, client, reason }: Command,
   session: SessionLease | null,
   sequence: number,
 ): ApplyContext {
   const revision = state.counters.revision + 1;
   const chargedClient = session?.client ?? client ?? unknownClient;
-  return new ApplyContext(index, term, wallTimeMs, author, reason, revision, session, sequence, chargedClient);
+  return new ApplyContext(index, term, payload.wallTimeMs, author, reason, revision, session, sequence, chargedClient);
 }
 
 function withoutEffects(state: State, response: Response | null, repeated: boolean): Applied {
@@ -246,7 +251,7 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
   }
 }
 
-/** Advances the revision if a key changed or a lock was granted, and returns the entry's events. */
+/** Advances the revision if a key changed or a lock was granted, and returns the command's events. */
 export function commitRevision(state: State, context: ApplyContext): RevisionEvents | null {
   const { counters } = state;
   if (!context.advances) return null;

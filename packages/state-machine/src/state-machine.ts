@@ -12,7 +12,7 @@ import {
   type Txn,
 } from '@conclave/protocol';
 import type { AccessRules } from './access/rules.ts';
-import { type Applied, applyCommand, applyEmptyEntry } from './apply.ts';
+import { type Applied, applyCommand, applyEmptyEntry, decodeEntry } from './apply.ts';
 import { flush } from './checkpoint/encode.ts';
 import type { Digest } from './encoding/digest.ts';
 import { allUserKeys } from './encoding/key-bytes.ts';
@@ -95,6 +95,8 @@ export class StateMachine {
   /** Changes that `digest` has already encoded and that the next checkpoint must include. */
   #encoded: Change[] = [];
   #failed = false;
+  /** Some commands of an entry are applied, so the state matches no log index. */
+  #isMidEntry = false;
 
   constructor({ values }: { readonly values: ValueSource }, loaded?: LoadedState) {
     this.#state = loaded?.state ?? emptyState(values);
@@ -149,16 +151,36 @@ export class StateMachine {
     this.#encoded = [];
   }
 
-  /** Applies the next committed entry. `command` is `null` for a no-op or a configuration change. */
-  apply(index: number, term: number, command: Uint8Array | null): Applied {
-    this.#assertHealthy();
+  /**
+   * Applies the next committed entry. `data` is `null` for a no-op or a configuration change.
+   *
+   * `onApplied` is called after each command with its position in the entry, or once if `data` is `null`. It may read
+   * the state, but can take a digest or checkpoint only after the last command.
+   */
+  apply(
+    index: number,
+    term: number,
+    data: Uint8Array | null,
+    onApplied?: (result: Applied, position: number) => void,
+  ): void {
+    this.#assertBetweenEntries();
     if (index !== this.#applied.index + 1) fail(`entry ${index} after ${this.#applied.index}`);
     if (!(term >= this.#applied.term)) fail(`term ${term} after ${this.#applied.term}`);
+    if (data === null) {
+      this.#applied = { index, term };
+      return onApplied?.(applyEmptyEntry(this.#state), 0);
+    }
     this.#failed = true;
-    const applied = command === null ? applyEmptyEntry(this.#state) : applyCommand(this.#state, index, term, command);
-    this.#failed = false;
-    this.#applied = { index, term };
-    return applied;
+    const entry = decodeEntry(index, term, data);
+    const { commands } = entry.payload;
+    for (let position = 0; position < commands.length; position++) {
+      this.#failed = true;
+      const result = applyCommand(this.#state, entry, commands[position]!);
+      this.#failed = false;
+      this.#isMidEntry = position < commands.length - 1;
+      if (!this.#isMidEntry) this.#applied = { index, term };
+      onApplied?.(result, position);
+    }
   }
 
   /** Runs a query or read-only transaction against the current state. */
@@ -346,8 +368,13 @@ export class StateMachine {
     invariant(!this.#failed, 'an entry failed, and the member must stop');
   }
 
-  #flush(): void {
+  #assertBetweenEntries(): void {
     this.#assertHealthy();
+    invariant(!this.#isMidEntry, 'an entry is only partly applied');
+  }
+
+  #flush(): void {
+    this.#assertBetweenEntries();
     const changes = flush(this.#state, this.#writer);
     if (this.#encoded.length === 0) this.#encoded = changes;
     else for (const change of changes) this.#encoded.push(change);

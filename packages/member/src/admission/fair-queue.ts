@@ -7,6 +7,7 @@ export class FairQueue<Item> {
   readonly #flows = new Map<Flow, Item[]>();
   readonly #weightOf: (item: Item) => number;
   #length = 0;
+  #weight = 0;
 
   constructor(weightOf: (item: Item) => number) {
     this.#weightOf = weightOf;
@@ -16,11 +17,17 @@ export class FairQueue<Item> {
     return this.#length;
   }
 
+  /** Total weight of the queued items. */
+  get weight(): number {
+    return this.#weight;
+  }
+
   add(flow: Flow, item: Item): void {
     const queue = this.#flows.get(flow);
     if (queue === undefined) this.#flows.set(flow, [item]);
     else queue.push(item);
     this.#length++;
+    this.#weight += this.#weightOf(item);
   }
 
   /** Takes up to `max` items and `maxWeight`. The last item may exceed the weight, so oversized items never starve. */
@@ -42,6 +49,7 @@ export class FairQueue<Item> {
       if (queue.length > 0) this.#flows.set(flow, queue);
     }
     this.#length -= taken.length;
+    this.#weight -= weight;
     return taken;
   }
 
@@ -56,7 +64,7 @@ export class FairQueue<Item> {
   removeFlow(flow: Flow): Item[] {
     const items = this.#flows.get(flow) ?? [];
     this.#flows.delete(flow);
-    this.#length -= items.length;
+    this.#subtract(items);
     return items;
   }
 
@@ -69,7 +77,12 @@ export class FairQueue<Item> {
       if (kept.length === 0) this.#flows.delete(flow);
       else this.#flows.set(flow, kept);
     }
-    this.#length -= removed.length;
+    this.#subtract(removed);
     return removed;
+  }
+
+  #subtract(items: readonly Item[]): void {
+    this.#length -= items.length;
+    for (const item of items) this.#weight -= this.#weightOf(item);
   }
 }

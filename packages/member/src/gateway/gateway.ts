@@ -1,4 +1,4 @@
-import type { Entry, MemberId } from '@conclave/core';
+import type { Entry, Index, MemberId } from '@conclave/core';
 import { type MemberMessage, ProtocolError } from '@conclave/protocol';
 import type { AccessRules, Applied } from '@conclave/state-machine';
 import { AccessControl } from '../access/access-control.ts';
@@ -162,9 +162,9 @@ export class Gateway implements Component {
     this.#placement.leaderChanged(leadership.leaderId);
   }
 
-  applied(entry: Entry, result: Applied): void {
+  applied(entry: Entry, result: Applied, position: number): void {
     // The response comes first: it may attach the session that the notifications are for.
-    this.writes.waiters.applied(entry, result);
+    this.writes.waiters.applied(entry, result, position);
     this.attachments.notify(result.notifications);
     if (result.action !== null && this.#leaderId === this.context.settings.id)
       this.access.auditor.committed(result.action);
@@ -180,7 +180,8 @@ export class Gateway implements Component {
     for (const connection of this.#connections) connection.recheckAccess(mayForbidWatches);
   }
 
-  appliedUpTo(): void {
+  appliedUpTo(index: Index): void {
+    this.writes.appliedUpTo(index);
     this.reads.stateAdvanced();
   }
 

@@ -75,7 +75,8 @@ function writeMessage(message: PeerMessage): void {
     case 'proposed':
       writer.number(message.request);
       writer.number(message.index);
-      return writer.number(message.term);
+      writer.number(message.term);
+      return writer.number(message.position);
     case 'declined':
       writer.number(message.request);
       return writer.count(errorCodes[message.code].number);
@@ -204,7 +205,13 @@ function readMessage(reader: FrameReader, from: MemberId, to: MemberId): PeerMes
         operation: reader.bytes(),
       };
     case tags.proposed:
-      return { type: 'proposed', request: reader.number(), index: reader.number(), term: reader.number() };
+      return {
+        type: 'proposed',
+        request: reader.number(),
+        index: reader.number(),
+        term: reader.number(),
+        position: reader.number(),
+      };
     case tags.declined:
       return { type: 'declined', request: reader.number(), code: errorCodeOf(reader.count(0)) };
     case tags.renew: {

@@ -12,7 +12,7 @@ export interface Forward {
   readonly author: string | null;
   readonly reason: string | null;
   readonly client: ClientAddress | null;
-  /** See `CommandHeader`. The leader trusts it and the author, because the sender is a member. */
+  /** See `Command`. The leader trusts it and the author, because the sender is a member. */
   readonly rulesIndex: number | null;
   /** The operation as the client encoded it. */
   readonly operation: Uint8Array;
@@ -24,6 +24,8 @@ export interface Proposed {
   readonly request: PeerRequestId;
   readonly index: number;
   readonly term: number;
+  /** Position of the write among the commands of the entry. */
+  readonly position: number;
 }
 
 /** This attempt of the forwarded write did not reach the log, and never will. */

@@ -46,10 +46,7 @@ export class Applier {
     const untilMs = clock.nowMs() + bounds.maxApplySliceMs;
     try {
       while (this.#next < this.#queue.length && !this.#isStopped) {
-        const end = Math.min(this.#next + bounds.applyBatchEntries, this.#queue.length);
-        // One command can change thousands of keys, so the clock check is skipped only after small ones.
-        let isSmall = true;
-        while (isSmall && this.#next < end) isSmall = this.#apply(this.#queue[this.#next++] as Entry);
+        this.#apply(this.#queue[this.#next++] as Entry);
         if (clock.nowMs() >= untilMs) break;
       }
     } catch (error) {
@@ -71,11 +68,9 @@ export class Applier {
     events.appliedUpTo(machine.applied.index as Index);
   }
 
-  /** Returns true if the command is known to be small. */
-  #apply(entry: Entry): boolean {
-    const command = entry.kind === EntryKind.Command ? entry.data : null;
-    const result = this.#context.machine.apply(entry.index, entry.term, command);
-    this.#context.events.applied(entry, result);
-    return result.response?.type === 'put';
+  #apply(entry: Entry): void {
+    const { events, machine } = this.#context;
+    const data = entry.kind === EntryKind.Command ? entry.data : null;
+    machine.apply(entry.index, entry.term, data, (result, position) => events.applied(entry, result, position));
   }
 }

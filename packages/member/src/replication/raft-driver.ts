@@ -21,7 +21,7 @@ const lateTickMs = 20;
  * The loop that steps the Raft node.
  *
  * Inputs queue up while the event loop reads sockets. One *turn* then steps them all, adds the waiting proposals and
- * takes a single output. Batches therefore grow with the load, and no request waits for a batching timer.
+ * takes a single output. Batches therefore grow with the load.
  */
 export class RaftDriver {
   readonly #context: MemberContext;

@@ -12,6 +12,7 @@ import type {
   RaftNode,
   Term,
 } from '@conclave/core';
+import type { Applied } from '@conclave/state-machine';
 import type { Component, Leadership, MemberContext } from '../component.ts';
 import type { PeerLinks } from '../peers/links.ts';
 import type { Peers } from '../peers/peers.ts';
@@ -187,8 +188,8 @@ export class Replication implements Component, TurnHandler {
     this.transfers.leadershipChanged(leadership);
   }
 
-  applied(entry: Entry): void {
-    this.checkpointer.markDirty(entry.data.length);
+  applied(entry: Entry, _: Applied, position: number): void {
+    if (position === 0) this.checkpointer.markDirty(entry.data.length);
   }
 
   appliedUpTo(index: Index): void {

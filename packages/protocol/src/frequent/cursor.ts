@@ -40,13 +40,9 @@ export class Cursor {
     return !this.#failed && this.#offset === this.#end;
   }
 
-  /** Returns the unread bytes, including those after `end`. */
-  rest(): Uint8Array {
-    return this.#bytes.subarray(this.#offset);
-  }
-
-  nil(): void {
+  nil(): null {
     if (this.#token() !== 0xc0) this.#failed = true;
+    return null;
   }
 
   boolean(): boolean {

@@ -1,9 +1,9 @@
-// Direct decoders for the hot path: `mutate` and `query` frames, `put` and `range`, and command headers.
+// Direct decoders for the hot path: `mutate` and `query` frames, `put` and `range`, and log entries.
 //
 // Each returns null for anything unusual, and the caller falls back to the schema, which also reports errors. Whatever
 // a direct decoder accepts, the schema must decode to the same value. decoders.test.ts checks this.
 
-import { type CommandHeader, commandVersion } from '../command.ts';
+import { type Command, commandVersion, type EntryPayload, maxEntryCommands } from '../command.ts';
 import { limits, wireLimits } from '../limits.ts';
 import type { ClientMessage } from '../messages/message.ts';
 import type { Identity } from '../messages/requests.ts';
@@ -101,23 +101,36 @@ function readRange(input: Cursor): Range | null {
   return input.isComplete && isValidRange ? operation : null;
 }
 
-/** Decodes the header of a session's command from the first `end` bytes. `cursor.rest()` is then the operation. */
-export function readCommandHeader(bytes: Uint8Array, end: number): CommandHeader | null {
-  const input = cursor.begin(bytes, end);
-  input.array(8);
-  const header = {
-    version: input.integer(1, commandVersion),
-    clusterTimeMs: input.integer(0),
-    wallTimeMs: input.integer(0),
+/** Returns whether an encoded operation starts like a `put`. */
+export function isPut(operation: Uint8Array): boolean {
+  const input = cursor.begin(operation, operation.length);
+  input.array(5);
+  input.integer(putTag, putTag);
+  return !input.failed;
+}
+
+/** Decodes a log entry that contains only the commands of sessions. */
+export function readEntryPayload(bytes: Uint8Array): EntryPayload | null {
+  const input = cursor.begin(bytes, bytes.length);
+  input.array(4);
+  const version = input.integer(1, commandVersion);
+  const clusterTimeMs = input.integer(0);
+  const wallTimeMs = input.integer(0);
+  const commands: Command[] = [];
+  for (let left = input.list(maxEntryCommands); left > 0 && !input.failed; left--) commands.push(readCommand(input));
+  return input.isComplete && commands.length > 0 ? { version, clusterTimeMs, wallTimeMs, commands } : null;
+}
+
+function readCommand(input: Cursor): Command {
+  input.array(6);
+  return {
     identity: readIdentity(input),
     author: input.nullableText(limits.maxAuthorBytes),
     reason: input.nullableText(limits.maxReasonBytes),
-    client: null,
-    rulesIndex: null as number | null,
+    client: input.nil(),
+    rulesIndex: input.nullableInteger(0),
+    operation: input.bytes(0, limits.maxOperationBytes),
   };
-  input.nil();
-  header.rulesIndex = input.nullableInteger(0);
-  return input.failed ? null : header;
 }
 
 /** Reads a session identity. Any other kind fails the cursor. */

@@ -1,9 +1,10 @@
-// Direct encoders for the hot path: `put`, `range`, their results, and the messages that carry them.
+// Direct encoders for the hot path: `put`, `range`, their results, and the messages and entries that carry them.
 //
 // `Struct.write` looks up each field by a computed name, which V8 cannot optimize. These functions spell out that loop,
 // and leave tags and validation to the definitions. If one throws, the encoder starts over with the schema, which
 // reports the path of the invalid field. They can therefore encode only top-level values.
 
+import { Command, EntryPayload, maxEntryCommands } from '../command.ts';
 import { ClientMessage, MemberMessage } from '../messages/message.ts';
 import { Mutate, QueryRequest, ResultMessage } from '../messages/requests.ts';
 import { KeyRange, KeyValue, Put, PutResult, Range, RangeResult } from '../operations/keys.ts';
@@ -56,6 +57,17 @@ export const memberMessageEncoder: Encoder<MemberMessage> = {
       writer.begin();
     }
     MemberMessage.write(value, writer);
+  },
+};
+
+export const entryPayloadEncoder: Encoder<EntryPayload> = {
+  write: (value, writer) => {
+    try {
+      if (value.commands.length <= maxEntryCommands) return writeEntryPayload(value, writer);
+    } catch {
+      writer.begin();
+    }
+    EntryPayload.write(value, writer);
   },
 };
 
@@ -158,4 +170,27 @@ function writeResultMessage(value: ResultMessage, writer: Writer): void {
   fields.stalenessMs.write(value.stalenessMs, writer);
   fields.result.write(value.result, writer);
   ResultMessage.writeEnd(value, writer);
+}
+
+function writeEntryPayload(value: EntryPayload, writer: Writer): void {
+  const fields = fieldsOf(EntryPayload);
+  EntryPayload.writeStart(writer);
+  fields.version.write(value.version, writer);
+  fields.clusterTimeMs.write(value.clusterTimeMs, writer);
+  fields.wallTimeMs.write(value.wallTimeMs, writer);
+  writer.array(value.commands.length);
+  for (const command of value.commands) writeCommand(command, writer);
+  EntryPayload.writeEnd(value, writer);
+}
+
+function writeCommand(value: Command, writer: Writer): void {
+  const fields = fieldsOf(Command);
+  Command.writeStart(writer);
+  fields.identity.write(value.identity, writer);
+  fields.author.write(value.author, writer);
+  fields.reason.write(value.reason, writer);
+  fields.client.write(value.client, writer);
+  fields.rulesIndex.write(value.rulesIndex, writer);
+  fields.operation.write(value.operation, writer);
+  Command.writeEnd(value, writer);
 }

@@ -1,12 +1,12 @@
 // The two access checks of `apply`. Neither evaluates permissions: the member that serves the client does that, so
 // members of different releases cannot disagree about an entry (etcd#11651).
-import { type CommandHeader, decodeOperation, isLeaderOperation, ProtocolError } from '@conclave/protocol';
+import { type Command, decodeOperation, isLeaderOperation, ProtocolError } from '@conclave/protocol';
 import type { Lease } from '../sessions/lease.ts';
 import type { State } from '../state.ts';
 import type { AccessRules } from './rules.ts';
 
 /** Returns `null` if the client was not authenticated, whatever author it claimed. */
-export function principalOf({ author, rulesIndex }: Pick<CommandHeader, 'author' | 'rulesIndex'>): string | null {
+export function principalOf({ author, rulesIndex }: Pick<Command, 'author' | 'rulesIndex'>): string | null {
   return rulesIndex === null ? null : author;
 }
 
@@ -14,7 +14,7 @@ export function principalOf({ author, rulesIndex }: Pick<CommandHeader, 'author'
  * Throws UNAUTHENTICATED if something was revoked after the command was authorized. The error is not cached, and the
  * member that serves the client responds to it by authorizing the command again.
  */
-export function checkRevocation(rules: AccessRules, { rulesIndex }: CommandHeader, operation: Uint8Array): void {
+export function checkRevocation(rules: AccessRules, { operation, rulesIndex }: Command): void {
   if (rulesIndex === null ? rules.mode !== 'enforce' : rulesIndex >= rules.revokedAt) return;
   // Expiry must never depend on credentials (etcd#13975).
   if (isLeaderOperation(decodeOperation(operation))) return;

@@ -2,7 +2,7 @@
 // `limits.idempotencyTtlMs`.
 import {
   type ClientAddress,
-  type CommandHeader,
+  type Command,
   ConnectionShare,
   decodeOperation,
   type Identity,
@@ -19,7 +19,7 @@ import type { State } from '../state.ts';
 import { IdempotencyRecord, prepareForKey, replayResponse } from './cached-response.ts';
 
 type KeyIdentity = Extract<Identity, { by: 'key' }>;
-type Sender = Pick<CommandHeader, 'author' | 'client' | 'rulesIndex'>;
+type Sender = Pick<Command, 'author' | 'client' | 'rulesIndex'>;
 
 /** Operator commands have a reserved quota, so that they still work when clients have filled the table. */
 const administrative: ReadonlySet<Operation['type']> = new Set<Operation['type']>([

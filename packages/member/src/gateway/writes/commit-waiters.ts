@@ -4,9 +4,12 @@ import type { Applied } from '@conclave/state-machine';
 import type { RequestTrace } from '../request-trace.ts';
 import type { Mutation, MutationResult } from './mutation.ts';
 
-interface Waiter {
+/** The writes that wait for one entry. */
+interface AwaitedEntry {
   readonly term: Term;
-  readonly mutation: Mutation;
+  /** By position in the entry. The writes of other members leave gaps. */
+  readonly writes: (Mutation | undefined)[];
+  count: number;
 }
 
 export interface CommitListener {
@@ -25,40 +28,39 @@ export interface CommitListener {
  */
 export class CommitWaiters {
   readonly #listener: CommitListener;
-  /** One index can have waiters from several terms. */
-  readonly #byIndex = new IdMap<Waiter[]>();
-  readonly #uncommittedTraces = new Map<Index, RequestTrace>();
+  /** One index can have entries from several terms. */
+  readonly #byIndex = new IdMap<AwaitedEntry[]>();
+  readonly #uncommittedTraces = new Map<RequestTrace, Index>();
   #appliedTerm = 0;
 
   constructor(listener: CommitListener) {
     this.#listener = listener;
   }
 
-  add(mutation: Mutation, index: Index, term: Term): void {
-    const waiters = this.#byIndex.get(index);
-    if (waiters === undefined) this.#byIndex.set(index, [{ mutation, term }]);
-    else waiters.push({ mutation, term });
+  add(mutation: Mutation, index: Index, term: Term, position: number): void {
+    const entries = this.#byIndex.get(index) ?? [];
+    let entry = entries.find((other) => other.term === term);
+    if (entry === undefined) {
+      entry = { term, writes: [], count: 0 };
+      this.#byIndex.set(index, [...entries, entry]);
+    }
+    entry.writes[position] = mutation;
+    entry.count++;
     if (mutation.trace === null) return;
     mutation.trace.enter('commit');
-    this.#uncommittedTraces.set(index, mutation.trace);
+    this.#uncommittedTraces.set(mutation.trace, index);
   }
 
-  /** Completes the writes that wait for this entry's index. */
-  applied(entry: Entry, { action, repeated, response }: Applied): void {
-    if (entry.term > this.#appliedTerm) {
-      this.#appliedTerm = entry.term;
-      this.#dropOlderTerms(entry);
-    }
-    const waiters = this.#byIndex.delete(entry.index);
-    if (waiters === undefined) return;
-    for (const { mutation, term } of waiters) {
-      if (term === entry.term) {
-        if (response === null) throw new Error(`entry ${entry.index} produced no response for its waiting client`);
-        this.#settle(mutation, { response, repeated }, action);
-      } else {
-        this.#listener.overwritten(mutation);
-      }
-    }
+  /** Completes the write that waits for the command at `position` in this entry. */
+  applied(entry: Entry, { action, repeated, response }: Applied, position: number): void {
+    if (position === 0) this.#dropOverwritten(entry);
+    const awaited = this.#byIndex.get(entry.index)?.[0];
+    const mutation = awaited?.writes[position];
+    if (awaited === undefined || mutation === undefined) return;
+    if (response === null) throw new Error(`entry ${entry.index} produced no response for its waiting client`);
+    awaited.writes[position] = undefined;
+    if (--awaited.count === 0) this.#byIndex.delete(entry.index);
+    this.#settle(mutation, { response, repeated }, action);
   }
 
   #settle(mutation: Mutation, result: Extract<MutationResult, { repeated: boolean }>, action: Applied['action']): void {
@@ -69,11 +71,15 @@ export class CommitWaiters {
     else this.#listener.complete(mutation, result);
   }
 
-  /** Terms never decrease along the log, so no entry of an older term can commit at or after `index`. */
-  #dropOlderTerms({ index, term }: Entry): void {
-    for (const mutation of this.#removeWhere((waiter, i) => i >= index && waiter.term < term)) {
-      this.#listener.overwritten(mutation);
-    }
+  /** Retries the writes that can never commit, now that this entry has. Terms never decrease along the log. */
+  #dropOverwritten({ index, term }: Entry): void {
+    const hasRivals = this.#byIndex.get(index)?.some((awaited) => awaited.term !== term) ?? false;
+    if (term === this.#appliedTerm && !hasRivals) return;
+    this.#appliedTerm = term;
+    const overwritten = this.#removeWhere((_, i, awaitedTerm) =>
+      i === index ? awaitedTerm !== term : i > index && awaitedTerm < term,
+    );
+    for (const mutation of overwritten) this.#listener.overwritten(mutation);
   }
 
   /** Fails the writes up to `index`, which a snapshot covers. Their clients can retry to learn the outcome. */
@@ -88,31 +94,35 @@ export class CommitWaiters {
   traceCommit(entries: readonly Entry[]): void {
     if (this.#uncommittedTraces.size === 0) return;
     const commitIndex = entries.at(-1)?.index ?? 0;
-    for (const [index, trace] of this.#uncommittedTraces) {
+    for (const [trace, index] of this.#uncommittedTraces) {
       if (index > commitIndex) continue;
-      this.#uncommittedTraces.delete(index);
+      this.#uncommittedTraces.delete(trace);
       trace.enter('apply');
     }
   }
 
   *items(): Iterable<Mutation> {
-    for (const waiters of this.#byIndex.values()) for (const { mutation } of waiters) yield mutation;
+    for (const { writes } of this.#byIndex.values().flat()) yield* writes.filter((write) => write !== undefined);
   }
 
   remove(matches: (mutation: Mutation) => boolean): Mutation[] {
-    return this.#removeWhere(({ mutation }) => matches(mutation));
+    return this.#removeWhere(matches);
   }
 
-  #removeWhere(matches: (waiter: Waiter, index: number) => boolean): Mutation[] {
+  #removeWhere(matches: (mutation: Mutation, index: number, term: Term) => boolean): Mutation[] {
     const removed: Mutation[] = [];
-    for (const [index, waiters] of this.#byIndex.entries()) {
-      const kept: Waiter[] = [];
-      for (const waiter of waiters) {
-        if (matches(waiter, index)) removed.push(waiter.mutation);
-        else kept.push(waiter);
+    for (const [index, entries] of this.#byIndex.entries()) {
+      for (const entry of entries) {
+        for (const [position, mutation] of entry.writes.entries()) {
+          if (mutation === undefined || !matches(mutation, index, entry.term)) continue;
+          removed.push(mutation);
+          entry.writes[position] = undefined;
+          entry.count--;
+        }
       }
+      const kept = entries.filter(({ count }) => count > 0);
       if (kept.length === 0) this.#byIndex.delete(index);
-      else if (kept.length < waiters.length) this.#byIndex.set(index, kept);
+      else this.#byIndex.set(index, kept);
     }
     return removed;
   }

@@ -1,12 +1,5 @@
 import type { MemberId } from '@conclave/core';
-import {
-  type CommandHeader,
-  type ErrorCode,
-  type Identity,
-  limits,
-  type Operation,
-  ProtocolError,
-} from '@conclave/protocol';
+import { type Command, type ErrorCode, limits, type Operation, ProtocolError } from '@conclave/protocol';
 import type { Response } from '@conclave/state-machine';
 import type { Caller } from '../../access/caller.ts';
 import { writeCostMs } from '../../admission/cost.ts';
@@ -31,10 +24,8 @@ export type MutationResult =
   | { readonly response: Response; readonly repeated: boolean }
   | { readonly error: ProtocolError };
 
-/** A command without its version and timestamps, which the leader adds. */
-export type Intent = Pick<CommandHeader, 'author' | 'reason' | 'client' | 'rulesIndex'> & {
-  readonly identity: Identity;
-  readonly operation: Uint8Array;
+/** A command that is not in the log yet. */
+export type Intent = Command & {
   /** The operation is safe to apply twice, even without an identity. */
   readonly isIdempotent?: boolean;
 };

@@ -2,7 +2,7 @@ import type { Entry, Failure, Index, MemberId, Proposal, ProposalId, Term } from
 import {
   commandVersion,
   type ErrorCode,
-  encodeCommand,
+  encodeEntryPayload,
   encodeOperation,
   IdMap,
   type Operation,
@@ -18,7 +18,9 @@ import type { LeaderTransfers } from '../../replication/leader-transfers.ts';
 import type { RaftDriver } from '../../replication/raft-driver.ts';
 import type { ProposalSource } from '../../replication/replication.ts';
 import { bounds } from '../../settings.ts';
+import { BatchPacer } from './batch-pacer.ts';
 import { type CommitListener, CommitWaiters } from './commit-waiters.ts';
+import { packIntoEntries } from './entry-packing.ts';
 import { Forwarder } from './forwarder.ts';
 import { IdempotencyDeadline, type Intent, Mutation, type MutationResult } from './mutation.ts';
 
@@ -68,7 +70,8 @@ export class WritePipeline implements ProposalSource, CommitListener {
   readonly #window: WriteWindow<Mutation>;
   readonly #queue = new FairQueue<Mutation>(({ bytes }) => bytes);
   /** Proposals of the current turn that Raft has not accepted or rejected yet. */
-  #proposing = new IdMap<Mutation>();
+  #proposing = new IdMap<readonly Mutation[]>();
+  readonly #pacer: BatchPacer;
   readonly #forwarder: Forwarder;
   readonly #idempotencyDeadline: IdempotencyDeadline;
   #leaderId: MemberId | null = null;
@@ -84,6 +87,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
     this.#transfers = transfers;
     this.#links = links;
     this.#window = new WriteWindow(throttle);
+    this.#pacer = new BatchPacer(context, () => driver.wake());
     this.#forwarder = new Forwarder(links, context.clock);
     this.#idempotencyDeadline = new IdempotencyDeadline(context.clock);
     links.on('forward', (peer, message) => this.handleForward(peer, message));
@@ -153,53 +157,61 @@ export class WritePipeline implements ProposalSource, CommitListener {
   }
 
   #propose(leader: LocalLeader, max: number): Proposal[] {
-    if (this.#transfers.isInProgress) return [];
-    const batch = this.#dequeue(max, bounds.maxProposedBytesPerTurn);
+    if (this.#transfers.isInProgress || !this.#pacer.isDue(this.#queue.length, this.#queue.weight)) return [];
+    const batch = this.#dequeue(max, bounds.maxProposedBytesPerTurn).filter((mutation) =>
+      this.#prepare(leader, mutation),
+    );
     const { clusterTimeMs, wallTimeMs } = leader.clock.stamp();
     const version = Math.min(this.#context.machine.level, commandVersion);
-    const proposals: Proposal[] = [];
-    for (const mutation of batch) {
-      const operation = this.#prepareOperation(leader, mutation);
-      if (operation === null) continue;
-      const { author, client, identity, reason, rulesIndex } = mutation.intent;
-      // The client treats a completed write as a keepalive, so the leader must extend the session too.
-      if (identity.by === 'session') leader.lessor.touch(identity.session);
+    return packIntoEntries(batch).map((mutations) => {
       const id = this.#nextProposalId++;
-      this.#proposing.set(id, mutation);
-      const header = { version, clusterTimeMs, wallTimeMs, identity, author, reason, client, rulesIndex };
-      proposals.push({ id, data: encodeCommand(header, operation) });
-    }
-    return proposals;
+      this.#proposing.set(id, mutations);
+      const commands = mutations.map(({ intent }) => intent);
+      return { id, data: encodeEntryPayload({ version, clusterTimeMs, wallTimeMs, commands }) };
+    });
   }
 
-  /** Returns the encoded operation. If it must not be proposed, ends the mutation and returns `null`. */
-  #prepareOperation(leader: LocalLeader, mutation: Mutation): Uint8Array | null {
+  /** Readies a write for the log. If it must not be proposed, ends it and returns false. */
+  #prepare(leader: LocalLeader, mutation: Mutation): boolean {
     const { intent, origin } = mutation;
     if (origin.from === 'leader') {
       const operation = origin.build();
-      if (operation !== null) return encodeOperation(operation);
-      this.#decline(mutation, 'NOT_LEADER');
-    } else {
-      if (leader.space.allows(intent.operation)) return intent.operation;
-      this.#reject(mutation, 'NO_SPACE');
+      if (operation === null) this.#decline(mutation, 'NOT_LEADER');
+      else mutation.intent = { ...intent, operation: encodeOperation(operation) };
+      return operation !== null;
     }
-    return null;
+    if (!leader.space.allows(intent.operation)) {
+      this.#reject(mutation, 'NO_SPACE');
+      return false;
+    }
+    // The client treats a completed write as a keepalive, so the leader must extend the session too.
+    if (intent.identity.by === 'session') leader.lessor.touch(intent.identity.session);
+    return true;
   }
 
   accepted(id: ProposalId, index: Index, term: Term): void {
-    const mutation = this.#takeProposal(id);
+    const mutations = this.#takeProposal(id);
+    this.#pacer.proposed(index, mutations.length);
+    for (let position = 0; position < mutations.length; position++)
+      this.#appended(mutations[position]!, index, term, position);
+  }
+
+  #appended(mutation: Mutation, index: Index, term: Term, position: number): void {
     const { origin } = mutation;
     if (origin.from === 'client') {
       mutation.unresolvedAttempts++;
-      return this.waiters.add(mutation, index, term);
+      return this.waiters.add(mutation, index, term, position);
     }
     this.#pendingCount--;
     if (origin.from === 'peer')
-      this.#links.send(origin.peer, { type: 'proposed', request: origin.request, index, term });
+      this.#links.send(origin.peer, { type: 'proposed', request: origin.request, index, term, position });
   }
 
   rejected(id: ProposalId, reason: Failure['reason']): void {
-    const mutation = this.#takeProposal(id);
+    for (const mutation of this.#takeProposal(id)) this.#notAppended(mutation, reason);
+  }
+
+  #notAppended(mutation: Mutation, reason: Failure['reason']): void {
     const { from } = mutation.origin;
     if (reason === 'transferring' || (reason === 'overloaded' && from === 'leader')) {
       // Do not wake the driver: an immediate retry would be rejected again.
@@ -213,10 +225,14 @@ export class WritePipeline implements ProposalSource, CommitListener {
     this.waiters.traceCommit(entries);
   }
 
-  #takeProposal(id: ProposalId): Mutation {
-    const mutation = this.#proposing.delete(id);
-    if (mutation === undefined) throw new Error(`Raft reported on unknown proposal ${id}`);
-    return mutation;
+  appliedUpTo(index: Index): void {
+    this.#pacer.appliedUpTo(index, this.#queue.length);
+  }
+
+  #takeProposal(id: ProposalId): readonly Mutation[] {
+    const mutations = this.#proposing.delete(id);
+    if (mutations === undefined) throw new Error(`Raft reported on unknown proposal ${id}`);
+    return mutations;
   }
 
   #forward(leaderId: MemberId, max: number): void {
@@ -230,12 +246,12 @@ export class WritePipeline implements ProposalSource, CommitListener {
     }
   }
 
-  handleProposed(peer: MemberId, { request, index, term }: Proposed): void {
+  handleProposed(peer: MemberId, { request, index, term, position }: Proposed): void {
     const mutation = this.#takeForwarded(peer, request);
     if (mutation === null) return;
     // If the entry was already applied, its response was missed. A retry gets it from the deduplication table.
     if (index <= this.#context.machine.applied.index) this.#retry(mutation);
-    else this.waiters.add(mutation, index as Index, term as Term);
+    else this.waiters.add(mutation, index as Index, term as Term, position);
   }
 
   #handleDeclined(peer: MemberId, { request, code }: Declined): void {
@@ -256,6 +272,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
   leadershipChanged({ leaderId, local }: Leadership): void {
     this.#leaderId = leaderId;
     this.#localLeader = local;
+    this.#pacer.reset();
     this.#isLinkDown = false;
     this.#retryForwarded();
     this.#wakeIfQueued();
@@ -323,7 +340,8 @@ export class WritePipeline implements ProposalSource, CommitListener {
 
   stop(): void {
     this.#linkRetryTimer?.();
-    const pending = [...this.#stages.flatMap((stage) => stage.remove(() => true)), ...this.#proposing.values()];
+    this.#pacer.reset();
+    const pending = [...this.#stages.flatMap((stage) => stage.remove(() => true)), ...this.#proposing.values().flat()];
     this.#proposing = new IdMap();
     // Forwarded writes are not declined. Their senders retry them when they lose the link to this member.
     for (const mutation of pending) this.complete(mutation, mutation.failure('UNAVAILABLE', errorMessages.UNAVAILABLE));

@@ -1,0 +1,82 @@
+import type { Index } from '@conclave/core';
+import type { MemberContext } from '../../component.ts';
+import type { Cancel } from '../../environment.ts';
+import { bounds } from '../../settings.ts';
+
+/** The pacer does not wait for the last few clients, because some never return. */
+const awaitedShare = 0.85;
+
+/**
+ * Decides when the leader proposes its queued writes (docs/decisions/batches.md).
+ *
+ * A batch costs every member a sync and a round of messages, as much work as dozens of puts. If writes were proposed on
+ * arrival, busy clients would split into small groups that take turns. Two short waits keep them together:
+ *
+ * ```text
+ * propose ──── hold ────► applied ──── linger ────► propose
+ *          one batch is            the clients that got a
+ *          in flight               response write again
+ * ```
+ *
+ * A full batch never waits, and neither does a client that writes alone.
+ */
+export class BatchPacer {
+  readonly #context: Pick<MemberContext, 'clock' | 'timers'>;
+  readonly #wake: () => void;
+  /** The last entry of the batch in flight, or `null` if there is none. */
+  #lastIndex: Index | null = null;
+  #inFlightWrites = 0;
+  /** The current wait ends at this time, or when this many writes are queued. */
+  #untilMs = Number.NEGATIVE_INFINITY;
+  #awaitedWrites = 0;
+  #timer: Cancel | null = null;
+
+  constructor(context: Pick<MemberContext, 'clock' | 'timers'>, wake: () => void) {
+    this.#context = context;
+    this.#wake = wake;
+  }
+
+  /** Returns whether to propose the queued writes now. If not, `wake` is called when the wait times out. */
+  isDue(writes: number, bytes: number): boolean {
+    const waitMs = this.#untilMs - this.#context.clock.nowMs();
+    if (waitMs <= 0 || writes >= this.#awaitedWrites || bytes >= bounds.fullBatchBytes) {
+      this.reset();
+      return true;
+    }
+    this.#timer ??= this.#context.timers.after(waitMs, () => {
+      this.reset();
+      this.#wake();
+    });
+    return false;
+  }
+
+  /** Starts to hold. Called for each entry of a batch. */
+  proposed(index: Index, writes: number): void {
+    this.#lastIndex = index;
+    this.#inFlightWrites += writes;
+    this.#wait(bounds.maxBatchHoldMs, Number.POSITIVE_INFINITY);
+  }
+
+  /** Starts to linger if `index` completes the batch in flight. */
+  appliedUpTo(index: Index, queuedWrites: number): void {
+    if (this.#lastIndex === null || index < this.#lastIndex) return;
+    const expected = this.#inFlightWrites + queuedWrites;
+    this.reset();
+    if (expected >= bounds.minLingerWrites) this.#wait(bounds.maxBatchLingerMs, awaitedShare * expected);
+    if (queuedWrites > 0) this.#wake();
+  }
+
+  /** Ends the current wait. */
+  reset(): void {
+    this.#timer?.();
+    this.#timer = null;
+    this.#lastIndex = null;
+    this.#inFlightWrites = 0;
+    this.#awaitedWrites = 0;
+  }
+
+  #wait(maxMs: number, awaitedWrites: number): void {
+    this.#untilMs = this.#context.clock.nowMs() + maxMs;
+    this.#awaitedWrites = awaitedWrites;
+  }
+}
