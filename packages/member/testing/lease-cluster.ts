@@ -1,5 +1,5 @@
 import type { Prng } from '@conclave/core';
-import { type CommandHeader, encodeCommand, encodeOperation, type LeaseId, type Operation } from '@conclave/protocol';
+import { encodeEntryPayload, encodeOperation, type Identity, type LeaseId, type Operation } from '@conclave/protocol';
 import { StateMachine } from '@conclave/state-machine';
 import { TermDurations } from '../src/leader/cluster-clock.ts';
 import { ExpiryAlarm } from '../src/leader/expiry-alarm.ts';
@@ -124,7 +124,7 @@ export class LeaseCluster {
   }
 
   /** Proposes a write. `onApplied` is never called if an election drops it. */
-  mutate(operation: Operation, identity: CommandHeader['identity'], onApplied: () => void): void {
+  mutate(operation: Operation, identity: Identity, onApplied: () => void): void {
     const term = this.#term;
     this.after(this.#delay(), () => {
       if (this.#term !== term || term === 0) return;
@@ -137,19 +137,10 @@ export class LeaseCluster {
     return 1 + this.#options.prng.next() * this.#options.delayMs;
   }
 
-  #command(operation: Uint8Array, identity: CommandHeader['identity'] = { by: 'none' }): Uint8Array {
+  #command(operation: Uint8Array, identity: Identity = { by: 'none' }): Uint8Array {
     this.#clusterTimeMs = Math.floor(this.nowMs);
-    const header = {
-      version: 1,
-      clusterTimeMs: this.#clusterTimeMs,
-      wallTimeMs: 0,
-      identity,
-      author: null,
-      reason: null,
-      client: null,
-      rulesIndex: null,
-    };
-    return encodeCommand(header, operation);
+    const commands = [{ identity, author: null, reason: null, client: null, rulesIndex: null, operation }];
+    return encodeEntryPayload({ version: 1, clusterTimeMs: this.#clusterTimeMs, wallTimeMs: 0, commands });
   }
 
   #append(entry: Entry): void {
@@ -183,16 +174,17 @@ export class LeaseCluster {
   }
 
   #apply({ applied: onApplied, command, term }: Entry): void {
-    const applied = this.machine.apply(this.machine.applied.index + 1, term, command);
-    for (const change of applied.deadlines) {
-      if (change.type === 'leaseEnded') this.expired.set(change.lease, this.nowMs);
-      if (change.type === 'leasesCheckpointed') this.checkpoints++;
-    }
-    const isNewTerm = this.#terms.observe(term, this.machine.clusterTimeMs);
-    if (term === this.#term) {
-      if (isNewTerm) this.#lessor.start(this.#terms.previousMs);
-      else this.#lessor.applied(applied.deadlines);
-    }
+    this.machine.apply(this.machine.applied.index + 1, term, command, (applied) => {
+      for (const change of applied.deadlines) {
+        if (change.type === 'leaseEnded') this.expired.set(change.lease, this.nowMs);
+        if (change.type === 'leasesCheckpointed') this.checkpoints++;
+      }
+      const isNewTerm = this.#terms.observe(term, this.machine.clusterTimeMs);
+      if (term === this.#term) {
+        if (isNewTerm) this.#lessor.start(this.#terms.previousMs);
+        else this.#lessor.applied(applied.deadlines);
+      }
+    });
     onApplied();
   }
 }

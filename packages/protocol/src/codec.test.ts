@@ -4,15 +4,16 @@ import * as fc from 'fast-check';
 import * as arbitrary from '../testing/arbitrary.ts';
 import {
   decodeClientOperation,
-  decodeCommand,
+  decodeEntryPayload,
   decodeEvents,
   decodeOperation,
   decodeResult,
-  encodeCommand,
+  encodeEntryPayload,
   encodeEvents,
   encodeOperation,
   encodeResult,
 } from './codec.ts';
+import type { EntryPayload } from './command.ts';
 import { ProtocolError } from './error.ts';
 import { limits } from './limits.ts';
 import type { Delete, Put } from './operations/keys.ts';
@@ -24,16 +25,15 @@ const bytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text));
 const put: Put = { type: 'put', key: bytes('k'), value: bytes('v'), lease: null, returnPrevious: false };
 const txn: Txn = { type: 'txn', compares: [], then: [], else: [] };
 
-const anonymous = {
-  version: 1,
-  clusterTimeMs: 1,
-  wallTimeMs: 1,
-  identity: { by: 'none' },
-  author: null,
-  reason: null,
-  client: null,
-  rulesIndex: null,
-} as const;
+function entryOf(operation: Operation, reason: string | null = null): EntryPayload {
+  const sender = { identity: { by: 'none' }, author: null, reason, client: null, rulesIndex: null } as const;
+  return {
+    version: 1,
+    clusterTimeMs: 1,
+    wallTimeMs: 1,
+    commands: [{ ...sender, operation: encodeOperation(operation) }],
+  };
+}
 
 function deleteRange(key: string, end: string | null): Delete {
   return { type: 'delete', range: { key: bytes(key), end: end === null ? null : bytes(end) }, returnPrevious: false };
@@ -79,12 +79,10 @@ test('events survive a round trip', () => {
   );
 });
 
-test('a command preserves its header and the exact bytes of its operation', () => {
+test('an entry preserves its commands and the exact bytes of their operations', () => {
   fc.assert(
-    fc.property(arbitrary.header, arbitrary.operation.map(encodeOperation), (header, operation) => {
-      const command = decodeCommand(encodeCommand(header, operation));
-      assert.deepEqual(command.header, header);
-      assert.deepEqual(command.operation, operation);
+    fc.property(arbitrary.entryPayload, (payload) => {
+      assert.deepEqual(decodeEntryPayload(encodeEntryPayload(payload)), payload);
     }),
     { numRuns: 300 },
   );
@@ -93,9 +91,9 @@ test('a command preserves its header and the exact bytes of its operation', () =
 test('encoded bytes are not overwritten by later encodings', () => {
   fc.assert(
     fc.property(fc.array(arbitrary.operation, { minLength: 1, maxLength: 20 }), (operations) => {
-      const encoded = operations.map((operation) => encodeCommand(anonymous, encodeOperation(operation)));
+      const encoded = operations.map((operation) => encodeEntryPayload(entryOf(operation)));
       for (const [i, operation] of operations.entries()) {
-        assert.deepEqual(decodeOperation(decodeCommand(encoded[i]!).operation), operation);
+        assert.deepEqual(decodeOperation(decodeEntryPayload(encoded[i]!).commands[0]!.operation), operation);
       }
     }),
   );
@@ -270,9 +268,9 @@ test('a string with a lone surrogate is rejected, not altered', () => {
 
 test('a string with a leading byte order mark is rejected', () => {
   const reason = `\ufeff${'x'.repeat(70)}`;
-  assert.throws(() => encodeCommand({ ...anonymous, reason }, encodeOperation(put)), {
+  assert.throws(() => encodeEntryPayload(entryOf(put, reason)), {
     code: 'INVALID_ARGUMENT',
-    message: /command: reason: must not start with a byte order mark/,
+    message: /entry: commands\[0\]\.reason: must not start with a byte order mark/,
   });
 });
 
@@ -286,13 +284,13 @@ test('__proto__ in metadata does not change the prototype', () => {
 });
 
 test('a command from a newer version is distinguished from a malformed one', () => {
-  const command = encodeCommand(anonymous, encodeOperation(put));
+  const command = encodeEntryPayload(entryOf(put));
   command[1] = 9;
-  assert.throws(() => decodeCommand(command), { code: 'UNSUPPORTED_VERSION', message: /version 9/ });
+  assert.throws(() => decodeEntryPayload(command), { code: 'UNSUPPORTED_VERSION', message: /version 9/ });
   command[0] = 0xc1;
-  assert.throws(() => decodeCommand(command), {
+  assert.throws(() => decodeEntryPayload(command), {
     code: 'INTERNAL',
-    message: /command: expected an array, got the unused byte 0xc1/,
+    message: /entry: expected an array, got the unused byte 0xc1/,
   });
 });
 

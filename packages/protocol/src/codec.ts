@@ -126,7 +126,7 @@ const payloadVersion: Pick<Schema<number>, 'read'> = {
 
 function decodeEntryPayloadBySchema(input: Uint8Array): EntryPayload {
   try {
-    const version = decodePrefix(payloadVersion, input, input.length).value;
+    const version = decodePrefix(payloadVersion, input);
     if (version > commandVersion) {
       const message = `command version ${version} is too new: this release supports up to ${commandVersion}`;
       throw new ProtocolError('UNSUPPORTED_VERSION', message);

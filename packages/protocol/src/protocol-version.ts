@@ -3,7 +3,7 @@
 // with its own golden files.
 //
 // History (version, schema hash, changes):
-// 1 aea2afba936a2daa Initial version.
+// 1 5876216e688abc22 Initial version.
 
 export const protocolVersion = 1;
 

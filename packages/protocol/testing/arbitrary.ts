@@ -1,7 +1,7 @@
 // Generators of valid values for property tests, derived from the schemas. Only schemas with a custom validation rule
 // need handwritten generators.
 import * as fc from 'fast-check';
-import { CommandHeader } from '../src/command.ts';
+import { EntryPayload } from '../src/command.ts';
 import { ClientMessage, MemberMessage } from '../src/messages/message.ts';
 import { RevisionEvents } from '../src/messages/watches.ts';
 import { MemberUrl } from '../src/operations/cluster.ts';
@@ -133,6 +133,6 @@ export const revision = integers(0);
 export const operation = valuesOf(Operation);
 export const result = valuesOf(Result);
 export const events = valuesOf(RevisionEvents);
-export const header = valuesOf(CommandHeader);
+export const entryPayload = valuesOf(EntryPayload).filter(({ commands }) => commands.length > 0);
 export const clientMessage = valuesOf(ClientMessage);
 export const memberMessage = valuesOf(MemberMessage);

@@ -3,16 +3,16 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
-  decodeCommand,
   decodeEntries,
+  decodeEntryPayload,
   decodeEvents,
   decodeOperation,
   decodeResult,
   decodeStatsQuery,
   decodeStatsResult,
   decodeStatsUpdate,
-  encodeCommand,
   encodeEntries,
+  encodeEntryPayload,
   encodeEvents,
   encodeOperation,
   encodeResult,
@@ -20,7 +20,7 @@ import {
   encodeStatsResult,
   encodeStatsUpdate,
 } from '../src/codec.ts';
-import type { Command } from '../src/command.ts';
+import type { EntryPayload } from '../src/command.ts';
 import { decodeMemberFrame, encodeClientFrame, encodeMemberFrame } from '../src/frame.ts';
 import type { ClientMessage, MemberMessage } from '../src/messages/message.ts';
 import type { RevisionEvents } from '../src/messages/watches.ts';
@@ -47,10 +47,7 @@ export const goldenFiles: Readonly<Record<string, GoldenFile>> = {
   results: { encode: (value) => encodeResult(value as Result), decode: decodeResult },
   events: { encode: (value) => encodeEvents(value as RevisionEvents), decode: decodeEvents },
   entries: { encode: (value) => encodeEntries(value as KeyValue[]), decode: decodeEntries },
-  commands: {
-    encode: (value) => encodeCommand((value as Command).header, (value as Command).operation),
-    decode: decodeCommand,
-  },
+  commands: { encode: (value) => encodeEntryPayload(value as EntryPayload), decode: decodeEntryPayload },
   'stats-queries': { encode: (value) => encodeStatsQuery(value as StatsQuery), decode: decodeStatsQuery },
   'stats-results': { encode: (value) => encodeStatsResult(value as StatsResult), decode: decodeStatsResult },
   'stats-updates': { encode: (value) => encodeStatsUpdate(value as StatsUpdate), decode: decodeStatsUpdate },

@@ -2,9 +2,9 @@
 
 import {
   decodeClientOperation,
-  decodeCommand,
+  decodeEntryPayload,
   decodeOperation,
-  encodeCommand,
+  encodeEntryPayload,
   encodeOperation,
   encodeResult,
 } from '../src/codec.ts';
@@ -63,19 +63,19 @@ for (const size of [16, 64]) {
   });
 }
 
-const header = {
-  version: 1,
-  clusterTimeMs: 5_000_000,
-  wallTimeMs: 1_700_000_000_000,
+const command = {
   identity: { by: 'session', session: 31, sequence: 1_000, acknowledgedBelow: 990, epoch: 1 },
   author: 'host-a',
   reason: null,
   client: null,
   rulesIndex: null,
+  operation,
 } as const;
-const command = encodeCommand(header, operation);
+const commands = Array.from({ length: 64 }, () => command);
+const payload = { version: 1, clusterTimeMs: 5_000_000, wallTimeMs: 1_700_000_000_000, commands };
+const entry = encodeEntryPayload(payload);
 console.log('\none command and its result');
-measure('leader: encode the command', 1, () => encodeCommand(header, operation));
-measure('every member: decode the command', 1, () => decodeCommand(command));
+measure('leader: encode the command', commands.length, () => encodeEntryPayload(payload));
+measure('every member: decode the command', commands.length, () => decodeEntryPayload(entry));
 measure('every member: decode the operation', 1, () => decodeOperation(operation));
 measure('leader: encode the result', 1, () => encodeResult({ type: 'put', revision: 1_000_000, previous: null }));

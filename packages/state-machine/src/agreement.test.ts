@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  decodeCommand,
+  decodeEntryPayload,
   decodeOperation,
   type Identity,
   type LockDescription,
@@ -62,7 +62,8 @@ test('a request gets DEADLOCK exactly when the model finds a deadlock among lock
         if (response?.type === 'lockAcquire' && response.state === 'queued') seen.waits += 1;
         if (response?.type !== 'error' || response.code !== 'DEADLOCK') continue;
         seen.deadlocks += 1;
-        if (decodeOperation(decodeCommand(entry.command!).operation).type === 'lockConvert') seen.upgradeDeadlocks += 1;
+        if (decodeOperation(decodeEntryPayload(entry.command!).commands[0]!.operation).type === 'lockConvert')
+          seen.upgradeDeadlocks += 1;
       }
     }),
     { numRuns: runs },
@@ -374,7 +375,7 @@ function sortedDeadlines(member: Member): unknown {
 }
 
 function identityOf({ command }: LogEntry): Identity | null {
-  return command === null ? null : decodeCommand(command).header.identity;
+  return command === null ? null : decodeEntryPayload(command).commands[0]!.identity;
 }
 
 function codeOf(response: { type: string }): string {

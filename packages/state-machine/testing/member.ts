@@ -1,5 +1,12 @@
 // A minimal member for tests. It feeds entries to a state machine and stores its checkpoints in memory.
-import { type CommandHeader, commandVersion, encodeCommand, encodeOperation, type Operation } from '@conclave/protocol';
+import {
+  type Command,
+  commandVersion,
+  type EntryPayload,
+  encodeEntryPayload,
+  encodeOperation,
+  type Operation,
+} from '@conclave/protocol';
 import type { Applied } from '../src/apply.ts';
 import { StateLoader, type StateRecord } from '../src/checkpoint/load.ts';
 import { type Change, historyDigestKey, read64, tables } from '../src/encoding/tables.ts';
@@ -50,21 +57,32 @@ export interface LogEntry {
   readonly command: Uint8Array | null;
 }
 
-export type Header = Partial<Omit<CommandHeader, 'version'>>;
+type Timestamps = Partial<Pick<EntryPayload, 'clusterTimeMs' | 'wallTimeMs'>>;
+type Sender = Partial<Omit<Command, 'operation'>>;
+export type Header = Timestamps & Sender;
 
-export function command(operation: Operation | Uint8Array, header: Header = {}): Uint8Array {
-  const full: CommandHeader = {
-    version: commandVersion,
-    clusterTimeMs: 0,
-    wallTimeMs: 0,
+export function commandOf(operation: Operation | Uint8Array, sender: Sender = {}): Command {
+  return {
     identity: { by: 'none' },
     author: null,
     reason: null,
     client: null,
     rulesIndex: null,
-    ...header,
+    ...sender,
+    operation: operation instanceof Uint8Array ? operation : encodeOperation(operation),
   };
-  return encodeCommand(full, operation instanceof Uint8Array ? operation : encodeOperation(operation));
+}
+
+export function encodeEntry(
+  commands: readonly Command[],
+  { clusterTimeMs = 0, wallTimeMs = 0 }: Timestamps = {},
+): Uint8Array {
+  return encodeEntryPayload({ version: commandVersion, clusterTimeMs, wallTimeMs, commands });
+}
+
+/** Encodes a log entry with one command. */
+export function command(operation: Operation | Uint8Array, header: Header = {}): Uint8Array {
+  return encodeEntry([commandOf(operation, header)], header);
 }
 
 export class Member {
@@ -75,8 +93,15 @@ export class Member {
   term = 1;
   #inFlight: Checkpoint | null = null;
 
-  apply({ term, command: data }: LogEntry): Applied {
-    return this.machine.apply(this.machine.applied.index + 1, term, data);
+  /** Applies an entry that has at most one command. */
+  apply(entry: LogEntry): Applied {
+    return this.applyShared(entry)[0]!;
+  }
+
+  applyShared({ term, command: data }: LogEntry): Applied[] {
+    const results: Applied[] = [];
+    this.machine.apply(this.machine.applied.index + 1, term, data, (result) => results.push(result));
+    return results;
   }
 
   do(operation: Operation | Uint8Array, header: Header = {}): Applied {

@@ -2,9 +2,10 @@
 // no indexes, and enforces only the limits that a short log can reach.
 import {
   type ActiveLockState,
-  type CommandHeader,
-  decodeCommand,
+  type Command,
+  decodeEntryPayload,
   decodeOperation,
+  type EntryPayload,
   type Identity,
   type LockClaim,
   type LockName,
@@ -92,6 +93,8 @@ export interface ModelOutcome {
   readonly notifications: readonly object[];
 }
 
+type SingleCommandEntry = EntryPayload & Command;
+
 export class Model {
   compacted = 0;
   clusterTimeMs = 0;
@@ -112,7 +115,7 @@ export class Model {
   // State of the entry being applied.
   index = 0;
   term = 0;
-  header: CommandHeader | null = null;
+  header: SingleCommandEntry | null = null;
   events: ModelEvent[] = [];
   notifications: object[] = [];
   granted = false;
@@ -140,7 +143,9 @@ export class Model {
     this.granted = false;
     this.isDuplicate = false;
     if (data === null) return this.#outcome(null, false);
-    const { header, operation } = decodeCommand(data);
+    const payload = decodeEntryPayload(data);
+    const header = { ...payload, ...payload.commands[0]! };
+    const { operation } = header;
     this.header = header;
     this.clusterTimeMs = Math.max(this.clusterTimeMs, header.clusterTimeMs);
     const early = this.#findDuplicate(header.identity, operation);
@@ -266,7 +271,7 @@ export class Model {
     }
   }
 
-  #commit({ author, reason, wallTimeMs }: CommandHeader): void {
+  #commit({ author, reason, wallTimeMs }: SingleCommandEntry): void {
     const { entries, events } = this;
     const revision = this.revision + 1;
     this.revisions.push({ revision, entries, events, author, reason, wallTimeMs });

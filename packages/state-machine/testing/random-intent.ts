@@ -1,6 +1,6 @@
 // Random logs are built from intents such as "release a lock that is held". Each intent is resolved against the model's
 // current state, so even a short log reaches edge cases.
-import { type CommandHeader, encodeOperation, type LockName, type Operation, ProtocolError } from '@conclave/protocol';
+import { encodeOperation, type Identity, type LockName, type Operation, ProtocolError } from '@conclave/protocol';
 import * as fc from 'fast-check';
 import { command, type Header, type LogEntry } from './member.ts';
 import type { Model, ModelRequest } from './model.ts';
@@ -64,7 +64,7 @@ export function pickHold(
 
 interface Sent {
   readonly operation: Uint8Array;
-  readonly identity: Extract<CommandHeader['identity'], { by: 'session' }>;
+  readonly identity: Extract<Identity, { by: 'session' }>;
 }
 
 /** Turns intents into log entries. The caller applies each entry to the model before requesting the next. */

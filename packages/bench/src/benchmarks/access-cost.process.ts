@@ -2,7 +2,7 @@
 // internals, so it runs from source in a process of its own.
 import {
   commandVersion,
-  encodeCommand,
+  encodeEntryPayload,
   encodeOperation,
   type Grant,
   type Identity,
@@ -50,21 +50,11 @@ function prepare(grantCount: number): () => void {
   const caller = new Caller(new AccessControl(context, { wait: () => {} }), undefined);
   const apply = (encoded: Uint8Array, identity: Identity = { by: 'none' }): void => {
     const { rulesIndex } = caller;
-    const command = encodeCommand(
-      {
-        version: commandVersion,
-        clusterTimeMs: 0,
-        wallTimeMs: 0,
-        identity,
-        author,
-        reason: null,
-        client: null,
-        rulesIndex,
-      },
-      encoded,
-    );
-    const { response } = machine.apply(machine.applied.index + 1, 1, command);
-    if (response?.type === 'error') throw new Error(response.message);
+    const commands = [{ identity, author, reason: null, client: null, rulesIndex, operation: encoded }];
+    const entry = encodeEntryPayload({ version: commandVersion, clusterTimeMs: 0, wallTimeMs: 0, commands });
+    machine.apply(machine.applied.index + 1, 1, entry, ({ response }) => {
+      if (response?.type === 'error') throw new Error(response.message);
+    });
   };
   if (grantCount > 0) {
     apply(encodeOperation({ type: 'rulesSet', changes: rulesWith(grantCount), ifIndex: null }));

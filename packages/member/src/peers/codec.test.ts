@@ -120,7 +120,13 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
     rulesIndex: fc.option(fc.nat()),
     operation: bytes,
   }),
-  fc.record({ type: fc.constant('proposed' as const), request: number, index: number, term: number }),
+  fc.record({
+    type: fc.constant('proposed' as const),
+    request: number,
+    index: number,
+    term: number,
+    position: fc.nat(255),
+  }),
   fc.record({
     type: fc.constant('declined' as const),
     request: number,

@@ -18,15 +18,12 @@ const invalidToken = 0xc1;
 export class Cursor {
   #bytes: Uint8Array = noBytes;
   #offset = 0;
-  #end = 0;
   #failed = true;
   #cachedText = '';
 
-  /** Starts reading `bytes` up to the offset `end`. */
-  begin(bytes: Uint8Array, end: number): this {
+  begin(bytes: Uint8Array): this {
     this.#bytes = asPlainBytes(bytes);
     this.#offset = 0;
-    this.#end = Math.min(end, bytes.length);
     this.#failed = false;
     return this;
   }
@@ -37,7 +34,7 @@ export class Cursor {
 
   /** Whether all bytes were read without a failure. */
   get isComplete(): boolean {
-    return !this.#failed && this.#offset === this.#end;
+    return !this.#failed && this.#offset === this.#bytes.length;
   }
 
   nil(): null {
@@ -167,11 +164,11 @@ export class Cursor {
   }
 
   #has(length: number): boolean {
-    return length <= this.#end - this.#offset;
+    return length <= this.#bytes.length - this.#offset;
   }
 
   #token(): number {
-    if (this.#offset >= this.#end) {
+    if (this.#offset >= this.#bytes.length) {
       this.#failed = true;
       return invalidToken;
     }

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import * as arbitrary from '../../testing/arbitrary.ts';
-import { encodeCommand, encodeOperation, encodeResult } from '../codec.ts';
-import { CommandHeader, commandVersion } from '../command.ts';
+import { encodeEntryPayload, encodeOperation, encodeResult } from '../codec.ts';
+import { type Command, commandVersion, EntryPayload } from '../command.ts';
 import { encodeClientFrame, encodeMemberFrame } from '../frame.ts';
 import { limits, wireLimits } from '../limits.ts';
 import { ClientMessage, MemberMessage } from '../messages/message.ts';
@@ -12,9 +12,8 @@ import { ResultMessage } from '../messages/requests.ts';
 import { PutResult, RangeResult } from '../operations/keys.ts';
 import { Operation, Result } from '../operations/operation.ts';
 import { list } from '../schema/composites.ts';
-import { decodeExact, decodePrefix, type Schema } from '../schema/schema.ts';
-import { cursor } from './cursor.ts';
-import { readClientFrame, readCommandHeader, readOperation } from './decoders.ts';
+import { decodeExact, type Schema } from '../schema/schema.ts';
+import { readClientFrame, readEntryPayload, readOperation } from './decoders.ts';
 import { readMemberFrame, readResult } from './response-decoders.ts';
 
 const clientFrame = list(ClientMessage, wireLimits.maxFrameMessages);
@@ -52,24 +51,31 @@ const range = {
   countOnly: true,
   modifiedSince: 5,
 } as const;
-const header = {
-  version: 1,
-  clusterTimeMs: 1,
-  wallTimeMs: 1e12,
+const command: Command = {
   identity,
   author: 'operator-y',
   reason: null,
   client: null,
   rulesIndex: null,
-} as const;
+  operation: key,
+};
+const entryOf = (...commands: Command[]): EntryPayload => ({
+  version: 1,
+  clusterTimeMs: 1,
+  wallTimeMs: 1e12,
+  commands,
+});
 
 const requestId = fc.integer({ min: 1, max: 0xffff_ffff });
 const usualIdentity = fc
   .tuple(arbitrary.id, arbitrary.id, arbitrary.revision)
   .map(([session, sequence, epoch]) => ({ ...identity, session, sequence, acknowledgedBelow: sequence, epoch }));
-const usualHeader = fc
+const usualCommand = fc
   .tuple(usualIdentity, arbitrary.revision, fc.string({ maxLength: 70 }))
-  .map(([by, at, author]) => ({ ...header, identity: by, clusterTimeMs: at, author }));
+  .map(([by, at, author]) => ({ ...command, identity: by, rulesIndex: at, author }));
+const usualEntry = fc
+  .tuple(fc.array(usualCommand, { minLength: 1, maxLength: 3 }), arbitrary.revision)
+  .map(([commands, clusterTimeMs]) => ({ ...entryOf(...commands), clusterTimeMs }));
 const usualRequest = fc.oneof(
   fc.tuple(requestId, usualIdentity).map(([id, by]) => ({ ...mutate, id, identity: by })),
   fc.tuple(requestId, arbitrary.revision).map(([id, minRevision]) => ({ ...query, id, minRevision })),
@@ -113,16 +119,10 @@ const pairs: Readonly<Record<string, DecoderPair>> = {
     direct: readMemberFrame,
     bySchema: bySchema(list(MemberMessage, wireLimits.maxFrameMessages)),
   },
-  command: {
-    bytes: fc.oneof(arbitrary.header, usualHeader).map((any) => encodeCommand(any, key)),
-    direct: (bytes) => {
-      const read = readCommandHeader(bytes, 1_024);
-      return read === null ? null : [read, cursor.rest()];
-    },
-    bySchema: (bytes) => {
-      const { end, value } = decodePrefix(CommandHeader, bytes, 1_024);
-      return [value, bytes.subarray(end)];
-    },
+  entry: {
+    bytes: fc.oneof(arbitrary.entryPayload, usualEntry).map(encodeEntryPayload),
+    direct: readEntryPayload,
+    bySchema: bySchema(EntryPayload),
   },
 };
 
@@ -165,16 +165,14 @@ test('common messages are decoded directly, whatever the width of their fields',
   });
   assert.deepEqual(readOperation(encodeOperation(range)), range);
   assert.deepEqual(readClientFrame(encodeClientFrame([mutate, query, mutate])), [mutate, query, mutate]);
-  for (const by of [null, 'operator-y', 'operator-i', author])
-    assert.deepEqual(readCommandHeader(encodeCommand({ ...header, author: by }, key), 1_024), {
-      ...header,
-      author: by,
-    });
+  const commands = [null, 'operator-y', 'operator-i', author].map((by) => ({ ...command, author: by }));
+  const entry = entryOf(...commands, ...Array.from({ length: 16 }, () => command));
+  assert.deepEqual(readEntryPayload(encodeEntryPayload(entry)), entry);
 });
 
-test('headers of all command versions are decoded directly', () => {
+test('entries of all command versions are decoded directly', () => {
   for (let version = 1; version <= commandVersion; version++) {
-    assert.equal(readCommandHeader(encodeCommand({ ...header, version }, key), 1_024)?.version, version);
+    assert.equal(readEntryPayload(encodeEntryPayload({ ...entryOf(command), version }))?.version, version);
   }
 });
 
@@ -193,15 +191,15 @@ test('the direct decoders decline input that the schema rejects', () => {
   // Too many messages, then invalid UTF-8.
   const many = new Uint8Array([0xdc, 0x04, 0x01, ...Array.from({ length: limits.maxReasonBytes }, () => 0x94)]);
   assert.equal(readClientFrame(many), null);
-  const wrong = encodeCommand(header, key);
-  wrong[wrong.length - key.length - 4] = 0xff;
-  assert.equal(readCommandHeader(wrong, 1_024), null);
+  const wrong = encodeEntryPayload(entryOf(command));
+  wrong[wrong.length - key.length - 6] = 0xff;
+  assert.equal(readEntryPayload(wrong), null);
 });
 
 test('a non-ASCII string does not poison the string cache', () => {
-  const nonAscii = encodeCommand({ ...header, author: 'é' }, key);
-  assert.equal(readCommandHeader(nonAscii, 1_024), null);
-  assert.equal(readCommandHeader(nonAscii, 1_024), null);
-  const plain = encodeCommand({ ...header, author: '' }, key);
-  assert.equal(readCommandHeader(plain, 1_024)?.author, '');
+  const nonAscii = encodeEntryPayload(entryOf({ ...command, author: 'é' }));
+  assert.equal(readEntryPayload(nonAscii), null);
+  assert.equal(readEntryPayload(nonAscii), null);
+  const plain = encodeEntryPayload(entryOf({ ...command, author: '' }));
+  assert.equal(readEntryPayload(plain)?.commands[0]?.author, '');
 });

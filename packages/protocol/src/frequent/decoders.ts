@@ -21,7 +21,7 @@ const noIdentity: Identity = { by: 'none' };
 
 /** Decodes a frame that contains only `mutate` and `query` messages. */
 export function readClientFrame(bytes: Uint8Array): readonly ClientMessage[] | null {
-  const input = cursor.begin(bytes, bytes.length);
+  const input = cursor.begin(bytes);
   const messages: ClientMessage[] = [];
   for (let left = input.list(wireLimits.maxFrameMessages); left > 0; left--) {
     const message = readRequest(input);
@@ -65,8 +65,8 @@ function readQuery(input: Cursor): ClientMessage {
 
 /** Decodes a `put` or a `range`. */
 export function readOperation(bytes: Uint8Array): Operation | null {
-  if (bytes[1] === putTag) return readPut(cursor.begin(bytes, bytes.length));
-  return bytes[1] === rangeTag ? readRange(cursor.begin(bytes, bytes.length)) : null;
+  if (bytes[1] === putTag) return readPut(cursor.begin(bytes));
+  return bytes[1] === rangeTag ? readRange(cursor.begin(bytes)) : null;
 }
 
 function readPut(input: Cursor): Put | null {
@@ -103,7 +103,7 @@ function readRange(input: Cursor): Range | null {
 
 /** Returns whether an encoded operation starts like a `put`. */
 export function isPut(operation: Uint8Array): boolean {
-  const input = cursor.begin(operation, operation.length);
+  const input = cursor.begin(operation);
   input.array(5);
   input.integer(putTag, putTag);
   return !input.failed;
@@ -111,7 +111,7 @@ export function isPut(operation: Uint8Array): boolean {
 
 /** Decodes a log entry that contains only the commands of sessions. */
 export function readEntryPayload(bytes: Uint8Array): EntryPayload | null {
-  const input = cursor.begin(bytes, bytes.length);
+  const input = cursor.begin(bytes);
   input.array(4);
   const version = input.integer(1, commandVersion);
   const clusterTimeMs = input.integer(0);

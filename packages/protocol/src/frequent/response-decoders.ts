@@ -13,7 +13,7 @@ const maxRequestId = 0xffff_ffff;
 
 /** Decodes a frame that contains only `result` messages. */
 export function readMemberFrame(bytes: Uint8Array): readonly ResultMessage[] | null {
-  const input = cursor.begin(bytes, bytes.length);
+  const input = cursor.begin(bytes);
   const messages: ResultMessage[] = [];
   for (let left = input.list(wireLimits.maxFrameMessages); left > 0; left--) {
     input.array(4);
@@ -32,7 +32,7 @@ export function readMemberFrame(bytes: Uint8Array): readonly ResultMessage[] | n
 /** Decodes the result of a `put` without a previous entry, or of a `range` with at most one entry. */
 export function readResult(bytes: Uint8Array): PutResult | RangeResult | null {
   if (bytes[1] !== putTag && bytes[1] !== rangeTag) return null;
-  const input = cursor.begin(bytes, bytes.length);
+  const input = cursor.begin(bytes);
   const result = bytes[1] === putTag ? readPutResult(input) : readRangeResult(input);
   return input.isComplete ? result : null;
 }

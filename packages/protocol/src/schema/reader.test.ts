@@ -170,8 +170,8 @@ test('negative and unsafe integers are rejected', () => {
 });
 
 test('decodePrefix reads one value and ignores the rest', () => {
-  assert.deepEqual(decodePrefix(list(short, 2), hex('92 a1 61 a0 ff c1'), 100), { value: ['a', ''], end: 4 });
-  assert.throws(() => decodePrefix(list(short, 2), hex('92 a1 61 a0'), 3), SchemaViolation);
+  assert.deepEqual(decodePrefix(list(short, 2), hex('92 a1 61 a0 ff c1')), ['a', '']);
+  assert.throws(() => decodePrefix(list(short, 2), hex('92 a1 61')), SchemaViolation);
 });
 
 test('trailing bytes and empty input are rejected', () => {

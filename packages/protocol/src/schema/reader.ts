@@ -49,24 +49,15 @@ function isIntegerToken(token: number): boolean {
 export class Reader {
   #bytes: Uint8Array = noBytes;
   #offset = 0;
-  #end = 0;
-
-  /** Starts reading `bytes` up to the offset `end`. */
-  begin(bytes: Uint8Array, end: number = bytes.length): this {
+  begin(bytes: Uint8Array): this {
     this.#bytes = asPlainBytes(bytes);
     this.#offset = 0;
-    this.#end = Math.min(end, bytes.length);
     return this;
-  }
-
-  /** Number of bytes read since `begin`. */
-  get offset(): number {
-    return this.#offset;
   }
 
   /** Throws if any input is left. */
   finish(): void {
-    const left = this.#end - this.#offset;
+    const left = this.#bytes.length - this.#offset;
     if (left > 0) throw new SchemaViolation(`${left} trailing bytes after the value`);
   }
 
@@ -119,7 +110,7 @@ export class Reader {
     if (token < 0x90 || (token >= 0xa0 && token !== 0xdc && token !== 0xdd)) throw this.#unexpected('an array');
     this.#offset++;
     const count = token < 0xa0 ? token & 0x0f : this.#number(token === 0xdc ? 2 : 4);
-    const left = this.#end - this.#offset;
+    const left = this.#bytes.length - this.#offset;
     // Every element takes at least one byte.
     if (count > left) throw new SchemaViolation(`${count} elements declared, ${left} bytes left`);
     return count;
@@ -167,7 +158,7 @@ export class Reader {
 
   #skip(length: number): number {
     const start = this.#offset;
-    const left = this.#end - start;
+    const left = this.#bytes.length - start;
     if (length > left) throw new SchemaViolation(`${length} bytes declared, ${left} left`);
     this.#offset = start + length;
     return start;
@@ -181,14 +172,14 @@ export class Reader {
   }
 
   #number(width: number): number {
-    if (width > this.#end - this.#offset) throw new SchemaViolation('unexpected end of input');
+    if (width > this.#bytes.length - this.#offset) throw new SchemaViolation('unexpected end of input');
     let value = 0;
     for (let left = width; left > 0; left--) value = value * 0x100 + this.#bytes[this.#offset++]!;
     return value;
   }
 
   #peek(): number {
-    if (this.#offset >= this.#end) throw new SchemaViolation('unexpected end of input');
+    if (this.#offset >= this.#bytes.length) throw new SchemaViolation('unexpected end of input');
     return this.#bytes[this.#offset]!;
   }
 

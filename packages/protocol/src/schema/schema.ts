@@ -62,12 +62,7 @@ export function decodeExact<T>(schema: Schema<T>, input: Uint8Array): T {
   return value;
 }
 
-/** Decodes one value from the first `maxBytes` of `input`, and returns it with the offset where it ends. */
-export function decodePrefix<T>(
-  schema: Pick<Schema<T>, 'read'>,
-  input: Uint8Array,
-  maxBytes: number,
-): { readonly value: T; readonly end: number } {
-  const value = schema.read(sharedReader.begin(input, maxBytes));
-  return { value, end: sharedReader.offset };
+/** Decodes one value from the start of `input`, and ignores the rest. */
+export function decodePrefix<T>(schema: Pick<Schema<T>, 'read'>, input: Uint8Array): T {
+  return schema.read(sharedReader.begin(input));
 }

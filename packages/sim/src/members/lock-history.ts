@@ -1,6 +1,6 @@
 import type { LockClaim, LockName } from '@conclave/protocol';
 import type { MemberObserver } from './observer.ts';
-import { type AppliedEntry, textOf } from './oracle.ts';
+import { type AppliedCommand, textOf } from './oracle.ts';
 
 /** The part of a request that concerns one lock. */
 export interface LoggedClaim {
@@ -64,7 +64,7 @@ export interface LockStep {
 }
 
 /** An applied entry with all of its effects on locks, so that invariants never see an intermediate state. */
-export interface LockEntry extends AppliedEntry {
+export interface LockEntry extends AppliedCommand {
   readonly steps: readonly LockStep[];
   /** The locks whose holders or queue changed. */
   readonly touched: ReadonlySet<LoggedLock>;
@@ -105,7 +105,7 @@ export class LockHistory implements MemberObserver {
     return requests.map(describeRequest).join(' ');
   }
 
-  onApply(entry: AppliedEntry): void {
+  onApply(entry: AppliedCommand): void {
     const { applied, command } = entry;
     if (command === null || applied.repeated) return;
     const { deadlines, notifications, response, revision } = applied;
@@ -169,11 +169,11 @@ export class LockHistory implements MemberObserver {
     for (const observer of this.#observers) observer.onLockChange?.(entry);
   }
 
-  #recordRequest({ applied: { response }, command, entry }: AppliedEntry): void {
+  #recordRequest({ applied: { response }, command, entry }: AppliedCommand): void {
     if (response?.type === 'sessionOpen') this.#session(response.session);
     if (command === null || response?.type !== 'lockAcquire') return;
     const { operation } = command;
-    const { identity } = command.header;
+    const { identity } = command;
     if (!('claims' in operation) || identity.by !== 'session') return;
     const { sequence, session } = identity;
     const claims = operation.claims.map((claim) => this.#claim(claim));
@@ -203,9 +203,9 @@ export class LockHistory implements MemberObserver {
   }
 
   /** Records an upgrade or downgrade. */
-  #recordConversion({ applied: { response }, command }: AppliedEntry): void {
+  #recordConversion({ applied: { response }, command }: AppliedCommand): void {
     const operation = command?.operation;
-    const identity = command?.header.identity;
+    const identity = command?.identity;
     if (response?.type !== 'lockConvert' || operation?.type !== 'lockConvert' || identity?.by !== 'session') return;
     const request = this.request(identity.session, operation.sequence);
     if (request === null || response.fence === null) return;

@@ -1,7 +1,7 @@
 import type { ClientProcess } from './client-process.ts';
 import type { MemberHost } from './host.ts';
 import type { LockEntry } from './lock-history.ts';
-import type { AppliedEntry, Oracle } from './oracle.ts';
+import type { AppliedCommand, Oracle } from './oracle.ts';
 
 /** An SDK operation, with the arguments that the invariants need. */
 export type Action =
@@ -60,7 +60,7 @@ export interface Change {
 /** Hooks through which an invariant watches a whole-member run. */
 export interface MemberObserver {
   readonly name: string;
-  onApply?(applied: AppliedEntry): void;
+  onApply?(applied: AppliedCommand): void;
   /** An entry changed a lock's holders or queue. Called after `onApply`. */
   onLockChange?(entry: LockEntry): void;
   onResult?(call: Call, result: CallResult): void;

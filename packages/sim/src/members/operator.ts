@@ -8,7 +8,7 @@ import { Violation } from '../violation.ts';
 import type { ClientProcess } from './client-process.ts';
 import type { MemberHost } from './host.ts';
 import type { MemberObserver } from './observer.ts';
-import type { AppliedEntry } from './oracle.ts';
+import type { AppliedCommand } from './oracle.ts';
 import type { OperatorSettings } from './settings.ts';
 
 /** A new member that has been added but not yet started. */
@@ -69,7 +69,7 @@ export class MemberOperator implements MemberObserver {
     this.#stopped = true;
   }
 
-  onApply({ applied: { repeated, response }, command }: AppliedEntry): void {
+  onApply({ applied: { repeated, response }, command }: AppliedCommand): void {
     if (command === null || repeated) return;
     const { operation } = command;
     if (response?.type === 'memberRole' && operation.type === 'memberRole' && response.changed) {

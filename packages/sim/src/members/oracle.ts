@@ -1,14 +1,21 @@
 import { type Entry, EntryKind, type MemberId } from '@conclave/core';
-import { type CommandHeader, decodeCommand, decodeOperation, type KeyEvent, type Operation } from '@conclave/protocol';
+import { type Command, decodeEntryPayload, decodeOperation, type KeyEvent, type Operation } from '@conclave/protocol';
 import { type Applied, type Digest, type Membership, StateMachine } from '@conclave/state-machine';
 import { assertInvariant } from '../violation.ts';
 import type { Change } from './observer.ts';
 
-/** An entry and its effects, captured when the first member applied it. */
-export interface AppliedEntry {
+export interface DecodedCommand extends Omit<Command, 'operation'> {
+  readonly operation: Operation;
+  readonly encodedOperation: Uint8Array;
+}
+
+/** A command and its effects, captured when the first member applied it. */
+export interface AppliedCommand {
   readonly entry: Entry;
+  /** Position of the command in the entry. */
+  readonly position: number;
   /** Null for an entry without a command. */
-  readonly command: { readonly header: CommandHeader; readonly operation: Operation } | null;
+  readonly command: DecodedCommand | null;
   /** The key changes at `applied.revision`. */
   readonly changes: readonly Change[];
   readonly applied: Applied;
@@ -29,11 +36,11 @@ export class Oracle {
   readonly #digests = new Map<number, string>();
   readonly #records = new Map<string, Uint8Array>();
   readonly #machine: StateMachine;
-  readonly #listener: (applied: AppliedEntry) => void;
+  readonly #listener: (applied: AppliedCommand) => void;
   /** Number of member checkpoints compared. */
   compared = 0;
 
-  constructor(listener: (applied: AppliedEntry) => void) {
+  constructor(listener: (applied: AppliedCommand) => void) {
     this.#listener = listener;
     this.#machine = new StateMachine({ values: { read: (key) => this.#records.get(textOf(key)) } });
   }
@@ -99,17 +106,18 @@ export class Oracle {
       () => `entry ${entry.index} does not follow ${this.log.length}`,
     );
     this.log.push(entry);
-    const command = entry.kind === EntryKind.Command ? entry.data : null;
-    const applied = this.#machine.apply(entry.index, entry.term, command);
+    const data = entry.kind === EntryKind.Command ? entry.data : null;
+    const commands = data === null ? [] : decodeEntryPayload(data).commands.map(decode);
+    this.#machine.apply(entry.index, entry.term, data, (applied, position) => {
+      const changes = applied.events?.events.map(changeOf) ?? [];
+      this.#listener({ entry, position, command: commands[position] ?? null, changes, applied, atMs });
+    });
     if (this.index % entriesPerCheckpoint === 0) this.#checkpoint();
-    const changes = applied.events?.events.map(changeOf) ?? [];
-    this.#listener({ entry, command: command === null ? null : decode(command), changes, applied, atMs });
   }
 }
 
-function decode(command: Uint8Array): AppliedEntry['command'] {
-  const { header, operation } = decodeCommand(command);
-  return { header, operation: decodeOperation(operation) };
+function decode(command: Command): DecodedCommand {
+  return { ...command, operation: decodeOperation(command.operation), encodedOperation: command.operation };
 }
 
 function changeOf(event: KeyEvent): Change {

@@ -7,7 +7,7 @@ import type { Holders } from './holders.ts';
 import type { LinearizableKeys } from './invariants/linearizable-keys.ts';
 import type { LockAdmin } from './lock-admin.ts';
 import type { CallResult, Item, MemberObserver } from './observer.ts';
-import type { AppliedEntry, Oracle } from './oracle.ts';
+import type { AppliedCommand, Oracle } from './oracle.ts';
 import type { ClientSettings } from './settings.ts';
 
 const meanElectionPauseDelayMs = 150;
@@ -64,7 +64,7 @@ export class Workload implements MemberObserver {
     this.#world.holders.stop();
   }
 
-  onApply({ entry }: AppliedEntry): void {
+  onApply({ entry }: AppliedCommand): void {
     if (entry.kind !== EntryKind.Noop || this.#isStopped) return;
     const { clients, random, scheduler, settings } = this.#world;
     for (const client of clients) {

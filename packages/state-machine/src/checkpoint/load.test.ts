@@ -99,7 +99,7 @@ test('an entry of a later version stops the member', () => {
   const machine = new StateMachine({ values: { read: () => undefined } });
   const known = command(put('a', '1'));
   const later = known.slice();
-  assert.equal(later[1], commandVersion, 'the version stands first in the header');
+  assert.equal(later[1], commandVersion, 'the version is the first field');
   later[1] = commandVersion + 1;
   assert.throws(() => machine.apply(1, 1, later), UnknownCommandError);
   assert.throws(() => machine.apply(1, 1, known), /must stop/);
@@ -111,7 +111,7 @@ test('entries are applied in order and once', () => {
   assert.throws(() => member.machine.apply(1, 1, null), /entry 1 after 1/);
   assert.throws(() => member.machine.apply(3, 1, null), /entry 3 after 1/);
   assert.throws(() => member.machine.apply(2, 0, null), /term 0 after 1/);
-  assert.equal(member.machine.apply(2, 1, null).response, null);
+  assert.equal(member.apply({ term: 1, command: null }).response, null);
 });
 
 test('a checkpoint encodes each changed record once and skips short-lived records', () => {

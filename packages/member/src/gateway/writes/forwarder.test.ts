@@ -192,8 +192,9 @@ class World {
     const entry: Entry = { index, term, kind: EntryKind.Command, data: new Uint8Array(0) };
     const outcome = { repeated: false, response: {}, action: null } as Applied;
     this.#after(latencyMs, () => {
-      if (!this.losesResponse(index)) this.writes.handleProposed(leader, { type: 'proposed', request, index, term });
-      if (!this.isBehind) this.writes.waiters.applied(entry, outcome);
+      if (!this.losesResponse(index))
+        this.writes.handleProposed(leader, { type: 'proposed', request, index, term, position: 0 });
+      if (!this.isBehind) this.writes.waiters.applied(entry, outcome, 0);
     });
   }
 }

@@ -63,12 +63,12 @@ const planted: readonly Bug[] = [
     seenIn: 'etcd#22065',
     budgetFactor: 3,
     edits: [
-      { file: 'state-machine/src/apply.ts', find: '      checkOwner(session, principalOf(header));\n', replace: '' },
+      { file: 'state-machine/src/apply.ts', find: '      checkOwner(session, principalOf(command));\n', replace: '' },
       {
         file: 'state-machine/src/apply.ts',
         find: '      cached = findDuplicate(state, session, identity);\n',
         replace: `      cached = findDuplicate(state, session, identity);
-      if (cached === null) checkOwner(session, principalOf(header));
+      if (cached === null) checkOwner(session, principalOf(command));
 `,
       },
     ],

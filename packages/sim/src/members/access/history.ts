@@ -1,6 +1,5 @@
-import type { CommandHeader } from '@conclave/protocol';
 import type { MemberObserver } from '../observer.ts';
-import { type AppliedEntry, textOf } from '../oracle.ts';
+import { type AppliedCommand, type DecodedCommand, textOf } from '../oracle.ts';
 import { covers, grantsOf, type Need, noRules, type Rules, withChanges } from './naive-rules.ts';
 import type { AccessSettings } from './settings.ts';
 
@@ -12,16 +11,16 @@ interface LoggedLease {
 }
 
 /** Returns `null` if the client had no credentials, whatever author it claimed. */
-export function principalOf({ author, rulesIndex }: CommandHeader): string | null {
+export function principalOf({ author, rulesIndex }: DecodedCommand): string | null {
   return rulesIndex === null ? null : author;
 }
 
-/** Returns the sessions that the entry opened, resumed or used with success. */
-export function sessionsUsedBy({ applied: { repeated, response }, command }: AppliedEntry): number[] {
+/** Returns the sessions that the command opened, resumed or used with success. */
+export function sessionsUsedBy({ applied: { repeated, response }, command }: AppliedCommand): number[] {
   if (response?.type === 'sessionOpen') return [response.session];
   if (response?.type === 'sessionAttach')
     return response.sessions.filter(({ ttlMs }) => ttlMs !== null).map(({ session }) => session);
-  const identity = command?.header.identity;
+  const identity = command?.identity;
   return identity?.by === 'session' && (repeated || response?.type !== 'error') ? [identity.session] : [];
 }
 
@@ -56,18 +55,18 @@ export class AccessHistory implements MemberObserver {
     return rules;
   }
 
-  onApply(logged: AppliedEntry): void {
+  onApply(logged: AppliedCommand): void {
     const { applied, command, entry } = logged;
     const before = this.current;
     const hasChanged = applied.response?.type === 'rulesSet' && applied.response.succeeded && !applied.repeated;
     if (hasChanged && command?.operation.type === 'rulesSet') {
-      this.#rules.push(withChanges(before, entry.index, command.operation.changes));
+      this.#rules[entry.index] = withChanges(before, entry.index, command.operation.changes);
       this.#countChanges(before, this.current);
-    } else this.#rules.push(before);
-    if (command !== null) this.#trackLeases(logged, principalOf(command.header));
+    } else this.#rules[entry.index] = before;
+    if (command !== null) this.#trackLeases(logged, principalOf(command));
   }
 
-  #trackLeases(logged: AppliedEntry, principal: string | null): void {
+  #trackLeases(logged: AppliedCommand, principal: string | null): void {
     const { index } = logged.entry;
     for (const change of logged.applied.deadlines) {
       if (change.type === 'leaseGranted')
@@ -76,7 +75,7 @@ export class AccessHistory implements MemberObserver {
       if (ended !== undefined) ended.endedAt = index;
     }
     // A session without an owner passes to the first principal that presents its secret.
-    if (principal === null || logged.command?.header.identity.by === 'session') return;
+    if (principal === null || logged.command?.identity.by === 'session') return;
     for (const session of sessionsUsedBy(logged)) {
       const lease = this.leases.get(session);
       if (lease?.owner !== null) continue;

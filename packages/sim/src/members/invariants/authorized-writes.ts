@@ -1,15 +1,15 @@
-import { type ClientMessage, decodeCommand } from '@conclave/protocol';
+import type { ClientMessage } from '@conclave/protocol';
 import { assertInvariant } from '../../violation.ts';
 import { type AccessHistory, principalOf } from '../access/history.ts';
 import { type Need, needsOf, tokensOf, toUseLock } from '../access/naive-rules.ts';
 import type { TappedConnection, WireObserver } from '../access/wiretap.ts';
 import type { LockHistory } from '../lock-history.ts';
-import { type AppliedEntry, textOf } from '../oracle.ts';
+import { type AppliedCommand, type DecodedCommand, textOf } from '../oracle.ts';
 
 /** This many bytes of an operation include the unique part of its value. */
 const fingerprintBytes = 96;
 
-/** Every entry that took effect was allowed by the rules before it, and came with a token that was still valid. */
+/** Every command that took effect was allowed by the rules before it, and came with a token that was still valid. */
 export class AuthorizedWrites implements WireObserver {
   readonly name = 'authorized writes';
   /** A revocation overtook the outdated writes. The revoked ones are those that it also forbade. */
@@ -30,18 +30,18 @@ export class AuthorizedWrites implements WireObserver {
 
   onReceived({ token }: TappedConnection, message: ClientMessage): void {
     if (message.type !== 'mutate') return;
-    const key = fingerprintOf(message);
+    const key = fingerprintOf(message.operation);
     this.#senders.set(key, (this.#senders.get(key) ?? new Set<string | null>()).add(token));
   }
 
-  onApply(logged: AppliedEntry): void {
+  onApply(logged: AppliedCommand): void {
     const { applied, command, entry } = logged;
     const { response } = applied;
-    // Every simulated client has a name, so an entry without an author is the leader's own.
-    if (command === null || command.header.author === null) return;
-    const principal = principalOf(command.header);
+    // Every simulated client has a name, so a command without an author is the leader's own.
+    if (command === null || command.author === null) return;
+    const principal = principalOf(command);
     if (principal?.startsWith('host/') === true) return;
-    const refusal = this.#refusal(logged, principal, [...needsOf(command.operation), ...this.#toUpgrade(logged)]);
+    const refusal = this.#refusal(command, entry.index, [...needsOf(command.operation), ...this.#toUpgrade(logged)]);
     if (response?.type === 'error') {
       if (response.code !== 'UNAUTHENTICATED') return;
       this.counts.writesOutdated++;
@@ -56,19 +56,20 @@ export class AuthorizedWrites implements WireObserver {
     );
   }
 
-  #refusal({ entry }: AppliedEntry, principal: string | null, needs: readonly Need[]): string | null {
-    const before = entry.index - 1;
+  #refusal(command: DecodedCommand, index: number, needs: readonly Need[]): string | null {
+    const principal = principalOf(command);
+    const before = index - 1;
     if (principal === null) return this.#history.refusal(before, null, needs);
     // Members build `sessionOpen` and `sessionAttach` themselves, so these have no recorded sender.
-    const senders = this.#senders.get(fingerprintOf(decodeCommand(entry.data)));
+    const senders = this.#senders.get(fingerprintOf(command.encodedOperation));
     const token = tokensOf(this.#history.rulesAt(before), principal).find((valid) => senders?.has(valid) ?? true);
     return token === undefined
       ? `${principal} sent it with no valid token`
       : this.#history.refusal(before, token, needs);
   }
 
-  #toUpgrade({ applied: { repeated, response }, command }: AppliedEntry): Need[] {
-    const [operation, identity] = [command?.operation, command?.header.identity];
+  #toUpgrade({ applied: { repeated, response }, command }: AppliedCommand): Need[] {
+    const [operation, identity] = [command?.operation, command?.identity];
     if (operation?.type !== 'lockConvert' || operation.mode !== 'exclusive' || identity?.by !== 'session') return [];
     if (repeated || response?.type !== 'lockConvert' || response.outcome === 'ended') return [];
     const claims = this.#locks.request(identity.session, operation.sequence)?.claims ?? [];
@@ -78,6 +79,6 @@ export class AuthorizedWrites implements WireObserver {
   }
 }
 
-function fingerprintOf({ operation }: { readonly operation: Uint8Array }): string {
+function fingerprintOf(operation: Uint8Array): string {
   return textOf(operation.subarray(0, fingerprintBytes));
 }

@@ -2,7 +2,7 @@ import type { Response } from '@conclave/state-machine';
 import { assertInvariant } from '../../violation.ts';
 import { principalOf } from '../access/history.ts';
 import type { MemberObserver } from '../observer.ts';
-import { type AppliedEntry, textOf } from '../oracle.ts';
+import { type AppliedCommand, textOf } from '../oracle.ts';
 
 /** A request takes effect once per sequence number or idempotency key, and a duplicate gets the same response. */
 export class Deduplication implements MemberObserver {
@@ -11,14 +11,14 @@ export class Deduplication implements MemberObserver {
   readonly #revisions = new Map<string, number | null>();
   repeats = 0;
 
-  onApply({ applied: { repeated, response }, command, entry }: AppliedEntry): void {
+  onApply({ applied: { repeated, response }, command, entry }: AppliedCommand): void {
     if (command === null || response === null || response.type === 'error') return;
-    const { identity } = command.header;
+    const { identity } = command;
     if (identity.by === 'none') return;
     const request =
       identity.by === 'session'
         ? `${identity.session}/${identity.sequence}`
-        : `${principalOf(command.header)}/${textOf(identity.key)}`;
+        : `${principalOf(command)}/${textOf(identity.key)}`;
     const revision = revisionOf(response);
     const first = this.#revisions.get(request);
     const label = (): string => `${command.operation.type} ${request} at ${entry.index}`;

@@ -2,7 +2,7 @@ import { electionKey } from '@conclave/protocol';
 import { assertInvariant } from '../../violation.ts';
 import type { LockEntry, LockHistory } from '../lock-history.ts';
 import type { LeaderRecord, MemberObserver, ObservedLeader } from '../observer.ts';
-import { type AppliedEntry, textOf } from '../oracle.ts';
+import { type AppliedCommand, textOf } from '../oracle.ts';
 
 /** What an election publishes: its leader and value, or null if it has no leader. */
 type ElectionState = ObservedLeader | null;
@@ -26,9 +26,9 @@ export class Elections implements MemberObserver {
     this.#elections = new Map(names.map((name) => [textOf(electionKey(Buffer.from(name))), `election/${name}`]));
   }
 
-  onApply({ applied: { repeated }, changes, command, entry }: AppliedEntry): void {
+  onApply({ applied: { repeated }, changes, command, entry }: AppliedCommand): void {
     const operation = command?.operation;
-    const identity = command?.header.identity;
+    const identity = command?.identity;
     if (operation?.type === 'compact' && !repeated) this.#isCompacted = true;
     if (operation !== undefined && 'claims' in operation && operation.value !== null && identity?.by === 'session')
       this.#values.set(`${identity.session}/${identity.sequence}`, textOf(operation.value));

@@ -1,7 +1,7 @@
 import { assertInvariant } from '../../violation.ts';
 import { describeRequest, type LockEntry, type LockHistory } from '../lock-history.ts';
 import type { MemberObserver } from '../observer.ts';
-import type { AppliedEntry } from '../oracle.ts';
+import type { AppliedCommand } from '../oracle.ts';
 
 /** A session that has ended is granted nothing, and its requests fail. */
 export class EndedSessions implements MemberObserver {
@@ -24,8 +24,8 @@ export class EndedSessions implements MemberObserver {
     }
   }
 
-  onApply({ applied: { response }, command, entry }: AppliedEntry): void {
-    const identity = command?.header.identity;
+  onApply({ applied: { response }, command, entry }: AppliedCommand): void {
+    const identity = command?.identity;
     if (identity?.by !== 'session' || response === null || response.type === 'error') return;
     // These operations can end their own session and still succeed.
     if (command?.operation.type === 'sessionClose' || command?.operation.type === 'leaseRevoke') return;

@@ -1,7 +1,7 @@
 import { assertInvariant } from '../../violation.ts';
 import type { LockHistory } from '../lock-history.ts';
 import type { MemberObserver } from '../observer.ts';
-import type { AppliedEntry } from '../oracle.ts';
+import type { AppliedCommand } from '../oracle.ts';
 
 /** Once a session has moved to a new connection, requests from its older connections have no effect. */
 export class Epochs implements MemberObserver {
@@ -14,8 +14,8 @@ export class Epochs implements MemberObserver {
     this.#history = history;
   }
 
-  onApply({ applied: { repeated, response }, command, entry }: AppliedEntry): void {
-    const identity = command?.header.identity;
+  onApply({ applied: { repeated, response }, command, entry }: AppliedCommand): void {
+    const identity = command?.identity;
     if (identity?.by !== 'session' || repeated) return;
     const epoch = this.#history.sessions.get(identity.session)?.epoch ?? 0;
     if (identity.epoch >= epoch) return;

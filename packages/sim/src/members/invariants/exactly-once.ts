@@ -1,7 +1,7 @@
 import { assertInvariant } from '../../violation.ts';
 import { describe, isCallValue } from '../calls.ts';
 import type { Call, CallResult, MemberObserver } from '../observer.ts';
-import type { AppliedEntry } from '../oracle.ts';
+import type { AppliedCommand } from '../oracle.ts';
 
 /** Each call's unique value is written at most once: exactly once if acknowledged, and never if rejected. */
 export class ExactlyOnce implements MemberObserver {
@@ -10,7 +10,7 @@ export class ExactlyOnce implements MemberObserver {
   readonly #acknowledged: { readonly by: string; readonly value: string }[] = [];
   readonly #rejected: { readonly call: Call; readonly value: string }[] = [];
 
-  onApply({ changes }: AppliedEntry): void {
+  onApply({ changes }: AppliedCommand): void {
     for (const { value } of changes) {
       // Skip election values, which are not written by calls and may repeat.
       if (value === null || !isCallValue(value)) continue;

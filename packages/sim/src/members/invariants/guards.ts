@@ -3,7 +3,7 @@ import { assertInvariant } from '../../violation.ts';
 import { describe } from '../calls.ts';
 import { formatLockName, type LockHistory } from '../lock-history.ts';
 import type { Call, CallResult, MemberObserver } from '../observer.ts';
-import type { AppliedEntry } from '../oracle.ts';
+import type { AppliedCommand } from '../oracle.ts';
 
 type Guard = Extract<Compare, { target: 'lock' }>;
 
@@ -17,7 +17,7 @@ export class Guards implements MemberObserver {
     this.#history = history;
   }
 
-  onApply({ applied: { repeated, response }, command, entry }: AppliedEntry): void {
+  onApply({ applied: { repeated, response }, command, entry }: AppliedCommand): void {
     const operation = command?.operation;
     if (repeated || operation?.type !== 'txn' || response?.type !== 'txn') return;
     const guards = operation.compares.filter((compare): compare is Guard => compare.target === 'lock');

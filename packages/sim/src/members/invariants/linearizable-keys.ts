@@ -1,7 +1,7 @@
 import { assertInvariant } from '../../violation.ts';
 import { describe } from '../calls.ts';
 import type { Call, CallResult, Change, Item, MemberObserver } from '../observer.ts';
-import type { AppliedEntry } from '../oracle.ts';
+import type { AppliedCommand } from '../oracle.ts';
 
 interface Version {
   readonly revision: number;
@@ -26,7 +26,7 @@ export class LinearizableKeys implements MemberObserver {
     return last === undefined || last.value === null ? 0 : last.revision;
   }
 
-  onApply({ applied: { events }, changes }: AppliedEntry): void {
+  onApply({ applied: { events }, changes }: AppliedCommand): void {
     if (events === null) return;
     const { revision } = events;
     this.#changes.set(revision, changes);

@@ -1,7 +1,7 @@
 import { assertInvariant } from '../../violation.ts';
 import { describeRequest, type LockEntry, type LockHistory, type LockStep } from '../lock-history.ts';
 import type { MemberObserver } from '../observer.ts';
-import type { AppliedEntry } from '../oracle.ts';
+import type { AppliedCommand } from '../oracle.ts';
 
 /** A canceled, rejected or released request is never granted. A release or cancel ends exactly the request it names. */
 export class Releases implements MemberObserver {
@@ -33,9 +33,9 @@ export class Releases implements MemberObserver {
     }
   }
 
-  onApply({ applied: { repeated, response }, command, entry }: AppliedEntry): void {
+  onApply({ applied: { repeated, response }, command, entry }: AppliedCommand): void {
     if (command === null || repeated || response === null) return;
-    const { identity } = command.header;
+    const { identity } = command;
     const { operation } = command;
     if (identity.by !== 'session') return;
     const endsRequest =
@@ -55,10 +55,10 @@ export class Releases implements MemberObserver {
 }
 
 /** Returns whether the command names the request by session and sequence, and also by fence for a release. */
-function isNamed({ request }: LockStep, command: AppliedEntry['command']): boolean {
-  if (command === null || command.header.identity.by !== 'session') return false;
+function isNamed({ request }: LockStep, command: AppliedCommand['command']): boolean {
+  if (command === null || command.identity.by !== 'session') return false;
   const { operation } = command;
-  if (command.header.identity.session !== request.session) return false;
+  if (command.identity.session !== request.session) return false;
   if (operation.type === 'lockRelease')
     return operation.sequence === request.sequence && operation.fence === request.fence;
   return operation.type === 'lockCancel' && operation.sequence === request.sequence;

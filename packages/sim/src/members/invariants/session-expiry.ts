@@ -1,7 +1,7 @@
 import { assertInvariant } from '../../violation.ts';
 import type { ClientProcess } from '../client-process.ts';
 import type { MemberObserver } from '../observer.ts';
-import type { AppliedEntry } from '../oracle.ts';
+import type { AppliedCommand } from '../oracle.ts';
 
 /** The cluster never expires a session that its client still believes to be alive. */
 export class SessionExpiry implements MemberObserver {
@@ -13,7 +13,7 @@ export class SessionExpiry implements MemberObserver {
     this.#clients = clients;
   }
 
-  onApply({ applied: { notifications } }: AppliedEntry): void {
+  onApply({ applied: { notifications } }: AppliedCommand): void {
     for (const notification of notifications) {
       if (notification.type !== 'sessionEnded' || notification.cause !== 'expired') continue;
       this.expired++;

@@ -1,7 +1,7 @@
 import { assertInvariant } from '../../violation.ts';
 import { type AccessHistory, principalOf, sessionsUsedBy } from '../access/history.ts';
 import type { MemberObserver } from '../observer.ts';
-import { type AppliedEntry, type Oracle, textOf } from '../oracle.ts';
+import { type AppliedCommand, type Oracle, textOf } from '../oracle.ts';
 
 /** A lease never changes its owner. Only the owner can use a session, or receive a response that was cached for it. */
 export class StableOwners implements MemberObserver {
@@ -18,11 +18,11 @@ export class StableOwners implements MemberObserver {
     this.#oracle = oracle;
   }
 
-  onApply(logged: AppliedEntry): void {
+  onApply(logged: AppliedCommand): void {
     const { applied, command, entry } = logged;
     if (command === null) return;
     const { leases } = this.#history;
-    const principal = principalOf(command.header);
+    const principal = principalOf(command);
     if (applied.response?.type === 'error' && applied.response.code === 'PERMISSION_DENIED')
       this.counts.foreignSessions++;
     for (const session of sessionsUsedBy(logged)) {
@@ -42,11 +42,11 @@ export class StableOwners implements MemberObserver {
         () => `lease ${lease} passed from ${owner} to ${actual} at ${entry.index}`,
       );
     }
-    const { identity } = command.header;
+    const { identity } = command;
     if (identity.by === 'key') this.#checkKey(logged, textOf(identity.key), principal);
   }
 
-  #checkKey({ applied, entry }: AppliedEntry, key: string, principal: string | null): void {
+  #checkKey({ applied, entry }: AppliedCommand, key: string, principal: string | null): void {
     const users = this.#keyUsers.get(key) ?? new Set();
     if (users.has(principal)) return;
     if (users.size > 0) this.counts.foreignKeys++;

@@ -6,7 +6,7 @@ import { type AccessHistory, sessionsUsedBy } from '../access/history.ts';
 import { toUseLease } from '../access/naive-rules.ts';
 import type { TappedConnection, WireObserver } from '../access/wiretap.ts';
 import type { MemberHost } from '../host.ts';
-import type { AppliedEntry } from '../oracle.ts';
+import type { AppliedCommand } from '../oracle.ts';
 import type { PeerNetwork } from '../peer-network.ts';
 
 interface Cluster {
@@ -84,7 +84,7 @@ export class TimelyExpiry implements WireObserver {
     });
   }
 
-  onApply(logged: AppliedEntry): void {
+  onApply(logged: AppliedCommand): void {
     const { applied, atMs, command } = logged;
     for (const change of applied.deadlines) {
       if (change.type === 'leaseGranted') this.#leases.set(change.lease, { ttlMs: change.ttlMs, renewedMs: atMs });
@@ -96,7 +96,7 @@ export class TimelyExpiry implements WireObserver {
       if (blocked.has(this.#history.leases.get(change.lease)?.owner ?? '')) this.counts.blockedExpiries++;
     }
     // The leader renews a session when it proposes a write, before it knows the outcome.
-    if (command?.header.identity.by === 'session') this.#renew(command.header.identity.session);
+    if (command?.identity.by === 'session') this.#renew(command.identity.session);
     else for (const session of sessionsUsedBy(logged)) this.#expectRenewals(session, logged.entry.index);
     this.#checkDeadlines(logged);
   }
@@ -108,7 +108,7 @@ export class TimelyExpiry implements WireObserver {
     }
   }
 
-  #checkDeadlines({ atMs, entry }: AppliedEntry): void {
+  #checkDeadlines({ atMs, entry }: AppliedCommand): void {
     if (!this.#cluster.hosts.some((host) => (host.member?.applied ?? 0) >= entry.index && host.isLeader)) return;
     if (entry.term !== this.#term || atMs - this.#progressMs > maxGapMs) this.#lastFaultMs = atMs;
     this.#term = entry.term;

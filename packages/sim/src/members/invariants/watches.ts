@@ -1,6 +1,6 @@
 import { assertInvariant, Violation } from '../../violation.ts';
 import type { Change, Item, MemberObserver, WatchRecord } from '../observer.ts';
-import type { AppliedEntry } from '../oracle.ts';
+import type { AppliedCommand } from '../oracle.ts';
 import type { LinearizableKeys } from './linearizable-keys.ts';
 
 interface HistoryRevision {
@@ -35,7 +35,7 @@ export class Watches implements MemberObserver {
     this.#readers = readers;
   }
 
-  onApply({ applied: { events, response }, changes, command }: AppliedEntry): void {
+  onApply({ applied: { events, response }, changes, command }: AppliedCommand): void {
     const operation = command?.operation;
     if (operation?.type === 'compact' && response?.type === 'compact') {
       this.#compacted = Math.max(this.#compacted, operation.revision);
