@@ -1,6 +1,7 @@
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { type Client, ConclaveError, type ConclaveErrorCode, type ConnectOptions, connect } from '@conclave/client';
+import { readCaFile } from '@conclave/client/internal';
 import type { Arguments, Option } from './command.ts';
 import { parseCredentials } from './credentials.ts';
 import { exitCode, UsageError } from './exit.ts';
@@ -59,14 +60,11 @@ export function parseTarget(parsed: Arguments): Target {
 function parseCa(parsed: Arguments): string | undefined {
   const path = parsed.text('ca');
   if (path === undefined) return undefined;
-  let problem = 'no certificate found';
   try {
-    const text = readFileSync(path, 'utf8');
-    if (text.includes('CERTIFICATE-----')) return text;
+    return readCaFile('--ca', path);
   } catch (error) {
-    problem = String((error as NodeJS.ErrnoException).code);
+    throw new UsageError((error as Error).message);
   }
-  throw new UsageError(`--ca must name a file with PEM certificates, got ${path}: ${problem}`);
 }
 
 function parseEndpoints(parsed: Arguments): string[] {

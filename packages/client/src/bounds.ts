@@ -27,6 +27,8 @@ export const bounds = {
   maxConnectionAttempts: 4,
   /** Concurrent TLS handshakes with one URL, for all clients of a Node.js process together. */
   maxHandshakesPerUrl: 16,
+  /** Pause in those handshakes after the URL has refused a connection while others were waiting. */
+  refusedPauseMs: 200,
   /** Delay before the next address is tried in parallel (the Connection Attempt Delay of RFC 8305). */
   attemptDelayMs: 250,
   /** Delay before a second, parallel attempt at an address that has worked before. */

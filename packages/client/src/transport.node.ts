@@ -1,7 +1,8 @@
 // The connection below a WebSocket in Node.js: TCP, TLS or a Unix socket.
+import { getFips } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { connect, isIP, type Socket } from 'node:net';
-import { connect as connectTls, createSecureContext, type SecureContext } from 'node:tls';
+import tls, { type SecureContext } from 'node:tls';
 import type { Trust } from './environment.ts';
 
 interface TlsSession {
@@ -26,7 +27,7 @@ export function openTransport(url: string, trust: Trust): Socket {
   // A resumed session skips certificate checks, so it is valid only for the same host and the same authorities.
   const session = sessions.get(trust)?.find((known) => known.url === url && known.ca === ca)?.ticket;
   const servername = isIP(host) === 0 ? host : '';
-  const socket = connectTls({
+  const socket = tls.connect({
     host,
     port: Number(port || 443),
     servername,
@@ -34,6 +35,9 @@ export function openTransport(url: string, trust: Trust): Socket {
     session,
     ALPNProtocols: ['http/1.1'],
   });
+  // To check the host name, Node.js copies and describes the whole chain, which OpenSSL has already verified. The
+  // check reads only the first certificate.
+  Object.assign(socket, { getPeerCertificate: socket.getPeerCertificate.bind(socket, false) });
   const others = (): TlsSession[] => (sessions.get(trust) ?? []).filter((known) => known.url !== url);
   sessions.set(trust, others());
   socket.on('session', (ticket) => sessions.set(trust, [...others(), { url, ca, ticket }].slice(-maxSessions)));
@@ -44,8 +48,21 @@ let latestContext: { readonly ca: string | undefined; readonly context: SecureCo
 
 /** Reuses the latest context, because creating one parses the certificates again. */
 function secureContextFor(ca: string | undefined): SecureContext {
-  if (latestContext === null || latestContext.ca !== ca) latestContext = { ca, context: createSecureContext({ ca }) };
+  if (latestContext === null || latestContext.ca !== ca) {
+    latestContext = { ca, context: tls.createSecureContext({ ca, ecdhCurve: keyExchangeGroups() }) };
+  }
   return latestContext.context;
+}
+
+/**
+ * Offers X25519 first, even if the host's `openssl.cnf` prefers P-384, which triples the cost of a handshake. The
+ * application's own choice and FIPS mode take precedence, and so does the post-quantum default of OpenSSL 3.5 and
+ * later.
+ */
+function keyExchangeGroups(): string {
+  const mayChoose =
+    tls.DEFAULT_ECDH_CURVE === 'auto' && getFips() === 0 && /^3\.[0-4]\./.test(process.versions.openssl);
+  return mayChoose ? 'X25519:P-256:P-384:P-521:X448' : tls.DEFAULT_ECDH_CURVE;
 }
 
 class CaFileError extends Error {}
@@ -53,7 +70,11 @@ class CaFileError extends Error {}
 /** Reads the file for each connection, so that a running process picks up a new authority. */
 function readDefaultCa(): string | undefined {
   const path = process.env['CONCLAVE_CA'] ?? '';
-  if (path === '') return undefined;
+  return path === '' ? undefined : readCaFile('$CONCLAVE_CA', path);
+}
+
+/** Returns the PEM certificates in a file, or throws an error that names `source`, the setting that gave the path. */
+export function readCaFile(source: string, path: string): string {
   let problem = 'no certificate found';
   try {
     const text = readFileSync(path, 'utf8');
@@ -61,7 +82,7 @@ function readDefaultCa(): string | undefined {
   } catch (error) {
     problem = String((error as NodeJS.ErrnoException).code);
   }
-  throw new CaFileError(`$CONCLAVE_CA must name a file with PEM certificates, got ${path}: ${problem}`);
+  throw new CaFileError(`${source} must name a file with PEM certificates, got ${path}: ${problem}`);
 }
 
 /** Remedies by error code. */

@@ -80,11 +80,16 @@ export const bounds = {
 
   // TLS
 
-  /** Handshakes that each port starts per second. Further connections wait. */
-  handshakesPerSecond: 500,
-  /** Handshakes started in one turn of the event loop. */
-  handshakeBurst: 8,
-  /** Unfinished handshakes of one address. It could otherwise stall thousands and then continue them all at once. */
+  /** Shares of the event loop for the handshakes of the client port and the peer port. Further connections wait. */
+  handshakeShare: 0.5,
+  peerHandshakeShare: 0.25,
+  /** Handshakes run this long before they yield to the event loop. */
+  handshakeSliceMs: 4,
+  /** Handshakes that start together. */
+  handshakeBatch: 4,
+  /** An address with this many queued records starts no handshake, so that its running ones finish in time. */
+  maxHandshakeBacklog: 16,
+  /** Unfinished handshakes of one address. */
   maxHandshakesPerClient: 256,
   handshakeTimeoutMs: 5_000,
   /** Input buffered before a handshake starts. It fits the largest TLS record. */

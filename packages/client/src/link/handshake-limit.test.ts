@@ -31,3 +31,28 @@ test('a socket waits until an earlier one to its URL has opened, failed or been 
   };
   assert.deepEqual(counts, { otherUrl: 1, opened: 1, closedLater: 0, failed: 1, canceled: 1, noneLeft: 0 });
 });
+
+test('a refusal fails the waiting sockets too, and pauses the next ones', (context) => {
+  context.mock.timers.enable({ apis: ['setTimeout'] });
+  const started: SocketEvents[] = [];
+  const reasons: string[] = [];
+  const open = limitHandshakes((_url, events) => {
+    started.push(events);
+    return { send: () => {}, close: () => {} };
+  });
+  const dial = () =>
+    open('wss://a', { opened: () => {}, received: () => {}, closed: (reason) => reasons.push(reason) });
+  const refusal = 'connect ECONNREFUSED 10.0.0.1:443';
+  for (let i = 0; i < 100; i++) dial();
+  dial().close();
+  for (const events of started.splice(0)) events.closed(refusal, false);
+  assert.deepEqual(reasons, Array(100).fill(refusal));
+  dial();
+  context.mock.timers.tick(bounds.refusedPauseMs - 1);
+  assert.equal(started.length, 0);
+  context.mock.timers.tick(1);
+  assert.equal(started.length, 1);
+  started.pop()?.closed(refusal, false);
+  dial();
+  assert.equal(started.length, 1, 'a refusal causes no pause if no socket is waiting');
+});

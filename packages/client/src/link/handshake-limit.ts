@@ -1,12 +1,9 @@
 import { bounds } from '../bounds.ts';
 import type { OpenSocket, Socket, SocketEvents } from '../environment.ts';
 
-type Start = () => void;
-
-interface Handshakes {
-  /** Oldest first. Each client has at most `maxConnectionAttempts` entries. */
-  readonly waiting: Start[];
-  readonly running: Set<Start>;
+interface Handshake {
+  start(): void;
+  refuse(reason: string): void;
 }
 
 /**
@@ -16,50 +13,92 @@ interface Handshakes {
  * of them would time out, and so would every retry.
  */
 export function limitHandshakes(open: OpenSocket): OpenSocket {
-  const byUrl = new Map<string, Handshakes>();
+  const queues = new Map<string, HandshakeQueue>();
   return (url, events, trust) => {
-    const handshakes: Handshakes = byUrl.get(url) ?? { waiting: [], running: new Set() };
-    const { running, waiting } = handshakes;
+    const queue = queues.get(url) ?? new HandshakeQueue(() => queues.delete(url));
+    queues.set(url, queue);
     let socket: Socket | null = null;
-    const leave = (): void => {
-      const position = waiting.indexOf(start);
-      if (position >= 0) waiting.splice(position, 1);
-      else if (!running.delete(start)) return;
-      if (waiting.length + running.size === 0) byUrl.delete(url);
-      // Attempts that time out together must not start each other.
-      else setTimeout(() => startWaiting(handshakes), 0);
-    };
     const observed: SocketEvents = {
       opened: () => {
-        leave();
+        queue.remove(handshake);
         events.opened();
       },
       received: (frame) => events.received(frame),
       closed: (reason, isPermanent) => {
-        leave();
+        if (reason.startsWith('connect ECONNREFUSED')) queue.refuseWaiting(reason);
+        queue.remove(handshake);
         events.closed(reason, isPermanent);
       },
     };
-    const start = (): void => void (socket = open(url, observed, trust));
-    byUrl.set(url, handshakes);
-    waiting.push(start);
-    startWaiting(handshakes);
+    const handshake: Handshake = {
+      start: () => void (socket = open(url, observed, trust)),
+      refuse: (reason) => events.closed(reason, false),
+    };
+    queue.add(handshake);
     return {
       send: (frame) => socket?.send(frame),
       close: () => {
-        leave();
+        queue.remove(handshake);
         socket?.close();
       },
     };
   };
 }
 
-/** Starts the newest first. In a long queue, the oldest would time out in the middle of its handshake. */
-function startWaiting({ running, waiting }: Handshakes): void {
-  while (running.size < bounds.maxHandshakesPerUrl) {
-    const start = waiting.pop();
-    if (start === undefined) return;
-    running.add(start);
-    start();
+/** The handshakes with one URL. */
+class HandshakeQueue {
+  /** Oldest first. Each client has at most `maxConnectionAttempts` entries. */
+  readonly #waiting: Handshake[] = [];
+  readonly #running = new Set<Handshake>();
+  readonly #onEmpty: () => void;
+  /** No handshake starts while this is set. */
+  #pause: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(onEmpty: () => void) {
+    this.#onEmpty = onEmpty;
+  }
+
+  add(handshake: Handshake): void {
+    this.#waiting.push(handshake);
+    this.#advance();
+  }
+
+  remove(handshake: Handshake): void {
+    if (this.#running.delete(handshake)) {
+      if (this.#waiting.length === 0) this.#advance();
+      // Attempts that time out together must not start each other.
+      else if (this.#pause === undefined) this.#pauseFor(0);
+      return;
+    }
+    const position = this.#waiting.lastIndexOf(handshake);
+    if (position >= 0) this.#waiting.splice(position, 1);
+  }
+
+  /** Shares one refusal with all waiting sockets. Retries at a dead member would take the time that handshakes need. */
+  refuseWaiting(reason: string): void {
+    if (this.#waiting.length === 0) return;
+    this.#pauseFor(bounds.refusedPauseMs);
+    // A listener may close other sockets, which must then receive no event.
+    for (let left = this.#waiting.length; left > 0; left--) this.#waiting.shift()?.refuse(reason);
+  }
+
+  #pauseFor(durationMs: number): void {
+    clearTimeout(this.#pause);
+    this.#pause = setTimeout(() => {
+      this.#pause = undefined;
+      this.#advance();
+    }, durationMs);
+  }
+
+  /** Starts the newest first. In a long queue, the oldest would time out in the middle of its handshake. */
+  #advance(): void {
+    if (this.#pause !== undefined) return;
+    while (this.#running.size < bounds.maxHandshakesPerUrl) {
+      const handshake = this.#waiting.pop();
+      if (handshake === undefined) break;
+      this.#running.add(handshake);
+      handshake.start();
+    }
+    if (this.#running.size === 0) this.#onEmpty();
   }
 }

@@ -10,14 +10,16 @@ type Task = () => void;
  */
 export class TaskQueue {
   readonly #share: number;
+  readonly #sliceMs: number;
   /** Tasks by client, oldest first. The first client is next. */
   readonly #tasks = new Map<string, Task[]>();
   #isScheduled = false;
   /** Time at which the work done so far averages out to `share` of the event loop. */
   #repaidAtMs = 0;
 
-  constructor(share: number) {
+  constructor(share: number, sliceMs: number = bounds.taskSliceMs) {
     this.#share = share;
+    this.#sliceMs = sliceMs;
   }
 
   /** Queues a task and returns its result. */
@@ -41,6 +43,11 @@ export class TaskQueue {
     this.#schedule();
   }
 
+  /** Returns the number of tasks that a client has queued. */
+  backlog(client: string): number {
+    return this.#tasks.get(client)?.length ?? 0;
+  }
+
   #schedule(): void {
     if (this.#isScheduled || this.#tasks.size === 0) return;
     this.#isScheduled = true;
@@ -55,7 +62,7 @@ export class TaskQueue {
     do {
       this.#take()?.();
       tookMs = performance.now() - startMs;
-    } while (this.#tasks.size > 0 && tookMs < bounds.taskSliceMs);
+    } while (this.#tasks.size > 0 && tookMs < this.#sliceMs);
     this.#repaidAtMs = Math.max(this.#repaidAtMs, startMs) + tookMs / this.#share;
     this.#isScheduled = false;
     this.#schedule();

@@ -86,7 +86,7 @@ export class PeerListener {
       this.#sockets,
       log,
       events,
-      new TlsAcceptor(listenerOptions(certificate)),
+      new TlsAcceptor(listenerOptions(certificate), { handshakeShare: bounds.peerHandshakeShare }),
     );
   }
 

@@ -1,28 +1,31 @@
 import { bounds } from '../bounds.ts';
+import type { TaskQueue } from '../net/task-queue.ts';
 
-const intervalMs = 1_000 / bounds.handshakesPerSecond;
+/** The gate's name in the task queue, where all other names are addresses. */
+const gateClient = 'gate';
 
 interface ClientHandshakes {
+  readonly client: string;
   /** Start callbacks, oldest first. */
   readonly waiting: Set<() => void>;
   running: number;
 }
 
 /**
- * Paces the TLS handshakes of one port, because they run on the thread that sends heartbeats.
+ * Decides when the TLS handshakes of one port start.
  *
- * Clients take turns, so a flood only delays its sender. The port's connection limit bounds the queue.
+ * The gate starts a small batch per round of the queue that processes their records. The more time the running
+ * handshakes take, the fewer start. Clients take turns, and the port's connection limit bounds how many wait.
  */
 export class HandshakeGate {
   readonly #clients = new Map<string, ClientHandshakes>();
   /** Clients that may start a handshake, in the order of their turns. */
   readonly #turns = new Set<ClientHandshakes>();
-  readonly #nowMs: () => number;
-  #nextStartMs = Number.NEGATIVE_INFINITY;
+  readonly #tasks: TaskQueue;
   #isScheduled = false;
 
-  constructor(nowMs: () => number = () => performance.now()) {
-    this.#nowMs = nowMs;
+  constructor(tasks: TaskQueue) {
+    this.#tasks = tasks;
   }
 
   /**
@@ -30,7 +33,7 @@ export class HandshakeGate {
    * once, when the handshake has ended or its connection has closed.
    */
   enter(client: string, start: () => void): () => void {
-    const handshakes = this.#clients.get(client) ?? { waiting: new Set(), running: 0 };
+    const handshakes = this.#clients.get(client) ?? { client, waiting: new Set(), running: 0 };
     this.#clients.set(client, handshakes);
     handshakes.waiting.add(start);
     this.#update(handshakes);
@@ -50,23 +53,26 @@ export class HandshakeGate {
   #schedule(): void {
     if (this.#isScheduled || this.#turns.size === 0) return;
     this.#isScheduled = true;
-    setTimeout(() => this.#startDue(), Math.max(1, this.#nextStartMs - this.#nowMs()));
+    // A new TLS socket queues its first record asynchronously. Further starts must not run ahead of that record.
+    setImmediate(() => this.#tasks.add(gateClient, () => this.#startBatch()));
   }
 
-  #startDue(): void {
-    const nowMs = this.#nowMs();
-    this.#nextStartMs = Math.max(this.#nextStartMs, nowMs - (bounds.handshakeBurst - 1) * intervalMs);
-    for (const handshakes of this.#turns) {
-      const [start] = handshakes.waiting;
-      if (this.#nextStartMs > nowMs || start === undefined) break;
-      this.#nextStartMs += intervalMs;
-      handshakes.waiting.delete(start);
-      handshakes.running++;
-      this.#turns.delete(handshakes);
-      this.#update(handshakes);
-      start();
-    }
+  #startBatch(): void {
+    for (let i = 0; i < bounds.handshakeBatch; i++) this.#startNext();
     this.#isScheduled = false;
     this.#schedule();
+  }
+
+  #startNext(): void {
+    const [handshakes] = this.#turns;
+    const [start] = handshakes?.waiting ?? [];
+    if (handshakes === undefined || start === undefined) return;
+    if (this.#tasks.backlog(handshakes.client) < bounds.maxHandshakeBacklog) {
+      handshakes.waiting.delete(start);
+      handshakes.running++;
+      start();
+    }
+    this.#turns.delete(handshakes);
+    this.#update(handshakes);
   }
 }

@@ -39,8 +39,8 @@ export class RecordStream extends Duplex {
   #hasEnded = false;
   #wantsInput = false;
   #isQueued = false;
-  /** Input that a restricted stream may still pass on, or `null` if it is not restricted. */
-  #allowedBytes: number | null = null;
+  /** The queue of a restricted stream and the input that it may still pass on, or `null` if it is not restricted. */
+  #restriction: { readonly tasks: TaskQueue; allowedBytes: number } | null = null;
 
   /** `received` is the input that the caller has already read from the socket. */
   constructor(socket: Socket, received: Buffer, budget: RecordBudget) {
@@ -61,9 +61,9 @@ export class RecordStream extends Duplex {
   }
 
   /** Queues every record, and closes the connection after `maxBytes`, until the returned function is called. */
-  restrict(maxBytes: number): () => void {
-    this.#allowedBytes = maxBytes;
-    return () => (this.#allowedBytes = null);
+  restrict(tasks: TaskQueue, maxBytes: number): () => void {
+    this.#restriction = { tasks, allowedBytes: maxBytes };
+    return () => (this.#restriction = null);
   }
 
   override _read(): void {
@@ -94,7 +94,7 @@ export class RecordStream extends Duplex {
       if (this.#hasEnded) this.push(null);
       else this.#socket.resume();
     } else if (!this.#wantsInput || this.#isQueued) this.#socket.pause();
-    else if (this.#allowedBytes !== null) this.#enqueue(end);
+    else if (this.#restriction !== null) this.#enqueue(end);
     // A connection's only record always passes, so that a flood does not delay heartbeats and single requests.
     else if (end === this.#received.length || this.#budget.take()) this.#passOn(end);
     else this.#enqueue(end);
@@ -103,16 +103,16 @@ export class RecordStream extends Duplex {
   #enqueue(end: number): void {
     this.#isQueued = true;
     this.#socket.pause();
-    this.#budget.overflow.add(this.#client, () => {
+    (this.#restriction?.tasks ?? this.#budget.overflow).add(this.#client, () => {
       this.#isQueued = false;
       if (!this.destroyed) this.#passOn(end);
     });
   }
 
   #passOn(end: number): void {
-    if (this.#allowedBytes !== null) {
-      if (end > this.#allowedBytes) return void this.destroy();
-      this.#allowedBytes -= end;
+    if (this.#restriction !== null) {
+      if (end > this.#restriction.allowedBytes) return void this.destroy();
+      this.#restriction.allowedBytes -= end;
     }
     const record = this.#received.subarray(0, end);
     this.#received = end === this.#received.length ? emptyBuffer : this.#received.subarray(end);

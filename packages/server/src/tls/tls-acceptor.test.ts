@@ -5,10 +5,11 @@ import { type AddressInfo, connect as connectTcp, createServer, type Socket } fr
 import { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
+import { type ConnectionOptions, connect, TLSSocket } from 'node:tls';
 import { pino } from 'pino';
 import { WebSocketServer } from 'ws';
 import { HttpPort, type PortEvents } from '../net/http-port.ts';
+import { TaskQueue } from '../net/task-queue.ts';
 import { createAuthority, createSelfSigned, issueCertificate } from './certificates.ts';
 import { TlsAcceptor } from './tls-acceptor.ts';
 
@@ -81,6 +82,32 @@ test('a TLS 1.2 client cannot renegotiate', async (context) => {
   assert.match(String(outcome), /no renegotiation/);
   socket.destroy();
 });
+
+for (const [name, options] of Object.entries<ConnectionOptions>({
+  'the first hello': { ecdhCurve: 'P-521' },
+  'a second hello': { ecdhCurve: 'X25519:P-521' },
+  'TLS 1.2': { ecdhCurve: 'P-521:P-256', maxVersion: 'TLSv1.2' },
+})) {
+  test(`a slow key exchange in ${name} runs inside a task, so that its time is counted`, async (context) => {
+    const { dial } = await open(context, new TlsAcceptor({ ...certificate, ecdhCurve: 'P-521:P-256' }));
+    let isInTask = false;
+    context.mock.method(TaskQueue.prototype, 'add', (_client: string, task: () => void) =>
+      setImmediate(() => {
+        isInTask = true;
+        task();
+        isInTask = false;
+      }),
+    );
+    // OpenSSL logs a secret at the moment it derives it.
+    const derivedInTask = new Set<boolean>();
+    context.mock.method(TLSSocket.prototype, 'once', function (this: TLSSocket, event: string, listener: () => void) {
+      if (event === 'secure') this.on('keylog', () => derivedInTask.add(isInTask));
+      return Duplex.prototype.once.call(this, event, listener);
+    });
+    assert.match(await get(await dial(options)), /served$/);
+    assert.deepEqual([...derivedInTask], [true]);
+  });
+}
 
 /** Encrypts records with TLS_AES_128_GCM_SHA256 (RFC 8446 §5.2 and §7). Node.js cannot send a key update itself. */
 class RecordWriter {

@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import { createSecureContext, type SecureContext, TLSSocket, type TlsOptions } from 'node:tls';
 import { clientIdentity } from '@conclave/member';
 import { bounds } from '../bounds.ts';
+import { TaskQueue } from '../net/task-queue.ts';
 import { rejectUpgrade } from '../net/web-socket.ts';
 import type { KeyedCertificate } from './certificates.ts';
 import { HandshakeGate } from './handshake-gate.ts';
@@ -11,8 +12,15 @@ import { RecordBudget, RecordStream, recordEnd } from './record-stream.ts';
 /** The first byte of a TLS connection (RFC 8446 §5.1). */
 const handshakeRecord = 0x16;
 
+interface AcceptorOptions {
+  /** Also accepts connections that do not start with a TLS handshake. */
+  readonly plaintext?: boolean;
+  /** Share of the event loop that handshakes may use. */
+  readonly handshakeShare?: number;
+}
+
 /**
- * Runs the TLS handshakes of one port.
+ * Runs the TLS handshakes of one port within a share of the event loop, which also has to send heartbeats.
  *
  * A connection takes a turn at the gate only after its first record has arrived, so an idle one costs no TLS state.
  * It has `handshakeTimeoutMs` to finish, not counting the wait for its turn.
@@ -20,12 +28,17 @@ const handshakeRecord = 0x16;
 export class TlsAcceptor {
   readonly #options: TlsOptions;
   readonly #allowsPlaintext: boolean;
-  readonly #gate = new HandshakeGate();
+  readonly #handshakes: TaskQueue;
+  readonly #gate: HandshakeGate;
   readonly #budget = new RecordBudget();
   #secureContext: SecureContext;
 
-  /** With `plaintext`, connections that do not start with a TLS handshake are accepted too. */
-  constructor(options: TlsOptions, { plaintext = false }: { readonly plaintext?: boolean } = {}) {
+  constructor(
+    options: TlsOptions,
+    { plaintext = false, handshakeShare = bounds.handshakeShare }: AcceptorOptions = {},
+  ) {
+    this.#handshakes = new TaskQueue(handshakeShare, bounds.handshakeSliceMs);
+    this.#gate = new HandshakeGate(this.#handshakes);
     // Renegotiation would let a TLS 1.2 client run handshakes that bypass the gate.
     const secureOptions = (options.secureOptions ?? 0) | constants.SSL_OP_NO_RENEGOTIATION;
     this.#options = {
@@ -90,11 +103,10 @@ export class TlsAcceptor {
     const options = { ...this.#options, isServer: true, secureContext: this.#secureContext };
     const records = new RecordStream(socket, received, this.#budget);
     const transport = new TLSSocket(records, options);
-    if (options.requestCert === true) {
-      // OpenSSL verifies every signature in a client's chain, even an untrusted one. A long chain takes 350 ms.
-      const helloBytes = recordEnd(received, 0) ?? 0;
-      transport.once('secure', records.restrict(helloBytes + bounds.maxCertificateHandshakeBytes));
-    }
+    // OpenSSL verifies every signature in a client's chain, even an untrusted one. A long chain takes 350 ms.
+    const restBytes = options.requestCert === true ? bounds.maxCertificateHandshakeBytes : bounds.maxClientHelloBytes;
+    // Every record is queued, because the client decides which one triggers the key exchange.
+    transport.once('secure', records.restrict(this.#handshakes, (recordEnd(received, 0) ?? 0) + restBytes));
     // Without a tls.Server, Node.js reports an invalid record only as `_tlsError`, and leaves the socket open.
     for (const event of ['error', '_tlsError']) transport.on(event, () => transport.destroy());
     return Object.defineProperties(transport, {
