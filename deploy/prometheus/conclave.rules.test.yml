@@ -266,3 +266,23 @@ tests:
             exp_annotations:
               summary: The last backup on a failed
               runbook: docs/runbooks/backup-old.md
+
+  - name: nearly full and exceeded quotas fire alerts
+    interval: 1m
+    input_series:
+      - { series: 'conclave_quota_used{instance="a",resource="keys",name="app/"}', values: '80x10 95x20' }
+      - { series: 'conclave_quota_limit{instance="a",resource="keys",name="app/"}', values: '100x30' }
+      - { series: 'conclave_quota_rejections_total{instance="a",resource="keys"}', values: '0x15 1+1x15' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: ConclaveQuotaNearLimit, exp_alerts: [] }
+      - { eval_time: 10m, alertname: ConclaveQuotaExceeded, exp_alerts: [] }
+      - eval_time: 20m
+        alertname: ConclaveQuotaNearLimit
+        exp_alerts:
+          - exp_labels: { severity: warning, resource: keys, name: app/ }
+            exp_annotations: { summary: app/ uses 95% of its keys quota, runbook: docs/runbooks/quota.md }
+      - eval_time: 20m
+        alertname: ConclaveQuotaExceeded
+        exp_alerts:
+          - exp_labels: { severity: warning, resource: keys }
+            exp_annotations: { summary: A keys quota is rejecting requests, runbook: docs/runbooks/quota.md }

@@ -141,6 +141,21 @@ groups:
           summary: Member {{ $labels.about }} has lost acknowledged data
           runbook: docs/runbooks/data-lost.md
 
+      - alert: ConclaveQuotaNearLimit
+        expr: max without (instance) (conclave_quota_used / conclave_quota_limit) > 0.9
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.name }} uses {{ $value | humanizePercentage }} of its {{ $labels.resource }} quota'
+          runbook: docs/runbooks/quota.md
+
+      - alert: ConclaveQuotaExceeded
+        expr: sum without (instance) (rate(conclave_quota_rejections_total[5m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: A {{ $labels.resource }} quota is rejecting requests
+          runbook: docs/runbooks/quota.md
+
       # From the textfile that `conclave snapshot schedule` writes.
       - alert: ConclaveBackupFailed
         expr: conclave_backup_failed == 1

@@ -93,6 +93,14 @@ export function parseInteger(label: string, text: string, min: number, max: numb
   throw new UsageError(`${label} must be an integer ${range}, got ${JSON.stringify(text)}`);
 }
 
+/** Parses a number of bytes, such as 4096 or 64MiB. */
+export function parseSize(label: string, text: string): number {
+  const [, digits, unit = ''] = /^(\d+)([KMG]iB)?$/.exec(text) ?? [];
+  const bytes = Number(digits) * 1_024 ** ['', 'KiB', 'MiB', 'GiB'].indexOf(unit);
+  if (Number.isSafeInteger(bytes)) return bytes;
+  throw new UsageError(`${label} must be an integer with optional KiB, MiB or GiB, got ${text}`);
+}
+
 /** Finds the command name: the first word that is not a global flag or its value. `argv` has all other words. */
 export function splitCommandLine(
   words: readonly string[],

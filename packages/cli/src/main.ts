@@ -4,7 +4,7 @@ import { type Command, formatFlags, formatHelp, parse, splitCommandLine } from '
 import { allCommands, loadCommand } from './commands.ts';
 import { CommandNotStarted, exitCode, exitDescriptions, UsageError } from './exit.ts';
 import { watchLauncher } from './launcher.ts';
-import { formatError, printError } from './output.ts';
+import { printError } from './output.ts';
 
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   // The reader has closed the pipe, as `head` does.
@@ -95,8 +95,10 @@ function reportError(command: Command, error: unknown): number {
     return exitCode.unavailable;
   }
   if (ConclaveError.is(error)) {
+    // The SDK wraps a refusal to add advice about connect(). The command line gives its own advice below.
+    const { message } = error.code === 'UNAUTHENTICATED' && ConclaveError.is(error.cause) ? error.cause : error;
     printError(
-      `conclave ${command.name}: ${formatError(error)} (${error.code}${error.outcome === 'unknown' ? ', outcome unknown' : ''})`,
+      `conclave ${command.name}: ${message} (${error.code}${error.outcome === 'unknown' ? ', outcome unknown' : ''})`,
     );
     if (error.code === 'UNAUTHENTICATED') printError('Pass a valid token with --token-file FILE or $CONCLAVE_TOKEN.');
     return toExitCode(error);

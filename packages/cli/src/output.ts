@@ -129,11 +129,6 @@ export function printValue(value: Uint8Array): void {
   for (const line of lines) console.log(line.split('\t').map(escapeControls).join('\t'));
 }
 
-/** Returns an error's message, with the SDK's advice adapted to the command line. */
 export function formatError(error: unknown): string {
-  const message = error instanceof Error ? error.message : String(error);
-  return message
-    .replace('raise ttlMs', 'raise --ttl-ms')
-    .replace(' from @conclave/cli', '')
-    .replace(/\. Pass credentials to connect\(\).*/, '');
+  return error instanceof Error ? error.message : String(error);
 }

@@ -42,6 +42,8 @@ export const bounds = {
   moveLingerMs: 1_000,
   /** After losing a connection, the client does not move back to that address for this long. */
   moveBackAfterMs: 10_000,
+  /** Time that a slow member gets to accept credentials that another member has refused. */
+  credentialsGraceMs: 2_000,
   /** Time limit for one call of the `credentials` function. */
   credentialsTimeoutMs: 10_000,
   /** The delay between calls of that function grows in these steps, up to the maximum. */

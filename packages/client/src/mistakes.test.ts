@@ -126,7 +126,7 @@ test('expired lock: withLock rejects and names the lock, however the work ends',
     context,
     afterPause(() => Promise.resolve()),
     'LOCK_LOST',
-    /^lock deploy .*15000 ms.*raise ttlMs/,
+    /^lock deploy .*15000 ms.*use a longer TTL/,
   );
   await assert.rejects(
     afterPause(() => Promise.reject(failure)),

@@ -194,8 +194,11 @@ export interface Environment {
   readonly host?: Host;
   /** Receives each traced request when it completes. If omitted, clients send no trace context. */
   readonly traced?: (request: TracedRequest) => void;
-  /** Rejects with a `ProtocolError`, UNAUTHENTICATED or UNAVAILABLE, for the client. If omitted, JWTs are refused. */
-  readonly verifyJwt?: (jwt: string, issuers: readonly Issuer[]) => Promise<VerifiedJwt>;
+  /**
+   * Verifies a JWT, or rejects with an UNAUTHENTICATED or UNAVAILABLE error that is sent to the client. `client`
+   * identifies the sender for fair scheduling. If this function is omitted, JWTs are refused.
+   */
+  readonly verifyJwt?: (jwt: string, issuers: readonly Issuer[], client: string) => Promise<VerifiedJwt>;
   /** Receives every audit event, without a rate limit. Must not throw. */
   readonly audit?: (event: AuditEvent) => void;
   /** SHA-256. */

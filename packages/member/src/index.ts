@@ -1,6 +1,7 @@
 export type { Configuration, MemberId } from '@conclave/core';
 export { DamagedStateError, UnknownCommandError } from '@conclave/state-machine';
 export type { Applicant } from './access/access-control.ts';
+export { FairQueue } from './admission/fair-queue.ts';
 export type { Commands } from './command-level.ts';
 export {
   type AuditEvent,

@@ -1,4 +1,6 @@
-import type { ErrorCode, Timings } from '@conclave/protocol';
+import type { ErrorBody, ErrorCode, PrefixResource, PrincipalResource, Timings } from '@conclave/protocol';
+
+type QuotaResource = PrefixResource | PrincipalResource;
 
 /** Counters and histograms since the start of the member. The server package exports them as metrics. */
 export class Meters {
@@ -12,10 +14,24 @@ export class Meters {
   readonly refusals: Map<ErrorCode, number> = new Map();
   /** Refusals by access control. See `AuditEvent`. */
   readonly accessRefusals = { unauthenticated: 0, denied: 0, observed: 0 };
+  /** Requests and connections of this member's clients that exceeded a quota. */
+  readonly quotaRejections: Record<QuotaResource, number> = {
+    keys: 0,
+    bytes: 0,
+    connections: 0,
+    watches: 0,
+    sessions: 0,
+    waiters: 0,
+  };
   /** Events sent, once for each watch. */
   events = 0;
-  /** Total time that clients were held back by their quota. */
+  /** Total time that clients were held back by the throttle. */
   throttledMs = 0;
+
+  /** Counts the error if a quota caused it. Only those errors name a `resource`. */
+  countIfOverQuota({ details: { resource = '' } }: Pick<ErrorBody, 'details'>): void {
+    if (Object.hasOwn(this.quotaRejections, resource)) this.quotaRejections[resource as QuotaResource]++;
+  }
 
   countRejection(code: ErrorCode): void {
     this.refused++;

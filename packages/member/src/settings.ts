@@ -98,6 +98,8 @@ export const bounds = {
   /** Versions of compacted history to remove per turn and per checkpoint. */
   sweptPerTurn: 1_024,
   sweptPerCheckpoint: 32_768,
+  /** Under heavy writes, both rise to this multiple of the versions written, so that sweeping always catches up. */
+  sweptPerWritten: 3,
   /** Interval for measuring free disk space. */
   diskCheckMs: 1_000,
 
@@ -205,7 +207,7 @@ export const bounds = {
 
   /** Time that a member waits to catch up with the leader before it refuses credentials or a request. */
   accessCatchUpMs: 1_000,
-  /** Messages of one connection that wait during that time. */
+  /** Maximum number of messages per connection that wait while the member catches up. */
   maxParkedMessages: 1_024,
   /** Cached permissions, one for each set of roles. */
   maxCompiledRoleSets: 4_096,
@@ -279,9 +281,8 @@ export const bounds = {
   expiryAlarmShare: 0.2,
   minExpiriesForAlarm: 20,
   expiryAlarmWindowMs: 10_000,
-  /** Intervals for checking the retention policy, and for repeating a compaction that had no effect. */
+  /** Interval for checking the retention policy. */
   retentionCheckMs: 1_000,
-  retentionRetryMs: 10_000,
   maxLeasesCheckpointedPerSecond: 1_000,
 
   // Watches

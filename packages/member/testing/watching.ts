@@ -15,6 +15,7 @@ import type { Throttle } from '../src/admission/throttle.ts';
 import type { ClientSocket, Timers } from '../src/environment.ts';
 import { Outbox } from '../src/gateway/outbox.ts';
 import { OutboxFlusher } from '../src/gateway/outbox-flusher.ts';
+import { Meters } from '../src/meters.ts';
 import { WatchClient } from '../src/watch/watch-client.ts';
 import { WatchHub } from '../src/watch/watch-hub.ts';
 import { disabledThrottle, stubContext } from './stubs.ts';
@@ -115,7 +116,9 @@ export class WatchConnection {
     Object.defineProperty(socket, 'bufferedBytes', { get: () => this.bufferedBytes });
     const address = { host: 'test', port: nextPort++ };
     const outbox = new Outbox(world, { socket, client: address, onOverflow: () => {} });
-    const quota = new MemberQuotas(world.state.machine).account('watches', { principal: null });
+    const quota = new MemberQuotas({ machine: world.state.machine, meters: new Meters() }).account('watches', {
+      principal: null,
+    });
     this.client = new WatchClient(world.hub, outbox, address, quota);
   }
 

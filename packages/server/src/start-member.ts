@@ -161,7 +161,7 @@ async function run(
     hash: (bytes) => createHash('sha256').update(bytes).digest(),
     signFence: createFenceSigner(key),
     hmac: (secret, message) => createHmac('sha256', secret).update(message).digest(),
-    verifyJwt: async (jwt, issuers) => jwts.verify(jwt, issuers),
+    verifyJwt: async (jwt, issuers, client) => jwts.verify(jwt, issuers, client),
     audit: (event) => auditLog?.record(event),
     onFatal: (error) => {
       fatalHandling = handleFatal(error);

@@ -14,13 +14,13 @@ import {
 import { auditedAction, recordAction } from './access/audit.ts';
 import { checkOwner, checkRevocation, principalOf } from './access/checks.ts';
 import { rulesSet } from './access/rules-set.ts';
-import { ApplyContext, type DeadlineChange, type Notification, type WrittenVersion } from './apply-context.ts';
+import { ApplyContext, type DeadlineChange, type Notification } from './apply-context.ts';
 import { keysCountedPerCommand, unknownClient } from './bounds.ts';
 import { DamagedStateError, invariant, type Response, toErrorResponse, UnknownCommandError } from './errors.ts';
 import { compact } from './keys/compaction.ts';
 import { LazyEvents } from './keys/events.ts';
 import { deleteKeys, put, txn } from './keys/operations.ts';
-import { hasExtendedRetention, retentionApply, retentionSet } from './keys/retention.ts';
+import { retentionApply, retentionSet } from './keys/retention.ts';
 import { lockAcquire, lockConvert } from './locks/acquire.ts';
 import { proclaim } from './locks/election.ts';
 import { lockCancel, lockDelayEnd, lockRelease, lockRevoke } from './locks/release.ts';
@@ -258,16 +258,5 @@ export function commitRevision(state: State, context: ApplyContext): RevisionEve
   counters.revision = context.revision;
   const { changes } = context;
   if (changes.length === 0) return null;
-  countExtendedRetentionChanges(state, changes);
   return new LazyEvents(state.keys, context, changes);
-}
-
-/** Counts changes to extended-retention keys toward the `extendedChanges` limit. */
-function countExtendedRetentionChanges({ keys, tracker, retention }: State, changes: readonly WrittenVersion[]): void {
-  if (retention.prefixes.length === 0) return;
-  let counted = 0;
-  for (const { version } of changes) if (hasExtendedRetention(retention, keys.key(version))) counted += 1;
-  if (counted === 0) return;
-  retention.counted += counted;
-  tracker.markDirty(retention);
 }

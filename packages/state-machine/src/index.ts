@@ -16,6 +16,7 @@ export type { HistoryPage } from './keys/history.ts';
 export type { Sweep } from './keys/sweeper.ts';
 export type { Membership } from './members.ts';
 export type { ValueSource } from './mvcc/block-store.ts';
+export type { QuotaGauge } from './quotas/limit-table.ts';
 export { PrincipalCounter } from './quotas/principal-quotas.ts';
 export {
   type AppliedPosition,

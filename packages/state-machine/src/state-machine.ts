@@ -26,6 +26,7 @@ import { describeHold, findRequest, type HoldDescription } from './locks/queries
 import { describeMembership, type Membership } from './members.ts';
 import type { ValueSource } from './mvcc/block-store.ts';
 import { createCompactionCheck, oldestRead, runQuery, runQueryInSteps } from './query.ts';
+import type { QuotaGauge } from './quotas/limit-table.ts';
 import type { PrincipalQuotas } from './quotas/principal-quotas.ts';
 import { estimateResponseBytes } from './response-size.ts';
 import { reincarnate } from './restore.ts';
@@ -114,6 +115,11 @@ export class StateMachine {
   /** The oldest revision that can be read and watched from. */
   get compacted(): Revision {
     return this.#state.counters.compacted;
+  }
+
+  /** Grows by one with each put or deleted key. It differs between members, and a snapshot resets it. */
+  get versionsWritten(): number {
+    return this.#state.keys.timeline.end;
   }
 
   /** Cluster time of the last command. A new leader's clock continues from here. */
@@ -262,6 +268,12 @@ export class StateMachine {
 
   get principalQuotas(): Pick<PrincipalQuotas, 'limitOf'> {
     return this.#state.principalQuotas;
+  }
+
+  /** The replicated quota usage to export as metrics. */
+  get quotaGauges(): QuotaGauge[] {
+    const { owned, prefixQuotas, principalQuotas } = this.#state;
+    return [...prefixQuotas.gauges(), ...Object.values(owned).flatMap((counter) => counter.gauges(principalQuotas))];
   }
 
   /** The ID that the next lease or session gets. */

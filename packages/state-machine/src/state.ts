@@ -84,6 +84,8 @@ export class Counters implements StoredRecord {
   nextLease: LeaseId = 1;
   /** Increases with each restore from a backup. History does not continue across incarnations. */
   incarnation = 1;
+  /** Running total of the bytes that have become history. Compaction does not reduce it. */
+  historyBytes = 0;
 
   /** `high` and `low` are the two halves of the record's checksum. */
   high = 0;

@@ -10,7 +10,7 @@ import {
   withClient,
 } from '../client.ts';
 import { surveyCluster } from '../cluster-survey.ts';
-import type { Arguments, Command, Option } from '../command.ts';
+import { type Arguments, type Command, type Option, parseSize } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
 import { formatKey, jsonBytes, printJson, printTable } from '../output.ts';
 
@@ -24,6 +24,11 @@ const historyOptions: Readonly<Record<string, Option>> = {
     type: 'string',
     value: 'N',
     help: 'set: maximum number of revisions in history, 0 for no limit',
+  },
+  'history-bytes': {
+    type: 'string',
+    value: 'N',
+    help: 'set: maximum size of history, such as 256MiB, 0 for no limit',
   },
   'extended-prefix': {
     type: 'string',
@@ -88,24 +93,32 @@ async function show(parsed: Arguments): Promise<number> {
       ['lease reads', onOrOff(leaseReads)],
       [
         'history',
-        `starts at revision ${oldest}, ${formatRetention(retention.ageMs, retention.revisions, 'revisions')}`,
+        `starts at revision ${oldest}, ${formatRetention(retention.ageMs, retention.revisions, 'revisions', retention.bytes)}`,
       ],
       ...retention.extendedPrefixes.map((prefix) => [
         `  ${formatKey(prefix)}`,
-        formatRetention(retention.extendedAgeMs, retention.extendedChanges, 'changes'),
+        formatRetention(retention.extendedAgeMs, retention.extendedChanges, 'changes', retention.bytes),
       ]),
     ]);
   }
   return exitCode.ok;
 }
 
-function jsonRetention({ ageMs, extendedAgeMs, extendedChanges, extendedPrefixes, revisions }: Retention): object {
+function jsonRetention({
+  ageMs,
+  bytes,
+  extendedAgeMs,
+  extendedChanges,
+  extendedPrefixes,
+  revisions,
+}: Retention): object {
   const prefixes = extendedPrefixes.map((prefix) => jsonBytes('prefix', prefix));
-  return { ms: ageMs, revisions, extended: { prefixes, ms: extendedAgeMs, changes: extendedChanges } };
+  return { ms: ageMs, revisions, bytes, extended: { prefixes, ms: extendedAgeMs, changes: extendedChanges } };
 }
 
-function formatRetention(ms: number, count: number, unit: string): string {
+function formatRetention(ms: number, count: number, unit: string, bytes: number): string {
   const limits = [...(ms > 0 ? [`${ms} ms`] : []), ...(count > 0 ? [`${count} ${unit}`] : [])];
+  if (bytes > 0) limits.push(`${bytes} bytes`);
   return limits.length === 0 ? 'kept until compacted manually' : `kept for ${limits.join(', at most ')}`;
 }
 
@@ -117,10 +130,12 @@ async function set(parsed: Arguments, settingFlags: readonly string[]): Promise<
   const clearPrefixes = parsed.flag('no-extended-prefix');
   if (clearPrefixes && prefixes.length > 0)
     throw new UsageError('--extended-prefix cannot be combined with --no-extended-prefix');
+  const size = parsed.text('history-bytes');
   const retentionSet = {
     type: 'retentionSet',
     ageMs: count('history-ms'),
     revisions: count('history-revisions'),
+    bytes: size === undefined ? null : parseSize('--history-bytes', size),
     extendedPrefixes: clearPrefixes || prefixes.length > 0 ? prefixes : null,
     extendedAgeMs: count('extended-ms'),
     extendedChanges: count('extended-changes'),

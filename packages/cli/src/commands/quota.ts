@@ -1,6 +1,6 @@
 import { connectedMember, getQuotas, type Quotas, setPrefixQuota, setPrincipalQuota } from '@conclave/client/admin';
 import { clientOptions, parseReason, parseTimeout, reasonOption, withClient, withHostAdmin } from '../client.ts';
-import { type Arguments, type Command, expectNoArguments, parseInteger, runSubcommand } from '../command.ts';
+import { type Arguments, type Command, expectNoArguments, parseInteger, parseSize, runSubcommand } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
 import { formatKey, jsonBytes, printJson, printLine, printTable } from '../output.ts';
 
@@ -78,11 +78,7 @@ function rejectLimitsExcept(parsed: Arguments, allowed: readonly string[]): void
 function parseLimit(parsed: Arguments, resource: string): number | null {
   const text = parsed.text(resource) ?? '';
   if (text === 'default') return null;
-  if (resource !== 'bytes') return parseInteger(`--${resource}`, text, 0);
-  const [, digits, unit = ''] = /^(\d+)([KMG]iB)?$/.exec(text) ?? [];
-  if (digits === undefined)
-    throw new UsageError(`--bytes must be an integer with optional KiB, MiB or GiB, got ${text}`);
-  return Number(digits) * 1_024 ** ['', 'KiB', 'MiB', 'GiB'].indexOf(unit);
+  return resource === 'bytes' ? parseSize('--bytes', text) : parseInteger(`--${resource}`, text, 0);
 }
 
 async function changeAndShow(

@@ -71,3 +71,21 @@ test('a new watch beyond the quota fails, but an established one resumes when th
   await mirror[Symbol.asyncDispose]();
   await until(async () => (await usedByApp(admin, 'watches')) === 0);
 });
+
+test('a member counts quota rejections, and reports prefixes and the principals near a limit', async (context) => {
+  const { admin, harness, issue } = await startSecured(context, urls);
+  await setPrefixQuota(admin, 'a/', { keys: 1 });
+  const { client } = await harness.client({ credentials: (await issue()).token });
+  await setPrincipalQuota(admin, 'app', { connections: 2, sessions: 0, watches: 0 });
+  await admin.put('a/1', '');
+  const overQuota = { code: 'LIMIT_EXCEEDED' };
+  await assert.rejects(admin.put('a/2', ''), overQuota);
+  await assert.rejects(client.mirror('a'), overQuota);
+  await assert.rejects(client.lock('a'), overQuota);
+  const { meters, quotas } = harness.cluster.member(1)?.stats ?? assert.fail('member 1 is not running');
+  assert.deepEqual(meters.quotaRejections, { keys: 1, bytes: 0, connections: 0, watches: 1, sessions: 1, waiters: 0 });
+  assert.deepEqual(quotas, [
+    { resource: 'keys', name: 'a/', used: 1, limit: 1 },
+    { resource: 'connections', name: 'app', used: 1, limit: 2 },
+  ]);
+});

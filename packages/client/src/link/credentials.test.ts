@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
+import { ProtocolError, toErrorBody } from '@conclave/protocol';
 import { until } from '../../testing/harness.ts';
 import { TestNetwork } from '../../testing/network.ts';
 import { startSecured } from '../../testing/secured.ts';
 import { createToken, revokeToken, setRole, whoami } from '../admin.ts';
 import { createClient } from '../connect.ts';
+import type { Environment } from '../environment.ts';
 import type { ConclaveError } from '../error.ts';
 
 const unauthenticated = { code: 'UNAUTHENTICATED' };
@@ -155,4 +157,25 @@ test('a new token works at a member that has not applied it yet', async (context
   await until(() => network.connections.length > 1);
   cluster.rejoin(lagging);
   assert.equal((await identity).principal, 'app');
+});
+
+/** Makes the first `count` attempts to connect to member 1 hang. */
+function withSilentAttempts({ environment }: TestNetwork, count: number): Environment {
+  const silent = { send: () => {}, close: () => {} };
+  return {
+    ...environment,
+    openSocket: (url, events) => (url === 'wss://m1:1' && count-- > 0 ? silent : environment.openSocket(url, events)),
+  };
+}
+
+test('a refusal by one member is not reported while a slower one may still accept the token', async (context) => {
+  const { harness, issue } = await startSecured(context, ['wss://m1:1', 'wss://m2:1']);
+  const network = new TestNetwork(harness.cluster);
+  const error = toErrorBody(new ProtocolError('UNAUTHENTICATED', 'the token has expired by this clock'));
+  network.filters.replace = (message) =>
+    message.type === 'welcome' && message.memberId === 2 ? { type: 'goodbye', error, retryAfterMs: null } : message;
+  const options = { endpoints: harness.cluster.endpoints, credentials: (await issue()).token };
+  await using client = await createClient(withSilentAttempts(network, 1), options);
+  assert.equal((await whoami(client)).principal, 'app');
+  await assert.rejects(createClient(withSilentAttempts(network, Number.POSITIVE_INFINITY), options), unauthenticated);
 });

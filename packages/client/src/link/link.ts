@@ -69,8 +69,8 @@ export class Link {
   #incarnation = 0;
   #lastReceivedMs = 0;
   #principal: string | null = null;
-  /** The addresses tried with the latest credentials since the last welcome. */
-  readonly #triedUrls = new Set<string>();
+  /** The addresses tried with the latest credentials since the last welcome, and until when each may still accept. */
+  readonly #triedUrls = new Map<string, number>();
   #isUnauthenticated = false;
 
   constructor(environment: Environment, options: LinkOptions) {
@@ -171,7 +171,9 @@ export class Link {
 
   #connect(url: string, isMove = false): Connection {
     const { isLatest, token } = this.#options.credentials;
-    if (isLatest && !isMove) this.#triedUrls.add(url);
+    if (isLatest && !isMove && !this.#triedUrls.has(url)) {
+      this.#triedUrls.set(url, this.#environment.clock.nowMs() + bounds.credentialsGraceMs);
+    }
     let wasWelcomed = false;
     const connection: Connection = new Connection(this.#environment, url, {
       opened: () => {
@@ -202,14 +204,22 @@ export class Link {
       ended: (end) => {
         if (connection === this.#move?.connection) return this.#cancelMove();
         if (wasWelcomed && connection !== this.#connection) return;
+        // A member that is unreachable or has refused needs no more time.
+        const isSettled = end.kind !== 'left' || end.error?.code === 'UNAUTHENTICATED';
+        if (isSettled && this.#triedUrls.has(url)) this.#triedUrls.set(url, 0);
         this.#ended(connection, end);
         if (end.error?.code !== 'UNAUTHENTICATED') return;
         this.#options.credentials.replace();
         // One member's refusal is not final: its clock may be wrong, or it alone may require credentials.
-        if (isLatest && this.#triedUrls.size >= this.#endpoints.count) this.#reportUnauthenticated(endError(url, end));
+        if (isLatest && !this.#mayStillBeAccepted()) this.#reportUnauthenticated(endError(url, end));
       },
     });
     return connection;
+  }
+
+  #mayStillBeAccepted(): boolean {
+    const untilMs = Math.max(...this.#triedUrls.values());
+    return this.#triedUrls.size < this.#endpoints.count || this.#environment.clock.nowMs() < untilMs;
   }
 
   #reportUnauthenticated(error: ConclaveError): void {

@@ -21,7 +21,7 @@ export type SessionEvents = {
 };
 
 export const expiryAdvice =
-  'The event loop was blocked or the cluster was unreachable. If that is expected, raise ttlMs';
+  'The event loop was blocked or the cluster was unreachable. If that is expected, use a longer TTL';
 
 /** Returns the safety margin to subtract from a TTL. It covers 1% of clock drift, plus rounding. */
 export function driftMarginMs(ttlMs: number): number {

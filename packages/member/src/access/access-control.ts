@@ -33,8 +33,8 @@ export class AccessControl implements CallerServices {
   }
 
   /**
-   * Gives `caller` the identity that the applicant proves. `done` runs synchronously, unless a JWT must be verified
-   * or the credentials are refused. `request` names the occasion in audit events.
+   * Verifies the applicant's credentials and assigns the identity to `caller`. Calls `done` synchronously, unless a JWT
+   * must be verified or the credentials are refused. `request` is the request type to show in audit events.
    */
   authenticate(caller: Caller, applicant: Applicant, request: string, done: Callback): void {
     const finish: Callback = (error) => {
@@ -47,7 +47,8 @@ export class AccessControl implements CallerServices {
     const { rules } = machine;
     this.#attempt(caller, applicant, (error) => {
       if (error === null || applicant.credentials === null) return finish(error);
-      // The token or issuer may be newer than this member's state. Clients do not retry a refusal, so be sure.
+      // The token or issuer may be newer than this member's state. A refusal fails the client's calls, so catch up
+      // first.
       this.catchUp((isCurrent) => {
         if (!isCurrent) finish(new ProtocolError('UNAVAILABLE', 'the credentials cannot be verified at the moment'));
         else if (machine.rules === rules) finish(error);
@@ -67,23 +68,23 @@ export class AccessControl implements CallerServices {
     this.#attemptJwt(caller, credentials, done).catch((error: unknown) => events.failed(error));
   }
 
-  /** `done` follows `accept` synchronously, so the rules cannot change in between. */
+  /** Calls `accept` and `done` in the same tick, so the rules cannot change in between. */
   async #attemptJwt(caller: Caller, jwt: string, done: Callback): Promise<void> {
-    const verified = await this.#verify(jwt).catch((error: unknown) => this.#toRefusal(error));
+    const verified = await this.#verify(jwt, caller.shareName).catch((error: unknown) => this.#toRefusal(error));
     done(verified instanceof ProtocolError ? verified : caller.accept(verified));
   }
 
-  async #verify(jwt: string): Promise<Credential> {
+  async #verify(jwt: string, client: string): Promise<Credential> {
     const { machine, verifyJwt } = this.context;
     if (verifyJwt === undefined) throw unauthenticated('this member does not accept JWTs');
     const { issuers, listing } = machine.rules;
-    const { claims, issuer: name } = await verifyJwt(jwt, listing.issuers);
+    const { claims, issuer: name } = await verifyJwt(jwt, listing.issuers, client);
     const issuer = issuers.get(name);
     if (issuer === undefined) throw new Error(`verifyJwt returned the unknown issuer ${name}`);
     return { kind: 'jwt', issuer, claims };
   }
 
-  /** The input is hostile, so an unexpected error must neither stop the member nor reach the client. */
+  /** A JWT is untrusted input, so an unexpected error must neither stop the member nor reach the client. */
   #toRefusal(error: unknown): ProtocolError {
     if (error instanceof ProtocolError) return error;
     this.context.log.error({ error: asError(error).message }, 'the verification of a JWT failed unexpectedly');

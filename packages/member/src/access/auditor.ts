@@ -20,7 +20,7 @@ export class Auditor {
     this.#context = context;
   }
 
-  /** Records an action on the leader. The client's member misses it if the request timed out or was retried. */
+  /** Records an action on the leader, because the client's member may miss one that timed out or was retried. */
   committed({ action, details, principal }: AuditRecord): void {
     this.record({ event: 'committed', principal, tokenId: null, address: null, request: action, details });
   }

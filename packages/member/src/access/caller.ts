@@ -17,6 +17,7 @@ import {
 import type { StateMachine } from '@conclave/state-machine';
 import type { MemberContext } from '../component.ts';
 import type { AuditEvent } from '../environment.ts';
+import { clientIdentity } from '../gateway/client-identity.ts';
 import type { Auditor } from './auditor.ts';
 import { anonymous, type Credential, identify, type Subject, unauthenticated } from './credential.ts';
 import type { Policy } from './policy.ts';
@@ -32,9 +33,9 @@ export type Requirement<Request> = (sender: Requester, request: Request) => Gran
 
 const nothing = new Permissions([]);
 
-/** The client at the other end of a connection or HTTP request. It may do nothing until `accept` has succeeded. */
+/** The client behind a connection or HTTP request. It has no permissions until `accept` succeeds. */
 export class Caller {
-  /** Set when a check meets a lease that is newer than this member's state. */
+  /** Set when a request refers to a lease that is newer than this member's state. */
   sawUnknownLease = false;
   readonly #services: CallerServices;
   readonly #machine: StateMachine;
@@ -42,7 +43,7 @@ export class Caller {
   #credential: Credential = { kind: 'none' };
   #subject: Subject = anonymous;
   #rulesIndex: number | null = null;
-  /** The caller with the permissions that the current mode allows, and with only those that its roles grant. */
+  /** `#granted` has the permissions from the caller's roles. `#allowed` may have more, unless rules are enforced. */
   #allowed: Requester = this.#requester(nothing);
   #granted: Requester = this.#allowed;
   #isObserved = false;
@@ -60,7 +61,12 @@ export class Caller {
     return this.#subject.principal;
   }
 
-  /** The index of the rules that this caller's decisions are based on. `null` without credentials. */
+  /** The name that fair shares count this caller under: its principal if it has one, and otherwise its address. */
+  get shareName(): string {
+    return this.principal === null ? clientIdentity(this.#address ?? undefined) : `@${this.principal}`;
+  }
+
+  /** The index of the rules that this caller is checked against. `null` without credentials. */
   get rulesIndex(): number | null {
     return this.#rulesIndex;
   }
@@ -108,7 +114,7 @@ export class Caller {
     return `${name} of ${principal} expired at ${new Date(expiresAtMs ?? 0).toISOString()}`;
   }
 
-  /** Applies the current rules and time. Returns an error if the credential is no longer valid. */
+  /** Rechecks the credential against the current rules and time. Returns an error if it is no longer valid. */
   refresh(): ProtocolError | null {
     return this.accept(this.#credential);
   }
@@ -118,8 +124,8 @@ export class Caller {
   }
 
   /**
-   * An ID that has not been assigned yet counts as foreign, because another principal may get it before the request is
-   * applied. IDs are not reused and owners do not change, so a positive result stays true.
+   * Returns false for an unassigned ID, because another principal may receive it before the request is applied. IDs are
+   * never reused and owners never change, so a result of true stays valid.
    */
   #owns(lease: LeaseId): boolean {
     const owner = this.#machine.ownerOf(lease);
@@ -144,7 +150,7 @@ export class Caller {
 
   checkOperation(operation: ClientOperation, identity: Identity | null): Grant | null {
     this.#session = identity?.by === 'session' ? identity.session : 0;
-    // Only a proven admin may start enforcement, so that at least one credential is known to work afterward.
+    // Only an authenticated admin may start enforcement. This ensures that an admin can still sign in afterward.
     if (operation.type === 'rulesSet' && startsEnforcement(operation)) {
       return missingForOperation(this.#granted, operation);
     }
@@ -160,7 +166,7 @@ export class Caller {
     return missing === null ? null : this.deny(missing, request.type);
   }
 
-  /** Authorizes an encoded command again, after a revocation has overtaken it. Returns `null` if it is allowed. */
+  /** Reauthorizes a command that reached the log after a revocation. Returns `null` if it is still allowed. */
   reauthorize(encoded: Uint8Array, identity: Identity): ProtocolError | null {
     const refusal = this.refresh();
     if (refusal !== null) return refusal;

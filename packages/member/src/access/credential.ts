@@ -20,7 +20,7 @@ export function unauthenticated(message: string): ProtocolError {
   return new ProtocolError('UNAUTHENTICATED', message);
 }
 
-/** Returns the holder of the credential, or the reason why the rules do not know it. Ignores expiry and blocks. */
+/** Returns the credential's holder, or an error if the rules do not recognize it. Ignores expiry and blocking. */
 export function identify(credential: Credential, rules: AccessRules): Subject | ProtocolError {
   switch (credential.kind) {
     case 'none':

@@ -17,7 +17,7 @@ export class Policy {
     this.#context = context;
   }
 
-  /** An exposed member does not rely on its state for this, because the state may be empty or out of date. */
+  /** The effective mode. A member that is set to enforce ignores the replicated mode, which may be out of date. */
   get mode(): AccessMode {
     const { machine, settings } = this.#context;
     return settings.access === 'enforced' ? 'enforce' : machine.rules.mode;
@@ -48,7 +48,7 @@ export class Policy {
   /** Returns what a client with the `granted` permissions may do in the current mode. */
   allowed(granted: Permissions): Permissions {
     if (this.mode === 'enforce' || granted.isAdmin) return granted;
-    // Otherwise an attacker could add a credential or a member that outlasts the start of enforcement.
+    // Withhold `admin`, or an attacker could add a credential or a member that still works under enforcement.
     return this.#context.settings.access === 'insecure' ? everythingButAdmin : everything;
   }
 }

@@ -1,7 +1,7 @@
 import type { TokenDescription } from '@conclave/protocol';
 
 const hourMs = 3_600_000;
-/** Tokens with a shorter lifetime are meant to run out, like that of a person's sign-in. */
+/** Shorter-lived tokens, such as those for signing in, are expected to expire and raise no alarm. */
 const minLifetimeMs = 240 * hourMs;
 const warningShare = 0.1;
 

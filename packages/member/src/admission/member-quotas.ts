@@ -1,20 +1,28 @@
 import type { ProtocolError } from '@conclave/protocol';
-import { PrincipalCounter, type Response, type StateMachine } from '@conclave/state-machine';
+import { PrincipalCounter, type QuotaGauge, type Response } from '@conclave/state-machine';
+import type { MemberContext } from '../component.ts';
 
 type Resource = 'connections' | 'watches';
+type Context = Pick<MemberContext, 'machine' | 'meters'>;
 
 /** Counts the connections and watches of each principal on this member. Their limits are replicated. */
 export class MemberQuotas {
-  readonly #machine: StateMachine;
+  readonly #context: Context;
   readonly #counters = { connections: new PrincipalCounter('connections'), watches: new PrincipalCounter('watches') };
 
-  constructor(machine: StateMachine) {
-    this.#machine = machine;
+  constructor(context: Context) {
+    this.#context = context;
   }
 
-  /** Returns the account through which one connection uses a resource. */
+  /** Creates an account that tracks one connection's use of a resource. */
   account(resource: Resource, caller: { readonly principal: string | null }): QuotaAccount {
-    return new QuotaAccount(this.#machine, this.#counters[resource], caller);
+    return new QuotaAccount(this.#context, this.#counters[resource], caller);
+  }
+
+  /** Returns the usage to export as metrics, including that of the cluster-wide quotas. */
+  gauges(): QuotaGauge[] {
+    const { principalQuotas, quotaGauges } = this.#context.machine;
+    return [...quotaGauges, ...Object.values(this.#counters).flatMap((counter) => counter.gauges(principalQuotas))];
   }
 
   /** Whether one member's quota could hold the principal's watches, if each of `members` has as many as this one. */
@@ -36,22 +44,25 @@ export class MemberQuotas {
   }
 }
 
-/** The slots that one connection holds. Its principal never changes after the hello. */
+/** The quota slots that one connection holds. A connection's principal never changes after the hello. */
 export class QuotaAccount {
-  readonly #machine: StateMachine;
+  readonly #context: Context;
   readonly #counter: PrincipalCounter;
   readonly #caller: { readonly principal: string | null };
   #held = 0;
 
-  constructor(machine: StateMachine, counter: PrincipalCounter, caller: { readonly principal: string | null }) {
-    this.#machine = machine;
+  constructor(context: Context, counter: PrincipalCounter, caller: { readonly principal: string | null }) {
+    this.#context = context;
     this.#counter = counter;
     this.#caller = caller;
   }
 
-  /** Returns LIMIT_EXCEEDED if the principal may not take another slot, and otherwise `null`. */
+  /** Returns `null` if the principal may take another slot. Otherwise counts a rejection and returns its error. */
   refusal(): ProtocolError | null {
-    return this.#counter.refusal(this.#caller.principal, this.#machine.principalQuotas);
+    const { machine, meters } = this.#context;
+    const error = this.#counter.refusal(this.#caller.principal, machine.principalQuotas);
+    if (error !== null) meters.countIfOverQuota(error);
+    return error;
   }
 
   /** Records how many slots the connection holds now. */

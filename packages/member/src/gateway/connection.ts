@@ -226,7 +226,7 @@ export class ClientConnection {
     this.#quota.use(1);
     const { principal } = this.access;
     if (principal !== null) {
-      this.address.host = `@${principal}`;
+      this.address.host = this.access.shareName;
       this.writer = new Writer(this.address.host);
     }
     this.charge(hello.sessions.length * costMs.step);

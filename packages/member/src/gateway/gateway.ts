@@ -82,7 +82,7 @@ export class Gateway implements Component {
 
     this.access = new AccessControl(context, barrier);
     this.#rules = context.machine.rules;
-    this.quotas = new MemberQuotas(context.machine);
+    this.quotas = new MemberQuotas(context);
     this.throttle = new Throttle(context, peers, driver);
     this.frames = new FrameScheduler(clock, timers);
     this.flusher = new OutboxFlusher(clock, timers);

@@ -16,16 +16,16 @@ interface Parked {
   readonly message: ClientMessage;
   readonly bytes: number;
   readonly leaveWindow: () => void;
-  /** Whether a read barrier that began after the message arrived has succeeded. `null` until one has ended. */
+  /** Whether this member has caught up with the leader since the message arrived. `null` while it is still trying. */
   isCurrent: boolean | null;
 }
 
 /**
  * Authorizes the messages of one connection.
  *
- * This member may not have applied the grant or the lease that a request relies on. A request that fails its check is
- * therefore parked until a read barrier has passed, and then checked once more. Requests may complete in any order,
- * but messages without an ID wait behind it, so that `watchCancel` cannot overtake its `watchCreate`.
+ * A request may rely on a grant or lease that this member has not applied yet. If its check fails, it is parked until a
+ * read barrier completes and is then checked again. Other requests may overtake a parked one. Messages without an ID
+ * may not, because `watchCancel` must follow its `watchCreate`.
  */
 export class RequestAuthorizer {
   readonly #gateway: Gateway;

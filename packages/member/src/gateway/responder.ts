@@ -26,8 +26,11 @@ export class Responder {
       this.#gateway.context.meters.countRejection(result.error.code);
       return this.reject(id, result.error, identity);
     }
-    // An error from the state machine is a regular outcome, so it is neither counted nor logged.
-    if (result.response.type === 'error') return this.#outbox.add({ type: 'error', id, error: result.response });
+    // An error from the state machine is a regular outcome, so it is not logged or counted as refused.
+    if (result.response.type === 'error') {
+      this.#gateway.context.meters.countIfOverQuota(result.response);
+      return this.#outbox.add({ type: 'error', id, error: result.response });
+    }
     try {
       this.#outbox.add({ type: 'result', id, stalenessMs, result: encodeResult(result.response) });
     } catch (error) {

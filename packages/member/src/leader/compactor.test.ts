@@ -14,7 +14,7 @@ test('history is compacted on the disks of all members, even if a slow watcher s
   await until(() => cluster.leader !== null);
   const client = new RawClient(cluster.member(1) as Member);
   await client.wait('welcome');
-  const same = { extendedPrefixes: null, extendedAgeMs: null, extendedChanges: null };
+  const same = { bytes: null, extendedPrefixes: null, extendedAgeMs: null, extendedChanges: null };
   await client.call({ type: 'retentionSet', ageMs: 0, revisions: 32, ...same });
   client.send({
     type: 'watchCreate',
@@ -52,4 +52,18 @@ test('a leader proposes a due compaction even if its term is shorter than the ch
   compactor.start();
   compactor.stop();
   assert.deepEqual(proposed, [{ type: 'retentionApply' }]);
+});
+
+test('under constant load, the leader proposes a compaction at every check', () => {
+  const due: (() => void)[] = [];
+  const after = (_: number, run: () => void) => {
+    due.push(run);
+    return () => {};
+  };
+  const stub = stubContext({ machine: { isRetentionDue: () => true } });
+  const context = { ...stub, timers: { ...stub.timers, after } };
+  let proposals = 0;
+  new Compactor(context, new ClusterClock(context.clock, 0), { proposeInternal: () => proposals++ }).start();
+  due.shift()?.();
+  assert.equal(proposals, 2);
 });

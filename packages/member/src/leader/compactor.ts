@@ -10,8 +10,6 @@ export class Compactor {
   readonly #clusterClock: ClusterClock;
   readonly #proposer: InternalProposer;
   #timer: Cancel | null = null;
-  /** Prevents a second proposal while the first one may still be in flight. */
-  #retryAtMs = 0;
 
   constructor(context: MemberContext, clusterClock: ClusterClock, proposer: InternalProposer) {
     this.#context = context;
@@ -29,12 +27,9 @@ export class Compactor {
     this.#timer?.();
   }
 
+  /** A duplicate proposal is harmless, so this does not wait for the previous one to be applied. */
   #compactIfDue(): void {
-    const { clock, machine } = this.#context;
-    if (!machine.isRetentionDue(this.#clusterClock.stamp().clusterTimeMs)) this.#retryAtMs = 0;
-    else if (clock.nowMs() >= this.#retryAtMs) {
-      this.#retryAtMs = clock.nowMs() + bounds.retentionRetryMs;
-      this.#proposer.proposeInternal(() => ({ type: 'retentionApply' }));
-    }
+    if (!this.#context.machine.isRetentionDue(this.#clusterClock.stamp().clusterTimeMs)) return;
+    this.#proposer.proposeInternal(() => ({ type: 'retentionApply' }));
   }
 }

@@ -10,6 +10,9 @@ export class HistorySweeper {
   readonly #timers: Timers;
   readonly #checkpointer: Pick<Checkpointer, 'recordsRemoved'>;
   #removedSinceCheckpoint = 0;
+  #maxPerCheckpoint: number = bounds.sweptPerCheckpoint;
+  /** `machine.versionsWritten` at the last checkpoint. */
+  #writtenAtCheckpoint: number;
   #isScheduled = false;
   #isStopped = false;
 
@@ -17,11 +20,14 @@ export class HistorySweeper {
     this.#machine = machine;
     this.#timers = timers;
     this.#checkpointer = checkpointer;
+    this.#writtenAtCheckpoint = machine.versionsWritten;
   }
 
   /** Resumes sweeping after a checkpoint has written the previous deletions. */
   checkpointed(): void {
     this.#removedSinceCheckpoint = 0;
+    this.#maxPerCheckpoint = this.#budget(bounds.sweptPerCheckpoint, this.#writtenAtCheckpoint);
+    this.#writtenAtCheckpoint = this.#machine.versionsWritten;
     if (this.#machine.compacted > 0) this.#schedule();
   }
 
@@ -32,19 +38,26 @@ export class HistorySweeper {
   /** Undoes `stop`. Sweeping continues after the next checkpoint. */
   resume(): void {
     this.#isStopped = false;
+    this.#writtenAtCheckpoint = this.#machine.versionsWritten;
   }
 
   #schedule(): void {
-    if (this.#isScheduled || this.#isStopped || this.#removedSinceCheckpoint >= bounds.sweptPerCheckpoint) return;
+    if (this.#isScheduled || this.#isStopped || this.#removedSinceCheckpoint >= this.#maxPerCheckpoint) return;
     this.#isScheduled = true;
+    const written = this.#machine.versionsWritten;
     this.#timers.soon(() => {
       this.#isScheduled = false;
-      if (!this.#isStopped) this.#sweep();
+      if (!this.#isStopped) this.#sweep(this.#budget(bounds.sweptPerTurn, written));
     });
   }
 
-  #sweep(): void {
-    const { done, removed } = this.#machine.sweep(bounds.sweptPerTurn);
+  /** With a fixed budget, large transactions could add versions faster than they are removed. */
+  #budget(minimum: number, writtenBefore: number): number {
+    return Math.max(minimum, bounds.sweptPerWritten * (this.#machine.versionsWritten - writtenBefore));
+  }
+
+  #sweep(maxVersions: number): void {
+    const { done, removed } = this.#machine.sweep(maxVersions);
     if (removed > 0) {
       this.#removedSinceCheckpoint += removed;
       this.#checkpointer.recordsRemoved(removed);

@@ -14,6 +14,7 @@ import {
   statsLimits,
   statsSpans,
 } from '@conclave/protocol';
+import type { QuotaGauge } from '@conclave/state-machine';
 import type { Component, Leadership, MemberContext } from '../component.ts';
 import type { Cancel, Host } from '../environment.ts';
 import type { StatsService } from '../gateway/admin-requests.ts';
@@ -119,6 +120,10 @@ export class Stats implements Component, StatsService {
 
   get meters(): Meters {
     return this.#context.meters;
+  }
+
+  get quotas(): QuotaGauge[] {
+    return this.#sources.gateway.quotas.gauges();
   }
 
   get contents(): StateContents {

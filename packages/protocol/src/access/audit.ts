@@ -1,5 +1,4 @@
-// Audit records. An administrative action changes no ordinary key, so it writes a reserved one. The history of that
-// key is the audit trail.
+// Audit records. Each administrative action writes a reserved key, and the history of those keys is the audit trail.
 
 import type { Key } from '../operations/keys.ts';
 import type { Operation } from '../operations/operation.ts';
@@ -55,8 +54,8 @@ const describers: Describers = {
   clusterSet: ['settings', ({ leaseReads }) => assignments({ leaseReads })],
   retentionSet: [
     'settings',
-    ({ ageMs, extendedAgeMs, extendedChanges, extendedPrefixes, revisions }) => [
-      ...assignments({ ageMs, revisions, extendedAgeMs, extendedChanges }),
+    ({ ageMs, bytes, extendedAgeMs, extendedChanges, extendedPrefixes, revisions }) => [
+      ...assignments({ ageMs, revisions, bytes, extendedAgeMs, extendedChanges }),
       ...assignments({ extendedPrefixes: extendedPrefixes?.map(printable) ?? null }),
     ],
   ],
@@ -76,7 +75,7 @@ const describers: Describers = {
   sessionClose: ['sessions', ({ session }) => [`revoke session ${session}`]],
 };
 
-/** Describes an administrative operation. Returns `null` for any other. */
+/** Describes an administrative operation. Returns `null` for all other operations. */
 export function describeAction(operation: Operation): AuditedAction | null {
   const describer = describers[operation.type];
   if (describer === undefined) return null;

@@ -123,7 +123,7 @@ export function describeGrant({ permission, range }: Grant): string {
 
 const maxPrintedBytes = 128;
 
-/** Converts a key or name to ASCII that is safe to log. Other bytes become `\xNN`, and a long one is truncated. */
+/** Formats a key or name for logs. Unsafe bytes are escaped as `\xNN`, and long input is truncated. */
 export function printable(bytes: Uint8Array): string {
   let text = '';
   for (const byte of bytes.subarray(0, maxPrintedBytes)) {

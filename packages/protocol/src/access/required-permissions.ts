@@ -13,7 +13,7 @@ import type { Permissions } from './permissions.ts';
 /** The sender of a request. */
 export interface Requester {
   readonly permissions: Permissions;
-  /** Returns whether the lease or session is the sender's own, or has ended. */
+  /** Returns true if the sender owns the lease or session, or if it no longer exists. */
   owns(lease: LeaseId): boolean;
   /** Returns the lock of a request that the sending session made, or `null` if there is no such request. */
   lockOf(sequence: number): LockName | null;
@@ -70,7 +70,7 @@ const operations: Table<ClientOperation> = {
   members: clusterRead,
   compact: clusterOperate,
   retentionSet: clusterOperate,
-  // Lease reads make linearizability depend on clocks, so this is not routine operation.
+  // Lease reads make linearizability depend on clocks, so only admins may turn them on.
   clusterSet: admin,
   memberAdd: admin,
   memberUpdate: admin,
@@ -142,7 +142,7 @@ function scoped(sender: Requester, permission: Permission, key: Uint8Array, end:
   return sender.permissions.covers(permission, key, end) ? null : { permission, range: { key, end } };
 }
 
-/** No `keys` grant covers reserved keys. They sort first, so a range includes one only if it starts with one. */
+/** `keys` grants never cover reserved keys. Reserved keys sort first, so checking the range's start is enough. */
 function read(sender: Requester, key: Uint8Array, end: Uint8Array | null): Grant | null {
   if (!isReservedKey(key)) return scoped(sender, 'keys read', key, end);
   const names = electionsIn({ key, end });

@@ -35,7 +35,7 @@ export const Access = struct({
 export interface Authenticate extends Infer<typeof Authenticate> {}
 export const Authenticate = variant('authenticate', 23, { id: requestId, credentials: Credentials });
 
-/** Requests an `access`. It needs neither a permission nor a quorum. */
+/** Requests the connection's identity and permissions. It needs neither a permission nor a quorum. */
 export interface AccessRequest extends Infer<typeof AccessRequest> {}
 export const AccessRequest = variant('accessRequest', 24, { id: requestId });
 

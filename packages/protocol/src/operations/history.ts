@@ -11,14 +11,19 @@ const retentionMs = integer(0, limits.maxRetentionMs);
 const prefixes = list(bytes(1, limits.maxRetentionPrefixBytes), limits.maxRetentionPrefixes);
 
 /**
- * How long overwritten and deleted values are retained. A value is compacted soon after it exceeds the age limit or the
- * count limit. 0 disables a limit. Ages use cluster time, which advances only while there is a leader.
+ * How long overwritten and deleted values are retained. A value is compacted soon after it exceeds any of the limits.
+ * 0 disables a limit. Ages use cluster time, which advances only while there is a leader.
  */
 export interface Retention extends Infer<typeof Retention> {}
 export const Retention = struct({
   ageMs: retentionMs,
   /** Number of revisions to retain. */
   revisions: count,
+  /**
+   * Total size of old versions. Each counts as its key and value plus 1 KiB. Extended history has a separate allowance
+   * of the same size.
+   */
+  bytes: integer(0),
   /** Key prefixes with extended retention. It applies to reads, but not to watches. */
   extendedPrefixes: prefixes,
   /** Age limit for keys under `extendedPrefixes`. */
@@ -32,6 +37,7 @@ export interface RetentionSet extends Infer<typeof RetentionSet> {}
 export const RetentionSet = variant('retentionSet', 19, {
   ageMs: nullable(retentionMs),
   revisions: nullable(count),
+  bytes: nullable(integer(0)),
   extendedPrefixes: nullable(prefixes),
   extendedAgeMs: nullable(retentionMs),
   extendedChanges: nullable(count),

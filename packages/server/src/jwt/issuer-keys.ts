@@ -4,9 +4,9 @@ import { type CryptoKey, createLocalJWKSet, errors, type JWSHeaderParameters } f
 
 /** A key that the provider withdraws stops working within this time. */
 const maxAgeMs = 600_000;
-/** Anyone can present a JWT with an unknown key ID, so this interval protects the provider. */
+/** Limits the load on the provider, because anyone can trigger a fetch by presenting an unknown key ID. */
 const minFetchIntervalMs = 5_000;
-/** Keys that are tried for a JWT without a key ID. */
+/** Maximum number of keys to try for a JWT without a key ID. */
 const maxCandidates = 4;
 
 export interface KeysEnvironment {
@@ -16,7 +16,7 @@ export interface KeysEnvironment {
   readonly fetchKeySet: (issuer: Issuer) => Promise<string>;
 }
 
-/** The public keys of one issuer. Unlike jose's remote key set, it keeps them while the provider is unreachable. */
+/** Caches an issuer's public keys. Unlike jose's remote key set, it keeps them while the provider is unreachable. */
 export class IssuerKeys {
   readonly #issuer: Issuer;
   readonly #environment: KeysEnvironment;
@@ -41,7 +41,7 @@ export class IssuerKeys {
     const nowMs = this.#environment.clock.nowMs();
     if (known.length > 0 && nowMs - this.#loadedMs < maxAgeMs) return known;
     if (nowMs - this.#attemptedMs >= minFetchIntervalMs) this.#loading = this.#load(nowMs);
-    // Only the first failure of an outage delays clients whose key is known.
+    // Once a fetch has failed, clients with a known key no longer wait for the retries.
     if (known.length > 0 && this.#isFailing) return known;
     await this.#loading;
     const keys = await this.#match(header);
@@ -57,7 +57,7 @@ export class IssuerKeys {
       this.#isFailing = false;
     } catch (error) {
       this.#isFailing = true;
-      // The message of a SyntaxError quotes the response.
+      // A SyntaxError quotes the response body, which must stay out of the log.
       const reason = error instanceof SyntaxError ? 'the key set is not JSON' : String(error);
       log.warn({ issuer: this.#issuer.name, reason }, 'could not load the keys of a JWT issuer');
     }

@@ -41,7 +41,8 @@ function setUp() {
   });
   return {
     world,
-    verify: async (jwt: string | Promise<string>, issuers = [issuer]) => verifier.verify(await jwt, issuers),
+    verify: async (jwt: string | Promise<string>, issuers = [issuer], client = 'ana') =>
+      verifier.verify(await jwt, issuers, client),
   };
 }
 
@@ -108,4 +109,19 @@ test('the key decides between issuers with the same iss, and replaced keys stop 
   const replaced = { ...issuer, keys: keySet({ second }), keysUrl: null };
   assert.equal((await verify(sign({}, second), [issuer, { ...replaced, name: 'other' }])).issuer, 'other');
   await assert.rejects(verify(sign(), [replaced]), untrusted);
+});
+
+test('jwt-flood: another client overtakes a flood of forged JWTs, and only the flood is told to retry', async () => {
+  const { verify } = setUp();
+  const [valid, forged] = [await sign(), await sign({}, second)];
+  await verify(valid);
+  const refusals = { UNAUTHENTICATED: 0, UNAVAILABLE: 0 };
+  const count = ({ code }: { code: keyof typeof refusals }): number => refusals[code]++;
+  const flood = Array.from({ length: 1_100 }, async () => verify(forged, [issuer], 'eve').catch(count));
+  await verify(valid);
+  const checkedFirst = refusals.UNAUTHENTICATED;
+  await Promise.all(flood);
+  assert.ok(checkedFirst < refusals.UNAUTHENTICATED / 2, `${checkedFirst} forged JWTs were checked first`);
+  assert.notEqual(refusals.UNAVAILABLE, 0);
+  await verify(valid, [issuer], 'eve');
 });

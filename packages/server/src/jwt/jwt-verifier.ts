@@ -1,18 +1,17 @@
 import type { VerifiedJwt } from '@conclave/member';
 import { type Issuer, ProtocolError } from '@conclave/protocol';
 import { type CryptoKey, decodeJwt, decodeProtectedHeader, errors, type JWTPayload, jwtVerify } from 'jose';
+import { CheckQueue } from './check-queue.ts';
 import { IssuerKeys, type KeysEnvironment } from './issuer-keys.ts';
 
 /** Only asymmetric algorithms, so that a public key can never serve as an HMAC secret (RFC 8725 §2.1). */
 const algorithms = ['RS256', 'PS256', 'ES256', 'EdDSA'];
-/** A single JWT cannot be revoked, so it must expire soon. */
+/** JWTs cannot be revoked individually, so they must be short-lived. */
 const maxLifetimeSeconds = 86_400;
 /** How far the issuer's clock may be ahead. Expiry has no tolerance, because the member disconnects at `exp`. */
 const clockToleranceSeconds = 60;
-/** Signatures are checked in the thread pool that also syncs the log, so they must not pile up there. */
-const maxConcurrentChecks = 128;
 
-/** The same for a wrong issuer, audience, key or signature, so that a stranger learns nothing about the rules. */
+/** One message covers a wrong issuer, audience, key or signature, so that it reveals nothing about the rules. */
 const untrusted = 'the JWT was not signed by a trusted issuer for this audience';
 
 /** Verifies JWTs against the issuers in the access rules. The member maps their claims to roles. */
@@ -20,14 +19,14 @@ export class JwtVerifier {
   readonly #environment: KeysEnvironment;
   /** By issuer name. */
   readonly #keys = new Map<string, IssuerKeys>();
-  #checks = 0;
+  readonly #checks = new CheckQueue();
 
   constructor(environment: KeysEnvironment) {
     this.#environment = environment;
   }
 
   /** Rejects with UNAUTHENTICATED, or with UNAVAILABLE if the JWT cannot be checked right now. */
-  async verify(jwt: string, issuers: readonly Issuer[]): Promise<VerifiedJwt> {
+  async verify(jwt: string, issuers: readonly Issuer[], client: string): Promise<VerifiedJwt> {
     const { alg, aud, iss, kid } = decodeUnverified(jwt);
     if (!algorithms.includes(alg)) throw refusal(`the JWT's algorithm must be one of ${algorithms.join(', ')}`);
     // Several Kubernetes clusters can have the same `iss` and different keys.
@@ -37,7 +36,7 @@ export class JwtVerifier {
       const keys = await this.#keysOf(issuer, issuers).find(kid === undefined ? { alg } : { alg, kid });
       if (keys === null) failure = new ProtocolError('UNAVAILABLE', "the member cannot fetch the JWT's key");
       for (const key of keys ?? []) {
-        const claims = await this.#check(jwt, key);
+        const claims = await this.#checks.run(client, async () => this.#check(jwt, key));
         if (claims !== null) return { issuer: issuer.name, claims };
       }
     }
@@ -55,10 +54,8 @@ export class JwtVerifier {
 
   /** Returns the claims, or `null` if this key did not sign the JWT. */
   async #check(jwt: string, key: CryptoKey): Promise<JWTPayload | null> {
-    if (this.#checks >= maxConcurrentChecks) throw new ProtocolError('UNAVAILABLE', 'too many JWTs are being verified');
     const wallMs = this.#environment.clock.wallMs();
     let claims: JWTPayload;
-    this.#checks++;
     try {
       const times = { currentDate: new Date(wallMs), clockTolerance: clockToleranceSeconds };
       claims = (await jwtVerify(jwt, key, { algorithms, requiredClaims: ['exp', 'sub'], ...times })).payload;
@@ -67,8 +64,6 @@ export class JwtVerifier {
       if (error instanceof errors.JWTExpired) throw refusal('the JWT has expired');
       if (error instanceof errors.JWTClaimValidationFailed) throw refusal(`the JWT is invalid: ${error.message}`);
       return null;
-    } finally {
-      this.#checks--;
     }
     const seconds = Math.ceil((claims.exp ?? 0) - wallMs / 1_000);
     if (seconds <= 0) throw refusal('the JWT has expired');

@@ -112,6 +112,23 @@ const metrics: Readonly<Record<string, Definition>> = {
     read: ({ stats }) =>
       Object.entries(stats.meters.accessRefusals).map(([kind, value]) => ({ labels: { kind }, value })),
   },
+  conclave_quota_rejections_total: {
+    type: 'counter',
+    help: 'Requests and connections rejected by a quota, by resource.',
+    read: ({ stats }) =>
+      Object.entries(stats.meters.quotaRejections).map(([resource, value]) => ({ labels: { resource }, value })),
+  },
+  conclave_quota_used: {
+    type: 'gauge',
+    help: 'Usage by resource and name, for every prefix quota and for the principals closest to a limit.',
+    read: ({ stats }) => stats.quotas.map(({ name, resource, used }) => ({ labels: { resource, name }, value: used })),
+  },
+  conclave_quota_limit: {
+    type: 'gauge',
+    help: 'The limit for each series of conclave_quota_used.',
+    read: ({ stats }) =>
+      stats.quotas.map(({ limit, name, resource }) => ({ labels: { resource, name }, value: limit })),
+  },
   conclave_throttled_seconds_total: {
     type: 'counter',
     help: 'Time spent throttling clients that cause most of the load.',

@@ -13,7 +13,7 @@ import { retainAuditRecords } from '../keys/retention.ts';
 import { writeKey } from '../keys/write.ts';
 import type { State } from '../state.ts';
 
-/** Characters of all details of one record. Even if each is escaped, the record stays below `maxValueBytes`. */
+/** Limit on the total length of a record's details. Even fully escaped, they stay below `maxValueBytes`. */
 const maxDetailCharacters = 131_072;
 
 /** Returns the action to record if the operation takes effect, or `null`. Call it before the operation runs. */
@@ -34,7 +34,7 @@ export function recordAction(state: State, context: ApplyContext, action: Audite
   if (!hadEffect(result)) return;
   const { principal, reason, wallTimeMs } = context;
   context.action = { ...action, principal, reason, wallTimeMs };
-  // Revoking a lease of the maximum size leaves no room for another key. The member's audit log still gets the action.
+  // Revoking a lease with the maximum number of keys fills the entry. Only the audit log then records the action.
   if (context.changes.length === limits.maxChangesPerEntry) return;
   const details = action.details.map((line) => line.slice(0, maxDetailCharacters / action.details.length));
   const record: AuditRecord = { ...context.action, details };

@@ -1,18 +1,18 @@
-// The two access checks of `apply`. Neither evaluates permissions: the member that serves the client does that, so
-// members of different releases cannot disagree about an entry (etcd#11651).
+// The access checks that `apply` performs. Permissions are evaluated only by the member that serves the client, so
+// members running different releases cannot disagree about an entry (etcd#11651).
 import { type Command, decodeOperation, isLeaderOperation, ProtocolError } from '@conclave/protocol';
 import type { Lease } from '../sessions/lease.ts';
 import type { State } from '../state.ts';
 import type { AccessRules } from './rules.ts';
 
-/** Returns `null` if the client was not authenticated, whatever author it claimed. */
+/** Returns the authenticated principal, or `null` if the author is only a name that the client supplied. */
 export function principalOf({ author, rulesIndex }: Pick<Command, 'author' | 'rulesIndex'>): string | null {
   return rulesIndex === null ? null : author;
 }
 
 /**
- * Throws UNAUTHENTICATED if something was revoked after the command was authorized. The error is not cached, and the
- * member that serves the client responds to it by authorizing the command again.
+ * Throws UNAUTHENTICATED if any access was revoked after the command was authorized. The error is not cached, so the
+ * client's member can authorize the command again and retry it.
  */
 export function checkRevocation(rules: AccessRules, { operation, rulesIndex }: Command): void {
   if (rulesIndex === null ? rules.mode !== 'enforce' : rulesIndex >= rules.revokedAt) return;
@@ -36,7 +36,7 @@ export function adopt({ owned, tracker }: State, session: Lease, principal: stri
   if (session.owner !== null || principal === null) return;
   session.owner = principal;
   tracker.markDirty(session);
-  // This may exceed a quota. Refusing would cost the client its locks.
+  // This may exceed a quota, but a rejection would make the client lose its locks.
   owned.sessions.add(principal, 1);
   owned.waiters.add(principal, session.session?.waiting ?? 0);
 }

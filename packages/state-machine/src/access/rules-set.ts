@@ -69,7 +69,7 @@ class RulesBuilder {
   }
 
   apply(change: RuleChange): void {
-    // Additions do not move `revokedAt`, so they disturb no request in flight (etcd#13300).
+    // Additions do not advance `revokedAt`, so they do not affect in-flight requests (etcd#13300).
     if (this.#isRevocation(change)) this.#revokedAt = this.#context.index;
     switch (change.type) {
       case 'modeSet':
@@ -141,7 +141,7 @@ class RulesBuilder {
     remove(this.#roles, 'role', name);
   }
 
-  /** An unknown name is rejected, because a typo would leave the intended principal unblocked without notice. */
+  /** Rejects unknown names, because a typo would silently leave the intended principal unblocked. */
   #setBlocked(principal: string, isBlocked: boolean): void {
     if (!isBlocked && this.#blocked.delete(principal)) return;
     const [name = '', subject] = principal.split('/');

@@ -156,7 +156,7 @@ test('a lease of the maximum size can be revoked by another principal', () => {
 test('ordinary writes do not push audit records out of the history', () => {
   const member = start();
   change(member, token('u'));
-  const unchanged = { ageMs: null, extendedAgeMs: null, extendedChanges: null };
+  const unchanged = { ageMs: null, bytes: null, extendedAgeMs: null, extendedChanges: null };
   member.do({ type: 'retentionSet', revisions: 5, extendedPrefixes: [], ...unchanged });
   for (let i = 0; i < 50; i++) member.do(put('a', '1'));
   member.do({ type: 'retentionApply' });

@@ -16,7 +16,7 @@ import { invariant } from '../errors.ts';
 
 /** One version of the access rules. A change creates a new object, so comparing references detects it. */
 export class AccessRules {
-  /** The rules as clients see them. The hashes are kept apart, so that no query can return them. */
+  /** The rules as clients see them. Token hashes are stored separately, so that no query can return them. */
   readonly listing: RulesResult;
   readonly encodedListing: Uint8Array;
   /** The rules index: the log index of the latest change. */
@@ -34,7 +34,7 @@ export class AccessRules {
 
   /** `hashes` has one element for each token in the listing. */
   constructor(encodedListing: Uint8Array, hashes: readonly string[], revokedAt: number) {
-    // Decode a copy, because the ranges of the grants are views of their input.
+    // Decode a copy, because the decoded key ranges point into the input buffer.
     this.encodedListing = new Uint8Array(encodedListing);
     const listing = decodeResult(this.encodedListing);
     invariant(listing.type === 'rules' && listing.tokens.length === hashes.length, 'the access rules are malformed');

@@ -1,4 +1,4 @@
-// Checks of a rule change that do not depend on the existing rules.
+// Validates a rule change on its own, without looking at the existing rules.
 import {
   builtInRoles,
   compareBytes,
@@ -52,7 +52,7 @@ function checkIssuer({ audience, issuer, name, rules }: Issuer): void {
   checkName('an issuer name', name);
   if (name === 'host') throw invalid('the issuer name host is reserved for host administrators');
   if (issuer === '' || audience === '') throw invalid(`issuer ${name} needs the expected iss and aud claims`);
-  // A public provider such as GitHub signs a JWT with any audience for any of its users.
+  // Any user of a public provider such as GitHub can get a JWT for any audience.
   if (rules.some(({ claims }) => Object.keys(claims).every((claim) => /^\/?(?:iss|aud)$/.test(claim)))) {
     throw invalid(`each rule of issuer ${name} must name a claim besides iss and aud`);
   }

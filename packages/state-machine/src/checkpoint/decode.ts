@@ -21,6 +21,7 @@ export function loadCounters(counters: Counters, key: Uint8Array, value: Uint8Ar
   counters.clusterTimeMs = reader.u64();
   counters.nextLease = reader.u64();
   counters.incarnation = reader.u64();
+  counters.historyBytes = reader.u64();
   finishRecord(reader, counters);
 }
 
@@ -78,6 +79,7 @@ export function loadRequest(state: State, key: Uint8Array, value: Uint8Array): L
   const heldLocks: number[] = [];
   for (let left = reader.u16(); left > 0; left--) heldLocks.push(reader.u64());
   const endedBy = delayMs === 0 || reader.u8() === 0 ? null : readClient(reader);
+  const delayedHost = delayMs === 0 ? null : (endedBy?.host ?? reader.text());
   const priority = reader.u8();
   const session = delayMs > 0 ? null : requireLoadedSession(state, owner, 'lock request');
   const sequence = read64(key, 9);
@@ -97,6 +99,7 @@ export function loadRequest(state: State, key: Uint8Array, value: Uint8Array): L
   request.delayMs = delayMs;
   request.isUpgrading = isUpgrading;
   request.endedBy = endedBy;
+  if (delayedHost !== null) request.chargedHost = delayedHost;
   if (endedBy !== null) state.shares.delayed.take(endedBy);
   const mayUpgrade = fence > 0 && delayMs === 0 && claims.length === 1;
   reader.expect(!isUpgrading || mayUpgrade, 'upgrading request does not hold exactly one lock');
@@ -194,9 +197,11 @@ export function loadRetention(record: RetentionRecord, key: Uint8Array, value: U
   record.isActive = true;
   record.ageMs = reader.u64();
   record.revisions = reader.u64();
+  record.bytes = reader.u64();
   record.extendedAgeMs = reader.u64();
   record.extendedChanges = reader.u64();
   record.counted = reader.u64();
+  record.countedBytes = reader.u64();
   record.extendedFrom = reader.u64();
   const prefixes: ExtendedPrefix[] = [];
   for (let left = reader.u16(); left > 0; left--) prefixes.push({ text: reader.latin1(), from: reader.u64() });
@@ -209,7 +214,7 @@ export function loadRetention(record: RetentionRecord, key: Uint8Array, value: U
 function readSamples(reader: RecordReader): RevisionSample[] {
   const samples: RevisionSample[] = [];
   for (let left = reader.u16(); left > 0; left--) {
-    samples.push({ atMs: reader.u64(), revision: reader.u64(), changes: reader.u64() });
+    samples.push({ atMs: reader.u64(), revision: reader.u64(), changes: reader.u64(), bytes: reader.u64() });
   }
   return samples;
 }

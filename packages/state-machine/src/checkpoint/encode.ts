@@ -81,7 +81,7 @@ export function encodeRecord(writer: RecordWriter, key: Uint8Array, record: Live
 
 function writeCounters(writer: RecordWriter, counters: Counters): void {
   writer.u64(counters.revision).u64(counters.compacted);
-  writer.u64(counters.clusterTimeMs).u64(counters.nextLease).u64(counters.incarnation);
+  writer.u64(counters.clusterTimeMs).u64(counters.nextLease).u64(counters.incarnation).u64(counters.historyBytes);
 }
 
 function writeLease(writer: RecordWriter, lease: Lease): void {
@@ -115,8 +115,8 @@ function writeRequest(writer: RecordWriter, request: LockRequest): void {
   writer.u32(request.lockDelayMs).u32(request.delayMs).nullableBlob(request.value).u16(request.heldLocks.length);
   for (const sequence of request.heldLocks) writer.u64(sequence);
   if (request.isDelayed) {
-    writer.u8(request.endedBy === null ? 0 : 1);
-    if (request.endedBy !== null) writeClient(writer, request.endedBy);
+    if (request.endedBy === null) writer.u8(0).text(request.chargedHost);
+    else writeClient(writer.u8(1), request.endedBy);
   }
   writer.u8(request.priority);
 }
@@ -134,12 +134,17 @@ function writeCluster(writer: RecordWriter, { changedAt, leaseReads, level, next
 }
 
 function writeRetention(writer: RecordWriter, record: RetentionRecord): void {
-  writer.u64(record.ageMs).u64(record.revisions).u64(record.extendedAgeMs).u64(record.extendedChanges);
-  writer.u64(record.counted).u64(record.extendedFrom).u16(record.prefixes.length);
+  writer
+    .u64(record.ageMs)
+    .u64(record.revisions)
+    .u64(record.bytes)
+    .u64(record.extendedAgeMs)
+    .u64(record.extendedChanges);
+  writer.u64(record.counted).u64(record.countedBytes).u64(record.extendedFrom).u16(record.prefixes.length);
   for (const { from, text } of record.prefixes) writer.latin1(text).u64(from);
   for (const samples of [record.samples, record.extendedSamples]) {
     writer.u16(samples.length);
-    for (const { atMs, changes, revision } of samples) writer.u64(atMs).u64(revision).u64(changes);
+    for (const { atMs, bytes, changes, revision } of samples) writer.u64(atMs).u64(revision).u64(changes).u64(bytes);
   }
 }
 

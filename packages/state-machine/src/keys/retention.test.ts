@@ -18,12 +18,20 @@ import {
   txn,
 } from '../../testing/operations.ts';
 import { bytes, text } from '../../testing/plain.ts';
+import { advanceWindow } from './retention.ts';
 
 const apply = { type: 'retentionApply' } as const;
 const hourMs = 3_600_000;
 
 function rules(changes: Partial<RetentionSet>): RetentionSet {
-  const same = { ageMs: null, revisions: null, extendedPrefixes: null, extendedAgeMs: null, extendedChanges: null };
+  const same = {
+    ageMs: null,
+    revisions: null,
+    bytes: null,
+    extendedPrefixes: null,
+    extendedAgeMs: null,
+    extendedChanges: null,
+  };
   return { type: 'retentionSet', ...same, ...changes };
 }
 
@@ -80,6 +88,20 @@ test('the revision limit applies regardless of age', () => {
   }
 });
 
+test('the size limit still applies when the running total wraps around', () => {
+  const sample = { atMs: 0, revision: 7, changes: 0, bytes: 2 ** 52 - 60 };
+  const floorAt = (total: number): number | undefined =>
+    advanceWindow([sample], { ...sample, revision: 9, bytes: total }, { ageMs: 0, changes: 0, bytes: 100 }, 0)?.floor;
+  assert.deepEqual([floorAt(39), floorAt(40)], [0, 7]);
+});
+
+test('creating keys does not count toward the size limit', () => {
+  const member = new Member();
+  member.do(rules({ bytes: 1 }));
+  for (const key of ['a', 'b', 'c']) for (const operation of [put(key, 'v'), apply]) member.do(operation);
+  assert.equal(member.machine.compacted, 0);
+});
+
 test('nothing is compacted before the first retention command, and the defaults are as documented', () => {
   const member = new Member();
   for (let n = 1; n <= 10; n++) member.do(put('k', `${n}`), { clusterTimeMs: n * 1e12 });
@@ -90,6 +112,7 @@ test('nothing is compacted before the first retention command, and the defaults 
   assert.deepEqual(numbers, {
     ageMs: 86_400_000,
     revisions: 500_000,
+    bytes: 1_073_741_824,
     extendedAgeMs: 7_776_000_000,
     extendedChanges: 50_000,
   });

@@ -4,6 +4,7 @@
 import type { Retention, RetentionApplyResult, RetentionSet, RetentionSetResult, Revision } from '@conclave/protocol';
 import { fromLatin1, prefixEnd, type Span, toLatin1 } from '../encoding/key-bytes.ts';
 import type { StoredRecord } from '../encoding/tables.ts';
+import type { Version } from '../mvcc/version.ts';
 import type { State } from '../state.ts';
 
 /** A key prefix with extended retention. */
@@ -16,13 +17,23 @@ export interface ExtendedPrefix {
 
 const dayMs = 86_400_000;
 
+/**
+ * Added to the size of every old version. It covers the author and reason on disk, and it makes the size limit also
+ * bound the number of versions, which determines their memory. See docs/decisions/history-size.md.
+ */
+const versionOverheadBytes = 1_024;
+
+/** Running byte totals wrap around here, because a busy cluster would outgrow a safe integer within years. */
+const byteTotalModulus = 2 ** 52;
+
 /** Retention rules and their progress. Inactive and not stored until the first retention command. */
 export class RetentionRecord implements StoredRecord {
   readonly table = 'retention';
   isActive = false;
-  /** For all four limits, 0 means unlimited. */
+  /** For all limits, 0 means unlimited. */
   ageMs: number = dayMs;
   revisions = 500_000;
+  bytes = 1_073_741_824;
   extendedAgeMs: number = 90 * dayMs;
   extendedChanges = 50_000;
   prefixes: readonly ExtendedPrefix[] = [];
@@ -30,6 +41,8 @@ export class RetentionRecord implements StoredRecord {
   extendedSamples: readonly RevisionSample[] = [];
   /** Number of changes to extended-retention keys since activation. */
   counted = 0;
+  /** The part of `Counters.historyBytes` that belongs to extended-retention keys. */
+  countedBytes = 0;
   /** The compacted revision for extended-retention keys. */
   extendedFrom: Revision = 0;
 
@@ -54,12 +67,35 @@ export function retainAuditRecords(state: State): void {
   retention.prefixes = [{ text: auditPrefix, from: counters.compacted }, ...retention.prefixes];
 }
 
+/** Counts a new version toward the retention limits. `replaced` is the put that it turns into history, if any. */
+export function countChange(
+  { counters, keys, retention, tracker }: State,
+  version: Version,
+  replaced: Version | null,
+): void {
+  const key = keys.key(version);
+  let bytes = 0;
+  if (replaced !== null) {
+    // A deletion leaves two old versions: the put and the tombstone.
+    bytes = (keys.isPut(version) ? 1 : 2) * (versionOverheadBytes + key.length) + keys.valueBytes(replaced);
+    counters.historyBytes = wrap(counters.historyBytes + bytes);
+  }
+  if (!hasExtendedRetention(retention, key)) return;
+  retention.counted += 1;
+  retention.countedBytes = wrap(retention.countedBytes + bytes);
+  tracker.markDirty(retention);
+}
+
+function wrap(byteTotal: number): number {
+  return byteTotal < byteTotalModulus ? byteTotal : byteTotal - byteTotalModulus;
+}
+
 export function describeRetention({ retention }: State): Retention {
-  const { ageMs, extendedAgeMs, extendedChanges, prefixes, revisions } = retention;
+  const { ageMs, bytes, extendedAgeMs, extendedChanges, prefixes, revisions } = retention;
   const prefixTexts = retention.isActive
     ? prefixes.map(({ text }) => text).filter((text) => text !== auditPrefix)
     : [defaultExtendedPrefix];
-  return { ageMs, revisions, extendedPrefixes: prefixTexts.map(fromLatin1), extendedAgeMs, extendedChanges };
+  return { ageMs, revisions, bytes, extendedPrefixes: prefixTexts.map(fromLatin1), extendedAgeMs, extendedChanges };
 }
 
 export function retentionSet(state: State, operation: RetentionSet): RetentionSetResult {
@@ -68,6 +104,7 @@ export function retentionSet(state: State, operation: RetentionSet): RetentionSe
   const before = JSON.stringify(describeRetention(state));
   retention.ageMs = operation.ageMs ?? retention.ageMs;
   retention.revisions = operation.revisions ?? retention.revisions;
+  retention.bytes = operation.bytes ?? retention.bytes;
   retention.extendedAgeMs = operation.extendedAgeMs ?? retention.extendedAgeMs;
   retention.extendedChanges = operation.extendedChanges ?? retention.extendedChanges;
   if (operation.extendedPrefixes !== null) {
@@ -99,20 +136,20 @@ export function isRetentionDue(state: State, clusterTimeMs: number): boolean {
 }
 
 function planRetention(
-  { counters: { compacted, revision }, retention }: State,
+  { counters: { compacted, historyBytes, revision }, retention }: State,
   atMs: number,
 ): Record<'all' | 'extended', WindowProgress | null> {
-  const { ageMs, counted, extendedAgeMs, extendedChanges, extendedFrom, extendedSamples, samples, revisions } =
-    retention;
-  const now: RevisionSample = { atMs, revision, changes: revision };
-  const extendedWindow = { ageMs: extendedAgeMs, changes: extendedChanges };
+  const { ageMs, bytes, extendedAgeMs, extendedChanges, extendedFrom, extendedSamples, samples, revisions } = retention;
+  const now: RevisionSample = { atMs, revision, changes: revision, bytes: historyBytes };
+  const extendedNow: RevisionSample = { atMs, revision, changes: retention.counted, bytes: retention.countedBytes };
+  const extendedWindow = { ageMs: extendedAgeMs, changes: extendedChanges, bytes };
   // The revision limit needs no samples, because the floor follows by subtraction.
   const exceedsLimit = revisions > 0 && revision - compacted > revisions + Math.floor(revisions / samplesPerWindow);
   const floor = exceedsLimit ? revision - revisions : compacted;
-  const ageProgress = advanceWindow(samples, now, { ageMs, changes: 0 }, floor);
+  const progress = advanceWindow(samples, now, { ageMs, changes: 0, bytes }, floor);
   return {
-    all: ageProgress ?? (exceedsLimit ? { samples, floor } : null),
-    extended: advanceWindow(extendedSamples, { ...now, changes: counted }, extendedWindow, extendedFrom),
+    all: progress ?? (exceedsLimit ? { samples, floor } : null),
+    extended: advanceWindow(extendedSamples, extendedNow, extendedWindow, extendedFrom),
   };
 }
 
@@ -143,18 +180,21 @@ export function oldestReadable({ counters: { compacted }, retention }: State, { 
   return oldest;
 }
 
-/** The revision at a point in cluster time. Samples translate an age or a change count into a revision. */
+/** The revision at a point in cluster time. Samples translate an age, a change count or a size into a revision. */
 export interface RevisionSample {
   readonly atMs: number;
   readonly revision: Revision;
   /** Cumulative number of changes that count toward the limit. */
   readonly changes: number;
+  /** Running total of the bytes that count toward the limit. */
+  readonly bytes: number;
 }
 
 /** How much history to retain. 0 means unlimited. */
 export interface RetentionWindow {
   readonly ageMs: number;
   readonly changes: number;
+  readonly bytes: number;
 }
 
 /** Samples per retention window. History can outlive its limit by one sampling interval. */
@@ -173,13 +213,11 @@ export interface WindowProgress {
 export function advanceWindow(
   samples: readonly RevisionSample[],
   now: RevisionSample,
-  { ageMs, changes }: RetentionWindow,
+  window: RetentionWindow,
   floor: Revision,
 ): WindowProgress | null {
-  const isExpired = (sample: RevisionSample): boolean =>
-    (ageMs > 0 && now.atMs - sample.atMs >= ageMs) || (changes > 0 && now.changes - sample.changes >= changes);
-  const lastExpired = samples.findLastIndex(isExpired);
-  const isDue = isSampleDue(samples.at(-1), now, { ageMs, changes }, floor);
+  const lastExpired = samples.findLastIndex((sample) => windowsBetween(sample, now, window) >= 1);
+  const isDue = isSampleDue(samples.at(-1), now, window, floor);
   if (lastExpired < 0 && !isDue) return null;
   const unexpired = samples.slice(lastExpired + 1);
   if (isDue) unexpired.push(now);
@@ -190,11 +228,19 @@ export function advanceWindow(
 function isSampleDue(
   last: RevisionSample | undefined,
   now: RevisionSample,
-  { ageMs, changes }: RetentionWindow,
+  window: RetentionWindow,
   floor: Revision,
 ): boolean {
-  if (now.revision === (last?.revision ?? floor) || (ageMs === 0 && changes === 0)) return false;
-  if (last === undefined) return true;
-  const isDueByAge = ageMs > 0 && now.atMs - last.atMs >= ageMs / samplesPerWindow;
-  return isDueByAge || (changes > 0 && now.changes - last.changes >= changes / samplesPerWindow);
+  if (now.revision === (last?.revision ?? floor)) return false;
+  if (last === undefined) return window.ageMs > 0 || window.changes > 0 || window.bytes > 0;
+  return windowsBetween(last, now, window) >= 1 / samplesPerWindow;
+}
+
+/** Returns the distance between two samples as a fraction of the window, by whichever limit is reached first. */
+function windowsBetween(from: RevisionSample, to: RevisionSample, { ageMs, bytes, changes }: RetentionWindow): number {
+  return Math.max(
+    ageMs === 0 ? 0 : (to.atMs - from.atMs) / ageMs,
+    changes === 0 ? 0 : (to.changes - from.changes) / changes,
+    bytes === 0 ? 0 : wrap(to.bytes - from.bytes + byteTotalModulus) / bytes,
+  );
 }

@@ -8,6 +8,7 @@ import type { Version, VersionFields } from '../mvcc/version.ts';
 import { keyGrowth } from '../quotas/prefix-quotas.ts';
 import type { Lease } from '../sessions/lease.ts';
 import type { State } from '../state.ts';
+import { countChange } from './retention.ts';
 
 const noValue = new Uint8Array(0);
 
@@ -42,6 +43,7 @@ function change(state: State, context: ApplyContext, current: Version | null, fi
   const version = state.keys.append(context, fields, current);
   attachToLease(state, version);
   context.addChange({ version, value: fields.value });
+  countChange(state, version, current);
   const { keys, prefixQuotas } = state;
   if (prefixQuotas.isEmpty) return;
   prefixQuotas.record(keyGrowth(keys, keys.key(version), current, fields.kind === 'put' ? fields.value : null));

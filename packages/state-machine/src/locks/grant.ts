@@ -202,6 +202,7 @@ function beginDelay(state: State, context: ApplyContext, request: LockRequest, {
   request.delayMs = delayMs;
   if (end !== 'expired') {
     request.endedBy = context.client;
+    request.chargedHost = context.client.host;
     state.shares.delayed.take(context.client);
   }
   takeLockMemory(state, request);

@@ -85,6 +85,8 @@ export class LockRequest implements StoredRecord {
   delayMs = 0;
   /** The client that revoked the hold and is charged for the delay. `null` without a delay or after expiry. */
   endedBy: ClientAddress | null = null;
+  /** The host whose share of lock memory this request uses: the session's, even after expiry, or the revoker's. */
+  chargedHost: string;
 
   high = 0;
   low = 0;
@@ -105,6 +107,7 @@ export class LockRequest implements StoredRecord {
     this.claims = claims;
     this.owner = owner;
     this.session = session;
+    this.chargedHost = session?.client.host ?? '';
     this.sequence = sequence;
     this.priority = priority;
     this.order = order;

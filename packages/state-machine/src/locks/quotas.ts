@@ -1,7 +1,7 @@
 // Quotas that keep one session or client from filling the lock queues.
 import { type ClientAddress, ConnectionShare, limits } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
-import { checkShare, unknownClient } from '../bounds.ts';
+import { checkShare } from '../bounds.ts';
 import { limitExceeded } from '../errors.ts';
 import { checkOwnerQuota } from '../quotas/operations.ts';
 import type { SessionLease } from '../sessions/lease.ts';
@@ -49,27 +49,22 @@ export function checkLockMemory({ shares: { lockBytes } }: State, { host }: Clie
   throw limitExceeded(`client ${host} has used up its share of the bytes for locks`, lockBytes.limit);
 }
 
-/** Returns the host of the request's session, or else the one that revoked it. Expired holds share one account. */
-function chargedHost({ endedBy, session }: LockRequest): string {
-  return (session?.client ?? endedBy ?? unknownClient).host;
-}
-
 export function takeLockMemory({ shares }: State, request: LockRequest): void {
-  shares.lockBytes.take(chargedHost(request), memoryOf(request));
+  shares.lockBytes.take(request.chargedHost, memoryOf(request));
 }
 
 export function releaseLockMemory({ shares }: State, request: LockRequest): void {
-  shares.lockBytes.release(chargedHost(request), memoryOf(request));
+  shares.lockBytes.release(request.chargedHost, memoryOf(request));
 }
 
-/** With fewer requests, no client can exceed its share, so most locks skip per-client counting. */
+/** Below this many requests, no client can exceed its share of a lock, so per-client counting is skipped. */
 const countingThreshold = limits.maxLockQueue / 4;
 
 /** Throws LIMIT_EXCEEDED if the lock has too many holders and waiters, in total or from this client. */
 export function checkLockQuota(lock: Lock, client: ClientAddress): void {
   const requestCount = lock.holders.size + lock.queue.size;
   if (requestCount < countingThreshold) return;
-  // Delayed holds are in no client's share, so the total needs its own check.
+  // The per-client counts omit delayed holds, so the total needs its own check.
   if (requestCount >= limits.maxLockQueue)
     throw limitExceeded('the lock has too many holders and waiters', limits.maxLockQueue);
   lock.requestCounts ??= countRequests(lock);

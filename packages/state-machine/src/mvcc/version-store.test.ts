@@ -70,7 +70,13 @@ function randomCompaction(random: Random, revision: number): Operation {
   if (random(8) === 0) return compact(Math.max(1, revision - random(200)));
   if (random(4) > 0) return { type: 'retentionApply' };
   const extendedPrefixes = ['a', 'b'].filter(() => random(2) === 0).map(bytes);
-  const limits = { ageMs: 0, revisions: 16 + random(200), extendedAgeMs: 0, extendedChanges: 16 + random(600) };
+  const limits = {
+    ageMs: 0,
+    revisions: 16 + random(200),
+    bytes: null,
+    extendedAgeMs: 0,
+    extendedChanges: 16 + random(600),
+  };
   return { type: 'retentionSet', extendedPrefixes, ...limits };
 }
 

@@ -1,4 +1,14 @@
+import type { PrefixResource, PrincipalResource } from '@conclave/protocol';
 import type { RecordReader, RecordWriter } from '../encoding/record-codec.ts';
+
+/** The usage of one limit, for metrics. */
+export interface QuotaGauge {
+  readonly resource: PrefixResource | PrincipalResource;
+  /** The principal, or the prefix with unprintable bytes escaped. */
+  readonly name: string;
+  readonly used: number;
+  readonly limit: number;
+}
 
 /** The limits that an admin has set for one prefix or principal. */
 export class LimitTable<Resource extends string> {

@@ -30,7 +30,7 @@ export function quotaSet(state: State, operation: QuotaSet): QuotaSetResult {
   return { type: 'quotaSet', changed, counting: prefixQuotas.isCounting };
 }
 
-/** Removals always pass, even for a principal that no longer exists. */
+/** Removing a limit is always allowed, even for a principal that no longer exists. */
 function validate({ prefixQuotas, principalQuotas, rules }: State, operation: QuotaSet): void {
   const prefixes = operation.prefixes.filter(({ limit }) => limit !== null).map(({ prefix }) => prefix);
   const reserved = prefixes.find(isReservedKey);
@@ -47,7 +47,7 @@ function checkCount(plural: string, names: readonly string[], limit: number): vo
   if (size > limit) throw limitExceeded(`${size} ${plural} would have quotas`, limit);
 }
 
-/** A typo would otherwise leave the intended principal at its old limit without notice. */
+/** Rejects unknown names, because a typo would silently leave the intended principal at its old limit. */
 function requirePrincipal({ issuers, principals }: AccessRules, principal: string): void {
   const [name = '', subject] = principal.split('/');
   const [kind, table] = subject === undefined ? ['principal', principals] : ['issuer', issuers];

@@ -7,7 +7,7 @@ import type { RecordReader, RecordWriter } from '../encoding/record-codec.ts';
 import type { StoredRecord } from '../encoding/tables.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { VersionStore } from '../mvcc/version-store.ts';
-import { LimitTable } from './limit-table.ts';
+import { LimitTable, type QuotaGauge } from './limit-table.ts';
 
 /** Stored in this order. Never reorder. */
 const resources: readonly PrefixResource[] = ['keys', 'bytes'];
@@ -86,7 +86,7 @@ export class PrefixQuotas implements StoredRecord {
     return this.#quotas.map(({ prefix }) => prefix);
   }
 
-  /** Returns whether a limit changed. A prefix keeps its count as long as it has a limit after all the changes. */
+  /** Returns whether a limit changed. A prefix that still has a limit afterward does not need to be recounted. */
   set(changes: readonly PrefixLimit[]): boolean {
     const quotas = new Map(this.#quotas.map((quota) => [quota.prefix, quota]));
     let changed = false;
@@ -101,7 +101,7 @@ export class PrefixQuotas implements StoredRecord {
     return changed;
   }
 
-  /** Counts up to `maxKeys` existing keys for the quotas that are new. */
+  /** Counts up to `maxKeys` existing keys toward newly created quotas. */
   count(maxKeys: number): void {
     const store = this.#store;
     let left = maxKeys;
@@ -121,7 +121,7 @@ export class PrefixQuotas implements StoredRecord {
     }
   }
 
-  /** Throws LIMIT_EXCEEDED if the writes together increase a usage and leave it above its limit. */
+  /** Throws LIMIT_EXCEEDED if the net effect of the writes increases a prefix's usage to more than its limit. */
   check(writes: readonly KeyGrowth[]): void {
     for (const quota of this.#quotas) {
       let keys = 0;
@@ -157,6 +157,14 @@ export class PrefixQuotas implements StoredRecord {
         counting: cursor !== null,
       })),
     );
+  }
+
+  gauges(): QuotaGauge[] {
+    return this.describe().flatMap(({ limit, prefix, resource, used }) => {
+      // Escape byte by byte, because `printable` would truncate two long prefixes to the same name.
+      const name = Array.from(prefix, (byte) => printable(Uint8Array.of(byte))).join('');
+      return limit === null ? [] : [{ resource, name, used, limit }];
+    });
   }
 
   write(writer: RecordWriter): void {

@@ -1,12 +1,12 @@
 import { type PrincipalLimit, type PrincipalResource, ProtocolError } from '@conclave/protocol';
 import type { RecordReader, RecordWriter } from '../encoding/record-codec.ts';
 import type { StoredRecord } from '../encoding/tables.ts';
-import { LimitTable } from './limit-table.ts';
+import { LimitTable, type QuotaGauge } from './limit-table.ts';
 
 /** Stored in this order. Never reorder. */
 export const principalResources: readonly PrincipalResource[] = ['connections', 'watches', 'sessions', 'waiters'];
 
-/** The name whose limits apply to each principal that has none of its own. */
+/** The wildcard name that holds the default limits. */
 export const everyPrincipal = '*';
 
 /** These affect the result of applying an entry, so changing one requires a new command version. */
@@ -26,7 +26,7 @@ export class PrincipalQuotas implements StoredRecord {
   low = 0;
   stored = false;
 
-  /** The names that have limits of their own, sorted. */
+  /** The sorted names of the principals that have their own limits. */
   get names(): string[] {
     return [...this.#limits.keys()].toSorted();
   }
@@ -61,6 +61,10 @@ export class PrincipalQuotas implements StoredRecord {
   }
 }
 
+/** Every JWT subject is a principal, so metrics name only a few, and only if they use this fraction of their limit. */
+const minGaugedFraction = 0.5;
+const maxGaugedPrincipals = 10;
+
 /** Counts one resource by principal. Clients without credentials (`null`) are limited only by fair shares. */
 export class PrincipalCounter {
   readonly #resource: PrincipalResource;
@@ -74,6 +78,17 @@ export class PrincipalCounter {
     return this.#used.get(principal) ?? 0;
   }
 
+  /** Returns the usage of the principals that are closest to their limits. */
+  gauges(quotas: Pick<PrincipalQuotas, 'limitOf'>): QuotaGauge[] {
+    const resource = this.#resource;
+    const gauges: QuotaGauge[] = [];
+    for (const [name, used] of this.#used) {
+      const limit = quotas.limitOf(name, resource);
+      if (limit !== null && used >= limit * minGaugedFraction) gauges.push({ resource, name, used, limit });
+    }
+    return gauges.toSorted((a, b) => a.limit / a.used - b.limit / b.used).slice(0, maxGaugedPrincipals);
+  }
+
   /** `amount` can be negative. */
   add(principal: string | null, amount: number): void {
     if (principal === null) return;
@@ -82,7 +97,7 @@ export class PrincipalCounter {
     else this.#used.set(principal, used);
   }
 
-  /** Returns LIMIT_EXCEEDED if the principal may not take one more, and otherwise `null`. */
+  /** Returns a LIMIT_EXCEEDED error if the principal has reached its limit, and otherwise `null`. */
   refusal(principal: string | null, quotas: Pick<PrincipalQuotas, 'limitOf'>): ProtocolError | null {
     if (principal === null) return null;
     const resource = this.#resource;

@@ -25,6 +25,7 @@ import {
 import { bytes } from '../../testing/plain.ts';
 import type { Applied } from '../apply.ts';
 import { keysCountedPerQuotaSet } from '../bounds.ts';
+import { PrincipalCounter } from './principal-quotas.ts';
 
 const grant = { type: 'leaseGrant', ttlMs: 5_000 } as const;
 
@@ -185,4 +186,11 @@ test('waiting requests count by owner, including those of an adopted session', (
   assert.equal(outcome(member.do(acquire(lock('free')), by('ana', session(3, 2)))), 'ok');
   member.do(expire(2, 1));
   assert.deepEqual(usage(), [1, 0]);
+});
+
+test('metrics name only the ten principals that are closest to their limits', () => {
+  const counter = new PrincipalCounter('sessions');
+  for (let limit = 100; limit >= 0; limit--) counter.add(`${limit}`, 50);
+  const names = counter.gauges({ limitOf: Number }).map(({ name }) => name);
+  assert.equal(names.join(' '), '0 1 2 3 4 5 6 7 8 9');
 });

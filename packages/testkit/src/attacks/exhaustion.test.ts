@@ -168,3 +168,25 @@ test('abandoned-locks: expired holds count as memory until their lock delay ends
   member.do({ type: 'lockDelayEnd', session: 1, sequence: 1, term: 1 });
   assert.equal(lockBytes(), 0);
 });
+
+test("abandoned-locks: expired holds stay in their own client's share, also after a restart", (context) => {
+  shrinkShare(context, 2 ** 30, 100_000);
+  const member = new Member();
+  let session = 0;
+  const takeLocks = (host: string): string | undefined => {
+    const secretHash = new Uint8Array(32).fill(++session);
+    member.do({ type: 'sessionOpen', ttlMs: 1_000, secretHash, metadata: {} }, { client: { host, port: session } });
+    const identity = { by: 'session', session, sequence: 1, acknowledgedBelow: 1, epoch: 0 } as const;
+    const locks = acquire('lock', ...times(64, (i) => `${session}/${i}`));
+    const { response } = member.do({ ...locks, lockDelayMs: 60_000 }, { identity });
+    return response?.type === 'error' ? response.code : response?.type;
+  };
+  assert.equal(takeLocks('@eve'), 'lockAcquire');
+  member.do({ type: 'leaseExpire', lease: 1, generation: 1, term: 1 });
+  assert.equal(takeLocks('@eve'), 'LIMIT_EXCEEDED');
+  member.checkpoint();
+  member.restart();
+  assert.deepEqual([takeLocks('@eve'), takeLocks('@ana')], ['LIMIT_EXCEEDED', 'lockAcquire']);
+  member.do({ type: 'lockDelayEnd', session: 1, sequence: 1, term: 1 });
+  assert.equal(takeLocks('@eve'), 'lockAcquire');
+});

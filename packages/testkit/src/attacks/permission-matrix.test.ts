@@ -154,7 +154,14 @@ const operations: Cases<ClientOperation> = {
   retentionSet: [
     [
       operators,
-      () => ({ ageMs: null, revisions: null, extendedPrefixes: null, extendedAgeMs: null, extendedChanges: null }),
+      () => ({
+        ageMs: null,
+        revisions: null,
+        bytes: null,
+        extendedPrefixes: null,
+        extendedAgeMs: null,
+        extendedChanges: null,
+      }),
     ],
   ],
   members: [[monitors, () => ({})]],

@@ -75,7 +75,7 @@ test('slow watches miss only revisions reported as compacted, while members are 
 }, async () => {
   await using cluster = await TestCluster.start();
   await using writer = await connect({ endpoints: cluster.endpoints });
-  const unchanged = { extendedPrefixes: null, extendedAgeMs: null, extendedChanges: null };
+  const unchanged = { bytes: null, extendedPrefixes: null, extendedAgeMs: null, extendedChanges: null };
   await writer.perform({ type: 'retentionSet', ageMs: 0, revisions: keptRevisions, ...unchanged });
   let isOver = false;
   let written = 0;
