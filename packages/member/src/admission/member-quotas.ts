@@ -28,7 +28,7 @@ export class MemberQuotas {
   /** Whether one member's quota could hold the principal's watches, if each of `members` has as many as this one. */
   fitsOnOneMember(principal: string | null, members: number): boolean {
     if (principal === null) return true;
-    const limit = this.#machine.principalQuotas.limitOf(principal, 'watches');
+    const limit = this.#context.machine.principalQuotas.limitOf(principal, 'watches');
     return limit === null || this.#counters.watches.usedBy(principal) * members <= limit;
   }
 
