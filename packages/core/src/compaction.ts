@@ -3,6 +3,17 @@ import type { Progress } from './progress.ts';
 import type { Raft } from './raft.ts';
 import type { Index } from './types.ts';
 
+/** The part of the log window that stays in memory even if no peer needs it, for the next leader's first appends. */
+const spareWindowShare = 1 / 64;
+
+/** Drops applied entries from memory as early as possible, because only a full garbage collection frees old ones. */
+export function evictEntries({ durability, log, options, progress }: Raft): void {
+  let keepFrom = durability.durableIndex;
+  log.shrinkWindow(options.maxLogWindowBytes, keepFrom);
+  for (const { match } of progress.values()) if (match < keepFrom) keepFrom = match;
+  log.shrinkWindow(spareWindowShare * options.maxLogWindowBytes, keepFrom);
+}
+
 /**
  * Compacts the log after a state machine checkpoint has become durable. A tail is retained so that a slightly lagging
  * follower needs no snapshot. The next persist job carries the new base to storage.

@@ -118,7 +118,7 @@ export class Durability {
     this.#held = this.#held.filter(({ message }) => message.type !== 'vote');
   }
 
-  takeJob(log: RaftLog, metadata: JobMetadata, now: Millis): PersistJob | null {
+  takeJob(log: RaftLog, { acknowledged, hardState }: JobMetadata, now: Millis): PersistJob | null {
     if (!this.#isStaged) return null;
     const entries = this.#stagedFrom === null ? [] : log.slice(this.#stagedFrom, Number.POSITIVE_INFINITY);
     if (entries === null) fail(`entries from ${this.#stagedFrom} were evicted before they were durable`);
@@ -128,7 +128,7 @@ export class Durability {
     this.#stagedFrom = null;
     this.#stagedSnapshot = null;
     this.#hardStateStaged = false;
-    return { sequence, ...metadata, snapshot, base: log.base, entries, tail: log.lastIndex };
+    return { sequence, hardState, acknowledged, snapshot, base: log.base, entries, tail: log.lastIndex };
   }
 
   /** Marks all jobs up to `sequence` durable. Returns the messages this releases and any snapshot it installs. */

@@ -1,5 +1,5 @@
 import { assert, fail, RaftAssertionError } from './assertion.ts';
-import { checkpointed } from './compaction.ts';
+import { checkpointed, evictEntries } from './compaction.ts';
 import { ConfigurationHistory } from './configuration-history.ts';
 import { Durability } from './durability.ts';
 import {
@@ -128,7 +128,7 @@ export class RaftNode {
     retireRemovedMembers(raft);
     // Apply only locally durable entries, even if the followers have committed more (etcd #14370).
     const committed = raft.log.takeCommitted(raft.durability.durableIndex);
-    raft.log.shrinkWindow(raft.options.maxLogWindowBytes, raft.durability.durableIndex);
+    evictEntries(raft);
     return raft.outbox.take(job, committed, { role: raft.role, term: raft.term, leader: raft.leader });
   }
 

@@ -54,7 +54,7 @@ export const defaultOptions = {
   maxWaitingReads: 100_000,
   maxReadRounds: 16,
   keptLogEntries: 65_536,
-  keptLogBytes: 67_108_864,
+  keptLogBytes: 33_554_432,
   keptForPeersBytes: 536_870_912,
   keptForSnapshotsBytes: 4_294_967_296,
   snapshotDeadlineMs: 600_000,

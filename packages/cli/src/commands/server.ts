@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { setFlagsFromString } from 'node:v8';
 import { type RunningMember, startMember, toMemberOptions } from '@conclave/server';
 import type { Arguments, Command } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
@@ -18,6 +19,14 @@ export const server: Command = {
   run,
 };
 
+/**
+ * Lets the heap grow to four times its live size between full collections, which is the most that V8 chooses by itself.
+ *
+ * A member's heap is small because its data is in buffers, yet V8 counts every new buffer as heap growth. With the
+ * default, a busy member runs two full collections per second, and they determine its p99 latency.
+ */
+const heapGrowthFlag = '--heap-growing-percent=300';
+
 async function run(parsed: Arguments): Promise<number> {
   if (parsed.positionals.length > 0)
     throw new UsageError(`unexpected argument ${JSON.stringify(parsed.positionals[0])}`);
@@ -28,6 +37,7 @@ async function run(parsed: Arguments): Promise<number> {
     console.log(JSON.stringify({ ...configuration, ...redacted }, null, 2));
     return exitCode.ok;
   }
+  setFlagsFromString(heapGrowthFlag);
   const dashboard = findDashboard();
   const running = await startMember({
     ...toMemberOptions(configuration),

@@ -84,54 +84,65 @@ function writeEntries(writer: FrameWriter, entries: readonly Entry[]): void {
 export function readRaft(reader: FrameReader, from: MemberId, to: MemberId): Message {
   const tag = reader.byte();
   const term = reader.number() as Term;
-  const envelope = { from, to, term };
   const readIndex = (): Index => reader.number() as Index;
   const readTerm = (): Term => reader.number() as Term;
   switch (tag) {
     case tags.preVote: {
       const campaignTerm = readTerm();
       const end = { lastIndex: readIndex(), lastTerm: readTerm() };
-      return { type: 'preVote', ...envelope, campaignTerm, ...end, transfer: reader.byte() === 1 };
+      return { type: 'preVote', from, to, term, campaignTerm, ...end, transfer: reader.byte() === 1 };
     }
     case tags.preVoteResponse:
-      return { type: 'preVoteResponse', ...envelope, campaignTerm: readTerm(), granted: reader.byte() === 1 };
+      return { type: 'preVoteResponse', from, to, term, campaignTerm: readTerm(), granted: reader.byte() === 1 };
     case tags.vote:
-      return { type: 'vote', ...envelope, lastIndex: readIndex(), lastTerm: readTerm(), transfer: reader.byte() === 1 };
+      return {
+        type: 'vote',
+        from,
+        to,
+        term,
+        lastIndex: readIndex(),
+        lastTerm: readTerm(),
+        transfer: reader.byte() === 1,
+      };
     case tags.voteResponse:
-      return { type: 'voteResponse', ...envelope, granted: reader.byte() === 1 };
+      return { type: 'voteResponse', from, to, term, granted: reader.byte() === 1 };
     case tags.append: {
       const prevIndex = readIndex();
       const prevTerm = readTerm();
       const commit = readIndex();
-      return { type: 'append', ...envelope, prevIndex, prevTerm, commit, entries: readEntries(reader, prevIndex) };
+      return { type: 'append', from, to, term, prevIndex, prevTerm, commit, entries: readEntries(reader, prevIndex) };
     }
     case tags.appendAccepted:
-      return { type: 'appendAccepted', ...envelope, match: readIndex(), hasWaiters: reader.byte() === 1 };
+      return { type: 'appendAccepted', from, to, term, match: readIndex(), hasWaiters: reader.byte() === 1 };
     case tags.appendRejected:
       return {
         type: 'appendRejected',
-        ...envelope,
+        from,
+        to,
+        term,
         rejected: readIndex(),
         hintIndex: readIndex(),
         hintTerm: readTerm(),
       };
     case tags.heartbeat:
-      return { type: 'heartbeat', ...envelope, commit: readIndex(), readSequence: reader.number() };
+      return { type: 'heartbeat', from, to, term, commit: readIndex(), readSequence: reader.number() };
     case tags.heartbeatResponse:
       return {
         type: 'heartbeatResponse',
-        ...envelope,
+        from,
+        to,
+        term,
         readSequence: reader.number(),
         canLead: reader.byte() === 1,
       };
     case tags.commitNotice:
-      return { type: 'commitNotice', ...envelope, commit: readIndex() };
+      return { type: 'commitNotice', from, to, term, commit: readIndex() };
     case tags.readIndexRequest:
-      return { type: 'readIndexRequest', ...envelope, request: reader.number() };
+      return { type: 'readIndexRequest', from, to, term, request: reader.number() };
     case tags.readIndexResponse:
-      return { type: 'readIndexResponse', ...envelope, request: reader.number(), index: readIndex() };
+      return { type: 'readIndexResponse', from, to, term, request: reader.number(), index: readIndex() };
     case tags.timeoutNow:
-      return { type: 'timeoutNow', ...envelope, lastIndex: readIndex() };
+      return { type: 'timeoutNow', from, to, term, lastIndex: readIndex() };
     default:
       throw new PeerProtocolError(`unknown Raft message tag ${tag}`);
   }

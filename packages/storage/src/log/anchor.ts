@@ -83,7 +83,8 @@ export class AnchorFile {
    * the thread pool added 10% to every acknowledgement (docs/decisions/anchor-write.md).
    */
   async write(votingState: VotingState): Promise<void> {
-    const slot = { ...this.#newest, sequence: this.#newest.sequence + 1, votingState };
+    const { clusterId, memberId, sequence, storeUuid } = this.#newest;
+    const slot = { clusterId, memberId, storeUuid, sequence: sequence + 1, votingState };
     const bytesWritten = writeSync(this.#file.fd, encodeSlot(slot), 0, slotBytes, slotOffsets[this.#targetSlot]);
     if (bytesWritten !== slotBytes)
       throw new Error(`only ${bytesWritten} of ${slotBytes} bytes of the anchor were written`);

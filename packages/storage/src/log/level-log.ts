@@ -7,7 +7,7 @@ import type { LogStore, RecoveredLog } from '../storage.ts';
 import { asStorageError, assertUse, Poison, StorageError } from '../storage-error.ts';
 import type { AnchorFile } from './anchor.ts';
 import { type LogHead, type LogWrite, mergeJobs, type StateSwitch, withPeerStore } from './changes.ts';
-import { chainAfterSnapshot, encodeMeta, type LogMeta } from './meta.ts';
+import { advanceMeta, chainAfterSnapshot, encodeMeta, type LogMeta } from './meta.ts';
 import { readEntries } from './read.ts';
 import { metaKey, packEntries, recordKey } from './record.ts';
 import { chainAt, RecordIndex, type Truncation, takeRecordsPast, truncate } from './truncate.ts';
@@ -129,7 +129,7 @@ export class LevelLog implements LogStore {
    */
   async #write(write: LogWrite, generation: number | null): Promise<void> {
     const { head, entries, snapshot } = write;
-    const { hardState, acknowledged, base, tail } = head;
+    const { hardState, acknowledged, base } = head;
     const previousMeta =
       snapshot === null || generation === null ? this.#meta : this.#metaAfterSnapshot(snapshot, generation);
     const chainAtBase =
@@ -146,8 +146,7 @@ export class LevelLog implements LogStore {
     for (const { first, value } of [...truncation.rewrite, ...records]) {
       operations.push({ key: recordKey(first), value });
     }
-    const meta = { ...previousMeta, hardState, acknowledged, base, chainAtBase, tail, chainAtTail: chain };
-    await this.#commit(operations, meta);
+    await this.#commit(operations, advanceMeta(previousMeta, head, chainAtBase, chain));
     this.#head = head;
     if (generation !== null) this.#stateSwitch.adopt();
     await this.#anchor.write({ term: hardState.term, vote: hardState.vote, acknowledged });

@@ -49,6 +49,24 @@ export function chainAfterSnapshot(storeUuid: string, generation: number, { inde
   return crc32(writer.u32(generation).u64(index).u64(term).buffer);
 }
 
+/** Returns the record after a write. It lists each field, because V8 is slow to spread the result of a spread. */
+export function advanceMeta(meta: LogMeta, head: LogHead, chainAtBase: number, chainAtTail: number): LogMeta {
+  return {
+    clusterId: meta.clusterId,
+    memberId: meta.memberId,
+    storeUuid: meta.storeUuid,
+    configuration: meta.configuration,
+    stateGeneration: meta.stateGeneration,
+    peerStores: meta.peerStores,
+    hardState: head.hardState,
+    acknowledged: head.acknowledged,
+    base: head.base,
+    tail: head.tail,
+    chainAtBase,
+    chainAtTail,
+  };
+}
+
 export function encodeMeta(meta: LogMeta): Buffer {
   const clusterId = Buffer.from(meta.clusterId, 'latin1');
   const { term, vote, commit } = meta.hardState;
