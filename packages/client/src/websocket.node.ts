@@ -2,6 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { subprotocol, wireLimits } from '@conclave/protocol';
 import { WebSocket } from '#ws';
 import type { OpenSocket, Socket, SocketEvents, Trust } from './environment.ts';
+import { isConfidential } from './link/credentials.ts';
 import { limitHandshakes } from './link/handshake-limit.ts';
 import { explainTlsError, openTransport, unixScheme } from './transport.node.ts';
 
@@ -26,6 +27,9 @@ function open(url: string, events: SocketEvents, trust: Trust): Socket {
     createConnection: () => openTransport(url, trust),
     perMessageDeflate: false,
     maxPayload: wireLimits.maxMemberFrameBytes,
+    // Masks protect proxies that intercept plain text on the network (RFC 6455 §10.3). Where there can be none, a zero
+    // mask saves both sides a pass over every byte.
+    ...(isConfidential(url) && { generateMask: (mask: Buffer) => mask.fill(0) }),
   });
   socket.binaryType = 'nodebuffer';
   let closed = false;

@@ -29,6 +29,9 @@ const points = [
 /** Maximum relative error of a prediction. */
 const maxError = 0.3;
 
+/** Target for the main thread's CPU time per small put in a cluster of one, which bounds the rate of any leader. */
+const maxMainThreadMicros = 9;
+
 export interface ScalingOptions {
   /** Duration of each run. */
   readonly seconds: number;
@@ -161,12 +164,14 @@ export function formatScaling({
     'model: puts/s',
     '',
   ];
+  const mainMicros = compared[0]?.cost.leaderMain ?? Number.NaN;
   const limits = dedicated.map((row) => [`${row.members}`, formatNumber(row.valueBytes), formatNumber(row.perSecond)]);
   return [
     `file system ${fileSystem}; ${cores} processors for all members and the client; ${outstanding} puts outstanding`,
     '',
     formatMarkdownTable(head, rows),
     '',
+    `main thread per small put with one member: ${formatNumber(mainMicros)} µs, target ${maxMainThreadMicros}: ${formatVerdict(mainMicros <= maxMainThreadMicros)}`,
     `predictions are within ${100 * limit}%: ${formatVerdict(met)}`,
     '',
     'Predicted with one machine per member:',

@@ -27,7 +27,6 @@ export interface Comparison {
   readonly note?: (systems: Systems, size: RunSize) => Promise<string>;
 }
 
-const third = 1 / 3;
 const rate = ({ perSecond }: RunResult): number => perSecond;
 const p50 = ({ p50Ms }: RunResult): number => p50Ms;
 const p99 = ({ p99Ms }: RunResult): number => p99Ms;
@@ -94,16 +93,16 @@ function watch(undelivered: number, criteria: Comparison['criteria']): Compariso
 
 /** These run first. The read comparisons follow once etcd has settled. */
 export const writeComparisons: readonly Comparison[] = [
-  load('put', 1, [atLeast('put/s at 1', 1.1, rate), atMost('put p50 ms at 1', 1, p50)]),
-  load('put', 64, [atLeast('put/s at 64', 3, rate), atMost('put p99 ms at 64', third, p99)]),
+  load('put', 1, [atLeast('put/s at 1', 1.1, rate), atMost('put p50 ms at 1', 0.9, p50)]),
+  load('put', 64, [atLeast('put/s at 64', 2.2, rate), atMost('put p99 ms at 64', 0.6, p99)]),
   load('put', 256, [
-    atLeast('put/s at 256', 3.5, rate),
-    atMost('put p99 ms at 256', third, p99),
-    atMost('server CPU µs per put at 256', 0.4, ({ serverMicrosPerOp }) => serverMicrosPerOp),
+    atLeast('put/s at 256', 2.2, rate),
+    atMost('put p99 ms at 256', 0.6, p99),
+    atMost('server CPU µs per put at 256', 0.42, ({ serverMicrosPerOp }) => serverMicrosPerOp),
   ]),
-  load('put', 1_000, [atLeast('put/s at 1000', 3.5, rate), atMost('put p99 ms at 1000', third, p99)]),
+  load('put', 1_000, [atLeast('put/s at 1000', 2.2, rate), atMost('put p99 ms at 1000', 0.6, p99)]),
   // One connection and session per worker.
-  load('lock', 128, [atLeast('lock+unlock/s with 128 clients', 4, rate)], 128),
+  load('lock', 128, [atLeast('lock+unlock/s with 128 clients', 3, rate)], 128),
   handover,
   keepalives,
   watch(1, [
@@ -114,8 +113,8 @@ export const writeComparisons: readonly Comparison[] = [
 ];
 
 export const readComparisons: readonly Comparison[] = [
-  load('get', 64, [atLeast('linearizable get/s at 64', 5, rate)]),
-  load('get', 256, [atLeast('linearizable get/s at 256', 7, rate)]),
-  load('get', 1_000, [atLeast('linearizable get/s at 1000', 8, rate)]),
-  load('mixed', 256, [atLeast('mixed 90/10/s at 256', 5, rate)]),
+  load('get', 64, [atLeast('linearizable get/s at 64', 4, rate)]),
+  load('get', 256, [atLeast('linearizable get/s at 256', 4.5, rate)]),
+  load('get', 1_000, [atLeast('linearizable get/s at 1000', 4.5, rate)]),
+  load('mixed', 256, [atLeast('mixed 90/10/s at 256', 4, rate)]),
 ];

@@ -46,7 +46,7 @@ export async function compareLargeStates(
     memories.map(({ anonymousBytes }) => formatNumber(anonymousBytes / mib)).join(', ');
   const rows = [
     ...evaluate(
-      [atMost('memory of a member with 1,000,000 keys, MiB', 1, ({ residentBytes }: Memory) => residentBytes / mib)],
+      [atMost('memory of a member with 1,000,000 keys, MiB', 0.5, ({ residentBytes }: Memory) => residentBytes / mib)],
       ours.memories,
       etcd.memories,
     ),

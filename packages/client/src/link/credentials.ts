@@ -9,7 +9,7 @@ import { asConclaveError, ConclaveError } from '../error.ts';
 export type Credentials = string | (() => string | Promise<string>);
 
 /** Whether a URL uses TLS, or its traffic stays on this machine. */
-function isConfidential(url: string): boolean {
+export function isConfidential(url: string): boolean {
   return /^wss:|^unix:|^ws:\/\/(?:localhost|127(?:\.(?:25[0-5]|2[0-4]\d|1?\d?\d)){3}|\[::1\])(?::\d+)?(?:\/|$)/.test(
     url,
   );
