@@ -4,6 +4,7 @@ import { parseArgs } from 'node:util';
 import { formatCatchUp, measureCatchUp } from './benchmarks/catch-up.ts';
 import { formatCompaction, measureCompaction } from './benchmarks/compaction.ts';
 import { formatContention, measureContention } from './benchmarks/contend.ts';
+import { formatDistance, measureDistance } from './benchmarks/distance.ts';
 import { formatFanOutScaling, measureFanOutScaling } from './benchmarks/fan-out.ts';
 import { formatHostile, measureHostile } from './benchmarks/hostile.ts';
 import { formatListing, measureListing } from './benchmarks/listing.ts';
@@ -33,6 +34,7 @@ const usage = `usage: npm run bench -- spine [--seconds N] [--directory DIR] [--
        npm run bench -- catch-up [--operations N] [--directory DIR] [--json]
        npm run bench -- listing [--keys N] [--directory DIR] [--json]
        npm run bench -- scaling [--seconds N] [--directory DIR] [--json]
+       npm run bench -- distance [--seconds N] [--directory DIR] [--json]
        npm run bench -- restart [--keys N] [--directory DIR] [--json]
        npm run bench -- revisions [--seconds N] [--directory DIR] [--json]
        npm run bench -- fan-out [--seconds N] [--directory DIR] [--json]
@@ -118,7 +120,7 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     return toOutcome(await measureSnapshot({ directory, progress, seconds, keys }), formatSnapshot);
   },
   'catch-up': async ({ directory, operations: flagValue = '500000' }) => {
-    const writes = parseInteger('operations', flagValue, 70_000, 100_000_000);
+    const writes = parseInteger('operations', flagValue, 250_000, 100_000_000);
     return toOutcome(await measureCatchUp({ directory, progress, writes }), formatCatchUp);
   },
   listing: async (values) => {
@@ -129,6 +131,10 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
   scaling: async ({ directory, seconds: flagValue }) => {
     const seconds = parseSeconds(flagValue ?? '3');
     return toOutcome(await measureScaling({ directory, progress, seconds }), formatScaling);
+  },
+  distance: async ({ directory, seconds: flagValue }) => {
+    const seconds = parseSeconds(flagValue ?? '2');
+    return toOutcome(await measureDistance({ directory, progress, seconds }), formatDistance);
   },
   restart: async (values) => {
     const { directory } = values;

@@ -27,6 +27,8 @@ export class Meters {
   events = 0;
   /** Total time that clients were held back by the throttle. */
   throttledMs = 0;
+  /** Batches that this member proposed as leader, their writes, and how often it lingered. See `BatchPacer`. */
+  readonly batches = { count: 0, writes: 0, lingers: 0 };
 
   /** Counts the error if a quota caused it. Only those errors name a `resource`. */
   countIfOverQuota({ details: { resource = '' } }: Pick<ErrorBody, 'details'>): void {

@@ -48,8 +48,11 @@ export const Command = struct({
   operation: bytes(0, limits.maxOperationBytes),
 });
 
-/** A member applies an entry without yielding to the event loop. This many puts take about a millisecond. */
-export const maxEntryCommands = 256;
+/**
+ * A member applies an entry and delivers its events without yielding to the event loop. A put can notify thousands of
+ * watches, so a larger entry could delay heartbeats.
+ */
+export const maxEntryCommands = 64;
 
 /** Internal. The payload of a log entry. Its commands are applied in order, and each succeeds or fails by itself. */
 export interface EntryPayload extends Infer<typeof EntryPayload> {}

@@ -3,7 +3,7 @@
 // with its own golden files.
 //
 // History (version, schema hash, changes):
-// 1 5876216e688abc22 Initial version.
+// 1 32fb4a442162d59c Initial version.
 
 export const protocolVersion = 1;
 

@@ -94,14 +94,10 @@ export class Member {
   #inFlight: Checkpoint | null = null;
 
   /** Applies an entry that has at most one command. */
-  apply(entry: LogEntry): Applied {
-    return this.applyShared(entry)[0]!;
-  }
-
-  applyShared({ term, command: data }: LogEntry): Applied[] {
+  apply({ term, command: data }: LogEntry): Applied {
     const results: Applied[] = [];
     this.machine.apply(this.machine.applied.index + 1, term, data, (result) => results.push(result));
-    return results;
+    return results[0]!;
   }
 
   do(operation: Operation | Uint8Array, header: Header = {}): Applied {

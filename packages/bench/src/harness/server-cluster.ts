@@ -131,18 +131,17 @@ async function probe(url: string): Promise<boolean> {
   }
 }
 
-/** A member within this many entries of the others counts as caught up. */
-const maxLagEntries = 1_000;
 const catchUpTimeoutMs = 60_000;
 const catchUpPollMs = 100;
 
-/** Waits until a restarted member has caught up, so that it is safe to stop the next one. */
+/** Waits until a restarted member has applied all that is committed now, so that the next one can stop. */
 export async function waitForCatchUp(operator: Client, id: number): Promise<void> {
   const endMs = performance.now() + catchUpTimeoutMs;
+  const committed = Math.max(...(await operator.status()).members.map(({ commit }) => commit ?? 0));
   for (;;) {
     const { members } = await operator.status();
     const memberApplied = members.find((member) => member.id === id)?.applied ?? Number.NEGATIVE_INFINITY;
-    if (members.every(({ applied }) => applied !== null && memberApplied >= applied - maxLagEntries)) return;
+    if (memberApplied >= committed && members.every(({ applied }) => applied !== null)) return;
     if (performance.now() > endMs) throw new Error(`member ${id} did not catch up within ${catchUpTimeoutMs} ms`);
     await sleep(catchUpPollMs);
   }

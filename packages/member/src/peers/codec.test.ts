@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EntryKind, type Index, type MemberId, type Message, type Term } from '@conclave/core';
+import { maxEntryCommands } from '@conclave/protocol';
 import * as fc from 'fast-check';
 import { decodePeerFrame, encodePeerFrames } from './codec.ts';
 import { decodeHello } from './handshake.ts';
@@ -125,7 +126,7 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
     request: number,
     index: number,
     term: number,
-    position: fc.nat(255),
+    position: fc.nat(maxEntryCommands - 1),
   }),
   fc.record({
     type: fc.constant('declined' as const),
@@ -239,4 +240,9 @@ test('a count that exceeds the frame is rejected before anything is allocated', 
   const renew = inOneFrame([{ type: 'renew', request: 1, isReadOnly: false, leases: [] }]);
   new DataView(renew.buffer, renew.byteOffset).setUint32(renew.length - 4, 0xffff_ffff);
   assert.throws(() => decodePeerFrame(renew, from, to), PeerProtocolError);
+});
+
+test('a position beyond the largest entry is rejected', () => {
+  const frame = inOneFrame([{ type: 'proposed', request: 1, index: 1, term: 1, position: maxEntryCommands }]);
+  assert.throws(() => decodePeerFrame(frame, from, to), PeerProtocolError);
 });

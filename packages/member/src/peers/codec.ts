@@ -6,7 +6,7 @@ import {
   type MemberId,
   type Term,
 } from '@conclave/core';
-import { type ClientAddress, type ErrorCode, errorCodes, type Identity } from '@conclave/protocol';
+import { type ClientAddress, type ErrorCode, errorCodes, type Identity, maxEntryCommands } from '@conclave/protocol';
 import { asError } from '../component.ts';
 import { type PeerMessage, type TransferFailure, transferFailures } from './messages.ts';
 import { readRaft, writeRaft } from './raft-codec.ts';
@@ -210,7 +210,7 @@ function readMessage(reader: FrameReader, from: MemberId, to: MemberId): PeerMes
         request: reader.number(),
         index: reader.number(),
         term: reader.number(),
-        position: reader.number(),
+        position: readPosition(reader),
       };
     case tags.declined:
       return { type: 'declined', request: reader.number(), code: errorCodeOf(reader.count(0)) };
@@ -340,6 +340,12 @@ function readConfiguration(reader: FrameReader): Configuration {
   } catch (error) {
     throw new PeerProtocolError(`invalid configuration: ${asError(error).message}`);
   }
+}
+
+function readPosition(reader: FrameReader): number {
+  const position = reader.number();
+  if (position < maxEntryCommands) return position;
+  throw new PeerProtocolError(`command position must be less than ${maxEntryCommands}, got ${position}`);
 }
 
 function errorCodeOf(number: number): ErrorCode {

@@ -19,6 +19,8 @@ export interface World {
   readonly timers: Timers;
   /** Calls `deliver` asynchronously. Calls with the same `path` keep their order. */
   readonly carry: (path: string, deliver: () => void) => void;
+  /** Duration of each disk write. By default, writes complete at once. */
+  readonly syncMs?: number;
   /** Called each time a member starts. */
   readonly prng: (member: MemberId) => Prng;
 }
@@ -89,8 +91,10 @@ export class MemberCluster {
 
   #write(id: number, write: PendingWrite): void {
     const waiting = this.#stalled.get(id);
-    if (waiting === undefined) write.complete();
-    else waiting.push(write);
+    const { syncMs, timers } = this.world;
+    if (waiting !== undefined) waiting.push(write);
+    else if (syncMs === undefined) write.complete();
+    else timers.after(syncMs, () => write.complete());
   }
 
   /** Holds the member's disk writes until the returned function is called. */

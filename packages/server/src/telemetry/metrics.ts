@@ -134,6 +134,21 @@ const metrics: Readonly<Record<string, Definition>> = {
     help: 'Time spent throttling clients that cause most of the load.',
     read: ({ stats }) => stats.meters.throttledMs / 1_000,
   },
+  conclave_batches_total: {
+    type: 'counter',
+    help: 'Batches of writes that this member proposed as leader.',
+    read: ({ stats }) => stats.meters.batches.count,
+  },
+  conclave_batched_writes_total: {
+    type: 'counter',
+    help: 'Writes that this member proposed as leader. Puts can share a log entry.',
+    read: ({ stats }) => stats.meters.batches.writes,
+  },
+  conclave_batch_lingers_total: {
+    type: 'counter',
+    help: 'Times that a batch waited for busy clients to write again.',
+    read: ({ stats }) => stats.meters.batches.lingers,
+  },
   conclave_watch_events_sent_total: {
     type: 'counter',
     help: 'Events sent, counted once per watch.',

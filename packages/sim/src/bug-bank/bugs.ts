@@ -1,5 +1,6 @@
 import type { Bug } from './bug.ts';
 import { accessBugs } from './bugs/access.ts';
+import { batchBugs } from './bugs/batches.ts';
 import { durabilityBugs } from './bugs/durability.ts';
 import { electionBugs } from './bugs/elections.ts';
 import { lockBugs } from './bugs/locks.ts';
@@ -17,6 +18,7 @@ export const bugs: readonly Bug[] = [
   ...membershipBugs,
   ...snapshotBugs,
   ...wholeBugs,
+  ...batchBugs,
   ...lockBugs,
   ...accessBugs,
 ];

@@ -83,6 +83,7 @@ export class MemberHost {
   /** The index just before `#entries`. */
   #base = 0;
   #reportedIndex = 0;
+  #lingersBeforeCrash = 0;
 
   constructor(settings: MemberSettings, configuration: Configuration, clock: Clock, random: Random, world: HostWorld) {
     this.id = settings.id;
@@ -109,6 +110,11 @@ export class MemberHost {
   /** The latest durable checkpoint. */
   get checkpoint(): Checkpoint | null {
     return this.#storage?.state.checkpointed ?? null;
+  }
+
+  /** How often a batch waited for busy clients, in all incarnations. */
+  get lingers(): number {
+    return this.#lingersBeforeCrash + (this.#member?.stats.meters.batches.lingers ?? 0);
   }
 
   get isUp(): boolean {
@@ -179,6 +185,7 @@ export class MemberHost {
   crash(): void {
     if (!this.#isStarted) return;
     this.#incarnation++;
+    this.#lingersBeforeCrash = this.lingers;
     this.#isStarted = false;
     this.#member = null;
     this.#pausedUntil = 0;

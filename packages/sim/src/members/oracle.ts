@@ -12,8 +12,6 @@ export interface DecodedCommand extends Omit<Command, 'operation'> {
 /** A command and its effects, captured when the first member applied it. */
 export interface AppliedCommand {
   readonly entry: Entry;
-  /** Position of the command in the entry. */
-  readonly position: number;
   /** Null for an entry without a command. */
   readonly command: DecodedCommand | null;
   /** The key changes at `applied.revision`. */
@@ -39,6 +37,8 @@ export class Oracle {
   readonly #listener: (applied: AppliedCommand) => void;
   /** Number of member checkpoints compared. */
   compared = 0;
+  /** Number of entries with several commands. */
+  sharedEntries = 0;
 
   constructor(listener: (applied: AppliedCommand) => void) {
     this.#listener = listener;
@@ -108,9 +108,10 @@ export class Oracle {
     this.log.push(entry);
     const data = entry.kind === EntryKind.Command ? entry.data : null;
     const commands = data === null ? [] : decodeEntryPayload(data).commands.map(decode);
+    if (commands.length > 1) this.sharedEntries++;
     this.#machine.apply(entry.index, entry.term, data, (applied, position) => {
       const changes = applied.events?.events.map(changeOf) ?? [];
-      this.#listener({ entry, position, command: commands[position] ?? null, changes, applied, atMs });
+      this.#listener({ entry, command: commands[position] ?? null, changes, applied, atMs });
     });
     if (this.index % entriesPerCheckpoint === 0) this.#checkpoint();
   }

@@ -210,7 +210,7 @@ export class PeerNetwork {
     const { random, scheduler, settings, trace } = this.#world;
     const { connection } = link;
     const { from, to } = side;
-    const delay = settings.minDelayMs + random.exponential(settings.meanDelayMs);
+    const delay = settings.distanceMs + settings.minDelayMs + random.exponential(settings.meanDelayMs);
     side.arrivesAt[channel] = Math.max(side.arrivesAt[channel], scheduler.now + delay);
     scheduler.at(side.arrivesAt[channel], () => {
       if (link.connection !== connection) return;

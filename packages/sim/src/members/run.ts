@@ -45,6 +45,8 @@ export interface MemberRunReport {
       readonly sessionsLost: number;
       /** Checkpoints of members that were compared with the history. */
       readonly compared: number;
+      readonly sharedEntries: number;
+      readonly lingers: number;
     };
 }
 
@@ -479,6 +481,8 @@ class MemberRun {
         ...this.#clientCounts,
         ...countReaders(this.#readers),
         compared: this.#oracle.compared,
+        sharedEntries: this.#oracle.sharedEntries,
+        lingers: sum(({ lingers }) => lingers),
       },
     };
   }

@@ -21,6 +21,8 @@ export interface MemberRunSettings {
   readonly maxTurnMs: number;
   readonly minDelayMs: number;
   readonly meanDelayMs: number;
+  /** Additional one-way delay between members. */
+  readonly distanceMs: number;
   /** Fraction of peer frames that the transport rejects. */
   readonly dropRate: number;
   /** Interval between breaks of each peer connection. */
@@ -81,6 +83,8 @@ export interface ClientSettings {
   readonly pauseAfterElectionShare: number;
   readonly targetedPauses: TargetedPauses;
   readonly maxValueBytes: number;
+  /** Fraction of operations that start many concurrent puts, which the leader batches. */
+  readonly burstShare: number;
   readonly compactShare: number;
   /** Fraction of operations that inspect a lock or revoke a hold or session. */
   readonly adminShare: number;
@@ -99,6 +103,7 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
   const heartbeatMs = random.pick([20, 50, 100]);
   const operator = random.fork('operator');
   const founders = members ?? random.pick([1, 2, 3, 3, 3, 3, 3, 5, 5, 7]);
+  const electionMs = heartbeatMs * random.pick([4, 8, 10]);
   return {
     members: founders,
     operator: {
@@ -108,7 +113,8 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
       leaseReads: operator.chance(0.5),
     },
     heartbeatMs,
-    electionMs: heartbeatMs * random.pick([4, 8, 10]),
+    electionMs,
+    distanceMs: random.fork('distance').pick([0, 0, 0, 0, 0, 1, 10, electionMs >= 400 ? 50 : 0]),
     keptLog: { entries: random.fork('log').pick([1, 20, 200, 65_536]), bytes: 67_108_864 },
     leaseCheckpoints: checkpointSchedule(random.fork('checkpoints')),
     maxTurnMs: random.fork('turns').pick([0.2, 1, 3]),
@@ -154,7 +160,8 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
       maxPauseMs: random.pick([500, 4_000]),
       pauseAfterElectionShare: isFaultFree ? 0 : random.pick([0, 0.5]),
       targetedPauses: targetedPauseSettings(random.fork('pauses'), isFaultFree),
-      maxValueBytes: random.pick([24, 300, 3_000, 30_000]),
+      maxValueBytes: random.pick([24, 24, 300, 300, 3_000, 3_000, 3_000, 65_536]),
+      burstShare: random.fork('bursts').pick([0, 0.005, 0.02]),
       compactShare: random.pick([0, 0, 0.01, 0.05]),
       adminShare: random.fork('breaks').pick([0, 0.02, 0.08]),
       watchBufferBytes: random.pick([4_096, 20_000, 1_048_576]),
@@ -207,6 +214,7 @@ export function steadySettings(faultPhaseMs: number): MemberRunSettings {
     maxTurnMs: 1,
     minDelayMs: 0.1,
     meanDelayMs: 0.5,
+    distanceMs: 0,
     dropRate: 0,
     linkBreakEveryMs: never,
     bulkStallEveryMs: never,
@@ -253,6 +261,7 @@ export function steadySettings(faultPhaseMs: number): MemberRunSettings {
       pauseAfterElectionShare: 0,
       targetedPauses: { afterSendShare: 0, afterWelcomeShare: 0 },
       maxValueBytes: 300,
+      burstShare: 0,
       compactShare: 0,
       adminShare: 0.01,
       watchBufferBytes: 1_048_576,

@@ -15,6 +15,8 @@ const meanElectionPauseDelayMs = 150;
 /** Per-client limits on calls in flight and on concurrent intents. */
 const maxOutstanding = 8;
 const maxIntents = 3;
+/** A burst ignores `maxOutstanding`. */
+const maxBurstWriters = 20;
 
 interface World {
   readonly clients: readonly ClientProcess[];
@@ -106,7 +108,7 @@ export class Workload implements MemberObserver {
   }
 
   async #runOperation(client: ClientProcess): Promise<unknown> {
-    const { compactShare, adminShare, intentShare } = this.#world.settings;
+    const { burstShare, compactShare, adminShare, intentShare } = this.#world.settings;
     const { holders, lockAdmin, random } = this.#world;
     let roll = random.next();
     const isChosen = (share: number): boolean => {
@@ -114,6 +116,7 @@ export class Workload implements MemberObserver {
       return roll < 0;
     };
     if (isChosen(compactShare)) return this.#compact(client);
+    if (isChosen(burstShare)) return this.#burst(client);
     if (isChosen(adminShare)) return lockAdmin.operate(client);
     if (isChosen(intentShare)) return client.intents < maxIntents ? holders.hold(client) : this.#put(client);
     return this.#runKeyOperation(client);
@@ -147,6 +150,15 @@ export class Workload implements MemberObserver {
       return { revision, wrote: true, items: null };
     };
     return this.#world.calls.make(client, { action: { type: 'put', key }, value }, invoke, options);
+  }
+
+  /** Each writer puts twice in a row, like the busy clients for which the leader lingers. */
+  async #burst(client: ClientProcess): Promise<void> {
+    const write = async (): Promise<void> => {
+      await this.#put(client);
+      await this.#put(client);
+    };
+    await Promise.all(Array.from({ length: this.#world.random.integer(2, maxBurstWriters) }, write));
   }
 
   async #swap(client: ClientProcess): Promise<CallResult | null> {

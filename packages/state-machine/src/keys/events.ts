@@ -1,4 +1,4 @@
-// Watch events, built lazily from versions. Read them before the next entry is applied, since that entry may compact
+// Watch events, built lazily from versions. Read them before the next command is applied, since it may compact
 // the versions they refer to.
 import {
   compareBytes,
@@ -14,7 +14,7 @@ import { fromLatin1 } from '../encoding/key-bytes.ts';
 import type { Origin, Version } from '../mvcc/version.ts';
 import type { VersionStore } from '../mvcc/version-store.ts';
 
-/** The events of an applied entry. They are built on first access, because most revisions have no watchers. */
+/** The events of an applied command. They are built on first access, because most revisions have no watchers. */
 export class LazyEvents implements RevisionEvents {
   readonly revision: Revision;
   readonly author: string | null;

@@ -28,7 +28,7 @@ export function canGrantImmediately({ claims, priority }: LockRequest): boolean 
   return claims.every((claim) => claim.lock.queue.isFirst(priority) && fits(claim)) && hasNoPendingUpgrade(claims);
 }
 
-/** Makes the request a holder, with this entry's revision as its fence. The request must not be in a queue. */
+/** Makes the request a holder, with this command's revision as its fence. The request must not be in a queue. */
 export function grant(state: State, context: ApplyContext, request: LockRequest): void {
   const session = sessionOf(request);
   invariant(request.claims.every(fits), 'grant conflicts with a holder');

@@ -6,8 +6,9 @@ import { connect } from '@conclave/client';
 import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
-/** Exceeds core's `keptLogEntries`, so the stopped member needs a snapshot. */
-const writes = 70_000;
+/** The total size exceeds core's `keptLogBytes`, so the stopped member needs a snapshot. */
+const writes = 20_000;
+const valueBytes = 4_096;
 const outstanding = 512;
 const keys = 500;
 
@@ -23,7 +24,7 @@ test('a member behind the compacted log catches up from a snapshot under load an
   const write = async (until: () => boolean): Promise<void> => {
     while (!until()) {
       const n = next++;
-      await client.put(`k/${n % keys}`, `${n}`);
+      await client.put(`k/${n % keys}`, `${n}`.padEnd(valueBytes));
     }
   };
   await Promise.all(Array.from({ length: outstanding }, async () => write(() => next >= writes)));

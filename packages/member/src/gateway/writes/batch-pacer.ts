@@ -21,7 +21,7 @@ const awaitedShare = 0.85;
  * A full batch never waits, and neither does a client that writes alone.
  */
 export class BatchPacer {
-  readonly #context: Pick<MemberContext, 'clock' | 'timers'>;
+  readonly #context: Pick<MemberContext, 'clock' | 'meters' | 'timers'>;
   readonly #wake: () => void;
   /** The last entry of the batch in flight, or `null` if there is none. */
   #lastIndex: Index | null = null;
@@ -31,7 +31,7 @@ export class BatchPacer {
   #awaitedWrites = 0;
   #timer: Cancel | null = null;
 
-  constructor(context: Pick<MemberContext, 'clock' | 'timers'>, wake: () => void) {
+  constructor(context: Pick<MemberContext, 'clock' | 'meters' | 'timers'>, wake: () => void) {
     this.#context = context;
     this.#wake = wake;
   }
@@ -43,6 +43,7 @@ export class BatchPacer {
       this.reset();
       return true;
     }
+    if (this.#timer === null && this.#lastIndex === null) this.#context.meters.batches.lingers++;
     this.#timer ??= this.#context.timers.after(waitMs, () => {
       this.reset();
       this.#wake();

@@ -59,6 +59,7 @@ const internalIntent: Intent = {
  *                     └──────────── retry after a leader change ─────┘
  * ```
  *
+ * On the leader, `BatchPacer` decides when the queue is proposed, and `packIntoEntries` turns it into log entries.
  * Forwarded writes and the leader's internal commands enter at the queue, and leave once they are in the log.
  */
 export class WritePipeline implements ProposalSource, CommitListener {
@@ -161,6 +162,9 @@ export class WritePipeline implements ProposalSource, CommitListener {
     const batch = this.#dequeue(max, bounds.maxProposedBytesPerTurn).filter((mutation) =>
       this.#prepare(leader, mutation),
     );
+    if (batch.length === 0) return [];
+    this.#context.meters.batches.count++;
+    this.#context.meters.batches.writes += batch.length;
     const { clusterTimeMs, wallTimeMs } = leader.clock.stamp();
     const version = Math.min(this.#context.machine.level, commandVersion);
     return packIntoEntries(batch).map((mutations) => {

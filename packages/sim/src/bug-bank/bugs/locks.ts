@@ -196,13 +196,13 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'member/src/gateway/writes/commit-waiters.ts',
-        find: '      this.#dropOlderTerms(entry);\n',
+        find: '    if (position === 0) this.#dropOverwritten(entry);\n',
         replace: '',
       },
       {
         file: 'member/src/gateway/writes/commit-waiters.ts',
-        find: '      if (term === entry.term) {\n',
-        replace: '      if (term <= entry.term && response !== null) {\n',
+        find: 'mutation === undefined) return;',
+        replace: 'mutation === undefined) return;\n    if (response === null) return this.#dropOverwritten(entry);',
       },
     ],
   },

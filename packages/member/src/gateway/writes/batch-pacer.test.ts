@@ -1,0 +1,79 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Index } from '@conclave/core';
+import { stubContext } from '../../../testing/stubs.ts';
+import { virtualTime } from '../../../testing/virtual-time.ts';
+import { bounds } from '../../settings.ts';
+import { Scheduler } from '../../testing/scheduler.ts';
+import { BatchPacer } from './batch-pacer.ts';
+
+const [first, second] = [1 as Index, 2 as Index];
+const busy = 4 * bounds.minLingerWrites;
+
+/** Returns a pacer that has a batch in flight, and the times at which it wakes the driver. */
+function proposing(writes: number): { pacer: BatchPacer; scheduler: Scheduler; wakes: number[] } {
+  const scheduler = new Scheduler();
+  const wakes: number[] = [];
+  const pacer = new BatchPacer(stubContext(virtualTime(scheduler)), () => wakes.push(scheduler.now));
+  assert.equal(pacer.isDue(writes, 0), true);
+  pacer.proposed(first, writes);
+  return { pacer, scheduler, wakes };
+}
+
+test('a client that writes alone never waits', () => {
+  const { pacer } = proposing(1);
+  pacer.appliedUpTo(first, 0);
+  assert.equal(pacer.isDue(1, 0), true);
+});
+
+test('a batch holds back the next one until its last entry is applied', () => {
+  const { pacer, wakes } = proposing(1);
+  pacer.proposed(second, 1);
+  pacer.appliedUpTo(first, 1);
+  assert.deepEqual([pacer.isDue(1, 0), wakes], [false, []]);
+  pacer.appliedUpTo(second, 1);
+  assert.deepEqual([pacer.isDue(1, 0), wakes], [true, [0]]);
+});
+
+test('a hold times out, and later writes do not extend it', () => {
+  const { pacer, scheduler, wakes } = proposing(1);
+  assert.equal(pacer.isDue(1, 0), false);
+  scheduler.runUntil(bounds.maxBatchHoldMs / 2);
+  assert.equal(pacer.isDue(2, 0), false);
+  scheduler.runUntil(2 * bounds.maxBatchHoldMs);
+  assert.deepEqual([pacer.isDue(2, 0), wakes], [true, [bounds.maxBatchHoldMs]]);
+});
+
+test('the pacer lingers until most busy clients have written again', () => {
+  const { pacer } = proposing(busy / 2);
+  pacer.appliedUpTo(first, busy / 2);
+  assert.deepEqual([pacer.isDue(busy / 2, 0), pacer.isDue(busy - 1, 0)], [false, true]);
+});
+
+test('lingering times out, and the missing clients are not awaited again', () => {
+  const { pacer, scheduler, wakes } = proposing(busy);
+  pacer.appliedUpTo(first, 0);
+  assert.equal(pacer.isDue(1, 0), false);
+  scheduler.runUntil(bounds.maxBatchLingerMs);
+  assert.deepEqual([pacer.isDue(1, 0), wakes], [true, [bounds.maxBatchLingerMs]]);
+  pacer.proposed(second, 1);
+  pacer.appliedUpTo(second, 0);
+  assert.equal(pacer.isDue(1, 0), true);
+});
+
+test('a full batch never waits', () => {
+  const { pacer } = proposing(busy);
+  assert.equal(pacer.isDue(1, bounds.fullBatchBytes), true);
+  pacer.proposed(second, busy);
+  pacer.appliedUpTo(second, 0);
+  assert.equal(pacer.isDue(1, bounds.fullBatchBytes), true);
+});
+
+test('a reset ends the wait and cancels its timer', () => {
+  const { pacer, scheduler, wakes } = proposing(busy);
+  assert.equal(pacer.isDue(1, 0), false);
+  pacer.reset();
+  assert.equal(pacer.isDue(1, 0), true);
+  scheduler.runUntil(bounds.maxBatchHoldMs);
+  assert.deepEqual(wakes, []);
+});

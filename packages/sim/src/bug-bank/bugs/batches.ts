@@ -1,0 +1,74 @@
+import type { Bug } from '../bug.ts';
+
+const pipeline = 'member/src/gateway/writes/write-pipeline.ts';
+const seenIn = 'the rule that commands behave the same whether or not they share an entry';
+
+/** Bugs in log entries that hold several commands. */
+export const batchBugs: readonly Bug[] = [
+  {
+    name: 'positions-reversed',
+    what: 'a client gets the response of another command in the same entry',
+    seenIn,
+    level: 'whole members',
+    edits: [
+      {
+        file: pipeline,
+        find: 'mutations.map(({ intent }) => intent)',
+        replace: 'mutations.map(({ intent }) => intent).reverse()',
+      },
+    ],
+  },
+  {
+    name: 'forwarded-position-lost',
+    what: 'a forwarded write gets the response of the first command in its entry',
+    seenIn,
+    level: 'whole members',
+    edits: [
+      {
+        file: pipeline,
+        find: 'origin.request, index, term, position }',
+        replace: 'origin.request, index, term, position: 0 }',
+      },
+    ],
+  },
+  {
+    name: 'waiters-dropped-with-first-response',
+    what: 'only one write of a shared entry is completed',
+    seenIn,
+    level: 'whole members',
+    edits: [
+      {
+        file: 'member/src/gateway/writes/commit-waiters.ts',
+        find: '--awaited.count === 0',
+        replace: '--awaited.count >= 0',
+      },
+    ],
+  },
+  {
+    name: 'events-of-first-command-only',
+    what: 'watches miss all but the first put of a shared entry',
+    seenIn,
+    level: 'whole members',
+    edits: [
+      {
+        file: 'member/src/replication/applier.ts',
+        find: 'events.applied(entry, result, position)',
+        replace: 'events.applied(entry, position === 0 ? result : { ...result, events: null }, position)',
+      },
+    ],
+  },
+  {
+    name: 'revocation-checked-once-per-entry',
+    what: 'a revoked write takes effect if it is not the first command of its entry',
+    seenIn,
+    level: 'changing rules',
+    budgetFactor: 3,
+    edits: [
+      {
+        file: 'state-machine/src/apply.ts',
+        find: 'checkRevocation(state.rules.current, command);',
+        replace: 'if (command === entry.payload.commands[0]) checkRevocation(state.rules.current, command);',
+      },
+    ],
+  },
+];
