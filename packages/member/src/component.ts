@@ -1,5 +1,5 @@
 import type { Entry, Index, MemberId, Leadership as RaftLeadership, RaftNode, Term } from '@conclave/core';
-import type { EntryPayload, LeaseId, ProtocolError } from '@conclave/protocol';
+import type { EntryPayload, LeaseId, MemberEnroll, ProtocolError } from '@conclave/protocol';
 import type { Applied, StateMachine } from '@conclave/state-machine';
 import type { Channel, Environment } from './environment.ts';
 import type { Meters } from './meters.ts';
@@ -60,7 +60,7 @@ export interface LocalLeader {
     timeToLive(leases: readonly LeaseId[], done: TtlCallback): void;
     touch(lease: LeaseId): void;
   };
-  readonly reconciler: { enroll(member: MemberId, key: string): void };
+  readonly reconciler: { enroll(request: Omit<MemberEnroll, 'type'>): void };
   readonly space: { allows(operation: Uint8Array): boolean };
 }
 

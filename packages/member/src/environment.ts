@@ -205,6 +205,10 @@ export interface Environment {
   readonly hash: (bytes: Uint8Array) => Uint8Array;
   /** Returns a JWT that is signed with the member's key. */
   readonly signFence: (claims: FenceClaims) => Promise<string>;
+  /** Signs with the member's key. */
+  readonly sign: (message: Uint8Array) => Uint8Array;
+  /** Checks a result of `sign` against a member's public key. Returns false if the key or signature is malformed. */
+  readonly verify: (key: string, message: Uint8Array, signature: Uint8Array) => boolean;
   /** HMAC-SHA-256. */
   readonly hmac: (secret: Uint8Array, message: Uint8Array) => Uint8Array;
   /**

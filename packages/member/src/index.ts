@@ -27,6 +27,7 @@ export { clientIdentity } from './gateway/client-identity.ts';
 export type { ClientConnection } from './gateway/connection.ts';
 export { Member } from './member.ts';
 export type { Histogram } from './meters.ts';
+export { endorsementMessage } from './peers/endorsements.ts';
 export { decodeHello, encodeHello, type PeerHello } from './peers/handshake.ts';
 export type { TransferFailure } from './peers/messages.ts';
 export { EnrollmentPendingError, LostAcknowledgedError, PeerRefusedError, type Verdict } from './peers/refusal.ts';

@@ -67,6 +67,9 @@ export const limits = {
   maxMemberUrlBytes: 512,
   joinSecretHashBytes: 32,
   maxMemberKeyBytes: 44,
+  maxSignatureBytes: 64,
+  /** Length of the chain that proves a member's key. A longer chain loses its oldest endorsements. */
+  maxEndorsements: 32,
   /** Time for a new member to make first contact. After that, its join token or founding secret is useless. */
   enrollmentMs: 86_400_000,
   maxRetentionPrefixes: 16,

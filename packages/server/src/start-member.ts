@@ -24,6 +24,7 @@ import { readWebFiles, type WebFile } from './http/web-files.ts';
 import { fetchKeySet } from './jwt/fetch-key-set.ts';
 import { JwtVerifier } from './jwt/jwt-verifier.ts';
 import { type ConnectionLimits, connectionLimits, descriptorLimit } from './net/connection-limits.ts';
+import { signAsMember, verifyMemberSignature } from './peers/member-key.ts';
 import { PeerLinks } from './peers/peer-links.ts';
 import { PeerListener } from './peers/peer-listener.ts';
 import { dialerOptions } from './peers/peer-tls.ts';
@@ -160,6 +161,8 @@ async function run(
     ...(traced === undefined ? {} : { traced }),
     hash: (bytes) => createHash('sha256').update(bytes).digest(),
     signFence: createFenceSigner(key),
+    sign: (message) => signAsMember(key, message),
+    verify: verifyMemberSignature,
     hmac: (secret, message) => createHmac('sha256', secret).update(message).digest(),
     verifyJwt: async (jwt, issuers, client) => jwts.verify(jwt, issuers, client),
     audit: (event) => auditLog?.record(event),

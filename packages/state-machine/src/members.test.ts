@@ -134,10 +134,10 @@ test('a restore clears the member table', () => {
 test('the first enrollment records the key for good and erases the join secret', () => {
   const member = seededMember(1);
   member.do(add('d'));
-  member.do({ type: 'memberEnroll', member: 2, key: 'first' });
+  member.do({ type: 'memberEnroll', member: 2, key: 'first', endorsements: [] });
   member.checkpoint();
   member.restart();
-  assert.equal(member.do({ type: 'memberEnroll', member: 2, key: 'second' }).membersChanged, false);
+  assert.equal(member.do({ type: 'memberEnroll', member: 2, key: 'second', endorsements: [] }).membersChanged, false);
   const [, record] = member.machine.membership().members;
   assert.deepEqual([record?.key, record?.joinSecretHash], ['first', null]);
 });

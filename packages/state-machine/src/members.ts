@@ -4,6 +4,7 @@ import {
   type ClusterLevel,
   type ClusterSet,
   type ClusterSetResult,
+  type Endorsement,
   limits,
   type MemberAdd,
   type MemberAddResult,
@@ -24,7 +25,7 @@ import type { State } from './state.ts';
 
 export type Role = MemberDescription['role'];
 
-type MemberRow = MemberDescription & Readonly<Pick<MemberRecord, 'joinSecretHash' | 'enrollByMs'>>;
+type MemberRow = MemberDescription & Readonly<Pick<MemberRecord, 'endorsements' | 'joinSecretHash' | 'enrollByMs'>>;
 
 /** A member's desired role, its addresses and its key. */
 export class MemberRecord implements StoredRecord {
@@ -36,6 +37,8 @@ export class MemberRecord implements StoredRecord {
   peerUrl: string;
   /** The member's public key, or `null` until it has enrolled. It never changes afterward. */
   key: string | null;
+  /** Proves the key to peers that missed the enrollment. Empty if the key was in the first member table. */
+  endorsements: readonly Endorsement[];
   /** Hash of the secret in the join token. `null` for a founding member, and once the key is recorded. */
   joinSecretHash: Uint8Array | null;
   /** Unix time in milliseconds after which peers no longer enroll this member. */
@@ -45,13 +48,14 @@ export class MemberRecord implements StoredRecord {
   low = 0;
   stored = false;
 
-  constructor({ clientUrl, enrollByMs, joinSecretHash, key, member, name, peerUrl, role }: MemberRow) {
+  constructor({ clientUrl, endorsements, enrollByMs, joinSecretHash, key, member, name, peerUrl, role }: MemberRow) {
     this.id = member;
     this.role = role;
     this.name = name;
     this.clientUrl = clientUrl;
     this.peerUrl = peerUrl;
     this.key = key;
+    this.endorsements = endorsements;
     this.joinSecretHash = joinSecretHash;
     this.enrollByMs = enrollByMs;
   }
@@ -107,10 +111,11 @@ export function memberAdd(state: State, context: ApplyContext, operation: Member
 }
 
 /** Records a member's key. If several processes present the same join token, the first entry decides. */
-export function memberEnroll(state: State, context: ApplyContext, { key, member }: MemberEnroll): void {
+export function memberEnroll(state: State, context: ApplyContext, { endorsements, key, member }: MemberEnroll): void {
   const record = state.members.get(member);
   if (record === undefined || record.key !== null) return;
   record.key = key;
+  record.endorsements = endorsements.map((link) => ({ ...link, signature: Uint8Array.from(link.signature) }));
   record.joinSecretHash = null;
   state.tracker.markDirty(record);
   markChanged(state, context);
@@ -165,8 +170,12 @@ export function clusterLevel(state: State, context: ApplyContext, { level }: Clu
   markChanged(state, context);
 }
 
-function addRecord(state: State, { wallTimeMs }: ApplyContext, row: Omit<MemberRow, 'enrollByMs'>): void {
-  const record = new MemberRecord({ ...row, enrollByMs: wallTimeMs + limits.enrollmentMs });
+function addRecord(
+  state: State,
+  { wallTimeMs }: ApplyContext,
+  row: Omit<MemberRow, 'endorsements' | 'enrollByMs'>,
+): void {
+  const record = new MemberRecord({ ...row, endorsements: [], enrollByMs: wallTimeMs + limits.enrollmentMs });
   state.members.set(record.id, record);
   state.tracker.markDirty(record);
 }
@@ -266,6 +275,7 @@ export function describeMembership(state: State): Membership {
   const { changedAt, leaseReads, level, nextMember } = state.cluster;
   const members = [...state.members.values()].map((record) => ({
     ...describeMember(record),
+    endorsements: record.endorsements,
     joinSecretHash: record.joinSecretHash,
     enrollByMs: record.enrollByMs,
   }));

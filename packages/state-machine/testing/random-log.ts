@@ -108,7 +108,12 @@ const memberOperations: fc.Arbitrary<Resolve<Operation>> = fc.oneof(
   ),
   someMember.map(
     (at) =>
-      (model: Model): Operation => ({ type: 'memberEnroll', member: pickMember(model, at), key: `k${at}` }),
+      (model: Model): Operation => ({
+        type: 'memberEnroll',
+        member: pickMember(model, at),
+        key: `k${at}`,
+        endorsements: [{ member: 1, key: 'signer', signature: Uint8Array.of(at) }],
+      }),
   ),
   fc.option(fc.boolean()).map((leaseReads) => (): Operation => ({ type: 'clusterSet', leaseReads })),
   fc.integer({ min: 1, max: 4 }).map((level) => (): Operation => ({ type: 'clusterLevel', level })),

@@ -1,4 +1,5 @@
 import { type ConfigurationChange, type Failure, isJoint, type MemberId, membersOf } from '@conclave/core';
+import type { MemberEnroll } from '@conclave/protocol';
 import { commandsOf } from '../command-level.ts';
 import { asError, type MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
@@ -21,7 +22,7 @@ export class MembershipReconciler {
   readonly #proposer: InternalProposer;
   readonly #keys: KnownKeys;
   /** Members whose key this leader has proposed. */
-  readonly #enrolled = new Set<MemberId>();
+  readonly #enrolled = new Set<number>();
   #isRunning = false;
   /** Raft has not yet accepted or rejected the last change, or a leadership transfer is in progress. */
   #isBusy = false;
@@ -85,13 +86,15 @@ export class MembershipReconciler {
   }
 
   /** Records a verified key, unless the member already has one or is not in the table yet. */
-  enroll(member: MemberId, key: string): void {
-    const { log, machine } = this.#context;
+  enroll({ endorsements, key, member }: Omit<MemberEnroll, 'type'>): void {
+    const { log, machine, raft } = this.#context;
     const record = machine.membership().members.find((row) => row.member === member);
     if (!this.#isRunning || record?.key !== null || this.#enrolled.has(member)) return;
+    // The entry must precede its signer's removal. A peer that stopped between the two would reject the chain.
+    if (!membersOf(raft.status().configuration).some((id) => id === endorsements.at(-1)?.member)) return;
     this.#enrolled.add(member);
     log.info({ peer: member, key }, 'recording the key of a member');
-    this.#proposer.proposeInternal(() => ({ type: 'memberEnroll', member, key }));
+    this.#proposer.proposeInternal(() => ({ type: 'memberEnroll', member, key, endorsements }));
   }
 
   /** The first leader of a cluster copies the founding members from its settings into the member table. */

@@ -105,7 +105,14 @@ const configuration = fc.record({
 
 const message: fc.Arbitrary<PeerMessage> = fc.oneof(
   raft.map((item) => ({ type: 'raft' as const, message: item })),
-  fc.record({ type: fc.constant('enroll' as const), member: fc.constant(from), key: word }),
+  fc.record({
+    type: fc.constant('enroll' as const),
+    member: fc.constant(from),
+    key: word,
+    endorsements: fc.array(
+      fc.record({ member: number, key: word, signature: fc.uint8Array() }, { noNullPrototype: true }),
+    ),
+  }),
   fc.record({
     type: fc.constant('memberKeys' as const),
     changedAt: number,

@@ -8,6 +8,7 @@ import {
 } from '@conclave/core';
 import { type ClientAddress, type ErrorCode, errorCodes, type Identity, maxEntryCommands } from '@conclave/protocol';
 import { asError } from '../component.ts';
+import { readEndorsements, writeEndorsements } from './endorsements.ts';
 import { type PeerMessage, type TransferFailure, transferFailures } from './messages.ts';
 import { readRaft, writeRaft } from './raft-codec.ts';
 import { decodeUtf8, encodeUtf8, FrameReader, FrameWriter, PeerProtocolError } from './wire.ts';
@@ -101,7 +102,8 @@ function writeMessage(message: PeerMessage): void {
       writer.number(message.maxLevel);
       return writer.byte(message.diskLow ? 1 : 0);
     case 'enroll':
-      return writeMemberKey([message.member, message.key]);
+      writeMemberKey([message.member, message.key]);
+      return writeEndorsements(writer, message.endorsements);
     case 'memberKeys':
       writer.number(message.changedAt);
       writer.count(message.keys.length);
@@ -232,7 +234,7 @@ function readMessage(reader: FrameReader, from: MemberId, to: MemberId): PeerMes
     }
     case tags.enroll: {
       const [member, key] = readMemberKey(reader);
-      return { type: 'enroll', member, key };
+      return { type: 'enroll', member, key, endorsements: readEndorsements(reader) };
     }
     case tags.memberKeys: {
       const changedAt = reader.number();

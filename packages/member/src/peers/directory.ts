@@ -1,4 +1,5 @@
 import { type Configuration, type MemberId, membersOf } from '@conclave/core';
+import { limits } from '@conclave/protocol';
 import type { Membership } from '@conclave/state-machine';
 import type { PeerRoute } from '../environment.ts';
 import type { MemberAddress } from '../settings.ts';
@@ -14,9 +15,20 @@ export type IdStatus = 'member' | 'removed' | 'unknown';
 
 type MemberRecord = Membership['members'][number];
 
+const maxEndorsedKeys = limits.maxVoters + limits.maxLearners;
+
+/** Information that this member has from other members, not from its own log. */
+interface Sponsored {
+  /** The members that it depends on, directly or indirectly. It is dropped when any of them is removed. */
+  readonly sponsors: readonly MemberId[];
+}
+
+interface EndorsedKey extends Sponsored {
+  readonly key: string;
+}
+
 /** The keys of a newer member table than this member's. */
-interface LearnedKeys {
-  readonly from: MemberId;
+interface LearnedKeys extends Sponsored {
   readonly changedAt: number;
   readonly keys: ReadonlyMap<MemberId, string>;
 }
@@ -35,6 +47,7 @@ export class Directory {
   #table: ReadonlyMap<MemberId, MemberRecord> = new Map();
   readonly #tokenKeys: ReadonlyMap<MemberId, string>;
   #learned: LearnedKeys | null = null;
+  readonly #endorsed = new Map<MemberId, EndorsedKey>();
   #nextMember = 0;
   #changedAt = 0;
   #raftMembers: ReadonlySet<MemberId>;
@@ -57,8 +70,25 @@ export class Directory {
     this.#nextMember = nextMember;
     this.#changedAt = changedAt;
     this.#raftMembers = new Set(raftMembers);
-    // Otherwise a stolen key could introduce another one that outlasts its removal.
-    if (this.#learned !== null && this.statusOf(this.#learned.from) === 'removed') this.#learned = null;
+    if (this.#learned !== null && this.#hasRemovedSponsor(this.#learned)) this.#learned = null;
+    for (const [member, endorsed] of this.#endorsed) {
+      const isObsolete = this.#recordedKey(member) !== null || this.statusOf(member) === 'removed';
+      if (isObsolete || this.#hasRemovedSponsor(endorsed)) this.#endorsed.delete(member);
+    }
+  }
+
+  /** Without this check, a stolen key could introduce another one that outlasts its removal. */
+  #hasRemovedSponsor({ sponsors }: Sponsored): boolean {
+    return sponsors.some((sponsor) => this.statusOf(sponsor) === 'removed');
+  }
+
+  /** Returns the given members and those that their keys depend on. */
+  #withSponsors(members: readonly MemberId[]): MemberId[] {
+    const inherited = members.flatMap((member) => {
+      if (this.#recordedKey(member) !== null) return [];
+      return (this.#learned?.keys.has(member) === true ? this.#learned : this.#endorsed.get(member))?.sponsors ?? [];
+    });
+    return [...new Set([...members, ...inherited])];
   }
 
   /** Whether the member table has been initialized. */
@@ -112,7 +142,11 @@ export class Directory {
 
   /** Returns the key that the cluster has recorded for the member, or `null` if this member knows of none. */
   keyOf(member: MemberId): string | null {
-    return this.#table.get(member)?.key ?? this.#tokenKeys.get(member) ?? this.#learned?.keys.get(member) ?? null;
+    return this.#recordedKey(member) ?? this.#learned?.keys.get(member) ?? this.#endorsed.get(member)?.key ?? null;
+  }
+
+  #recordedKey(member: MemberId): string | null {
+    return this.#table.get(member)?.key ?? this.#tokenKeys.get(member) ?? null;
   }
 
   /** The keys of all participants in this member's own table. */
@@ -127,7 +161,14 @@ export class Directory {
   learnKeys(from: MemberId, changedAt: number, keys: Iterable<readonly [MemberId, string]>): void {
     const isKnownDirectly = this.#configured.has(from) || (this.#table.get(from)?.key ?? null) !== null;
     if (!isKnownDirectly || changedAt < (this.#learned?.changedAt ?? 0)) return;
-    this.#learned = { from, changedAt, keys: new Map(keys) };
+    this.#learned = { sponsors: this.#withSponsors([from]), changedAt, keys: new Map(keys) };
+  }
+
+  /** Adopts a key whose endorsements were verified. Returns false if there are already too many such keys. */
+  learnEndorsedKey(member: MemberId, key: string, signers: readonly MemberId[]): boolean {
+    if (this.#endorsed.size >= maxEndorsedKeys) return false;
+    this.#endorsed.set(member, { key, sponsors: this.#withSponsors(signers) });
+    return true;
   }
 
   isUnenrolledFounder(member: MemberId): boolean {
@@ -136,11 +177,9 @@ export class Directory {
     return record !== undefined && record.key === null && record.joinSecretHash === null;
   }
 
-  /** Records the address from a peer's hello. Returns true if it changed. */
-  announce(peer: MemberId, peerUrl: string): boolean {
-    const isNew = this.#announced.get(peer) !== peerUrl;
+  /** Records the address from a peer's hello. */
+  announce(peer: MemberId, peerUrl: string): void {
     this.#announced.set(peer, peerUrl);
-    return isNew;
   }
 
   get routes(): PeerRoute[] {

@@ -18,6 +18,8 @@ class Fixture {
   wallOffsetMs = 0;
   /** Links, as `from>to`, that lose their frames. */
   readonly lossy = new Set<string>();
+  /** Links that have carried a frame. */
+  readonly used = new Set<string>();
   readonly #scheduler = new Scheduler();
 
   constructor() {
@@ -34,6 +36,7 @@ class Fixture {
           soon: (run) => void scheduler.after(0, run),
         },
         carry: (path, deliver) => {
+          this.used.add(path);
           if (!this.lossy.has(path)) scheduler.after(1, deliver);
         },
         prng: (id) => random.fork(`member ${id}`),
@@ -76,22 +79,39 @@ class Fixture {
     await this.until(() => this.cluster.logs.some(({ message }) => pattern.test(message)));
   }
 
-  /** Registers member 4. */
-  async add(): Promise<void> {
+  async add(id = 4): Promise<void> {
     await this.until(() => this.cluster.leader !== null);
-    const urls = { clientUrl: clientUrlOf(4), peerUrl: peerUrlOf(4) };
+    const urls = { clientUrl: clientUrlOf(id), peerUrl: peerUrlOf(id) };
     const client = new RawClient(this.member(this.cluster.leader));
     await this.run(
       client.call({ type: 'memberAdd', name: null, ...urls, joinSecretHash: fingerprint(joinSecret), role: 'voter' }),
     );
   }
 
-  async addLeader(): Promise<void> {
-    await this.add();
-    await this.cluster.join(4, joinSecret);
-    await this.until(() => this.member(4).status.members.at(-1)?.membership === 'voter');
-    await this.run(this.member(this.cluster.leader).transferLeader(4 as MemberId));
-    await this.until(() => this.cluster.leader === 4);
+  async addLeader(id = 4): Promise<void> {
+    await this.add(id);
+    await this.cluster.join(id, joinSecret);
+    await this.until(() => this.member(id).status.members.at(-1)?.membership === 'voter');
+    await this.run(this.member(this.cluster.leader).transferLeader(id as MemberId));
+    await this.until(() => this.cluster.leader === id);
+  }
+
+  async replace(member: number, successor: number): Promise<void> {
+    await this.addLeader(successor);
+    await this.run(new RawClient(this.member(successor)).call({ type: 'memberRole', member, role: 'removed' }));
+    await this.until(() => !this.member(successor).keys.has(member as MemberId));
+    await this.cluster.kill(member);
+  }
+
+  /** Starts founder 3, and stops all members once they have admitted it, before its key is committed. */
+  async interruptEnrollment(): Promise<void> {
+    const leader = this.cluster.leader ?? 0;
+    const { lastIndex } = this.member(leader).raft;
+    for (const id of this.cluster.ids) this.lossy.add(`${leader}>${id}`);
+    await this.cluster.restart(3);
+    await this.until(() => this.member(leader).raft.lastIndex > lastIndex);
+    await this.cluster.stop();
+    this.lossy.clear();
   }
 }
 
@@ -176,9 +196,7 @@ test('the founding secret does not let a wiped founder back in', async () => {
 test('founders that crash right after they met can form a majority more than a day later', async () => {
   const fixture = await Fixture.start(1, 2);
   const { cluster } = fixture;
-  await cluster.restart(3);
-  await fixture.enrolled([3], [1, 2, 3]);
-  for (const id of cluster.ids) await cluster.kill(id);
+  await fixture.interruptEnrollment();
   fixture.wallOffsetMs = limits.enrollmentMs + 1;
   await cluster.restart(1);
   await fixture.enrolled([1, 2], [1]);
@@ -187,9 +205,9 @@ test('founders that crash right after they met can form a majority more than a d
 });
 
 test('a founder that still needs the founding secret after a crash asks for it', async () => {
-  const fixture = await Fixture.start(1, 2, 3);
+  const fixture = await Fixture.start(1, 2);
   const { cluster } = fixture;
-  for (const id of cluster.ids) await cluster.kill(id);
+  await fixture.interruptEnrollment();
   cluster.enrollments.set(1, { by: 'none' });
   await cluster.restart(1);
   const connection = { key: 'key-3', binding: joinSecret };
@@ -200,7 +218,7 @@ test('a founder that still needs the founding secret after a crash asks for it',
   await fixture.until(() => cluster.leader !== null);
 });
 
-test('a member that missed an enrollment does not blame the enrolled member', async () => {
+test('a member that missed an enrollment admits the enrolled member after its token has expired', async () => {
   const fixture = await Fixture.start(1, 2, 3);
   const { cluster } = fixture;
   await fixture.add();
@@ -211,7 +229,61 @@ test('a member that missed an enrollment does not blame the enrolled member', as
   for (const id of [1, 2]) await cluster.kill(id);
   fixture.wallOffsetMs = limits.enrollmentMs + 1;
   await cluster.restart(3);
-  await fixture.logged(/member 3 is behind/);
+  await fixture.until(() => fixture.used.has('3>4'));
   await cluster.restart(1);
   await fixture.enrolled([4], [3]);
+});
+
+for (const replacements of [1, 2, 8]) {
+  test(`a member that missed ${replacements} replacements forms a majority with the newest member`, async () => {
+    const fixture = await Fixture.start(1, 2, 3);
+    const { cluster } = fixture;
+    await cluster.kill(3);
+    let [older, newest] = [1, 2];
+    for (let id = 4; id < 4 + replacements; id++) {
+      await fixture.replace(older, id);
+      [older, newest] = [newest, id];
+    }
+    await cluster.stop();
+    for (const id of [3, newest]) await cluster.restart(id);
+    await fixture.enrolled([newest], [3]);
+    await fixture.add(4 + replacements);
+  });
+}
+
+test('founders that crash right after their keys are recorded restart without the founding secret', async () => {
+  const fixture = await Fixture.start(1, 2, 3);
+  const { cluster } = fixture;
+  await cluster.stop();
+  for (const id of cluster.ids) {
+    cluster.enrollments.set(id, { by: 'none' });
+    await cluster.restart(id);
+    assert.equal(fixture.member(id).keys.size, 3);
+  }
+  await fixture.until(() => cluster.leader !== null);
+});
+
+test('two founders that never met form a majority without the founding secret', async () => {
+  const fixture = await Fixture.start(1, 2);
+  const { cluster } = fixture;
+  await cluster.kill(2);
+  await cluster.restart(3);
+  await fixture.enrolled([3], [3]);
+  await cluster.stop();
+  for (const id of [2, 3]) {
+    cluster.enrollments.set(id, { by: 'none' });
+    await cluster.restart(id);
+  }
+  await fixture.enrolled([3], [2]);
+});
+
+test('a member that crashes right after a removal still refuses the removed key', async () => {
+  const fixture = await Fixture.start(1, 2, 3);
+  const connection = { key: 'key-1', binding: joinSecret };
+  const hello = decodeHello(fixture.member(1).hello(2 as MemberId, { ...connection, key: 'key-2' }));
+  await fixture.replace(1, 4);
+  await fixture.until(() => !fixture.member(2).keys.has(1 as MemberId));
+  await fixture.cluster.stop();
+  await fixture.cluster.restart(2);
+  await assert.rejects(fixture.member(2).admit(hello, connection), { verdict: 'removed' });
 });

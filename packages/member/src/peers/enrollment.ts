@@ -1,20 +1,28 @@
 import type { MemberId } from '@conclave/core';
-import { compareBytes } from '@conclave/protocol';
+import { compareBytes, type Endorsement } from '@conclave/protocol';
 import type { Leadership, MemberContext } from '../component.ts';
 import type { Cancel, PeerConnection } from '../environment.ts';
 import type { Directory } from './directory.ts';
+import { endorse, verifyChain } from './endorsements.ts';
 import type { PeerLinks } from './links.ts';
 import { EnrollmentPendingError, PeerRefusedError, type Verdict } from './refusal.ts';
 import { encodeUtf8, FrameWriter } from './wire.ts';
 
 const seeReplace = 'See `conclave member replace`';
 
+/** The part of a hello that identifies its sender. */
+interface Introduction {
+  readonly memberId: MemberId;
+  readonly proof: Uint8Array | null;
+  readonly endorsements: readonly Endorsement[];
+}
+
 /**
  * Decides whether a key belongs to a member, and gets new keys into the member table (docs/decisions/member-keys.md).
  *
  * A joining member is admitted only once its key is recorded. Founders must elect a leader before anything can be
  * recorded, so they admit each other on proof alone. Nothing here is persistent: after a crash, a member whose key is
- * not recorded presents its proof again.
+ * not recorded presents its proof again. A recorded key comes with endorsements, for peers that are behind.
  */
 export class Enrollment {
   readonly #context: MemberContext;
@@ -34,7 +42,7 @@ export class Enrollment {
     this.#directory = directory;
     this.#links = links;
     if (enrollment.by !== 'token') this.#founders.set(id, key);
-    links.on('enroll', (_from, request) => this.#leadership?.local?.reconciler.enroll(request.member, request.key));
+    links.on('enroll', (_from, request) => this.#leadership?.local?.reconciler.enroll(request));
   }
 
   /** Returns the only key that this member accepts for `member`, or `null` if it knows none. */
@@ -54,17 +62,18 @@ export class Enrollment {
     return enrollment.by === 'token' && !this.#isRecorded(id) ? enrollment.secret : null;
   }
 
-  /** Throws `PeerRefusedError` unless the other end of the connection is `member`. */
-  authenticate(member: MemberId, proof: Uint8Array | null, connection: PeerConnection): void {
+  /** Throws `PeerRefusedError` unless the other end of the connection is the member that it claims to be. */
+  authenticate({ endorsements, memberId: member, proof }: Introduction, connection: PeerConnection): void {
     if (this.#hasKnownKey(member, connection)) return;
-    if (this.#directory.statusOf(member) !== 'member') {
-      throw this.#unrecognized(`member ${member} is not a member of this cluster`);
-    }
     if (this.#directory.participants.some(({ id }) => this.keyOf(id) === connection.key)) {
       throw new PeerRefusedError(`member ${member} uses the key of another member: was identity.key copied?`);
     }
+    if (this.#acceptEndorsements(member, connection, endorsements)) return;
+    if (this.#directory.statusOf(member) !== 'member') {
+      throw this.#unrecognized(`member ${member} is not a member of this cluster`);
+    }
     const record = this.#directory.recordOf(member);
-    // An enrolled member no longer sends its join secret, so this member may just have missed the enrollment.
+    // An enrolled member no longer sends its join secret, so this member may just be too far behind.
     if (proof === null && record !== null && record.joinSecretHash !== null) {
       throw this.#unrecognized(`member ${member} has a missing or wrong join token`);
     }
@@ -80,6 +89,15 @@ export class Enrollment {
     }
     this.#remember(this.#joiners, member, connection);
     throw new EnrollmentPendingError(member);
+  }
+
+  #acceptEndorsements(member: MemberId, { key }: PeerConnection, chain: readonly Endorsement[]): boolean {
+    const members = {
+      keyOf: (id: MemberId) => this.keyOf(id),
+      isRemoved: (id: MemberId) => this.#directory.statusOf(id) === 'removed',
+    };
+    const signers = verifyChain(this.#context, chain, { member, key }, members);
+    return signers !== null && this.#directory.learnEndorsedKey(member, key, signers);
   }
 
   #unrecognized(problem: string): PeerRefusedError {
@@ -154,17 +172,26 @@ export class Enrollment {
   /** Submits the unrecorded keys to the leader, and repeats that until they are recorded. */
   #submit(): void {
     this.#timer?.();
-    const { leaderId = null, local = null } = this.#leadership ?? {};
+    const leaderId = this.#leadership?.leaderId ?? null;
     if (this.#isStopped || leaderId === null) return;
     for (const keys of [this.#founders, this.#joiners]) {
       for (const [member, key] of keys) {
         if (this.#isRecorded(member) || this.#directory.statusOf(member) === 'removed') keys.delete(member);
-        else if (local === null) this.#links.send(leaderId, { type: 'enroll', member, key });
-        else local.reconciler.enroll(member, key);
+        else this.#submitKey(leaderId, member, key);
       }
     }
     if (this.#founders.size + this.#joiners.size === 0) return;
     this.#timer = this.#context.timers.after(this.#context.settings.heartbeatMs, () => this.#submit());
+  }
+
+  #submitKey(leaderId: MemberId, member: MemberId, key: string): void {
+    const own = this.#directory.recordOf(this.#context.settings.id);
+    // Only a recorded key can extend a chain. The peers that admitted this member submit its key.
+    if (own === null || own.key === null) return;
+    const request = { member, key, endorsements: endorse(this.#context, own.endorsements, { member, key }) };
+    const local = this.#leadership?.local ?? null;
+    if (local === null) this.#links.send(leaderId, { type: 'enroll', ...request });
+    else local.reconciler.enroll(request);
   }
 
   stop(): void {

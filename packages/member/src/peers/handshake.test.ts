@@ -27,6 +27,7 @@ function hello(changes: Partial<PeerHello> = {}): PeerHello {
     maxLevel: 1,
     peerUrl: 'ws://p2:1',
     proof: null,
+    endorsements: [],
     ...changes,
   };
 }
@@ -128,7 +129,14 @@ test('late hellos of dead processes do not get the live process rejected', async
 });
 
 const secret = Uint8Array.of(5, 6);
-const row = { name: 'a', clientUrl: 'ws://a:1', peerUrl: 'ws://a:2', joinSecretHash: null, enrollByMs: 1 };
+const row = {
+  name: 'a',
+  clientUrl: 'ws://a:1',
+  peerUrl: 'ws://a:2',
+  joinSecretHash: null,
+  enrollByMs: 1,
+  endorsements: [],
+};
 const table = {
   nextMember: 5,
   changedAt: 40,
@@ -199,6 +207,24 @@ test('a key that a member passed on stops working when that member is removed', 
     directory.routes.every(({ id }) => id !== planted),
     'its links stay open',
   );
+});
+
+test('an endorsed founder cannot pass on keys that outlast the removal of its endorser', () => {
+  const [stolen, founder, planted] = [4, 3, 9] as [MemberId, MemberId, MemberId];
+  const directory = new Directory(self, [{ id: founder, name: '', clientUrl: '', peerUrl: '' }], configuration);
+  directory.update(table, [self, stolen]);
+  directory.learnEndorsedKey(founder, 'key-3', [stolen]);
+  const keys = new Map([founder, planted].map((id) => [id, `key-${id}`]));
+  for (const changedAt of [41, 42]) directory.learnKeys(founder, changedAt, keys);
+  assert.equal(directory.keyOf(planted), 'key-9');
+  directory.update(table, [self]);
+  assert.deepEqual([directory.keyOf(founder), directory.keyOf(planted)], [null, null]);
+});
+
+test('a member holds no more endorsed keys than a cluster can have members', () => {
+  const directory = seeded();
+  const accepted = Array.from({ length: 100 }, (_, i) => directory.learnEndorsedKey((5 + i) as MemberId, 'k', [self]));
+  assert.equal(accepted.filter(Boolean).length, 41);
 });
 
 test('the store IDs of removed members are forgotten, so members can be replaced indefinitely', async () => {

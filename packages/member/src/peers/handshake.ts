@@ -1,8 +1,10 @@
 import type { Acknowledged, MemberId } from '@conclave/core';
+import type { Endorsement } from '@conclave/protocol';
 import type { MemberContext } from '../component.ts';
 import type { PeerConnection } from '../environment.ts';
 import { peerProtocolVersion } from './codec.ts';
 import type { Directory } from './directory.ts';
+import { readEndorsements, writeEndorsements } from './endorsements.ts';
 import type { Enrollment } from './enrollment.ts';
 import { PeerRefusedError } from './refusal.ts';
 import { decodeUtf8, encodeUtf8, FrameReader, FrameWriter, PeerProtocolError } from './wire.ts';
@@ -24,6 +26,8 @@ export interface PeerHello {
   readonly peerUrl: string;
   /** The join secret or the founding proof, for a receiver that does not know the sender's key. */
   readonly proof: Uint8Array | null;
+  /** The chain in the sender's member record, for a receiver that missed its enrollment. */
+  readonly endorsements: readonly Endorsement[];
 }
 
 export function encodeHello(hello: PeerHello): Uint8Array {
@@ -40,6 +44,7 @@ export function encodeHello(hello: PeerHello): Uint8Array {
   writer.bytes(encodeUtf8(hello.peerUrl));
   writer.byte(hello.proof === null ? 0 : 1);
   if (hello.proof !== null) writer.bytes(hello.proof);
+  writeEndorsements(writer, hello.endorsements);
   return writer.take();
 }
 
@@ -61,6 +66,7 @@ export function decodeHello(bytes: Uint8Array): PeerHello {
     maxLevel: reader.number(),
     peerUrl: decodeUtf8(reader.bytes()),
     proof: reader.byte() === 0 ? null : reader.bytes().slice(),
+    endorsements: readEndorsements(reader),
   };
 }
 
@@ -103,7 +109,7 @@ export class PeerHandshake {
       throw new PeerRefusedError(`member ${memberId} dialed member ${to}, but reached member ${settings.id}`);
     }
     this.#checkMembership(memberId);
-    this.#enrollment.authenticate(memberId, hello.proof, connection);
+    this.#enrollment.authenticate(hello, connection);
     if (hello.maxLevel < machine.level) {
       const problem = `supports commands up to level ${hello.maxLevel}, but the cluster is at ${machine.level}`;
       throw new PeerRefusedError(`member ${memberId} ${problem}: run a newer release`);
@@ -125,7 +131,7 @@ export class PeerHandshake {
       await this.#recordStore(memberId, storeUuid);
       // The member table may have changed during the write.
       this.#checkMembership(memberId);
-      this.#enrollment.authenticate(memberId, hello.proof, connection);
+      this.#enrollment.authenticate(hello, connection);
     }
     this.#enrollment.admitted(memberId, connection);
     const others = (this.#bootIds.get(memberId) ?? []).filter((boot) => boot !== bootId);

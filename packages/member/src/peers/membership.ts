@@ -2,6 +2,7 @@ import { type Configuration, type Index, type MemberId, membersOf, votersOf } fr
 import type { MembershipState } from '@conclave/protocol';
 import type { Membership as MemberTable } from '@conclave/state-machine';
 import type { MemberContext } from '../component.ts';
+import type { PeerRoute } from '../environment.ts';
 import type { MemberAddress } from '../settings.ts';
 import { Directory } from './directory.ts';
 
@@ -11,7 +12,7 @@ export class Membership {
   readonly #context: MemberContext;
   #table: MemberTable;
   #committed: Configuration;
-  #routes = '';
+  #routes: readonly PeerRoute[] | null = null;
   #loggedMismatches = '';
   #removed: string | null = null;
 
@@ -74,7 +75,8 @@ export class Membership {
 
   /** Records the address from an admitted peer's hello. */
   announce(peer: MemberId, peerUrl: string): void {
-    if (peerUrl !== '' && this.directory.announce(peer, peerUrl)) this.#updateRoutes();
+    if (peerUrl !== '') this.directory.announce(peer, peerUrl);
+    this.#updateRoutes();
   }
 
   /** Handles a peer's claim that this member was removed. It is ignored while this member still has a leader. */
@@ -108,9 +110,12 @@ export class Membership {
 
   #updateRoutes(): void {
     const routes = this.#removed === null ? this.directory.routes : [];
-    const json = JSON.stringify(routes);
-    if (json === this.#routes) return;
-    this.#routes = json;
+    if (JSON.stringify(routes) === JSON.stringify(this.#routes)) return;
+    const hadKey = new Set(this.#routes?.filter(({ key }) => key !== null).map(({ id }) => id));
+    this.#routes = routes;
+    // A route without a key keeps its links, so first close those whose key is no longer trusted.
+    const trusted = routes.filter(({ id, key }) => key !== null || !hadKey.has(id));
+    if (trusted.length < routes.length) this.#context.transport.setPeers(trusted);
     this.#context.transport.setPeers(routes);
   }
 

@@ -1,5 +1,5 @@
 import type { MemberId, Message as RaftMessage, SnapshotMeta, Term } from '@conclave/core';
-import type { ClientAddress, ErrorCode, Identity, LeaseId } from '@conclave/protocol';
+import type { ClientAddress, Endorsement, ErrorCode, Identity, LeaseId } from '@conclave/protocol';
 
 /** Matches a response to its request. Unique across restarts of the sender. */
 export type PeerRequestId = number;
@@ -71,6 +71,8 @@ export interface Enroll {
   readonly type: 'enroll';
   readonly member: MemberId;
   readonly key: string;
+  /** Ends with the sender's signature. */
+  readonly endorsements: readonly Endorsement[];
 }
 
 /** The keys in the sender's member table. Sent to a peer whose `Report` shows that its table is older. */

@@ -85,6 +85,7 @@ export class Peers implements Component {
       maxLevel: commandsOf(settings).known,
       peerUrl: settings.peerUrl ?? directory.self.peerUrl,
       proof: this.enrollment.proofFor(to, connection),
+      endorsements: directory.recordOf(settings.id)?.endorsements ?? [],
     });
   }
 

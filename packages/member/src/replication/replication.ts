@@ -65,6 +65,7 @@ export class Replication implements Component, TurnHandler {
   readonly #installer: SnapshotInstaller;
   #proposals: ProposalSource | null = null;
   #responses: Corkable | null = null;
+  #haveMembersChanged = false;
   #onChangeResult: ((failure: Failure | null) => void) | null = null;
 
   constructor(context: MemberContext, node: RaftNode, peers: Peers) {
@@ -192,11 +193,35 @@ export class Replication implements Component, TurnHandler {
     if (position === 0) this.checkpointer.markDirty(entry.data.length);
   }
 
+  membersChanged(): void {
+    this.#haveMembersChanged = true;
+  }
+
   appliedUpTo(index: Index): void {
     this.driver.appliedUpTo(index);
     this.#snapshotReceiver.appliedUpTo(index);
     this.barrier.appliedUpTo(index);
+    if (this.#haveMembersChanged) this.#saveMembers(index);
     this.checkpointer.schedule();
+  }
+
+  /**
+   * Starts a checkpoint at once. After a crash, the member needs the newest keys and removals before it can reach a
+   * leader that would tell it the commit index.
+   */
+  #saveMembers(index: Index): void {
+    this.#haveMembersChanged = false;
+    const { log, machine } = this.#context;
+    const { members } = machine.membership();
+    if (members.length === 0) return;
+    const unenrolled = members
+      .filter(({ key, role }) => key === null && role !== 'removed')
+      .map(({ member }) => member);
+    this.checkpointer.flushUpTo(index).then(
+      () => log.info({ index, unenrolled }, 'saved the member table'),
+      // The member is stopping, or a snapshot brings a newer table.
+      () => {},
+    );
   }
 
   peerDisconnected(peer: MemberId): void {

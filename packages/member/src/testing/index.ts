@@ -1,4 +1,5 @@
 // In-process clusters with memory disks and virtual time, for the simulator and `@conclave/client/testing`.
+export { fakeSignatures } from './fake-signatures.ts';
 export {
   clientUrlOf,
   clientUrls,

@@ -7,6 +7,7 @@ import { decodeHello } from '../peers/handshake.ts';
 import { EnrollmentPendingError, PeerRefusedError } from '../peers/refusal.ts';
 import { encodeUtf8 } from '../peers/wire.ts';
 import type { EnrollmentMethod, MemberSettings } from '../settings.ts';
+import { fakeSignatures } from './fake-signatures.ts';
 import { fingerprint } from './fingerprint.ts';
 
 const clusterId = 'test';
@@ -184,6 +185,7 @@ export class MemberCluster {
       ...(audit === undefined ? {} : { audit }),
       ...(verifyJwt === undefined ? {} : { verifyJwt }),
       signFence: async (claims) => encodeURIComponent(JSON.stringify(claims)),
+      ...fakeSignatures(this.#keys.get(memberId) ?? ''),
       hmac: (secret, message) => fingerprint(Uint8Array.of(...secret, ...message)),
       onFatal: (error) => {
         throw error;

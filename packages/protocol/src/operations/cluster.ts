@@ -105,9 +105,24 @@ export const MemberSeed = variant('memberSeed', 51, {
   members: list(SeedMember, limits.maxVoters + limits.maxLearners),
 });
 
+/** One member's signature over the cluster ID and another member's ID and key. */
+export interface Endorsement extends Infer<typeof Endorsement> {}
+export const Endorsement = struct({
+  /** The signer. */
+  member: memberId,
+  /** The signer's public key. */
+  key: memberKey,
+  signature: bytes(1, limits.maxSignatureBytes),
+});
+
 /** Internal. Records a member's public key and invalidates its join token. Ignored if it already has a key. */
 export interface MemberEnroll extends Infer<typeof MemberEnroll> {}
-export const MemberEnroll = variant('memberEnroll', 60, { member: memberId, key: memberKey });
+export const MemberEnroll = variant('memberEnroll', 60, {
+  member: memberId,
+  key: memberKey,
+  /** Each endorsement covers the signer of the next one. The last one covers `member` and `key`. */
+  endorsements: list(Endorsement, limits.maxEndorsements),
+});
 
 /** Internal. Raises the cluster level once all members support it. A lower level is ignored. */
 export interface ClusterLevel extends Infer<typeof ClusterLevel> {}

@@ -1,5 +1,5 @@
 // The key pair that identifies a member for its whole life (docs/decisions/member-keys.md).
-import { createPrivateKey, ECDH, type KeyObject, X509Certificate } from 'node:crypto';
+import { createPrivateKey, ECDH, type KeyObject, sign, verify, X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { open, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -16,6 +16,7 @@ export interface MemberKey {
 
 const fileName = 'identity.key';
 const curve = 'prime256v1';
+const dsaEncoding = 'ieee-p1363';
 
 /** Returns whether the member has voted or admitted a peer. Until then, it is not part of a working cluster. */
 export function hasParticipated({ log }: Storage): boolean {
@@ -67,6 +68,20 @@ async function createKeyFile(directory: string): Promise<void> {
 export function encodePublicKey({ asn1Curve, pubkey }: PeerCertificate): string | null {
   if (asn1Curve !== curve || pubkey === undefined) return null;
   return ECDH.convertKey(pubkey, curve, undefined, 'base64url', 'compressed').toString();
+}
+
+/** Returns an ECDSA signature of 64 bytes. */
+export function signAsMember({ privateKey }: MemberKey, message: Uint8Array): Uint8Array {
+  return sign('sha256', message, { key: privateKey, dsaEncoding });
+}
+
+/** Checks a result of `signAsMember`. Returns false if the key or the signature is malformed. */
+export function verifyMemberSignature(publicKey: string, message: Uint8Array, signature: Uint8Array): boolean {
+  try {
+    return verify('sha256', message, { key: toJwk(publicKey), format: 'jwk', dsaEncoding }, signature);
+  } catch {
+    return false;
+  }
 }
 
 /** Converts the result of `encodePublicKey` to a JSON Web Key. */

@@ -53,6 +53,7 @@ const hello = encodeHello({
   maxLevel: 1,
   peerUrl: '',
   proof: null,
+  endorsements: [],
 });
 
 /** Listens as member 2. */

@@ -89,7 +89,9 @@ export class ClientProcess {
     const { identity } = this;
     const { access } = this.#world;
     while (access?.token() === null) await this.process.sleep(tokenRetryMs);
-    const endpoints = this.#world.hosts.filter(({ isPresent }) => isPresent).map(({ clientUrl }) => clientUrl);
+    const endpoints = this.#world.hosts
+      .filter(({ isPresent }, i) => isPresent || i === 0)
+      .map(({ clientUrl }) => clientUrl);
     for (;;) {
       try {
         const client = await createClient(this.#environment(), {
@@ -111,6 +113,14 @@ export class ClientProcess {
     }
   }
 
+  /** Once the first member is gone, its address leads to any other, so that clients always know a valid endpoint. */
+  #resolve(url: string): MemberHost | undefined {
+    const { hosts, sockets } = this.#world;
+    const host = hosts.find(({ clientUrl }) => clientUrl === url);
+    if (host !== hosts[0] || host?.isPresent === true) return host;
+    return sockets.random.pick(hosts.filter(({ isPresent }) => isPresent));
+  }
+
   #environment(): Environment {
     const { clock } = this.process;
     return {
@@ -125,7 +135,7 @@ export class ClientProcess {
       },
       openSocket: (url, events) => {
         this.counts.connections++;
-        const host = this.#world.hosts.find(({ clientUrl }) => clientUrl === url);
+        const host = this.#resolve(url);
         for (const old of this.#sockets) if (!old.isOpen) this.#sockets.delete(old);
         if (host?.isUp !== true) {
           const cancel = this.process.after(refusalDelayMs, () => events.closed('refused'));

@@ -8,7 +8,7 @@ import {
   type PeerTransport,
   type Store,
 } from '@conclave/member';
-import type { Random, ScheduledEvent, Scheduler } from '@conclave/member/testing';
+import { fakeSignatures, type Random, type ScheduledEvent, type Scheduler } from '@conclave/member/testing';
 import type { Checkpoint, LogStore, StateStore, Storage } from '@conclave/storage';
 import { initMemoryStorage, MemoryDisk, openMemoryStorage, type PendingWrite } from '@conclave/storage/memory';
 import type { Clock } from '../clock.ts';
@@ -63,7 +63,7 @@ export class MemberHost {
   readonly #world: HostWorld;
   readonly #random: Random;
   readonly #disk: MemoryDisk;
-  readonly #settings: MemberSettings;
+  #settings: MemberSettings;
   #member: Member | null = null;
   #storage: Storage | null = null;
   #isStarted = false;
@@ -72,6 +72,8 @@ export class MemberHost {
   #pausedUntil = 0;
   /** Set while the machine is lost and cannot restart. */
   isLost = false;
+  /** The members without a key in the last table that this member logged as saved, or `null` if there is none. */
+  #unenrolled: readonly MemberId[] | null = null;
   #deferred: Record<EventKind, (() => void)[]> = { timers: [], arrivals: [] };
   #soon: (() => void)[] = [];
   #nextStall: number;
@@ -136,6 +138,16 @@ export class MemberHost {
 
   get isPaused(): boolean {
     return this.#world.scheduler.now < this.#pausedUntil;
+  }
+
+  /** Whether this is a founder that has not saved its own key yet. */
+  get isFounding(): boolean {
+    return this.isFounder && (this.#unenrolled?.includes(this.id) ?? true);
+  }
+
+  /** Takes effect at the next start. */
+  dropFoundingSecret(): void {
+    this.#settings = { ...this.#settings, enrollment: { by: 'none' } };
   }
 
   lose(): void {
@@ -268,8 +280,10 @@ export class MemberHost {
   #environment(store: Environment['store']): Environment {
     const { print, scheduler, trace, transport } = this.#world;
     const incarnation = this.#incarnation;
-    const logAt = (level: string) => (fields: Readonly<Record<string, unknown>>, message: string) =>
+    const logAt = (level: string) => (fields: Readonly<Record<string, unknown>>, message: string) => {
+      if (message === 'saved the member table') this.#unenrolled = fields['unenrolled'] as MemberId[];
       print?.(`${scheduler.now.toFixed(3).padStart(11)}  ${this.id} ${level} ${message} ${JSON.stringify(fields)}`);
+    };
     return {
       clock: { nowMs: () => this.clock.now(), wallMs: () => wallBaseMs + this.clock.now() },
       // Promises from before a crash keep running, so ignore the timers they set.
@@ -285,6 +299,7 @@ export class MemberHost {
       store,
       hash: (bytes) => createHash('sha256').update(bytes).digest(),
       signFence: async (claims) => JSON.stringify(claims),
+      ...fakeSignatures(this.key),
       hmac: (secret, message) => createHmac('sha256', secret).update(message).digest(),
       onFatal: (error) => {
         // Ignore errors from before a crash. A real process would no longer be running.

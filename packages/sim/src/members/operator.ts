@@ -41,7 +41,7 @@ const replaceAfterElections = 3;
 
 /**
  * Administers the cluster through the SDK: changes membership, replaces lost machines, transfers leadership and toggles
- * lease reads. The first member is never removed, so that clients always know a valid endpoint.
+ * lease reads.
  */
 export class MemberOperator implements MemberObserver {
   readonly name = 'operator';
@@ -160,8 +160,10 @@ export class MemberOperator implements MemberObserver {
   }
 
   #pickTarget(): MemberHost | null {
-    const [, ...others] = this.#world.hosts.filter(({ isPresent }) => isPresent);
-    return others.length === 0 ? null : this.#world.random.pick(others);
+    const present = this.#world.hosts.filter(({ isPresent }) => isPresent);
+    // Only a founder can check a founding proof, so one stays until all have enrolled.
+    const targets = present.some(({ isFounding }) => isFounding) ? present.slice(1) : present;
+    return targets.length === 0 ? null : this.#world.random.pick(targets);
   }
 
   async #add(sdk: Client): Promise<void> {

@@ -3,7 +3,6 @@ import {
   type Channel,
   channels,
   decodeHello,
-  EnrollmentPendingError,
   type Member,
   type PeerConnection,
   PeerRefusedError,
@@ -299,12 +298,15 @@ export class PeerNetwork {
       from.enter('arrivals', () => {
         const hello = helloOf(from, to, connection);
         if (hello === null) return;
+        const mustAdmit = (from.isFounder && to.isFounder) || (hasOwnKey(from) && hasOwnKey(to));
         scheduler.after(settings.minDelayMs + random.exponential(settings.meanDelayMs), () => {
           if (link.connection !== connection) return;
           to.enter('arrivals', () => {
             if (link.connection !== connection || to.member === null) return;
             microtasks.touch();
-            void this.#admit(to.member, { from, to }, connection, hello).then((isAdmitted) => onAdmission(isAdmitted));
+            void this.#admit(to.member, { from, to }, connection, hello, mustAdmit).then((isAdmitted) =>
+              onAdmission(isAdmitted),
+            );
           });
         });
       });
@@ -320,6 +322,7 @@ export class PeerNetwork {
     { from, to }: Pick<Direction, 'from' | 'to'>,
     connection: number,
     hello: Uint8Array,
+    mustAdmit: boolean,
   ): Promise<boolean> {
     try {
       await member.admit(decodeHello(hello), connectionTo(from, connection));
@@ -329,9 +332,9 @@ export class PeerNetwork {
       this.counts.rejected++;
       const { scheduler, trace } = this.#world;
       trace.record(scheduler.now, 20, from.id, 0, 0, () => `${from.id} is rejected: ${error.message}`);
-      // Simulated disks never lose synced data, so removal is the only valid reason for a founder to reject another.
+      // Simulated disks never lose synced data, so removal is the only valid reason to reject a proven member.
       const { verdict } = error;
-      if (verdict === 'lost' || (verdict === null && from.isFounder && to.isFounder))
+      if (verdict === 'lost' || (verdict === null && mustAdmit))
         this.#world.fail(new Violation('members are admitted', error.message));
       if (verdict !== null) this.#sendRejection(from, to, connection, verdict);
       return false;
@@ -367,9 +370,14 @@ function helloOf(from: MemberHost, to: MemberHost, connection: number): Uint8Arr
   try {
     return from.member?.hello(to.id, connectionTo(to, connection)) ?? null;
   } catch (error) {
-    if (error instanceof EnrollmentPendingError) return null;
+    if (error instanceof PeerRefusedError && !/different key/.test(error.message)) return null;
     throw error;
   }
+}
+
+/** Returns whether the member has applied its own enrollment. Any two such members must admit each other. */
+function hasOwnKey({ id, member }: MemberHost): boolean {
+  return member?.keys.has(id) === true;
 }
 
 /** Returns whether either end is lost or removed. */

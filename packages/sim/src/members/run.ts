@@ -258,6 +258,7 @@ class MemberRun {
   #onStartOrCrash(host: MemberHost): void {
     this.#network.onStartOrCrash(host);
     if (host.isUp) return;
+    if (host.isFounder && !this.#hosts.some(({ isFounding }) => isFounding)) host.dropFoundingSecret();
     for (const client of this.#clients) client.onHostCrash(host);
     // Restart a process that exited, as a supervisor would.
     const { incarnation } = host;

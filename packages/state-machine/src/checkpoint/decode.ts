@@ -226,7 +226,13 @@ export function loadMember(state: State, key: Uint8Array, value: Uint8Array): Me
   const [name, clientUrl, peerUrl] = [reader.text(), reader.text(), reader.text()];
   const joinSecretHash = reader.nullableBlob()?.slice() ?? null;
   const enrollment = { joinSecretHash, key: reader.nullableText(), enrollByMs: reader.u64() };
-  const member = new MemberRecord({ member: read32(key, 1), role, name, clientUrl, peerUrl, ...enrollment });
+  const endorsements = Array.from({ length: reader.u8() }, () => ({
+    member: reader.u32(),
+    key: reader.text(),
+    signature: reader.blob().slice(),
+  }));
+  const description = { member: read32(key, 1), role, name, clientUrl, peerUrl };
+  const member = new MemberRecord({ ...description, ...enrollment, endorsements });
   reader.expect(member.id < state.cluster.nextMember, 'member ID was never assigned');
   finishRecord(reader, member);
   state.members.set(member.id, member);

@@ -151,6 +151,8 @@ function writeRetention(writer: RecordWriter, record: RetentionRecord): void {
 function writeMember(writer: RecordWriter, member: MemberRecord): void {
   writer.u8(roleNumbers[member.role]).text(member.name).text(member.clientUrl).text(member.peerUrl);
   writer.nullableBlob(member.joinSecretHash).nullableText(member.key).u64(member.enrollByMs);
+  writer.u8(member.endorsements.length);
+  for (const { key, member: signer, signature } of member.endorsements) writer.u32(signer).text(key).blob(signature);
 }
 
 function writePast(writer: RecordWriter, { holds, host, index, sub }: PastHolds): void {

@@ -78,6 +78,7 @@ function helloAs(id: number, proof: Uint8Array | null = null): Uint8Array {
     maxLevel: 1,
     peerUrl: '',
     proof,
+    endorsements: [],
   });
 }
 
