@@ -3,7 +3,7 @@
 // with its own golden files.
 //
 // History (version, schema hash, changes):
-// 1 32fb4a442162d59c Initial version.
+// 1 065cee7e6bfbbca2 Initial version.
 
 export const protocolVersion = 1;
 

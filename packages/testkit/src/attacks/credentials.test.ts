@@ -212,11 +212,11 @@ test('old-admin: after recovery with --revoke-others, no earlier admin credentia
     cluster.optionsOf(2).directory,
   ]);
   assert.equal(code, 0, stderr);
-  assert.match(stderr, /revoked +token \w+ of root[^]*JWTs of idp[^]*other admins +none\nmembers +1: voter/);
   await unblockPrincipal(await cluster.connect(stdout), 'dormant');
   await assert.rejects(getAccessRules(intruder), unauthenticated);
   for (const old of [cluster.adminToken, disguised, dormant, jwt({ sub: 'boss' })]) {
     await assert.rejects(cluster.connect(old).then(getAccessRules), unauthenticated);
   }
   for (const kept of [ordinary, jwt()]) await cluster.connect(kept);
+  assert.match(stderr, /revoked +token \w+ of root[^]*JWTs of idp[^]*other admins +none\nmembers +1: voter/);
 });
