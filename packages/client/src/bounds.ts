@@ -26,9 +26,11 @@ export const bounds = {
   /** Concurrent connection attempts. */
   maxConnectionAttempts: 4,
   /** Concurrent TLS handshakes with one URL, for all clients of a Node.js process together. */
-  maxHandshakesPerUrl: 16,
+  maxHandshakesPerUrl: 64,
   /** Pause in those handshakes after the URL has refused a connection while others were waiting. */
-  refusedPauseMs: 200,
+  refusedPauseMs: 500,
+  /** A waiting handshake loses its priority if its session has less time left than this. */
+  minResumeMs: 500,
   /** Delay before the next address is tried in parallel (the Connection Attempt Delay of RFC 8305). */
   attemptDelayMs: 250,
   /** Delay before a second, parallel attempt at an address that has worked before. */

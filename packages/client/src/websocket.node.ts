@@ -9,8 +9,8 @@ import { explainTlsError, openTransport, unixScheme } from './transport.node.ts'
 const openInTurn = limitHandshakes(openNow);
 
 /** Uses `ws`, because Node.js 20 has no global WebSocket. */
-export const openSocket: OpenSocket = (url, events, trust) =>
-  (url.startsWith('wss:') ? openInTurn : openNow)(url, events, trust);
+export const openSocket: OpenSocket = (url, events, trust, deadlineMs) =>
+  url.startsWith('wss:') ? openInTurn(url, events, trust, deadlineMs) : openNow(url, events, trust);
 
 function openNow(url: string, events: SocketEvents, trust: Trust = {}): Socket {
   try {

@@ -1,7 +1,10 @@
 import { bounds } from '../bounds.ts';
-import type { OpenSocket, Socket, SocketEvents } from '../environment.ts';
+import type { OpenSocket, Socket, SocketEvents, Trust } from '../environment.ts';
 
 interface Handshake {
+  readonly deadlineMs: number;
+  /** Shared by the parallel attempts of one client. */
+  readonly client: { busyUntilMs: number };
   start(): void;
   refuse(reason: string): void;
 }
@@ -14,9 +17,14 @@ interface Handshake {
  */
 export function limitHandshakes(open: OpenSocket): OpenSocket {
   const queues = new Map<string, HandshakeQueue>();
-  return (url, events, trust) => {
+  const clients = new WeakMap<Trust, Handshake['client']>();
+  return (url, events, trust = {}, deadlineMs = Number.POSITIVE_INFINITY) => {
+    const client = clients.get(trust) ?? { busyUntilMs: 0 };
+    clients.set(trust, client);
     const queue = queues.get(url) ?? new HandshakeQueue(() => queues.delete(url));
     queues.set(url, queue);
+    const createdMs = performance.now();
+    let startedMs: number | null = null;
     let socket: Socket | null = null;
     const observed: SocketEvents = {
       opened: () => {
@@ -25,18 +33,26 @@ export function limitHandshakes(open: OpenSocket): OpenSocket {
       },
       received: (frame) => events.received(frame),
       closed: (reason, isPermanent) => {
+        client.busyUntilMs = 0;
         if (reason.startsWith('connect ECONNREFUSED')) queue.refuseWaiting(reason);
         queue.remove(handshake);
         events.closed(reason, isPermanent);
       },
     };
     const handshake: Handshake = {
-      start: () => void (socket = open(url, observed, trust)),
+      deadlineMs,
+client,
+start: () => {
+startedMs = performance.now();
+client.busyUntilMs = startedMs + bounds.silentAttemptMs;
+socket = open(url, observed, trust);
+},
       refuse: (reason) => events.closed(reason, false),
     };
     queue.add(handshake);
     return {
       send: (frame) => socket?.send(frame),
+      queuedMs: () => (startedMs ?? performance.now()) - createdMs,
       close: () => {
         queue.remove(handshake);
         socket?.close();
@@ -47,10 +63,12 @@ export function limitHandshakes(open: OpenSocket): OpenSocket {
 
 /** The handshakes with one URL. */
 class HandshakeQueue {
-  /** Oldest first. Each client has at most `maxConnectionAttempts` entries. */
+  /** Sorted by deadline, then by age. Each client has at most `maxConnectionAttempts` entries. */
   readonly #waiting: Handshake[] = [];
   readonly #running = new Set<Handshake>();
   readonly #onEmpty: () => void;
+  /** After a refusal, one handshake finds out whether the member is back. */
+  #limit: number = bounds.maxHandshakesPerUrl;
   /** No handshake starts while this is set. */
   #pause: ReturnType<typeof setTimeout> | undefined;
 
@@ -59,18 +77,25 @@ class HandshakeQueue {
   }
 
   add(handshake: Handshake): void {
-    this.#waiting.push(handshake);
+    let low = 0;
+    for (let high = this.#waiting.length; low < high; ) {
+      const middle = (low + high) >> 1;
+      if ((this.#waiting[middle] as Handshake).deadlineMs <= handshake.deadlineMs) low = middle + 1;
+      else high = middle;
+    }
+    this.#waiting.splice(low, 0, handshake);
     this.#advance();
   }
 
   remove(handshake: Handshake): void {
     if (this.#running.delete(handshake)) {
+      if (this.#pause === undefined) this.#limit = bounds.maxHandshakesPerUrl;
       if (this.#waiting.length === 0) this.#advance();
       // Attempts that time out together must not start each other.
       else if (this.#pause === undefined) this.#pauseFor(0);
       return;
     }
-    const position = this.#waiting.lastIndexOf(handshake);
+    const position = this.#waiting.indexOf(handshake);
     if (position >= 0) this.#waiting.splice(position, 1);
   }
 
@@ -78,8 +103,9 @@ class HandshakeQueue {
   refuseWaiting(reason: string): void {
     if (this.#waiting.length === 0) return;
     this.#pauseFor(bounds.refusedPauseMs);
+    this.#limit = 1;
     // A listener may close other sockets, which must then receive no event.
-    for (let left = this.#waiting.length; left > 0; left--) this.#waiting.shift()?.refuse(reason);
+    for (let left = this.#waiting.length; left > 0; left--) this.#waiting.pop()?.refuse(reason);
   }
 
   #pauseFor(durationMs: number): void {
@@ -90,11 +116,22 @@ class HandshakeQueue {
     }, durationMs);
   }
 
-  /** Starts the newest first. In a long queue, the oldest would time out in the middle of its handshake. */
+  /**
+   * Takes the earliest deadline that can still be met. A client that is busy with another handshake comes last,
+   * because it will use only one of them.
+   */
+  #takeNext(): Handshake | undefined {
+    const nowMs = performance.now();
+    const position = this.#waiting.findIndex(
+      ({ client, deadlineMs }) => deadlineMs >= nowMs + bounds.minResumeMs && client.busyUntilMs <= nowMs,
+    );
+    return this.#waiting.splice(Math.max(0, position), 1)[0];
+  }
+
   #advance(): void {
     if (this.#pause !== undefined) return;
-    while (this.#running.size < bounds.maxHandshakesPerUrl) {
-      const handshake = this.#waiting.pop();
+    while (this.#running.size < this.#limit) {
+      const handshake = this.#takeNext();
       if (handshake === undefined) break;
       this.#running.add(handshake);
       handshake.start();

@@ -47,6 +47,10 @@ export class Sessions implements LinkListener {
     return [...this.#sessions].flatMap(({ liveness }) => [...liveness.holds]);
   }
 
+  get earliestDeadlineMs(): number {
+    return this.#keepalives.earliestDeadlineMs;
+  }
+
   get shortestTtlMs(): number {
     return this.#keepalives.shortestTtlMs;
   }
