@@ -335,7 +335,10 @@ test('the client moves on from a member that sends no welcome', () => {
 test('an attempt keeps its place behind other clients of the process, while other addresses are tried', () => {
   const scenario = new Scenario({ 'ws://m1': 'queued', 'ws://m2': 'queued' }, { configured: ['ws://m1', 'ws://m2'] });
   scenario.advance(20_000);
-  assert.deepEqual(scenario.dialed.map(({ isClosed }) => isClosed), [false, false]);
+  assert.deepEqual(
+    scenario.dialed.map(({ isClosed }) => isClosed),
+    [false, false],
+  );
 });
 
 test('a rejection is reported only if every address rejects the client permanently', () => {

@@ -182,13 +182,13 @@ export class Dialer {
 
   /** Marks silent addresses as failed, but keeps their attempts open until `maxWelcomeMs`. */
   #checkSilentAttempts(nowMs: number): void {
-    const expired = this.#pending.filter((attempt) => dialingMs(attempt, nowMs) >= bounds.maxWelcomeMs);
+    const isExpired = (attempt: Attempt): boolean => dialingMs(attempt, nowMs) >= bounds.maxWelcomeMs;
     for (const attempt of this.#pending) {
       const silentMs = nowMs - attempt.startedMs;
-      if (expired.includes(attempt)) this.#giveUp(attempt, nowMs);
+      if (isExpired(attempt)) this.#giveUp(attempt, nowMs);
       else if (silentMs >= bounds.attemptDelayMs - bounds.timerToleranceMs) this.#markSilent(attempt, nowMs);
     }
-    this.#pending = this.#pending.filter((attempt) => !expired.includes(attempt));
+    this.#pending = this.#pending.filter((attempt) => !isExpired(attempt));
   }
 
   #giveUp(attempt: Attempt, nowMs: number): void {

@@ -41,12 +41,12 @@ export function limitHandshakes(open: OpenSocket): OpenSocket {
     };
     const handshake: Handshake = {
       deadlineMs,
-client,
-start: () => {
-startedMs = performance.now();
-client.busyUntilMs = startedMs + bounds.silentAttemptMs;
-socket = open(url, observed, trust);
-},
+      client,
+      start: () => {
+        startedMs = performance.now();
+        client.busyUntilMs = startedMs + bounds.silentAttemptMs;
+        socket = open(url, observed, trust);
+      },
       refuse: (reason) => events.closed(reason, false),
     };
     queue.add(handshake);

@@ -12,9 +12,9 @@ import { WebSocket, WebSocketServer } from 'ws';
 import { bounds } from '../bounds.ts';
 import { deriveClusterId } from '../config/cluster-id.ts';
 import { LivenessMonitor } from '../net/liveness.ts';
+import { TaskQueue } from '../net/task-queue.ts';
 import { type RunningMember, startMember } from '../start-member.ts';
 import { createSelfSigned } from '../tls/certificates.ts';
-import { HandshakeGate } from '../tls/handshake-gate.ts';
 import { PeerLink } from './peer-links.ts';
 import { peerSubprotocol } from './peer-listener.ts';
 import { dialerOptions } from './peer-tls.ts';
@@ -116,10 +116,7 @@ test('a returning peer is dialed at once, without waiting for the backoff', {
   await using running = await startOne(near, port);
   while (server.clients.size < channels.length) await once(server, 'connection');
   // With mocked timers, the backoff never expires. Neither would the wait for a TLS handshake's turn.
-  context.mock.method(HandshakeGate.prototype, 'enter', (_client: string, start: () => void) => {
-    setImmediate(start);
-    return () => {};
-  });
+  context.mock.method(TaskQueue.prototype, 'add', (_client: string, task: () => void) => setImmediate(task));
   context.mock.timers.enable({ apis: ['setTimeout'] });
   for (const socket of server.clients) socket.terminate();
   const dialed: WebSocket[] = [];

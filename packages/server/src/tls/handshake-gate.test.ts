@@ -29,7 +29,8 @@ function openGate(context: TestContext, costMs = 1) {
       }),
     advance: (durationMs: number): void => {
       for (const endMs = nowMs + durationMs; nowMs < endMs; ) {
-        const next = timers.sort((a, b) => a.atMs - b.atMs).shift();
+        timers.sort((a, b) => a.atMs - b.atMs);
+        const next = timers.shift();
         nowMs = Math.max(nowMs, next?.atMs ?? endMs);
         next?.run();
       }
