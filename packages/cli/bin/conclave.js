@@ -1,11 +1,11 @@
 #!/usr/bin/env node
 // This file is committed because a fresh install does not link a bin that points into dist/.
 // oxlint-disable-next-line import/no-unassigned-import -- the check must run before other modules do
-import './check-node.js';
+require('./check-node.js');
 
 // Each synchronous LevelDB write occupies a libuv thread, which can exhaust the default pool of four. libuv reads this
-// variable on first use, so set it before loading anything else.
-if (!('UV_THREADPOOL_SIZE' in process.env)) process.env.UV_THREADPOOL_SIZE = '16';
+// variable on first use, and loading an ES module already uses the pool. That is why this folder is CommonJS.
+if (!('UV_THREADPOOL_SIZE' in process.env)) process.env.UV_THREADPOOL_SIZE = '8';
 // If the event loop runs empty before the command has finished, exit as an unsettled top-level await does.
 process.exitCode = 13;
 void import('../dist/main.js');
