@@ -1,7 +1,7 @@
 import type { Client, Entry } from '@conclave/client';
 import { EntryKind } from '@conclave/core';
 import type { Random, Scheduler } from '@conclave/member/testing';
-import type { Calls } from './calls.ts';
+import { type Calls, expectedError } from './calls.ts';
 import type { ClientProcess } from './client-process.ts';
 import type { Holders } from './holders.ts';
 import type { LinearizableKeys } from './invariants/linearizable-keys.ts';
@@ -124,6 +124,7 @@ export class Workload implements MemberObserver {
 
   async #runKeyOperation(client: ClientProcess): Promise<unknown> {
     const roll = this.#world.random.next();
+    if (roll < 0.1) return this.#putEphemeral(client);
     if (roll < 0.4) return this.#put(client);
     if (roll < 0.57) return this.#swap(client);
     if (roll < 0.63) return this.#delete(client);
@@ -159,6 +160,21 @@ export class Workload implements MemberObserver {
       await this.#put(client);
     };
     await Promise.all(Array.from({ length: this.#world.random.integer(2, maxBurstWriters) }, write));
+  }
+
+  /** Writes a key that ends with the client's session. Half of these keys are rarely overwritten before then. */
+  async #putEphemeral(client: ClientProcess): Promise<CallResult | null> {
+    const session = await client
+      .session()
+      .catch((error: unknown) => expectedError(client, error, `a session of ${client.name}`));
+    if (session instanceof Error || this.#isStopped) return null;
+    const { calls, random } = this.#world;
+    const key = random.chance(0.5) ? this.#randomKey() : `k-${client.name}`;
+    const value = this.#uniqueValue();
+    return calls.make(client, { action: { type: 'put', key }, value }, async (sdk, options) => {
+      const { revision } = await sdk.put(key, value, { ...options, session });
+      return { revision, wrote: true, items: null };
+    });
   }
 
   async #swap(client: ClientProcess): Promise<CallResult | null> {

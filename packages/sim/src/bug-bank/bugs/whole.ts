@@ -73,6 +73,18 @@ const planted: readonly Bug[] = [
     ],
   },
   {
+    name: 'lease-keys-lost-on-load',
+    what: 'keys that were loaded from a checkpoint outlive their lease',
+    seenIn: 'loading rebuilds all derived state',
+    edits: [
+      {
+        file: 'state-machine/src/checkpoint/load.ts',
+        find: 'if (state.keys.isLatest(version)) attachToLease',
+        replace: 'if (position < 0) attachToLease',
+      },
+    ],
+  },
+  {
     name: 'ring-wraps-around',
     what: 'a new command gets the response of an older one in the same ring slot',
     seenIn: 'Raft dissertation §6.3',
