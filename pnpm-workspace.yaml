@@ -6,6 +6,7 @@ catalog:
   '@arethetypeswrong/core': 0.18.5
   '@biomejs/biome': 2.6.8
   '@noble/hashes': 2.5.0
+  '@node-rs/crc32': 1.10.8
   '@opentelemetry/api': 1.10.0
   '@opentelemetry/sdk-trace-base': 2.12.1
   '@peculiar/x509': 3.1.0
@@ -48,7 +49,7 @@ catalog:
   zod: 4.6.7
 
 # Supply chain protection: a release must be three days old to enter the lockfile, and install scripts are disabled.
-# Both native packages ship prebuilt binaries, so they need no script.
+# The native packages ship prebuilt binaries, so they need no script.
 minimumReleaseAge: 4320
 ignoredBuiltDependencies:
   - classic-level

@@ -96,7 +96,7 @@ export const bounds = {
   checkpointBytes: 1_048_576,
   checkpointIntervalMs: 500,
   /** Versions of compacted history to remove per turn and per checkpoint. */
-  sweptPerTurn: 1_024,
+  sweptPerTurn: 512,
   sweptPerCheckpoint: 32_768,
   /** Under heavy writes, both rise to this multiple of the versions written, so that sweeping always catches up. */
   sweptPerWritten: 3,

@@ -24,7 +24,7 @@ import { isRetentionDue } from './keys/retention.ts';
 import type { Sweep } from './keys/sweeper.ts';
 import { describeHold, findRequest, type HoldDescription } from './locks/queries.ts';
 import { describeMembership, type Membership } from './members.ts';
-import type { ValueSource } from './mvcc/block-store.ts';
+import type { CheckpointToken, ValueSource } from './mvcc/block-store.ts';
 import { createCompactionCheck, oldestRead, runQuery, runQueryInSteps } from './query.ts';
 import type { QuotaGauge } from './quotas/limit-table.ts';
 import type { PrincipalQuotas } from './quotas/principal-quotas.ts';
@@ -49,11 +49,6 @@ export interface Checkpoint {
   readonly changes: readonly Change[];
   /** Pass this to `checkpointDurable` once the batch is on disk. */
   readonly token: CheckpointToken;
-}
-
-export interface CheckpointToken {
-  /** The first history block that the checkpoint does not contain. */
-  readonly nextBlock: number;
 }
 
 /** Identifies the connection that currently owns a session. */
@@ -366,13 +361,13 @@ export class StateMachine {
       applied: this.#applied,
       digest: this.#state.tracker.digest,
       changes,
-      token: { nextBlock: history.nextBlock },
+      token: history.token,
     };
   }
 
-  /** Unpins the checkpoint's values. Its records must now be readable from `values`. */
-  checkpointDurable({ nextBlock }: CheckpointToken): void {
-    this.#state.blocks.unpinBefore(nextBlock);
+  /** Frees the memory of the checkpoint's `changes` for reuse. Copies of them must now be readable from `values`. */
+  checkpointDurable(token: CheckpointToken): void {
+    this.#state.blocks.unpin(token);
   }
 
   /** An entry that throws may be half applied. Such a state must never be read, saved or changed. */

@@ -26,7 +26,7 @@ export class Store implements ValueSource {
   write(changes: readonly Change[]): void {
     for (const { key, value } of changes) {
       if (value === null) this.records.delete(hex(key));
-      else this.records.set(hex(key), { key, value });
+      else this.records.set(hex(key), { key, value: value.slice() });
     }
   }
 

@@ -32,7 +32,7 @@ export const maxValueBytes: number = 64 * mib;
 export const maxDigestBytes = 256;
 
 /** A checkpoint yields to the event loop after adding this much to its batch (about 1 ms). */
-export const checkpointSliceRecords = 512;
+export const checkpointSliceRecords = 256;
 export const checkpointSliceBytes: number = mib;
 
 /** A scan batch ends at either limit. */
@@ -63,8 +63,8 @@ export const sweptRecordsPerBatch = 128;
 export const logWriteBufferBytes: number = 32 * mib;
 export const stateWriteBufferBytes: number = 16 * mib;
 
-/** LevelDB makes two system calls per table block. Its default of 4 KiB means thousands per second under load. */
-export const tableBlockBytes: number = 16 * kib;
+/** LevelDB makes two system calls per table block. Tables are memory-mapped, so a read does not copy its block. */
+export const tableBlockBytes: number = 64 * kib;
 
 /** LevelDB's block caches can be small: only lagging followers read the log, and the state machine caches values. */
 export const logBlockCacheBytes: number = 8 * mib;
@@ -79,5 +79,5 @@ export const defaultReserveBytes: number = 96 * mib;
 /** The low-space watermark. It is high enough for the cluster to react long before a write fails. */
 export const defaultLowSpaceBytes: number = 256 * mib;
 
-/** Table data read ahead while tables are verified at startup. A larger table is read on its own. */
-export const readAheadBytes: number = 12 * mib;
+/** Tables that are read concurrently while they are verified at startup. */
+export const tableReaders = 4;

@@ -1,7 +1,7 @@
 import type { BootState, Entry, Index } from '@conclave/core';
 import { DamagedStateError, StateLoader, StateMachine, type ValueSource } from '@conclave/state-machine';
 import type { LogStore, StateStore } from '@conclave/storage';
-import type { Store } from '../environment.ts';
+import type { Store, Timers } from '../environment.ts';
 import { decodeDigest } from './checkpointer.ts';
 
 /** Batch size for reading the log during recovery. */
@@ -24,15 +24,24 @@ export async function recover(store: Store): Promise<Recovered> {
   return { machine, boot: { ...recovered, applied, entries } };
 }
 
-/** Loads the last checkpoint. Values are read through `store.state`, which changes when a snapshot is installed. */
-export async function loadState(store: { readonly state: StateStore }): Promise<StateMachine> {
+/**
+ * Loads the last checkpoint. Values are read through `store.state`, which changes when a snapshot is installed. A
+ * running member passes `timers`, so that it keeps responding to its peers.
+ */
+export async function loadState(store: { readonly state: StateStore }, timers?: Timers): Promise<StateMachine> {
   const values: ValueSource = { read: (key) => store.state.get(key) ?? undefined };
   const { checkpointed } = store.state;
   if (checkpointed === null) return new StateMachine({ values });
   const { digest, position } = checkpointed;
   const loader = new StateLoader({ values, applied: position, digest: decodeDigest(digest) });
   for await (const batch of store.state.scan()) loader.add(batch);
-  return loader.finish();
+  if (timers === undefined) return loader.finish();
+  const steps = loader.finishInSteps();
+  for (;;) {
+    const { done, value } = steps.next();
+    if (done === true) return value;
+    await new Promise<void>((resolve) => timers.soon(resolve));
+  }
 }
 
 async function readEntries(log: LogStore, from: Index, to: Index): Promise<Entry[]> {

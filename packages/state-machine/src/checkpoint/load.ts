@@ -21,6 +21,7 @@ import type { ValueSource } from '../mvcc/block-store.ts';
 import type { IdempotencyRecord } from '../sessions/cached-response.ts';
 import { emptyState, type State } from '../state.ts';
 import { type AppliedPosition, StateMachine } from '../state-machine.ts';
+import { runToCompletion, type Steps } from '../steps.ts';
 import {
   loadCluster,
   loadCounters,
@@ -70,9 +71,14 @@ export class StateLoader {
   }
 
   finish(): StateMachine {
+    return runToCompletion(this.finishInSteps());
+  }
+
+  /** Incremental `finish`. The longest steps make one pass over all keys. */
+  *finishInSteps(): Steps<StateMachine> {
     const state = this.#state;
     if (!state.counters.stored) throw new DamagedStateError('the counters record is missing');
-    state.keys.finishLoading();
+    yield* state.keys.finishLoading();
     attachKeysToLeases(state);
     for (const request of this.#requests.toSorted(holdersFirst)) restoreRequest(state, request);
     for (const request of this.#requests) linkHeldLocks(request);

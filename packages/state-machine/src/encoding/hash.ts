@@ -40,6 +40,12 @@ export function hashInto(hash: Hash64, bytes: Uint8Array, start: number, end: nu
   hash.low = avalanche(round(round(round(round(prime2, d), c), b), a));
 }
 
+/** Updates `hash` with the checksum of one part of a record, and with a number that labels the part. */
+export function combineInto(hash: Hash64, label: number, part: Hash64): void {
+  hash.high = round(round(hash.high, label), part.high);
+  hash.low = round(round(hash.low, part.low), label);
+}
+
 /** Reads a little-endian 32-bit word. Bytes from `end` on count as zero. */
 export function readWord(bytes: Uint8Array, offset: number, end: number): number {
   if (offset + 4 <= end) {

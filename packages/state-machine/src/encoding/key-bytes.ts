@@ -9,13 +9,18 @@ export const afterLastKey = '\u0100';
 const firstUserKey = '\u0001';
 
 export function toLatin1(bytes: Uint8Array): string {
-  // Spreading would go through an iterator: 441 ns instead of 131 ns for 20 bytes.
-  return bytes.length <= maxArguments
-    ? (Reflect.apply(String.fromCharCode, null, bytes) as string)
-    : toLatin1InChunks(bytes);
+  if (bytes.length > maxArguments) return toLatin1InChunks(bytes);
+  // V8 passes a plain array as arguments several times faster than a typed array.
+  const codes = codeArrays[bytes.length];
+  if (codes === undefined) return Reflect.apply(String.fromCharCode, null, bytes) as string;
+  for (let i = 0; i < bytes.length; i++) codes[i] = bytes[i]!;
+  return String.fromCharCode(...codes);
 }
 
 const maxArguments = 8_192;
+
+/** A reusable array for each common key length. */
+const codeArrays = Array.from({ length: 65 }, (_, length) => [...new Uint8Array(length)]);
 
 function toLatin1InChunks(bytes: Uint8Array): string {
   let text = '';

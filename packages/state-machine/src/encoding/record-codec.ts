@@ -1,6 +1,7 @@
 import { DamagedStateError } from '../errors.ts';
 import { type Hash64, hashInto } from './hash.ts';
 import { toLatin1 } from './key-bytes.ts';
+import type { SlabPool } from './slab-pool.ts';
 import { put32, put64, read32, read64, recordFormat } from './tables.ts';
 
 /** The protocol's limits keep all strings far below this. */
@@ -24,6 +25,12 @@ export class RecordWriter {
   /** Extent of the current record in the slab. */
   #start = 0;
   #end = 0;
+  readonly #pool: SlabPool | null;
+
+  /** With a pool, a record is valid only until its slab is released. */
+  constructor(pool: SlabPool | null = null) {
+    this.#pool = pool;
+  }
 
   /** Size of the current record so far. */
   get length(): number {
@@ -139,7 +146,8 @@ export class RecordWriter {
 
   #moveToNewSlab(bytes: number): void {
     const { written } = this;
-    this.#slab = new Uint8Array(written.length + bytes + slabBytes);
+    const needed = written.length + bytes;
+    this.#slab = this.#pool?.allocate(needed) ?? new Uint8Array(needed + slabBytes);
     this.#slab.set(written);
     this.#start = 0;
     this.#end = written.length;

@@ -6,9 +6,11 @@
 //
 // An origin applies to the versions that follow it. A version keeps its slot when the block is rewritten. Its checksum
 // covers its origin and its fields, but not its slot, so it is the same on members that cut their blocks differently.
+// The record checksum combines the record key with each version's slot and checksum, so no value is hashed twice.
 import type { Revision } from '@conclave/protocol';
-import { type Hash64, hashInto } from '../encoding/hash.ts';
-import { FieldReader, RecordWriter } from '../encoding/record-codec.ts';
+import { combineInto, type Hash64, hashInto } from '../encoding/hash.ts';
+import { FieldReader, RecordWriter, withoutChecksum } from '../encoding/record-codec.ts';
+import type { SlabPool } from '../encoding/slab-pool.ts';
 import { read32, recordFormat } from '../encoding/tables.ts';
 import { type Origin, type VersionFields, versionKinds } from './version.ts';
 
@@ -22,16 +24,21 @@ const lengthMask = (1 << lengthBits) - 1;
 
 /** Encodes one block at a time. */
 export class BlockWriter {
-  readonly #writer = new RecordWriter();
+  readonly #writer: RecordWriter;
+  #checksum: Hash64 = { high: 0, low: 0 };
   /** Revision and checksum of the block's last origin. */
   #revision: Revision = 0;
   readonly #originChecksum: Hash64 = { high: 0, low: 0 };
+
+  constructor(pool: SlabPool) {
+    this.#writer = new RecordWriter(pool);
+  }
 
   get length(): number {
     return this.#writer.length;
   }
 
-  /** A view of the unfinished block. Its bytes never change. */
+  /** A view of the unfinished block. */
   get written(): Uint8Array {
     return this.#writer.written;
   }
@@ -39,6 +46,7 @@ export class BlockWriter {
   begin(): void {
     this.#writer.begin().u8(recordFormat);
     this.#revision = 0;
+    this.#checksum = { high: 0, low: 0 };
   }
 
   /** Appends a version and returns its checksum. */
@@ -49,11 +57,13 @@ export class BlockWriter {
     this.#writer.varint(key.length).raw(key).raw(value);
     const checksum = { high: this.#originChecksum.high, low: this.#originChecksum.low };
     this.#finishItem(slot, start, checksum);
+    combineInto(this.#checksum, slot, checksum);
     return checksum;
   }
 
   finish(recordKey: Uint8Array): Uint8Array {
-    return this.#writer.finish(recordKey);
+    hashInto(this.#checksum, recordKey, 0, recordKey.length);
+    return this.#writer.u32(this.#checksum.high).u32(this.#checksum.low).written;
   }
 
   #addOrigin({ author, reason, revision, wallTimeMs }: Origin): void {
@@ -74,6 +84,24 @@ export class BlockWriter {
     this.#writer.patchU32(start - itemHeaderBytes, (tag << lengthBits) | (this.#writer.length - start));
     this.#writer.hashFrom(start, checksum);
   }
+}
+
+/** Verifies a whole record, and returns the checksums of its versions by slot. Throws `DamagedStateError`. */
+export function verifyBlock(recordKey: Uint8Array, record: Uint8Array): readonly Hash64[] {
+  const bytes = withoutChecksum(record);
+  const checksums: Hash64[] = [];
+  const actual = { high: 0, low: 0 };
+  for (const versions = new BlockReader(recordKey, bytes); versions.next(); ) {
+    const checksum = versions.checksum();
+    checksums[versions.slot] = checksum;
+    combineInto(actual, versions.slot, checksum);
+  }
+  hashInto(actual, recordKey, 0, recordKey.length);
+  const reader: FieldReader = new FieldReader(recordKey, record);
+  reader.expect(reader.u8() === recordFormat, 'unknown format');
+  reader.seek(bytes.length);
+  reader.expect(reader.u32() === actual.high >>> 0 && reader.u32() === actual.low >>> 0, 'checksum mismatch');
+  return checksums;
 }
 
 /** A cursor over the versions of a block. It decodes only on request. Throws `DamagedStateError` on malformed input. */

@@ -7,10 +7,11 @@ import type { Revision } from '@conclave/protocol';
 import { type Digest, isSameDigest, RunningDigest } from '../encoding/digest.ts';
 import type { Hash64 } from '../encoding/hash.ts';
 import { openRecord, RecordWriter, withoutChecksum } from '../encoding/record-codec.ts';
+import { SlabPool } from '../encoding/slab-pool.ts';
 import { blockKey, type Change, historyDigestKey, read64, recordFormat, tables } from '../encoding/tables.ts';
 import { DamagedStateError } from '../errors.ts';
 import { Block } from './block.ts';
-import { BlockReader, BlockWriter, slotsPerBlock } from './block-format.ts';
+import { BlockReader, BlockWriter, slotsPerBlock, verifyBlock } from './block-format.ts';
 import { RemovedSlots } from './removed-slots.ts';
 import type { Origin, VersionFields } from './version.ts';
 
@@ -32,11 +33,18 @@ export interface Location extends Hash64 {
   readonly slot: number;
 }
 
+export interface CheckpointToken {
+  /** The first history block that the checkpoint does not contain, and the first slab that later blocks can be in. */
+  readonly nextBlock: number;
+  readonly nextSlab: number;
+}
+
 type VersionLoader = (revision: Revision, fields: VersionFields, location: Location) => void;
 
 export class BlockStore {
   readonly #source: ValueSource;
-  readonly #blockWriter = new BlockWriter();
+  readonly #slabs = new SlabPool();
+  readonly #blockWriter = new BlockWriter(this.#slabs);
   readonly #recordWriter = new RecordWriter();
   #open: Block | null = null;
   #nextSlot = 0;
@@ -75,7 +83,7 @@ export class BlockStore {
     return block.number >= this.#firstPinned;
   }
 
-  /** Returns a reader at the version. A version from disk is verified first. */
+  /** Returns a reader at the version, which is valid until `unpin`. A version from disk is verified first. */
   read({ block, high, low, slot }: Location): BlockReader {
     const key = blockKey(block.number);
     const bytes = block === this.#open ? this.#blockWriter.written : withoutChecksum(this.#fetch(block, key));
@@ -111,8 +119,8 @@ export class BlockStore {
     }
   }
 
-  /** Returns the records for a checkpoint. Once they are durable, pass `nextBlock` to `unpinBefore`. */
-  takeChanges(): { readonly changes: readonly Change[]; readonly nextBlock: number } {
+  /** Returns the records for a checkpoint. Once they are durable, pass `token` to `unpin`. */
+  takeChanges(): { readonly changes: readonly Change[]; readonly token: CheckpointToken } {
     this.#close();
     const changes = this.#changes.concat(this.#removedSlots.takeChanges(this.#recordWriter));
     this.#changes = [];
@@ -125,10 +133,11 @@ export class BlockStore {
       });
       this.#storedDigest = digest;
     }
-    return { changes, nextBlock: this.#nextNumber };
+    return { changes, token: { nextBlock: this.#nextNumber, nextSlab: this.#slabs.current } };
   }
 
-  unpinBefore(nextBlock: number): void {
+  unpin({ nextBlock, nextSlab }: CheckpointToken): void {
+    this.#slabs.releaseBefore(nextSlab);
     this.#firstPinned += this.#pinned.splice(0, nextBlock - this.#firstPinned).length;
   }
 
@@ -150,13 +159,15 @@ export class BlockStore {
   }
 
   #loadBlock(key: Uint8Array, record: Uint8Array, onVersion: VersionLoader): void {
-    const reader = openBlock(key, record);
+    const checksums = verifyBlock(key, record);
+    const reader = new BlockReader(key, withoutChecksum(record));
     const number = read64(key, 1);
     const block = this.#removedSlots.find(number) ?? new Block(number);
     while (reader.next()) {
       const fields = reader.fields();
       if (block.isRemoved(reader.slot)) this.#account(block, 0, sizeOf(fields));
-      else onVersion(reader.revision(), fields, this.#retain(block, reader.slot, reader.checksum(), sizeOf(fields)));
+      else
+        onVersion(reader.revision(), fields, this.#retain(block, reader.slot, checksums[reader.slot]!, sizeOf(fields)));
     }
     if (isSparse(block)) this.#sparse.add(block);
     this.#nextNumber = number + 1;
@@ -193,7 +204,9 @@ export class BlockStore {
   #rewrite(block: Block): void {
     this.#close();
     const key = blockKey(block.number);
-    const reader = openBlock(key, this.#fetch(block, key));
+    const record = this.#fetch(block, key);
+    verifyBlock(key, record);
+    const reader = new BlockReader(key, withoutChecksum(record));
     this.#blockWriter.begin();
     while (reader.next()) {
       if (block.isLive(reader.slot)) this.#blockWriter.add(reader.slot, reader.origin(), reader.fields());
@@ -223,12 +236,6 @@ export class BlockStore {
     this.#liveBytes += liveBytes;
     this.#garbageBytes += garbageBytes;
   }
-}
-
-/** Verifies the whole record and returns a reader at its start. */
-function openBlock(key: Uint8Array, record: Uint8Array): BlockReader {
-  openRecord(key, record);
-  return new BlockReader(key, withoutChecksum(record));
 }
 
 function sizeOf({ key, value }: VersionFields): number {

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { fromLatin1 } from '../encoding/key-bytes.ts';
+import { runToCompletion } from '../steps.ts';
 import { type KeyId, KeyTable } from './key-table.ts';
 import { OrderedKeys } from './ordered-keys.ts';
 
@@ -41,7 +42,7 @@ class IndexWithModel {
   /** Rebuilds the index with the bulk loader. */
   reloaded(): OrderedKeys {
     const loaded = new OrderedKeys(this.#nameOf, this.#isLive);
-    loaded.load([...this.model.keys()].map((key) => this.#find(key)!));
+    runToCompletion(loaded.load([...this.model.keys()].map((key) => this.#find(key)!)));
     return loaded;
   }
 

@@ -1,5 +1,6 @@
 import type { Range } from '@conclave/protocol';
 import type { Span } from '../encoding/key-bytes.ts';
+import { runToCompletion, type Steps } from '../steps.ts';
 import { partitionPoint } from './binary-search.ts';
 import type { KeyId } from './key-table.ts';
 import { sortKeys } from './sort-keys.ts';
@@ -8,6 +9,7 @@ import { sortKeys } from './sort-keys.ts';
 const maxBucketSize = 512;
 /** Bucket size after a bulk load. It leaves room for inserts before the first split. */
 const loadedBucketSize = 384;
+const bucketsPerStep = 16;
 
 interface Bucket {
   /** Inclusive lower bound of the bucket's keys. Ignored for the first bucket. */
@@ -45,16 +47,17 @@ export class OrderedKeys {
   }
 
   /** Fills an empty index with distinct keys. Reorders `ids`. */
-  load(ids: KeyId[]): void {
-    sortKeys(ids, this.#nameOf);
+  *load(ids: KeyId[]): Steps<void> {
+    yield* sortKeys(ids, this.#nameOf);
     for (let index = 0; index < ids.length; index += loadedBucketSize) {
       this.#buckets.push(this.#createBucket(ids.slice(index, index + loadedBucketSize)));
+      if (this.#buckets.length % bucketsPerStep === 0) yield;
     }
   }
 
   /** The key must be live and not in the index yet. */
   insert(id: KeyId): void {
-    if (this.#buckets.length === 0) return this.load([id]);
+    if (this.#buckets.length === 0) return runToCompletion(this.load([id]));
     const key = this.#nameOf(id);
     const index = this.#findBucket(key);
     const bucket = this.#buckets[index]!;

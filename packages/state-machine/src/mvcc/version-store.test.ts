@@ -249,3 +249,23 @@ function read(member: Member, query = range(everything)): Map<string, string> {
 function storedText(member: Member): string {
   return Buffer.concat(member.store.sorted().map(({ value }) => value)).toString('latin1');
 }
+
+test('block memory is reused, but never under a returned value or a block that is not durable', () => {
+  const member = new Member();
+  const valueOf = (i: number): string => `${i} `.repeat(i === 50 ? 100_000 : 10_000);
+  const buffers = new Set<ArrayBufferLike>();
+  const results = [];
+  for (let i = 0; i < 200; i++) {
+    member.do(put(`k${i}`, valueOf(i)));
+    if (i % 20 === 0) member.beginCheckpoint();
+    if (i % 20 === 10) member.finishCheckpoint();
+    for (const { value } of member.saved?.changes ?? []) if (value !== null) buffers.add(value.buffer);
+    results.push(member.machine.query(range(one(`k${i}`))));
+  }
+  assert.ok(buffers.size < 15, `about 30 slabs of values took ${buffers.size} buffers`);
+  member.checkpoint();
+  member.restart();
+  for (const [i, result] of results.entries()) {
+    assert.ok(result.type === 'range' && Buffer.from(result.entries[0]!.value!).toString() === valueOf(i), `value ${i} has changed`);
+  }
+});

@@ -17,6 +17,7 @@ import type { KeyValue, LeaseId, Revision } from '@conclave/protocol';
 import type { RunningDigest } from '../encoding/digest.ts';
 import { fromLatin1, type Span } from '../encoding/key-bytes.ts';
 import { invariant } from '../errors.ts';
+import type { Steps } from '../steps.ts';
 import type { Block } from './block.ts';
 import type { BlockStore, Location } from './block-store.ts';
 import { ColumnTable } from './column-table.ts';
@@ -162,11 +163,9 @@ export class VersionStore {
     const cached = this.#cache.get(version);
     if (cached !== null) return cached;
     const location = this.#locate(version);
-    const view = this.#blocks.read(location).fields().value;
-    if (this.#blocks.isInMemory(location.block)) return view;
-    // A view would keep the whole block in memory.
-    const value = view.slice();
-    if (!bypassCache) this.#cache.add(version, value);
+    // A view would keep the whole block in memory, or see its memory reused.
+    const value = this.#blocks.read(location).fields().value.slice();
+    if (!bypassCache && !this.#blocks.isInMemory(location.block)) this.#cache.add(version, value);
     return value;
   }
 
@@ -227,9 +226,9 @@ export class VersionStore {
   }
 
   /** Builds the sorted index. Throws `DamagedStateError` if history is incomplete. */
-  finishLoading(): void {
+  *finishLoading(): Steps<void> {
     this.#blocks.finishLoading();
-    this.#ordered.load(this.#loadedKeys);
+    yield* this.#ordered.load(this.#loadedKeys);
     this.#loadedKeys = [];
   }
 

@@ -1,8 +1,8 @@
 // Verifies a LevelDB directory by reading its files directly. It must never open LOCK: closing any descriptor of that
 // file drops the POSIX lock that this process may hold.
-import { readdir, readFile } from 'node:fs/promises';
+import { type FileHandle, open, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readAheadBytes } from '../bounds.ts';
+import { tableReaders } from '../bounds.ts';
 import { isErrno } from '../storage-error.ts';
 import { type BlockLogEnd, readBlockLog } from './block-log.ts';
 import { findTableDamage } from './table.ts';
@@ -24,10 +24,11 @@ const batchHeaderBytes = 12;
 export async function inspectLevel(directory: string, name: string, marker: Buffer): Promise<Inspection> {
   const version = await readVersion(directory, name);
   if ('damage' in version) return damaged(version.damage);
-  for await (const { bytes, number, table } of readTables(directory, version)) {
-    const damage = await checkTable(table, name, number, bytes);
-    if (damage !== null) return damaged(damage);
-  }
+  // The readers share one iterator, so that each table goes to one of them.
+  const tables = version.tables.entries();
+  const results = await Promise.all(Array.from({ length: tableReaders }, async () => checkTables(directory, name, tables)));
+  const damage = results.find((result) => result !== null);
+  if (damage !== undefined) return damaged(damage);
   return inspectLogs(directory, name, version, marker);
 }
 
@@ -121,37 +122,33 @@ function describeTorn(file: string, end: BlockLogEnd & { readonly kind: 'torn' }
   return `${file} ends with ${end.bytes} bytes of an unfinished batch`;
 }
 
-interface Table {
-  readonly number: number;
-  /** Expected size, from the MANIFEST. */
-  readonly bytes: number;
-  /** `null` if the file is missing. */
-  readonly table: Buffer | null;
+/** Returns the first problem, or `null`. Reuses one buffer, because fresh memory costs more than verifying. */
+async function checkTables(directory: string, name: string, tables: Iterable<[number: number, bytes: number]>): Promise<string | null> {
+  let buffer = Buffer.alloc(0);
+  for (const [number, bytes] of tables) {
+    const file = await open(join(directory, fileName(number, 'ldb'))).catch(nullIfMissing);
+    if (file === null) return missingTable(name, number);
+    try {
+      const { size } = await file.stat();
+      if (size > buffer.length) buffer = Buffer.allocUnsafeSlow(2 * size);
+      const damage = await checkTable(await fill(buffer.subarray(0, size), file), name, number, bytes);
+      if (damage !== null) return damage;
+    } finally {
+      await file.close();
+    }
+  }
+  return null;
 }
 
-/** Yields the tables in order, reading up to `readAheadBytes` ahead. */
-async function* readTables(directory: string, { tables }: Version): AsyncGenerator<Table> {
-  const unread = [...tables];
-  const pendingReads: { readonly bytes: number; readonly read: Promise<Buffer | null>; readonly number: number }[] = [];
-  let pendingBytes = 0;
-  for (;;) {
-    for (let next = unread[0]; next !== undefined; next = unread[0]) {
-      const [number, bytes] = next;
-      if (pendingReads.length > 0 && pendingBytes + bytes > readAheadBytes) break;
-      unread.shift();
-      const read = readOptional(join(directory, fileName(number, 'ldb')));
-      // Avoids an unhandled rejection if the caller stops before this read is awaited.
-      read.catch(() => {});
-      pendingReads.push({ number, bytes, read });
-      pendingBytes += bytes;
-    }
-    const first = pendingReads.shift();
-    if (first === undefined) return;
-    const { bytes, number, read } = first;
-    const table = await read;
-    pendingBytes -= bytes;
-    yield { number, bytes, table };
+/** Reads until the buffer is full or the file ends, and returns the filled part. */
+async function fill(buffer: Buffer, file: FileHandle): Promise<Buffer> {
+  let filled = 0;
+  while (filled < buffer.length) {
+    const { bytesRead } = await file.read(buffer, filled, buffer.length - filled, filled);
+    if (bytesRead === 0) break;
+    filled += bytesRead;
   }
+  return buffer.subarray(0, filled);
 }
 
 async function checkTable(
@@ -178,10 +175,10 @@ function fileName(number: number, suffix: string): string {
 }
 
 async function readOptional(path: string): Promise<Buffer | null> {
-  try {
-    return await readFile(path);
-  } catch (error) {
-    if (isErrno(error, 'ENOENT')) return null;
-    throw error;
-  }
+  return readFile(path).catch(nullIfMissing);
+}
+
+function nullIfMissing(error: unknown): null {
+  if (isErrno(error, 'ENOENT')) return null;
+  throw error;
 }

@@ -9,7 +9,7 @@ import { VarintCursor } from './varint.ts';
 const footerBytes = 48;
 const trailerBytes = 5;
 const notCompressed = 0;
-/** About 0.5 ms of checksumming. */
+/** Well under a millisecond of checksumming. */
 const pauseEveryBytes = 256 * 1024;
 const magic = 0xdb4775248b80fb57n;
 

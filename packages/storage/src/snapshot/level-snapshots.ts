@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
-import { crc32 } from 'node:zlib';
 import type { LogPosition, SnapshotMeta } from '@conclave/core';
+import { crc32 } from '@node-rs/crc32';
 import { maxSnapshotExports } from '../bounds.ts';
 import { type Layout, type StoreIdentity, stateDatabase } from '../directory/layout.ts';
 import type { StateSwitch } from '../log/changes.ts';

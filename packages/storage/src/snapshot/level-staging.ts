@@ -1,6 +1,6 @@
 import { mkdir, rm } from 'node:fs/promises';
-import { crc32 } from 'node:zlib';
 import type { SnapshotMeta } from '@conclave/core';
+import { crc32 } from '@node-rs/crc32';
 import { stagingBatchBytes, stagingSpaceCheckBytes } from '../bounds.ts';
 import { syncDirectory } from '../directory/file-system.ts';
 import { type Layout, type StoreIdentity, stateDatabase } from '../directory/layout.ts';

@@ -3,7 +3,7 @@
 // LevelDB returns corrupt values unchecked, and accepts a table from another database if its size matches. The CRC-32
 // therefore covers the store UUID, the generation and the key as well as the value. That also detects a value under the
 // wrong key, from another member, or from a replaced state.
-import { crc32 } from 'node:zlib';
+import { crc32 } from '@node-rs/crc32';
 import { asBuffer, FieldWriter, uuidBytes } from '../encoding.ts';
 import { asStorageError, StorageError } from '../storage-error.ts';
 
@@ -37,12 +37,7 @@ export function unframeValue(key: Uint8Array, framed: Uint8Array, seed: number):
 }
 
 function checksum(key: Uint8Array, value: Uint8Array, seed: number): number {
-  return updateCrc(value, updateCrc(key, seed));
-}
-
-/** For an empty buffer backed by a null pointer, zlib's crc32 returns 0 instead of the seed. */
-function updateCrc(bytes: Uint8Array, seed: number): number {
-  return bytes.length === 0 ? seed : crc32(bytes, seed);
+  return crc32(value, crc32(key, seed));
 }
 
 export function throwReadError(error: unknown): never {
