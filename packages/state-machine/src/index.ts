@@ -15,8 +15,8 @@ export { isRewrite } from './keys/events.ts';
 export type { HistoryPage } from './keys/history.ts';
 export type { Sweep } from './keys/sweeper.ts';
 export type { Membership } from './members.ts';
-export type { QuotaGauge } from './quotas/limit-table.ts';
 export type { CheckpointToken, ValueSource } from './mvcc/block-store.ts';
+export type { QuotaGauge } from './quotas/limit-table.ts';
 export { PrincipalCounter } from './quotas/principal-quotas.ts';
 export {
   type AppliedPosition,

@@ -266,6 +266,9 @@ test('block memory is reused, but never under a returned value or a block that i
   member.checkpoint();
   member.restart();
   for (const [i, result] of results.entries()) {
-    assert.ok(result.type === 'range' && Buffer.from(result.entries[0]!.value!).toString() === valueOf(i), `value ${i} has changed`);
+    assert.ok(
+      result.type === 'range' && Buffer.from(result.entries[0]!.value!).toString() === valueOf(i),
+      `value ${i} has changed`,
+    );
   }
 });

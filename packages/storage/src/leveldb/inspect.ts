@@ -26,7 +26,9 @@ export async function inspectLevel(directory: string, name: string, marker: Buff
   if ('damage' in version) return damaged(version.damage);
   // The readers share one iterator, so that each table goes to one of them.
   const tables = version.tables.entries();
-  const results = await Promise.all(Array.from({ length: tableReaders }, async () => checkTables(directory, name, tables)));
+  const results = await Promise.all(
+    Array.from({ length: tableReaders }, async () => checkTables(directory, name, tables)),
+  );
   const damage = results.find((result) => result !== null);
   if (damage !== undefined) return damaged(damage);
   return inspectLogs(directory, name, version, marker);
@@ -123,7 +125,11 @@ function describeTorn(file: string, end: BlockLogEnd & { readonly kind: 'torn' }
 }
 
 /** Returns the first problem, or `null`. Reuses one buffer, because fresh memory costs more than verifying. */
-async function checkTables(directory: string, name: string, tables: Iterable<[number: number, bytes: number]>): Promise<string | null> {
+async function checkTables(
+  directory: string,
+  name: string,
+  tables: Iterable<[number: number, bytes: number]>,
+): Promise<string | null> {
   let buffer = Buffer.alloc(0);
   for (const [number, bytes] of tables) {
     const file = await open(join(directory, fileName(number, 'ldb'))).catch(nullIfMissing);
