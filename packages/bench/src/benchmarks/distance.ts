@@ -77,7 +77,7 @@ export async function measureDistance({ directory, progress, seconds }: Distance
   const met = {
     single: small.every((point) => point.outstanding > 1 || overheadMs(point) <= maxOverheadMs.single),
     concurrent: small.every((point) => overheadMs(point) <= maxOverheadMs.concurrent),
-    errors: points.every(({ errors }) => errors === 0),
+    errors: points.every(({ errors, perSecond }) => errors === 0 && perSecond > 0),
   };
   return { fileSystem: runDirectory.fileSystem, points, met };
 }
@@ -98,6 +98,6 @@ export function formatDistance({ fileSystem, met, points }: DistanceReport): str
     '',
     `a single small put takes at most a round trip plus ${maxOverheadMs.single} ms: ${formatVerdict(met.single)}`,
     `concurrent ones take at most a round trip plus ${maxOverheadMs.concurrent} ms: ${formatVerdict(met.concurrent)}`,
-    `no put failed: ${formatVerdict(met.errors)}`,
+    `every run completed puts, and none failed: ${formatVerdict(met.errors)}`,
   ].join('\n');
 }

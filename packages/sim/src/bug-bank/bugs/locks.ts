@@ -193,6 +193,7 @@ const planted: readonly Bug[] = [
     name: 'response-matched-by-index',
     what: 'a client gets the response of the entry that overwrote its own',
     seenIn: 'etcd, applied waiters; Raft §8',
+    budgetFactor: 3,
     edits: [
       {
         file: 'member/src/gateway/writes/commit-waiters.ts',
