@@ -1,6 +1,7 @@
 export type { Configuration, MemberId } from '@conclave/core';
 export { DamagedStateError, UnknownCommandError } from '@conclave/state-machine';
 export type { Applicant } from './access/access-control.ts';
+export { clientIdentity } from './access/client-identity.ts';
 export { FairQueue } from './admission/fair-queue.ts';
 export type { Commands } from './command-level.ts';
 export {
@@ -23,7 +24,6 @@ export {
   type TracedRequest,
   type VerifiedJwt,
 } from './environment.ts';
-export { clientIdentity } from './gateway/client-identity.ts';
 export type { ClientConnection } from './gateway/connection.ts';
 export { Member } from './member.ts';
 export type { Histogram } from './meters.ts';

@@ -17,8 +17,8 @@ import {
 import type { StateMachine } from '@conclave/state-machine';
 import type { MemberContext } from '../component.ts';
 import type { AuditEvent } from '../environment.ts';
-import { clientIdentity } from '../gateway/client-identity.ts';
 import type { Auditor } from './auditor.ts';
+import { clientIdentity } from './client-identity.ts';
 import { anonymous, type Credential, identify, type Subject, unauthenticated } from './credential.ts';
 import type { Policy } from './policy.ts';
 

@@ -21,6 +21,7 @@ import {
   wireLimits,
 } from '@conclave/protocol';
 import { Caller } from '../access/caller.ts';
+import { clientIdentity } from '../access/client-identity.ts';
 import { Budget } from '../admission/budget.ts';
 import { costMs, stepsOf } from '../admission/cost.ts';
 import { FrameQueue } from '../admission/frame-queue.ts';
@@ -32,7 +33,6 @@ import type { Cancel, ClientSocket } from '../environment.ts';
 import { bounds } from '../settings.ts';
 import { WatchClient } from '../watch/watch-client.ts';
 import { AdminRequests, type StatsService } from './admin-requests.ts';
-import { clientIdentity } from './client-identity.ts';
 import type { Gateway } from './gateway.ts';
 import { Outbox } from './outbox.ts';
 import { Activity } from './placement/activity.ts';
