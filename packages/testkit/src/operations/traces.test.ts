@@ -55,10 +55,14 @@ test('one trace follows a call from the SDK through a follower and the leader to
   const follower = members.find(({ id }) => id !== leader);
   assert.ok(follower !== undefined, 'no follower');
   const unsampled = new BasicTracerProvider({ sampler: new AlwaysOffSampler() }).getTracer('test');
-  await using unsampledClient = await connect({ endpoints: [follower.clientUrl], tracer: unsampled });
+  await using unsampledClient = await connect({
+    endpoints: [follower.clientUrl],
+    preferLeader: false,
+    tracer: unsampled,
+  });
   await unsampledClient.put('orders/41', '1');
   const tracer = trace.getTracer('test');
-  await using client = await connect({ endpoints: [follower.clientUrl], tracer });
+  await using client = await connect({ endpoints: [follower.clientUrl], preferLeader: false, tracer });
   await client.put('orders/42', '1');
   await client.get('orders/42');
   const [put, memberPut] = [await waitForSpan('conclave put'), await waitForSpan('conclave member put')];

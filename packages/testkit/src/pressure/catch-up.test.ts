@@ -43,7 +43,7 @@ test('a member behind the compacted log catches up from a snapshot under load an
   await writing;
 
   const read = async (): Promise<string[]> => {
-    await using reader = await connect({ endpoints: [cluster.endpoint(lagging)] });
+    await using reader = await connect({ endpoints: [cluster.endpoint(lagging)], preferLeader: false });
     const { entries } = await reader.list({ prefix: 'k/' });
     return entries.map(({ key, version }) => `${key} ${version} ${entries.length}`);
   };

@@ -86,7 +86,9 @@ test('slow watches miss only revisions reported as compacted, while members are 
     new SlowReader('deleted', { prefix: 'k/', types: ['delete'] }),
   ];
   const clients = await Promise.all(
-    cluster.ids.slice(0, 2).map((id) => connect({ endpoints: [cluster.endpoint(id), ...cluster.endpoints] })),
+    cluster.ids
+      .slice(0, 2)
+      .map((id) => connect({ endpoints: [cluster.endpoint(id), ...cluster.endpoints], preferLeader: false })),
   );
   const reading = Promise.all([
     readers[0]!.run(clients[0]!, 'k/', {}, isDue),

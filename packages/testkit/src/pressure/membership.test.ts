@@ -65,7 +65,7 @@ class Load implements AsyncDisposable {
     this.#stopping.abort();
     await this.#loops;
     for (const endpoint of endpoints) {
-      await using client = await connect({ endpoints: [endpoint] });
+      await using client = await connect({ endpoints: [endpoint], preferLeader: false });
       for (const [writer, written] of this.#written.entries()) {
         const found = new Set<string>();
         for await (const { key } of client.list({ prefix: `w${writer}/` })) found.add(key);

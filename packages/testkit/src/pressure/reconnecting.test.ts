@@ -26,7 +26,7 @@ test(`${count} clients keep their sessions and locks when their member dies, and
     Array.from({ length: count }, async (_, index) => connectHolder(`ws://127.0.0.1:${proxy.port}`, index)),
   );
   const elsewhere = cluster.ids.find((id) => id !== member) ?? 0;
-  await using reader = await connect({ endpoints: [cluster.endpoint(elsewhere)] });
+  await using reader = await connect({ endpoints: [cluster.endpoint(elsewhere)], preferLeader: false });
   const readVersions = async (): Promise<readonly number[]> => {
     const { entries } = await reader.list({ prefix: 'k/' });
     return entries.map(({ version }) => version);
@@ -70,7 +70,7 @@ test(`${count} clients keep their sessions and locks when their member dies, and
 });
 
 async function connectHolder(endpoint: string, index: number): Promise<Holder> {
-  const client = await connect({ endpoints: [endpoint], timeoutMs: waitTimeoutMs });
+  const client = await connect({ endpoints: [endpoint], preferLeader: false, timeoutMs: waitTimeoutMs });
   const session = await client.session({ ttlMs, timeoutMs: waitTimeoutMs });
   return { client, session, lock: await client.lock(`l/${index}`, { session }) };
 }

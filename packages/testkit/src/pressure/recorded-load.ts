@@ -88,7 +88,7 @@ export class RecordedLoad implements AsyncDisposable {
     const writes = Promise.all(clients.map(async (client, index) => client.put(keys[index] ?? '', longTimeoutMs)));
     writes.catch(() => {});
     const other = this.#cluster.ids.find((member) => member !== id) ?? id;
-    await using reader = await connect({ endpoints: [this.#cluster.endpoint(other)] });
+    await using reader = await connect({ endpoints: [this.#cluster.endpoint(other)], preferLeader: false });
     for (const key of keys) {
       await waitFor(
         async () => (await reader.get(key)) !== null,

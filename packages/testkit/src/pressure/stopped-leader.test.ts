@@ -21,13 +21,17 @@ test('a deposed leader that resumes serves no stale read and expires no live lea
   const [follower = 0] = await cluster.followers();
   const recorder = new HistoryRecorder();
   // An idle client does not fail over, so its later reads queue up in the paused leader's socket.
-  await using reader = await connect({ endpoints: [cluster.endpoint(old)], identity: 'idempotency-key' });
+  await using reader = await connect({
+    endpoints: [cluster.endpoint(old)],
+    preferLeader: false,
+    identity: 'idempotency-key',
+  });
   let hasFailedOver = false;
   reader.on('state', (state) => {
     hasFailedOver ||= state === 'reconnecting';
   });
-  await using writer = await connect({ endpoints: [cluster.endpoint(follower)] });
-  await using keeper = await connect({ endpoints: [cluster.endpoint(follower)] });
+  await using writer = await connect({ endpoints: [cluster.endpoint(follower)], preferLeader: false });
+  await using keeper = await connect({ endpoints: [cluster.endpoint(follower)], preferLeader: false });
   await using session = await keeper.session({ ttlMs });
   await using lock = await keeper.lock('kept', { session });
   await keeper.put('ephemeral', 'alive', { session });

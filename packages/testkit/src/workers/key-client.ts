@@ -16,6 +16,7 @@ export interface KeyClientOptions {
   readonly keys?: () => readonly string[];
   /** Mean pause between calls, which keeps the history of a long run small. Defaults to 0. */
   readonly pauseMs?: number;
+  readonly preferLeader?: boolean;
 }
 
 /** Returns whether the operation certainly had no effect. Rethrows errors that are not from the SDK. */
@@ -39,8 +40,8 @@ export class KeyClient {
   }
 
   static async connect(recorder: HistoryRecorder, options: KeyClientOptions): Promise<KeyClient> {
-    const { endpoints, identity } = options;
-    return new KeyClient(await connect({ endpoints, identity, timeoutMs: 10_000 }), recorder, options);
+    const { endpoints, identity, preferLeader } = options;
+    return new KeyClient(await connect({ endpoints, identity, preferLeader, timeoutMs: 10_000 }), recorder, options);
   }
 
   get name(): string {

@@ -87,7 +87,7 @@ export async function recordFinalHistory(
   prefix: string,
   revision: number,
 ): Promise<void> {
-  await using client = await connect({ endpoints: [endpoint], timeoutMs: waitTimeoutMs });
+  await using client = await connect({ endpoints: [endpoint], preferLeader: false, timeoutMs: waitTimeoutMs });
   // After a failover, the events would come from a different member.
   let hasFailedOver = false;
   client.on('state', (state) => {

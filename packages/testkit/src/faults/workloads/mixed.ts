@@ -83,7 +83,15 @@ async function connectClients(
       { name: `c${set}-session`, identity: 'session', timeoutMs: shortTimeoutMs },
       { name: `c${set}-key`, identity: 'idempotency-key', timeoutMs: longTimeoutMs },
     ] as const) {
-      const client = await KeyClient.connect(recorder, { ...options, endpoints, keys: listActiveKeys, pauseMs });
+      // Half of the clients stay where they are, so that faults also hit forwarded requests.
+      const preferLeader = set % 2 === 0;
+      const client = await KeyClient.connect(recorder, {
+        ...options,
+        endpoints,
+        keys: listActiveKeys,
+        pauseMs,
+        preferLeader,
+      });
       clients.keyClients.push(scope.use(client));
     }
     clients.counters.push(new Counter(`counter/${set}`, scope.use(await connect({ endpoints }))));
