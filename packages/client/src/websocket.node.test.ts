@@ -3,7 +3,9 @@ import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
+import { WebSocketServer } from 'ws';
 import { connect } from './connect.ts';
+import { openSocket } from './websocket.node.ts';
 
 /** Starts a server that rejects every WebSocket upgrade with an HTTP response. Returns its URL. */
 async function startRejectingServer(
@@ -62,4 +64,24 @@ test('the error omits HTML bodies, and connect does not wait for an unfinished b
 
 test('connect fails at once for an invalid URL', async () => {
   await assert.rejects(connect({ endpoints: ['ws://127.0.0.1:99999'], timeoutMs }), { code: 'INVALID_ARGUMENT' });
+});
+
+test('plain-text frames are masked unless the URL names a loopback address', async (context) => {
+  const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
+  await once(server, 'listening');
+  context.after(() => server.close());
+  const maskSentTo = async (host: string): Promise<number> => {
+    const socket = openSocket(`ws://${host}:${(server.address() as AddressInfo).port}`, {
+      opened: () => socket.send(Uint8Array.of(1)),
+      received: () => {},
+      closed: (reason) => assert.fail(reason),
+    });
+    const [, request] = await once(server, 'connection');
+    const [frame] = (await once(request.socket, 'data')) as [Buffer];
+    socket.close();
+    return frame.readUInt32BE(2);
+  };
+  assert.equal(await maskSentTo('127.0.0.1'), 0);
+  // This address reaches the local machine, but the client does not treat it as loopback.
+  assert.notEqual(await maskSentTo('0.0.0.0'), 0);
 });

@@ -308,6 +308,15 @@ test('acknowledgements of an earlier term are not counted (scylla #29264)', () =
   assert.ok(member.node.status().peers.every(({ match }) => match === 0));
 });
 
+test('applied entries stay in memory only until every peer has them', () => {
+  const member = leaderOf({ log: [1, 1, 1, 1], commit: 0, options: { maxLogWindowBytes: 1_000 } });
+  const { log } = member.node.state;
+  accept(member, 2, 5);
+  assert.equal(log.windowStart, 1);
+  accept(member, 3, 5);
+  assert.equal(log.windowStart, 5);
+});
+
 test('evicted entries are loaded from storage for a slow follower', () => {
   const member = leaderOf({ log: [1, 1, 1, 1], commit: 4, options: { maxLogWindowBytes: 1 } });
   accept(member, 2, 5);

@@ -140,7 +140,7 @@ export class MemberHost {
     return this.#world.scheduler.now < this.#pausedUntil;
   }
 
-  /** Whether this is a founder that has not saved its own key yet. */
+  /** True for a founder whose own enrollment is not on its disk yet. */
   get isFounding(): boolean {
     return this.isFounder && (this.#unenrolled?.includes(this.id) ?? true);
   }

@@ -18,7 +18,7 @@ const awaitedShare = 0.85;
  *          in flight               response write again
  * ```
  *
- * A full batch never waits, and neither does a client that writes alone.
+ * A full batch never waits, and neither does a sole client that awaits each write.
  */
 export class BatchPacer {
   readonly #context: Pick<MemberContext, 'clock' | 'meters' | 'timers'>;
@@ -51,7 +51,7 @@ export class BatchPacer {
     return false;
   }
 
-  /** Starts to hold. Called for each entry of a batch. */
+  /** Holds back new writes until this entry is applied. Called for each entry of a batch. */
   proposed(index: Index, writes: number): void {
     this.#lastIndex = index;
     this.#inFlightWrites += writes;

@@ -9,7 +9,7 @@ import { type Intent, Mutation, type Origin } from './mutation.ts';
 const ok = { type: 'put' } as const;
 
 class Fixture {
-  /** What happened to each write, in order. */
+  /** The outcome of each write, in order. */
   readonly log: string[] = [];
   readonly waiters = new CommitWaiters({
     complete: ({ intent }, result) =>

@@ -7,7 +7,7 @@ import type { Mutation, MutationResult } from './mutation.ts';
 /** The writes that wait for one entry. */
 interface AwaitedEntry {
   readonly term: Term;
-  /** By position in the entry. The writes of other members leave gaps. */
+  /** The waiting writes, indexed by their position in the entry. Positions without a local waiter are empty. */
   readonly writes: (Mutation | undefined)[];
   count: number;
 }
@@ -71,10 +71,10 @@ export class CommitWaiters {
     else this.#listener.complete(mutation, result);
   }
 
-  /** Retries the writes that can never commit, now that this entry has. Terms never decrease along the log. */
+  /** Retries the writes whose entries conflict with this committed one. Terms never decrease along the log. */
   #dropOverwritten({ index, term }: Entry): void {
-    const hasRivals = this.#byIndex.get(index)?.some((awaited) => awaited.term !== term) ?? false;
-    if (term === this.#appliedTerm && !hasRivals) return;
+    const hasConflict = this.#byIndex.get(index)?.some((awaited) => awaited.term !== term) ?? false;
+    if (term === this.#appliedTerm && !hasConflict) return;
     this.#appliedTerm = term;
     const overwritten = this.#removeWhere((_, i, awaitedTerm) =>
       i === index ? awaitedTerm !== term : i > index && awaitedTerm < term,
