@@ -312,7 +312,8 @@ test('applied entries stay in memory only until every peer has them', () => {
   const member = leaderOf({ log: [1, 1, 1, 1], commit: 0, options: { maxLogWindowBytes: 1_000 } });
   const { log } = member.node.state;
   accept(member, 2, 5);
-  assert.equal(log.windowStart, 1);
+  accept(member, 3, 2);
+  assert.deepEqual([log.applied, log.windowStart], [5, 2]);
   accept(member, 3, 5);
   assert.equal(log.windowStart, 5);
 });
