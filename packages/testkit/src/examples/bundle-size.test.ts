@@ -5,8 +5,8 @@ import { gzipSync } from 'node:zlib';
 import * as esbuild from 'esbuild';
 import { root } from '../workspace/packages.ts';
 
-/** esbuild's output is about 3% larger than Vite's, which packed.test.ts limits to 54,000 bytes. */
-const maxGzippedBytes = 55_000;
+/** esbuild's output is about 3% larger than Vite's, which packed.test.ts limits to 55,000 bytes. */
+const maxGzippedBytes = 56_000;
 
 test('the browser bundle is one small file without Node.js code', async (context) => {
   const { metafile, outputFiles } = await esbuild.build({

@@ -325,7 +325,7 @@ test('cluster set changes lease reads and retention, and status and cluster show
   await run('cluster', 'set', ...rules);
   const { history } = JSON.parse(await run('cluster', '--json')) as { readonly history: object };
   const extended = { prefixes: [{ prefix: 'a/' }, { prefix: 'b/' }], ms: 7_776_000_000, changes: 50_000 };
-  assert.deepEqual(history, { oldest: 0, ms: 3_600_000, revisions: 0, extended });
+  assert.deepEqual(history, { oldest: 0, ms: 3_600_000, revisions: 0, bytes: 1_073_741_824, extended });
   const wrong = await runConclave(['cluster', 'set', '--lease-reads', 'maybe'], { env: cluster.environment });
   assert.equal(wrong.code, 2);
   assert.match(wrong.stderr, /must be one of on, off/);
