@@ -80,7 +80,7 @@ export const bounds = {
   maxReentries: 65_536,
   /** A call that waits this long for a lock held by its own client causes a warning. */
   selfWaitWarningMs: 2_000,
-  /** Lock calls whose stack is captured for that warning. Capturing all would make locking 25% more expensive. */
+  /** Stacks that a process captures for that warning. Capturing all would make locking 25% more expensive. */
   maxLockStacksPerSecond: 20,
   /** Call sites per client that get such a warning. */
   maxSelfWaitWarnings: 100,

@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { Harness, until } from '../testing/harness.ts';
 import { TestNetwork } from '../testing/network.ts';
+import { bounds } from './bounds.ts';
 import { connect, createClient } from './connect.ts';
 import type { OpenSocket } from './environment.ts';
 import type { ConclaveErrorCode } from './error.ts';
@@ -157,6 +158,20 @@ test('double lock: the second call queues, and one warning shows the first call'
   assert.deepEqual(others, []);
   await first.release();
   (await second).assertHeld();
+});
+
+test('double lock in a busy process: its clients share one budget for stack traces', async (context) => {
+  const { cluster } = await Harness.start(context, 1);
+  const network = new TestNetwork(cluster);
+  await using busy = await createClient(network.environment, { endpoints: cluster.endpoints });
+  await using client = await createClient(network.environment, { endpoints: cluster.endpoints });
+  const others = Array.from({ length: bounds.maxLockStacksPerSecond }, (_, i) => busy.lock(`job/${i}`));
+  const [first] = await Promise.all([client.lock('deploy'), ...others]);
+  const second = client.lock('deploy');
+  await until(() => network.warnings.length > 0);
+  assert.match(network.warnings[0] ?? '', /already holds it.*\n +at an unrecorded location/);
+  await first.release();
+  await second;
 });
 
 test('tasks that take turns, or wait for another client, cause no warning', async (context) => {

@@ -305,7 +305,7 @@ export class Exchange implements LinkListener {
       if (message.type === 'error') this.#handleError(request, message.error);
       else this.#handleResult(request, message);
     }
-    this.scheduleFlush();
+    if (this.#unsentCount > 0) this.scheduleFlush();
     return true;
   }
 

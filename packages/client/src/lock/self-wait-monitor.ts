@@ -1,6 +1,6 @@
 import type { LockClaim } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
-import type { Cancel, Environment } from '../environment.ts';
+import type { Cancel, Clock, Environment } from '../environment.ts';
 import type { Sessions } from '../session/sessions.ts';
 import { toLatin1, toText } from '../text.ts';
 import type { Hold } from './hold.ts';
@@ -23,8 +23,6 @@ export class SelfWaitMonitor {
   readonly #sessions: Sessions;
   readonly #waiting = new Set<LockCall>();
   readonly #warnedSites = new Set<string>();
-  #stacksLeft = 0;
-  #refillAtMs = Number.NEGATIVE_INFINITY;
   #cancelTimer: Cancel | null = null;
 
   constructor(environment: Environment, sessions: Sessions) {
@@ -37,7 +35,7 @@ export class SelfWaitMonitor {
     const { clock, warn } = this.#environment;
     if (warn === undefined || claims[0]?.mode === 'permits') return null;
     const sinceMs = clock.nowMs();
-    const call = { claims, site: this.#mayCaptureStack(sinceMs) ? new Error('lock call') : null, sinceMs };
+    const call = { claims, site: mayCaptureStack(clock, sinceMs) ? new Error('lock call') : null, sinceMs };
     if (!wait) return call;
     this.#waiting.add(call);
     if (this.#cancelTimer === null) this.#schedule();
@@ -52,14 +50,6 @@ export class SelfWaitMonitor {
     if (this.#waiting.size > 0) return;
     this.#cancelTimer?.();
     this.#cancelTimer = null;
-  }
-
-  #mayCaptureStack(nowMs: number): boolean {
-    if (nowMs >= this.#refillAtMs) {
-      this.#refillAtMs = nowMs + 1_000;
-      this.#stacksLeft = bounds.maxLockStacksPerSecond;
-    }
-    return this.#stacksLeft-- > 0;
   }
 
   #schedule(): void {
@@ -97,6 +87,18 @@ export class SelfWaitMonitor {
         `It was acquired\n${frames.join('\n')}`,
     );
   }
+}
+
+/** Keyed by clock, so that all clients of a process share one budget. */
+const stackBudgets = new WeakMap<Clock, { left: number; readonly untilMs: number }>();
+
+function mayCaptureStack(clock: Clock, nowMs: number): boolean {
+  let budget = stackBudgets.get(clock);
+  if (budget === undefined || nowMs >= budget.untilMs) {
+    budget = { left: bounds.maxLockStacksPerSecond, untilMs: nowMs + 1_000 };
+    stackBudgets.set(clock, budget);
+  }
+  return budget.left-- > 0;
 }
 
 function lockId({ name }: LockClaim): string {
