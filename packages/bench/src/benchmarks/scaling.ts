@@ -54,7 +54,7 @@ export interface ScalingReport {
   /** Predicted throughput with one machine per member. */
   readonly dedicated: readonly { readonly members: number; readonly valueBytes: number; readonly perSecond: number }[];
   readonly maxError: number;
-  readonly met: boolean;
+  readonly met: { readonly mainThread: boolean; readonly model: boolean };
 }
 
 /** Measures how the cost of a put scales with cluster and value size, and validates the cost model. */
@@ -83,7 +83,10 @@ export async function measureScaling({ directory, progress, seconds }: ScalingOp
       return { members, valueBytes, perSecond: perSecondDedicated(model.predict(members, valueBytes)) };
     }),
   );
-  const met = compared.every((point) => point.isTraining || relativeError(point) <= maxError);
+  const met = {
+    mainThread: mainThreadCost(compared) <= maxMainThreadMicros,
+    model: compared.every((point) => point.isTraining || relativeError(point) <= maxError),
+  };
   return { fileSystem: runDirectory.fileSystem, cores, points: compared, dedicated, maxError, met };
 }
 
@@ -128,6 +131,11 @@ function mainThreadMicros(pid: number): number {
   return ((Number(fields[11]) + Number(fields[12])) / ticksPerSecond()) * 1_000_000;
 }
 
+/** The first point is a cluster of one with small values. */
+function mainThreadCost([first]: readonly Point[]): number {
+  return first?.cost.leaderMain ?? Number.NaN;
+}
+
 function relativeError({ perSecond, predictedPerSecond }: Point): number {
   return Math.abs(predictedPerSecond / perSecond - 1);
 }
@@ -164,15 +172,14 @@ export function formatScaling({
     'model: puts/s',
     '',
   ];
-  const mainMicros = compared[0]?.cost.leaderMain ?? Number.NaN;
   const limits = dedicated.map((row) => [`${row.members}`, formatNumber(row.valueBytes), formatNumber(row.perSecond)]);
   return [
     `file system ${fileSystem}; ${cores} processors for all members and the client; ${outstanding} puts outstanding`,
     '',
     formatMarkdownTable(head, rows),
     '',
-    `main thread per small put with one member: ${formatNumber(mainMicros)} µs, target ${maxMainThreadMicros}: ${formatVerdict(mainMicros <= maxMainThreadMicros)}`,
-    `predictions are within ${100 * limit}%: ${formatVerdict(met)}`,
+    `main thread per small put with one member: ${formatNumber(mainThreadCost(compared))} µs, target ${maxMainThreadMicros}: ${formatVerdict(met.mainThread)}`,
+    `predictions are within ${100 * limit}%: ${formatVerdict(met.model)}`,
     '',
     'Predicted with one machine per member:',
     '',
