@@ -63,6 +63,13 @@ export const sweptRecordsPerBatch = 128;
 export const logWriteBufferBytes: number = 32 * mib;
 export const stateWriteBufferBytes: number = 16 * mib;
 
+/**
+ * Deleted records are left to LevelDB until they add up to this size. Reclaiming them forces a memtable flush, which can
+ * delay a log write. The log can wait longer, because LevelDB drops three quarters of its deleted records by itself.
+ */
+export const logGarbageBytes: number = 256 * mib;
+export const stateGarbageBytes: number = 64 * mib;
+
 /** LevelDB makes two system calls per table block. Tables are memory-mapped, so a read does not copy its block. */
 export const tableBlockBytes: number = 64 * kib;
 

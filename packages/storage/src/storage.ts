@@ -63,6 +63,8 @@ export interface LogStore {
 export interface StateChange {
   readonly key: Uint8Array;
   readonly value: Uint8Array | null;
+  /** Size of the record that this change deletes or replaces, if known. It decides when disk space is reclaimed. */
+  readonly freedBytes?: number;
 }
 
 /** Describes the state after applying all entries up to `position`. */

@@ -26,6 +26,8 @@ export const tables = {
 export interface Change {
   readonly key: Uint8Array;
   readonly value: Uint8Array | null;
+  /** Size of the history block that this write deletes or replaces. The store uses it to reclaim disk space. */
+  readonly freedBytes?: number;
 }
 
 /** First byte of every record's value. */

@@ -163,6 +163,7 @@ export class BlockStore {
     const reader = new BlockReader(key, withoutChecksum(record));
     const number = read64(key, 1);
     const block = this.#removedSlots.find(number) ?? new Block(number);
+    block.recordBytes = record.length;
     while (reader.next()) {
       const fields = reader.fields();
       if (block.isRemoved(reader.slot)) this.#account(block, 0, sizeOf(fields));
@@ -187,6 +188,7 @@ export class BlockStore {
     const value = this.#blockWriter.finish(key);
     this.#changes.push({ key, value });
     this.#pinned.push(value);
+    this.#open.recordBytes = value.length;
     this.#open = null;
   }
 
@@ -216,7 +218,8 @@ export class BlockStore {
 
   /** Replaces the block's record with one that has no garbage, or deletes it. */
   #replace(block: Block, value: Uint8Array | null): void {
-    this.#changes.push({ key: blockKey(block.number), value });
+    this.#changes.push({ key: blockKey(block.number), value, freedBytes: block.recordBytes });
+    block.recordBytes = value?.length ?? 0;
     this.#account(block, 0, -block.garbageBytes);
     this.#removedSlots.clear(block);
     this.#sparse.delete(block);

@@ -7,6 +7,8 @@ export class Block {
   /** Approximate sizes of the retained and the removed versions. */
   liveBytes = 0;
   garbageBytes = 0;
+  /** Exact size of the block's record, or 0 while the block is open. */
+  recordBytes = 0;
 
   constructor(number: number) {
     this.number = number;

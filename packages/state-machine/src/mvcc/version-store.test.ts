@@ -189,6 +189,27 @@ test('a block can be read and rewritten again before its rewrite is durable', ()
   assert.ok(!storedText(member).includes('xxx'), 'both values were dropped');
 });
 
+test('a checkpoint reports the size of each block that it rewrites or deletes', () => {
+  const member = new Member();
+  const writeBlock = (): unknown => member.do(txn([put('a', 'x'.repeat(5_000)), put('b', 'kept')]));
+  const removeAndCheck = (key: string): void => {
+    const before = member.store.copy();
+    member.do(compact(member.do(remove(one(key))).revision));
+    while (!member.machine.sweep(100).done);
+    const replaced = member.checkpoint().changes.filter((change) => change.key[0] === tables.historyBlocks);
+    const known = replaced.filter((change) => before.read(change.key) !== undefined);
+    assert.notEqual(known.length, 0);
+    for (const change of known) assert.equal(change.freedBytes, before.read(change.key)?.length);
+  };
+  for (const isLoaded of [false, true]) {
+    writeBlock();
+    member.checkpoint();
+    if (isLoaded) member.restart();
+    removeAndCheck('a');
+    removeAndCheck('b');
+  }
+});
+
 test('a rewrite does not give a damaged value a valid checksum', () => {
   const member = new Member();
   member.do(txn([put('a', 'x'.repeat(5_000)), put('b', 'kept')]));

@@ -1,7 +1,8 @@
 import type { Entry, Index, MemberId, PersistJob, SnapshotMeta } from '@conclave/core';
-import { anchorSyncPeriodMs, sweptRecordsPerBatch } from '../bounds.ts';
+import { anchorSyncPeriodMs, logGarbageBytes, sweptRecordsPerBatch } from '../bounds.ts';
 import { isMemberId, isUuid } from '../identity.ts';
 import type { Level } from '../leveldb/open-level.ts';
+import { SpaceReclaimer } from '../leveldb/space-reclaimer.ts';
 import { SerialQueue } from '../serial-queue.ts';
 import type { LogStore, RecoveredLog } from '../storage.ts';
 import { asStorageError, assertUse, Poison, StorageError } from '../storage-error.ts';
@@ -9,7 +10,7 @@ import type { AnchorFile } from './anchor.ts';
 import { type LogHead, type LogWrite, mergeJobs, type StateSwitch, withPeerStore } from './changes.ts';
 import { advanceMeta, chainAfterSnapshot, encodeMeta, type LogMeta } from './meta.ts';
 import { readEntries } from './read.ts';
-import { metaKey, packEntries, recordKey } from './record.ts';
+import { metaKey, type PackedRecord, packEntries, recordKey } from './record.ts';
 import { chainAt, RecordIndex, type Truncation, takeRecordsPast, truncate } from './truncate.ts';
 
 interface Operation {
@@ -35,10 +36,13 @@ export class LevelLog implements LogStore {
   readonly #anchor: AnchorFile;
   readonly #stateSwitch: StateSwitch;
   readonly #records: RecordIndex;
+  readonly #reclaimer: SpaceReclaimer;
   readonly #queue = new SerialQueue();
   readonly #poison = new Poison();
   #meta: LogMeta;
   #head: LogHead;
+  /** Bytes appended since compacted records were last deleted. */
+  #appendedBytes = 0;
   #persisting = false;
   #truncating: Promise<unknown> | null = null;
   #closed = false;
@@ -49,6 +53,7 @@ export class LevelLog implements LogStore {
     this.#anchor = anchor;
     this.#stateSwitch = stateSwitch;
     this.#records = new RecordIndex(firstIndexes);
+    this.#reclaimer = new SpaceReclaimer(level, logGarbageBytes);
     this.#meta = meta;
     this.#head = { ...recovered };
     this.recovered = recovered;
@@ -119,6 +124,7 @@ export class LevelLog implements LogStore {
       if (!this.#poison.poisoned) await this.#anchor.sync();
     } finally {
       await this.#anchor.close();
+      await this.#reclaimer.stop();
       await this.#level.close();
     }
   }
@@ -140,7 +146,8 @@ export class LevelLog implements LogStore {
     const { records, chain } = packEntries(entries, truncation.chain);
     for (const { first } of records) this.#records.append(first);
     const operations: Operation[] = [];
-    for (const first of [...truncation.remove, ...this.#sweep(base.index)]) {
+    const swept = this.#sweep(base.index);
+    for (const first of [...truncation.remove, ...swept]) {
       operations.push({ key: recordKey(first), value: null });
     }
     for (const { first, value } of [...truncation.rewrite, ...records]) {
@@ -151,6 +158,16 @@ export class LevelLog implements LogStore {
     if (generation !== null) this.#stateSwitch.adopt();
     await this.#anchor.write({ term: hardState.term, vote: hardState.vote, acknowledged });
     this.#syncAnchorLater();
+    this.#reportGarbage(records, swept);
+  }
+
+  /** The sizes of the swept records are unknown. Over time, the log deletes as much as it appends. */
+  #reportGarbage(appended: readonly PackedRecord[], swept: readonly Index[]): void {
+    for (const { value } of appended) this.#appendedBytes += value.length;
+    const lastSwept = swept.at(-1);
+    if (lastSwept === undefined) return;
+    this.#reclaimer.addGarbage(this.#appendedBytes, recordKey(lastSwept));
+    this.#appendedBytes = 0;
   }
 
   /** Returns the meta record of an empty log that starts after a snapshot. */

@@ -1,8 +1,15 @@
 import { basename } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { checkpointSliceBytes, checkpointSliceRecords, scanBatchBytes, scanBatchRecords } from '../bounds.ts';
+import {
+  checkpointSliceBytes,
+  checkpointSliceRecords,
+  scanBatchBytes,
+  scanBatchRecords,
+  stateGarbageBytes,
+} from '../bounds.ts';
 import { scrubTables } from '../leveldb/inspect.ts';
 import type { Level } from '../leveldb/open-level.ts';
+import { SpaceReclaimer } from '../leveldb/space-reclaimer.ts';
 import { SerialQueue } from '../serial-queue.ts';
 import type { Checkpoint, ScanRange, ScrubOptions, StateChange, StateRecord, StateStore } from '../storage.ts';
 import { assertUse, Poison, StorageError } from '../storage-error.ts';
@@ -25,6 +32,7 @@ export interface CheckpointView {
 export class LevelState implements StateStore {
   readonly #level: Level;
   readonly #seed: number;
+  readonly #reclaimer: SpaceReclaimer;
   readonly #queue = new SerialQueue();
   readonly #poison = new Poison();
   #record: CheckpointRecord;
@@ -34,6 +42,7 @@ export class LevelState implements StateStore {
   constructor(level: Level, record: CheckpointRecord) {
     this.#level = level;
     this.#seed = frameSeed(record.storeUuid, record.generation);
+    this.#reclaimer = new SpaceReclaimer(level, stateGarbageBytes);
     this.#record = record;
   }
 
@@ -53,6 +62,7 @@ export class LevelState implements StateStore {
       await this.#queue.run(async () => {
         await this.#poison.guard('the state', async () => this.#write(encodedCheckpoint, next.changes));
         this.#record = record;
+        this.#reportGarbage(next.changes);
       });
     } finally {
       this.#writing = false;
@@ -101,7 +111,7 @@ export class LevelState implements StateStore {
     return this.#queue.run(async () => {
       this.#assertOpen();
       assertUse(this.checkpointed !== null, 'cannot export a snapshot before the first checkpoint');
-      const source = new LevelRecordSource(this.#level, this.#seed);
+      const source = new LevelRecordSource(this.#openView(false));
       return { checkpoint: this.checkpointed, source, bytes: await source.sizeFrom(new Uint8Array(0)) };
     });
   }
@@ -110,6 +120,7 @@ export class LevelState implements StateStore {
     if (this.#closed) return;
     this.#closed = true;
     await this.#queue.idle();
+    await this.#reclaimer.stop();
     await this.#level.close();
   }
 
@@ -139,9 +150,22 @@ export class LevelState implements StateStore {
     }
   }
 
+  #reportGarbage(changes: readonly StateChange[]): void {
+    // A compaction that started in this loop would miss the later keys.
+    const resume = this.#reclaimer.pause();
+    for (const { freedBytes, key } of changes) {
+      if (freedBytes !== undefined) this.#reclaimer.addGarbage(freedBytes, dataKey(key));
+    }
+    resume();
+  }
+
+  #openView(fillCache: boolean): StateView {
+    return new StateView(this.#level, { seed: this.#seed, fillCache, reclaimer: this.#reclaimer });
+  }
+
   async *#scan(range: ScanRange, fillCache: boolean): AsyncGenerator<readonly StateRecord[], void, void> {
     this.#assertOpen();
-    const view = new StateView(this.#level, { seed: this.#seed, fillCache });
+    const view = this.#openView(fillCache);
     try {
       // Reading ahead overlaps disk reads with the caller's work, which speeds up startup.
       for await (const batch of view.scan(range, scanSize, true)) {

@@ -1,5 +1,6 @@
 import { maxSnapshotChunkBytes } from '../bounds.ts';
 import type { Level } from '../leveldb/open-level.ts';
+import type { SpaceReclaimer } from '../leveldb/space-reclaimer.ts';
 import type { RecordSource } from '../snapshot/chunked-export.ts';
 import type { ScanRange, StateRecord } from '../storage.ts';
 import { throwReadError, verifyValue } from './frame.ts';
@@ -16,6 +17,8 @@ export interface ViewOptions {
   readonly seed: number;
   /** Whether reads populate LevelDB's cache. */
   readonly fillCache: boolean;
+  /** Paused until the view is released. */
+  readonly reclaimer: SpaceReclaimer;
 }
 
 type StoredPair = [key: Uint8Array, value: Uint8Array];
@@ -25,11 +28,13 @@ export class StateView {
   readonly #level: Level;
   readonly #options: ViewOptions;
   readonly #snapshot: ReturnType<Level['snapshot']>;
+  readonly #resumeReclaimer: () => void;
 
   constructor(level: Level, options: ViewOptions) {
     this.#level = level;
     this.#options = options;
     this.#snapshot = level.snapshot();
+    this.#resumeReclaimer = options.reclaimer.pause();
   }
 
   /** Yields batches of records. With `readAhead`, LevelDB reads the next batch while the caller processes one. */
@@ -74,6 +79,7 @@ export class StateView {
 
   async release(): Promise<void> {
     await this.#snapshot.close();
+    this.#resumeReclaimer();
   }
 
   #decodeRecords(stored: readonly StoredPair[]): StateRecord[] {
@@ -93,8 +99,8 @@ const exportReadSize = { records: 1024, bytes: maxSnapshotChunkBytes };
 export class LevelRecordSource implements RecordSource {
   readonly #view: StateView;
 
-  constructor(level: Level, seed: number) {
-    this.#view = new StateView(level, { seed, fillCache: false });
+  constructor(view: StateView) {
+    this.#view = view;
   }
 
   async read(from: Uint8Array): Promise<readonly StateRecord[]> {
