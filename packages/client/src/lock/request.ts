@@ -95,7 +95,8 @@ export async function requestLock(
   const slot: SequenceSlot = { sequence: null, assigned: (sequence) => session.grantWaiters.set(sequence, waiter) };
   const send = async (): Promise<Status> => {
     const { result, sentMs } = await session.mutate(mutation, options, slot);
-    return { ...result, sentMs };
+    // V8 is slow to add a property after a spread.
+    return { sentMs, ...result };
   };
   const cancel = (): void => {
     if (slot.sequence !== null) void cleanUp(session, { type: 'lockCancel', sequence: slot.sequence }, options.label);
