@@ -124,11 +124,20 @@ export class Endpoints {
     address.notBeforeMs = nowMs + Math.min(failure.retryAfterMs, bounds.backoffCapMs);
   }
 
-  /** Starts a new round after an established connection is lost. */
+  /**
+   * Records the loss of an established connection, and starts a new round if it broke.
+   *
+   * If the client left, the round goes on until every other address has had its turn. A member without a quorum still
+   * welcomes clients, so they would otherwise keep returning to it.
+   */
   lost(url: string, nowMs: number, end: ConnectionEnd, lastedMs: number): void {
+    const hasLeft = end.kind === 'left';
+    const isRoundOver = !hasLeft || this.#addresses.every((address) => address.isTried || address.url === url);
     for (const address of this.#addresses) {
-      address.isTried = false;
-      if (address.url === url) address.lostMs = nowMs;
+      if (address.url === url) {
+        address.lostMs = nowMs;
+        address.isTried = hasLeft;
+      } else if (isRoundOver) address.isTried = false;
     }
     this.#shortConnections = lastedMs < bounds.stableConnectionMs ? this.#shortConnections + 1 : 0;
     // Stop preferring a member that keeps accepting connections and then dropping them.
