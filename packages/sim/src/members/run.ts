@@ -358,8 +358,6 @@ class MemberRun {
 
   /** Checks liveness: every client can write and read, all locks drain, and all watchers and members catch up. */
   heal(): void {
-    const { electionMs } = this.#settings;
-    const deadline = this.#scheduler.now + healingElections * electionMs + healingClientsMs;
     const waiting = new Set(this.#clients);
     for (const client of this.#clients) {
       client.process.spawn(async () => {
@@ -367,10 +365,7 @@ class MemberRun {
         waiting.delete(client);
       });
     }
-    while (!((this.#access?.tryFinish() ?? true) && waiting.size === 0 && this.#isSettled())) {
-      assertInvariant(this.#scheduler.now < deadline, 'liveness', () => this.#describeUnsettled());
-      this.runUntil(this.#scheduler.now + electionMs / 2);
-    }
+    this.#runUntilSettled('liveness', '', () => (this.#access?.tryFinish() ?? true) && waiting.size === 0);
     for (const observer of this.#observers) observer.onEnd?.(this.#oracle, this.#hosts);
   }
 
@@ -379,14 +374,22 @@ class MemberRun {
     for (const host of this.#hosts) host.crash();
     for (const host of this.#hosts) host.start();
     const committed = this.#oracle.index;
-    const deadline = this.#scheduler.now + healingElections * this.#settings.electionMs + healingClientsMs;
-    while (!(this.#oracle.index > committed && this.#isSettled())) {
-      assertInvariant(
-        this.#scheduler.now < deadline,
-        'durability',
-        () => `recovering ${committed} entries: ${this.#describeUnsettled()}`,
-      );
-      this.runUntil(this.#scheduler.now + this.#settings.electionMs / 2);
+    this.#runUntilSettled('durability', `recovering ${committed} entries: `, () => this.#oracle.index > committed);
+  }
+
+  /**
+   * Runs until `isDone` holds, the clients are idle, and every member has applied what was committed by then. The
+   * members need not reach the same index: with lease checkpoints, distant followers can always be one entry behind.
+   */
+  #runUntilSettled(invariant: string, messagePrefix: string, isDone: () => boolean): void {
+    const { electionMs } = this.#settings;
+    const deadline = this.#scheduler.now + healingElections * electionMs + healingClientsMs;
+    let idleIndex: number | null = null;
+    for (;;) {
+      idleIndex = isDone() && this.#areClientsIdle() ? (idleIndex ?? this.#oracle.index) : null;
+      if (idleIndex !== null && this.#haveAllApplied(idleIndex)) return;
+      assertInvariant(this.#scheduler.now < deadline, invariant, () => messagePrefix + this.#describeUnsettled());
+      this.runUntil(this.#scheduler.now + electionMs / 2);
     }
   }
 
@@ -424,14 +427,16 @@ class MemberRun {
     }
   }
 
-  #isSettled(): boolean {
+  #areClientsIdle(): boolean {
+    const { history, watches } = this.#checkers;
     return (
-      this.#clients.every(({ pending, intents }) => pending + intents === 0) &&
-      this.#checkers.history.isEmpty &&
-      this.#presentHosts().every(
-        (host) => host.member?.applied === this.#oracle.index && host.member.stats.counts.pending === 0,
-      ) &&
-      this.#checkers.watches.isComplete
+      this.#clients.every(({ pending, intents }) => pending + intents === 0) && history.isEmpty && watches.isComplete
+    );
+  }
+
+  #haveAllApplied(index: number): boolean {
+    return this.#presentHosts().every(
+      ({ member }) => member !== null && member.applied >= index && member.stats.counts.pending === 0,
     );
   }
 
