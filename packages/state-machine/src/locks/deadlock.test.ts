@@ -112,3 +112,14 @@ test('the search stops after maxDeadlockSteps, and the request then waits', () =
     assert.equal(codeOf(closing), length === longest ? 'DEADLOCK' : null);
   }
 });
+
+test('the error abbreviates a long cycle and long names', () => {
+  const member = withSessions(1);
+  const length = 100;
+  const nth = (i: number) => lock(`${i % length}`.padEnd(1_000, '.'));
+  for (let i = 1; i <= length; i++) member.do(acquire(nth(i)), session(1, i));
+  for (let i = 1; i < length; i++) member.do(acquire(nth(i + 1), { heldLocks: [i] }), session(1, length + i));
+  const { response } = member.do(acquire(nth(1), { heldLocks: [length] }), session(1, 2 * length));
+  assert.ok(response?.type === 'error' && response.code === 'DEADLOCK', 'the cycle was not found');
+  assert.match(response.message, / → 92 more → /);
+});

@@ -7,7 +7,7 @@
 // Sessions are not nodes, because one session can serve many independent tasks. A request needs all its blockers to
 // finish, so every cycle is a real deadlock. That is not true for semaphores, where any holder can free permits, so
 // semaphore claims have no edges.
-import { ProtocolError } from '@conclave/protocol';
+import { ProtocolError, printable } from '@conclave/protocol';
 import { maxDeadlockSteps } from '../bounds.ts';
 import { invariant } from '../errors.ts';
 import { type Claim, inGrantOrder, type Lock, type LockRequest, requestName } from './lock.ts';
@@ -110,23 +110,18 @@ function tracePath(last: Wait, reachedFrom: ReadonlyMap<LockRequest, Wait>): Wai
   return path.toReversed();
 }
 
+/** A cycle can have thousands of links, and every member builds the message while it applies the entry. */
+const maxShownLinks = 8;
+
 /** Shows each awaited lock with its waiter's session and sequence: `lock "a" (7:3) → lock "b" (9:1) → …`. */
 export function deadlockError(waits: readonly Wait[]): ProtocolError {
   const principal = waits[0]?.request.session?.owner;
-  const links = waits.map(({ lock: { name }, request }) => {
+  const links = waits.slice(0, maxShownLinks).map(({ lock: { name }, request }) => {
     // The requester may have no permission to learn the names of these locks.
     if (request.session?.owner !== principal) return 'a request of another principal';
-    return `${name.kind} "${escapeBytes(name.name)}" (${requestName(request.owner, request.sequence)})`;
+    return `${name.kind} "${printable(name.name)}" (${requestName(request.owner, request.sequence)})`;
   });
+  if (waits.length > maxShownLinks) links.push(`${waits.length - maxShownLinks} more`);
   const cycle = [...links, links[0]].join(' → ');
   return new ProtocolError('DEADLOCK', `the request would deadlock: ${cycle}`, 'not-applied', { cycle });
-}
-
-function escapeBytes(bytes: Uint8Array): string {
-  let text = '';
-  for (const byte of bytes) {
-    const isPrintable = byte >= 0x20 && byte <= 0x7e;
-    text += isPrintable ? String.fromCharCode(byte) : `\\x${byte.toString(16).padStart(2, '0')}`;
-  }
-  return text;
 }
