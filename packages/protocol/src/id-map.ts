@@ -12,6 +12,8 @@ const hashMultiplier = 0x9e37_79b1;
  * to the next. Once one of them is promoted to the old generation, that chain keeps deleted entries alive until the
  * next major GC. In a read workload, this retained a third of a client's allocations. `IdMap` keeps no reference to a
  * deleted entry.
+ *
+ * The hash has no secret, so an untrusted party must not choose the IDs.
  */
 export class IdMap<T> {
   /** 0 marks a free slot. */

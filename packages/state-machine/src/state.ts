@@ -1,5 +1,4 @@
 import type { LeaseId, Revision } from '@conclave/protocol';
-import sorted from 'sorted-btree';
 import { RulesRecord } from './access/rules.ts';
 import { Shares } from './bounds.ts';
 import { ChangeTracker } from './checkpoint/change-tracker.ts';
@@ -16,6 +15,7 @@ import { PrefixQuotas } from './quotas/prefix-quotas.ts';
 import { PrincipalCounter, PrincipalQuotas } from './quotas/principal-quotas.ts';
 import { IdempotencyKeys } from './sessions/idempotency-keys.ts';
 import type { Lease, SessionLease } from './sessions/lease.ts';
+import { type SortedMap, sortedMap } from './sorted-map.ts';
 
 /** The in-memory state that all operations work on. */
 export interface State {
@@ -29,7 +29,7 @@ export interface State {
   readonly leases: Map<LeaseId, Lease>;
   /** Sessions, keyed by the hash of their secret as a Latin-1 string. */
   readonly secrets: Map<string, SessionLease>;
-  readonly locks: SortedMap<Lock>;
+  readonly locks: SortedMap<string, Lock>;
   /** Ended holds that are still in their lock delay, keyed by `requestName`. */
   readonly delayed: Map<string, LockRequest>;
   readonly past: PastLocks;
@@ -91,20 +91,4 @@ export class Counters implements StoredRecord {
   high = 0;
   low = 0;
   stored = false;
-}
-
-// sorted-btree is CommonJS, and Node.js wraps its default export once more than bundlers do.
-type BTreeClass = typeof sorted extends { readonly default: infer Class } ? Class : typeof sorted;
-const BTree: BTreeClass = 'default' in sorted ? sorted.default : sorted;
-
-/** A map sorted by its Latin-1 string keys. */
-export type SortedMap<V> = InstanceType<typeof BTree<string, V>>;
-
-export function sortedMap<V>(): SortedMap<V> {
-  return new BTree<string, V>(undefined, compareKeys);
-}
-
-function compareKeys(a: string, b: string): number {
-  if (a < b) return -1;
-  return a === b ? 0 : 1;
 }

@@ -1,7 +1,8 @@
-import { type ClientAddress, IdMap, type LeaseId } from '@conclave/protocol';
+import type { ClientAddress, LeaseId } from '@conclave/protocol';
 import type { StoredRecord } from '../encoding/tables.ts';
 import type { LockRequest } from '../locks/lock.ts';
 import type { Version } from '../mvcc/version.ts';
+import { type SortedMap, sortedMap } from '../sorted-map.ts';
 import { ResponseRing } from './response-ring.ts';
 
 /** A replicated TTL that keys can be attached to. A session is a lease with lock requests and cached responses. */
@@ -55,8 +56,11 @@ export class Session {
   /** Epoch of the last resumption, initially 0. New commands with an older epoch are rejected. */
   epoch: number;
 
-  /** Waiting and granted lock requests, by sequence number. */
-  readonly requests: IdMap<LockRequest> = new IdMap();
+  /**
+   * Waiting and granted lock requests, by sequence number. The client chooses those numbers, and could make all of them
+   * collide in an `IdMap` or a `Map`.
+   */
+  readonly requests: SortedMap<number, LockRequest> = sortedMap();
   /** Upper bounds on the changes and event bytes needed to end all `requests`. */
   requestWeight = 0;
   requestEventBytes = 0;
