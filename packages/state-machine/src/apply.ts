@@ -69,7 +69,7 @@ export function applyCommand(state: State, entry: CommandEntry, command: Command
   const { counters } = state;
   // A new leader's clock may lag behind its predecessor's, but cluster time must not go backward.
   counters.clusterTimeMs = Math.max(counters.clusterTimeMs, entry.payload.clusterTimeMs);
-  evictExpired(state);
+  if (command === entry.payload.commands[0]) evictExpired(state);
   const { identity, operation } = command;
   let session: SessionLease | null = null;
   let sequence = 0;

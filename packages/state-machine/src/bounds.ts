@@ -44,7 +44,7 @@ const maxLockBytes = 1_073_741_824;
 /** Largest response that is cached in full for an idempotency key. */
 export const maxIdempotentResponseBytes = 4_096;
 
-/** Maximum number of expired idempotency keys that one command evicts. This takes about a millisecond. */
+/** Maximum number of expired idempotency keys that one entry evicts. This takes about a millisecond. */
 export const maxEvictionsPerEntry = 512;
 
 /**

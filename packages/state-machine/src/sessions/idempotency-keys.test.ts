@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { limits, type Operation } from '@conclave/protocol';
-import { type Header, Member } from '../../testing/member.ts';
+import { commandOf, encodeEntry, type Header, Member } from '../../testing/member.ts';
 import { one, put, remove } from '../../testing/operations.ts';
 import { bytes } from '../../testing/plain.ts';
 import type { Applied } from '../apply.ts';
@@ -105,11 +105,12 @@ test('operator commands use a reserved quota when the client has used up its sha
   assert.equal(isAccepted(member.do(commands[0]!, withKey('other', { client: { ...client, port: 2 } }))), true);
 });
 
-test('one entry removes a bounded number of expired keys', () => {
+test('one entry removes a bounded number of expired keys, however many commands it has', () => {
   const member = new Member();
   for (let i = 0; i < maxEvictionsPerEntry * 2; i++) member.do(write, withKey(`${i}`));
   member.checkpoint();
-  member.do(write, { clusterTimeMs: limits.idempotencyTtlMs });
+  const command = encodeEntry([commandOf(write), commandOf(write)], { clusterTimeMs: limits.idempotencyTtlMs });
+  member.apply({ term: 1, command });
   const { changes } = member.machine.takeCheckpoint();
   assert.equal(changes.filter(({ value }) => value === null).length, maxEvictionsPerEntry);
 });

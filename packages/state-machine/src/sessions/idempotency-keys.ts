@@ -149,7 +149,7 @@ export function cacheResponseByKey(
   tracker.markDirty(record);
 }
 
-/** Evicts a bounded number of expired keys. Every command calls it, which spreads out the work. */
+/** Evicts a bounded number of expired keys. Every entry with commands calls it once, which spreads out the work. */
 export function evictExpired({ counters, idempotencyKeys, tracker }: State): void {
   for (let left = maxEvictionsPerEntry; left > 0; left--) {
     const expired = idempotencyKeys.takeExpired(counters.clusterTimeMs);
