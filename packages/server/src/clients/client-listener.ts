@@ -144,7 +144,7 @@ export class ClientListener {
       connection.charge(tookMs - handledMs);
       handledMs = 0;
     });
-    const flow = this.#largeMessages.watch(client, transport, input);
+    const flow = this.#largeMessages.watch(client, transport, input, (): string => connection.address.host);
     const liftLimit = limitInput(transport, bounds.maxBytesBeforeWelcome, () => {
       const fields = { address: transport.remoteAddress, limitBytes: bounds.maxBytesBeforeWelcome };
       this.#log.warn(fields, 'closed a client connection that sent too much before its welcome');

@@ -71,7 +71,7 @@ class FakeConnection {
     this.transport = Object.assign(new EventEmitter(), { remoteAddress });
     const pauses = { pause: () => (this.isPaused = true), resume: () => (this.isPaused = false) };
     const socket = Object.assign(this.socket, { ...pauses, terminate: () => this.close() }) as unknown as WebSocket;
-    this.flow = messages.watch(socket, this.transport as unknown as Socket, pauses);
+    this.flow = messages.watch(socket, this.transport as unknown as Socket, pauses, () => remoteAddress);
   }
 
   receive(bytes: number): void {

@@ -112,10 +112,10 @@ export class LargeMessages {
 
   /**
    * Tracks the messages of `socket` until it closes. Returns the flow control for the member to use. While the member
-   * keeps the socket paused, a large message retains its slot.
+   * keeps the socket paused, a large message retains its slot. `client` returns the name whose share the slot counts
+   * against, which changes when the connection is authenticated.
    */
-  watch(socket: WebSocket, transport: Socket, flow: FlowControl): FlowControl {
-    const client = clientIdentity(transport.remoteAddress);
+  watch(socket: WebSocket, transport: Socket, flow: FlowControl, client: () => string): FlowControl {
     let receivedBytes = 0;
     let isBacklogged = false;
     /** Aborting it frees the slot. */
@@ -146,7 +146,7 @@ export class LargeMessages {
       const { signal } = slot;
       restartTimeout();
       flow.pause();
-      void this.#slots.take(client, signal).then(() => {
+      void this.#slots.take(client(), signal).then(() => {
         if (!signal.aborted && !isBacklogged) restartTimeout();
         flow.resume();
       });

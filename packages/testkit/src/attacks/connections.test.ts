@@ -1,4 +1,4 @@
-// Attacks on the client port that need no credentials. On Linux, every address in 127.0.0.0/8 can be a source.
+// Attacks on the client port that need no permissions. On Linux, every address in 127.0.0.0/8 can be a source.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { Duplex } from 'node:stream';
 import { after, test } from 'node:test';
 import { connect as connectTls } from 'node:tls';
-import { subprotocol } from '@conclave/protocol';
+import { encodeClientFrame, subprotocol } from '@conclave/protocol';
 import { WebSocket } from 'ws';
 import { conclaveWithFileLimit } from '../processes/conclave-program.ts';
 import { requires } from '../processes/requires.ts';
@@ -64,6 +64,28 @@ test('bytes-before-welcome: a large message ends the connection, but only before
   await once(socket, 'close');
   assert.match(cluster.log.join(), /sent too much before its welcome/);
   await cluster.admin.put('large', Buffer.alloc(500_000));
+});
+
+test('unfinished-messages: one principal cannot take the large message slots of others at its address', async () => {
+  const credentials = await cluster.tokenFor('eve');
+  const versions = { minVersion: 1, maxVersion: 1 };
+  const hello = { type: 'hello', ...versions, author: null, clusterId: null, credentials, sessions: [] } as const;
+  const sockets = await Promise.all(
+    Array.from({ length: 70 }, async () => {
+      const socket = new WebSocket(cluster.endpoints[0] ?? '', subprotocol, { ca: cluster.ca });
+      await once(socket, 'open');
+      socket.send(encodeClientFrame([hello]));
+      await once(socket, 'message');
+      await new Promise((resolve) => socket.send(Buffer.alloc(70_000), { fin: false }, resolve));
+      return socket;
+    }),
+  );
+  try {
+    // The first put gives the member time to read the unfinished messages.
+    for (const key of ['first', 'second']) await cluster.admin.put(key, Buffer.alloc(500_000), { timeoutMs: 10_000 });
+  } finally {
+    for (const socket of sockets) socket.terminate();
+  }
 });
 
 test('connection-flood: during 20,000 connections, the member writes its log and keeps its clients', {
