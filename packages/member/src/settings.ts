@@ -294,6 +294,8 @@ export const bounds = {
   maxDeliveredBytes: 8_388_608,
   /** Limit on filters × revisions while applying entries. Beyond it, widely watched keys are served from history. */
   liveChecksPerTurn: 16_384,
+  /** Selectors to add to or remove from the index of live watches in one step. A client can have 200,000. */
+  indexedSelectorsPerStep: 512,
   /** Size of one history read, which unsynced watches share. */
   historyPageBytes: 131_072,
   /** Keys per message of a watch's initial snapshot. */

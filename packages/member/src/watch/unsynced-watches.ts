@@ -1,4 +1,4 @@
-import { encodeEntries, ProtocolError, type Range, type Revision } from '@conclave/protocol';
+import { encodeEntries, ProtocolError, type Range } from '@conclave/protocol';
 import { type HistoryPage, type Response, type StateMachine, toProtocolError } from '@conclave/state-machine';
 import type { MemberContext } from '../component.ts';
 import type { Clock, Timers } from '../environment.ts';
@@ -187,15 +187,22 @@ export class UnsyncedWatches {
       fanout.send();
       workBytes += fanout.workBytes;
     }
-    for (const watch of group) if (!stalled.has(watch)) this.#advance(watch, resumeAt, done && resumeAt === next);
-    return bytes;
+    const served = group.filter((watch) => !stalled.has(watch));
+    for (const watch of served) watch.next = Math.max(watch.next, resumeAt);
+    return done && resumeAt === next ? bytes + this.#finishCatchUp(served) : bytes;
   }
 
-  #advance(watch: Watch, next: Revision, isCurrent: boolean): void {
-    watch.next = Math.max(watch.next, next);
-    // The page may have overflowed the outbox, which closes the connection and removes the watch.
-    if (!isCurrent || !this.#waiting.delete(watch)) return;
-    this.#listener.caughtUp(watch);
+  /** Makes a bounded number of the watches live. If others must wait, returns enough bytes to end the turn. */
+  #finishCatchUp(watches: readonly Watch[]): number {
+    let selectors = 0;
+    for (const watch of watches) {
+      if (selectors >= bounds.indexedSelectorsPerStep) return bounds.catchUpBytesPerTurn;
+      // The page may have overflowed the outbox, which closes the connection and removes the watch.
+      if (!this.#waiting.delete(watch)) continue;
+      if (watch.filter.live.size === 0) selectors += watch.filter.selectors.length;
+      this.#listener.caughtUp(watch);
+    }
+    return 0;
   }
 
   #sendSnapshotPage(watch: Watch): number {

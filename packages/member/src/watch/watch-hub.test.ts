@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { compact, put, remove, txn } from '../../../state-machine/testing/operations.ts';
 import { key, type WatchConnection, WatchWorld } from '../../testing/watching.ts';
 import { bounds } from '../settings.ts';
+import { WatchIndex } from './watch-index.ts';
 
 const singleKey = (name: string) => ({ key: key(name), end: null });
 const onlyA = { selectors: [singleKey('a')] };
@@ -216,4 +217,42 @@ test('history that piled up because a client withheld credit is throttled', (con
   throttled.mock.restore();
   world.advance(1_000);
   assert.equal(client.transcript(1).length, revisions);
+});
+
+test('watches with many selectors leave and rejoin the index over several turns', (context) => {
+  const world = new WatchWorld();
+  const client = world.client();
+  const ids = Array.from({ length: 40 }, (_, i) => i + 1);
+  for (const id of ids) {
+    const others = Array.from({ length: 63 }, (_, i) => ({ key: key(`b/${id}/${i}`), end: null }));
+    client.watch(id, { selectors: [{ key: key('a'), end: null }, ...others], creditBytes: 1 });
+  }
+  const mocks = (['add', 'remove'] as const).map((name) => context.mock.method(WatchIndex.prototype, name).mock);
+  const updates = (): number => mocks.reduce((sum, mock) => sum + mock.callCount(), 0);
+  const step = (run: () => void): void => {
+    const before = updates();
+    run();
+    assert.ok(updates() - before <= bounds.indexedSelectorsPerStep, `one step made ${updates() - before} updates`);
+  };
+  const write = (): void => {
+    step(() => world.do({ type: 'put', key: key('a'), value: key('v'), lease: null, returnPrevious: false }));
+    for (let turn = 0; turn < 10; turn++) step(() => world.turn());
+  };
+  write();
+  write();
+  for (const id of ids) client.client.credit({ type: 'watchCredit', watch: id, bytes: 1_000 });
+  write();
+  write();
+  assert.equal(updates(), 2 * 64 * ids.length);
+  for (const id of ids) assert.deepEqual(client.transcript(id), ['1: a=v', '2: a=v', '3: a=v', '4: a=v']);
+});
+
+test('canceled watches do not accumulate in the index', (context) => {
+  const client = new WatchWorld().client();
+  const { mock } = context.mock.method(WatchIndex.prototype, 'remove');
+  for (let id = 1; id <= 100; id++) {
+    client.watch(id, { selectors: [singleKey(`${id}`)] });
+    client.client.cancel({ type: 'watchCancel', watch: id });
+  }
+  assert.equal(mock.callCount(), 99);
 });

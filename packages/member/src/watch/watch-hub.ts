@@ -41,8 +41,11 @@ export class WatchHub implements Component {
   readonly #timers: Timers;
   readonly #watches = new Set<Watch>();
   readonly #filters = new Map<string, WatchFilter>();
-  /** The filters that have at least one live watch. */
+  /** The filters that have at least one live watch, and those in `#idle`. */
   readonly #live = new WatchIndex<WatchFilter>();
+  /** Filters that have lost their last live watch. They leave the index over the next turns. */
+  readonly #idle = new Set<WatchFilter>();
+  #isPruneScheduled = false;
   readonly #unsynced: UnsyncedWatches;
   /** Watches with a pending progress request. */
   readonly #awaitingProgress = new Set<Watch>();
@@ -153,7 +156,7 @@ export class WatchHub implements Component {
   #matchFilters({ events }: RevisionEvents): Set<WatchFilter> {
     const filters = new Set<WatchFilter>();
     const addFilter = (filter: WatchFilter): void => {
-      filters.add(filter);
+      if (filter.live.size > 0) filters.add(filter);
     };
     this.#live.match(events.map(keyOf), addFilter);
     return filters;
@@ -175,7 +178,11 @@ export class WatchHub implements Component {
     if (watch.phase === 'ended') return;
     watch.phase = 'live';
     const { client, filter } = watch;
-    if (filter.live.size === 0) for (const range of filter.selectors) this.#live.add(range, filter);
+    if (filter.live.size === 0 && !this.#idle.delete(filter)) {
+      // Idle filters count against no quota, so a client must not be able to add filters faster than they leave.
+      this.#prune(filter.selectors.length);
+      for (const range of filter.selectors) this.#live.add(range, filter);
+    }
     const watches = filter.live.get(client);
     if (watches === undefined) filter.live.set(client, new Set([watch]));
     else watches.add(watch);
@@ -187,7 +194,29 @@ export class WatchHub implements Component {
     const watches = filter.live.get(client);
     watches?.delete(watch);
     if (watches?.size === 0) filter.live.delete(client);
-    if (filter.live.size === 0) for (const range of filter.selectors) this.#live.remove(range, filter);
+    if (filter.live.size > 0) return;
+    this.#idle.add(filter);
+    this.#schedulePrune();
+  }
+
+  #schedulePrune(): void {
+    if (this.#isPruneScheduled || this.#idle.size === 0) return;
+    this.#isPruneScheduled = true;
+    this.#timers.soon(() => {
+      this.#isPruneScheduled = false;
+      this.#prune(bounds.indexedSelectorsPerStep);
+      this.#schedulePrune();
+    });
+  }
+
+  /** Removes idle filters from the index until at least this many selectors have left it. */
+  #prune(selectors: number): void {
+    for (const filter of this.#idle) {
+      if (selectors <= 0) return;
+      selectors -= filter.selectors.length;
+      this.#idle.delete(filter);
+      for (const range of filter.selectors) this.#live.remove(range, filter);
+    }
   }
 
   /** Cuts a slow watcher off from live events. It resumes from history at revision `next`. */
