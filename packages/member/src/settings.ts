@@ -277,6 +277,8 @@ export const bounds = {
   lowDiskTransferIntervalMs: 10_000,
   /** Further expiries are delayed, but never dropped. */
   maxExpiriesPerSecond: 1_000,
+  /** Leases that one tick queues for expiry. This is more than clients can create in that time. */
+  maxOverdueLeasesPerTick: 10_000,
   /** The mass expiry alarm fires when at least this share and this number of leases expire within the window. */
   expiryAlarmShare: 0.2,
   minExpiriesForAlarm: 20,

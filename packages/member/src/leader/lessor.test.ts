@@ -28,11 +28,12 @@ class Fixture {
   readonly lessor: Lessor;
   #timers: Timer[] = [];
 
-  constructor(leases: readonly { readonly lease: LeaseId; readonly ttlMs: number }[]) {
+  constructor(leases: readonly { readonly lease: LeaseId; readonly ttlMs: number; readonly owner?: string }[]) {
+    const owners = new Map(leases.map(({ lease, owner }) => [lease, owner ?? null]));
     const deadlines = { leases: leases.map((other) => ({ ...other, generation, remainingMs: null })), delays: [] };
     const context = stubContext({
       settings: { heartbeatMs },
-      machine: { deadlines: () => deadlines },
+      machine: { deadlines: () => deadlines, ownerOf: (lease: LeaseId) => owners.get(lease) },
       clock: { nowMs: () => this.nowMs, wallMs: () => 0 },
       timers: {
         after: (delayMs: number, run: () => void) => this.#after(delayMs, run),
@@ -169,4 +170,23 @@ test('a mass expiry is reported once and is not delayed', () => {
   const few = new Fixture(leases.slice(10));
   few.runFor(2_000);
   assert.deepEqual([few.expired.size, few.warnings], [15, []]);
+});
+
+test("one principal's overdue leases do not delay the expiry of another's", () => {
+  const flood = Array.from({ length: 5_000 }, (_, n) => ({ lease: n + 2, ttlMs: 1_000, owner: 'eve' }));
+  const fixture = new Fixture([...flood, { lease: 1, ttlMs: 1_550, owner: 'ana' }]);
+  fixture.runFor(1_950);
+  assert.equal(fixture.expired.get(1), 1_600 + fixture.confirmationMs);
+  assert.equal(fixture.expired.size, 1_000);
+});
+
+test('a write saves an overdue lease that waits for the rate limit', () => {
+  const fixture = new Fixture(Array.from({ length: 300 }, (_, n) => ({ lease: n + 1, ttlMs: 1_000 + n / 1_000 })));
+  fixture.pause(50);
+  fixture.runFor(1_100);
+  fixture.lessor.touch(300);
+  fixture.runFor(990);
+  assert.deepEqual([fixture.expired.size, fixture.expired.has(300)], [299, false]);
+  fixture.runFor(100);
+  assert.equal(fixture.expired.has(300), true);
 });

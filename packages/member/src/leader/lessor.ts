@@ -8,6 +8,7 @@ import { DeadlineHeap } from './deadline-heap.ts';
 import type { ExpiryAlarm } from './expiry-alarm.ts';
 import type { InternalProposer } from './leader.ts';
 import { LeaseCheckpoints, type LeaseTime } from './lease-checkpoints.ts';
+import { OverdueLeases } from './overdue-leases.ts';
 
 interface LessorDependencies {
   readonly barrier: Pick<ReadBarrier, 'wait'>;
@@ -43,6 +44,8 @@ export class Lessor {
   readonly #tickMs: number;
   readonly #leases = new Map<LeaseId, Lease>();
   readonly #deadlines = new DeadlineHeap<LeaseId>();
+  /** Leases that have left `#deadlines` and wait for their turn to expire. A renewal still saves them. */
+  readonly #overdue = new OverdueLeases();
   /** Overdue leases for which leadership is being confirmed. A renewal still saves them. */
   readonly #confirming = new Set<LeaseId>();
   /** Leases whose expiry was proposed, with the renewals that wait for the outcome. */
@@ -164,12 +167,17 @@ export class Lessor {
     const tracked = this.#leases.get(lease);
     if (tracked === undefined) return null;
     const deadlineMs = arrivedMs + tracked.ttlMs;
-    if (deadlineMs > (this.#deadlines.deadlineOf(lease) ?? 0)) this.#deadlines.set(lease, deadlineMs);
+    if (deadlineMs > (this.#deadlines.deadlineOf(lease) ?? 0)) this.#setDeadline(lease, deadlineMs);
     return tracked.ttlMs;
   }
 
   #track(lease: LeaseId, { generation, ttlMs }: Lease, deadlineMs: number): void {
     this.#leases.set(lease, { generation, ttlMs });
+    this.#setDeadline(lease, deadlineMs);
+  }
+
+  #setDeadline(lease: LeaseId, deadlineMs: number): void {
+    this.#overdue.delete(lease);
     this.#deadlines.set(lease, deadlineMs);
   }
 
@@ -181,6 +189,7 @@ export class Lessor {
   #forget(lease: LeaseId): void {
     this.#leases.delete(lease);
     this.#deadlines.delete(lease);
+    this.#overdue.delete(lease);
     this.#confirming.delete(lease);
     this.#checkpoints.forget(lease);
     this.#resumeRenewals(lease);
@@ -202,7 +211,7 @@ export class Lessor {
     const dueMs = Math.min(this.#deadlines.nextMs(), this.#delayDeadlines.nextMs());
     const nextTickMs = this.#lastTickMs + this.#tickMs;
     // Leases that the rate limit deferred wait for the next regular tick. An immediate tick would spin.
-    const atMs = dueMs <= this.#lastTickMs ? nextTickMs : Math.min(dueMs, nextTickMs);
+    const atMs = dueMs <= this.#lastTickMs || this.#overdue.size > 0 ? nextTickMs : Math.min(dueMs, nextTickMs);
     if (!this.#isRunning || atMs === this.#timerAtMs) return;
     this.#timer?.();
     this.#timerAtMs = atMs;
@@ -223,7 +232,10 @@ export class Lessor {
     for (const key of this.#delayDeadlines.takeDue(nowMs, bounds.maxExpiriesPerSecond)) this.#endDelay(key);
     const perTick = Math.max(1, Math.floor((bounds.maxExpiriesPerSecond * this.#tickMs) / 1_000));
     const inFlight = this.#expiring.size + this.#confirming.size;
-    const due = this.#deadlines.takeDue(nowMs, Math.max(0, perTick - inFlight));
+    for (const lease of this.#deadlines.takeDue(nowMs, bounds.maxOverdueLeasesPerTick)) {
+      this.#overdue.add(lease, this.#context.machine.ownerOf(lease) ?? null);
+    }
+    const due = this.#overdue.take(perTick - inFlight).filter((lease) => !this.#expiring.has(lease));
     if (due.length > 0) this.#expire(due, nowMs);
     this.#checkpoints.tick(this.#tickMs);
     this.#armTimer();
@@ -242,7 +254,7 @@ export class Lessor {
         const renewed = this.#deadlines.deadlineOf(lease) !== undefined;
         if (renewed) continue;
         if (confirmed && tookMs <= survivablePauseMs(tracked.ttlMs)) this.#proposeExpiry(lease, tracked.generation);
-        else this.#deadlines.set(lease, nowMs + tracked.ttlMs);
+        else this.#setDeadline(lease, nowMs + tracked.ttlMs);
       }
       this.#extendAfterOutage('no majority confirmed this leader', tookMs);
       this.#armTimer();
@@ -269,7 +281,7 @@ export class Lessor {
     for (const [lease, { ttlMs }] of this.#leases) {
       if (outageMs <= survivablePauseMs(ttlMs) || this.#expiring.has(lease)) continue;
       extended++;
-      this.#deadlines.set(lease, nowMs + ttlMs);
+      this.#setDeadline(lease, nowMs + ttlMs);
     }
     this.#context.log.warn(
       { forMs: Math.round(outageMs), leases: extended },
