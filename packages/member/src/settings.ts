@@ -292,7 +292,7 @@ export const bounds = {
   /** Memory of all watches, and the block size in which it is counted. */
   maxWatchBytes: 268_435_456,
   watchBlockBytes: 65_536,
-  /** Bytes of one revision to deliver in one turn. The remaining watches catch up from history. */
+  /** Bytes to deliver for one revision, and for the earlier ones of its turn. Other watches catch up from history. */
   maxDeliveredBytes: 8_388_608,
   /** Limit on filters × revisions while applying entries. Beyond it, widely watched keys are served from history. */
   liveChecksPerTurn: 16_384,

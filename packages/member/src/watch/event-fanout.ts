@@ -10,6 +10,8 @@ export const deferredEvents: Uint8Array = new Uint8Array();
 
 /** Minimum cost of matching one selector against one event, in bytes that could be encoded in the same time. */
 const bytesPerMatch = 16;
+/** Cost of passing a revision to one watch, in the same unit. */
+const bytesPerWatch = 16;
 
 /** Sends one revision to many watches. Each distinct set of events is encoded once, and sent once per connection. */
 export class EventFanout {
@@ -61,6 +63,7 @@ export class EventFanout {
   }
 
   add(watch: Watch, bytes: Uint8Array): void {
+    this.#bytes += bytesPerWatch;
     let batches = this.#batches.get(watch.client);
     if (batches === undefined) {
       batches = new Map();

@@ -256,3 +256,19 @@ test('canceled watches do not accumulate in the index', (context) => {
   }
   assert.equal(mock.callCount(), 99);
 });
+
+test('the puts of one entry share a budget for live events, and the watches catch up afterward', () => {
+  const world = new WatchWorld();
+  const keys = Array.from({ length: 12 }, (_, i) => `k${i}`);
+  for (const name of keys) world.do(put(name, 'x'.repeat(1_000_000)));
+  const clients = keys.map((name) => {
+    const client = world.client();
+    client.watch(1, { selectors: [singleKey(name)], previous: true });
+    return client;
+  });
+  for (const name of keys) world.hub.publish(world.state.do(put(name, '')).events ?? assert.fail('no events'));
+  const behind = clients.filter(({ client }) => client.lagBehind(world.state.machine.revision).watchesBehind > 0);
+  assert.equal(behind.length, 7);
+  world.settle();
+  for (const client of clients) assert.equal(client.transcript(1).length, 1);
+});

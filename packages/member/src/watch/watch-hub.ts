@@ -54,6 +54,8 @@ export class WatchHub implements Component {
   #isPollScheduled = false;
   /** Filters that were checked against the current batch of applied entries. */
   #checks = 0;
+  /** Work for the current batch, in bytes. The applier cannot yield between the revisions of one entry. */
+  #workBytes = 0;
 
   constructor(context: MemberContext) {
     this.#meters = context.meters;
@@ -131,7 +133,9 @@ export class WatchHub implements Component {
     if (filters.size === 0) return;
     const fanout = new EventFanout(revision, this.#meters);
     const nowMs = this.#clock.nowMs();
-    const isDeferred = this.#checks >= bounds.liveChecksPerTurn && filters.size > bounds.maxUnthrottledFanOut;
+    const isDeferred =
+      this.#workBytes >= bounds.maxDeliveredBytes ||
+      (this.#checks >= bounds.liveChecksPerTurn && filters.size > bounds.maxUnthrottledFanOut);
     this.#checks += filters.size;
     for (const filter of filters) {
       // Watches that exceed this turn's budget read the revision from history later.
@@ -150,6 +154,7 @@ export class WatchHub implements Component {
       }
     }
     fanout.send();
+    this.#workBytes += fanout.workBytes;
   }
 
   /** Returns the filters that select at least one key of the revision. */
@@ -242,6 +247,7 @@ export class WatchHub implements Component {
   /** Completes the progress requests whose revision has been reached. */
   appliedUpTo(): void {
     this.#checks = 0;
+    this.#workBytes = 0;
     const { revision } = this.#machine;
     if (this.#nextProgressRevision > revision) return;
     this.#sendProgress(
