@@ -69,6 +69,11 @@ export class Outbox implements WatchOutbox {
     return bytes > bounds.maxClientBufferedBytes || !this.#share.hasRoom(bytes);
   }
 
+  /** Returns whether this connection's share of memory has room for `bytes` of watch events. Small ones always fit. */
+  hasRoomForEvents(bytes: number): boolean {
+    return bytes <= bounds.unsentBlockBytes || this.#share.hasRoom(this.#socket.bufferedBytes + this.#bytes + bytes);
+  }
+
   /** Returns whether a small response may bypass the scheduler: little is unsent, and this turn has time left. */
   tryFastPath(): boolean {
     return this.#socketBytes + this.#bytes <= bounds.unsentBlockBytes && this.#flusher.tryFastPath();

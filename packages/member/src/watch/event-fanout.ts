@@ -44,6 +44,11 @@ export class EventFanout {
     return this.#bytes >= bounds.maxDeliveredBytes;
   }
 
+  /** Returns whether the budget allows this watch. The first connection always fits, however large the events are. */
+  accepts({ client }: Watch): boolean {
+    return !this.isFull || this.#batches.size === 0 || this.#batches.has(client);
+  }
+
   /** Returns the encoded events that pass the filter, or `null` if there are none. */
   bytesFor(filter: WatchFilter): Uint8Array | null {
     const { events } = this.#revision;

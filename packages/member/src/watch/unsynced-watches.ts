@@ -174,7 +174,8 @@ export class UnsyncedWatches {
         if (events === null) continue;
         for (const watch of watches) {
           if (revision.revision < watch.next || stalled.has(watch)) continue;
-          if (isOverBudget || !watch.canReceive) {
+          if (!watch.client.outbox.hasRoomForEvents(events.length)) watch.blockedBytes = events.length;
+          if (isOverBudget || !fanout.accepts(watch) || !watch.canReceive) {
             watch.next = revision.revision;
             stalled.add(watch);
             continue;

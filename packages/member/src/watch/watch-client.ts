@@ -25,6 +25,7 @@ import type { WatchHub } from './watch-hub.ts';
 export interface WatchOutbox {
   readonly budget: Budget;
   readonly isCongested: boolean;
+  hasRoomForEvents(bytes: number): boolean;
   add(message: MemberMessage): void;
 }
 

@@ -272,3 +272,45 @@ test('the puts of one entry share a budget for live events, and the watches catc
   world.settle();
   for (const client of clients) assert.equal(client.transcript(1).length, 1);
 });
+
+test('a large revision reaches a bounded number of connections per turn, even if they share a filter', () => {
+  const world = new WatchWorld();
+  const clients = Array.from({ length: 30 }, () => world.client());
+  for (const client of clients) client.watch(1);
+  world.do(put('a', 'x'.repeat(1_000_000)));
+  const served = (): number =>
+    clients.filter(({ messages }) => messages.some(({ type }) => type === 'watchEvents')).length;
+  for (let turn = 0; turn < 20; turn++) {
+    const before = served();
+    world.turn();
+    assert.ok(served() - before <= 16, `one turn served ${served() - before} connections`);
+  }
+  assert.equal(served(), clients.length);
+});
+
+test('a revision that exceeds the budget of a turn still reaches every connection', () => {
+  const world = new WatchWorld();
+  for (let i = 0; i < 9; i++) world.do(put(`k${i}`, 'x'.repeat(1_000_000)));
+  const clients = [world.client(), world.client()];
+  for (const client of clients) client.watch(1, { previous: true, creditBytes: 20_000_000 });
+  world.do(remove({ key: key('k'), end: key('l') }));
+  for (let turn = 0; turn < 5; turn++) world.turn();
+  for (const { client } of clients) assert.equal(client.lagBehind(world.state.machine.revision).watchesBehind, 0);
+});
+
+for (const at of ['now', 'snapshot'] as const) {
+  test(`a watch from ${at} waits for room for its large events, even if its connection has nothing unsent`, () => {
+    const world = new WatchWorld();
+    const { unsent } = world.flusher;
+    const [otherConnection, blocks] = [{ host: 'test', port: 0 }, unsent.limit * 0.75];
+    unsent.take(otherConnection, blocks);
+    const client = world.client();
+    client.watch(1, { from: { at } });
+    world.do(put('a', 'x'.repeat(1_000_000)));
+    world.advance(1_000);
+    assert.equal(client.messages.length, 1);
+    unsent.release(otherConnection, blocks);
+    world.advance(1_000);
+    assert.equal(client.transcript(1).at(-1)?.length, '1: a='.length + 1_000_000);
+  });
+}

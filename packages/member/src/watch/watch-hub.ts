@@ -141,7 +141,8 @@ export class WatchHub implements Component {
       // Watches that exceed this turn's budget read the revision from history later.
       const bytes = isDeferred || fanout.isFull ? deferredEvents : fanout.bytesFor(filter);
       if (bytes === null) continue;
-      for (const [{ isCongested }, watches] of filter.live) {
+      for (const [client, watches] of filter.live) {
+        const isCongested = client.isCongested || !client.outbox.hasRoomForEvents(bytes.length);
         for (const watch of watches) {
           if (fanout.revision < watch.next) continue;
           if (isCongested || watch.credit <= 0 || isDeferred || fanout.isFull) {

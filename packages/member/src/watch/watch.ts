@@ -1,4 +1,4 @@
-import { type KeyRange, type Revision, type WatchCreate, wireLimits } from '@conclave/protocol';
+import { type KeyRange, limits, type Revision, type WatchCreate, wireLimits } from '@conclave/protocol';
 import { bounds } from '../settings.ts';
 import type { WatchClient } from './watch-client.ts';
 import type { WatchFilter } from './watch-filter.ts';
@@ -36,6 +36,8 @@ export class Watch {
   next: Revision;
   /** Bytes that the client is willing to receive. */
   credit: number;
+  /** Size of the events that the outbox had no room for, or 0. They are not read again until there is room. */
+  blockedBytes = 0;
   lastSentMs: number;
   snapshot: Snapshot | null = null;
   /** The lowest and highest revision among the pending progress requests. */
@@ -60,7 +62,8 @@ export class Watch {
   }
 
   get canReceive(): boolean {
-    return this.credit > 0 && !this.client.isCongested;
+    const nextBytes = this.phase === 'snapshot' ? limits.maxRangeBytes : this.blockedBytes;
+    return this.credit > 0 && !this.client.isCongested && this.client.outbox.hasRoomForEvents(nextBytes);
   }
 
   /** Adds credit. `revision` is the current revision of the state. */
@@ -72,6 +75,7 @@ export class Watch {
 
   recordSent(bytes: number, next: Revision, nowMs: number): void {
     this.credit -= bytes;
+    this.blockedBytes = 0;
     this.next = next;
     this.lastSentMs = nowMs;
   }
