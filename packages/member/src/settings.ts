@@ -246,6 +246,11 @@ export const bounds = {
   maxClientBufferedBytes: 4_194_304,
   /** Unsent bytes of one connection above which it is closed. */
   maxClientBacklogBytes: 67_108_864,
+  /**
+   * Unsent bytes of one client above which its backlogged connections are closed. Reads and events wait for room well
+   * before that, but errors and the responses to small writes cannot wait.
+   */
+  maxUnsentBytesPerClient: 234_881_024,
   /** Unsent bytes of all connections, and the block size in which they are counted. */
   maxUnsentBytes: 268_435_456,
   unsentBlockBytes: 65_536,

@@ -92,6 +92,11 @@ export class ConnectionShare {
     return this.#hosts.taken;
   }
 
+  /** Returns how many slots all connections of `host` hold together. */
+  heldBy(host: string): number {
+    return this.#hosts.heldBy(host);
+  }
+
   /** Returns whether the connection may take `slots` more. */
   hasRoom({ host, port }: ClientAddress, slots = 1): boolean {
     const hosts = this.#hosts;

@@ -24,6 +24,11 @@ export class SharedBlocks {
     return this.#heldBlocks > 0;
   }
 
+  /** The counted usage of all connections of this client. */
+  get clientTotal(): number {
+    return this.#table.heldBy(this.#client.host) * this.#blockSize;
+  }
+
   /** Returns whether the connection may use a total of `amount`. */
   hasRoom(amount: number): boolean {
     if (amount <= this.#blockSize) return true;

@@ -9,6 +9,7 @@ import { OutboxFlusher } from './outbox-flusher.ts';
 
 interface Fixture {
   readonly outbox: Outbox;
+  readonly flusher: OutboxFlusher;
   readonly frames: Uint8Array[];
   buffered: number;
   overflows: number;
@@ -38,7 +39,7 @@ function setUp(): Fixture {
   const turn = (): void => {
     for (const run of soon.splice(0)) run();
   };
-  const result: Fixture = { outbox, frames, buffered: 0, overflows: 0, turn };
+  const result: Fixture = { outbox, flusher: services.flusher, frames, buffered: 0, overflows: 0, turn };
   return result;
 }
 
@@ -97,4 +98,19 @@ test('an unread outbox first becomes congested and then overflows, and a closed 
   fixture.outbox.close();
   fixture.turn();
   assert.equal(fixture.frames.length, 2);
+});
+
+test('a backlogged outbox overflows if its own client has too much unsent on other connections', () => {
+  for (const [host, buffered, overflows] of [
+    ['test', 1_000_000, 1],
+    ['test', 1_000, 0],
+    ['other', 1_000_000, 0],
+  ] as const) {
+    const fixture = setUp();
+    fixture.flusher.unsent.take({ host, port: 2 }, bounds.maxUnsentBytesPerClient / bounds.unsentBlockBytes + 1);
+    fixture.buffered = buffered;
+    fixture.outbox.add(progress(1));
+    fixture.turn();
+    assert.equal(fixture.overflows, overflows);
+  }
 });

@@ -125,6 +125,11 @@ export class Outbox implements WatchOutbox {
       this.#onOverflow(
         `slow client: ${this.#socketBytes} bytes are unsent, the limit is ${bounds.maxClientBacklogBytes}`,
       );
+    } else if (
+      this.#socketBytes > bounds.unsentBlockBytes &&
+      this.#share.clientTotal > bounds.maxUnsentBytesPerClient
+    ) {
+      this.#onOverflow(`slow client: more than ${bounds.maxUnsentBytesPerClient} bytes are unsent on its connections`);
     }
   }
 
