@@ -32,3 +32,9 @@ test('pretty-printing JSON preserves every token', () => {
   assert.equal(pretty(`\ufeff${exact.replaceAll(/\s/g, '')}\r\n`), exact);
   assert.equal(pretty('{"a":}'), null);
 });
+
+test('a deeply nested value is shown as text, because its indentation would not fit in memory', () => {
+  const value = new TextEncoder().encode('['.repeat(20_000) + ']'.repeat(20_000));
+  assert.equal(detectView(value), 'text');
+  assert.equal(formatValue(value, 'json').length, value.length);
+});

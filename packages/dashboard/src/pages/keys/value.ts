@@ -3,6 +3,8 @@ export type View = 'json' | 'text' | 'hex';
 const strict = new TextDecoder('utf-8', { fatal: true });
 const lenient = new TextDecoder('utf-8');
 const bytesPerLine = 16;
+/** The indentation grows with the square of the depth, so a small value could otherwise take gigabytes. */
+const maxJsonDepth = 64;
 
 /** Picks JSON for objects and arrays, text for other printable values, and hex for the rest. */
 export function detectView(value: Uint8Array): View {
@@ -15,7 +17,10 @@ export function formatValue(value: Uint8Array, view: View): string {
   return (view === 'json' ? prettyJson(value) : null) ?? lenient.decode(value);
 }
 
-/** Indents JSON without changing any token, so long numbers keep their digits. Returns `null` for invalid JSON. */
+/**
+ * Indents JSON without changing any token, so long numbers keep their digits. Returns `null` if the JSON is invalid or
+ * nested more deeply than `maxJsonDepth`.
+ */
 export function prettyJson(value: Uint8Array): string | null {
   let text: string;
   try {
@@ -39,6 +44,7 @@ export function prettyJson(value: Uint8Array): string | null {
       if (token === '{' || token === '[') line += '  ';
       else if (token === ',') parts.push(line);
       else if (token === ':') parts.push(' ');
+      if (line.length > 1 + 2 * maxJsonDepth) return null;
     }
   }
   return parts.join('');
