@@ -66,6 +66,13 @@ export const maxContendedNotifications = 64;
 /** Maximum number of claims, holders and edges that the deadlock detector examines for one entry. */
 export const maxDeadlockSteps = 10_000;
 
+/** A search may always take this many steps. Further steps come out of a budget that all clients share. */
+export const minDeadlockSteps = 256;
+
+/** The budget grows at this rate, and holds this much time's worth. Using all of it takes about 5% of a core. */
+export const deadlockStepsPerMs = 50;
+export const deadlockBudgetMs = 1_000;
+
 /**
  * How far a restore advances the revision. It exceeds what the old cluster can have used after the backup, and a safe
  * integer has room for about 8,000 restores.

@@ -86,6 +86,8 @@ export class Counters implements StoredRecord {
   incarnation = 1;
   /** Running total of the bytes that have become history. Compaction does not reduce it. */
   historyBytes = 0;
+  /** Cluster time at which the budget for long deadlock searches is full again. */
+  deadlockBudgetFullAtMs = 0;
 
   /** `high` and `low` are the two halves of the record's checksum. */
   high = 0;

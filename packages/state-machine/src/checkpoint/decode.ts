@@ -22,6 +22,7 @@ export function loadCounters(counters: Counters, key: Uint8Array, value: Uint8Ar
   counters.nextLease = reader.u64();
   counters.incarnation = reader.u64();
   counters.historyBytes = reader.u64();
+  counters.deadlockBudgetFullAtMs = reader.u64();
   finishRecord(reader, counters);
 }
 

@@ -82,6 +82,7 @@ export function encodeRecord(writer: RecordWriter, key: Uint8Array, record: Live
 function writeCounters(writer: RecordWriter, counters: Counters): void {
   writer.u64(counters.revision).u64(counters.compacted);
   writer.u64(counters.clusterTimeMs).u64(counters.nextLease).u64(counters.incarnation).u64(counters.historyBytes);
+  writer.u64(counters.deadlockBudgetFullAtMs);
 }
 
 function writeLease(writer: RecordWriter, lease: Lease): void {

@@ -30,7 +30,7 @@ export function lockAcquire(state: State, context: ApplyContext, operation: Lock
   if (!isImmediate) checkWaiterQuota(state, session);
   checkLeaseCapacity(session, requestWeight(request.claims), requestEventBytes(request.claims));
   checkLockMemory(state, session.client, request);
-  if (!isImmediate) enqueue(session, request);
+  if (!isImmediate) enqueue(state, session, request);
   registerRequest(state, session, request);
   if (!isImmediate) {
     addWaiter(state, session);
@@ -86,14 +86,14 @@ function createClaim(state: State, client: ClientAddress, claim: LockClaim): Cla
 }
 
 /** Adds the request to its queues, or throws DEADLOCK and changes nothing. */
-function enqueue({ session }: SessionLease, request: LockRequest): void {
+function enqueue({ counters }: State, { session }: SessionLease, request: LockRequest): void {
   const { claims, heldLocks, priority } = request;
   const held = heldLocks.flatMap((sequence) => session.requests.get(sequence) ?? []);
   for (const { lock } of claims) lock.queue.add(request);
   for (const hold of held) hold.keptBy.add(request);
   // A request can be part of a cycle only if it blocks others, by keeping a hold or by overtaking them.
   const mayBlockOthers = held.length > 0 || claims.some(({ lock }) => lock.queue.hasLowerPriority(priority));
-  const cycle = mayBlockOthers ? findDeadlock([request]) : null;
+  const cycle = mayBlockOthers ? findDeadlock(counters, [request]) : null;
   if (cycle === null) return;
   for (const { lock } of claims) lock.queue.delete(request);
   for (const hold of held) hold.keptBy.delete(request);
@@ -157,13 +157,13 @@ function upgrade(
   if (mode === 'exclusive') return convertResult(context, 'held', hold.fence);
   if (hold.isUpgrading) return convertResult(context, 'queued', hold.fence);
   if (lock.holders.size === 1) {
-    checkImmediateUpgrade(hold);
+    checkImmediateUpgrade(state, hold);
     convert(state, context, hold, 'exclusive');
     return convertResult(context, 'held', hold.fence);
   }
   if (!wait) return convertResult(context, 'refused', hold.fence);
   checkWaiterQuota(state, session);
-  beginUpgrading(session, hold, lock, heldLocks);
+  beginUpgrading(state, session, hold, lock, heldLocks);
   addWaiter(state, session);
   if (lock.queue.size === 0) notifyContended(context, lock, hold);
   state.tracker.markDirty(hold);
@@ -171,16 +171,22 @@ function upgrade(
 }
 
 /** Throws DEADLOCK if upgrading the only holder would close a cycle by blocking queued readers. */
-function checkImmediateUpgrade({ keptBy, lock }: LockRequest): void {
+function checkImmediateUpgrade({ counters }: State, { keptBy, lock }: LockRequest): void {
   if (keptBy.size === 0) return;
   lock.isExclusive = true;
-  const cycle = findDeadlock(inGrantOrder(keptBy));
+  const cycle = findDeadlock(counters, inGrantOrder(keptBy));
   lock.isExclusive = false;
   if (cycle !== null) throw deadlockError(cycle);
 }
 
 /** Registers a pending upgrade, or throws DEADLOCK and changes nothing. */
-function beginUpgrading({ session }: SessionLease, hold: LockRequest, lock: Lock, heldLocks: readonly number[]): void {
+function beginUpgrading(
+  { counters }: State,
+  { session }: SessionLease,
+  hold: LockRequest,
+  lock: Lock,
+  heldLocks: readonly number[],
+): void {
   // Two upgrades always deadlock. The bounded search could miss that, and a lock can store only one.
   if (lock.upgrading !== null) throw deadlockError([hold, lock.upgrading].map((request) => ({ request, lock })));
   const held = heldLocks
@@ -190,7 +196,7 @@ function beginUpgrading({ session }: SessionLease, hold: LockRequest, lock: Lock
   lock.upgrading = hold;
   for (const other of held) other.keptBy.add(hold);
   // Queued readers now conflict with this hold, so also search from the requests that list it in `heldLocks`.
-  const cycle = findDeadlock([hold, ...inGrantOrder(hold.keptBy)]);
+  const cycle = findDeadlock(counters, [hold, ...inGrantOrder(hold.keptBy)]);
   if (cycle !== null) {
     hold.isUpgrading = false;
     lock.upgrading = null;

@@ -15,7 +15,7 @@ import {
   sessionOpen,
 } from '../../testing/operations.ts';
 import { bytes } from '../../testing/plain.ts';
-import { maxDeadlockSteps } from '../bounds.ts';
+import { deadlockBudgetMs, deadlockStepsPerMs, maxDeadlockSteps } from '../bounds.ts';
 
 const [a, b, s] = [lock('a'), lock('b'), semaphore('s')];
 
@@ -111,6 +111,35 @@ test('the search stops after maxDeadlockSteps, and the request then waits', () =
     const closing = member.do(acquire(lock('1'), { heldLocks: [1] }), session(length, 2));
     assert.equal(codeOf(closing), length === longest ? 'DEADLOCK' : null);
   }
+});
+
+test('long searches share a budget that survives a restart and refills, and short ones need none', () => {
+  const member = withSessions(2);
+  const length = 300;
+  const nth = (i: number) => lock(`${i}`);
+  for (let i = 1; i <= length; i++) member.do(acquire(nth(i)), session(1, i));
+  for (let i = 1; i < length; i++) member.do(acquire(nth(i + 1), { heldLocks: [i] }), session(1, length + i));
+  let sequence = 2 * length;
+  const closeRing = (clusterTimeMs: number): string | null => {
+    const code = codeOf(
+      member.do(acquire(nth(1), { heldLocks: [length] }), { ...session(1, ++sequence), clusterTimeMs }),
+    );
+    member.do({ type: 'lockCancel', sequence }, session(1, ++sequence));
+    return code;
+  };
+
+  const maxSearches = (deadlockBudgetMs * deadlockStepsPerMs) / length;
+  for (let searches = 0; closeRing(0) === 'DEADLOCK'; searches++) {
+    assert.ok(searches < maxSearches, 'the budget never ran out');
+  }
+  member.checkpoint();
+  member.restart();
+  assert.equal(closeRing(0), null);
+
+  for (const [i, name] of [a, b].entries()) member.do(acquire(name), session(2, i + 1));
+  member.do(acquire(b, { heldLocks: [1] }), session(2, 3));
+  assert.equal(codeOf(member.do(acquire(a, { heldLocks: [2] }), session(2, 4))), 'DEADLOCK');
+  assert.equal(closeRing(deadlockBudgetMs), 'DEADLOCK');
 });
 
 test('the error abbreviates a long cycle and long names', () => {

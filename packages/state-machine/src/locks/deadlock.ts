@@ -8,8 +8,9 @@
 // finish, so every cycle is a real deadlock. That is not true for semaphores, where any holder can free permits, so
 // semaphore claims have no edges.
 import { ProtocolError, printable } from '@conclave/protocol';
-import { maxDeadlockSteps } from '../bounds.ts';
+import { deadlockBudgetMs, deadlockStepsPerMs, maxDeadlockSteps, minDeadlockSteps } from '../bounds.ts';
 import { invariant } from '../errors.ts';
+import type { Counters } from '../state.ts';
 import { type Claim, inGrantOrder, type Lock, type LockRequest, requestName } from './lock.ts';
 
 /** One link of a cycle: `request` waits at `lock` for the request in the next link. */
@@ -19,20 +20,33 @@ interface Wait {
 }
 
 /**
- * Returns a cycle through one of `requests`, or `null` if none is found within `maxDeadlockSteps`. Every member follows
- * the edges in the same order, so all members agree even when the search is cut off.
+ * Returns a cycle through one of `requests`, or `null` if the search finds none before it is cut off.
+ *
+ * Long searches draw on a token bucket that runs on cluster time, so that repeating one cannot stall the members. Every
+ * member has the same bucket and follows the edges in the same order, so all members reach the same result.
  */
-export function findDeadlock(requests: readonly LockRequest[]): Wait[] | null {
-  const detector = new DeadlockDetector();
-  for (const request of requests) {
-    const cycle = detector.findCycle(request);
-    if (cycle !== null) return cycle;
-  }
-  return null;
+export function findDeadlock(counters: Counters, requests: readonly LockRequest[]): Wait[] | null {
+  const fullAtMs = Math.max(counters.deadlockBudgetFullAtMs, counters.clusterTimeMs);
+  const budget = (counters.clusterTimeMs + deadlockBudgetMs - fullAtMs) * deadlockStepsPerMs;
+  const maxSteps = Math.min(minDeadlockSteps + budget, maxDeadlockSteps);
+  const detector = new DeadlockDetector(maxSteps);
+  let cycle: Wait[] | null = null;
+  for (const request of requests) cycle ??= detector.findCycle(request);
+  const drawnSteps = maxSteps - detector.stepsLeft - minDeadlockSteps;
+  if (drawnSteps > 0) counters.deadlockBudgetFullAtMs = fullAtMs + Math.ceil(drawnSteps / deadlockStepsPerMs);
+  return cycle;
 }
 
 class DeadlockDetector {
-  #stepsLeft = maxDeadlockSteps;
+  #stepsLeft: number;
+
+  constructor(maxSteps: number) {
+    this.#stepsLeft = maxSteps;
+  }
+
+  get stepsLeft(): number {
+    return Math.max(0, this.#stepsLeft);
+  }
 
   /** Searches breadth first for the shortest path from `start` back to itself. */
   findCycle(start: LockRequest): Wait[] | null {
@@ -73,6 +87,7 @@ class DeadlockDetector {
   /** Yields the requests whose `heldLocks` include a hold on `lock`. Skips an upgrading `waiter`'s own hold. */
   *#blockingHolders(lock: Lock, waiter: LockRequest): Generator<LockRequest, void> {
     this.#stepsLeft -= lock.holders.size;
+    if (this.#stepsLeft < 0) return;
     for (const hold of inGrantOrder(lock.holders)) {
       if (hold !== waiter) yield* inGrantOrder(hold.keptBy);
     }
