@@ -64,8 +64,8 @@ export const logWriteBufferBytes: number = 32 * mib;
 export const stateWriteBufferBytes: number = 16 * mib;
 
 /**
- * Deleted records are left to LevelDB until they add up to this size. Reclaiming them forces a memtable flush, which can
- * delay a log write. The log can wait longer, because LevelDB drops three quarters of its deleted records by itself.
+ * Bytes of deleted records that trigger a compaction. A compaction flushes the memtable, which can delay a log write.
+ * The log's threshold is higher because LevelDB frees three quarters of its garbage by itself.
  */
 export const logGarbageBytes: number = 256 * mib;
 export const stateGarbageBytes: number = 64 * mib;

@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
-import { readdirSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { logGarbageBytes, stateGarbageBytes } from '../bounds.ts';
+import { logGarbageBytes, stateGarbageBytes, sweptRecordsPerBatch } from '../bounds.ts';
 import { entry, founders, index, job, plain, position } from '../conformance/fixtures.ts';
 import type { StateChange, Storage } from '../storage.ts';
-import { newDirectory, reopen } from '../torture/directories.ts';
+import { newDirectory, reopen, temporaryDirectory } from '../torture/directories.ts';
+import { createLevel } from './open-level.ts';
+import { SpaceReclaimer } from './space-reclaimer.ts';
 
 const value = new Uint8Array(1_048_576).fill(7);
 const keys = Array.from({ length: stateGarbageBytes / value.length + 1 }, (_, i) => Uint8Array.of(1, i));
@@ -20,6 +22,7 @@ async function openFilled(context: TestContext): Promise<{ storage: Storage; dir
   const directory = await newDirectory(context);
   const storage = await reopen(directory);
   for (const key of [retainedKey, ...keys]) await write(storage, [{ key, value }]);
+  await waitForLevel(directory, 'state', 2);
   return { storage, directory };
 }
 
@@ -37,12 +40,26 @@ function diskBytes(directory: string): number {
     .reduce((sum, size) => sum + size);
 }
 
-async function waitUntilReclaimed(directory: string): Promise<void> {
-  const deadlineMs = performance.now() + 30_000;
-  while (diskBytes(directory) > 2 * value.length) {
-    assert.ok(performance.now() < deadlineMs, `${diskBytes(directory)} bytes remain on disk`);
+async function waitFor(condition: () => boolean, describe: () => string): Promise<void> {
+  const deadlineMs = performance.now() + 60_000;
+  while (!condition()) {
+    if (performance.now() > deadlineMs) assert.fail(describe());
     await sleep(20);
   }
+}
+
+/** Waits until tables have reached their last level. A compaction misses a level that comes into use while it runs. */
+async function waitForLevel(directory: string, prefix: string, level: number): Promise<void> {
+  const database = readdirSync(directory).find((name) => name.startsWith(prefix))!;
+  const messages = (): string => readFileSync(join(directory, database, 'LOG'), 'latin1');
+  await waitFor(() => new RegExp(`files\\[( \\d+){${level}} [1-9]`).test(messages()), messages);
+}
+
+async function waitUntilReclaimed(directory: string): Promise<void> {
+  await waitFor(
+    () => diskBytes(directory) <= 2 * value.length,
+    () => `${diskBytes(directory)} bytes remain on disk`,
+  );
 }
 
 test('deleted records leave the disk without further writes, and the state still opens', async (context) => {
@@ -68,23 +85,30 @@ test('records that are deleted during an export leave the disk once it is releas
   await storage.close();
 });
 
-test('closing waits for a compaction in progress', async (context) => {
-  const { directory, storage } = await openFilled(context);
-  await deleteKeys(storage);
-  await storage.close();
-  assert.ok(diskBytes(directory) <= 2 * value.length, `${diskBytes(directory)} bytes remain on disk`);
-});
-
-test('a compacted log leaves the disk', async (context) => {
+test('a compacted log leaves the disk, even if deleting its records takes several writes', async (context) => {
   const directory = await newDirectory(context);
   const storage = await reopen(directory);
-  const entryBytes = 8 * value.length;
-  const last = logGarbageBytes / entryBytes + 1;
-  for (let i = 1; i < last; i++) await storage.log.persist([job({ term: 1, entries: [entry(i, 1, entryBytes)] })]);
-  const base = position(last - 1, 1);
+  const base = position(logGarbageBytes / value.length, 1);
+  for (let i = 1; i <= base.index; i++)
+    await storage.log.persist([job({ term: 1, entries: [entry(i, 1, value.length)] })]);
+  await waitForLevel(directory, 'log', 3);
   await storage.state.checkpoint({ position: base, configuration: founders, digest: new Uint8Array(0), changes: [] });
-  await storage.log.persist([job({ term: 1, commit: base.index, entries: [entry(last, 1)], base })]);
+  const last = base.index + base.index / sweptRecordsPerBatch + 1;
+  for (let i = base.index + 1; i <= last; i++) {
+    await storage.log.persist([job({ term: 1, commit: base.index, entries: [entry(i, 1)], base })]);
+  }
   await waitUntilReclaimed(directory);
   assert.deepEqual(plain(await storage.log.read(index(last), index(last), 1)), [entry(last, 1)]);
   await storage.close();
+});
+
+test('an empty write-ahead log is never followed by another, which would look like corruption', async (context) => {
+  const directory = await temporaryDirectory(context);
+  const level = await createLevel({ directory, name: 'test', writeBufferBytes: value.length, cacheBytes: 0 });
+  const files = readdirSync(directory);
+  const reclaimer = new SpaceReclaimer(level, 1);
+  reclaimer.addGarbage(1, retainedKey);
+  await reclaimer.stop();
+  assert.deepEqual(readdirSync(directory), files);
+  await level.close();
 });

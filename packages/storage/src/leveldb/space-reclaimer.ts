@@ -1,3 +1,5 @@
+import { readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { Level } from './open-level.ts';
 
 /** Sorts before every key of our databases. */
@@ -15,7 +17,7 @@ export class SpaceReclaimer {
   #garbageBytes = 0;
   /** The greatest key that has garbage. */
   #lastKey: Uint8Array = firstKey;
-  /** What the last compaction kept. The next one waits for as much garbage, which bounds the cost of rewriting it. */
+  /** Size of the range after the last compaction. Waiting for half as much garbage bounds the write amplification. */
   #keptBytes = 0;
   readonly #pauses = new Set<object>();
   #running: Promise<void> | null = null;
@@ -33,7 +35,7 @@ export class SpaceReclaimer {
   }
 
   /**
-   * Starts no compaction until the returned function is called. Use it while a LevelDB snapshot is open: a compaction
+   * Prevents new compactions until the returned function is called. While a LevelDB snapshot is open, a compaction
    * would move the records that the snapshot protects to the last level, and they would stay there.
    */
   pause(): () => void {
@@ -50,23 +52,36 @@ export class SpaceReclaimer {
     await this.#running;
   }
 
+  get #isDue(): boolean {
+    return this.#pauses.size === 0 && this.#garbageBytes >= Math.max(this.#minGarbageBytes, this.#keptBytes / 2);
+  }
+
   #startIfDue(): void {
-    if (this.#running !== null || this.#pauses.size > 0) return;
-    if (this.#garbageBytes < Math.max(this.#minGarbageBytes, this.#keptBytes)) return;
-    this.#running = this.#compactUpTo(this.#lastKey)
+    if (this.#running !== null || !this.#isDue) return;
+    this.#running = this.#reclaim()
       // LevelDB reports a failed compaction by failing the next write, and that stops the member.
       .catch(() => {})
       .finally(() => {
         this.#running = null;
-        this.#startIfDue();
       });
-    this.#garbageBytes = 0;
-    this.#lastKey = firstKey;
   }
 
-  /** Starts at the first key, which also frees the garbage from before a restart. */
-  async #compactUpTo(lastKey: Uint8Array): Promise<void> {
-    await this.#level.compactRange(firstKey, lastKey);
-    this.#keptBytes = await this.#level.approximateSize(firstKey, lastKey);
+  async #reclaim(): Promise<void> {
+    // A compaction starts a new write-ahead log. After a crash, an empty one before it would count as corruption.
+    while (this.#isDue && (await writeAheadLogBytes(this.#level)) > 0) {
+      const lastKey = this.#lastKey;
+      this.#garbageBytes = 0;
+      this.#lastKey = firstKey;
+      // Starting at the first key also frees what an earlier compaction or process left behind.
+      await this.#level.compactRange(firstKey, lastKey);
+      this.#keptBytes = await this.#level.approximateSize(firstKey, lastKey);
+    }
   }
+}
+
+/** Returns the size of the write-ahead log that is in use. */
+async function writeAheadLogBytes({ location }: Level): Promise<number> {
+  const logs = (await readdir(location)).filter((name) => /^\d+\.log$/.test(name));
+  const [newest] = logs.toSorted((a, b) => Number.parseInt(b, 10) - Number.parseInt(a, 10));
+  return newest === undefined ? 0 : (await stat(join(location, newest))).size;
 }

@@ -41,8 +41,9 @@ export class LevelLog implements LogStore {
   readonly #poison = new Poison();
   #meta: LogMeta;
   #head: LogHead;
-  /** Bytes appended since compacted records were last deleted. */
+  /** The bytes appended and the last record swept since the last report to the reclaimer. */
   #appendedBytes = 0;
+  #lastSwept: Index | null = null;
   #persisting = false;
   #truncating: Promise<unknown> | null = null;
   #closed = false;
@@ -161,13 +162,14 @@ export class LevelLog implements LogStore {
     this.#reportGarbage(records, swept);
   }
 
-  /** The sizes of the swept records are unknown. Over time, the log deletes as much as it appends. */
+  /** Reports a finished sweep. The sizes of its records are unknown, so the appended bytes serve as an estimate. */
   #reportGarbage(appended: readonly PackedRecord[], swept: readonly Index[]): void {
     for (const { value } of appended) this.#appendedBytes += value.length;
-    const lastSwept = swept.at(-1);
-    if (lastSwept === undefined) return;
-    this.#reclaimer.addGarbage(this.#appendedBytes, recordKey(lastSwept));
+    this.#lastSwept = swept.at(-1) ?? this.#lastSwept;
+    if (this.#lastSwept === null || swept.length === sweptRecordsPerBatch) return;
+    this.#reclaimer.addGarbage(this.#appendedBytes, recordKey(this.#lastSwept));
     this.#appendedBytes = 0;
+    this.#lastSwept = null;
   }
 
   /** Returns the meta record of an empty log that starts after a snapshot. */
