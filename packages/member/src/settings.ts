@@ -246,14 +246,11 @@ export const bounds = {
   maxClientBufferedBytes: 4_194_304,
   /** Unsent bytes of one connection above which it is closed. */
   maxClientBacklogBytes: 67_108_864,
-  /**
-   * Unsent bytes of one client above which its backlogged connections are closed. Reads and events wait for room well
-   * before that, but errors and the responses to small writes cannot wait.
-   */
-  maxUnsentBytesPerClient: 234_881_024,
   /** Unsent bytes of all connections, and the block size in which they are counted. */
   maxUnsentBytes: 268_435_456,
   unsentBlockBytes: 65_536,
+  /** Messages that cannot wait may exceed `maxUnsentBytes`. Above this total, the largest backlogs are closed. */
+  evictAboveUnsentBytes: 335_544_320,
   /** Interval for polling the send buffers of backlogged sockets. */
   socketPollMs: 50,
   /** A backlogged connection is closed after this long without progress. One frame can take 30 s on a slow link. */
@@ -282,7 +279,7 @@ export const bounds = {
   lowDiskTransferIntervalMs: 10_000,
   /** Further expiries are delayed, but never dropped. */
   maxExpiriesPerSecond: 1_000,
-  /** Leases that one tick queues for expiry. This is more than clients can create in that time. */
+  /** Maximum number of leases that one tick queues for expiry. Clients cannot create that many in one tick. */
   maxOverdueLeasesPerTick: 10_000,
   /** The mass expiry alarm fires when at least this share and this number of leases expire within the window. */
   expiryAlarmShare: 0.2,
@@ -297,7 +294,7 @@ export const bounds = {
   /** Memory of all watches, and the block size in which it is counted. */
   maxWatchBytes: 268_435_456,
   watchBlockBytes: 65_536,
-  /** Bytes to deliver for one revision, and for the earlier ones of its turn. Other watches catch up from history. */
+  /** Budget for the live events of one revision. Once a batch of entries has used it, the rest come from history. */
   maxDeliveredBytes: 8_388_608,
   /** Limit on filters × revisions while applying entries. Beyond it, widely watched keys are served from history. */
   liveChecksPerTurn: 16_384,

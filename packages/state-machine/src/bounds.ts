@@ -69,8 +69,10 @@ export const maxDeadlockSteps = 10_000;
 /** A search may always take this many steps. Further steps come out of a budget that all clients share. */
 export const minDeadlockSteps = 256;
 
-/** The budget grows at this rate, and holds this much time's worth. Using all of it takes about 5% of a core. */
+/** Refill rate of the shared budget. Searching at this rate takes about 5% of a core. */
 export const deadlockStepsPerMs = 50;
+
+/** Time that an empty budget takes to refill. */
 export const deadlockBudgetMs = 1_000;
 
 /**

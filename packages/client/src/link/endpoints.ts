@@ -127,12 +127,13 @@ export class Endpoints {
   /**
    * Records the loss of an established connection, and starts a new round if it broke.
    *
-   * If the client left, the round goes on until every other address has had its turn. A member without a quorum still
-   * welcomes clients, so they would otherwise keep returning to it.
+   * If the client left, the round continues until every other address has been tried. A member without a quorum still
+   * accepts connections, so the client would otherwise keep returning to it.
    */
   lost(url: string, nowMs: number, end: ConnectionEnd, lastedMs: number): void {
     const hasLeft = end.kind === 'left';
-    const isRoundOver = !hasLeft || this.#addresses.every((address) => address.isTried || address.url === url);
+    const wereAllTried = this.#addresses.every((address) => address.isTried || address.url === url);
+    const isRoundOver = !hasLeft || wereAllTried || lastedMs >= bounds.staleRoundMs;
     for (const address of this.#addresses) {
       if (address.url === url) {
         address.lostMs = nowMs;

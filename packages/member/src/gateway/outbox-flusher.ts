@@ -76,6 +76,11 @@ export class OutboxFlusher implements Corkable {
     this.#bytes = 0;
     this.#responses = 0;
     this.#isSliceOver = false;
+    this.#flushWaiting();
+    this.#evictWhileFull();
+  }
+
+  #flushWaiting(): void {
     if (this.#waiting.length === 0) return;
     const waiting = this.#waiting;
     this.#waiting = [];
@@ -86,6 +91,19 @@ export class OutboxFlusher implements Corkable {
       if ((i + 1) % flushesPerClockCheck !== 0 || this.#clock.nowMs() < untilMs) continue;
       for (const deferred of waiting.slice(i + 1)) this.add(deferred);
       return;
+    }
+  }
+
+  /**
+   * Closes the largest backlog of the client that has the most unsent, until there is room again. Reads and events wait
+   * for room, but errors and the responses to small writes cannot.
+   */
+  #evictWhileFull(): void {
+    while (this.unsent.taken * bounds.unsentBlockBytes > bounds.evictAboveUnsentBytes) {
+      let victim: Outbox | null = null;
+      for (const outbox of this.#backlogged) if (victim === null || hasLargerBacklog(outbox, victim)) victim = outbox;
+      if (victim === null) return;
+      victim.evict();
     }
   }
 
@@ -107,4 +125,8 @@ export class OutboxFlusher implements Corkable {
       this.#schedulePoll();
     });
   }
+}
+
+function hasLargerBacklog({ backlog: a }: Outbox, { backlog: b }: Outbox): boolean {
+  return a.clientBytes === b.clientBytes ? a.bytes > b.bytes : a.clientBytes > b.clientBytes;
 }

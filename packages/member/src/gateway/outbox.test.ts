@@ -100,17 +100,20 @@ test('an unread outbox first becomes congested and then overflows, and a closed 
   assert.equal(fixture.frames.length, 2);
 });
 
-test('a backlogged outbox overflows if its own client has too much unsent on other connections', () => {
-  for (const [host, buffered, overflows] of [
-    ['test', 1_000_000, 1],
-    ['test', 1_000, 0],
-    ['other', 1_000_000, 0],
-  ] as const) {
-    const fixture = setUp();
-    fixture.flusher.unsent.take({ host, port: 2 }, bounds.maxUnsentBytesPerClient / bounds.unsentBlockBytes + 1);
-    fixture.buffered = buffered;
-    fixture.outbox.add(progress(1));
-    fixture.turn();
-    assert.equal(fixture.overflows, overflows);
+test('when all clients together have too much unsent, the heaviest client loses its largest backlog', () => {
+  const { flusher, turn } = setUp();
+  const closed: string[] = [];
+  const backlogsMib = { heavy: [40, 45, 40, 1], other: [55, 40], third: [60, 50] };
+  for (const [host, sizes] of Object.entries(backlogsMib)) {
+    for (const [port, mib] of sizes.entries()) {
+      const ignore = (): void => {};
+      const socket = { send: ignore, bufferedBytes: mib * 2 ** 20, pause: ignore, resume: ignore, close: ignore };
+      const onOverflow = (): number => closed.push(`${host} ${mib}`);
+      const services = { flusher, throttle: disabledThrottle() };
+      new Outbox(services, { socket, client: { host, port: port + 1 }, onOverflow }).add(progress(1));
+      assert.deepEqual(closed, []);
+      turn();
+    }
   }
+  assert.deepEqual(closed, ['heavy 45']);
 });

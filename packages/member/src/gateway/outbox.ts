@@ -125,12 +125,19 @@ export class Outbox implements WatchOutbox {
       this.#onOverflow(
         `slow client: ${this.#socketBytes} bytes are unsent, the limit is ${bounds.maxClientBacklogBytes}`,
       );
-    } else if (
-      this.#socketBytes > bounds.unsentBlockBytes &&
-      this.#share.clientTotal > bounds.maxUnsentBytesPerClient
-    ) {
-      this.#onOverflow(`slow client: more than ${bounds.maxUnsentBytesPerClient} bytes are unsent on its connections`);
     }
+  }
+
+  /** Unsent bytes of this connection, and of all connections of its client. */
+  get backlog(): { readonly bytes: number; readonly clientBytes: number } {
+    return { bytes: this.#socketBytes + this.#bytes, clientBytes: this.#share.clientTotal };
+  }
+
+  /** Disconnects the client to free memory. */
+  evict(): void {
+    const { clientBytes } = this.backlog;
+    this.close();
+    this.#onOverflow(`slow client: it has ${clientBytes} unsent bytes, and the member has no room for more`);
   }
 
   /** Checks the client's progress. Called regularly while the outbox is backlogged. */

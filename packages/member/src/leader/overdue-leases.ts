@@ -1,6 +1,6 @@
 import type { LeaseId } from '@conclave/protocol';
 
-/** Overdue leases that wait for the expiry rate limit. Owners take turns, so one cannot delay the others' expiries. */
+/** Overdue leases that wait for the expiry rate limit. Owners take turns, so a backlog delays only its owner. */
 export class OverdueLeases {
   /** The first owner in the map is served next. No set is empty. */
   readonly #byOwner = new Map<string | null, Set<LeaseId>>();

@@ -44,7 +44,7 @@ export class EventFanout {
     return this.#bytes >= bounds.maxDeliveredBytes;
   }
 
-  /** Returns whether the budget allows this watch. The first connection always fits, however large the events are. */
+  /** Returns whether the watch may be added. The first connection is always accepted, however large the events are. */
   accepts({ client }: Watch): boolean {
     return !this.isFull || this.#batches.size === 0 || this.#batches.has(client);
   }

@@ -193,7 +193,7 @@ export class UnsyncedWatches {
     return done && resumeAt === next ? bytes + this.#finishCatchUp(served) : bytes;
   }
 
-  /** Makes a bounded number of the watches live. If others must wait, returns enough bytes to end the turn. */
+  /** Makes watches live, up to a limit on their selectors. Returns 0, or a turn's byte budget if some must wait. */
   #finishCatchUp(watches: readonly Watch[]): number {
     let selectors = 0;
     for (const watch of watches) {
@@ -229,6 +229,11 @@ export class UnsyncedWatches {
     if (result === null) return 0;
     if (result.type === 'error') throw toProtocolError(result);
     if (result.type !== 'range') throw new Error(`expected a range response, got ${result.type}`);
+    const entries = encodeEntries(result.entries);
+    if (!watch.client.outbox.hasRoomForEvents(entries.length)) {
+      watch.blockedBytes = entries.length;
+      return entries.length;
+    }
     const last = result.entries.at(-1);
     if (result.more && last !== undefined) {
       snapshot.after = last.key;
@@ -237,7 +242,6 @@ export class UnsyncedWatches {
       snapshot.after = null;
     }
     if (last === undefined) return 0;
-    const entries = encodeEntries(result.entries);
     watch.client.outbox.add({ type: 'watchSnapshot', watch: watch.id, revision, entries });
     watch.recordSent(entries.length, watch.next, this.#clock.nowMs());
     return entries.length;

@@ -103,7 +103,7 @@ test('a watch without credit or with a congested client does not delay other wat
   stuck.watch(1);
   other.watch(1, { creditBytes: 1 });
   other.watch(2);
-  stuck.bufferedBytes = 1e9;
+  stuck.bufferedBytes = 2 * bounds.maxClientBufferedBytes;
   for (const value of ['1', '2', '3']) world.do(put('a', value));
   world.advance(100);
   assert.deepEqual([stuck.transcript(1), other.transcript(1), other.transcript(2).length], [[], ['1: a=1'], 3]);
@@ -305,12 +305,25 @@ for (const at of ['now', 'snapshot'] as const) {
     const [otherConnection, blocks] = [{ host: 'test', port: 0 }, unsent.limit * 0.75];
     unsent.take(otherConnection, blocks);
     const client = world.client();
+    const write = (): unknown => world.do(put('a', 'x'.repeat(1_000_000)));
+    if (at === 'snapshot') write();
     client.watch(1, { from: { at } });
-    world.do(put('a', 'x'.repeat(1_000_000)));
+    if (at === 'now') write();
     world.advance(1_000);
     assert.equal(client.messages.length, 1);
     unsent.release(otherConnection, blocks);
     world.advance(1_000);
-    assert.equal(client.transcript(1).at(-1)?.length, '1: a='.length + 1_000_000);
+    assert.ok(client.transcript(1).join().length > 1_000_000, 'the value was not delivered');
   });
 }
+
+test('a small snapshot is sent even if its client has no room for large messages', () => {
+  const world = new WatchWorld();
+  const { unsent } = world.flusher;
+  unsent.take({ host: 'test', port: 0 }, unsent.limit * 0.75);
+  world.do(put('a', 'x'));
+  const client = world.client();
+  client.watch(1, { from: { at: 'snapshot' } });
+  world.settle();
+  assert.equal(client.messages.at(-1)?.type, 'watchSynced');
+});

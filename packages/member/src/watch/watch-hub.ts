@@ -54,7 +54,7 @@ export class WatchHub implements Component {
   #isPollScheduled = false;
   /** Filters that were checked against the current batch of applied entries. */
   #checks = 0;
-  /** Work for the current batch, in bytes. The applier cannot yield between the revisions of one entry. */
+  /** Work done for the current batch of entries, in bytes. The applier cannot yield within an entry. */
   #workBytes = 0;
 
   constructor(context: MemberContext) {

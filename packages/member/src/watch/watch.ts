@@ -1,4 +1,4 @@
-import { type KeyRange, limits, type Revision, type WatchCreate, wireLimits } from '@conclave/protocol';
+import { type KeyRange, type Revision, type WatchCreate, wireLimits } from '@conclave/protocol';
 import { bounds } from '../settings.ts';
 import type { WatchClient } from './watch-client.ts';
 import type { WatchFilter } from './watch-filter.ts';
@@ -36,7 +36,7 @@ export class Watch {
   next: Revision;
   /** Bytes that the client is willing to receive. */
   credit: number;
-  /** Size of the events that the outbox had no room for, or 0. They are not read again until there is room. */
+  /** Size of the next message if the outbox had no room for it, or 0. The watch reads nothing until it fits. */
   blockedBytes = 0;
   lastSentMs: number;
   snapshot: Snapshot | null = null;
@@ -62,8 +62,7 @@ export class Watch {
   }
 
   get canReceive(): boolean {
-    const nextBytes = this.phase === 'snapshot' ? limits.maxRangeBytes : this.blockedBytes;
-    return this.credit > 0 && !this.client.isCongested && this.client.outbox.hasRoomForEvents(nextBytes);
+    return this.credit > 0 && !this.client.isCongested && this.client.outbox.hasRoomForEvents(this.blockedBytes);
   }
 
   /** Adds credit. `revision` is the current revision of the state. */

@@ -112,8 +112,8 @@ export class LargeMessages {
 
   /**
    * Tracks the messages of `socket` until it closes. Returns the flow control for the member to use. While the member
-   * keeps the socket paused, a large message retains its slot. `client` returns the name whose share the slot counts
-   * against, which changes when the connection is authenticated.
+   * keeps the socket paused, a large message retains its slot. `client` returns the identity that is charged for the
+   * slot: the address at first, and the principal after authentication.
    */
   watch(socket: WebSocket, transport: Socket, flow: FlowControl, client: () => string): FlowControl {
     let receivedBytes = 0;

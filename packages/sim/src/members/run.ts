@@ -428,10 +428,8 @@ class MemberRun {
   }
 
   #areClientsIdle(): boolean {
-    const { history, watches } = this.#checkers;
-    return (
-      this.#clients.every(({ pending, intents }) => pending + intents === 0) && history.isEmpty && watches.isComplete
-    );
+    const isWaiting = this.#clients.some(({ pending, intents }) => pending + intents > 0);
+    return !isWaiting && this.#checkers.history.isEmpty && this.#checkers.watches.isComplete;
   }
 
   #haveAllApplied(index: number): boolean {

@@ -31,7 +31,7 @@ export function findDeadlock(counters: Counters, requests: readonly LockRequest[
   const maxSteps = Math.min(minDeadlockSteps + budget, maxDeadlockSteps);
   const detector = new DeadlockDetector(maxSteps);
   let cycle: Wait[] | null = null;
-  for (const request of requests) cycle ??= detector.findCycle(request);
+  for (const request of requests) if (detector.stepsLeft > 0) cycle ??= detector.findCycle(request);
   const drawnSteps = maxSteps - detector.stepsLeft - minDeadlockSteps;
   if (drawnSteps > 0) counters.deadlockBudgetFullAtMs = fullAtMs + Math.ceil(drawnSteps / deadlockStepsPerMs);
   return cycle;
