@@ -16,8 +16,8 @@ export const bounds = {
   backoffCapMs: 2_000,
   /** A connection that lasts this long resets the reconnect backoff. */
   stableConnectionMs: 1_000,
-  /** After a connection has lasted this long, the client forgets which addresses it tried before. */
-  staleRoundMs: 60_000,
+  /** A client that leaves the same member again after less than this time tries all other addresses first. */
+  stuckConnectionMs: 60_000,
   /** How long a member may be silent while a request is pending. Shorter if a session has a short TTL. */
   responseSilenceMs: 2_000,
   /** How long a member may be silent while the client only waits for events. Shorter if a session has a short TTL. */

@@ -47,6 +47,8 @@ export class Endpoints {
   #addresses: readonly Address[];
   /** Address of the last connection, if it is worth another try before all others. */
   #preferred: string | null = null;
+  /** Address of the last connection, if the client left it. */
+  #lastLeft: string | null = null;
   /** Consecutive connections that broke soon after the welcome. */
   #shortConnections = 0;
   /** Whether the last attempt was at a doubtful address. */
@@ -125,19 +127,19 @@ export class Endpoints {
   }
 
   /**
-   * Records the loss of an established connection, and starts a new round if it broke.
+   * Records the loss of an established connection, which usually starts a new round.
    *
-   * If the client left, the round continues until every other address has been tried. A member without a quorum still
-   * accepts connections, so the client would otherwise keep returning to it.
+   * If the client keeps leaving one member, the round continues until every other address has been tried. A member
+   * without a quorum still accepts connections, so the client would otherwise return to it forever.
    */
   lost(url: string, nowMs: number, end: ConnectionEnd, lastedMs: number): void {
-    const hasLeft = end.kind === 'left';
-    const wereAllTried = this.#addresses.every((address) => address.isTried || address.url === url);
-    const isRoundOver = !hasLeft || wereAllTried || lastedMs >= bounds.staleRoundMs;
+    const isStuck = end.kind === 'left' && url === this.#lastLeft && lastedMs < bounds.stuckConnectionMs;
+    this.#lastLeft = end.kind === 'left' ? url : null;
+    const isRoundOver = !isStuck || this.#addresses.every((address) => address.isTried || address.url === url);
     for (const address of this.#addresses) {
       if (address.url === url) {
         address.lostMs = nowMs;
-        address.isTried = hasLeft;
+        address.isTried = isStuck;
       } else if (isRoundOver) address.isTried = false;
     }
     this.#shortConnections = lastedMs < bounds.stableConnectionMs ? this.#shortConnections + 1 : 0;
