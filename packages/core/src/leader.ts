@@ -64,11 +64,15 @@ function isDiskStalled(raft: Raft): boolean {
   return since !== null && raft.now - since > raft.options.electionMs;
 }
 
-/** Broadcasts a round of heartbeats. Leaves `heartbeatDeadline` alone, or frequent reads would starve CheckQuorum. */
-export function heartbeat(raft: Raft): ReadSequence {
+/**
+ * Sends a round of heartbeats, by default to all peers. Leaves `heartbeatDeadline` alone, or frequent reads would
+ * starve CheckQuorum.
+ */
+export function heartbeat(raft: Raft, recipients?: readonly MemberId[]): ReadSequence {
   const readSequence = raft.reads.nextSequence();
   raft.lease.sent(readSequence, raft.now);
   for (const [to, progress] of raft.progress) {
+    if (recipients?.includes(to) === false) continue;
     const commit = Math.min(raft.log.committed, progress.match) as Index;
     progress.sentCommit = commit;
     send(raft, {

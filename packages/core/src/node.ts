@@ -136,7 +136,7 @@ export class RaftNode {
   nextDeadline(): Millis {
     const { electionDeadline, heartbeatDeadline, reads, role, transfer } = this.#raft;
     if (role !== 'leader') return Math.min(electionDeadline, reads.retryDeadline);
-    return Math.min(heartbeatDeadline, transfer?.deadline ?? Number.POSITIVE_INFINITY);
+    return Math.min(heartbeatDeadline, reads.retryDeadline, transfer?.deadline ?? Number.POSITIVE_INFINITY);
   }
 
   /**
@@ -208,12 +208,12 @@ export class RaftNode {
 
   #tick(): void {
     const raft = this.#raft;
+    if (raft.now >= raft.reads.retryDeadline) readTimeout(raft);
     if (raft.role === 'leader') {
       transferTimeout(raft);
       if (raft.now >= raft.heartbeatDeadline) heartbeatTimeout(raft);
       return;
     }
-    if (raft.now >= raft.reads.retryDeadline) readTimeout(raft);
     if (raft.now >= raft.electionDeadline) electionTimeout(raft);
   }
 

@@ -20,6 +20,13 @@ function reachedByMajority(members: readonly MemberId[], valueOf: (member: Membe
   return descending[majorityOf(members.length) - 1] as number;
 }
 
+/** Returns the voters with the largest values that form a majority, or both majorities in a joint configuration. */
+export function leadingQuorum(configuration: Configuration, valueOf: (member: MemberId) => number): MemberId[] {
+  const leading = (members: readonly MemberId[]): MemberId[] =>
+    members.toSorted((a, b) => valueOf(b) - valueOf(a)).slice(0, majorityOf(members.length));
+  return [...leading(configuration.voters), ...leading(configuration.votersOutgoing)];
+}
+
 export function tally(configuration: Configuration, votes: ReadonlyMap<MemberId, boolean>): VoteResult {
   const incoming = tallyMajority(configuration.voters, votes);
   const outgoing = tallyMajority(configuration.votersOutgoing, votes);

@@ -101,6 +101,60 @@ test('confirming a round releases its reads and those of all earlier rounds', ()
   );
 });
 
+function recipients(member: Member): number[] {
+  return member.takeSent('heartbeat').map(({ to }) => to);
+}
+
+/** A leader whose first round of reads went to all peers and was acknowledged by `fastest`. */
+function busyLeaderOf(fastest: readonly number[], setup: Setup = {}): Member {
+  const member = new Member(setup);
+  member.becomeLeader(fastest);
+  for (const from of fastest)
+    member.receive('appendAccepted', { from: m(from), term: 1 as Term, match: i(member.lastIndex), hasWaiters: true });
+  member.read(1);
+  for (const from of fastest) confirm(member, from, 1);
+  assert.equal(member.reads.splice(0).length, 1);
+  member.outbox = [];
+  return member;
+}
+
+for (const [setup, fastest] of [
+  [{}, [2]],
+  [{}, [3]],
+  [{ voters: [1, 2, 3, 4, 5] }, [3, 5]],
+  [{ learners: [4] }, [3]],
+] as const) {
+  test(`frequent rounds go only to the fastest quorum: ${fastest} in ${JSON.stringify(setup)}`, () => {
+    const member = busyLeaderOf(fastest, setup);
+    member.read(2);
+    assert.deepEqual(recipients(member), fastest);
+    for (const from of fastest) confirm(member, from, 2);
+    assert.deepEqual(member.reads, [{ id: 2, index: 1 }]);
+    member.advance(heartbeatMs / 2);
+    assert.deepEqual(recipients(member), [], 'a confirmed round is not repeated');
+  });
+}
+
+test('occasional rounds go to all peers', () => {
+  const member = busyLeaderOf([2]);
+  member.advance(heartbeatMs / 10);
+  member.read(2);
+  assert.deepEqual(recipients(member), [2, 3]);
+});
+
+test('a silent voter delays reads by a tenth of the heartbeat interval, and loses its place in the quorum', () => {
+  const member = busyLeaderOf([2]);
+  member.read(2);
+  assert.deepEqual(recipients(member), [2]);
+  assert.equal(member.node.nextDeadline(), member.now + heartbeatMs / 10);
+  member.advance(heartbeatMs / 10);
+  assert.deepEqual(recipients(member), [2, 3]);
+  confirm(member, 3, 3);
+  assert.deepEqual(member.reads, [{ id: 2, index: 1 }]);
+  member.read(3);
+  assert.deepEqual(recipients(member), [3]);
+});
+
 test('a late response does not confirm a retried read with the same ID (etcd #20418)', () => {
   const member = leaderOf();
   member.read(7);

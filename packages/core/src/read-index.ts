@@ -1,10 +1,13 @@
 import { heartbeat } from './leader.ts';
 import { holdsLease } from './lease.ts';
-import type { ReadIndexRequest, ReadIndexResponse } from './message.ts';
-import { reachedByQuorum } from './quorum.ts';
+import type { ReadIndexRequest, ReadIndexResponse, ReadSequence } from './message.ts';
+import { leadingQuorum, reachedByQuorum } from './quorum.ts';
 import { type Raft, send } from './raft.ts';
 import type { Round } from './reads.ts';
 import type { MemberId, ReadId } from './types.ts';
+
+/** How often a leader with frequent reads sends a round to all peers, per heartbeat interval. */
+const broadcastsPerHeartbeat = 10;
 
 /** Requests an index at which a read that starts now is linearizable. */
 export function readIndex(raft: Raft, id: ReadId): void {
@@ -41,8 +44,32 @@ function startRound(raft: Raft): void {
     return;
   }
   if (reads.rounds.length >= options.maxReadRounds) return;
-  reads.startRound(heartbeat(raft), log.committed);
+  reads.startRound(raft.now < reads.nextBroadcast ? sendToQuorum(raft) : broadcast(raft), log.committed);
   confirmRounds(raft);
+}
+
+/**
+ * Sends a round to the voters that were first to acknowledge the previous ones. If one of them stalls, the next
+ * broadcast confirms the round and finds a faster voter. See docs/decisions/read-rounds.md.
+ */
+function sendToQuorum(raft: Raft): ReadSequence {
+  raft.reads.retryDeadline = raft.reads.nextBroadcast;
+  return heartbeat(
+    raft,
+    leadingQuorum(raft.configuration, (member) => acknowledgedRound(raft, member)),
+  );
+}
+
+function broadcast(raft: Raft): ReadSequence {
+  const { now, options, reads } = raft;
+  reads.nextBroadcast = now + options.heartbeatMs / broadcastsPerHeartbeat;
+  reads.retryDeadline = Number.POSITIVE_INFINITY;
+  return heartbeat(raft);
+}
+
+/** The leader acknowledges its own rounds in advance. */
+function acknowledgedRound({ options, progress, reads }: Raft, member: MemberId): ReadSequence {
+  return member === options.id ? reads.sequence + 1 : (progress.get(member)?.readSequence ?? 0);
 }
 
 /**
@@ -56,12 +83,11 @@ function isMajorityWith({ configuration, options }: Raft, member: MemberId): boo
 
 /** Releases the reads of each round that a quorum has acknowledged, which proves leadership at the round's start. */
 export function confirmRounds(raft: Raft): void {
-  const { configuration, options, progress, reads } = raft;
+  const { configuration, reads } = raft;
   if (raft.role !== 'leader' || reads.rounds.length === 0) return;
-  const confirmed = reachedByQuorum(configuration, (member) =>
-    member === options.id ? reads.sequence : (progress.get(member)?.readSequence ?? 0),
-  );
+  const confirmed = reachedByQuorum(configuration, (member) => acknowledgedRound(raft, member));
   for (const round of reads.takeConfirmed(confirmed)) releaseReads(raft, round);
+  if (reads.rounds.length === 0) reads.retryDeadline = Number.POSITIVE_INFINITY;
 }
 
 function releaseReads(raft: Raft, { index, local, requests }: Pick<Round, 'index' | 'local' | 'requests'>): void {
@@ -80,8 +106,9 @@ function forwardReads(raft: Raft): void {
   sendRequest(raft, request);
 }
 
-/** Resends the in-flight requests, in case they or their responses were lost. */
+/** Repeats the leader's round or a follower's requests, in case they or their responses were lost. */
 export function readTimeout(raft: Raft): void {
+  if (raft.role === 'leader') return void broadcast(raft);
   raft.reads.retryDeadline = raft.now + raft.options.heartbeatMs;
   for (const request of raft.reads.inFlight.keys()) sendRequest(raft, request);
 }

@@ -33,11 +33,13 @@ export class Reads {
   readonly rounds: Round[] = [];
   /** The number of the latest heartbeat round, whether or not it carried reads. */
   sequence: ReadSequence = 0;
+  /** Until this time, a round of reads goes only to a quorum instead of all peers. */
+  nextBroadcast: Millis = Number.NEGATIVE_INFINITY;
 
   /** Follower only: the reads for the next request to the leader. */
   unsent: ReadId[] = [];
   readonly inFlight: Map<ReadRequestId, readonly ReadId[]> = new Map();
-  /** When to resend the in-flight requests. */
+  /** When a follower resends its in-flight requests, or the leader repeats its latest round to all peers. */
   retryDeadline: Millis = Number.POSITIVE_INFINITY;
   #nextRequest: ReadRequestId;
 

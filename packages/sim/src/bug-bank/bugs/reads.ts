@@ -12,6 +12,20 @@ export const readBugs: readonly Bug[] = [
     ],
   },
   {
+    name: 'skipped-voter-counts-as-confirmed',
+    what: 'a voter that was left out of a round of reads counts as having acknowledged it',
+    seenIn: 'the rule that only a quorum of responses confirms leadership',
+    onlyWith: 'stale leaders with leases',
+    edits: [
+      {
+        file: 'core/src/leader.ts',
+        find: '    if (recipients?.includes(to) === false) continue;',
+        replace:
+          '    if (recipients?.includes(to) === false) {\n      progress.readSequence = readSequence;\n      continue;\n    }',
+      },
+    ],
+  },
+  {
     name: 'reads-before-own-term',
     what: 'a new leader serves reads before its first commit',
     seenIn: 'etcd #7331, tikv #6340',
