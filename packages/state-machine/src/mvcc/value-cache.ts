@@ -1,41 +1,77 @@
+// Values are packed into segments, and a column holds the address of each version's value:
+//
+//     version │ address                 segment 7 (evicted)    segment 8            segment 9 (open)
+//     ────────┼────────────────         ┌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌┐     ┌─────┬───┬────┐     ┌────┬─────────┐
+//      1      │ 7 × 64 KiB + 300        ╎                ╎     │     │ 2 │    │     │ 3  │  free   │
+//      2      │ 8 × 64 KiB + 512        └╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌┘     └─────┴───┴────┘     └────┴─────────┘
+//      3      │ 9 × 64 KiB
+//
+// Caching a value is then a copy without an allocation, which is cheap enough to do on writes. Segment numbers are
+// never reused, so eviction does not have to visit the column.
 import { LRUCache } from 'lru-cache';
 import type { Column } from './column-table.ts';
 import type { Version } from './version.ts';
 
-/** Size of the value cache, and the overhead charged per cached value. */
 const maxCacheBytes = 67_108_864;
-const entryOverheadBytes = 192;
-/** Only one in 2^3 cache hits updates the LRU order. That finds the hot values without a lookup on every read. */
-const samplingBits = 3;
+const segmentBytes = 65_536;
+/** A larger value gets a segment of its own, so that no more than this is wasted at the end of a segment. */
+export const maxPackedBytes = 4_096;
+/** An address in segment 0, which never exists. */
+const notCached = 0;
 
-/** Values that were recently read from disk. They are kept in a column, so that a hit needs no hash lookup. */
+/** Recently used values. Eviction drops the least recently used segment. */
 export class ValueCache {
-  readonly #values: Column<Version, Uint8Array | null>;
-  readonly #order = new LRUCache<Version, true>({
-    maxSize: maxCacheBytes,
-    dispose: (_, version) => this.#values.set(version, null),
-  });
-  #random = 1;
+  readonly #addresses: Column<Version, number>;
+  readonly #segments: LRUCache<number, Uint8Array>;
+  #lastSegment = 0;
+  /** The address of the next packed value, and the room that is left in its segment. */
+  #nextAddress = notCached;
+  #freeBytes = 0;
 
-  constructor(values: Column<Version, Uint8Array | null>) {
-    this.#values = values;
+  constructor(addresses: Column<Version, number>, maxBytes: number = maxCacheBytes) {
+    this.#addresses = addresses;
+    this.#segments = new LRUCache({ maxSize: maxBytes, sizeCalculation: ({ length }) => length });
   }
 
-  get(version: Version): Uint8Array | null {
-    const value = this.#values.get(version);
-    if (value === null) return null;
-    // Sample pseudo-randomly. With a counter, a loop over eight keys would always refresh the same one.
-    this.#random = (Math.imul(this.#random, 1_664_525) + 1_013_904_223) | 0;
-    if (this.#random >>> (32 - samplingBits) === 0) this.#order.get(version);
-    return value;
+  /** Returns a view of a segment, or `null` if the value is not cached. The bytes of a view never change. */
+  get(version: Version, length: number): Uint8Array | null {
+    const address = this.#addresses.get(version);
+    const offset = address % segmentBytes;
+    return this.#segmentAt(address)?.subarray(offset, offset + length) ?? null;
   }
 
+  /** Copies the value into the cache. */
   add(version: Version, value: Uint8Array): void {
-    this.#values.set(version, value);
-    this.#order.set(version, true, { size: value.length + entryOverheadBytes });
+    const address = value.length > maxPackedBytes ? this.#addSegment(new Uint8Array(value)) : this.#pack(value);
+    this.#addresses.set(version, address);
   }
 
-  evict(version: Version): void {
-    if (this.#values.get(version) !== null) this.#order.delete(version);
+  /** Must be called for a new version, because its row may have belonged to a cached one. */
+  forget(version: Version): void {
+    this.#addresses.set(version, notCached);
+  }
+
+  #pack(value: Uint8Array): number {
+    let segment = value.length < this.#freeBytes ? this.#segmentAt(this.#nextAddress) : undefined;
+    if (segment === undefined) {
+      segment = new Uint8Array(segmentBytes);
+      this.#nextAddress = this.#addSegment(segment);
+      this.#freeBytes = segmentBytes;
+    }
+    const address = this.#nextAddress;
+    segment.set(value, segmentBytes - this.#freeBytes);
+    this.#nextAddress += value.length;
+    this.#freeBytes -= value.length;
+    return address;
+  }
+
+  /** Returns the address of the segment's first byte. */
+  #addSegment(segment: Uint8Array): number {
+    this.#segments.set(++this.#lastSegment, segment);
+    return this.#lastSegment * segmentBytes;
+  }
+
+  #segmentAt(address: number): Uint8Array | undefined {
+    return this.#segments.get(Math.floor(address / segmentBytes));
   }
 }

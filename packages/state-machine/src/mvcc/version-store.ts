@@ -25,15 +25,16 @@ import { type KeyId, KeyTable } from './key-table.ts';
 import { OrderedKeys, type ScanOptions } from './ordered-keys.ts';
 import { Shortcuts } from './shortcuts.ts';
 import { Timeline } from './timeline.ts';
-import { ValueCache } from './value-cache.ts';
+import { maxPackedBytes, ValueCache } from './value-cache.ts';
 import { type Origin, type Version, type VersionFields, type VersionKind, versionKinds } from './version.ts';
 
 export class VersionStore {
-  readonly #rows = new ColumnTable<Version>({ rowBytes: 64 });
+  readonly #rows = new ColumnTable<Version>({ rowBytes: 72 });
   readonly #revision = this.#rows.float64();
   readonly #createRevision = this.#rows.float64();
   readonly #putCount = this.#rows.float64();
   readonly #lease = this.#rows.float64();
+  readonly #cache = new ValueCache(this.#rows.float64());
   readonly #key = this.#rows.int32<KeyId>();
   readonly #kind = this.#rows.int32();
   readonly #valueBytes = this.#rows.int32();
@@ -43,7 +44,6 @@ export class VersionStore {
   readonly #checksumLow = this.#rows.int32();
   readonly #slot = this.#rows.int32();
   readonly #block = this.#rows.object<Block>();
-  readonly #cache = new ValueCache(this.#rows.object());
 
   readonly #keys = new KeyTable();
   readonly #shortcuts = new Shortcuts(this.#keys.sinceShortcut, this.#revision);
@@ -158,12 +158,15 @@ export class VersionStore {
     return this.#valueBytes.get(version);
   }
 
-  /** Returns the value, possibly from disk. Large scans set `bypassCache` to avoid evicting hot values. */
+  /**
+   * Returns the value, possibly from disk. It may be a view that retains a larger buffer, so copy it to keep it. Large
+   * scans set `bypassCache` to avoid evicting hot values.
+   */
   value(version: Version, bypassCache = false): Uint8Array {
-    const cached = this.#cache.get(version);
+    const cached = this.#cache.get(version, this.valueBytes(version));
     if (cached !== null) return cached;
     const location = this.#locate(version);
-    // A view would keep the whole block in memory, or see its memory reused.
+    // The memory of a block is reused after its checkpoint.
     const value = this.#blocks.read(location).fields().value.slice();
     if (!bypassCache && !this.#blocks.isInMemory(location.block)) this.#cache.add(version, value);
     return value;
@@ -198,6 +201,8 @@ export class VersionStore {
     if (previous === null) this.#ordered.insert(id);
     else if (current === null) this.#ordered.adjustLiveCount(id, 1);
     else if (fields.kind !== 'put') this.#ordered.adjustLiveCount(id, -1);
+    // An updated value is likely to be read soon. New keys are left out, so that an import does not flush the cache.
+    else if (fields.value.length <= maxPackedBytes) this.#cache.add(version, fields.value);
     return version;
   }
 
@@ -209,7 +214,6 @@ export class VersionStore {
     invariant(next !== null || !this.isPut(version), 'the current value of a key cannot be removed');
     this.#blocks.remove(this.#locate(version), this.#keys.name(id).length + this.valueBytes(version));
     this.#shortcuts.removeOldest(id, version);
-    this.#cache.evict(version);
     this.#rows.free(version);
     if (next !== null) return this.#previous.set(next, null);
     this.#ordered.remove(id);
@@ -236,6 +240,7 @@ export class VersionStore {
     const version = this.#rows.allocate();
     this.#key.set(version, id);
     this.#revision.set(version, revision);
+    this.#cache.forget(version);
     this.#setFields(version, fields);
     this.#setLocation(version, location);
     this.#linkAsLatest(version, id);

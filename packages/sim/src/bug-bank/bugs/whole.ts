@@ -49,6 +49,15 @@ const planted: readonly Bug[] = [
     ],
   },
   {
+    name: 'reused-row-keeps-cached-value',
+    what: 'a new key is read with the cached value of a compacted version',
+    seenIn: 'the rule that a cache is invalidated when its key is reused',
+    level: 'whole members',
+    edits: [
+      { file: 'state-machine/src/mvcc/version-store.ts', find: '    this.#cache.forget(version);\n', replace: '' },
+    ],
+  },
+  {
     name: 'block-number-reused',
     what: 'after a restart, the first new history block overwrites the last stored one',
     seenIn: 'an off-by-one in a recovered counter',
