@@ -7,6 +7,8 @@ export interface Hash64 {
   low: number;
 }
 
+const { imul } = Math;
+
 const prime1 = 0x9e37_79b1 | 0;
 const prime2 = 0x85eb_ca77 | 0;
 const prime3 = 0xc2b2_ae3d | 0;
@@ -24,16 +26,16 @@ export function hashInto(hash: Hash64, bytes: Uint8Array, start: number, end: nu
   let offset = start;
   if (end - start >= minStripedBytes) {
     const view = viewOf(bytes);
+    // This spells out `round`. V8 does not always inline it here, and the calls would take most of the time.
     for (const last = end - stripeBytes; offset <= last; offset += stripeBytes) {
-      a = round(a, view.getInt32(offset, true));
-      b = round(b, view.getInt32(offset + 4, true));
-      c = round(c, view.getInt32(offset + 8, true));
-      d = round(d, view.getInt32(offset + 12, true));
+      a = imul(rotateLeft((a + imul(view.getInt32(offset, true), prime2)) | 0, 13), prime1);
+      b = imul(rotateLeft((b + imul(view.getInt32(offset + 4, true), prime2)) | 0, 13), prime1);
+      c = imul(rotateLeft((c + imul(view.getInt32(offset + 8, true), prime2)) | 0, 13), prime1);
+      d = imul(rotateLeft((d + imul(view.getInt32(offset + 12, true), prime2)) | 0, 13), prime1);
     }
   }
   for (; offset < end; offset += 4) {
-    const word = readWord(bytes, offset, end);
-    c = round(c, word);
+    c = round(c, readWord(bytes, offset, end));
     d = round(d, c);
   }
   hash.high = avalanche(round(round(round(round(prime1, a), b), c), d));
@@ -76,11 +78,11 @@ function viewOf(bytes: Uint8Array): DataView {
 }
 
 function round(lane: number, word: number): number {
-  return Math.imul(rotateLeft((lane + Math.imul(word, prime2)) | 0, 13), prime1);
+  return imul(rotateLeft((lane + imul(word, prime2)) | 0, 13), prime1);
 }
 
 function avalanche(half: number): number {
-  half = Math.imul(half ^ (half >>> 15), prime2);
-  half = Math.imul(half ^ (half >>> 13), prime3);
+  half = imul(half ^ (half >>> 15), prime2);
+  half = imul(half ^ (half >>> 13), prime3);
   return half ^ (half >>> 16);
 }

@@ -115,6 +115,8 @@ export class BlockReader {
   #end = 1;
   #originStart = 0;
   #originEnd = 0;
+  /** Checksum of the current origin, or `null` until it is needed. */
+  #originChecksum: Hash64 | null = null;
 
   /** `bytes` excludes the record checksum. */
   constructor(recordKey: Uint8Array, bytes: Uint8Array) {
@@ -133,6 +135,7 @@ export class BlockReader {
       if (this.slot !== originTag) return true;
       this.#originStart = this.#start;
       this.#originEnd = this.#end;
+      this.#originChecksum = null;
     }
     return false;
   }
@@ -144,8 +147,11 @@ export class BlockReader {
   }
 
   checksum(): Hash64 {
-    const checksum = { high: 0, low: 0 };
-    hashInto(checksum, this.#bytes, this.#originStart, this.#originEnd);
+    if (this.#originChecksum === null) {
+      this.#originChecksum = { high: 0, low: 0 };
+      hashInto(this.#originChecksum, this.#bytes, this.#originStart, this.#originEnd);
+    }
+    const checksum = { high: this.#originChecksum.high, low: this.#originChecksum.low };
     hashInto(checksum, this.#bytes, this.#start, this.#end);
     return checksum;
   }

@@ -5,8 +5,8 @@
 //
 // An entry's CRC-32 covers the rest of the entry and is seeded with the previous entry's CRC. This chain also detects
 // an intact entry that belongs to a different log. `chain before` lets a reader start at any record.
-import { crc32 } from 'node:zlib';
 import type { Entry, EntryKind, Index, Term } from '@conclave/core';
+import { crc32 } from '@node-rs/crc32';
 import { maxRecordBytes } from '../bounds.ts';
 import { FieldReader, FieldWriter } from '../encoding.ts';
 
