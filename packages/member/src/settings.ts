@@ -86,9 +86,9 @@ export const bounds = {
   /** Queued writes of this size are proposed at once. Each counts with its fixed overhead. */
   fullBatchBytes: 262_144,
   /** Time for which a batch in flight holds back the next one. On slower links and disks, batches overlap. */
-  maxBatchHoldMs: 5,
+  batchHold: { perWriteMs: 0.25, minMs: 5, maxMs: 20 },
   /** Time for which the leader waits for busy clients to write again, if it expects at least `minLingerWrites`. */
-  maxBatchLingerMs: 1,
+  batchLinger: { perWriteMs: 0.0625, minMs: 1, maxMs: 4 },
   minLingerWrites: 8,
   /** The applier yields after the entry that exceeds this time. */
   maxApplySliceMs: 4,

@@ -8,7 +8,8 @@ import { Scheduler } from '../../testing/scheduler.ts';
 import { BatchPacer } from './batch-pacer.ts';
 
 const [first, second] = [1 as Index, 2 as Index];
-const busy = 4 * bounds.minLingerWrites;
+const { batchHold: hold, batchLinger: linger } = bounds;
+const busy = 2 * bounds.minLingerWrites;
 
 /** Returns a pacer that has a batch in flight, and the times at which it wakes the driver. */
 function proposing(writes: number): { pacer: BatchPacer; scheduler: Scheduler; wakes: number[] } {
@@ -38,10 +39,10 @@ test('a batch holds back the next one until its last entry is applied', () => {
 test('a hold times out, and later writes do not extend it', () => {
   const { pacer, scheduler, wakes } = proposing(1);
   assert.equal(pacer.isDue(1, 0), false);
-  scheduler.runUntil(bounds.maxBatchHoldMs / 2);
+  scheduler.runUntil(hold.minMs / 2);
   assert.equal(pacer.isDue(2, 0), false);
-  scheduler.runUntil(2 * bounds.maxBatchHoldMs);
-  assert.deepEqual([pacer.isDue(2, 0), wakes], [true, [bounds.maxBatchHoldMs]]);
+  scheduler.runUntil(2 * hold.minMs);
+  assert.deepEqual([pacer.isDue(2, 0), wakes], [true, [hold.minMs]]);
 });
 
 test('the pacer lingers until most busy clients have written again', () => {
@@ -54,12 +55,27 @@ test('lingering times out, and the missing clients are not awaited again', () =>
   const { pacer, scheduler, wakes } = proposing(busy);
   pacer.appliedUpTo(first, 0);
   assert.equal(pacer.isDue(1, 0), false);
-  scheduler.runUntil(bounds.maxBatchLingerMs);
-  assert.deepEqual([pacer.isDue(1, 0), wakes], [true, [bounds.maxBatchLingerMs]]);
+  scheduler.runUntil(linger.minMs);
+  assert.deepEqual([pacer.isDue(1, 0), wakes], [true, [linger.minMs]]);
   pacer.proposed(second, 1);
   pacer.appliedUpTo(second, 0);
   assert.equal(pacer.isDue(1, 0), true);
 });
+
+for (const [writes, holdMs, lingerMs] of [
+  [32, 32 * hold.perWriteMs, 32 * linger.perWriteMs],
+  [1_000, hold.maxMs, linger.maxMs],
+] as const) {
+  test(`after a batch of ${writes} writes, the pacer holds for ${holdMs} ms and lingers for ${lingerMs} ms`, () => {
+    const [holding, lingering] = [proposing(writes), proposing(writes)];
+    lingering.pacer.appliedUpTo(first, 0);
+    for (const { pacer, scheduler } of [holding, lingering]) {
+      assert.equal(pacer.isDue(1, 0), false);
+      scheduler.runUntil(2 * hold.maxMs);
+    }
+    assert.deepEqual([holding.wakes, lingering.wakes], [[holdMs], [lingerMs]]);
+  });
+}
 
 test('a full batch never waits', () => {
   const { pacer } = proposing(busy);
@@ -74,6 +90,6 @@ test('a reset ends the wait and cancels its timer', () => {
   assert.equal(pacer.isDue(1, 0), false);
   pacer.reset();
   assert.equal(pacer.isDue(1, 0), true);
-  scheduler.runUntil(bounds.maxBatchHoldMs);
+  scheduler.runUntil(hold.maxMs);
   assert.deepEqual(wakes, []);
 });

@@ -6,6 +6,13 @@ import { bounds } from '../../settings.ts';
 /** The pacer does not wait for the last few clients, because some never return. */
 const awaitedShare = 0.85;
 
+/** A time that is proportional to the writes in a batch, within limits. */
+interface WaitTime {
+  readonly perWriteMs: number;
+  readonly minMs: number;
+  readonly maxMs: number;
+}
+
 /**
  * Decides when the leader proposes its queued writes (docs/decisions/batches.md).
  *
@@ -18,7 +25,8 @@ const awaitedShare = 0.85;
  *          in flight               response write again
  * ```
  *
- * A full batch never waits, and neither does a sole client that awaits each write.
+ * Both waits grow with the batch, because members and clients need longer to process it. A full batch never waits, and
+ * neither does a sole client that awaits each write.
  */
 export class BatchPacer {
   readonly #context: Pick<MemberContext, 'clock' | 'meters' | 'timers'>;
@@ -55,15 +63,16 @@ export class BatchPacer {
   proposed(index: Index, writes: number): void {
     this.#lastIndex = index;
     this.#inFlightWrites += writes;
-    this.#wait(bounds.maxBatchHoldMs, Number.POSITIVE_INFINITY);
+    this.#wait(waitTimeMs(bounds.batchHold, this.#inFlightWrites), Number.POSITIVE_INFINITY);
   }
 
   /** Starts to linger if `index` completes the batch in flight. */
   appliedUpTo(index: Index, queuedWrites: number): void {
     if (this.#lastIndex === null || index < this.#lastIndex) return;
     const expected = this.#inFlightWrites + queuedWrites;
+    const lingerMs = waitTimeMs(bounds.batchLinger, this.#inFlightWrites);
     this.reset();
-    if (expected >= bounds.minLingerWrites) this.#wait(bounds.maxBatchLingerMs, awaitedShare * expected);
+    if (expected >= bounds.minLingerWrites) this.#wait(lingerMs, awaitedShare * expected);
     if (queuedWrites > 0) this.#wake();
   }
 
@@ -80,4 +89,8 @@ export class BatchPacer {
     this.#untilMs = this.#context.clock.nowMs() + maxMs;
     this.#awaitedWrites = awaitedWrites;
   }
+}
+
+function waitTimeMs({ maxMs, minMs, perWriteMs }: WaitTime, writes: number): number {
+  return Math.min(Math.max(minMs, writes * perWriteMs), maxMs);
 }

@@ -95,7 +95,7 @@ for (const oneWayMs of [1, 10, 50]) {
         await fixture.sleep(commitMs);
         for (let i = 0; i < 5; i++) await fixture.assertWithin(commitMs, write('k', valueBytes));
         // A put can also find the disk busy with the previous batch.
-        const maxMs = commitMs + bounds.maxBatchHoldMs + bounds.maxBatchLingerMs + syncMs;
+        const maxMs = commitMs + bounds.batchHold.minMs + bounds.batchLinger.minMs + syncMs;
         await concurrently(24, async (i) => {
           await fixture.sleep((i * commitMs) / 12);
           await fixture.assertWithin(maxMs, write('k', valueBytes));
@@ -116,7 +116,7 @@ test('busy clients that start at different times end up in one batch', async () 
       await fixture.sleep((3 * i) / writers);
       for (let round = 0; round < rounds; round++) {
         await clients[i]!('k');
-        await fixture.sleep(bounds.maxBatchLingerMs / (2 + (i % 2)));
+        await fixture.sleep(bounds.batchLinger.minMs / (2 + (i % 2)));
       }
     });
     assert.ok(batches.count - before <= rounds + 3, `${batches.count - before} batches in ${rounds} rounds`);
