@@ -45,6 +45,7 @@ export class PeerListener {
   readonly #member: Member;
   readonly #log: Logger;
   readonly #onLink: (peer: MemberId) => void;
+  readonly #tls: TlsAcceptor;
   readonly #port: HttpPort;
   readonly #sockets: WebSocketServer;
   readonly #admitted = new Map<WebSocket, AdmittedLink>();
@@ -81,13 +82,8 @@ export class PeerListener {
         });
       },
     };
-    this.#port = new HttpPort(
-      maxConnections,
-      this.#sockets,
-      log,
-      events,
-      new TlsAcceptor(listenerOptions(certificate), { handshakeShare: bounds.peerHandshakeShare }),
-    );
+    this.#tls = new TlsAcceptor(listenerOptions(certificate), { handshakeShare: bounds.peerHandshakeShare });
+    this.#port = new HttpPort(maxConnections, this.#sockets, log, events, this.#tls);
   }
 
   async listen(endpoint: Endpoint): Promise<number> {
@@ -150,6 +146,7 @@ export class PeerListener {
           transport.off('data', limitHello);
           this.#admitted.set(socket, link);
           this.#port.connections.establish(transport);
+          this.#tls.trust(transport);
           socket.resume();
           this.#onLink(link.peer);
         })

@@ -39,6 +39,7 @@ export class RecordStream extends Duplex {
   #hasEnded = false;
   #wantsInput = false;
   #isQueued = false;
+  #isTrusted = false;
   /** The queue of a restricted stream and the input that it may still pass on, or `null` if it is not restricted. */
   #restriction: { readonly tasks: TaskQueue; allowedBytes: number } | null = null;
 
@@ -66,6 +67,11 @@ export class RecordStream extends Duplex {
     return () => (this.#restriction = null);
   }
 
+  /** Passes all further input on as it arrives, without splitting it into records. */
+  trust(): void {
+    this.#isTrusted = true;
+  }
+
   override _read(): void {
     this.#wantsInput = true;
     this.#advance();
@@ -89,7 +95,7 @@ export class RecordStream extends Duplex {
   }
 
   #advance(): void {
-    const end = recordEnd(this.#received, 0);
+    const end = this.#isTrusted && this.#received.length > 0 ? this.#received.length : recordEnd(this.#received, 0);
     if (end === null) {
       if (this.#hasEnded) this.push(null);
       else this.#socket.resume();

@@ -31,6 +31,7 @@ export class TlsAcceptor {
   readonly #handshakes: TaskQueue;
   readonly #gate: HandshakeGate;
   readonly #budget = new RecordBudget();
+  readonly #records = new WeakMap<Socket, RecordStream>();
   #secureContext: SecureContext;
 
   constructor(
@@ -99,10 +100,16 @@ export class TlsAcceptor {
     socket.on('data', onData).on('end', close).on('close', cleanUp);
   }
 
+  /** Stops pacing the input of a connection, once its other end has proved that it is a member. */
+  trust(transport: Socket): void {
+    this.#records.get(transport)?.trust();
+  }
+
   #wrap(socket: Socket, received: Buffer): TLSSocket {
     const options = { ...this.#options, isServer: true, secureContext: this.#secureContext };
     const records = new RecordStream(socket, received, this.#budget);
     const transport = new TLSSocket(records, options);
+    this.#records.set(transport, records);
     // OpenSSL verifies every signature in a client's chain, even an untrusted one. A long chain takes 350 ms.
     const restBytes = options.requestCert === true ? bounds.maxCertificateHandshakeBytes : bounds.maxClientHelloBytes;
     // Every record is queued, because the client decides which one triggers the key exchange.

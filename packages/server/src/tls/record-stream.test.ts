@@ -1,0 +1,29 @@
+import assert from 'node:assert/strict';
+import type { Socket } from 'node:net';
+import { PassThrough } from 'node:stream';
+import { test } from 'node:test';
+import { RecordBudget, RecordStream } from './record-stream.ts';
+
+const record = Buffer.from([0x17, 3, 3, 0, 2, 0xaa, 0xbb]);
+
+/** Returns the lengths of the chunks in which the stream passes on two and a half records, and then the rest. */
+async function chunkLengths(prepare: (records: RecordStream) => void): Promise<number[]> {
+  const socket = new PassThrough();
+  const records = new RecordStream(socket as unknown as Socket, Buffer.alloc(0), new RecordBudget());
+  prepare(records);
+  const lengths: number[] = [];
+  records.on('data', (chunk: Buffer) => {
+    if (lengths.push(chunk.length) === 1) socket.end(record.subarray(3));
+  });
+  socket.write(Buffer.concat([record, record, record.subarray(0, 3)]));
+  while (lengths.reduce((sum, length) => sum + length, 0) < 3 * record.length) await new Promise(setImmediate);
+  return lengths;
+}
+
+test('input is passed on one whole record at a time', async () => {
+  assert.deepEqual(await chunkLengths(() => {}), [7, 7, 7]);
+});
+
+test('trusted input is passed on as it arrives', async () => {
+  assert.deepEqual(await chunkLengths((records) => records.trust()), [17, 4]);
+});
