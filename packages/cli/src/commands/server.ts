@@ -27,6 +27,13 @@ export const server: Command = {
  */
 const heapGrowthFlag = '--heap-growing-percent=300';
 
+/**
+ * Makes V8 optimize a function after a third of the usual number of calls. A member runs most of its write path only
+ * once per batch, so with few clients that code would stay unoptimized for thousands of writes, and again after every
+ * election. Later versions of Node.js do not have this flag.
+ */
+const earlyOptimizationFlag = '--interrupt-budget=20000';
+
 async function run(parsed: Arguments): Promise<number> {
   if (parsed.positionals.length > 0)
     throw new UsageError(`unexpected argument ${JSON.stringify(parsed.positionals[0])}`);
@@ -38,6 +45,7 @@ async function run(parsed: Arguments): Promise<number> {
     return exitCode.ok;
   }
   setFlagsFromString(heapGrowthFlag);
+  if (process.versions.node.startsWith('20.')) setFlagsFromString(earlyOptimizationFlag);
   const dashboard = findDashboard();
   const running = await startMember({
     ...toMemberOptions(configuration),
