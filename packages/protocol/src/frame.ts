@@ -13,7 +13,7 @@ import { ClientMessage, MemberMessage } from './messages/message.ts';
 import { list } from './schema/composites.ts';
 import { Reader } from './schema/reader.ts';
 import { decodeExact, type Encoder, type Schema } from './schema/schema.ts';
-import { copyToSlab } from './schema/slab.ts';
+import { allocateSlice, copyToSlab } from './schema/slab.ts';
 import { prependPath, SchemaViolation, tooLarge } from './schema/violation.ts';
 
 const clientFrame = list(ClientMessage, wireLimits.maxFrameMessages);
@@ -45,7 +45,7 @@ export function joinFrame(messages: readonly Uint8Array[]): Uint8Array {
   if (count > wireLimits.maxFrameMessages) {
     throw new ProtocolError('PROTOCOL', `frame: ${count} messages, the limit is ${wireLimits.maxFrameMessages}`);
   }
-  const frame = new Uint8Array(frameLength(messages));
+  const frame = allocateSlice(frameLength(messages));
   let offset = 0;
   if (count < 16) frame[offset++] = 0x90 | count;
   else {

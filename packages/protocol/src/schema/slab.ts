@@ -12,7 +12,7 @@ let slab: Uint8Array = new Uint8Array(slabLength);
 let used = 0;
 
 /** Returns `length` zeroed bytes. The underlying `ArrayBuffer` may be shared with other slices. */
-function allocateSlice(length: number): Uint8Array {
+export function allocateSlice(length: number): Uint8Array {
   if (length > maxSliceLength) return new Uint8Array(length);
   if (used + length > slabLength) {
     slab = new Uint8Array(slabLength);
