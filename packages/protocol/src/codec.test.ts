@@ -99,6 +99,15 @@ test('encoded bytes are not overwritten by later encodings', () => {
   );
 });
 
+test('log entries do not keep the messages that were encoded between them in memory', () => {
+  const entries = Array.from({ length: 200 }, () => {
+    for (let i = 0; i < 20; i++) encodeOperation({ ...put, value: new Uint8Array(4_000) });
+    return encodeEntryPayload(entryOf(put));
+  });
+  const { size } = new Set(entries.map(({ buffer }) => buffer));
+  assert.ok(size <= 2, `the entries retain ${size} slabs`);
+});
+
 test('keys decoded from a Node Buffer are plain arrays, whose slice copies', () => {
   const decoded = decodeOperation(Buffer.from(encodeOperation(put))) as Put;
   assert.equal(decoded.key.constructor, Uint8Array);

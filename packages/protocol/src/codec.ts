@@ -13,7 +13,7 @@ import { KeyValue } from './operations/keys.ts';
 import { type ClientOperation, isClientOperation, Operation, Result } from './operations/operation.ts';
 import { list } from './schema/composites.ts';
 import { decodeExact, decodePrefix, type Encoder, encodeToView, type Schema } from './schema/schema.ts';
-import { copyToSlab } from './schema/slab.ts';
+import { messageSlabs, SlabAllocator } from './schema/slab.ts';
 import { SchemaViolation } from './schema/violation.ts';
 import { StatsQuery, StatsResult, StatsUpdate } from './stats.ts';
 
@@ -23,7 +23,7 @@ const snapshotEntries = list(KeyValue, limits.maxRangeEntries);
 export function encodeOperation(operation: Operation): Uint8Array {
   const view = encode(operationEncoder, operation, 'INVALID_ARGUMENT', 'operation');
   checkSize(view, limits.maxOperationBytes, 'operation');
-  return copyToSlab(view);
+  return messageSlabs.copy(view);
 }
 
 /** @throws INVALID_ARGUMENT or TOO_LARGE */
@@ -46,7 +46,7 @@ export function decodeClientOperation(input: Uint8Array): ClientOperation {
 export function encodeResult(result: Result): Uint8Array {
   const view = encode(resultEncoder, result, 'INTERNAL', 'result');
   checkSize(view, limits.maxResponseBytes, 'result');
-  return copyToSlab(view);
+  return messageSlabs.copy(view);
 }
 
 export function decodeResult(input: Uint8Array): Result {
@@ -106,9 +106,12 @@ export function canShareEntry({ identity, operation }: Command): boolean {
   return identity.by === 'session' && isPut(operation);
 }
 
+/** Log entries stay in memory much longer than messages, and must not retain the responses encoded in between. */
+const entrySlabs = /* @__PURE__ */ new SlabAllocator();
+
 /** @throws INVALID_ARGUMENT or TOO_LARGE */
 export function encodeEntryPayload(payload: EntryPayload): Uint8Array {
-  return copyToSlab(encode(entryPayloadEncoder, payload, 'INVALID_ARGUMENT', 'entry'));
+  return entrySlabs.copy(encode(entryPayloadEncoder, payload, 'INVALID_ARGUMENT', 'entry'));
 }
 
 /**

@@ -13,7 +13,7 @@ import { ClientMessage, MemberMessage } from './messages/message.ts';
 import { list } from './schema/composites.ts';
 import { Reader } from './schema/reader.ts';
 import { decodeExact, type Encoder, type Schema } from './schema/schema.ts';
-import { allocateSlice, copyToSlab } from './schema/slab.ts';
+import { messageSlabs } from './schema/slab.ts';
 import { prependPath, SchemaViolation, tooLarge } from './schema/violation.ts';
 
 const clientFrame = list(ClientMessage, wireLimits.maxFrameMessages);
@@ -36,7 +36,7 @@ export function encodeMemberMessage(message: MemberMessage): Uint8Array {
 function encodeMessage<T>(schema: Encoder<T>, message: T, maxFrameBytes: number): Uint8Array {
   const view = encode(schema, message, 'INVALID_ARGUMENT', 'message');
   checkSize(view, maxFrameBytes - maxFrameHeaderBytes, 'message');
-  return copyToSlab(view);
+  return messageSlabs.copy(view);
 }
 
 /** Builds a frame from encoded messages. The messages plus a 3-byte header must fit within the frame limit. */
@@ -45,7 +45,7 @@ export function joinFrame(messages: readonly Uint8Array[]): Uint8Array {
   if (count > wireLimits.maxFrameMessages) {
     throw new ProtocolError('PROTOCOL', `frame: ${count} messages, the limit is ${wireLimits.maxFrameMessages}`);
   }
-  const frame = allocateSlice(frameLength(messages));
+  const frame = messageSlabs.allocate(frameLength(messages));
   let offset = 0;
   if (count < 16) frame[offset++] = 0x90 | count;
   else {
