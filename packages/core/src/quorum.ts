@@ -20,7 +20,7 @@ function reachedByMajority(members: readonly MemberId[], valueOf: (member: Membe
   return descending[majorityOf(members.length) - 1] as number;
 }
 
-/** Returns the voters with the largest values that form a majority, or both majorities in a joint configuration. */
+/** Returns the majority of voters with the highest values. A joint configuration yields one majority per half. */
 export function leadingQuorum(configuration: Configuration, valueOf: (member: MemberId) => number): MemberId[] {
   const leading = (members: readonly MemberId[]): MemberId[] =>
     members.toSorted((a, b) => valueOf(b) - valueOf(a)).slice(0, majorityOf(members.length));

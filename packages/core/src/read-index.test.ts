@@ -135,6 +135,13 @@ for (const [setup, fastest] of [
   });
 }
 
+test('a slower voter does not take over by acknowledging the same round later', () => {
+  const member = busyLeaderOf([3]);
+  confirm(member, 2, 1);
+  member.read(2);
+  assert.deepEqual(recipients(member), [3]);
+});
+
 test('occasional rounds go to all peers', () => {
   const member = busyLeaderOf([2]);
   member.advance(heartbeatMs / 10);

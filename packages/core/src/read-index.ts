@@ -6,7 +6,7 @@ import { type Raft, send } from './raft.ts';
 import type { Round } from './reads.ts';
 import type { MemberId, ReadId } from './types.ts';
 
-/** How often a leader with frequent reads sends a round to all peers, per heartbeat interval. */
+/** Under load, this many rounds of reads per heartbeat interval go to all peers. */
 const broadcastsPerHeartbeat = 10;
 
 /** Requests an index at which a read that starts now is linearizable. */
@@ -44,20 +44,19 @@ function startRound(raft: Raft): void {
     return;
   }
   if (reads.rounds.length >= options.maxReadRounds) return;
-  reads.startRound(raft.now < reads.nextBroadcast ? sendToQuorum(raft) : broadcast(raft), log.committed);
+  reads.startRound(sendRound(raft), log.committed);
   confirmRounds(raft);
 }
 
 /**
- * Sends a round to the voters that were first to acknowledge the previous ones. If one of them stalls, the next
+ * Sends frequent rounds only to the voters that were first to confirm an earlier one. If one of them stalls, the next
  * broadcast confirms the round and finds a faster voter. See docs/decisions/read-rounds.md.
  */
-function sendToQuorum(raft: Raft): ReadSequence {
-  raft.reads.retryDeadline = raft.reads.nextBroadcast;
-  return heartbeat(
-    raft,
-    leadingQuorum(raft.configuration, (member) => acknowledgedRound(raft, member)),
-  );
+function sendRound(raft: Raft): ReadSequence {
+  const { now, reads } = raft;
+  if (reads.fastestQuorum === null || now >= reads.nextBroadcast) return broadcast(raft);
+  reads.retryDeadline = reads.nextBroadcast;
+  return heartbeat(raft, reads.fastestQuorum);
 }
 
 function broadcast(raft: Raft): ReadSequence {
@@ -65,11 +64,6 @@ function broadcast(raft: Raft): ReadSequence {
   reads.nextBroadcast = now + options.heartbeatMs / broadcastsPerHeartbeat;
   reads.retryDeadline = Number.POSITIVE_INFINITY;
   return heartbeat(raft);
-}
-
-/** The leader acknowledges its own rounds in advance. */
-function acknowledgedRound({ options, progress, reads }: Raft, member: MemberId): ReadSequence {
-  return member === options.id ? reads.sequence + 1 : (progress.get(member)?.readSequence ?? 0);
 }
 
 /**
@@ -83,10 +77,15 @@ function isMajorityWith({ configuration, options }: Raft, member: MemberId): boo
 
 /** Releases the reads of each round that a quorum has acknowledged, which proves leadership at the round's start. */
 export function confirmRounds(raft: Raft): void {
-  const { configuration, reads } = raft;
+  const { configuration, options, progress, reads } = raft;
   if (raft.role !== 'leader' || reads.rounds.length === 0) return;
-  const confirmed = reachedByQuorum(configuration, (member) => acknowledgedRound(raft, member));
-  for (const round of reads.takeConfirmed(confirmed)) releaseReads(raft, round);
+  const acknowledged = (member: MemberId): ReadSequence =>
+    member === options.id ? reads.sequence : (progress.get(member)?.readSequence ?? 0);
+  const confirmed = reads.takeConfirmed(reachedByQuorum(configuration, acknowledged));
+  if (confirmed.length === 0) return;
+  for (const round of confirmed) releaseReads(raft, round);
+  // The slower voters have not responded yet. Later, they could no longer be told apart.
+  reads.fastestQuorum = leadingQuorum(configuration, acknowledged);
   if (reads.rounds.length === 0) reads.retryDeadline = Number.POSITIVE_INFINITY;
 }
 
@@ -106,7 +105,7 @@ function forwardReads(raft: Raft): void {
   sendRequest(raft, request);
 }
 
-/** Repeats the leader's round or a follower's requests, in case they or their responses were lost. */
+/** Retries unconfirmed reads. The leader broadcasts a new round, and a follower resends its in-flight requests. */
 export function readTimeout(raft: Raft): void {
   if (raft.role === 'leader') return void broadcast(raft);
   raft.reads.retryDeadline = raft.now + raft.options.heartbeatMs;

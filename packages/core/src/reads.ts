@@ -33,13 +33,16 @@ export class Reads {
   readonly rounds: Round[] = [];
   /** The number of the latest heartbeat round, whether or not it carried reads. */
   sequence: ReadSequence = 0;
-  /** Until this time, a round of reads goes only to a quorum instead of all peers. */
+  /** The voters that confirmed the latest round. `null` before the first confirmation of a term. */
+  fastestQuorum: readonly MemberId[] | null = null;
+  /** Until this time, a round of reads goes only to `fastestQuorum` instead of all peers. */
   nextBroadcast: Millis = Number.NEGATIVE_INFINITY;
 
   /** Follower only: the reads for the next request to the leader. */
   unsent: ReadId[] = [];
   readonly inFlight: Map<ReadRequestId, readonly ReadId[]> = new Map();
-  /** When a follower resends its in-flight requests, or the leader repeats its latest round to all peers. */
+
+  /** Deadline for retrying unconfirmed reads. */
   retryDeadline: Millis = Number.POSITIVE_INFINITY;
   #nextRequest: ReadRequestId;
 
@@ -114,6 +117,7 @@ export class Reads {
     this.waiting = [];
     this.requests = [];
     this.rounds.length = 0;
+    this.fastestQuorum = null;
     this.unsent = [];
     this.inFlight.clear();
     this.retryDeadline = Number.POSITIVE_INFINITY;
