@@ -26,7 +26,7 @@ export function hashInto(hash: Hash64, bytes: Uint8Array, start: number, end: nu
   let offset = start;
   if (end - start >= minStripedBytes) {
     const view = viewOf(bytes);
-    // This spells out `round`. V8 does not always inline it here, and the calls would take most of the time.
+    // `round` is inlined by hand. V8 does not always inline it, and the calls would take most of the time.
     for (const last = end - stripeBytes; offset <= last; offset += stripeBytes) {
       a = imul(rotateLeft((a + imul(view.getInt32(offset, true), prime2)) | 0, 13), prime1);
       b = imul(rotateLeft((b + imul(view.getInt32(offset + 4, true), prime2)) | 0, 13), prime1);

@@ -176,10 +176,16 @@ class Page {
       return false;
     }
     this.#bytes += bytes;
-    const value = withValue ? keys.value(version, this.#bypassCache) : null;
+    const value = withValue ? this.#valueOf(version) : null;
     this.entries.push(keys.entry(version, value));
     this.isFull = this.entries.length === this.#maxEntries;
     return withValue;
+  }
+
+  /** A single key is read in one step. A range needs copies, because its page can outlive the cache's contents. */
+  #valueOf(version: Version): Uint8Array {
+    const { keys } = this.#state;
+    return this.#operation.range.end === null ? keys.borrowValue(version) : keys.value(version, this.#bypassCache);
   }
 
   finish(revision: Revision): RangeRead {

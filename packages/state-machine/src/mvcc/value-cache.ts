@@ -14,7 +14,7 @@ import type { Version } from './version.ts';
 
 const maxCacheBytes = 67_108_864;
 const segmentBytes = 65_536;
-/** A larger value gets a segment of its own, so that no more than this is wasted at the end of a segment. */
+/** Largest value that shares a segment. This bounds the unused space at the end of a segment. */
 export const maxPackedBytes = 4_096;
 /** An address in segment 0, which never exists. */
 const notCached = 0;
@@ -46,7 +46,7 @@ export class ValueCache {
     this.#addresses.set(version, address);
   }
 
-  /** Must be called for a new version, because its row may have belonged to a cached one. */
+  /** Must be called for a new version, because a reused row still holds the address of its previous version. */
   forget(version: Version): void {
     this.#addresses.set(version, notCached);
   }

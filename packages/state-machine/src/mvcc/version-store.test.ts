@@ -122,6 +122,36 @@ test('a value from disk does not keep its block in memory', () => {
   assert.equal(result.type === 'range' && result.entries[0]?.value?.buffer.byteLength, 5);
 });
 
+test('an updated value is read from the cache, unless its key is new or changes several times per checkpoint', () => {
+  const member = new Member();
+  member.do(txn([put('updated', '0'), put('counter', '0')]));
+  member.checkpoint();
+  member.do(put('counter', '1'));
+  member.do(put('counter', '2'));
+  member.checkpoint();
+  member.do(put('updated', '1'));
+  member.checkpoint();
+  member.do(put('new', '0'));
+  member.checkpoint();
+  const diskReads = (key: string): number => {
+    const before = member.store.reads;
+    member.machine.query(range(one(key)));
+    return member.store.reads - before;
+  };
+  const keys = ['updated', 'counter', 'new'];
+  assert.deepEqual(keys.map(diskReads), [0, 1, 1]);
+  assert.deepEqual(keys.map(diskReads), [0, 0, 0]);
+});
+
+test('the entries of a range do not keep the segments of the cache in memory', () => {
+  const member = new Member();
+  member.do(put('a', 'small'));
+  member.checkpoint();
+  member.machine.query(range(one('a')));
+  const result = member.machine.query(range(between('a', 'b')));
+  assert.equal(result.type === 'range' && result.entries[0]?.value?.buffer.byteLength, 5);
+});
+
 test('steady churn uses bounded space and keeps an old removal', () => {
   const member = withRemovedPut();
   for (let round = 0; round < 300; round++) {

@@ -158,15 +158,19 @@ export class VersionStore {
     return this.#valueBytes.get(version);
   }
 
-  /**
-   * Returns the value, possibly from disk. It may be a view that retains a larger buffer, so copy it to keep it. Large
-   * scans set `bypassCache` to avoid evicting hot values.
-   */
+  /** Returns the value, possibly from disk. Large scans set `bypassCache` to avoid evicting hot values. */
   value(version: Version, bypassCache = false): Uint8Array {
-    const cached = this.#cache.get(version, this.valueBytes(version));
-    if (cached !== null) return cached;
+    return this.#cache.get(version, this.valueBytes(version))?.slice() ?? this.#readValue(version, bypassCache);
+  }
+
+  /** Like `value`, but may return a view that retains a much larger buffer. For a response that is encoded at once. */
+  borrowValue(version: Version): Uint8Array {
+    return this.#cache.get(version, this.valueBytes(version)) ?? this.#readValue(version, false);
+  }
+
+  #readValue(version: Version, bypassCache: boolean): Uint8Array {
     const location = this.#locate(version);
-    // The memory of a block is reused after its checkpoint.
+    // A view would keep the whole block in memory, or see its memory reused.
     const value = this.#blocks.read(location).fields().value.slice();
     if (!bypassCache && !this.#blocks.isInMemory(location.block)) this.#cache.add(version, value);
     return value;
@@ -201,9 +205,17 @@ export class VersionStore {
     if (previous === null) this.#ordered.insert(id);
     else if (current === null) this.#ordered.adjustLiveCount(id, 1);
     else if (fields.kind !== 'put') this.#ordered.adjustLiveCount(id, -1);
-    // An updated value is likely to be read soon. New keys are left out, so that an import does not flush the cache.
-    else if (fields.value.length <= maxPackedBytes) this.#cache.add(version, fields.value);
+    else this.#cacheUpdate(version, current, fields.value);
     return version;
+  }
+
+  /**
+   * Caches an updated value, which clients are likely to read soon. New keys and keys that change several times per
+   * checkpoint are left out, so that neither an import nor a counter flushes the cache.
+   */
+  #cacheUpdate(version: Version, replaced: Version, value: Uint8Array): void {
+    if (value.length > maxPackedBytes || this.#blocks.isInMemory(this.#block.get(replaced)!)) return;
+    this.#cache.add(version, value);
   }
 
   /** Removes a key's oldest version, and the key if it has no other. The version must have left the timeline. */
