@@ -8,6 +8,7 @@ import { formatDistance, measureDistance } from './benchmarks/distance.ts';
 import { formatFanOutScaling, measureFanOutScaling } from './benchmarks/fan-out.ts';
 import { formatHostile, measureHostile } from './benchmarks/hostile.ts';
 import { formatListing, measureListing } from './benchmarks/listing.ts';
+import { formatMoves, measureMoves } from './benchmarks/moves.ts';
 import { formatRestart, measureRestart } from './benchmarks/restart.ts';
 import { formatRevisions, measureRevisions } from './benchmarks/revisions.ts';
 import { formatRolling, measureRolling } from './benchmarks/rolling.ts';
@@ -39,6 +40,7 @@ const usage = `usage: npm run bench -- spine [--seconds N] [--directory DIR] [--
        npm run bench -- revisions [--seconds N] [--directory DIR] [--json]
        npm run bench -- fan-out [--seconds N] [--directory DIR] [--json]
        npm run bench -- security [--connections N] [--seconds N] [--directory DIR] [--json]
+       npm run bench -- moves [--connections N] [--directory DIR] [--json]
        npm run bench -- hostile [--only TEXT,...] [--same-address] [--seconds N] [--directory DIR] [--json]
        npm run bench:etcd -- [--quick] [--only TEXT] [--directory DIR] [--json]`;
 
@@ -154,6 +156,11 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const connections = parseInteger('connections', values.connections ?? '3000', 1, 10_000);
     const seconds = parseSeconds(values.seconds ?? '2.5');
     return toOutcome(await measureSecurity({ directory, progress, seconds, connections }), formatSecurity);
+  },
+  moves: async (values) => {
+    const { directory } = values;
+    const connections = parseInteger('connections', values.connections ?? '200', 1, 10_000);
+    return toOutcome(await measureMoves({ directory, progress, connections }), formatMoves);
   },
   hostile: async ({ directory, only, 'same-address': sameAddress, seconds: flagValue }) => {
     const seconds = parseSeconds(flagValue ?? '5');
