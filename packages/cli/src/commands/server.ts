@@ -28,9 +28,9 @@ export const server: Command = {
 const heapGrowthFlag = '--heap-growing-percent=300';
 
 /**
- * Makes V8 optimize a function after a third of the usual number of calls. A member runs most of its write path only
- * once per batch, so with few clients that code would stay unoptimized for thousands of writes, and again after every
- * election. Later versions of Node.js do not have this flag.
+ * Makes V8 optimize a function about three times sooner. A member runs most of its write path only once per batch, so
+ * with few clients that code would stay unoptimized for thousands of writes, and so would the code of a new leader.
+ * Only Node.js 20 has this flag.
  */
 const earlyOptimizationFlag = '--interrupt-budget=20000';
 

@@ -103,3 +103,16 @@ test('a lost connection leaves the outcome of a leadership transfer unknown, but
   await assert.rejects(transfer, { code: 'UNAVAILABLE', outcome: 'unknown', retryable: false });
   await assert.rejects(read, { code: 'UNAVAILABLE', outcome: 'not-applied', retryable: true });
 });
+
+test('a response makes room for a queued request', async () => {
+  const { request, exchange, sent } = createExchange();
+  exchange.connected({ ...welcome, windowRequests: 1 });
+  const turn = async (): Promise<void> => new Promise((resolve) => realEnvironment.timers.soon(resolve));
+  // The flush that `connected` schedules would mask the one under test.
+  await turn();
+  const results = Promise.all([request(1), request(2)]);
+  respond(exchange, sent.shift());
+  await turn();
+  respond(exchange, sent.shift());
+  assert.deepEqual(await results, [1, 2]);
+});

@@ -190,3 +190,11 @@ test('a write saves an overdue lease that waits for the rate limit', () => {
   fixture.runFor(100);
   assert.equal(fixture.expired.has(300), true);
 });
+
+test('a lease that a write saved does not use up the expiry rate limit', () => {
+  const fixture = new Fixture(Array.from({ length: 201 }, (_, i) => ({ lease: i + 1, ttlMs: 1_000 })));
+  fixture.runFor(1_050);
+  fixture.lessor.touch(101);
+  fixture.runFor(100);
+  assert.deepEqual([fixture.expired.size, fixture.expired.has(101)], [200, false]);
+});

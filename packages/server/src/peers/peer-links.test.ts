@@ -15,6 +15,7 @@ import { LivenessMonitor } from '../net/liveness.ts';
 import { TaskQueue } from '../net/task-queue.ts';
 import { type RunningMember, startMember } from '../start-member.ts';
 import { createSelfSigned } from '../tls/certificates.ts';
+import { RecordStream } from '../tls/record-stream.ts';
 import { PeerLink } from './peer-links.ts';
 import { peerSubprotocol } from './peer-listener.ts';
 import { dialerOptions } from './peer-tls.ts';
@@ -106,6 +107,19 @@ test('a link interleaves pings with bulk data', {
   }
   while (seen.bytes < frames * frame.length) await new Promise<void>((resolve) => (seen.changed = resolve));
   assert.ok(seen.pings >= 2, `${seen.pings} pings`);
+});
+
+test('input from a peer is paced until the peer is admitted', { timeout: 20_000 }, async (context) => {
+  const { mock: trust } = context.mock.method(RecordStream.prototype, 'trust');
+  await using running = await startOne(near, 1);
+  const url = `wss://127.0.0.1:${running.peerPort}/control`;
+  const peer = new WebSocket(url, peerSubprotocol, { ...certificate, rejectUnauthorized: false });
+  context.after(() => peer.terminate());
+  await once(peer, 'open');
+  assert.equal(trust.callCount(), 0);
+  peer.send(hello);
+  await once(peer, 'message');
+  assert.equal(trust.callCount(), 1);
 });
 
 test('a returning peer is dialed at once, without waiting for the backoff', {

@@ -6,7 +6,7 @@ import { RecordBudget, RecordStream } from './record-stream.ts';
 
 const record = Buffer.from([0x17, 3, 3, 0, 2, 0xaa, 0xbb]);
 
-/** Returns the lengths of the chunks in which the stream passes on two and a half records, and then the rest. */
+/** Writes two and a half records, then the remainder, and returns the lengths of the emitted chunks. */
 async function chunkLengths(prepare: (records: RecordStream) => void): Promise<number[]> {
   const socket = new PassThrough();
   const records = new RecordStream(socket as unknown as Socket, Buffer.alloc(0), new RecordBudget());

@@ -6,7 +6,7 @@ import { bounds } from '../../settings.ts';
 /** The pacer does not wait for the last few clients, because some never return. */
 const awaitedShare = 0.85;
 
-/** A time that is proportional to the writes in a batch, within limits. */
+/** A wait of `perWriteMs` for each write in a batch, clamped to `minMs` and `maxMs`. */
 interface WaitTime {
   readonly perWriteMs: number;
   readonly minMs: number;
