@@ -124,7 +124,7 @@ for (const [setup, fastest] of [
   [{ voters: [1, 2, 3, 4, 5] }, [3, 5]],
   [{ learners: [4] }, [3]],
 ] as const) {
-  test(`frequent rounds go only to the fastest quorum: ${fastest} in ${JSON.stringify(setup)}`, () => {
+  test(`frequent rounds go only to the fastest quorum: ${fastest.join()} in ${JSON.stringify(setup)}`, () => {
     const member = busyLeaderOf(fastest, setup);
     member.read(2);
     assert.deepEqual(recipients(member), fastest);
