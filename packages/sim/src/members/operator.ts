@@ -160,9 +160,10 @@ export class MemberOperator implements MemberObserver {
   }
 
   #pickTarget(): MemberHost | null {
-    const present = this.#world.hosts.filter(({ isPresent }) => isPresent);
-    // Only a founder can check a founding proof, so one stays until all have enrolled.
-    const targets = present.some(({ isFounding }) => isFounding) ? present.slice(1) : present;
+    const { hosts } = this.#world;
+    const present = hosts.filter(({ isPresent }) => isPresent);
+    // Only a founder can check a founding proof, so one stays until all have enrolled. A lost one can still come back.
+    const targets = hosts.some(({ isFounding }) => isFounding) ? present.slice(1) : present;
     return targets.length === 0 ? null : this.#world.random.pick(targets);
   }
 
