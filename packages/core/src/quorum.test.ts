@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { configurationOf, votersOf } from './configuration.ts';
-import { reachedByQuorum, tally } from './quorum.ts';
+import { leadingQuorum, reachedByQuorum, tally } from './quorum.ts';
 import type { Configuration, MemberId } from './types.ts';
 
 const members = fc.uniqueArray(fc.integer({ min: 1, max: 9 }), { maxLength: 7 }) as fc.Arbitrary<MemberId[]>;
@@ -81,5 +81,15 @@ test('learners are not counted', () => {
       ]),
     ),
     'pending',
+  );
+});
+
+test('the leading quorum of a joint configuration has a majority of each half', () => {
+  const ids = (...members: number[]): MemberId[] => members as MemberId[];
+  const voters = { voters: ids(4, 5, 6), votersOutgoing: ids(1, 2, 3) };
+  const joint = { ...voters, learners: [], learnersNext: [], leaseReads: false };
+  assert.deepEqual(
+    leadingQuorum(joint, (member) => member),
+    [6, 5, 3, 2],
   );
 });

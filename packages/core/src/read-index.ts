@@ -84,7 +84,7 @@ export function confirmRounds(raft: Raft): void {
   const confirmed = reads.takeConfirmed(reachedByQuorum(configuration, acknowledged));
   if (confirmed.length === 0) return;
   for (const round of confirmed) releaseReads(raft, round);
-  // The slower voters have not responded yet. Later, they could no longer be told apart.
+  // Choose the quorum now. Once the slower voters have responded too, all voters have the same sequence.
   reads.fastestQuorum = leadingQuorum(configuration, acknowledged);
   if (reads.rounds.length === 0) reads.retryDeadline = Number.POSITIVE_INFINITY;
 }

@@ -29,8 +29,8 @@ const heapGrowthFlag = '--heap-growing-percent=300';
 
 /**
  * Makes V8 optimize a function about three times sooner. A member runs most of its write path only once per batch, so
- * with few clients that code would stay unoptimized for thousands of writes, and so would the code of a new leader.
- * Only Node.js 20 has this flag.
+ * that code would otherwise stay unoptimized for thousands of writes. The flag is specific to the V8 version, and was
+ * measured only on Node.js 20.
  */
 const earlyOptimizationFlag = '--interrupt-budget=20000';
 

@@ -162,7 +162,8 @@ export class MemberOperator implements MemberObserver {
   #pickTarget(): MemberHost | null {
     const { hosts } = this.#world;
     const present = hosts.filter(({ isPresent }) => isPresent);
-    // Only a founder can check a founding proof, so one stays until all have enrolled. A lost one can still come back.
+    // Only a founder can check a founding proof, so one stays until all have enrolled. That includes lost founders,
+    // because they can come back.
     const targets = hosts.some(({ isFounding }) => isFounding) ? present.slice(1) : present;
     return targets.length === 0 ? null : this.#world.random.pick(targets);
   }

@@ -182,7 +182,7 @@ class Page {
     return withValue;
   }
 
-  /** A single key is read in one step. A range needs copies, because its page can outlive the cache's contents. */
+  /** A range is read over several turns, so it copies its values. Views could retain evicted cache segments. */
   #valueOf(version: Version): Uint8Array {
     const { keys } = this.#state;
     return this.#operation.range.end === null ? keys.borrowValue(version) : keys.value(version, this.#bypassCache);

@@ -30,7 +30,7 @@ class Fixture {
 
 test('returns values of every size, including those that end a segment', () => {
   const fixture = new Fixture();
-  const lengths = [0, ...Array.from({ length: 16 }, () => maxPackedBytes), 0, 1, maxPackedBytes + 1, 100_000, 7];
+  const lengths = [0, ...Array.from({ length: 16 }, () => maxPackedBytes), maxPackedBytes + 1, 0, 1, 100_000, 7];
   for (const cached of lengths.map((length) => fixture.add(length)))
     assert.deepEqual(fixture.get(cached), cached.value);
 });

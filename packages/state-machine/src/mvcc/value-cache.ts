@@ -52,6 +52,7 @@ export class ValueCache {
   }
 
   #pack(value: Uint8Array): number {
+    // The last byte stays free, so that `#nextAddress` never points into the following segment.
     let segment = value.length < this.#freeBytes ? this.#segmentAt(this.#nextAddress) : undefined;
     if (segment === undefined) {
       segment = new Uint8Array(segmentBytes);

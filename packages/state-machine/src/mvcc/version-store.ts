@@ -163,7 +163,7 @@ export class VersionStore {
     return this.#cache.get(version, this.valueBytes(version))?.slice() ?? this.#readValue(version, bypassCache);
   }
 
-  /** Like `value`, but may return a view that retains a much larger buffer. For a response that is encoded at once. */
+  /** Like `value`, but may return a view that retains a much larger buffer. Do not store the result. */
   borrowValue(version: Version): Uint8Array {
     return this.#cache.get(version, this.valueBytes(version)) ?? this.#readValue(version, false);
   }
