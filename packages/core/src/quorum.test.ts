@@ -85,7 +85,7 @@ test('learners are not counted', () => {
 });
 
 test('the leading quorum of a joint configuration has a majority of each half', () => {
-  const ids = (...members: number[]): MemberId[] => members as MemberId[];
+  const ids = (...numbers: number[]): MemberId[] => numbers as MemberId[];
   const voters = { voters: ids(4, 5, 6), votersOutgoing: ids(1, 2, 3) };
   const joint = { ...voters, learners: [], learnersNext: [], leaseReads: false };
   assert.deepEqual(
