@@ -135,6 +135,7 @@ class DevCluster {
   readonly #security: DevSecurity | null;
   readonly #json: boolean;
   readonly #children = new Map<number, ChildProcess>();
+  /** The leader that each member knows. A member has no entry until it listens. */
   readonly #leaders = new Map<number, number | null>();
   #announced = false;
   #stopping = false;
@@ -176,16 +177,18 @@ class DevCluster {
   }
 
   #handleMessage(plan: MemberPlan, message: MemberMessage): void {
-    if (message.event === 'leader') this.#leaders.set(plan.id, message.leader);
-    const leader = this.#leaders.get(plan.id);
+    this.#leaders.set(plan.id, message.event === 'leader' ? message.leader : null);
     // Only the leader's own report shows that it is ready to serve.
-    if (leader !== plan.id) return;
+    const isLeader = ({ id }: MemberPlan): boolean => this.#leaders.get(id) === id;
     if (this.#announced) {
-      if (!this.#json) console.log(`Member ${leader} is now the leader.`);
-    } else if (this.#children.size === this.#plans.length) {
-      this.#announced = true;
-      this.#announce(plan).catch((error: unknown) => this.#handleSetupFailure(error));
+      if (isLeader(plan) && !this.#json) console.log(`Member ${plan.id} is now the leader.`);
+      return;
     }
+    // A majority can elect a leader while another member is still starting.
+    const leader = this.#plans.find(isLeader);
+    if (leader === undefined || this.#leaders.size < this.#plans.length) return;
+    this.#announced = true;
+    this.#announce(leader).catch((error: unknown) => this.#handleSetupFailure(error));
   }
 
   #handleSetupFailure(error: unknown): void {

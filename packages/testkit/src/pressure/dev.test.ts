@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { pathToFileURL } from 'node:url';
 import { connect } from '@conclave/client';
 import { Child } from '../processes/child.ts';
 import { conclave, conclaveArguments, readOutput } from '../processes/conclave-program.ts';
@@ -146,6 +147,19 @@ async function assertDataKept(dev: Dev): Promise<void> {
   await using client = await connect({ endpoints: dev.endpoints });
   assert.equal((await client.get('greeting'))?.text(), 'hello');
 }
+
+test('conclave dev is not ready until its slowest member listens', { timeout }, async () => {
+  using data = temporaryDirectory();
+  const preload = join(data.path, 'delay-member-1.mjs');
+  writeFileSync(
+    preload,
+    "if (process.argv.join().includes('--id,1')) await new Promise((go) => setTimeout(go, 4000));",
+  );
+  const env = { NODE_OPTIONS: `--import=${pathToFileURL(preload).href}` };
+  await using dev = await Dev.start(data.path, (flags) => conclave(['dev', ...flags], { env }));
+  const response = await fetch(`${dev.endpoints[0]?.replace(/^ws/, 'http')}/metrics`);
+  assert.equal(response.status, 200, await response.text());
+});
 
 test('conclave dev prints a command that restarts a dead member', { timeout }, async () => {
   using parent = temporaryDirectory();
