@@ -24,6 +24,7 @@ import { readWebFiles, type WebFile } from './http/web-files.ts';
 import { fetchKeySet } from './jwt/fetch-key-set.ts';
 import { JwtVerifier } from './jwt/jwt-verifier.ts';
 import { type ConnectionLimits, connectionLimits, descriptorLimit } from './net/connection-limits.ts';
+import { eventLoop } from './net/event-loop.ts';
 import { signAsMember, verifyMemberSignature } from './peers/member-key.ts';
 import { PeerLinks } from './peers/peer-links.ts';
 import { PeerListener } from './peers/peer-listener.ts';
@@ -142,9 +143,7 @@ async function run(
         const timer = setTimeout(action, delayMs);
         return () => clearTimeout(timer);
       },
-      soon: (action) => {
-        setImmediate(action);
-      },
+      soon: (action) => eventLoop.soon(action),
     },
     prng: { next: Math.random },
     log,

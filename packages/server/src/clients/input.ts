@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import { clientIdentity } from '@conclave/member';
 import type { WebSocket } from 'ws';
 import { bounds } from '../bounds.ts';
+import { eventLoop } from '../net/event-loop.ts';
 import { RequestSlots } from '../net/request-slots.ts';
 import { TaskQueue } from '../net/task-queue.ts';
 
@@ -77,7 +78,7 @@ export class SocketReader {
     if (piece === null) return false;
     if (socket.readyState !== socket.OPEN) input.closingBytes += piece.length;
     const tookMs = performance.now() - startedMs;
-    if (this.#usedMs === null) setImmediate(() => (this.#usedMs = null));
+    if (this.#usedMs === null) eventLoop.soon(() => (this.#usedMs = null));
     this.#usedMs = (this.#usedMs ?? 0) + tookMs;
     input.onParsed(tookMs);
     return true;

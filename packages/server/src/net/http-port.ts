@@ -7,6 +7,7 @@ import { bounds } from '../bounds.ts';
 import type { Endpoint } from '../config/options.ts';
 import type { TlsAcceptor } from '../tls/tls-acceptor.ts';
 import { ConnectionTable, ReconnectDelay } from './connection-limits.ts';
+import { eventLoop } from './event-loop.ts';
 import { HttpStream } from './http-stream.ts';
 import { TaskQueue } from './task-queue.ts';
 
@@ -88,6 +89,7 @@ export class HttpPort {
   }
 
   #accept(socket: Socket): void {
+    eventLoop.accepted();
     // Every error is followed by `close`, which does the cleanup.
     socket.on('error', () => {});
     const closed = this.connections.add(socket);

@@ -1,4 +1,5 @@
 import { bounds } from '../bounds.ts';
+import { eventLoop } from './event-loop.ts';
 
 type Task = () => void;
 
@@ -52,7 +53,7 @@ export class TaskQueue {
     if (this.#isScheduled || this.#tasks.size === 0) return;
     this.#isScheduled = true;
     const waitMs = this.#repaidAtMs - performance.now() - bounds.taskBurstMs;
-    if (waitMs < 1) setImmediate(() => this.#run());
+    if (waitMs < 1) eventLoop.soon(() => this.#run());
     else setTimeout(() => this.#run(), waitMs);
   }
 

@@ -1,4 +1,5 @@
 import { bounds } from '../bounds.ts';
+import { eventLoop } from '../net/event-loop.ts';
 import type { TaskQueue } from '../net/task-queue.ts';
 
 /** The gate's name in the task queue, where all other names are addresses. */
@@ -54,7 +55,7 @@ export class HandshakeGate {
     if (this.#isScheduled || this.#turns.size === 0) return;
     this.#isScheduled = true;
     // A new TLS socket queues its first record asynchronously. Further starts must not run ahead of that record.
-    setImmediate(() => this.#tasks.add(gateClient, () => this.#startBatch()));
+    eventLoop.soon(() => this.#tasks.add(gateClient, () => this.#startBatch()));
   }
 
   #startBatch(): void {

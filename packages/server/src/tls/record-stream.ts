@@ -4,6 +4,7 @@ import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { clientIdentity } from '@conclave/member';
 import { bounds } from '../bounds.ts';
+import { eventLoop } from '../net/event-loop.ts';
 import { TaskQueue } from '../net/task-queue.ts';
 
 /** A TLS record starts with its type, two version bytes and two length bytes (RFC 8446 §5.1). */
@@ -24,7 +25,7 @@ export class RecordBudget {
 
   /** Counts one record. Returns false if the budget for this turn of the event loop is used up. */
   take(): boolean {
-    if (this.#used === 0) setImmediate(() => (this.#used = 0));
+    if (this.#used === 0) eventLoop.soon(() => (this.#used = 0));
     return ++this.#used <= bounds.maxTlsRecordsPerTurn;
   }
 }

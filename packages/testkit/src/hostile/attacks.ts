@@ -8,11 +8,19 @@ import * as tables from './attacks/tables.ts';
 import * as watches from './attacks/watches.ts';
 import * as webSocket from './attacks/web-socket.ts';
 
-const modules = [http, connections, webSocket, reads, watches, requests, tables, messages];
+/** Attacks on TCP, HTTP and WebSocket. */
+export const transportAttacks: readonly Attack[] = attacksIn(http, connections, webSocket);
 
-export const attacks: readonly Attack[] = modules.flatMap((module) =>
-  Object.values(module).filter((value): value is Attack => typeof value === 'object' && 'run' in value),
-);
+/** Attacks that use the client protocol. */
+export const requestAttacks: readonly Attack[] = attacksIn(reads, watches, requests, tables, messages);
+
+export const attacks: readonly Attack[] = [...transportAttacks, ...requestAttacks];
+
+function attacksIn(...modules: readonly object[]): Attack[] {
+  return modules
+    .flatMap((module): unknown[] => Object.values(module))
+    .filter((value): value is Attack => typeof value === 'object' && value !== null && 'run' in value);
+}
 
 export function findAttack(name: string): Attack {
   const match = attacks.find((attack) => attack.name === name);

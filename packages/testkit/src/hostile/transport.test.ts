@@ -1,0 +1,14 @@
+import { after, test } from 'node:test';
+import { requires } from '../processes/requires.ts';
+import { AttackedCluster } from './attacked-cluster.ts';
+import { transportAttacks } from './attacks.ts';
+
+const options = { skip: requires('linux'), timeout: 120_000 };
+const cluster = new AttackedCluster();
+after(async () => cluster[Symbol.asyncDispose]());
+
+for (const { name, summary } of transportAttacks) {
+  test(`others are served while a client ${summary}`, options, async () => {
+    await cluster.assertServesOthers({ attack: name });
+  });
+}
