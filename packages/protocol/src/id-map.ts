@@ -94,11 +94,12 @@ export class IdMap<T> {
   }
 
   #resize(slots: number): void {
-    const entries = this.entries();
+    const ids = this.#ids;
+    const values = this.#values;
     this.#ids = Array.from({ length: slots }, () => 0);
     this.#values = this.#ids.map(() => undefined);
     this.#shift = Math.clz32(slots - 1);
     this.#size = 0;
-    for (const [id, value] of entries) this.set(id, value);
+    for (const [slot, id] of ids.entries()) if (id !== 0) this.set(id, values[slot] as T);
   }
 }
